@@ -31,13 +31,13 @@ def _played(there: Registrar) -> int:
     cases = [there.appraise(one) for one in there.report(round_, LEADER, cases)]
 
     meeting, cases = there.convene("s", cases)
-    meeting = there.attended(meeting)
-    there.box_opened(meeting)
-    there.cast(meeting.ballot_id, meeting.agenda, [voter.id for voter in meeting.roll])
-    there.conclude(meeting, there.tally(meeting.ballot_id))
-    cases = [there.process(one, Do.RECOMMEND) for one in cases]
+    meeting = there.record_attendance(meeting)
+    there.open_sitting_ballot(meeting)
+    there.cast_yes_votes(meeting.ballot_id, meeting.agenda, [voter.id for voter in meeting.roll])
+    there.conclude(meeting, there.close_and_tally(meeting.ballot_id))
+    cases = [there.record_system_acts(one, Do.RECOMMEND) for one in cases]
 
-    draft = there.decision("d", tuple(cases))
-    cases = [there.process(one, Do.PLACE_ON_DECISION, decision_id=draft.id) for one in cases]
-    number = there.issued(draft).number
-    return len([there.process(one, Do.AWARD, decision_number=number) for one in cases])
+    draft = there.draft_decision("d", tuple(cases))
+    cases = [there.record_system_acts(one, Do.PLACE_ON_DECISION, decision_id=draft.id) for one in cases]
+    number = there.sign_and_issue(draft).number
+    return len([there.record_system_acts(one, Do.AWARD, decision_number=number) for one in cases])

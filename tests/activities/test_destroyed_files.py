@@ -21,7 +21,7 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, apply_request
 from tests.factories.held_files import HeldFiles
 from tests.fixtures.service import NO_SERVER, build_test_settings
-from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import build_plain_paperwork
 
 
 class FailingStore(HeldFiles):
@@ -61,7 +61,7 @@ def test_a_file_that_cannot_be_removed_does_not_block_the_others(database):
     case = store_refused_case(database, "so-y-te", first, *others)
     record_destruction(database, case)
     activities = DocumentActivities(
-        plain_paperwork(store), database.certificates, database.cases, database.transparency_log
+        build_plain_paperwork(store), database.certificates, database.cases, database.transparency_log
     )
     store.unremovable_sha256 = first.sha256
     with pytest.raises(StoreUnavailable):

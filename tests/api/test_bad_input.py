@@ -11,7 +11,7 @@ from suyton.domain.errors import Unrecordable
 from tests.api.callers import API, read_problem, sign_in_client
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, application, build_test_settings
+from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 
 OUTAGE = OperationalError("SELECT 1", {}, ConnectionError())
 
@@ -29,13 +29,16 @@ def fail_with(error):
 
 async def test_a_null_character_in_a_url_is_refused_on_every_database(database, tmp_path):
     set_up_province(database)
-    app = application(build_test_settings(tmp_path), database, await connect(NO_SERVER, lazy=True))
+    app = build_application(build_test_settings(tmp_path), database, await connect(NO_SERVER, lazy=True))
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://service.test") as client:
-        office = await sign_in_client(client, "so-noi-vu")
-        assert read_problem(await office.get("/decisions/a%00b")) == (404, "not_found")
-        assert read_problem(await office.act("/decisions/a%00b/sending-back", {"reason": "Sai"})) == (404, "not_found")
+        standing_body = await sign_in_client(client, "so-noi-vu")
+        assert read_problem(await standing_body.get("/decisions/a%00b")) == (404, "not_found")
+        assert read_problem(await standing_body.post_act("/decisions/a%00b/sending-back", {"reason": "Sai"})) == (
+            404,
+            "not_found",
+        )
         for path, name in (("/nominations", "unit_id"), ("/events", "case")):
-            answer = await office.get(path, **{name: "a\0b"})
+            answer = await standing_body.get(path, **{name: "a\0b"})
             assert (read_problem(answer), list(answer.json()["facts"])) == ((422, "request_invalid"), [f"query.{name}"])
             assert "X-Request-ID" in answer.headers
         await client.post(f"{API}/session", json={"login": "so-noi-vu", "password": PASSWORD})
@@ -45,7 +48,7 @@ async def test_a_null_character_in_a_url_is_refused_on_every_database(database, 
 
 
 async def test_a_refusal_names_only_the_first_few_invalid_items(standing_body):
-    answer = await standing_body.act(
+    answer = await standing_body.post_act(
         "/decisions", {"title": "T", "award_id": "a", "signer_id": "s", "nomination_ids": [1] * 5_000}
     )
     assert read_problem(answer) == (422, "request_invalid")
@@ -58,7 +61,7 @@ async def test_a_refusal_names_only_the_first_few_invalid_items(standing_body):
     [({"nomination_ids": [1] * 200_000}, "body.nomination_ids"), (dict.fromkeys(map(str, range(50_000))), "body")],
 )
 async def test_the_items_of_an_endless_list_are_not_even_validated(standing_body, body, field):
-    answer = await standing_body.act("/decisions", body)
+    answer = await standing_body.post_act("/decisions", body)
     assert (read_problem(answer), answer.json()["facts"]) == (
         (422, "request_invalid"),
         {field: "has more than 10000 items"},
@@ -66,7 +69,7 @@ async def test_the_items_of_an_endless_list_are_not_even_validated(standing_body
 
 
 async def test_a_refusal_does_not_repeat_an_endless_name(standing_body):
-    answer = await standing_body.act("/nominations/n/withdrawal", {"reason": "Sai", "x" * 100_000: 1})
+    answer = await standing_body.post_act("/nominations/n/withdrawal", {"reason": "Sai", "x" * 100_000: 1})
     assert (read_problem(answer), len(answer.content) < 2_000) == ((422, "request_invalid"), True)
 
 
@@ -79,7 +82,7 @@ async def test_a_refusal_whose_lookup_fails_is_answered_with_that_failure(standi
     ):
         monkeypatch.setattr(f"api.error_handlers.{lookup}", fail_with(failure))
         async with asyncio.timeout(20):  # a handler that waits for the body a second time never ends
-            assert read_problem(await standing_body.act("/decisions/d/sending-back", {"reason": "Sai"})) == problem
+            assert read_problem(await standing_body.post_act("/decisions/d/sending-back", {"reason": "Sai"})) == problem
 
 
 async def test_an_error_page_that_cannot_reach_the_database_says_so(client_without_temporal, monkeypatch):
@@ -97,7 +100,7 @@ async def test_a_panic_of_a_library_is_a_problem_document_with_the_request_id(st
 
 
 async def test_an_idempotency_key_that_is_too_long_is_not_only_called_missing(standing_body):
-    answer = await standing_body.act("/nominations/n/withdrawal", {"reason": "Sai"}, key="k" * 201)
+    answer = await standing_body.post_act("/nominations/n/withdrawal", {"reason": "Sai"}, key="k" * 201)
     assert (read_problem(answer), "too long" in answer.json()["detail"]) == ((400, "idempotency_key_missing"), True)
 
 
@@ -124,13 +127,13 @@ async def test_a_misspelt_url_is_answered_with_the_nearest_operation_or_the_refe
 @pytest.mark.parametrize("path", ["/nominations", "/nominations/drafts/submission_letter", "/allowances/preview"])
 async def test_the_id_of_a_new_record_does_not_hide_the_refusal_of_a_proposal(unit, path):
     proposal = {"award_id": "no-such-award", "subject_id": "new", "subject_name": "Lê Văn An", "dossier": []}
-    assert read_problem(await unit.act(path, proposal)) == (422, "award_unknown")
+    assert read_problem(await unit.post_act(path, proposal)) == (422, "award_unknown")
 
 
 async def test_an_unknown_field_is_answered_with_the_known_ones(standing_body):
-    answer = await standing_body.act("/nominations/n/appraisal", {"reason": "Đạt"})
+    answer = await standing_body.post_act("/nominations/n/appraisal", {"reason": "Đạt"})
     assert "remark" in answer.json()["detail"].partition("has the fields:")[2]
 
 
 async def test_a_chain_in_place_of_an_id_is_not_only_called_misspelt(standing_body):
-    assert "without “round:”" in (await standing_body.act("/rounds/round:2023.vhxh/report", {})).json()["detail"]
+    assert "without “round:”" in (await standing_body.post_act("/rounds/round:2023.vhxh/report", {})).json()["detail"]

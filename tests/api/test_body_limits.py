@@ -180,7 +180,7 @@ def test_each_request_has_the_limit_of_what_it_may_carry(path, with_files, megab
     assert (allowed.limit_mb, allowed.code) == (megabytes, code)
 
 
-def a_form(chars: int, headers: str = "") -> bytes:
+def build_multipart_form(chars: int, headers: str = "") -> bytes:
     return (
         f'--b\r\nContent-Disposition: form-data; name="login"{headers}\r\n\r\n'.encode()
         + b"a" * chars
@@ -194,7 +194,7 @@ async def test_a_form_in_another_encoding_is_refused_before_it_is_read(client_wi
     for language, words in {"vi": "bảng mã UTF-8", "en": "in UTF-8 only"}.items():
         answer = await client_without_temporal.post(
             "/sign-in",
-            content=a_form(1_000_000),
+            content=build_multipart_form(1_000_000),
             headers={
                 "Content-Type": f"multipart/form-data; boundary=b; charset={charset}",
                 "Cookie": f"language={language}",
@@ -207,11 +207,11 @@ async def test_a_form_in_another_encoding_is_refused_before_it_is_read(client_wi
 @pytest.mark.parametrize(
     ("status", "body"),
     [
-        (413, a_form(BYTES_PER_MB + 1)),
-        (400, a_form(10, '; filename="a.pdf"')),
-        (400, a_form(10, "\r\nX: " + "x" * 10_000)),
-        (400, a_form(10, "\r\nX: x" * 100)),
-        (400, a_form(0).removesuffix(b"--b--\r\n") * 1_001 + b"--b--\r\n"),
+        (413, build_multipart_form(BYTES_PER_MB + 1)),
+        (400, build_multipart_form(10, '; filename="a.pdf"')),
+        (400, build_multipart_form(10, "\r\nX: " + "x" * 10_000)),
+        (400, build_multipart_form(10, "\r\nX: x" * 100)),
+        (400, build_multipart_form(0).removesuffix(b"--b--\r\n") * 1_001 + b"--b--\r\n"),
     ],
     ids=["too long", "with a file", "a long header", "many headers", "many fields"],
 )
@@ -220,4 +220,6 @@ async def test_a_form_without_files_stays_small(client_without_temporal, status,
     answer = await client_without_temporal.post("/sign-in", content=body, headers=kind)
     assert answer.status_code == status
     assert "<html" in answer.text
-    assert (await client_without_temporal.post("/sign-in", content=a_form(10), headers=kind)).status_code == 401
+    assert (
+        await client_without_temporal.post("/sign-in", content=build_multipart_form(10), headers=kind)
+    ).status_code == 401

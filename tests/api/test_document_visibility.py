@@ -21,13 +21,13 @@ from tests.adapters.persistence.samples import (
     PAPER,
     STANDING_OFFICER,
     add_to_now,
-    at_stage,
     build_act,
     build_actor,
     build_draft_step,
+    build_issue_step,
     build_officer,
     build_proposal_step,
-    issued,
+    build_step_to_stage,
     move,
     record_numbered_paper,
     store_nomination,
@@ -62,7 +62,7 @@ async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(clien
 
 async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(client_without_temporal):
     unit, reference = await upload_evidence(client_without_temporal)
-    await unit.do(f"{UNIT}/facts", RATING | {"evidence": reference}, 201)
+    await unit.post_act_ok(f"{UNIT}/facts", RATING | {"evidence": reference}, 201)
     assert (await (await sign_in_client(client_without_temporal, "so-noi-vu")).get(DOCUMENT_URL)).content == PROOF
     # The unit's bloc does not read its record.
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
@@ -73,7 +73,7 @@ async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(cl
 async def test_naming_anothers_file_is_no_way_to_read_it(client_without_temporal):
     _, reference = await upload_evidence(client_without_temporal)
     thief = await sign_in_client(client_without_temporal, "so-y-te")
-    named = await thief.act("/subjects/so-y-te/facts", RATING | {"evidence": reference})
+    named = await thief.post_act("/subjects/so-y-te/facts", RATING | {"evidence": reference})
     assert read_problem(named) == (422, "document_missing")
     assert read_problem(await thief.get(DOCUMENT_URL)) == (404, "unknown")
 
@@ -133,7 +133,7 @@ def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issu
     repository, unit = sqlite_database.cases, build_officer("so-tai-chinh")
     visibility = FileAccess(HeldFiles(), sqlite_database)
     sqlite_database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    item = at_stage(NominationStage.AWAITING_DECISION)
+    item = build_step_to_stage(NominationStage.AWAITING_DECISION)
     repository.record_nomination(item)
     number = to_be_numbered(sqlite_database, build_draft_step((item.state,)))
     numbered = repository.record_decision(number).decision
@@ -141,7 +141,7 @@ def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issu
     assert awaiting_seal.numbered_paper is not None
     assert not visibility.can_read_file(unit, awaiting_seal.numbered_paper.sha256, NOW)
     assert visibility.can_read_file(CLERK, awaiting_seal.numbered_paper.sha256, NOW)
-    last = repository.record_decision(issued(awaiting_seal)).decision
+    last = repository.record_decision(build_issue_step(awaiting_seal)).decision
     assert last.issued_paper is not None
     assert visibility.can_read_file(unit, last.issued_paper.sha256, NOW)
 

@@ -88,5 +88,5 @@ async def test_an_account_hands_in_so_much_until_cases_use_it(sqlite_database, t
         assert read_problem(await unit.upload("b.pdf", "other", half + b"b")) == (413, "files_unused")
         assert (await other.upload("b.pdf", "other", half + b"b")).status_code == 201
         rating = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
-        await unit.do("/subjects/ban-dan-toc/facts", rating | {"evidence": proof}, 201)
+        await unit.post_act_ok("/subjects/ban-dan-toc/facts", rating | {"evidence": proof}, 201)
         assert (await unit.upload("b.pdf", "other", half + b"c")).status_code == 201

@@ -25,7 +25,7 @@ UNIT_HEADINGS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]
 
 
 @pytest.fixture
-async def admin(client_without_temporal):
+async def admin_session(client_without_temporal):
     await sign_in(client_without_temporal, "quan-tri")
     return client_without_temporal
 
@@ -40,7 +40,7 @@ def read_unit_names(database):
     return {one.name for one in database.case_queries.list_units()}
 
 
-def repacked(content, change, **more):
+def repack_workbook(content, change, **more):
     out = BytesIO()
     with ZipFile(BytesIO(content)) as given, ZipFile(out, "w") as packed:
         for name in given.namelist():
@@ -50,32 +50,32 @@ def repacked(content, change, **more):
     return out.getvalue()
 
 
-async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(admin, sqlite_database):
+async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(admin_session, sqlite_database):
     names = [f"Trường Tiểu học số {nth}" for nth in range(1600)]
     whole = build_table_file(UNIT_HEADINGS, *([one] for one in names))
-    answer = await upload_list(admin, repacked(whole, lambda part: re.sub(b"<dimension.*?>", b"", part)))
+    answer = await upload_list(admin_session, repack_workbook(whole, lambda part: re.sub(b"<dimension.*?>", b"", part)))
     assert answer.headers["location"].startswith("/lists/units/")
-    while "refresh" in (page := await admin.get(answer.headers["location"])).headers:
+    while "refresh" in (page := await admin_session.get(answer.headers["location"])).headers:
         assert "trên 8 phần" in page.text
         await asyncio.sleep(0.5)
     assert page.headers["location"] == "/tasks"
     assert read_unit_names(sqlite_database) >= {*names}
 
 
-async def test_a_workbook_with_macros_is_read_and_stored_without_them(admin, sqlite_database, tmp_path):
+async def test_a_workbook_with_macros_is_read_and_stored_without_them(admin_session, sqlite_database, tmp_path):
     usual = b"openxmlformats-officedocument.spreadsheetml.sheet.main"
-    content = repacked(
+    content = repack_workbook(
         build_table_file(UNIT_HEADINGS, ["Sở Ngoại vụ"]),
         lambda part: part.replace(usual, b"ms-excel.sheet.macroEnabled.main"),
         vbaProject=b"Sub Auto_Open()",
     )
-    assert (await upload_list(admin, content, "don-vi.xlsm")).status_code == 303
+    assert (await upload_list(admin_session, content, "don-vi.xlsm")).status_code == 303
     assert "Sở Ngoại vụ" in read_unit_names(sqlite_database)
     [stored] = (tmp_path / "documents").glob("??/*")
     assert b"vbaProject" not in stored.read_bytes()
 
 
-async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(admin):
+async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(admin_session):
     def fill(book):
         book.active.append(["Báo cáo năm 2026"])
         page = book.create_sheet("Đơn vị")
@@ -85,17 +85,17 @@ async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(admin):
 
     usual = b"http://schemas.openxmlformats.org/spreadsheetml/2006/main"
     strict = b"http://purl.oclc.org/ooxml/spreadsheetml/main"
-    content = repacked(build_workbook_file(fill), lambda part: part.replace(usual, strict))
-    page_html = (await upload_list(admin, content, review="first")).text
+    content = repack_workbook(build_workbook_file(fill), lambda part: part.replace(usual, strict))
+    page_html = (await upload_list(admin_session, content, review="first")).text
     assert "Thêm đơn vị (1)" in page_html
     assert "Bỏ qua: dòng tổng cộng" in page_html
     assert "Bỏ qua: không có các cột cần thiết: “Báo cáo năm 2026”" in page_html
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])
-async def test_the_template_sent_back_leaves_nothing_out(admin, language):
-    template = await admin.get("/lists/units.xlsx", headers={"Accept-Language": language})
-    answer = await upload_list(admin, template.content, review="first")
+async def test_the_template_sent_back_leaves_nothing_out(admin_session, language):
+    template = await admin_session.get("/lists/units.xlsx", headers={"Accept-Language": language})
+    answer = await upload_list(admin_session, template.content, review="first")
     assert (answer.status_code, "Bỏ qua" in read_page(answer.text).text) == (200, False)
 
 
@@ -110,56 +110,58 @@ async def test_the_template_sent_back_leaves_nothing_out(admin, language):
         (["Sở Ngoại vụ", None, "Trưởng khối"], 422, "chưa ghi khối thi đua"),
     ],
 )
-async def test_a_row_in_doubt_founds_no_unit(admin, sqlite_database, row, status, said):
+async def test_a_row_in_doubt_founds_no_unit(admin_session, sqlite_database, row, status, said):
     before = read_unit_names(sqlite_database)
-    answer = await upload_list(admin, build_table_file(UNIT_HEADINGS, row))
+    answer = await upload_list(admin_session, build_table_file(UNIT_HEADINGS, row))
     assert (answer.status_code, said in answer.text) == (status, True)
     assert read_unit_names(sqlite_database) == before
 
 
-async def test_a_bloc_is_known_wherever_its_tone_stands(admin):
+async def test_a_bloc_is_known_wherever_its_tone_stands(admin_session):
     bloc = "Khối thi đua Văn hoá - Xã hội"
     rows = ["Sở Y tế", bloc, "Khối trưởng"], ["Ban Dân tộc", bloc, "Khối phó"]
-    page_html = (await upload_list(admin, build_table_file(UNIT_HEADINGS, *rows), review="first")).text
+    page_html = (await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *rows), review="first")).text
     assert ("Ghi thành viên của khối (1)" in page_html, "Thêm khối" in page_html) == (True, False)
 
 
 @pytest.mark.completes("/lists/{what}")
-async def test_who_would_leave_a_bloc_is_named_beforehand(admin):
+async def test_who_would_leave_a_bloc_is_named_beforehand(admin_session):
     rows = [["Trường A", "Khối Trường", "Khối trưởng"], ["Trường B", "Khối Trường", "Khối phó"]]
     assert (
-        await upload_list(admin, build_table_file(UNIT_HEADINGS, *rows, ["Trường C", "Khối Trường"]))
+        await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *rows, ["Trường C", "Khối Trường"]))
     ).status_code == 303
-    page_html = (await upload_list(admin, build_table_file(UNIT_HEADINGS, *rows), review="first")).text
+    page_html = (await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *rows), review="first")).text
     assert "không còn trong khối: Trường C" in page_html
 
 
-async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused(admin):
-    answer = await upload_list(admin, build_table_file(["Tên đơn vị", "Viết tắt"], ["Sở GDĐT", "Sở GD&ĐT"]))
+async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused(admin_session):
+    answer = await upload_list(admin_session, build_table_file(["Tên đơn vị", "Viết tắt"], ["Sở GDĐT", "Sở GD&ĐT"]))
     assert (answer.status_code, "gần giống tên đã có" in answer.text) == (200, True)
     form = read_page(answer.text).form("enter_units")
-    as_new_unit = await admin.post(form.action, data=form.untouched | {"answer": "new", "review": "first"})
+    as_new_unit = await admin_session.post(form.action, data=form.untouched | {"answer": "new", "review": "first"})
     assert (as_new_unit.status_code, "Đã có đơn vị viết tắt là “Sở GD&ĐT”" in read_page(as_new_unit.text).words) == (
         422,
         True,
     )
-    as_known_unit = await admin.post(form.action, data=form.untouched | {"answer": "so-giao-duc", "review": "first"})
+    as_known_unit = await admin_session.post(
+        form.action, data=form.untouched | {"answer": "so-giao-duc", "review": "first"}
+    )
     assert (as_known_unit.status_code, "Đã có đơn vị viết tắt" in as_known_unit.text) == (200, False)
 
 
-async def test_a_login_is_shown_as_the_spreadsheet_stored_it(admin):
+async def test_a_login_is_shown_as_the_spreadsheet_stored_it(admin_session):
     listed = build_table_file(
         ["Họ và tên", "Tài khoản", "Vai trò"], ["Trần Văn Số", 912345678, "Cán bộ đơn vị, Sở Y tế"]
     )
-    assert "Trần Văn Số (912345678)" in (await upload_list(admin, listed, what="people", review="first")).text
+    assert "Trần Văn Số (912345678)" in (await upload_list(admin_session, listed, what="people", review="first")).text
 
 
-async def test_a_list_with_a_name_that_no_paper_can_show_enters_nothing(admin, sqlite_database):
-    answer = await upload_list(admin, build_table_file(UNIT_HEADINGS, ["Sở Ngoại vụ"], ["Sở Vui vẻ 😀"]))
+async def test_a_list_with_a_name_that_no_paper_can_show_enters_nothing(admin_session, sqlite_database):
+    answer = await upload_list(admin_session, build_table_file(UNIT_HEADINGS, ["Sở Ngoại vụ"], ["Sở Vui vẻ 😀"]))
     assert answer.status_code == 422
     assert "A3: Không in được ký tự “😀”" in read_page(answer.text).words
     assert "Sở Ngoại vụ" not in read_unit_names(sqlite_database)
-    assert (await upload_list(admin, build_table_file(UNIT_HEADINGS, ["Sở\nNgoại vụ"]))).status_code == 303
+    assert (await upload_list(admin_session, build_table_file(UNIT_HEADINGS, ["Sở\nNgoại vụ"]))).status_code == 303
     assert "Sở Ngoại vụ" in read_unit_names(sqlite_database)
 
 
@@ -167,74 +169,74 @@ PEOPLE_HEADINGS = ["Họ và tên", "Tài khoản", "Vai trò"]
 OFFICER = "Cán bộ đơn vị, Sở Y tế"
 
 
-async def preview(admin, *rows):
-    response = await upload_list(admin, build_table_file(PEOPLE_HEADINGS, *rows), what="people", review="first")
+async def preview(admin_session, *rows):
+    response = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people", review="first")
     return read_page(response.text).form("enter_people")
 
 
-async def test_a_known_login_under_another_name_is_an_error_that_names_its_owner(admin):
+async def test_a_known_login_under_another_name_is_an_error_that_names_its_owner(admin_session):
     answer = await upload_list(
-        admin, build_table_file(PEOPLE_HEADINGS, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people"
+        admin_session, build_table_file(PEOPLE_HEADINGS, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people"
     )
     assert (answer.status_code, "là của Hoàng Thu Giang" in answer.text) == (422, True)
     twice = build_table_file(
         PEOPLE_HEADINGS, ["Nông Thị Lan", "lan.nt", OFFICER], ["Nguyễn Thị Lan", "lan.nt", OFFICER]
     )
-    assert "là của Nông Thị Lan" in (await upload_list(admin, twice, what="people")).text
+    assert "là của Nông Thị Lan" in (await upload_list(admin_session, twice, what="people")).text
 
 
-async def test_a_plan_that_changed_since_its_preview_is_shown_again(admin, sqlite_database):
-    form = await preview(admin, ["Nông Thị Lan", "lan.nt", OFFICER])
+async def test_a_plan_that_changed_since_its_preview_is_shown_again(admin_session, sqlite_database):
+    form = await preview(admin_session, ["Nông Thị Lan", "lan.nt", OFFICER])
     assert f"Nông Thị Lan (lan.nt): {OFFICER}" in form.text
     other = build_table_file(PEOPLE_HEADINGS, ["Nông Thị Lan", "lan.nt", "Cán bộ đơn vị, Ban Dân tộc"])
-    assert (await upload_list(admin, other, what="people")).status_code == 303
-    again = await admin.post(form.action, data=form.untouched)
+    assert (await upload_list(admin_session, other, what="people")).status_code == 303
+    again = await admin_session.post(form.action, data=form.untouched)
     assert (again.status_code, "đã khác lần xem trước" in again.text) == (422, True)
     assert len(sqlite_database.accounts.get_actor("lan.nt").appointments) == 1
     form = read_page(again.text).form("enter_people")
     for _ in range(2):
-        assert (await admin.post(form.action, data=form.untouched)).status_code == 303
+        assert (await admin_session.post(form.action, data=form.untouched)).status_code == 303
     assert len(sqlite_database.accounts.get_actor("lan.nt").appointments) == 2
 
 
-async def test_a_person_who_left_is_named_before_anybody_is_added(admin, sqlite_database):
+async def test_a_person_who_left_is_named_before_anybody_is_added(admin_session, sqlite_database):
     administrator = sqlite_database.accounts.get_actor("quan-tri")
     leaving = DismissPerson(administrator, "Nghỉ hưu")
     person = sqlite_database.people.get_person("so-van-hoa")
     sqlite_database.people.apply_request(person, leaving, "leaves", datetime.now(UTC), None)
     rows = ["Dương Văn Hai", "duong.hai", OFFICER], [person.name, person.login, OFFICER]
-    answer = await upload_list(admin, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
+    answer = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
     assert "B3: tài khoản “so-van-hoa” của Hoàng Thu Giang đã đóng" in read_page(answer.text).words
     assert "duong.hai" not in sqlite_database.people.list_taken_logins()
 
 
-async def test_a_role_for_oneself_is_refused_before_anybody_is_added(admin, sqlite_database):
+async def test_a_role_for_oneself_is_refused_before_anybody_is_added(admin_session, sqlite_database):
     own_name = sqlite_database.people.get_person("quan-tri").name
     rows = ["Dương Văn Hai", "duong.hai", OFFICER], [own_name, "quan-tri", OFFICER]
-    answer = await upload_list(admin, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
+    answer = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
     assert "C3: Không ai tự thay đổi tài khoản của mình" in read_page(answer.text).words
     assert "duong.hai" not in sqlite_database.people.list_taken_logins()
 
 
-async def test_a_login_outside_the_province_is_refused_without_its_owner(admin, sqlite_database):
+async def test_a_login_outside_the_province_is_refused_without_its_owner(admin_session, sqlite_database):
     sqlite_database.accounts.save_account(Account("noi-khac", "noi-khac", "Lý Nơi Khác"), None)
     rows = ["Dương Văn Hai", "duong.hai", OFFICER], ["Sằm Văn Quý", "noi-khac", OFFICER]
-    answer = await upload_list(admin, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
+    answer = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
     assert "B3: Đã có người dùng tên đăng nhập “noi-khac”" in read_page(answer.text).words
     assert "Lý Nơi Khác" not in answer.text
     assert "duong.hai" not in sqlite_database.people.list_taken_logins()
 
 
-async def test_a_repeated_row_does_not_stop_a_list_of_people(admin, sqlite_database):
+async def test_a_repeated_row_does_not_stop_a_list_of_people(admin_session, sqlite_database):
     twice = ["Dương Văn Hai", "duong.hai", OFFICER]
     listed = build_table_file(PEOPLE_HEADINGS, twice, twice, ["Dương Văn Ba", "duong.ba", OFFICER])
-    assert (await upload_list(admin, listed, what="people")).status_code == 303
+    assert (await upload_list(admin_session, listed, what="people")).status_code == 303
     assert {"duong.hai", "duong.ba"} <= sqlite_database.people.list_taken_logins()
 
 
-async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(admin, sqlite_database, monkeypatch):
+async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(admin_session, sqlite_database, monkeypatch):
     form = await preview(
-        admin,
+        admin_session,
         ["Dương Văn Hai", "duong.hai", OFFICER],
         ["Dương Văn Ba", "duong.ba", OFFICER],
         ["Dương Văn Hai", "duong.hai", "Cán bộ đơn vị, Ban Dân tộc"],
@@ -248,8 +250,8 @@ async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(admin
 
     with monkeypatch.context() as patch:
         patch.setattr(ImportStep, "run", fail_second)
-        assert (await admin.post(form.action, data=form.untouched)).status_code == 503
-    assert (await admin.post(form.action, data=form.untouched)).status_code == 303
+        assert (await admin_session.post(form.action, data=form.untouched)).status_code == 503
+    assert (await admin_session.post(form.action, data=form.untouched)).status_code == 303
     held = [sqlite_database.people.get_person(login).offices for login in ("duong.hai", "duong.ba")]
     assert list(map(len, held)) == [2, 1]
 
@@ -274,41 +276,41 @@ def find_bloc_year(database, bloc_id):
     return next(year for year in database.units.list_bloc_years() if year.bloc_id == bloc_id)
 
 
-async def test_one_more_unit_joins_a_known_bloc_which_keeps_the_others(admin, sqlite_database):
-    await upload_list(admin, build_table_file(UNIT_HEADINGS, *SCHOOLS))
+async def test_one_more_unit_joins_a_known_bloc_which_keeps_the_others(admin_session, sqlite_database):
+    await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *SCHOOLS))
     for _ in range(2):
         assert (
-            await upload_list(admin, build_table_file(UNIT_HEADINGS, ["Trường D", "Khối Trường"]))
+            await upload_list(admin_session, build_table_file(UNIT_HEADINGS, ["Trường D", "Khối Trường"]))
         ).status_code == 303
     year = find_bloc_year(sqlite_database, "khoi-truong")
     assert year.member_unit_ids == ("truong-a", "truong-b", "truong-c", "truong-d")
     assert (year.leader_unit_id, year.deputy_unit_id) == ("truong-a", "truong-b")
 
 
-async def test_a_unit_of_another_bloc_is_named_before_any_unit_is_added(admin, sqlite_database):
-    await upload_list(admin, build_table_file(UNIT_HEADINGS, *SCHOOLS))
-    answer = await upload_list(admin, build_table_file(UNIT_HEADINGS, *CLINICS, ["Trường C", "Khối Y"]))
+async def test_a_unit_of_another_bloc_is_named_before_any_unit_is_added(admin_session, sqlite_database):
+    await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *SCHOOLS))
+    answer = await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *CLINICS, ["Trường C", "Khối Y"]))
     assert "B4: Trường C thuộc khối thi đua khác" in read_page(answer.text).words
     assert "Trạm Một" not in read_unit_names(sqlite_database)
 
 
-async def test_a_unit_moves_between_blocs_whichever_is_listed_first(admin, sqlite_database):
-    await upload_list(admin, build_table_file(UNIT_HEADINGS, *SCHOOLS))
+async def test_a_unit_moves_between_blocs_whichever_is_listed_first(admin_session, sqlite_database):
+    await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *SCHOOLS))
     moved = build_table_file(UNIT_HEADINGS, *CLINICS, ["Trường C", "Khối Y"], *SCHOOLS[:2])
-    assert (await upload_list(admin, moved)).status_code == 303
+    assert (await upload_list(admin_session, moved)).status_code == 303
     assert "truong-c" in find_bloc_year(sqlite_database, "khoi-y").member_unit_ids
 
 
-async def test_a_unit_that_has_ended_is_named_before_any_unit_is_added(admin, sqlite_database):
-    await upload_list(admin, build_table_file(UNIT_HEADINGS, ["Trạm Cũ"]))
+async def test_a_unit_that_has_ended_is_named_before_any_unit_is_added(admin_session, sqlite_database):
+    await upload_list(admin_session, build_table_file(UNIT_HEADINGS, ["Trạm Cũ"]))
     officer = sqlite_database.accounts.get_actor("so-noi-vu")
     ending = UnitEnding(ended_on=date(2020, 1, 1), successor_id="", decision_number="1/QĐ")
     sqlite_database.units.merge_or_dissolve("tram-cu", ending, officer, "ends", datetime.now(UTC))
-    answer = await upload_list(admin, build_table_file(UNIT_HEADINGS, *CLINICS, ["Trạm Cũ", "Khối Y"]))
+    answer = await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *CLINICS, ["Trạm Cũ", "Khối Y"]))
     assert "A4: Trạm Cũ đã giải thể" in read_page(answer.text).words
     assert "Trạm Một" not in read_unit_names(sqlite_database)
 
 
 @pytest.mark.parametrize("path", ["/lists/proposals", "/lists/abc", "/lists/abc.xlsx"])
-async def test_an_unknown_kind_of_list_is_not_found(admin, path):
-    assert (await admin.get(path)).status_code == 404
+async def test_an_unknown_kind_of_list_is_not_found(admin_session, path):
+    assert (await admin_session.get(path)).status_code == 404

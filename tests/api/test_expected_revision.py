@@ -36,9 +36,9 @@ async def review_many(caller, act, cases):
 
 
 async def return_and_resubmit(caller, colleague, case):
-    await colleague.do(f"/nominations/{case}/return", WHY)
+    await colleague.post_act_ok(f"/nominations/{case}/return", WHY)
     unit = await sign_in_client(caller, UNITS[0])
-    await unit.do(f"/nominations/{case}/resubmission", {"summary": "Thành tích khác"})
+    await unit.post_act_ok(f"/nominations/{case}/resubmission", {"summary": "Thành tích khác"})
 
 
 async def test_an_undo_left_open_does_not_take_back_a_later_act(anonymous_client, colleague, service):
@@ -48,7 +48,7 @@ async def test_an_undo_left_open_does_not_take_back_a_later_act(anonymous_client
     receipt = read_page((await submit_and_follow(anonymous_client, passing, **PASSED)).text).form("take_back")
     recent = (await open_page(anonymous_client, "/recent")).forms
     (listed,) = [one for one in recent if f"/{case}/acts/" in one.action]
-    await colleague.do(f"/nominations/{case}/refusal", WHY)
+    await colleague.post_act_ok(f"/nominations/{case}/refusal", WHY)
     for undo in (receipt, listed):
         answer = await submit_and_follow(anonymous_client, undo)
         assert answer.is_client_error
@@ -58,12 +58,12 @@ async def test_an_undo_left_open_does_not_take_back_a_later_act(anonymous_client
 
 async def test_an_undo_is_refused_after_an_act_that_keeps_the_stage(anonymous_client, colleague, service):
     case = await propose_sudden_award(anonymous_client, UNITS[0], "Giữ cầu")
-    office = await sign_in_client(anonymous_client, "so-noi-vu")
-    await office.do(f"/nominations/{case}/consultations", QUESTION)
+    standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
+    await standing_body.post_act_ok(f"/nominations/{case}/consultations", QUESTION)
     await sign_in(anonymous_client, "so-noi-vu")
     undo = (await open_page(anonymous_client, f"/nominations/{case}")).form("take_back")
     (consultation,) = service.database.case_queries.get_nomination(case).consultations
-    await colleague.do(f"/nominations/{case}/consultations/{consultation.id}/closing", WHY)
+    await colleague.post_act_ok(f"/nominations/{case}/consultations/{consultation.id}/closing", WHY)
     answer = await submit_and_follow(anonymous_client, undo)
     assert (answer.status_code, "hồ sơ đã thay đổi" in answer.text) == (409, True)
     assert service.database.case_queries.get_nomination(case).last_act.act == "close_consultation"
@@ -75,10 +75,10 @@ async def test_the_undo_of_a_batch_leaves_what_a_colleague_did(anonymous_client,
         anonymous_client, await review_many(anonymous_client, "pass_appraisal", cases), **PASSED
     )
     (link,) = [one for one in read_page(done.text).links if one.startswith("/many?act=take_back")]
-    await colleague.do(f"/nominations/{cases[0]}/refusal", WHY)
+    await colleague.post_act_ok(f"/nominations/{cases[0]}/refusal", WHY)
     undo = (await open_page(anonymous_client, link)).form("take_back")
     assert set(undo.fields["nomination_id"]) == set(cases[1:])
-    await colleague.do(f"/nominations/{cases[1]}/return", WHY)
+    await colleague.post_act_ok(f"/nominations/{cases[1]}/return", WHY)
     assert "1 xong, 1 chưa được" in (await submit_and_follow(anonymous_client, undo)).text
     assert [read_stage(service, one) for one in cases] == ["refused", "returned", "in_appraisal"]
 
@@ -99,27 +99,27 @@ async def test_the_review_of_a_grave_act_is_refused_after_a_change(anonymous_cli
     await sign_in(anonymous_client, UNITS[0])
     form = (await open_page(anonymous_client, f"/nominations/{case}")).form("withdraw")
     review = (await open_review(anonymous_client, form, WHY)).form("withdraw")
-    await colleague.do(f"/nominations/{case}/consultations", QUESTION)
+    await colleague.post_act_ok(f"/nominations/{case}/consultations", QUESTION)
     assert (await submit_and_follow(anonymous_client, review)).status_code == 409
     assert read_stage(service, case) == "in_appraisal"
 
 
 async def test_the_api_takes_a_revision_and_notifies_whose_act_is_undone(anonymous_client, colleague, service):
     case = await propose_sudden_award(anonymous_client, UNITS[0], "Giữ rừng")
-    office = await sign_in_client(anonymous_client, "so-noi-vu")
-    seen = (await office.do(f"/nominations/{case}/return", WHY))["sequence"]
+    standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
+    seen = (await standing_body.post_act_ok(f"/nominations/{case}/return", WHY))["sequence"]
     undo = f"/nominations/{case}/taking-back?expected_revision="
-    assert read_problem(await colleague.act(f"{undo}{seen - 1}", {})) == (409, "case_changed")
+    assert read_problem(await colleague.post_act(f"{undo}{seen - 1}", {})) == (409, "case_changed")
     outsider = await sign_in_client(anonymous_client, UNITS[1])
-    assert read_problem(await outsider.act(f"{undo}{seen - 1}", {}))[0] in {403, 404}
+    assert read_problem(await outsider.post_act(f"{undo}{seen - 1}", {}))[0] in {403, 404}
     key = make_unique_key()
-    receipt = await colleague.do(f"{undo}{seen}", {}, key=key)
-    assert await colleague.do(f"{undo}{seen}", {}, key=key) == receipt
-    assert await colleague.do(undo.partition("?")[0], {}, key=key) == receipt
+    receipt = await colleague.post_act_ok(f"{undo}{seen}", {}, key=key)
+    assert await colleague.post_act_ok(f"{undo}{seen}", {}, key=key) == receipt
+    assert await colleague.post_act_ok(undo.partition("?")[0], {}, key=key) == receipt
 
-    await office.do(f"/nominations/{case}/return", WHY)
-    await office.do(f"/nominations/{case}/taking-back", {})
-    notices = [one for one in await office.read_list("/notices") if one["subject"].endswith(case)]
+    await standing_body.post_act_ok(f"/nominations/{case}/return", WHY)
+    await standing_body.post_act_ok(f"/nominations/{case}/taking-back", {})
+    notices = [one for one in await standing_body.read_list("/notices") if one["subject"].endswith(case)]
     assert [one["code"] for one in notices].count("your_act_undone") == 1
 
 

@@ -16,7 +16,7 @@ CULTURE = "Sở Văn hóa, Thể thao và Du lịch"
 
 async def test_a_problem_has_its_lists_as_arrays(unit):
     opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
-    problem = (await unit.act("/rounds", opening)).json()
+    problem = (await unit.post_act("/rounds", opening)).json()
     assert problem["facts"]["roles"] == "bloc_deputy, bloc_leader"
     assert problem["lists"] == {"roles": ["bloc_deputy", "bloc_leader"]}
 

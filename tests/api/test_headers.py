@@ -14,7 +14,7 @@ from suyton.adapters.temporal.connection import connect
 from tests.api.callers import API
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, application, build_test_settings
+from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 from tests.support.papers.plain_papers import build_plain_pdf
 
 CHAIRMAN = {"login": "chu-tich", "password": PASSWORD}
@@ -25,7 +25,7 @@ async def over_https(sqlite_database: Database, tmp_path: Path) -> AsyncIterator
     """A browser at a service behind a TLS proxy."""
     set_up_province(sqlite_database)
     settings = replace(build_test_settings(tmp_path), cookie_secure=True)
-    app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True))
+    app = build_application(settings, sqlite_database, await connect(NO_SERVER, lazy=True))
     transport = httpx.ASGITransport(app, raise_app_exceptions=False)
     async with httpx.AsyncClient(transport=transport, base_url="https://thidua.test") as browser:
         yield browser

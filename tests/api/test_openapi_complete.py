@@ -12,7 +12,7 @@ from api.web.openapi import load_openapi_document
 from suyton.adapters.persistence.database import Database
 from suyton.domain.event import EVENT_TYPES
 from tests.api.callers import API, Json
-from tests.architecture.source import PRODUCT, sources
+from tests.architecture.source import PRODUCT, list_sources
 from tests.fixtures.service import build_test_settings
 from tests.support.in_process import build_app, open_http_client
 from tests.support.openapi import list_problem_codes
@@ -55,27 +55,27 @@ async def described(tmp_path_factory: pytest.TempPathFactory) -> Json:
     return answer.json()
 
 
-def operations(document: Json) -> Iterator[tuple[str, Json]]:
+def list_operations(document: Json) -> Iterator[tuple[str, Json]]:
     for path, methods in document["paths"].items():
         for method in METHODS:
             if method in methods:
                 yield f"{method} {path}", methods[method]
 
 
-def success(operation: Json) -> Json:
+def get_success_response(operation: Json) -> Json:
     status = next(one for one in operation["responses"] if one.startswith("2"))
     answer: Json = operation["responses"][status]
     return answer if status != "204" else {}
 
 
 def test_every_operation_has_a_summary_an_example_and_its_problems(described):
-    found = dict(operations(described))
+    found = dict(list_operations(described))
     assert len(found) > 50
     for one in ("summary", "operationId"):
         assert len({operation[one] for operation in found.values()}) == len(found)
     for name, operation in found.items():
         assert operation["summary"], name
-        answer = success(operation)
+        answer = get_success_response(operation)
         if answer and name not in FILES:
             assert "example" in answer["content"]["application/json"], name
         if "requestBody" in operation and "multipart" not in str(operation["requestBody"]):
@@ -94,7 +94,7 @@ def test_every_act_on_a_case_takes_a_key(described):
     without_key = {"/session", "/tokens", "/documents", "/what-if", "/verify", "/me/password"}
     without_key.add("/history-imports/preview")
     without_key |= {"/inbox", "/nominations/drafts/{paper}", "/lists/{list_kind}/preview", "/allowances/preview"}
-    for name, operation in operations(described):
+    for name, operation in list_operations(described):
         method, _, path = name.partition(" ")
         path = path.removeprefix(API)
         if method == "get" or path in without_key or path.startswith("/tokens/"):
@@ -104,8 +104,8 @@ def test_every_act_on_a_case_takes_a_key(described):
 
 
 def test_every_example_fits_its_own_schema(described):
-    for name, operation in operations(described):
-        content = success(operation).get("content", {}).get("application/json")
+    for name, operation in list_operations(described):
+        content = get_success_response(operation).get("content", {}).get("application/json")
         if content is None or "example" not in content:
             continue
         schema = content["schema"] | {"components": described["components"]}
@@ -114,7 +114,7 @@ def test_every_example_fits_its_own_schema(described):
 
 
 def test_every_problem_is_documented_somewhere(described):
-    documented = {code for _, one in operations(described) for code in list_problem_codes(described, one)}
+    documented = {code for _, one in list_operations(described) for code in list_problem_codes(described, one)}
     everywhere = {"internal_error", "not_found", "method_not_allowed"}
     at_the_count = {"ballot_key_missing", "paper_unreadable", "too_many_votes"}  # met by no caller
     by_command = {"certificate_taken", "certificate_unreadable"}  # no caller binds certificates
@@ -129,7 +129,7 @@ def test_every_problem_is_documented_somewhere(described):
 def test_every_event_is_described_and_the_example_is_one(described):
     kinds = {kind for of_case_type in EVENT_TYPES.values() for kind in of_case_type}
     assert described["webhooks"].keys() == kinds
-    feed_response = success(described["paths"][f"{API}/events"]["get"])
+    feed_response = get_success_response(described["paths"][f"{API}/events"]["get"])
     (event,) = feed_response["content"]["application/json"]["example"]["items"]
     shared = described["webhooks"][event["type"]]["$ref"].rpartition("/")[2]
     body = described["components"]["pathItems"][shared]["post"]["requestBody"]["content"]
@@ -152,18 +152,18 @@ def test_no_description_repeats_the_name_or_is_meant_for_maintainers(described):
         assert one.get("description", "").lower().strip(".").removeprefix("the ") != name.replace("_", " "), schema
     internal = re.compile(r"\bhandler\b|workflow histor|suyton/\w|:(meth|class|func):|\bRaises\b|\bNone\b")
     parts = (*described["components"]["schemas"].values(), *(one for *_, one in list_fields(described)))
-    texts = (one.get("description", "") for one in (*parts, *dict(operations(described)).values()))
+    texts = (one.get("description", "") for one in (*parts, *dict(list_operations(described)).values()))
     assert [text for text in texts if internal.search(text)] == []
 
 
 def test_every_table_of_descriptions_is_named_after_a_schema_or_a_class(described):
-    classes = {name for one in sources(*PRODUCT) for name in re.findall(r"^ *class (\w+)[(:]", one.text, re.M)}
+    classes = {name for one in list_sources(*PRODUCT) for name in re.findall(r"^ *class (\w+)[(:]", one.text, re.M)}
     titles = {one.get("title", name) for name, one in described["components"]["schemas"].items()}
     assert load_description_tables().keys() - classes - titles == {"any", "path", "query", "header", "form"}
 
 
 def test_error_responses_stand_once(described):
-    for name, operation in operations(described):
+    for name, operation in list_operations(described):
         assert "problem+json" not in str(operation["responses"]), name
 
 

@@ -13,17 +13,17 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from tests.api.callers import API, FLAG, ApiClient, Json, make_unique_key, sign_in_client
 from tests.factories.databases import LOG_KEYS, QUICK_HASHER
-from tests.fixtures.service import NO_SERVER, Service, application
+from tests.fixtures.service import NO_SERVER, Service, build_application
 from tests.support.openapi import list_problem_codes
 from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
 
 KEY = "Idempotency-Key"
-LACKS = {"request_invalid", "idempotency_key_missing", "reason_missing", "text_missing"}
+MISSING_INPUT_CODES = {"request_invalid", "idempotency_key_missing", "reason_missing", "text_missing"}
 """How an operation says that it was sent too little."""
-FOR_EVER = f"{API}/events/stream"
-NOT_THERE = {
+EVENT_STREAM = f"{API}/events/stream"
+WITHOUT_SEED_DATA = {
     "/certificates/{fingerprint}/test-page",
     "/decisions/{decision_id}/drawn/{kind}",
     "/exemplars/{exemplar_id}",
@@ -41,7 +41,7 @@ NOT_THERE = {
     "/subscriptions/{subscription_id}/unsent",
 }
 """What the played year has none of; of drawn papers, the first kind is that of a draft."""
-IN_TEMPORAL = {f"/{noun}s/{{{noun}_id}}/workflow" for noun in ("nomination", "round", "sitting", "decision")}
+NEED_TEMPORAL = {f"/{noun}s/{{{noun}_id}}/workflow" for noun in ("nomination", "round", "sitting", "decision")}
 """What needs the engine."""
 
 
@@ -51,7 +51,7 @@ class Operation:
 
     method: str
     path: str
-    told: Json
+    spec: Json
     document: Json
     ids: Json
 
@@ -66,13 +66,13 @@ class Operation:
     @property
     def required_parameters(self) -> set[str]:
         """The headers and query parameters that are described as required."""
-        parameters = self.told.get("parameters", ())
+        parameters = self.spec.get("parameters", ())
         return {one["name"] for one in parameters if one["required"] and one["in"] != "path"}
 
     @property
     def body(self) -> Json:
         """The schema of what is sent; of several the first."""
-        content = self.told.get("requestBody", {}).get("content", {})
+        content = self.spec.get("requestBody", {}).get("content", {})
         schema: Json = content.get("application/json", {}).get("schema", {})
         return self.schema(schema.get("oneOf", [schema])[0])
 
@@ -89,33 +89,33 @@ class Operation:
     def example_url(self) -> str:
         """The URL with an existing case's ids if there are any, and the first of each choice."""
         path = self.path
-        for one in self.told.get("parameters", ()):
+        for one in self.spec.get("parameters", ()):
             chosen = self.schema(one["schema"]).get("enum", ["none"])[0]
             path = path.replace(f"{{{one['name']}}}", str(self.ids.get(one["name"], chosen)))
         return path
 
-    async def answer(self, caller: ApiClient, body: Json, *, without: str = "") -> httpx.Response:
+    async def call(self, caller: ApiClient, body: Json, *, without: str = "") -> httpx.Response:
         """What it says to ``body`` and to whatever is required besides, but for one thing."""
         sent = {name: self.ids.get(name, make_unique_key()) for name in self.required_parameters - {without}}
         headers = {KEY: sent.pop(KEY)} if KEY in sent else {}
         content: Json = {"json": body} if self.body else {}
-        if "multipart/form-data" in self.told.get("requestBody", {}).get("content", {}) and not body:
+        if "multipart/form-data" in self.spec.get("requestBody", {}).get("content", {}) and not body:
             content = {"files": {"file": ("a.pdf", build_plain_pdf())}}
         return await caller.client.request(
             self.method, self.example_url(), params=sent, headers=caller.headers | headers, **content
         )
 
-    def check(self, answer: httpx.Response) -> None:
+    def assert_as_described(self, answer: httpx.Response) -> None:
         """Assert that the status, and the problem or the content, are as described."""
         kind = answer.headers.get("content-type", "").partition(";")[0]
         if kind == "application/problem+json":
             problem = answer.json()["code"]
-            assert problem in list_problem_codes(self.document, self.told, answer.status_code), (
+            assert problem in list_problem_codes(self.document, self.spec, answer.status_code), (
                 f"{self.name}: {problem}"
             )
             content = {kind: {"schema": {"$ref": "#/components/schemas/Problem"}}}
         else:
-            described = self.told["responses"].get(str(answer.status_code))
+            described = self.spec["responses"].get(str(answer.status_code))
             assert described, f"{self.name}: {answer.status_code} {answer.text[:200]}"
             content = described.get("content", {})
         if kind.endswith("json") and answer.content:
@@ -139,7 +139,7 @@ async def caller(service_after_story: Service, tmp_path_factory: pytest.TempPath
         source.backup(copy)
     settings = replace(there, database_url=f"sqlite:///{file}")
     with Database.connect(settings.database_url, hasher=QUICK_HASHER, log_keys=LOG_KEYS) as database:
-        app = application(settings, database, await connect(NO_SERVER, lazy=True))
+        app = build_application(settings, database, await connect(NO_SERVER, lazy=True))
         transport = httpx.ASGITransport(app, raise_app_exceptions=False)
         async with httpx.AsyncClient(transport=transport, base_url="http://api.test") as client:
             yield await sign_in_client(client, "so-noi-vu")
@@ -179,7 +179,7 @@ async def operations(caller: ApiClient, service_after_story: Service) -> list[Op
         Operation(method, path, spec, document, ids)
         for path, methods in document["paths"].items()
         for method, spec in methods.items()
-        if path != FOR_EVER
+        if path != EVENT_STREAM
     ]
     return sorted(found, key=lambda one: one.method != "get")
 
@@ -188,12 +188,12 @@ async def test_what_it_calls_required_is_required(caller, operations):
     for one in operations:
         for name in {*one.required_parameters, *one.body.get("required", ())}:
             body = {field: value for field, value in one.example.items() if field != name}
-            answer = await one.answer(caller, body, without=name)
+            answer = await one.call(caller, body, without=name)
             problem = answer.json()
             expected = "idempotency_key_missing" if name == KEY else "request_invalid"
             assert problem["code"] == expected, f"{one.name} without {name}"
             assert name in problem["detail"], f"{one.name} without {name}"
-            one.check(answer)
+            one.assert_as_described(answer)
 
 
 async def test_what_it_calls_optional_is_optional(caller, operations):
@@ -205,21 +205,21 @@ async def test_what_it_calls_optional_is_optional(caller, operations):
             continue
         if one.name.endswith("adoption"):  # the round's scores are adopted, and correcting them needs a reason
             least["reason"] = "Cộng nhầm"
-        answer = await one.answer(caller, least)
+        answer = await one.call(caller, least)
         code = "" if answer.is_success else answer.json()["code"]
-        assert code not in LACKS, f"{one.name}: {answer.text}"
+        assert code not in MISSING_INPUT_CODES, f"{one.name}: {answer.text}"
 
 
 async def test_it_says_what_any_list_and_any_body_may_be_refused_for(caller, operations):
     long = {"Content-Type": "application/json"}
     for one in operations:
-        if "cursor" in {parameter["name"] for parameter in one.told.get("parameters", ())}:
+        if "cursor" in {parameter["name"] for parameter in one.spec.get("parameters", ())}:
             lost = {"cursor": "none"}
-            one.check(await caller.client.get(one.path, params=lost, headers=caller.headers))
-    (session,) = [one for one in operations if one.told["operationId"] == "sign_in-open_session"]
+            one.assert_as_described(await caller.client.get(one.path, params=lost, headers=caller.headers))
+    (session,) = [one for one in operations if one.spec["operationId"] == "sign_in-open_session"]
     sent = await caller.client.post(session.path, content=b" " * 2**21, headers=long)
     assert sent.status_code == 413
-    session.check(sent)
+    session.assert_as_described(sent)
 
 
 async def test_it_answers_as_it_says(caller, operations):
@@ -227,11 +227,11 @@ async def test_it_answers_as_it_says(caller, operations):
     done = set()
     for one in operations:
         for who in (caller, keeper):
-            answer = await one.answer(who, one.example)
-            one.check(answer)
+            answer = await one.call(who, one.example)
+            one.assert_as_described(answer)
             if answer.is_success:
                 done.add(one.name)
                 break
     reading = {one.name for one in operations if one.method == "get"}
-    assert {name.partition(API)[2] for name in reading - done} == NOT_THERE | IN_TEMPORAL
+    assert {name.partition(API)[2] for name in reading - done} == WITHOUT_SEED_DATA | NEED_TEMPORAL
     assert len(done - reading) > 15, "else no receipt was looked at"

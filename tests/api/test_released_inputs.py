@@ -68,7 +68,7 @@ async def test_each_act_keeps_its_input_hash(standing_body, monkeypatch):
         url = re.sub(r"{(\w+)}", lambda name: str(IDS.get(name[1], "ban-dan-toc")), path)
         example = get_body_schema(today, path)["examples"][0]
         body = example | {"reason": "Nhầm."} if "reason" in example else example
-        await standing_body.act(url, body, key="released-key")
+        await standing_body.post_act(url, body, key="released-key")
     assert found == HASHES
 
 

@@ -70,8 +70,8 @@ async def test_the_commonest_requests_cost_no_more_than_they_did(anonymous_clien
     await unit.read("/tasks")
     first_use = await office.get("/me")
     # The first proposal stores the rules that it names.
-    await unit.open_case("/nominations", await unit.sudden_proposal("so-y-te", "Giữ trạm xá"))
-    proposal = await unit.act("/nominations", await unit.sudden_proposal("so-y-te", "Giữ kho thuốc"))
+    await unit.open_case("/nominations", await unit.build_sudden_proposal("so-y-te", "Giữ trạm xá"))
+    proposal = await unit.post_act("/nominations", await unit.build_sudden_proposal("so-y-te", "Giữ kho thuốc"))
     case = f"/nominations/{proposal.json()['chain'].partition(':')[2]}"
     answers = {
         "first use of a token": first_use,
@@ -81,7 +81,7 @@ async def test_the_commonest_requests_cost_no_more_than_they_did(anonymous_clien
         "a case, by its unit": await unit.get(case),
         "a case, by the office": await office.get(case),
         "tasks": await office.get("/tasks"),
-        "act": await office.act(f"{case}/return", {"reason": "Thiếu xác nhận"}),
+        "act": await office.post_act(f"{case}/return", {"reason": "Thiếu xác nhận"}),
     }
     for name, answer in answers.items():
         (statements, trips), (most_statements, most_trips) = cost(answer), MOST[name]

@@ -46,7 +46,7 @@ def add_cases(database: Database, numbers: range) -> None:
     repository = database.cases
     for number in numbers:
         appraised, council, signing = (
-            judged(samples.at_stage(stage, f"so-{number}-{stage.value}"))
+            judged(samples.build_step_to_stage(stage, f"so-{number}-{stage.value}"))
             for stage in (
                 NominationStage.IN_APPRAISAL,
                 NominationStage.AWAITING_COUNCIL,
@@ -55,7 +55,7 @@ def add_cases(database: Database, numbers: range) -> None:
         )
         for one in (appraised, council, signing):
             repository.record_nomination(one)
-        repository.record_sitting(judged(samples.convened((council.state,), f"s-{number}")))
+        repository.record_sitting(judged(samples.build_convene_step((council.state,), f"s-{number}")))
         repository.record_decision(samples.build_draft_step((signing.state,), f"d-{number}"))
 
 

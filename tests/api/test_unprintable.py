@@ -27,7 +27,7 @@ async def test_a_name_that_no_paper_can_show_is_refused_wherever_it_is_entered(s
             (f"Ban Đắk Lắk – Ŏ {number}", None),
         ):
             sent = {field: typed if one == "?" else one for field, one in body.items()}
-            answer = await caller.act(path, sent)
+            answer = await caller.post_act(path, sent)
             if refusal:
                 assert read_problem(answer) == (422, refusal), (path, typed)
             else:
@@ -39,7 +39,7 @@ async def test_a_picture_that_cannot_be_rendered_is_refused(admin, holder):
     async def use(content):
         uploaded = await admin.upload("ky.png", "signature_picture", content)
         body = {"holder": holder, "picture": uploaded.json()}
-        return await admin.act("/provinces/bac-kan/pictures", body)
+        return await admin.post_act("/provinces/bac-kan/pictures", body)
 
     for content, refusal in BAD_PICTURES:
         assert read_problem(await use(content)) == (422, refusal)

@@ -38,7 +38,7 @@ class Source:
 
 
 @cache
-def sources(*tops: str) -> tuple[Source, ...]:
+def list_sources(*tops: str) -> tuple[Source, ...]:
     """All Python files under the given folders (or the files themselves)."""
     found = [
         path for top in tops for path in ([ROOT / top] if top.endswith(".py") else sorted((ROOT / top).rglob("*.py")))

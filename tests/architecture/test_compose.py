@@ -31,7 +31,7 @@ OPERATIONS = (HOME / "docs/operations.md").read_text(encoding="utf-8")
 COMPOSE = (HOME / "docker-compose.yml").read_text(encoding="utf-8")
 
 
-def compose() -> Any:
+def load_compose() -> Any:
     return yaml.safe_load(COMPOSE)
 
 
@@ -46,9 +46,9 @@ def fill(value: str, dot_env: dict[str, str] | None = None) -> str:
     return re.sub(r"\$\{(\w+):?([-?+])([^}]*)\}", substitute, value)
 
 
-def given(service: str) -> dict[str, str]:
+def read_service_settings(service: str) -> dict[str, str]:
     """The settings of a service; a variable without a value stays unset."""
-    environment = compose()["services"][service]["environment"]
+    environment = load_compose()["services"][service]["environment"]
     return {name: fill(value) for name, value in environment.items() if value is not None}
 
 
@@ -59,12 +59,12 @@ def check_against_schema(file: Any) -> None:
 
 
 def test_the_file_follows_the_specification():
-    check_against_schema(compose())
+    check_against_schema(load_compose())
 
 
-@pytest.mark.parametrize("service", sorted(compose()["services"]))
+@pytest.mark.parametrize("service", sorted(load_compose()["services"]))
 def test_a_mistake_in_a_service_is_noticed(service):
-    broken = compose()
+    broken = load_compose()
     broken["services"][service]["restrat"] = "always"
     with pytest.raises(jsonschema.ValidationError):
         check_against_schema(broken)
@@ -72,16 +72,18 @@ def test_a_mistake_in_a_service_is_noticed(service):
 
 def test_the_service_of_the_regulation_is_all_there():
     needed = {"postgres", "temporal", "temporal-ui", "migrate", "worker", "api"}
-    assert needed <= set(compose()["services"])
+    assert needed <= set(load_compose()["services"])
 
 
 @pytest.mark.parametrize("service", ["migrate", "worker", "api"])
 def test_every_setting_given_is_one_and_every_one_is_given(service):
-    assert {name for name in compose()["services"][service]["environment"] if name.startswith("SUYTON_")} == SETTINGS
+    assert {
+        name for name in load_compose()["services"][service]["environment"] if name.startswith("SUYTON_")
+    } == SETTINGS
 
 
 def test_a_setting_is_read_from_dot_env_unless_the_handbook_says_otherwise():
-    environment = compose()["services"]["api"]["environment"]
+    environment = load_compose()["services"]["api"]["environment"]
     fixed = {name for name in SETTINGS if environment[name] is not None and f"${{{name}" not in environment[name]}
     (sentence,) = re.findall(r"Compose fixes .*", OPERATIONS)
     assert fixed == set(re.findall(r"`(SUYTON_\w+)`", sentence))
@@ -89,19 +91,19 @@ def test_a_setting_is_read_from_dot_env_unless_the_handbook_says_otherwise():
 
 
 def test_a_proxy_in_dot_env_is_trusted_besides_the_one_on_the_host():
-    proxies = compose()["services"]["api"]["environment"]["SUYTON_TRUSTED_PROXIES"]
-    (network,) = compose()["networks"]["default"]["ipam"]["config"]
+    proxies = load_compose()["services"]["api"]["environment"]["SUYTON_TRUSTED_PROXIES"]
+    (network,) = load_compose()["networks"]["default"]["ipam"]["config"]
     assert fill(proxies, {"SUYTON_TRUSTED_PROXIES": "10.0.0.7"}) == f"{fill(network['subnet'])},10.0.0.7"
 
 
 @pytest.mark.parametrize("service", ["worker", "api"])
 def test_an_outgoing_proxy_is_read_from_dot_env(service):
-    environment = compose()["services"][service]["environment"]
+    environment = load_compose()["services"][service]["environment"]
     assert [environment.get(name, "absent") for name in ("HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY")] == [None] * 3
 
 
 def test_the_health_check_of_the_api_bypasses_an_outgoing_proxy():
-    *_, script = compose()["services"]["api"]["healthcheck"]["test"]
+    *_, script = load_compose()["services"]["api"]["healthcheck"]["test"]
     with serving_text("ok") as address, closed_address() as proxy:
         command = [sys.executable, "-c", script.replace("127.0.0.1:8080", address)]
         assert subprocess.run(command, env={"HTTP_PROXY": f"http://{proxy}"}).returncode == 0
@@ -109,46 +111,46 @@ def test_the_health_check_of_the_api_bypasses_an_outgoing_proxy():
 
 def test_one_service_builds_the_image_and_none_pulls_it():
     """Parallel builds of one tag fail, and the name in a public registry is not ours."""
-    ours = {name: one for name, one in compose()["services"].items() if one["image"].startswith("suyton:")}
+    ours = {name: one for name, one in load_compose()["services"].items() if one["image"].startswith("suyton:")}
     assert [name for name, one in ours.items() if "build" in one] == ["api"]
     assert {one["pull_policy"] for one in ours.values()} == {"never"}
 
 
 def test_backups_expire_after_thirty_days():
-    command = " ".join(map(fill, compose()["services"]["backup"]["command"]))
+    command = " ".join(map(fill, load_compose()["services"]["backup"]["command"]))
     assert command.endswith("--keep-days 30")
     assert parse(command)
 
 
 def test_the_number_of_workers_and_the_port_are_read_from_dot_env():
-    services = compose()["services"]
+    services = load_compose()["services"]
     assert fill(services["worker"]["deploy"]["replicas"], {"WORKERS": "3"}) == "3"
     assert [fill(one) for one in services["api"]["ports"]] == ["127.0.0.1:8080:8080"]
     assert fill(services["api"]["ports"][0], {"API_ADDRESS": "10.0.0.2:81"}) == "10.0.0.2:81:8080"
 
 
 def test_temporals_page_is_read_only_and_its_cli_is_at_hand():
-    services = compose()["services"]
+    services = load_compose()["services"]
     assert services["temporal-ui"]["environment"]["TEMPORAL_DISABLE_WRITE_ACTIONS"] == "true"
     assert services["temporal-cli"]["entrypoint"] == ["temporal"]
 
 
 def test_neither_worker_nor_api_is_given_the_role_that_owns_the_audit_log():
-    services = compose()["services"].items()
+    services = load_compose()["services"].items()
     owner = "postgresql+psycopg://suyton:"
     owners = {name for name, service in services if owner in str(service.get("environment"))}
     assert owners == {"migrate", "backup"}
 
 
 def test_what_is_given_can_be_read_as_settings():
-    settings = Settings.read(given("api"))
+    settings = Settings.read(read_service_settings("api"))
     assert settings.cookie_secure
     assert settings.trust_dir == Path("/etc/suyton/trust")
     assert settings.province_overlay == ""
 
 
 def test_keys_and_certificates_lie_where_every_process_finds_them():
-    services = compose()["services"]
+    services = load_compose()["services"]
     for name in ("migrate", "worker", "api", "backup"):
         assert "./config:/etc/suyton:ro" in services[name]["volumes"]
     keys = [name for name, one in services.items() if "signing-keys" in str(one.get("volumes"))]
@@ -158,7 +160,7 @@ def test_keys_and_certificates_lie_where_every_process_finds_them():
 def test_no_log_grows_without_end():
     lasting = {
         name: service.get("logging")
-        for name, service in compose()["services"].items()
+        for name, service in load_compose()["services"].items()
         if service.get("restart") == "unless-stopped"
     }
     assert {str(logging) for logging in lasting.values()} == {"{'driver': 'local'}"}, lasting
@@ -166,14 +168,14 @@ def test_no_log_grows_without_end():
 
 async def test_citizens_behind_the_proxy_are_told_apart_and_nobody_else_is_believed():
     """A proxy on the host comes from the gateway of the containers' network."""
-    (network,) = compose()["networks"]["default"]["ipam"]["config"]
+    (network,) = load_compose()["networks"]["default"]["ipam"]["config"]
     gateway = next(ip_network(fill(network["subnet"])).hosts())
     seen = []
 
     async def app(scope: Any, *_: Any) -> None:
         seen.append(scope["client"][0])
 
-    trusted = given("api")["SUYTON_TRUSTED_PROXIES"]
+    trusted = read_service_settings("api")["SUYTON_TRUSTED_PROXIES"]
     behind: Any = ProxyHeadersMiddleware(app, trusted)
     for sender in (str(gateway), "203.0.113.9"):
         for citizen in (b"198.51.100.1", b"198.51.100.2"):
@@ -190,7 +192,7 @@ def test_every_setting_is_explained_beside_it():
 
 def test_the_image_bears_the_version_of_the_package():
     package = tomllib.loads((HOME / "pyproject.toml").read_text("utf-8"))["project"]
-    assert fill(compose()["services"]["api"]["image"]) == f"suyton:{package['version']}"
+    assert fill(load_compose()["services"]["api"]["image"]) == f"suyton:{package['version']}"
 
 
 def test_every_setting_stands_in_the_handbook_and_no_other_does():
@@ -215,7 +217,7 @@ def test_every_stated_default_is_the_settings_own_and_the_handbook_omits_none():
 
 
 def test_temporal_has_its_tables_and_its_namespace_before_a_worker_needs_them():
-    services = compose()["services"]
+    services = load_compose()["services"]
     waits = {name: service.get("depends_on", {}) for name, service in services.items()}
     ended = {"condition": "service_completed_successfully"}
     assert waits["temporal"]["temporal-tables"] == ended
@@ -239,24 +241,24 @@ def test_no_secret_has_a_default():
 
 
 def test_doctor_asks_the_api_in_its_container():
-    doctor, api = Settings.read(given("backup")), Settings.read(given("api"))
+    doctor, api = Settings.read(read_service_settings("backup")), Settings.read(read_service_settings("api"))
     assert (doctor.api_host, doctor.api_port) == ("api", api.api_port)
 
 
 def test_temporal_refuses_an_id_that_its_tables_cannot_hold():
-    limits = yaml.safe_load(compose()["configs"]["temporal-limits.yaml"]["content"])
+    limits = yaml.safe_load(load_compose()["configs"]["temporal-limits.yaml"]["content"])
     assert limits["limit.maxIDLength"] == [{"value": MAX_TEMPORAL_ID_BYTES}]
 
 
 def test_backups_reach_a_folder_of_the_host():
     """In the short syntax, a BACKUP_DIR without `./` would name a volume."""
-    mount = compose()["services"]["backup"]["volumes"][-1]
+    mount = load_compose()["services"]["backup"]["volumes"][-1]
     assert (mount["type"], fill(mount["source"]), mount["target"]) == ("bind", "./backups", "/backups")
 
 
 @pytest.mark.parametrize("service", ["migrate", "temporal-tables"])
 def test_a_wrong_password_ends_the_start(service):
-    assert compose()["services"][service].get("restart", "no") == "no"
+    assert load_compose()["services"][service].get("restart", "no") == "no"
 
 
 def test_each_missing_setting_names_the_script():
@@ -264,7 +266,7 @@ def test_each_missing_setting_names_the_script():
 
 
 def test_the_health_check_of_the_api_allows_for_its_start():
-    assert compose()["services"]["api"]["healthcheck"]["start_period"] == "5m"
+    assert load_compose()["services"]["api"]["healthcheck"]["start_period"] == "5m"
 
 
 def test_the_readme_gives_the_script_a_public_url():
@@ -273,7 +275,7 @@ def test_the_readme_gives_the_script_a_public_url():
 
 @pytest.mark.parametrize(("days", "change"), [(None, "create"), (3, "update"), (30, None), (90, None)])
 def test_the_namespace_keeps_closed_runs_for_at_least_thirty_days(tmp_path, days, change):
-    service = compose()["services"]["temporal-namespace"]
+    service = load_compose()["services"]["temporal-namespace"]
     described = json.dumps({"config": {"workflowExecutionRetentionTtl": f"{(days or 0) * 86400}s"}}, indent=2)
     describe = f"echo '{described}'" if days else "false"
     stand_in = f'temporal() {{ if [ "$3" = describe ]; then {describe}; else echo "$*" >> changes; fi; }}\n'
@@ -283,12 +285,12 @@ def test_the_namespace_keeps_closed_runs_for_at_least_thirty_days(tmp_path, days
     assert changes.read_text() == (f"operator namespace {change} -n awards --retention 720h\n" if change else "")
 
 
-def demonstration() -> Any:
+def load_demo_compose() -> Any:
     return yaml.safe_load((HOME / "docker-compose.demo.yml").read_text("utf-8"))
 
 
 def test_the_demonstration_needs_no_settings_and_is_a_project_apart_from_production():
-    file = demonstration()
+    file = load_demo_compose()
     assert file.pop("name") == "suyton-demo"  # our copy of the schema is older than this key
     jsonschema.Draft201909Validator(SCHEMA).validate(file)
     assert "$" not in str(file)
@@ -296,7 +298,7 @@ def test_the_demonstration_needs_no_settings_and_is_a_project_apart_from_product
 
 @pytest.mark.slow
 def test_the_demonstration_publishes_the_ports_of_its_links_on_the_loopback_address_only(monkeypatch):
-    (service,) = demonstration()["services"].values()
+    (service,) = load_demo_compose()["services"].values()
     monkeypatch.setattr("suyton.cli.serve.run_embedded_service", serve := Mock(return_value=0))
     assert run(service["command"], {}) == 0
     (options,) = serve.call_args.args
@@ -306,8 +308,8 @@ def test_the_demonstration_publishes_the_ports_of_its_links_on_the_loopback_addr
 
 
 def test_only_the_image_of_the_demonstration_has_temporal_and_it_is_the_version_of_production():
-    (service,) = demonstration()["services"].values()
+    (service,) = load_demo_compose()["services"].values()
     *_, demo, default = (HOME / "Dockerfile").read_text("utf-8").split("\nFROM ")
     assert demo.startswith(f"service AS {service['build']['target']}\n")
-    assert f"--from={compose()['services']['temporal-cli']['image']} " in demo
+    assert f"--from={load_compose()['services']['temporal-cli']['image']} " in demo
     assert default == "service\n"

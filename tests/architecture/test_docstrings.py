@@ -6,7 +6,7 @@ from collections import defaultdict
 
 import pytest
 
-from tests.architecture.source import EVERYTHING, MIGRATIONS, PRODUCT, ROOT, sources
+from tests.architecture.source import EVERYTHING, MIGRATIONS, PRODUCT, ROOT, list_sources
 
 pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
@@ -23,7 +23,7 @@ def list_docstrings(source):
 def list_citations():
     return [
         (source.place(docstring), cited)
-        for source in sources(*PRODUCT)
+        for source in list_sources(*PRODUCT)
         if MIGRATIONS not in source.path
         for docstring in list_docstrings(source)
         for cited in re.findall(r"`([\w./-]+)`", docstring.value)
@@ -38,7 +38,7 @@ def list_words_outside_docstrings(source):
 
 
 def test_every_cited_name_stands_in_the_code():
-    words = {word for source in sources(*PRODUCT) for word in list_words_outside_docstrings(source)}
+    words = {word for source in list_sources(*PRODUCT) for word in list_words_outside_docstrings(source)}
     words |= {
         word for file in (ROOT / "suyton").rglob("*.toml") for word in re.findall(r"\w+", file.read_text("utf-8"))
     }
@@ -48,7 +48,7 @@ def test_every_cited_name_stands_in_the_code():
 
 def test_every_cited_member_belongs_to_its_class():
     members = defaultdict(set)
-    for node in (node for source in sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.ClassDef)):
+    for node in (node for source in list_sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.ClassDef)):
         for one in node.body:
             targets = getattr(one, "targets", [getattr(one, "target", one)])
             members[node.name] |= {getattr(target, "name", getattr(target, "id", "")) for target in targets}
@@ -57,6 +57,8 @@ def test_every_cited_member_belongs_to_its_class():
 
 
 def test_every_cited_file_exists():
-    paths = [f"/{one.path}" for one in sources(*EVERYTHING)] + [one.as_posix() for one in (ROOT / "docs").rglob("*")]
+    paths = [f"/{one.path}" for one in list_sources(*EVERYTHING)] + [
+        one.as_posix() for one in (ROOT / "docs").rglob("*")
+    ]
     cited = [one for one in list_citations() if one[1].endswith((".py", ".md"))]
     assert [(place, name) for place, name in cited if not any(path.endswith(f"/{name}") for path in paths)] == []

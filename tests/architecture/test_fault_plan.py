@@ -12,7 +12,7 @@ import pytest
 
 from suyton.domain.audit import GENESIS_HASH, Entry, compute_entry_hash, with_personal_data_hash
 from suyton.domain.documents import DocumentReference
-from tests.architecture.source import PRODUCT, sources
+from tests.architecture.source import PRODUCT, list_sources
 from tests.faults.checker import QUESTIONS, Evidence, Row, examine
 from tests.faults.plan import KINDS, plan
 
@@ -34,7 +34,7 @@ def test_within_an_hour_everything_goes_wrong_never_twice_at_once_and_is_well_at
 
 
 def test_the_examiner_shares_no_code_with_the_service():
-    [checker] = sources("tests/faults/checker.py")
+    [checker] = list_sources("tests/faults/checker.py")
     imported = {
         str(name).partition(".")[0]
         for node in checker.walk()

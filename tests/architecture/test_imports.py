@@ -11,7 +11,7 @@ import grimp
 import pytest
 from importlinter.cli import lint_imports
 
-from tests.architecture.source import PRODUCT, ROOT, sources
+from tests.architecture.source import PRODUCT, ROOT, list_sources
 
 pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
@@ -38,7 +38,7 @@ def test_what_product_and_benchmarks_import_is_declared_as_a_dependency():
     allowed.add("rattler")  # of the extra `serve`, and imported only to download Temporal
     assert not {
         name.partition(".")[0]: source.place(node)
-        for source in sources(*PRODUCT, "bench", "tests/factories")
+        for source in list_sources(*PRODUCT, "bench", "tests/factories")
         for node in source.walk()
         if isinstance(node, ast.Import | ast.ImportFrom)
         for name in (getattr(node, "module", "") or one.name for one in node.names)
@@ -61,7 +61,7 @@ def test_the_opentelemetry_packages_are_pinned_to_the_matching_set_in_the_lock()
 
 def test_every_folder_of_python_is_a_package():
     """A folder without ``__init__.py`` is neither checked by the contracts nor shipped whole."""
-    folders = {Path(source.path).parent for source in sources(*PRODUCT, "tests")} - {Path()}
+    folders = {Path(source.path).parent for source in list_sources(*PRODUCT, "tests")} - {Path()}
     missing = [
         folder.as_posix()
         for folder in sorted(folders)
@@ -71,7 +71,7 @@ def test_every_folder_of_python_is_a_package():
 
 
 def test_only_the_tests_of_the_benchmarks_import_them():
-    importing = [one.path for one in sources("tests") if re.search(r"^\s*(from|import) bench\b", one.text, re.M)]
+    importing = [one.path for one in list_sources("tests") if re.search(r"^\s*(from|import) bench\b", one.text, re.M)]
     assert [path for path in importing if not path.startswith("tests/bench/")] == []
 
 
@@ -88,7 +88,7 @@ def test_no_module_imports_a_test_file():
     """Shared fixtures belong in a ``conftest.py``, shared functions and constants in a module of their own."""
     assert not [
         source.place(node)
-        for source in sources("tests")
+        for source in list_sources("tests")
         if re.search(r"(?<!def )\btest_", source.text)  # parsing all tests would take seconds
         for node in source.walk()
         if isinstance(node, ast.Import | ast.ImportFrom) and re.search(r"\btest_", ast.unparse(node))

@@ -7,7 +7,7 @@ from pathlib import PurePosixPath
 
 import pytest
 
-from tests.architecture.source import EVERYTHING, MIGRATIONS, PRODUCT, Source, sources
+from tests.architecture.source import EVERYTHING, MIGRATIONS, PRODUCT, Source, list_sources
 
 pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
@@ -18,7 +18,7 @@ EMPTY_ENDINGS = ("Helper", "Helpers", "Manager", "Util", "Utils")
 def test_no_file_or_folder_is_named_after_nothing():
     named = {
         source.path
-        for source in sources(*EVERYTHING)
+        for source in list_sources(*EVERYTHING)
         if EMPTY_NAMES & {part.removesuffix(".py") for part in PurePosixPath(source.path).parts}
     }
     assert not named
@@ -27,7 +27,7 @@ def test_no_file_or_folder_is_named_after_nothing():
 def test_no_class_is_a_manager_or_a_helper():
     named = [
         f"{source.place(node)} {node.name}"
-        for source in sources(*PRODUCT)
+        for source in list_sources(*PRODUCT)
         for node in source.walk()
         if isinstance(node, ast.ClassDef) and node.name.endswith(EMPTY_ENDINGS)
     ]
@@ -44,7 +44,7 @@ def parameters(source: Source) -> Iterator[ast.arg]:
 def test_a_handlers_parameter_is_named_for_what_it_is(name):
     named = [
         source.place(argument)
-        for source in sources("workflows", "activities", "api", "suyton/domain")
+        for source in list_sources("workflows", "activities", "api", "suyton/domain")
         for argument in parameters(source)
         if argument.arg == name
     ]
@@ -55,7 +55,7 @@ def test_tests_are_sentences():
     """Three words at least: what is tested, and what is expected of it."""
     short = [
         f"{source.place(node)} {node.name}"
-        for source in sources("tests")
+        for source in list_sources("tests")
         for node in source.walk()
         if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
         and node.name.startswith("test_")
@@ -69,7 +69,7 @@ def test_no_test_is_skipped_or_expected_to_fail():
     marks = {"skip", "skipif", "xfail", "importorskip"}
     found = [
         source.place(node)
-        for source in sources("tests")
+        for source in list_sources("tests")
         for node in source.walk()
         if isinstance(node, ast.Attribute) and node.attr in marks
     ]
@@ -77,5 +77,5 @@ def test_no_test_is_skipped_or_expected_to_fail():
 
 
 def test_no_folder_has_more_than_thirty_modules():
-    counts = Counter(PurePosixPath(one.path).parent for one in sources(*EVERYTHING) if MIGRATIONS not in one.path)
+    counts = Counter(PurePosixPath(one.path).parent for one in list_sources(*EVERYTHING) if MIGRATIONS not in one.path)
     assert {folder: count for folder, count in counts.items() if count > 30} == {}

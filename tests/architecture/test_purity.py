@@ -4,7 +4,7 @@ import ast
 
 import pytest
 
-from tests.architecture.source import PRODUCT, Source, sources
+from tests.architecture.source import PRODUCT, Source, list_sources
 
 pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
@@ -40,7 +40,7 @@ IMPURE_CALLS = {
 }
 
 
-def modules_imported(source: Source) -> set[str]:
+def list_imported_modules(source: Source) -> set[str]:
     found: set[str] = set()
     for node in source.walk():
         if isinstance(node, ast.Import):
@@ -50,7 +50,7 @@ def modules_imported(source: Source) -> set[str]:
     return found
 
 
-def called(node: ast.AST) -> str:
+def get_called_name(node: ast.AST) -> str:
     """The dotted name of what a call calls, as written; empty for anything else."""
     return ast.unparse(node.func) if isinstance(node, ast.Call) else ""
 
@@ -60,10 +60,10 @@ def test_decisions_use_no_clock_no_dice_and_no_disk(place):
     """A workflow is replayed and must decide the same again; the domain is given its time."""
     found = {
         source.path: impure
-        for source in sources(place)
+        for source in list_sources(place)
         if (
-            impure := {name for name in modules_imported(source) if name in IMPURE_MODULES}
-            | {called(node) for node in source.walk() if called(node) in IMPURE_CALLS}
+            impure := {name for name in list_imported_modules(source) if name in IMPURE_MODULES}
+            | {get_called_name(node) for node in source.walk() if get_called_name(node) in IMPURE_CALLS}
         )
     }
     assert not found
@@ -73,11 +73,11 @@ def iterates_over_a_set(node: ast.AST) -> bool:
     """A loop over a set display or call: its order differs between two runs of the program."""
     if not isinstance(node, ast.For | ast.comprehension):
         return False
-    return isinstance(node.iter, ast.Set | ast.SetComp) or called(node.iter) in {"set", "frozenset"}
+    return isinstance(node.iter, ast.Set | ast.SetComp) or get_called_name(node.iter) in {"set", "frozenset"}
 
 
 def test_no_workflow_loops_over_a_set():
-    found = [source.path for source in sources("workflows") for node in source.walk() if iterates_over_a_set(node)]
+    found = [source.path for source in list_sources("workflows") for node in source.walk() if iterates_over_a_set(node)]
     assert not found
 
 
@@ -85,7 +85,7 @@ CHANGING = {"add", "append", "clear", "discard", "extend", "insert", "pop", "pop
 CHANGING |= {"setdefault", "sort", "update"}
 
 
-def changed(node: ast.AST) -> set[str]:
+def list_mutated_names(node: ast.AST) -> set[str]:
     """List the names that the code mutates in place or rebinds in its module."""
     if isinstance(node, ast.Global):
         return set(node.names)
@@ -96,7 +96,7 @@ def changed(node: ast.AST) -> set[str]:
     return set()
 
 
-def held_by(source: Source) -> set[str]:
+def list_module_variables(source: Source) -> set[str]:
     """List the module's own variables, other than functions, classes and imports."""
     targets = (
         target
@@ -112,14 +112,14 @@ def test_no_case_leaves_anything_behind_for_the_next(place):
     """All workflows of a worker share its modules: what one changed there, another would read."""
     found = [
         f"{source.place(inner)}: {name}"
-        for source in sources(place)
+        for source in list_sources(place)
         for function in source.walk()
         if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef)
         # It runs while a module is imported, when there are no cases yet.
         and function.name != "__init_subclass__"
         for inner in ast.walk(function)
         if isinstance(inner, ast.stmt | ast.expr)
-        for name in changed(inner) & held_by(source)
+        for name in list_mutated_names(inner) & list_module_variables(source)
     ]
     assert not found
 
@@ -127,7 +127,7 @@ def test_no_case_leaves_anything_behind_for_the_next(place):
 def test_the_domain_holds_no_floating_number():
     found = [
         source.place(node)
-        for source in sources("suyton/domain")
+        for source in list_sources("suyton/domain")
         for node in source.walk()
         if isinstance(node, ast.Constant) and isinstance(node.value, float)
     ]
@@ -141,11 +141,11 @@ def test_no_rule_is_written_in_code():
     """Thresholds, quotas and limits come from rule packs; only their loader builds them."""
     found = [
         source.place(node)
-        for source in sources(*PRODUCT)
+        for source in list_sources(*PRODUCT)
         if not source.path.startswith("suyton/adapters/rules/")
         for node in source.walk()
         if isinstance(node, ast.Call)
-        and called(node) in RULES_OF_THE_PACKS
+        and get_called_name(node) in RULES_OF_THE_PACKS
         and any(
             isinstance(argument, ast.Constant) and isinstance(argument.value, int)
             for argument in (*node.args, *(keyword.value for keyword in node.keywords))
@@ -156,5 +156,5 @@ def test_no_rule_is_written_in_code():
 
 def test_only_the_rules_know_the_package_of_holidays():
     """A case counts by the days that its rulebook carries, never by a package that may change."""
-    users = {source.path for source in sources(*PRODUCT) if "holidays" in modules_imported(source)}
+    users = {source.path for source in list_sources(*PRODUCT) if "holidays" in list_imported_modules(source)}
     assert users == {"suyton/adapters/rules/working_calendar.py"}

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.errors import ALL_ERRORS, DomainError
 from suyton.wording import Wording
-from tests.architecture.source import PRODUCT, Source, sources
+from tests.architecture.source import PRODUCT, Source, list_sources
 
 pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
@@ -23,7 +23,7 @@ def facts_needed(kind: type[DomainError]) -> set[str]:
 def test_no_refusal_is_declared_outside_the_table():
     elsewhere = [
         f"{source.place(node)} {node.name}"
-        for source in sources(*PRODUCT)
+        for source in list_sources(*PRODUCT)
         if source.path != TABLE
         for node in source.walk()
         if isinstance(node, ast.ClassDef)
@@ -32,7 +32,7 @@ def test_no_refusal_is_declared_outside_the_table():
     assert not elsewhere
 
 
-def refusals(source: Source) -> list[tuple[ast.Call, type[DomainError]]]:
+def list_refusals(source: Source) -> list[tuple[ast.Call, type[DomainError]]]:
     """Every place that builds a refusal, with its kind."""
     return [
         (node, BY_NAME[name])
@@ -44,8 +44,8 @@ def refusals(source: Source) -> list[tuple[ast.Call, type[DomainError]]]:
 def test_every_refusal_is_given_the_facts_of_its_sentence():
     lacking = {
         f"{source.place(call)} {kind.__name__}": missing
-        for source in sources(*PRODUCT)
-        for call, kind in refusals(source)
+        for source in list_sources(*PRODUCT)
+        for call, kind in list_refusals(source)
         # A mapping handed on whole (a failure turned back) is not ours to check here.
         if all(keyword.arg for keyword in call.keywords)
         and (missing := facts_needed(kind) - {keyword.arg or "" for keyword in call.keywords})
@@ -57,7 +57,7 @@ def test_what_is_not_found_is_called_by_a_name():
     """``require_found`` and ``check_visible`` take it second, the refusal itself as ``noun``."""
     called = {
         str(noun.value)
-        for source in sources(*PRODUCT)
+        for source in list_sources(*PRODUCT)
         for call in source.walk()
         if isinstance(call, ast.Call)
         for noun in (*call.args[1:2], *(one.value for one in call.keywords if one.arg == "noun"))
@@ -69,5 +69,5 @@ def test_what_is_not_found_is_called_by_a_name():
 
 
 def test_every_refusal_in_the_table_is_given_somewhere():
-    used = {kind for source in sources(*PRODUCT) for _, kind in refusals(source)}
+    used = {kind for source in list_sources(*PRODUCT) for _, kind in list_refusals(source)}
     assert set(ALL_ERRORS.values()) - used == set()

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.architecture.source import PRODUCT, Source, sources
+from tests.architecture.source import PRODUCT, Source, list_sources
 
 pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
 HEADING = re.compile(r"^\s*# The released names?\.$", re.M)
-WITH_ALIASES = [source for source in sources(*PRODUCT) if HEADING.search(source.text)]
+WITH_ALIASES = [source for source in list_sources(*PRODUCT) if HEADING.search(source.text)]
 OWNER_VARIABLES = {"SqlCaseRepository": "cases"}
 """The usual variable for an instance, where that is not the class's name in lower case."""
 HOMONYMS = {
@@ -48,7 +48,7 @@ def test_the_product_uses_no_released_name_of_a_class_or_function():
     released = {get_defined_name(one) for source in WITH_ALIASES for owner, one in list_aliases(source) if not owner}
     assert {"BodyAct", "RegisterActivities", "acts_of"} <= released
     used = []
-    for source in sources(*PRODUCT):
+    for source in list_sources(*PRODUCT):
         for node in source.walk():
             match node:
                 case ast.ImportFrom(module=module, names=names):
@@ -65,14 +65,16 @@ def test_the_product_uses_no_released_name_of_a_member():
     aliases = {one: owner.name for source in WITH_ALIASES for owner, one in list_aliases(source) if owner}
     released = {get_defined_name(one) for one in aliases}
     assert {"call_off_box", "register", "with_content_sum"} <= released
-    classes = (node for source in sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.ClassDef))
+    classes = (node for source in list_sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.ClassDef))
     current = {get_defined_name(one) for cls in classes for one in cls.body if one not in aliases} | LIBRARY_METHODS
-    attributes = (node for source in sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.Attribute))
+    attributes = (
+        node for source in list_sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.Attribute)
+    )
     current |= {one.attr for one in attributes if isinstance(one.ctx, ast.Store) and ast.unparse(one.value) == "self"}
     on_owner = {(OWNER_VARIABLES.get(owner, owner.lower()), get_defined_name(one)) for one, owner in aliases.items()}
     used = [
         f"{source.place(node)} {ast.unparse(node)}"
-        for source in sources(*PRODUCT)
+        for source in list_sources(*PRODUCT)
         for node in source.walk()
         if isinstance(node, ast.Attribute) and node.attr in released
         if node.attr not in current

@@ -5,7 +5,7 @@ import ast
 import pytest
 
 from api.pages.base.reviews import require_review_confirmed
-from tests.architecture.source import sources
+from tests.architecture.source import list_sources
 
 pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
@@ -23,7 +23,7 @@ def calls(source, name):
 def test_a_review_is_shown_only_where_its_hash_is_compared():
     showing = {
         source.path
-        for source in sources("api")
+        for source in list_sources("api")
         if any(call.args or call.keywords for call in calls(source, "ConfirmationNeeded"))
     }
     assert showing == COMPARING
@@ -32,7 +32,7 @@ def test_a_review_is_shown_only_where_its_hash_is_compared():
 def test_no_page_skips_the_comparison_on_confirmation():
     skipping = [
         source.place(node)
-        for source in sources("api")
+        for source in list_sources("api")
         for node in source.walk()
         if isinstance(node, ast.If)
         and "review" in ast.unparse(node.test)

@@ -4,7 +4,7 @@ import ast
 
 import pytest
 
-from tests.architecture.source import sources
+from tests.architecture.source import list_sources
 
 pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
@@ -17,7 +17,7 @@ UNFILTERED_FOR = {
 def test_no_page_or_route_reads_a_decision_without_a_visibility():
     calls = [
         (source, node)
-        for source in sources("api/pages", "api/routes", "api/features")
+        for source in list_sources("api/pages", "api/routes", "api/features")
         for node in source.walk()
         if isinstance(node, ast.Call) and ast.unparse(node.func).endswith((".get_decision", ".list_decision_changes"))
     ]

@@ -16,10 +16,10 @@ from suyton.__main__ import run
 from suyton.adapters.ballot_encryption.count_file import CountFileFault, parse_count_text, serialize_published_count
 from suyton.domain.ballot.published import PublishedCount, verify_published_count
 from suyton.wording import LANGUAGES
-from tests.support.counts import fake_paper_hash, published, with_votes
+from tests.support.counts import build_published_count_from_letters, fake_paper_hash, with_votes
 from tests.support.servers.processes import build_suyton_command
 
-COUNT = published()
+COUNT = build_published_count_from_letters()
 
 
 def _file(folder: Path, content: bytes) -> str:

@@ -33,7 +33,7 @@ def home(tmp_path, sqlite_template):
     (home := tmp_path / "var").mkdir()
     shutil.copyfile(sqlite_template, home / "suyton.db")
     with connect(home) as database:
-        database.cases.record_round(samples.opened_round(2023))
+        database.cases.record_round(samples.build_open_round_step(2023))
     return home
 
 

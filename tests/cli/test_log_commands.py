@@ -47,7 +47,7 @@ def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(tmp_path, sqlite_te
     url = f"sqlite:///{tmp_path}/suyton.db"
     with Database.connect(url, log_keys=LogKeys(LOG_KEYS.own)) as database:
         for year in (2023, 2024):
-            database.cases.record_round(samples.opened_round(year))
+            database.cases.record_round(samples.build_open_round_step(year))
         kept.write_text(str(database.transparency_log.sign_checkpoint_if_log_grew()), "utf-8")
         assert run([*asked, str(kept)]) == 0
         tamper_with_database(database, EDITED)
@@ -67,7 +67,7 @@ def test_a_paper_without_its_own_proof_proves_nothing(tmp_path, capsys):
     assert run(asked) == 1
     foreign = "c2sp.org/tlog-proof@v1\nindex 0\n\nx\n1\n\n— x x\n"
     file.write_bytes(
-        desk.signed_by(SEAL_HOLDER, FIELDS.fill_number_and_date(desk.signed, NUMBER_GIVEN, DATE_LINE, foreign))
+        desk.sign_as(SEAL_HOLDER, FIELDS.fill_number_and_date(desk.signed, NUMBER_GIVEN, DATE_LINE, foreign))
     )
     assert run(asked) == 1
     assert "is not valid" in capsys.readouterr().out

@@ -26,7 +26,7 @@ def home(tmp_path: Path, sqlite_template: Path, monkeypatch: pytest.MonkeyPatch)
 
 def open_round(home: Path, year: int) -> None:
     with Database.connect(f"sqlite:///{home}/suyton.db") as database:
-        database.cases.record_round(samples.opened_round(year))
+        database.cases.record_round(samples.build_open_round_step(year))
 
 
 def test_a_whole_book_is_told_with_what_it_comes_to(home, capsys):

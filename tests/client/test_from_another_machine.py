@@ -36,7 +36,7 @@ def papers(tmp_path: Path) -> Path:
     return folder
 
 
-def token(url: str, login: str) -> str:
+def fetch_token(url: str, login: str) -> str:
     credentials = {"login": login, "password": PASSWORD, "name": "test", "days": 1}
     with ServiceConnection(url) as line:
         return str(line.send("POST", "/tokens", json=credentials)["token"])
@@ -63,7 +63,7 @@ def workstation(service: Service, monkeypatch: pytest.MonkeyPatch, tmp_path: Pat
     return Workstation(service.base_url, monkeypatch, tmp_path)
 
 
-def proposal(folder: Path, **more: str) -> Path:
+def write_proposal_file(folder: Path, **more: str) -> Path:
     file = folder.parent / "proposal.toml"
     fields = {"unit_id": "so-y-te", "award_id": MERIT, "kind": "sudden", "achievement": "Dập dịch"}
     lines = [f'{name} = "{value}"' for name, value in (fields | more).items()]
@@ -77,7 +77,7 @@ async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
 ):
     await workstation.sign_in("so-y-te")
     assert workstation.file.stat().st_mode & 0o777 == 0o600
-    file = proposal(papers)
+    file = write_proposal_file(papers)
     for _ in range(2):  # sent again it is the same proposal
         assert await workstation.run("submit", file) == 0
     capsys.readouterr()
@@ -94,7 +94,7 @@ async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
     assert "Đang chờ Sở Nội vụ: " in output
     assert await workstation.run("history", case, "--json") == 0
     assert [one["entry"]["tag"] for one in json.loads(capsys.readouterr().out)] == ["unit:nomination:proposed"]
-    await (await sign_in_client(anonymous_client, "so-noi-vu")).do(
+    await (await sign_in_client(anonymous_client, "so-noi-vu")).post_act_ok(
         f"/nominations/{case}/return", {"reason": "Thiếu dấu"}
     )
     assert await workstation.run("history", case) == 0
@@ -107,14 +107,14 @@ async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
 )
 async def test_what_is_wrong_with_a_file_is_reported_in_a_sentence(workstation, papers, capsys, changed, status, said):
     await workstation.sign_in("so-y-te")
-    assert await workstation.run("submit", proposal(papers, **changed)) == status
+    assert await workstation.run("submit", write_proposal_file(papers, **changed)) == status
     output = capsys.readouterr()
     assert said in output.out + output.err
 
 
 async def test_a_missing_paper_is_named_before_anything_is_sent(workstation, papers, capsys):
     await workstation.sign_in("so-y-te")
-    file = proposal(papers)
+    file = write_proposal_file(papers)
     (papers / "achievement_report.pdf").unlink()
     assert await workstation.run("submit", file) == 2
     assert "achievement_report.pdf" in capsys.readouterr().err
@@ -131,7 +131,7 @@ async def test_without_a_token_or_with_one_that_others_can_read_nothing_is_sent(
 
 async def test_an_api_client_signs_in_by_the_link_to_its_account(workstation, service, capsys):
     def admitted() -> str:
-        with Suyton(service.base_url, token(service.base_url, "quan-tri")) as admin:
+        with Suyton(service.base_url, fetch_token(service.base_url, "quan-tri")) as admin:
             office = {"office": "unit_officer/so-y-te", "begins_on": datetime.now(HANOI).date()}
             admin.people.admit_person(login="phan-mem-y-te", name="Phần mềm", **office)
             url = str(admin.people.link("phan-mem-y-te")["address"])
@@ -150,7 +150,7 @@ async def test_an_unreachable_service_is_reported_with_its_url(workstation, caps
 
 def drafted(url: str, papers: Path) -> str:
     """Create a decision that awaits its signer."""
-    with Suyton(url, token(url, "so-y-te")) as unit, Suyton(url, token(url, "so-noi-vu")) as office:
+    with Suyton(url, fetch_token(url, "so-y-te")) as unit, Suyton(url, fetch_token(url, "so-noi-vu")) as office:
         dossier = [unit.documents.store(file=papers / f"{kind}.pdf", kind=kind) for kind in KINDS]
         deed = {"kind": "sudden", "achievement": "Chống hạn", "year": YEAR, "dossier": dossier}
         proposed = unit.nominations.propose(unit_id="so-y-te", award_id=MERIT, **deed)

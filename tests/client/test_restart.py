@@ -16,7 +16,7 @@ from suyton.cli.api_server import ProductionServer
 from suyton.client import Suyton
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, application, build_test_settings
+from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 
 pytestmark = pytest.mark.slow
 
@@ -40,7 +40,7 @@ async def test_a_program_reads_and_acts_across_restarts(sqlite_database, tmp_pat
     async with AsyncExitStack() as server:
 
         async def start(port: int = 0) -> int:
-            app = application(build_test_settings(tmp_path), sqlite_database, temporal)
+            app = build_application(build_test_settings(tmp_path), sqlite_database, temporal)
             return await server.enter_async_context(serve_api(app, port))
 
         def start_while_the_client_waits(_: float) -> None:

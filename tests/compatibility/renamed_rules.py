@@ -5,7 +5,7 @@ from tests.adapters.rules.own_awards import load_file
 COMMUNE, OLD_NAME, NEW_NAME = "exemplary_commune", "leads_provincial_movement", "notable_in_provincial_movement"
 
 
-def override(tmp_path, name, fact):
+def load_override(tmp_path, name, fact):
     return load_file(
         tmp_path,
         f"""

@@ -17,7 +17,7 @@ from suyton.adapters.temporal.connection import connect
 from suyton.version import VERSION
 from tests.api.callers import API
 from tests.compatibility.released_code import RELEASES, SNAPSHOTS
-from tests.fixtures.service import NO_SERVER, application, build_test_settings
+from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 
 pytestmark = pytest.mark.slow
 
@@ -28,7 +28,7 @@ RELEASED = [SNAPSHOTS / version / "openapi.json.xz" for version in RELEASES]
 async def test_what_it_sends_is_taken_and_what_it_reads_is_there(tmp_path):
     settings = build_test_settings(tmp_path)
     with Database.connect(settings.database_url) as database:
-        app = application(settings, database, await connect(NO_SERVER, lazy=True))
+        app = build_application(settings, database, await connect(NO_SERVER, lazy=True))
         async with httpx.AsyncClient(transport=httpx.ASGITransport(app)) as client:
             today = (await client.get(f"http://api.test{API}/openapi.json")).json()
     assert today["info"]["version"] == VERSION

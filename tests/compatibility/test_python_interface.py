@@ -21,7 +21,7 @@ from suyton.client import Suyton
 from suyton.compatibility import MOVED_MODULES
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.nomination.requests import Withdraw
-from tests.architecture.source import EVERYTHING, sources
+from tests.architecture.source import EVERYTHING, list_sources
 from tests.compatibility.python_interface import describe_parameters
 from tests.compatibility.released_code import RELEASES, SNAPSHOTS
 
@@ -109,7 +109,7 @@ def test_a_former_path_works_as_the_first_import_of_a_program():
 def test_our_own_code_imports_no_former_path():
     former = re.compile(rf"^\s*(?:from|import) (?:{'|'.join(map(re.escape, MOVED_MODULES))})\b", re.M)
     runs_on_the_release = "tests/compatibility/released_users.py"
-    assert [source.path for source in sources(*EVERYTHING) if former.search(source.text)] == [runs_on_the_release]
+    assert [source.path for source in list_sources(*EVERYTHING) if former.search(source.text)] == [runs_on_the_release]
 
 
 def test_the_released_methods_of_a_request_still_work():

@@ -29,8 +29,8 @@ from suyton.ports import (
 from suyton.ports.compatibility import with_current_names
 from tests.api.callers import sign_in_client
 from tests.domain.cases import build_decision
-from tests.fixtures.service import NO_SERVER, application, build_test_settings, demonstration
-from tests.support.papers.plain_papers import SECRET, PlainChecker, PlainSigner, certificate_of
+from tests.fixtures.service import NO_SERVER, build_application, build_test_settings, set_up_demonstration
+from tests.support.papers.plain_papers import SECRET, PlainChecker, PlainSigner, build_certificate_for
 from tests.support.people import STANDING_OFFICER
 
 SIGNER = "pho-chu-tich"
@@ -62,7 +62,7 @@ RENAMED = {
 }
 
 
-def implement(*bases, **methods):
+def build_adapter(*bases, **methods):
     """Build a program's own adapter, which has only these methods."""
     return type("Own", bases, {name: staticmethod(one) for name, one in methods.items()})()
 
@@ -105,7 +105,7 @@ def test_our_signer_takes_the_signature_spec_by_either_keyword(keyword):
     def unlock_key(holder, _secret):
         raise KeyMissing(holder=holder)
 
-    signer = PadesSigner(implement(unlock_key=unlock_key), None, None)
+    signer = PadesSigner(build_adapter(unlock_key=unlock_key), None, None)
     with pytest.raises(KeyMissing) as refusal:
         signer.sign(PAGE, secret=SECRET, **{keyword: SignatureSpec(SIGNER, "Signature", datetime.now(UTC))})
     assert refusal.value.facts["holder"] == SIGNER
@@ -123,26 +123,26 @@ def test_our_signer_refuses_both_keywords_at_once():
 async def test_the_service_signs_a_test_page_with_a_programs_own_adapters(
     sqlite_database, tmp_path, bases, name, signer
 ):
-    demonstration(sqlite_database)
+    set_up_demonstration(sqlite_database)
     settings = build_test_settings(tmp_path)
-    papers = implement(*bases, **{name: lambda bound: PAGE})
+    papers = build_adapter(*bases, **{name: lambda bound: PAGE})
     paperwork = Paperwork(papers, signer, PlainChecker(), build_document_store(settings))
-    app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True), paperwork=paperwork)
+    app = build_application(settings, sqlite_database, await connect(NO_SERVER, lazy=True), paperwork=paperwork)
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://service.test") as http:
-        holder, path = await sign_in_client(http, SIGNER), f"/certificates/{certificate_of(SIGNER).fingerprint}"
+        holder, path = await sign_in_client(http, SIGNER), f"/certificates/{build_certificate_for(SIGNER).fingerprint}"
         assert (await holder.get(f"{path}/test-page")).content == PAGE
-        assert (await holder.do(f"{path}/test", {"secret": SECRET}))["tag"] == "signer:certificate:tried"
+        assert (await holder.post_act_ok(f"{path}/test", {"secret": SECRET}))["tag"] == "signer:certificate:tried"
 
 
 @pytest.mark.parametrize("name", ["for_year", "select_rulebook_for_year"])
 async def test_the_service_selects_rules_from_a_programs_own_rulebooks(sqlite_database, tmp_path, name):
     settings, packs = build_test_settings(tmp_path), RulePacks.load()
-    rules = implement(**{name: packs.select_rulebook_for_year})
+    rules = build_adapter(**{name: packs.select_rulebook_for_year})
     app = create_app(
         settings,
         database=sqlite_database,
-        paperwork=Paperwork(implement(), PlainSigner(), PlainChecker(), build_document_store(settings)),
-        rulebooks=implement(packs=packs.packs, in_force=lambda _: rules, proposed=lambda *_: rules),
+        paperwork=Paperwork(build_adapter(), PlainSigner(), PlainChecker(), build_document_store(settings)),
+        rulebooks=build_adapter(packs=packs.packs, in_force=lambda _: rules, proposed=lambda *_: rules),
         client=await connect(NO_SERVER, lazy=True),
     )
     rulebooks = app.state.container.rulebooks
@@ -155,7 +155,7 @@ async def test_the_service_selects_rules_from_a_programs_own_rulebooks(sqlite_da
 def test_the_activities_call_a_programs_own_repository(bases, names):
     notices = []
     methods = (lambda round_id: (f"{round_id}.1",), lambda *more: notices.extend(more))
-    activities = CaseActivities(implement(*bases, **dict(zip(names, methods, strict=True))))
+    activities = CaseActivities(build_adapter(*bases, **dict(zip(names, methods, strict=True))))
     activities.notify(("first", "second"))
     assert (activities.list_nomination_ids("2025.a"), notices) == (("2025.a.1",), ["first", "second"])
 
@@ -164,25 +164,25 @@ def test_the_activities_call_a_programs_own_repository(bases, names):
 @pytest.mark.parametrize("names", [("keep_carried", "carried"), ("save_rules_by_hash", "find_rules_by_hash")])
 async def test_the_codec_stores_rules_in_a_programs_own_archive(bases, names):
     stored, case = {}, {"rulebook": {"pack_id": "2024-01"}}
-    codec = RulesByHashCodec(implement(*bases, **dict(zip(names, (stored.__setitem__, stored.get), strict=True))))
+    codec = RulesByHashCodec(build_adapter(*bases, **dict(zip(names, (stored.__setitem__, stored.get), strict=True))))
     decoded = await codec.decode(await codec.encode(await DataConverter.default.encode([case])))
     assert (await DataConverter.default.decode(decoded), len(stored)) == ([case], 1)
 
 
 def test_a_method_that_an_adapter_has_under_neither_name_is_reported_by_its_current_name():
     with pytest.raises(AttributeError, match="list_nomination_ids"):
-        CaseActivities(implement()).list_nomination_ids("2025.a")
+        CaseActivities(build_adapter()).list_nomination_ids("2025.a")
 
 
 def test_the_records_of_units_are_read_under_the_released_name(sqlite_database):
-    demonstration(sqlite_database)
+    set_up_demonstration(sqlite_database)
     records = sqlite_database.subject_records
     records.close_year(UNIT_ID, 2022, STANDING_OFFICER, "year", datetime.now(UTC))
     assert records.records([UNIT_ID], with_people=False) == (records.record(UNIT_ID),)
 
 
 def test_a_subject_file_without_linked_records_is_that_of_its_own_record(sqlite_database):
-    demonstration(sqlite_database)
+    set_up_demonstration(sqlite_database)
     stored = sqlite_database.subject_records.file(UNIT_ID)
     assert SubjectFile(stored.subject, stored.facts, stored.closed_years) == stored
 

@@ -36,13 +36,13 @@ async def test_a_release_plays_its_story_and_verifies_the_counts(version, tmp_pa
         httpx.AsyncClient(base_url=service.base_url, timeout=30) as client,
     ):
         await assert_succeeds(release, "-c", PLAY_STORY, service.base_url)
-        office = await sign_in_client(client, "so-noi-vu")
+        standing_body = await sign_in_client(client, "so-noi-vu")
         for path in WRITTEN_BY_HAND:
-            assert (await client.get(API + path, headers=office.headers)).status_code == 200, path
-        (round_,), (sitting,) = await office.read_list("/rounds"), await office.read_list("/sittings")
+            assert (await client.get(API + path, headers=standing_body.headers)).status_code == 200, path
+        (round_,), (sitting,) = await standing_body.read_list("/rounds"), await standing_body.read_list("/sittings")
         for owner in (f"round:{round_['id']}", f"sitting:{sitting['id']}"):
-            ballot, *_ = await office.read_list("/ballots", owner=owner)
-            count = await client.get(f"{API}/ballots/{ballot['id']}/count", headers=office.headers)
+            ballot, *_ = await standing_body.read_list("/ballots", owner=owner)
+            count = await client.get(f"{API}/ballots/{ballot['id']}/count", headers=standing_body.headers)
             file = tmp_path / "count.json"
             file.write_bytes(count.raise_for_status().content)
             await assert_succeeds(release, "-m", "suyton", "verify", "count", file)

@@ -11,7 +11,7 @@ from suyton.domain.record.record import Answer, Attestation, Claim, SubjectRecor
 from suyton.domain.rules.terms import Condition, Ground, Route, SubjectKind
 from tests.architecture.source import ROOT
 from tests.compatibility.released_code import RELEASES
-from tests.compatibility.renamed_rules import COMMUNE, NEW_NAME, OLD_NAME, override
+from tests.compatibility.renamed_rules import COMMUNE, NEW_NAME, OLD_NAME, load_override
 
 
 def list_names(pack):
@@ -66,7 +66,7 @@ def test_a_commune_that_leads_the_movement_has_notable_achievements_in_it(attest
 
 @pytest.mark.parametrize("name", [OLD_NAME, NEW_NAME])
 def test_an_overlay_overrides_the_condition_by_either_name(tmp_path, name):
-    packs, national = override(tmp_path, name, name), RulePacks.load(overlay="").packs()[-1].award(COMMUNE)
+    packs, national = load_override(tmp_path, name, name), RulePacks.load(overlay="").packs()[-1].award(COMMUNE)
     requirements = packs.packs()[-1].award(COMMUNE).requirements
     assert [one.id for one in requirements] == [one.id for one in national.requirements]
     assert [one.any_of for one in requirements if one.citation.source == "Quy chế của tỉnh Điều 7"] == [(name,)]
@@ -75,4 +75,4 @@ def test_an_overlay_overrides_the_condition_by_either_name(tmp_path, name):
 
 def test_the_former_name_is_no_way_to_ask_for_less_than_the_law(tmp_path):
     with pytest.raises(DataFileFault, match="asks for less"):
-        override(tmp_path, OLD_NAME, "conduct")
+        load_override(tmp_path, OLD_NAME, "conduct")

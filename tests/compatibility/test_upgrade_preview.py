@@ -8,13 +8,13 @@ import pytest
 
 from suyton.__main__ import run
 from suyton.domain.nomination.procedure import CLOSED_STAGES
-from tests.compatibility.renamed_rules import COMMUNE, NEW_NAME, OLD_NAME, override
+from tests.compatibility.renamed_rules import COMMUNE, NEW_NAME, OLD_NAME, load_override
 
 pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture
-def database(home, monkeypatch):
+def database_file(home, monkeypatch):
     (file,) = home.glob("suyton*.db")
     monkeypatch.setenv("SUYTON_DATABASE_URL", f"sqlite:///{file}")
     monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", "bac-kan")
@@ -27,37 +27,39 @@ def dump(file):
 
 
 @pytest.mark.parametrize("version", ["1.0.0-first", "1.0.0", "1.1.0"])
-def test_a_dry_run_lists_open_cases_and_changes_nothing(version, database, capsys):
-    before = dump(database)
+def test_a_dry_run_lists_open_cases_and_changes_nothing(version, database_file, capsys):
+    before = dump(database_file)
     assert run(["migrate", "--dry-run"]) == 0
     report = capsys.readouterr().out
     assert "it will be migrated to" in report
     # Only cases whose award's rules changed are listed by id. Those of the certificate of merit did in every archive.
-    with closing(sqlite3.connect(database)) as connection:
+    with closing(sqlite3.connect(database_file)) as connection:
         query = "SELECT id, stage FROM nominations WHERE award_id = 'provincial_certificate_of_merit'"
         stages = dict(connection.execute(query))
     open_ids = {case_id for case_id, stage in stages.items() if stage not in CLOSED_STAGES}
     assert open_ids
     assert stages.keys() & report.split() == open_ids
     assert "Old and new ones can share a sitting." in report
-    assert dump(database) == before
+    assert dump(database_file) == before
 
 
 @pytest.mark.parametrize("version", ["1.2.0"])
-def test_a_dry_run_changes_nothing_in_a_province_with_rules_of_its_own(database):
-    before = dump(database)
+def test_a_dry_run_changes_nothing_in_a_province_with_rules_of_its_own(database_file):
+    before = dump(database_file)
     assert run(["migrate", "--dry-run"]) == 0
-    assert dump(database) == before
+    assert dump(database_file) == before
 
 
 @pytest.mark.parametrize("version", ["1.0.0"])
-def test_a_dry_run_names_the_facts_and_overlay_entries_of_a_renamed_condition(database, tmp_path, monkeypatch, capsys):
+def test_a_dry_run_names_the_facts_and_overlay_entries_of_a_renamed_condition(
+    database_file, tmp_path, monkeypatch, capsys
+):
     content = json.dumps({"what": OLD_NAME, "year": 2026, "holds": True})
-    with closing(sqlite3.connect(database)) as connection, connection:
+    with closing(sqlite3.connect(database_file)) as connection, connection:
         connection.execute(
             "UPDATE facts SET kind = 'attestation', content = ? WHERE id = (SELECT min(id) FROM facts)", [content]
         )
-    override(tmp_path, OLD_NAME, OLD_NAME)
+    load_override(tmp_path, OLD_NAME, OLD_NAME)
     assert run(["migrate", "--dry-run"]) == 0
     assert f"{OLD_NAME}: 1 on record, which count as `{NEW_NAME}`" in capsys.readouterr().out
 
@@ -67,10 +69,10 @@ def test_a_dry_run_names_the_facts_and_overlay_entries_of_a_renamed_condition(da
 
 
 @pytest.mark.parametrize("version", ["1.0.0"])
-def test_a_dry_run_names_the_rounds_in_which_several_places_will_lead(database, capsys):
+def test_a_dry_run_names_the_rounds_in_which_several_places_will_lead(database_file, capsys):
     assert run(["migrate", "--dry-run"]) == 0
     assert "Rounds: none is affected." in capsys.readouterr().out
-    with closing(sqlite3.connect(database)) as connection, connection:
+    with closing(sqlite3.connect(database_file)) as connection, connection:
         for row, content in connection.execute("SELECT rowid, content FROM rulebooks").fetchall():
             rules = json.loads(content)
             for award in rules["awards"]:
@@ -83,10 +85,10 @@ def test_a_dry_run_names_the_rounds_in_which_several_places_will_lead(database, 
 @pytest.mark.parametrize(
     ("version", "overlay"), [("1.0.0-first", "bac-kan"), ("1.0.0", ""), ("1.1.0", ""), ("1.2.0", "")]
 )
-def test_the_folder_of_an_embedded_service_needs_no_settings(version, overlay, database, monkeypatch, capsys):
+def test_the_folder_of_an_embedded_service_needs_no_settings(version, overlay, database_file, monkeypatch, capsys):
     monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", overlay)
     assert run(["migrate", "--dry-run"]) == 0
-    with_settings, folder = capsys.readouterr().out, ["--var", str(database.parent)]
+    with_settings, folder = capsys.readouterr().out, ["--var", str(database_file.parent)]
     assert run(["migrate", "--dry-run", *folder], {}) == 0
     assert capsys.readouterr().out == with_settings
     assert run(["migrate", *folder], {}) == 0
@@ -94,13 +96,13 @@ def test_the_folder_of_an_embedded_service_needs_no_settings(version, overlay, d
 
 
 @pytest.mark.parametrize("version", ["1.0.0"])
-def test_a_dry_run_lists_what_verify_would_report_of_open_cases(database, capsys):
-    with closing(sqlite3.connect(database)) as connection, connection:
+def test_a_dry_run_lists_what_verify_would_report_of_open_cases(database_file, capsys):
+    with closing(sqlite3.connect(database_file)) as connection, connection:
         (case_id,) = connection.execute("SELECT min(id) FROM nominations WHERE stage = 'in_council'").fetchone()
         change = "json_set(state, '$.achieved_from', '2019-12-10', '$.achieved_to', '2019-12-10')"
         connection.execute(f"UPDATE nominations SET state = {change} WHERE id = ?", [case_id])
-    before = dump(database)
+    before = dump(database_file)
     assert run(["migrate", "--dry-run"]) == 0
     (line,) = (one for one in capsys.readouterr().out.splitlines() if "counts in 2019" in one)
     assert case_id in line
-    assert dump(database) == before
+    assert dump(database_file) == before

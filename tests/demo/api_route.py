@@ -41,7 +41,7 @@ class Users:
 
     async def send_too_early(self, login, path, body, act, role, status=409):
         """Send an act whose refusal must name this step first; return the step's path."""
-        answer = await (await self.get(login)).act(path, body)
+        answer = await (await self.get(login)).post_act(path, body)
         problem = answer.json()
         assert read_problem(answer)[0] == status, problem
         step = problem["next_steps"][0]
@@ -54,4 +54,4 @@ class Users:
         """Do an act through the link that the case offers this user, and return the receipt."""
         user = await self.get(login)
         (href,) = [one["href"] for one in (await user.read(case))["next_acts"] if one["act"] == act]
-        return await user.do(href.removeprefix(API), body, status)
+        return await user.post_act_ok(href.removeprefix(API), body, status)

@@ -28,8 +28,8 @@ async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp
     assert 2 * sum(one.subject_id == one.unit_id for one in due) > len(units)
 
     async with open_http_client(await build_app(database, tmp_path)) as client:
-        office = await sign_in_client(client, "so-noi-vu")
+        standing_body = await sign_in_client(client, "so-noi-vu")
         with store.open(imported.case.file.sha256) as stored:
-            file = (await office.upload("a.csv", "history_list", stored.read())).json()
-        [change] = (await office.do("/history-imports/preview", {"file": file}))["changes"]
+            file = (await standing_body.upload("a.csv", "history_list", stored.read())).json()
+        [change] = (await standing_body.post_act_ok("/history-imports/preview", {"file": file}))["changes"]
     assert change["label"] == f"Skip {imported.facts_added} known facts"

@@ -28,7 +28,7 @@ from tests.api.callers import MERIT, format_days_ahead
 from tests.demo.api_route import Users, find_route_name, run_from_root
 from tests.fixtures.demonstration import PAGES, Played
 from tests.fixtures.province import PASSWORD, get_this_year
-from tests.support.documented import blocks
+from tests.support.documented import read_code_blocks
 from tests.support.not_run import needs_curl
 from tests.support.papers.plain_papers import SECRET
 
@@ -265,17 +265,17 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
     round_, early, follow = f"/rounds/{year}.kinh-te", users.send_too_early, users.follow
     units = (leader, "so-xay-dung", "so-nong-nghiep", "so-cong-thuong")
     yes, closing = {"choices": {}, "rest": "yes"}, {"closes_at": format_days_ahead(1)}
-    proposal = {"award_id": MERIT, "dossier": await (await users.get(leader)).dossier()}
+    proposal = {"award_id": MERIT, "dossier": await (await users.get(leader)).upload_dossier()}
     opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": format_days_ahead(1)}
 
     await early(leader, "/rounds", opening, "rotate_bloc", "standing_officer")
     path = await early(leader, "/nominations", proposal, "rotate_bloc", "standing_officer")
-    await (await users.get(office)).do(path, {"leader_unit_id": leader, "deputy_unit_id": units[1]})
+    await (await users.get(office)).post_act_ok(path, {"leader_unit_id": leader, "deputy_unit_id": units[1]})
     await early(leader, "/nominations", proposal | {"round_id": f"{year}.kinh-te"}, "open_round", "bloc_leader")
     path = await early(leader, f"{round_}/ballot", closing, "open_round", "bloc_leader")
-    outsider = await (await users.get("so-y-te")).act(f"{round_}/ballot", closing)
+    outsider = await (await users.get("so-y-te")).post_act(f"{round_}/ballot", closing)
     assert (outsider.status_code, outsider.json()["next_steps"]) == (404, [])
-    assert (await (await users.get(leader)).do(path, opening, 201))["id"] == f"{year}.kinh-te"
+    assert (await (await users.get(leader)).post_act_ok(path, opening, 201))["id"] == f"{year}.kinh-te"
 
     finals = [{"unit_id": one, "score": 90} for one in units]
     await early(leader, f"{round_}/adoption", {"finals": []}, "submit_self_score", "unit_officer")
@@ -322,7 +322,7 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
 
 @needs_curl
 async def test_the_shell_lines_of_the_readme_work_as_written(played):
-    lines = blocks("README.md", "A first API call")["sh"].replace("http://127.0.0.1:8080", played.base_url)
+    lines = read_code_blocks("README.md", "A first API call")["sh"].replace("http://127.0.0.1:8080", played.base_url)
     receipt, summary = map(json.loads, (await run_from_root("sh", "-ec", lines)).splitlines())
     assert (summary["id"], summary["stage"]) == (receipt["id"], "in_appraisal")
     assert summary["waiting_for"][0]["action_name"] == "Appraise the dossier"

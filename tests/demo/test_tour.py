@@ -58,7 +58,7 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     users, no = Users(tourist), {"choices": {}, "rest": "no"}
 
     async def act(login, path, body):
-        assert (await (await users.get(login)).act(path, body)).is_success
+        assert (await (await users.get(login)).post_act(path, body)).is_success
 
     _, page = await press_twice(tourist, 1)
     form = page.form("propose")

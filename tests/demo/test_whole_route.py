@@ -26,7 +26,7 @@ MEMBERS = [f"uy-vien-{number:02}" for number in range(1, 16)]
 
 
 @pytest.fixture(scope="module")
-async def site(tmp_path_factory):
+async def live_service(tmp_path_factory):
     async with (
         running_dev_server() as temporal,
         run_service(temporal.client, tmp_path_factory.mktemp("route")) as service,
@@ -42,8 +42,8 @@ async def site(tmp_path_factory):
 
 
 @pytest.fixture
-async def http(site):
-    async with httpx.AsyncClient(base_url=site.base_url, timeout=30) as client:
+async def http(live_service):
+    async with httpx.AsyncClient(base_url=live_service.base_url, timeout=30) as client:
         yield client
 
 
@@ -53,7 +53,7 @@ async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
     round_, office = f"/rounds/{year}.noi-chinh", await users.get(OFFICE)
 
     async def do(login, path, body, stage=""):
-        answer = await (await users.get(login)).act(path, body)
+        answer = await (await users.get(login)).post_act(path, body)
         assert answer.is_success, answer.text
         assert not stage or (await office.read(f"/nominations/{case}"))["stage"] == stage
         return answer.json().get("id")
@@ -65,7 +65,9 @@ async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
 
     await do(OFFICE, f"/blocs/noi-chinh/years/{year}/leaders", {"leader_unit_id": leader, "deputy_unit_id": deputy})
     await do(leader, "/rounds", {"bloc_id": "noi-chinh", "year": year, "scores_due_at": format_days_ahead(1)})
-    case = await do(nominee, "/nominations", {"award_id": MERIT, "dossier": await (await users.get(nominee)).dossier()})
+    case = await do(
+        nominee, "/nominations", {"award_id": MERIT, "dossier": await (await users.get(nominee)).upload_dossier()}
+    )
     scores = [{"unit_id": one, "score": 95} for one in units]
     for score in scores:
         await do(score["unit_id"], f"{round_}/self-scores", score)
@@ -101,8 +103,8 @@ def format_time_in(**delay):
 
 
 @pytest.mark.slow
-async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(site, http):
-    year, queries, tomorrow = get_this_year(), site.database.case_queries, format_time_in(days=1)
+async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(live_service, http):
+    year, queries, tomorrow = get_this_year(), live_service.database.case_queries, format_time_in(days=1)
     units = leader, deputy, nominee, _ = "so-tai-chinh", "so-cong-thuong", "so-xay-dung", "so-nong-nghiep"
     round_id = f"{year}.kinh-te"
     round_, case = f"/rounds/{round_id}", f"{round_id}.{nominee}.{MERIT}"

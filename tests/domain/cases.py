@@ -160,7 +160,7 @@ def build_round(stage: RoundStage = RoundStage.NEW, scores: tuple[ScoreLine, ...
     return replace(blank, stage=stage, scores=scores, scores_due_at=NOW + 5 * DAY)
 
 
-def candidate(name: str = UNIT, award_id: str = FLAG) -> Candidate:
+def build_candidate(name: str = UNIT, award_id: str = FLAG) -> Candidate:
     return Candidate(f"n.{name}.{award_id}", name, f"Unit {name}", award_id)
 
 
@@ -207,7 +207,7 @@ def build_sitting(stage: SittingStage = SittingStage.NEW, seats: int = 15) -> Si
         "s-1",
         Council(COUNCIL, "Emulation Council", PROVINCE, "1/QĐ", held),
         NOW - DAY,
-        agenda=(candidate(), candidate("so-y-te", MERIT)),
+        agenda=(build_candidate(), build_candidate("so-y-te", MERIT)),
         stage=stage,
         meets_at=NOW + DAY,
         pack_id="test-pack",

@@ -50,7 +50,7 @@ def build_condition(measure: Measure, *any_of: str, **terms: object) -> Conditio
     return replace(made, **terms)  # type: ignore[arg-type]
 
 
-def ground(
+def build_ground(
     ground_id: str,
     *conditions: Condition,
     kinds: tuple[CommendationKind, ...] = (MERIT,),
@@ -81,7 +81,7 @@ def build_ratings(**levels: RatingLevel) -> tuple[Rating, ...]:
     return tuple(Rating(int(year[1:]), level) for year, level in levels.items())
 
 
-def titles(*years: int, kind: CommendationKind = MERIT) -> tuple[Honour, ...]:
+def build_titles(*years: int, kind: CommendationKind = MERIT) -> tuple[Honour, ...]:
     return tuple(Honour(TITLE, year, kind) for year in years)
 
 

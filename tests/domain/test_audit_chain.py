@@ -62,7 +62,7 @@ def test_an_untouched_chain_holds():
     assert find_broken_sequence(build_chain(5)) is None
 
 
-def emptied(hashed: SealedEntry) -> SealedEntry:
+def empty_entry(hashed: SealedEntry) -> SealedEntry:
     entry = replace(hashed.entry, salt="", account_name="", reason="", facts={}, attachments=())
     return replace(hashed, entry=entry)
 
@@ -71,10 +71,10 @@ def test_personal_data_can_be_erased_and_the_chain_verifies_if_an_act_records_it
     links = build_chain(3)
     last = with_personal_data_hash(replace(build_entry(4), tag=DOSSIER_DESTROYED_TAG), "0f")
     act = SealedEntry(4, links[-1].hash, compute_entry_hash(links[-1].hash, 4, last), last)
-    assert find_broken_sequence([*map(emptied, links), act]) is None
-    assert find_broken_sequence([*links[:1], *map(emptied, links[1:])]) == 2
-    assert find_broken_sequence([*links, emptied(act)]) is None
-    half = replace(emptied(links[1]), entry=replace(links[1].entry, salt=""))
+    assert find_broken_sequence([*map(empty_entry, links), act]) is None
+    assert find_broken_sequence([*links[:1], *map(empty_entry, links[1:])]) == 2
+    assert find_broken_sequence([*links, empty_entry(act)]) is None
+    half = replace(empty_entry(links[1]), entry=replace(links[1].entry, salt=""))
     assert find_broken_sequence([links[0], half, links[2], act]) == 2
 
 

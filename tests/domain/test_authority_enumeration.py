@@ -24,7 +24,7 @@ each_noun = check_each_row({noun: (noun,) for noun in CASE_TYPES})
 each_role_at_each_noun = check_each_row({f"{noun}, {role}": (noun, role) for noun in CASE_TYPES for role in Role})
 
 
-def holder(role: Role) -> Actor:
+def build_role_holder(role: Role) -> Actor:
     return SYSTEM_ACTOR if role is Role.PROCESS else build_actor(role)
 
 
@@ -49,7 +49,7 @@ def test_the_table_knows_every_act_and_no_other():
 @each_role_at_each_noun
 def test_each_act_at_each_stage_is_allowed_or_refused_as_the_table_says(noun, role):
     procedure, acts, stages, scopes = CASE_TYPES[noun]
-    actor = holder(role)
+    actor = build_role_holder(role)
     for act, stage in product(acts, stages):
         leaves = TABLES[noun][act.value]
         leave = leaves.get(stage.value)
@@ -75,7 +75,7 @@ def test_an_act_that_must_be_explained_is_refused_without_a_reason(noun, role):
         for stage, leave in leaves.items():
             if role.value not in leave.roles:
                 continue
-            arguments = (acts(act), stages(stage), holder(role), scopes, NOW)
+            arguments = (acts(act), stages(stage), build_role_holder(role), scopes, NOW)
             if leave.needs_reason:
                 for nothing in ("", " \n"):
                     with pytest.raises(ReasonMissing):
@@ -127,7 +127,7 @@ def test_someone_with_every_role_elsewhere_can_do_nothing_here(noun):
 def test_the_acts_shown_as_open_are_exactly_those_that_are_permitted(noun, role):
     procedure, _, stages, scopes = CASE_TYPES[noun]
     for stage in stages:
-        offered = {act.value for act in procedure.open_acts(stage, holder(role), scopes, NOW)}
+        offered = {act.value for act in procedure.open_acts(stage, build_role_holder(role), scopes, NOW)}
         table = TABLES[noun]
         expected = {
             act for act, leaves in table.items() if stage.value in leaves and role.value in leaves[stage.value].roles

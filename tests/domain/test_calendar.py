@@ -15,29 +15,29 @@ TET = tuple(date(2024, 2, 8) + timedelta(days=n) for n in range(7))
 RULES = build_rulebook(days_off=(date(2024, 1, 1), *TET, date(2024, 4, 30), date(2024, 5, 1)))
 
 
-def hanoi(year: int, month: int, day: int, hour: int = 9) -> datetime:
+def build_hanoi_time(year: int, month: int, day: int, hour: int = 9) -> datetime:
     return datetime(year, month, day, hour, tzinfo=HANOI)
 
 
 @pytest.mark.parametrize(
     ("start", "days", "end"),
     [
-        (hanoi(2024, 1, 2), 1, (2024, 1, 3)),
-        (hanoi(2024, 1, 5), 1, (2024, 1, 8)),
-        (hanoi(2023, 12, 29), 1, (2024, 1, 2)),
-        (hanoi(2024, 2, 7), 1, (2024, 2, 15)),
-        (hanoi(2024, 2, 7), 5, (2024, 2, 21)),
-        (hanoi(2024, 1, 6), 1, (2024, 1, 8)),
+        (build_hanoi_time(2024, 1, 2), 1, (2024, 1, 3)),
+        (build_hanoi_time(2024, 1, 5), 1, (2024, 1, 8)),
+        (build_hanoi_time(2023, 12, 29), 1, (2024, 1, 2)),
+        (build_hanoi_time(2024, 2, 7), 1, (2024, 2, 15)),
+        (build_hanoi_time(2024, 2, 7), 5, (2024, 2, 21)),
+        (build_hanoi_time(2024, 1, 6), 1, (2024, 1, 8)),
     ],
     ids=["next day", "weekend", "New Year", "Tết", "Tết and a weekend", "from a Saturday"],
 )
 def test_a_limit_ends_at_close_of_business_of_its_last_working_day(start, days, end):
-    assert deadline_in_working_days(start, days, RULES) == hanoi(*end, 17)
+    assert deadline_in_working_days(start, days, RULES) == build_hanoi_time(*end, 17)
 
 
 def test_the_day_is_the_one_in_hanoi_not_in_greenwich():
     late_on_thursday_in_greenwich = datetime(2024, 1, 4, 20, tzinfo=UTC)
-    assert deadline_in_working_days(late_on_thursday_in_greenwich, 1, RULES) == hanoi(2024, 1, 8, 17)
+    assert deadline_in_working_days(late_on_thursday_in_greenwich, 1, RULES) == build_hanoi_time(2024, 1, 8, 17)
 
 
 def test_a_saturday_worked_in_exchange_counts():
@@ -45,7 +45,7 @@ def test_a_saturday_worked_in_exchange_counts():
     assert not is_working_day(saturday, RULES)
     swapped = replace(build_rulebook(days_off=(date(2024, 4, 29),)), days_worked=(saturday,))
     assert is_working_day(saturday, swapped)
-    assert deadline_in_working_days(hanoi(2024, 5, 3), 1, swapped) == hanoi(2024, 5, 4, 17)
+    assert deadline_in_working_days(build_hanoi_time(2024, 5, 3), 1, swapped) == build_hanoi_time(2024, 5, 4, 17)
 
 
 moments = st.datetimes(

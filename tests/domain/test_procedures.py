@@ -59,7 +59,7 @@ def leads_to(row: Transition[Any, Any]) -> set[StrEnum]:
     return BY_ROUTE.get(row.act, set())
 
 
-def reachable(case_type: str, start: StrEnum) -> set[StrEnum]:
+def find_reachable_stages(case_type: str, start: StrEnum) -> set[StrEnum]:
     rows, seen = CASE_TYPES[case_type].procedure.transitions, {start}
     while more := {to for row in rows if row.at & seen for to in leads_to(row)} - seen:
         seen |= more
@@ -69,14 +69,14 @@ def reachable(case_type: str, start: StrEnum) -> set[StrEnum]:
 @each_that_ends
 def test_from_every_stage_some_end_can_be_reached(noun):
     for stage in CASE_TYPES[noun].stages:
-        assert reachable(noun, stage) & ENDS[noun], stage
+        assert find_reachable_stages(noun, stage) & ENDS[noun], stage
 
 
 @pytest.mark.parametrize("noun", [noun for noun in CASE_TYPES if noun != "bloc"])
 def test_every_stage_can_be_reached_from_the_first(noun):
     """A bloc's year is begun by its round, and by no act of its own."""
     stages = CASE_TYPES[noun].stages
-    assert reachable(noun, next(iter(stages))) == set(stages)
+    assert find_reachable_stages(noun, next(iter(stages))) == set(stages)
 
 
 AFTER_THE_END: dict[str, set[tuple[str, str]]] = {

@@ -34,7 +34,7 @@ SCOPES = changes.build_role_scopes(BODY)
 TODAY = NOW.date()
 
 
-def substitute_for(absent, account_id="substitute"):
+def build_substitute_for(absent, account_id="substitute"):
     return Actor(account_id, "", tuple(replace(one, in_place_of=absent.account_id) for one in absent.appointments))
 
 
@@ -42,7 +42,7 @@ def add_roles_of(actor, other):
     return replace(actor, appointments=(*actor.appointments, *other.appointments))
 
 
-def officer(unit_id):
+def build_officer(unit_id):
     return build_actor(Role.UNIT_OFFICER, unit_id)
 
 
@@ -65,9 +65,9 @@ def confirm(entered, actor):
 @pytest.mark.parametrize(
     ("first", "second"),
     [
-        (SECRETARY, substitute_for(SECRETARY)),
-        (substitute_for(SECRETARY), SECRETARY),
-        (substitute_for(SECRETARY), substitute_for(SECRETARY, "another")),
+        (SECRETARY, build_substitute_for(SECRETARY)),
+        (build_substitute_for(SECRETARY), SECRETARY),
+        (build_substitute_for(SECRETARY), build_substitute_for(SECRETARY, "another")),
     ],
     ids=["the substitute confirms", "the absent person confirms", "two substitutes"],
 )
@@ -78,17 +78,19 @@ def test_a_substitute_does_not_make_two_people_of_one(first, second):
 
 def test_a_confirmation_that_an_earlier_version_accepted_still_replays():
     entered = enter(SECRETARY)
-    request = ConfirmPaperCount(substitute_for(SECRETARY), entered.paper_counts[0].ballot_id)
+    request = ConfirmPaperCount(build_substitute_for(SECRETARY), entered.paper_counts[0].ballot_id)
     assert apply_request(entered, request).state.paper_counts[0].confirmed_by == "substitute"
 
 
 def test_a_substitute_with_a_role_of_their_own_is_a_second_person():
-    both = add_roles_of(OFFICE, substitute_for(SECRETARY))
+    both = add_roles_of(OFFICE, build_substitute_for(SECRETARY))
     assert "in_place_of" not in confirm(enter(SECRETARY), both).entry.facts
     assert confirm(enter(both), SECRETARY).state.paper_counts[0].confirmed_by == SECRETARY.account_id
 
 
-@pytest.mark.parametrize("second_role", [SECRETARY, substitute_for(SECRETARY)], ids=["her own", "as a substitute"])
+@pytest.mark.parametrize(
+    "second_role", [SECRETARY, build_substitute_for(SECRETARY)], ids=["her own", "as a substitute"]
+)
 def test_the_task_to_confirm_goes_to_both_offices_if_its_author_holds_both(second_role):
     def list_asked(actor):
         counts = enter(actor).paper_counts
@@ -99,10 +101,12 @@ def test_the_task_to_confirm_goes_to_both_offices_if_its_author_holds_both(secon
 
 
 def test_a_substitute_gives_the_absent_person_no_seat_and_no_signing_authority():
-    seat = RecordStandIn(substitute_for(SECRETARY), CONVENED.voting[1].account_id, SECRETARY.account_id, "1", TODAY)
+    seat = RecordStandIn(
+        build_substitute_for(SECRETARY), CONVENED.voting[1].account_id, SECRETARY.account_id, "1", TODAY
+    )
     assert catch_refusal_code(seat.check_before_accepting, CONVENED, NOW) == "own_substitute"
     signer = add_roles_of(build_actor(Role.VICE_CHAIRMAN), OFFICE)
-    signed, by = PaperAssignment("1", TODAY - 60 * DAY, build_document("x")), build_act(substitute_for(signer))
+    signed, by = PaperAssignment("1", TODAY - 60 * DAY, build_document("x")), build_act(build_substitute_for(signer))
     assert (
         catch_refusal_code(record_paper_assignment, build_assignment(), signed, BODY, by, signer, ())
         == "own_assignment"
@@ -127,7 +131,7 @@ def add_inherited_roles(actor, units):
 
 
 def list_units(unit_id, units, at=NOW):
-    return set(add_inherited_roles(officer(unit_id), units).scopes(Role.UNIT_OFFICER, at))
+    return set(add_inherited_roles(build_officer(unit_id), units).scopes(Role.UNIT_OFFICER, at))
 
 
 def test_from_its_merger_a_unit_and_those_under_it_pass_to_the_successors_parent():
@@ -147,8 +151,10 @@ def test_a_parent_keeps_a_unit_that_is_merged_within_it_and_may_be_merged_into_i
 @pytest.mark.parametrize("own_unit", ["top", "mid"])
 @pytest.mark.parametrize("is_substitute", [False, True])
 def test_nobody_gains_a_unit_by_placing_it_under_or_merging_it_into_their_own(own_unit, is_substitute):
-    units, held = build_units(mid="top"), officer(own_unit)
-    by = build_act(add_inherited_roles(add_roles_of(OFFICE, substitute_for(held) if is_substitute else held), units))
+    units, held = build_units(mid="top"), build_officer(own_unit)
+    by = build_act(
+        add_inherited_roles(add_roles_of(OFFICE, build_substitute_for(held) if is_substitute else held), units)
+    )
     ending = UnitEnding(TODAY + 9 * DAY, "1", "mid")
     assert catch_refusal_code(changes.merge_unit, units, "other", ending, BODY, by) == "own_unit_gains"
     assert catch_refusal_code(changes.set_unit_parent, units, "other", "mid", SCOPES, by) == "own_unit_gains"
@@ -157,7 +163,7 @@ def test_nobody_gains_a_unit_by_placing_it_under_or_merging_it_into_their_own(ow
 
 def test_a_unit_may_be_moved_within_ones_own_since_that_gives_no_role():
     units = build_units(mid="top", low="mid")
-    standing_officer_of_top = add_roles_of(OFFICE, officer("top"))
+    standing_officer_of_top = add_roles_of(OFFICE, build_officer("top"))
     actor = add_inherited_roles(standing_officer_of_top, units)
     assert set(actor.scopes(Role.UNIT_OFFICER, NOW)) == {"top", "mid", "low"}
     moved = changes.set_unit_parent(units, "low", "top", SCOPES, build_act(actor))
@@ -166,7 +172,7 @@ def test_a_unit_may_be_moved_within_ones_own_since_that_gives_no_role():
 
 def test_nobody_makes_their_own_unit_a_blocs_leader():
     year, stage = BlocYear("b", 2024, "top", "mid", ("top", "mid", "low")), blocs.BlocYearStage.PLANNED
-    actor = add_roles_of(OFFICE, officer("top"))
+    actor = add_roles_of(OFFICE, build_officer("top"))
     name_leaders = blocs.set_bloc_leaders_and_members
     assert catch_refusal_code(name_leaders, year, build_units(), stage, SCOPES, build_act(actor)) == "own_unit_gains"
     leading = add_roles_of(actor, build_actor(Role.BLOC_LEADER, "b/2024"))
@@ -180,8 +186,11 @@ def test_nobody_checks_the_score_of_a_unit_for_which_they_act():
 
     def inherit(parent_id, *unit_ids):
         held = (Appointment(Role.UNIT_OFFICER, one, NOW, inherited_from=parent_id) for one in unit_ids)
-        return add_roles_of(officer(parent_id), Actor("", "", tuple(held)))
+        return add_roles_of(build_officer(parent_id), Actor("", "", tuple(held)))
 
-    assert catch_refusal_code(check, add_roles_of(officer(UNIT), substitute_for(officer(OTHER_UNIT)))) == "own_score"
+    assert (
+        catch_refusal_code(check, add_roles_of(build_officer(UNIT), build_substitute_for(build_officer(OTHER_UNIT))))
+        == "own_score"
+    )
     assert catch_refusal_code(check, inherit("outside", UNIT, OTHER_UNIT)) == "own_score"
     assert check(inherit(OTHER_UNIT, UNIT)) is None, "a parent in the round checks its child like any other member"

@@ -7,10 +7,10 @@ from suyton.domain.ballot.ballot import Tally
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Ratio, TieRule
-from tests.domain.cases import MERIT, build_ballot, build_ballot_rule, candidate, tally_of
+from tests.domain.cases import MERIT, build_ballot, build_ballot_rule, build_candidate, tally_of
 
 ELECTORATE = 10
-SLATE = tuple(candidate(name, MERIT) for name in "abcd")
+SLATE = tuple(build_candidate(name, MERIT) for name in "abcd")
 A, B, C, D = (item.nomination_id for item in SLATE)
 
 
@@ -25,7 +25,9 @@ def count_first_ballot(rule: BallotRule, votes: Sequence[int] = (9, 7, 7, 4)) ->
     return tally_of(box, ELECTORATE, votes)
 
 
-def second_count(second: SecondBallot | None, ballot_id: str, votes: Sequence[int], cast: int = ELECTORATE) -> Tally:
+def build_second_count(
+    second: SecondBallot | None, ballot_id: str, votes: Sequence[int], cast: int = ELECTORATE
+) -> Tally:
     """The count of a second ballot by itself; one must be under way."""
     assert second
     box = replace(build_ballot(second.slate, electorate=ELECTORATE), rules=second.rules, id=ballot_id)

@@ -60,7 +60,7 @@ class PeopleOffice(Registrar):
         self.rulebook = _build_rulebook(own)
         self.database.rulebooks.save_rulebooks([self.rulebook], self.now)
 
-    def limit(self, award_id: str, **terms: Any) -> None:
+    def set_allowance_rule(self, award_id: str, **terms: Any) -> None:
         request = SetAllowance(
             self.actor("quan-tri"), "a", award_id, "Quy chế", True, if_exceeded=IfExceeded.REFUSE, **terms
         )
@@ -69,7 +69,7 @@ class PeopleOffice(Registrar):
     @property
     def stamp(self) -> tuple[Actor, str, datetime]:
         """The standing body's officer, a new idempotency key and the time."""
-        act = self.act(self.actor("so-noi-vu"))
+        act = self.build_act(self.actor("so-noi-vu"))
         return act.actor, act.key, act.at
 
     def propose(
@@ -94,48 +94,48 @@ class PeopleOffice(Registrar):
         dossier = tuple(replace(PAPER, kind=one) for one in rule.papers(kind, ""))
         return self.record_request(draft, Propose(self.actor(unit_id), "Thành tích", dossier))
 
-    def passed(self, record_id: str, deed: str = "", **fields: Any) -> Nomination:
+    def propose_and_appraise(self, record_id: str, deed: str = "", **fields: Any) -> Nomination:
         return self.appraise(self.propose(record_id, deed, **fields))
 
-    def drafted(self, *cases: Nomination) -> Decision:
-        draft = self.decision(f"d-{len(self.draft_ids)}", cases)
+    def draft_decision_for(self, *cases: Nomination) -> Decision:
+        draft = self.draft_decision(f"d-{len(self.draft_ids)}", cases)
         self.draft_ids.append(draft.id)
         for case in cases:
-            self.process(case, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
+            self.record_system_acts(case, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
         return draft
 
-    def numbered(self, draft: Decision) -> Decision:
-        numbered = self.record_request(self.signed(draft), Number(self.actor("van-thu")))
-        return self.record_and_reload(record_numbered_paper(numbered, FILE, self.act(SYSTEM_ACTOR)))
+    def sign_and_number(self, draft: Decision) -> Decision:
+        numbered = self.record_request(self.sign_decision(draft), Number(self.actor("van-thu")))
+        return self.record_and_reload(record_numbered_paper(numbered, FILE, self.build_act(SYSTEM_ACTOR)))
 
     def build_issue(self, numbered: Decision) -> Step[Decision]:
         request = Issue(self.actor("van-thu"), FILE)
-        return request.validate_and_apply(numbered, self.act(request.actor), self.rulebook)
+        return request.validate_and_apply(numbered, self.build_act(request.actor), self.rulebook)
 
-    def entered(self, draft: Decision, number: int) -> Decision:
+    def issue_on_paper(self, draft: Decision, number: int) -> Decision:
         """Enter a paper that was signed by hand."""
         clerk, assignment = (
             self.actor("van-thu"),
             self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now),
         )
-        day, scan = self.act(clerk).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
+        day, scan = self.build_act(clerk).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
         return self.record_request(draft, IssueOnPaper(clerk, number, day, "", scan, None, assignment))
 
     def signal_award(self, grant: Decision) -> list[Nomination]:
         decided = {"decision_number": grant.number, "decided_at": grant.signed_at}
         cases = (self.database.case_queries.get_nomination(one.nomination_id) for one in grant.standing)
-        return [self.process(case, NominationAct.AWARD, **decided) for case in cases]
+        return [self.record_system_acts(case, NominationAct.AWARD, **decided) for case in cases]
 
-    def awarded(self, case: Nomination, number: int) -> Nomination:
-        return self.signal_award(self.entered(self.drafted(case), number))[0]
+    def grant_award(self, case: Nomination, number: int) -> Nomination:
+        return self.signal_award(self.issue_on_paper(self.draft_decision_for(case), number))[0]
 
     def cancel(self, case: Nomination, number: int) -> Decision:
         terms = {"kind": DecisionKind.CANCEL, "ground": CancellationGround.UNLAWFUL_APPRAISAL, "explanation": "Sai"}
-        draft = self.changing(
+        draft = self.draft_change(
             next(self._keys), case.decision_id, (case,), {}, is_on_paper=False, dated_on=None, **terms
         )
-        cancellation = self.entered(draft, number)
-        self.process(case, NominationAct.CANCEL)
+        cancellation = self.issue_on_paper(draft, number)
+        self.record_system_acts(case, NominationAct.CANCEL)
         return cancellation
 
     def join(self, record_id: str, duplicate_id: str) -> Receipt:
@@ -149,7 +149,7 @@ class PeopleOffice(Registrar):
         self.database.subject_records.declare(record_id, key, fact, None, actor, key, at)
         return key
 
-    def confirmed(self, record_id: str, fact: Fact) -> str:
+    def declare_and_confirm(self, record_id: str, fact: Fact) -> str:
         fact_id = self.declare(record_id, fact)
         self.database.subject_records.confirm(record_id, fact_id, *self.stamp)
         return fact_id
@@ -159,7 +159,7 @@ class PeopleOffice(Registrar):
         return self.import_rows(build_history_row(*facts, name=name, unit_id=unit_id, **details))
 
     def import_rows(self, *rows: HistoryRow) -> str:
-        imports, store, act = self.database.history_imports, HeldFiles(), self.act(self.actor("so-noi-vu"))
+        imports, store, act = self.database.history_imports, HeldFiles(), self.build_act(self.actor("so-noi-vu"))
         plan = imports.plan_import(rows, "so-noi-vu", range(0))
         file = store.put(BytesIO(act.key.encode()), "text/csv", "list.csv", "history_list")
         imports.start_import(

@@ -42,7 +42,7 @@ from suyton.domain.sitting.requests import CloseItem, OpenItem
 from suyton.domain.units.organisation import BlocYear
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import MINUTES, PAPER, Registrar
-from tests.factories.sheets import TABLE, lines, own
+from tests.factories.sheets import TABLE, build_self_score, build_sheet_lines
 
 LEADER_OF_TIED = "van-phong"
 """The leader of the bloc whose ballot ended in a tie."""
@@ -110,22 +110,22 @@ def _played(there: Registrar) -> None:
     proposals = [("ban-dan-toc", FLAG), *((unit, MERIT) for unit in units)]
     round_, slated = there.put_to_vote("vhxh", 2023, "truong-khoi", proposals)
     reported = there.report(round_, "truong-khoi", slated)
-    returning = there.act(there.actor("so-noi-vu"), "Thiếu xác nhận thuế")
-    there.moved(reported[-1], NominationAct.RETURN, returning, outcome="returned")
+    returning = there.build_act(there.actor("so-noi-vu"), "Thiếu xác nhận thuế")
+    there.record_nomination_act(reported[-1], NominationAct.RETURN, returning, outcome="returned")
     first, second, third, fourth = map(there.appraise, reported[:-2])
     _recommended(there, (first, second))
     for number, one in enumerate((first, second)):
-        listed = there.process(one, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0")
-        draft = there.decision(f"d-{number}", (listed,))
-        in_signing = there.process(listed, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
+        listed = there.record_system_acts(one, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0")
+        draft = there.draft_decision(f"d-{number}", (listed,))
+        in_signing = there.record_system_acts(listed, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
         if number == 0:
-            issued = there.issued(draft)
+            issued = there.sign_and_issue(draft)
             given = {"decision_number": issued.number, "decided_at": issued.signed_at}
-            awarded = there.process(in_signing, NominationAct.AWARD, outcome="awarded", **given)
+            awarded = there.record_system_acts(in_signing, NominationAct.AWARD, outcome="awarded", **given)
             _announce(there, awarded)
-            there.signed(there.correcting("d-8", draft.id, (awarded,)))
+            there.sign_decision(there.draft_correction("d-8", draft.id, (awarded,)))
     meeting, _ = there.convene("s-1", [third])
-    there.voting(meeting)
+    there.start_sitting_vote(meeting)
     assert fourth.stage is NominationStage.AWAITING_COUNCIL
     there.send_notice(first, "nomination_returned", reason="Thiếu xác nhận thuế")
 
@@ -136,8 +136,8 @@ def _announce(there: Registrar, ended: Nomination) -> None:
 
 def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
     """Add the sitting ``s-0``, in which everyone present voted for every item."""
-    meeting = there.attended(there.sitting("s-0", items))
-    there.box_opened(meeting)
+    meeting = there.record_attendance(there.record_sitting("s-0", items))
+    there.open_sitting_ballot(meeting)
     there.database.ballot_box.close(meeting.ballot_id, "close", there.now)
     here = len(meeting.roll)
     lines = (TallyLine(one.id, one.unit_name, one.award_id, here, 0, 0, 8, LineResult.CARRIED) for one in items)
@@ -147,11 +147,11 @@ def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
 
 def _under_way(there: Registrar) -> None:
     """Add two rounds of 2024: one in scoring, one in voting."""
-    scoring = there.round("vhxh", 2024, "pho-khoi")
+    scoring = there.open_round("vhxh", 2024, "pho-khoi")
     there.record_proposal(scoring, "ban-dan-toc", FLAG)
     there.record_request(scoring, SubmitSelfScore(there.actor("so-van-hoa"), "so-van-hoa", Decimal(98)))
     voting, _ = there.put_to_vote("kinh-te", 2024, "so-tai-chinh", [("so-xay-dung", MERIT)])
-    there.voted(voting, ["so-xay-dung"])
+    there.cast_bloc_votes(voting, ["so-xay-dung"])
 
 
 def _tied(there: Registrar) -> None:
@@ -160,11 +160,11 @@ def _tied(there: Registrar) -> None:
     merits = [(unit, MERIT) for unit in units[:2]]
     round_, slated = there.put_to_vote("noi-chinh", 2024, LEADER_OF_TIED, merits)
     tied = _equal_votes(round_.ballot_id, slated, len(round_.scores))
-    there.record_and_reload(bloc_round.record_ballot_tally(round_, tied, there.act(SYSTEM_ACTOR)))
+    there.record_and_reload(bloc_round.record_ballot_tally(round_, tied, there.build_act(SYSTEM_ACTOR)))
 
     passed = [_pass_late(there, unit, MERIT) for unit in ("cao-dang", "dai-phat-thanh")]
     meeting, _ = there.convene("s-2", passed)
-    meeting = there.voting(meeting)
+    meeting = there.start_sitting_vote(meeting)
     answered = len(meeting.roll) + len(meeting.opinions)
     equal = _equal_votes(meeting.ballot_id, passed, meeting.members, answered)
     there.conclude(meeting, equal)
@@ -180,21 +180,21 @@ def _equal_votes(ballot_id: str, items: list[Nomination], electorate: int, answe
 def _pass_late(there: Registrar, unit: str, award_id: str) -> Nomination:
     """Add a nomination to the round of 2023, and take it through its bloc and appraisal."""
     proposed = there.record_proposal(there.database.case_queries.get_round("2023.vhxh"), unit, award_id)
-    return there.appraise(there.process(proposed, *TO_REPORT))
+    return there.appraise(there.record_system_acts(proposed, *TO_REPORT))
 
 
 def _scored_by_table(there: Registrar) -> None:
     """Add a round scored by a table: one sheet is checked, one filled in, one awaited."""
     members = (UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET)
     there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2023, LEADER, UNIT_WITH_FILLED_SHEET, members))
-    round_ = there.round("noi-chinh", 2023, LEADER)
+    round_ = there.open_round("noi-chinh", 2023, LEADER)
     round_ = there.record_request(
         round_, AdoptScoreTable(there.actor(LEADER), TABLE.criteria, TABLE.decimals, TABLE.bonus_maximum)
     )
     for place, unit in enumerate((UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET)):
-        sheet = SubmitSelfSheet(there.actor(unit), unit, 1, lines(own(place)))
+        sheet = SubmitSelfSheet(there.actor(unit), unit, 1, build_sheet_lines(build_self_score(place)))
         round_ = there.record_request(round_, sheet)
-    lower = (SheetLine("I.1", Decimal("57.5"), "Một chỉ tiêu chậm"), *lines(own(0))[1:])
+    lower = (SheetLine("I.1", Decimal("57.5"), "Một chỉ tiêu chậm"), *build_sheet_lines(build_self_score(0))[1:])
     checker = there.actor(UNIT_WITH_FILLED_SHEET)
     there.record_request(
         round_, CrossCheckSheet(checker, UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, 1, lower, "Đã xem minh chứng")
@@ -206,7 +206,7 @@ def _begun_with_a_plan(there: Registrar) -> None:
     members = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
     year = BlocYear("kinh-te", 2025, members[0], members[1], members)
     there.database.organisation.save_bloc_year(year)
-    round_ = there.round("kinh-te", 2025, members[0], "Giải ngân đầu tư công trên 95%.")
+    round_ = there.open_round("kinh-te", 2025, members[0], "Giải ngân đầu tư công trên 95%.")
     aims = Register(there.actor(members[1]), members[1], (FLAG, MERIT), "Cấp phép đúng hạn 100%.")
     there.record_request(round_, aims)
 
@@ -277,10 +277,10 @@ def _to_vote_by_item(there: Registrar) -> None:
         passed = _pass_late(there, unit, MERIT)
         meeting, _ = there.convene(f"s-{number}", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
         if number > 3:
-            meeting = there.attended(meeting)
+            meeting = there.record_attendance(meeting)
         if number > 4:
             meeting = there.record_request(meeting, OpenItem(there.actor("thu-ky"), passed.id))
-            there.box_opened(meeting)
+            there.open_sitting_ballot(meeting)
 
 
 def _voted_by_item(there: Registrar) -> None:
@@ -291,15 +291,15 @@ def _voted_by_item(there: Registrar) -> None:
     passed = _pass_late(there, "so-y-te", FLAG)
     meeting, (listed,) = there.convene("s-6", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
     office = there.actor("thu-ky")
-    meeting = there.record_request(there.attended(meeting), OpenItem(office, passed.id))
-    there.box_opened(meeting)
+    meeting = there.record_request(there.record_attendance(meeting), OpenItem(office, passed.id))
+    there.open_sitting_ballot(meeting)
     meeting = there.record_request(meeting, CloseItem(office, meeting.ballot_id))
     box = there.database.ballot_box
     box.close(meeting.ballot_id, "close", there.now)
     opened = box.papers(meeting.ballot_id)
-    ballot = there.ballot(meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER)
+    ballot = there.build_ballot(meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER)
     counted = published.build_published_count(ballot, opened.sealed, opened.papers, (), ())
     box.record_count(counted, "count", there.now)
     whole = items.merge_item_tallies(meeting, [counted.tally], ballot.rules, meeting.members)
     there.conclude(meeting, whole)
-    _announce(there, there.process(listed, NominationAct.NOT_RECOMMEND, outcome="not_recommended"))
+    _announce(there, there.record_system_acts(listed, NominationAct.NOT_RECOMMEND, outcome="not_recommended"))

@@ -87,7 +87,7 @@ class Registrar:
         found = {account.login: account.id for account in self.database.accounts.list_accounts()}
         return self.database.accounts.get_actor(found[login])
 
-    def act(self, who: Actor, reason: str = "", *papers: DocumentReference) -> Act:
+    def build_act(self, who: Actor, reason: str = "", *papers: DocumentReference) -> Act:
         """Build an act dated five days ago, a minute after the previous one. They begin early, so as to share a day."""
         at = start_of_day(to_local_date(self.now) - timedelta(days=5)) + timedelta(hours=8, minutes=next(self._minutes))
         at = at.astimezone(UTC)
@@ -95,7 +95,7 @@ class Registrar:
 
     def record_request(self, case: CaseT, request: Request[CaseT]) -> CaseT:
         """Apply and record a user's request, and return the updated case."""
-        act = self.act(request.actor, request.reason_given, *request.attached_files)
+        act = self.build_act(request.actor, request.reason_given, *request.attached_files)
         return self.record_and_reload(request.validate_and_apply(case, act, self.rulebook))
 
     def record_and_reload(self, step: Step[CaseT]) -> CaseT:
@@ -118,7 +118,7 @@ class Registrar:
 
     # --- rounds --------------------------------------------------------------------------
 
-    def round(self, bloc_id: str, year: int, leader: str, plan: str = "") -> BlocRound:
+    def open_round(self, bloc_id: str, year: int, leader: str, plan: str = "") -> BlocRound:
         """Open a bloc's round: launched with ``plan`` if given, or else directly for scoring."""
         queries = self.database.case_queries
         bloc_year = queries.get_bloc_year(bloc_id, year)
@@ -134,7 +134,7 @@ class Registrar:
         who = self.actor(leader)
         return self.record_request(blank, LaunchYear(who, plan, (PAPER,)) if plan else OpenRound(who))
 
-    def scored(self, round_: BlocRound, leader: str) -> BlocRound:
+    def score_round(self, round_: BlocRound, leader: str) -> BlocRound:
         """Submit each unit's self-score, and adopt the scores as the leader."""
         for place, line in enumerate(round_.scores):
             score = Decimal("97.5") - place
@@ -150,31 +150,31 @@ class Registrar:
 
         Each proposal is a unit's id and an award's id.
         """
-        round_ = self.scored(self.round(bloc_id, year, leader), leader)
+        round_ = self.score_round(self.open_round(bloc_id, year, leader), leader)
         proposed = [self.record_proposal(round_, unit, award) for unit, award in proposals]
-        slated = [self.process(one, NominationAct.PLACE_ON_SLATE) for one in proposed]
-        return self.ballot_opened(round_, leader, slated), slated
+        slated = [self.record_system_acts(one, NominationAct.PLACE_ON_SLATE) for one in proposed]
+        return self.open_bloc_ballot(round_, leader, slated), slated
 
     def report(self, round_: BlocRound, leader: str, slated: Iterable[Nomination]) -> list[Nomination]:
         """Have every unit vote yes on all nominations, count, and report them as the leader."""
-        self.voted(round_, [line.unit_id for line in round_.scores])
-        self.record_request(self.counted(round_), ReportRound(self.actor(leader), (MINUTES,)))
-        return [self.process(one, NominationAct.ACCLAIM, NominationAct.REPORT) for one in slated]
+        self.cast_bloc_votes(round_, [line.unit_id for line in round_.scores])
+        self.record_request(self.count_bloc_ballot(round_), ReportRound(self.actor(leader), (MINUTES,)))
+        return [self.record_system_acts(one, NominationAct.ACCLAIM, NominationAct.REPORT) for one in slated]
 
-    def ballot_opened(self, round_: BlocRound, leader: str, nominations: Iterable[Nomination]) -> BlocRound:
+    def open_bloc_ballot(self, round_: BlocRound, leader: str, nominations: Iterable[Nomination]) -> BlocRound:
         """Open a ballot on all these nominations, whether or not they rank first in the bloc."""
         proposed = tuple(replace(one, stage=NominationStage.IN_BLOC) for one in nominations)
         closes_at = self.now + timedelta(days=2)
         opening = OpenBallot(self.actor(leader), closes_at, nominations=proposed)
-        step = opening.validate_and_apply(round_, self.act(opening.actor), self.rulebook)
+        step = opening.validate_and_apply(round_, self.build_act(opening.actor), self.rulebook)
         slate = tuple(map(build_ballot_candidate, proposed))
         round_ = self.record_and_reload(replace(step, state=replace(step.state, slate=slate)))
         roll = tuple(Voter(line.unit_id, line.unit_name) for line in round_.scores)
-        box = self.ballot(round_.ballot_id, round_.chain, slate, roll, Role.UNIT_OFFICER)
+        box = self.build_ballot(round_.ballot_id, round_.chain, slate, roll, Role.UNIT_OFFICER)
         self.database.ballot_box.open(replace(box, title=round_.bloc_name), next(self._keys), round_.stage_since)
         return round_
 
-    def ballot(
+    def build_ballot(
         self, ballot_id: str, owner: str, slate: tuple[Candidate, ...], roll: tuple[Voter, ...], role: Role
     ) -> Ballot:
         return Ballot(
@@ -194,20 +194,20 @@ class Registrar:
             secret=True,
         )
 
-    def voted(self, round_: BlocRound, voters: Iterable[str]) -> None:
-        self.cast(round_.ballot_id, round_.slate, voters)
+    def cast_bloc_votes(self, round_: BlocRound, voters: Iterable[str]) -> None:
+        self.cast_yes_votes(round_.ballot_id, round_.slate, voters)
 
-    def cast(self, ballot_id: str, slate: Iterable[Candidate], voters: Iterable[str]) -> None:
+    def cast_yes_votes(self, ballot_id: str, slate: Iterable[Candidate], voters: Iterable[str]) -> None:
         """Cast a paper for each voter, with a yes for every candidate."""
         choices = {line.nomination_id: Choice.YES for line in slate}
         for voter in voters:
             self.database.ballot_box.cast(ballot_id, self.actor(voter), choices, next(self._keys), self.now)
 
-    def counted(self, round_: BlocRound) -> BlocRound:
-        tally = self.tally(round_.ballot_id)
-        return self.record_and_reload(bloc_round.record_ballot_tally(round_, tally, self.act(SYSTEM_ACTOR)))
+    def count_bloc_ballot(self, round_: BlocRound) -> BlocRound:
+        tally = self.close_and_tally(round_.ballot_id)
+        return self.record_and_reload(bloc_round.record_ballot_tally(round_, tally, self.build_act(SYSTEM_ACTOR)))
 
-    def tally(self, ballot_id: str) -> Tally:
+    def close_and_tally(self, ballot_id: str) -> Tally:
         """Close the box, open the papers and publish the count."""
         box = self.database.ballot_box
         box.close(ballot_id, next(self._keys), self.now)
@@ -221,7 +221,7 @@ class Registrar:
     # --- nominations ---------------------------------------------------------------------
 
     def record_proposal(self, round_: BlocRound, unit_id: str, award_id: str) -> Nomination:
-        act = self.act(self.actor(unit_id), "", PAPER)
+        act = self.build_act(self.actor(unit_id), "", PAPER)
         blank = blank_nomination(
             round_.id,
             unit_id,
@@ -231,9 +231,9 @@ class Registrar:
             summary="Hoàn thành xuất sắc nhiệm vụ năm.\nDẫn đầu phong trào thi đua của khối.",
             **pack_of(self.rulebook),
         )
-        return self.moved(blank, NominationAct.PROPOSE, act)
+        return self.record_nomination_act(blank, NominationAct.PROPOSE, act)
 
-    def moved(self, one: Nomination, what: NominationAct, act: Act, **ids: Any) -> Nomination:
+    def record_nomination_act(self, one: Nomination, what: NominationAct, act: Act, **ids: Any) -> Nomination:
         step = nomination.apply_nomination_act(
             one,
             what,
@@ -246,14 +246,14 @@ class Registrar:
             step = replace(step, entry=replace(step.entry, facts={"source": source}))
         return self.record_and_reload(step)
 
-    def process(self, one: Nomination, *acts: NominationAct, **ids: Any) -> Nomination:
+    def record_system_acts(self, one: Nomination, *acts: NominationAct, **ids: Any) -> Nomination:
         for what in acts:
-            one = self.moved(one, what, self.act(SYSTEM_ACTOR, "Đạt 10/8 phiếu cần thiết"), **ids)
+            one = self.record_nomination_act(one, what, self.build_act(SYSTEM_ACTOR, "Đạt 10/8 phiếu cần thiết"), **ids)
         return one
 
     def appraise(self, one: Nomination) -> Nomination:
         """Pass the nomination's appraisal as the standing body."""
-        return self.moved(one, NominationAct.PASS_APPRAISAL, self.act(self.actor("so-noi-vu")))
+        return self.record_nomination_act(one, NominationAct.PASS_APPRAISAL, self.build_act(self.actor("so-noi-vu")))
 
     def send_notice(self, one: Nomination, code: str, **facts: str) -> None:
         given = {"unit": one.unit_name, "award": one.award_id, "until": self.now.isoformat()}
@@ -262,7 +262,7 @@ class Registrar:
 
     # --- council and decisions -------------------------------------------------------------
 
-    def sitting(self, sitting_id: str, items: Iterable[Nomination], **terms: Any) -> Sitting:
+    def record_sitting(self, sitting_id: str, items: Iterable[Nomination], **terms: Any) -> Sitting:
         council = self.database.case_queries.get_council("hoi-dong-tdkt")
         blank = blank_sitting(
             sitting_id,
@@ -276,33 +276,33 @@ class Registrar:
 
     def convene(self, sitting_id: str, items: Sequence[Nomination], **terms: Any) -> tuple[Sitting, list[Nomination]]:
         """Convene a sitting, and return it with the nominations placed on its agenda."""
-        meeting = self.sitting(sitting_id, items, **terms)
+        meeting = self.record_sitting(sitting_id, items, **terms)
         placing = NominationAct.PLACE_ON_AGENDA
-        return meeting, [self.process(one, placing, sitting_id=sitting_id) for one in items]
+        return meeting, [self.record_system_acts(one, placing, sitting_id=sitting_id) for one in items]
 
     def conclude(self, meeting: Sitting, tally: Tally) -> Sitting:
-        return self.record_and_reload(record_sitting_tally(meeting, tally, self.act(SYSTEM_ACTOR)))
+        return self.record_and_reload(record_sitting_tally(meeting, tally, self.build_act(SYSTEM_ACTOR)))
 
-    def attended(self, meeting: Sitting) -> Sitting:
+    def record_attendance(self, meeting: Sitting) -> Sitting:
         """Record all but the last two members as present."""
         present = tuple(seat.account_id for seat in meeting.seats[:-2])
         until = self.now + timedelta(days=2)
         there = RecordPresence(self.actor("thu-ky"), present, until, until)
         return self.record_request(meeting, there)
 
-    def voting(self, meeting: Sitting) -> Sitting:
+    def start_sitting_vote(self, meeting: Sitting) -> Sitting:
         """Record presence, open the ballot box, and add the last member's written opinion."""
-        meeting = self.attended(meeting)
-        self.box_opened(meeting)
+        meeting = self.record_attendance(meeting)
+        self.open_sitting_ballot(meeting)
         choices = {line.nomination_id: Choice.YES for line in meeting.agenda}
         writer = self.database.accounts.get_actor(meeting.seats[-1].account_id)
         return self.record_request(meeting, GiveOpinion(writer, choices, "Nhất trí"))
 
-    def box_opened(self, meeting: Sitting) -> None:
-        box = self.ballot(meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER)
+    def open_sitting_ballot(self, meeting: Sitting) -> None:
+        box = self.build_ballot(meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER)
         self.database.ballot_box.open(replace(box, title=meeting.council_name), next(self._keys), self.now)
 
-    def decision(self, decision_id: str, items: tuple[Nomination, ...]) -> Decision:
+    def draft_decision(self, decision_id: str, items: tuple[Nomination, ...]) -> Decision:
         blank = blank_decision(
             decision_id,
             items[0].award_id,
@@ -314,12 +314,12 @@ class Registrar:
         )
         return self.record_request(blank, Draft(self.actor("so-noi-vu")))
 
-    def correcting(self, decision_id: str, issued_id: str, items: tuple[Nomination, ...]) -> Decision:
+    def draft_correction(self, decision_id: str, issued_id: str, items: tuple[Nomination, ...]) -> Decision:
         """Draft a decision that corrects names; it removes no recipient."""
         names = {one.id: f"{one.unit_name} (đúng)" for one in items}
-        return self.changing(decision_id, issued_id, items, names, kind=DecisionKind.CORRECT, explanation="Sai tên")
+        return self.draft_change(decision_id, issued_id, items, names, kind=DecisionKind.CORRECT, explanation="Sai tên")
 
-    def changing(
+    def draft_change(
         self, decision_id: str, issued_id: str, items: tuple[Nomination, ...], names: Mapping[str, str], **terms: Any
     ) -> Decision:
         """Draft a decision that changes an issued one."""
@@ -344,22 +344,22 @@ class Registrar:
         )
         return self.record_request(replace(draft, **terms), Draft(self.actor("so-noi-vu")))
 
-    def signed(self, draft: Decision) -> Decision:
+    def sign_decision(self, draft: Decision) -> Decision:
         """Prepare and sign the draft as the vice-chairman."""
         signer = self.actor("pho-chu-tich")
-        act = self.act(signer)
+        act = self.build_act(signer)
         live = self.database.cases.assignment_for(draft.signer_id, "bac-kan", act.at)
         rendered = DrawnPaper(with_signing_capacity(draft, live, act), draft.recipients, FILE)
         prepared = self.record_request(draft, Prepare(signer, rendered))
         return self.record_request(prepared, Sign(signer, FILE, live, is_looked_up=True))
 
-    def issued(self, draft: Decision, paper: DocumentReference = FILE) -> Decision:
+    def sign_and_issue(self, draft: Decision, paper: DocumentReference = FILE) -> Decision:
         """Sign, number, seal, issue and publish the draft."""
-        return self.sealed(self.signed(draft), paper)
+        return self.number_and_issue(self.sign_decision(draft), paper)
 
-    def sealed(self, signed: Decision, paper: DocumentReference = FILE) -> Decision:
+    def number_and_issue(self, signed: Decision, paper: DocumentReference = FILE) -> Decision:
         """Give a signed decision its number, then seal, issue and publish it as ``paper``."""
         clerk = self.actor("van-thu")
         numbered = self.record_request(signed, Number(clerk))
-        there = self.record_and_reload(record_numbered_paper(numbered, FILE, self.act(SYSTEM_ACTOR)))
+        there = self.record_and_reload(record_numbered_paper(numbered, FILE, self.build_act(SYSTEM_ACTOR)))
         return self.record_request(there, Issue(clerk, paper, publish=True))

@@ -20,7 +20,7 @@ TABLE = ScoreTable(
 PROOF = DocumentReference("e" * 64, 1200, "application/pdf", "minh-chung.pdf", "evidence")
 
 
-def lines(points: Mapping[str, str], reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
+def build_sheet_lines(points: Mapping[str, str], reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
     """Build sheet lines with these points, and attach evidence where the criterion requires it."""
     reason_by_code = reasons or {}
     return tuple(
@@ -29,6 +29,6 @@ def lines(points: Mapping[str, str], reasons: Mapping[str, str] | None = None) -
     )
 
 
-def own(place: int) -> dict[str, str]:
+def build_self_score(place: int) -> dict[str, str]:
     """Return the self-score of the unit at this index: one point less than the previous unit's."""
     return {"I.1": str(58 - place), "I.2": "20", "II.1": "20", "T.1": "1"}

@@ -8,7 +8,7 @@ ROUND = f"/rounds/{ECONOMY.id}"
 BALLOT = f"{ECONOMY.id}.b1"
 
 
-def up_to_the_first_paper(player: StoryPlayer) -> None:
+def play_to_first_paper(player: StoryPlayer) -> None:
     bloc_story.submit_and_check_scores(player, ECONOMY)
     bloc_story.adopt_checked_scores(player, ECONOMY)
     closes_at = {"closes_at": "2090-01-01T00:00:00Z"}

@@ -14,7 +14,7 @@ from suyton.demo.player import StoryPlayer
 from suyton.demo.site import Site
 from suyton.demo.stories import bloc_story
 from suyton.demo.stories.second_round import ECONOMY
-from tests.faults.bloc_vote import ROUND, cast, up_to_the_first_paper
+from tests.faults.bloc_vote import ROUND, cast, play_to_first_paper
 from tests.fixtures.province import PASSWORD
 from tests.support.not_run import needs_postgresql
 from workflows.schedules import list_missing_schedules
@@ -46,7 +46,7 @@ def test_every_workflow_and_schedule_comes_back_and_the_open_ballot_is_counted(p
         player = StoryPlayer(service, "emptied", lambda line: None)
         bloc_story.open_round(player, ECONOMY)
         bloc_story.submit_all_nominations(player, ECONOMY)
-        up_to_the_first_paper(player)
+        play_to_first_paper(player)
         keys_away = machine.keys_folder.rename(machine.folder / "unmounted")
         machine.kill("temporal")
         for file in machine.folder.glob("temporal.db*"):

@@ -17,7 +17,7 @@ def test_workers_killed_during_the_count_leave_one_count_and_no_key(sqlite_machi
     machine = sqlite_machine
     with open_ballot(machine) as ballot:
         machine.kill("worker")
-        everyone_casts(ballot)
+        cast_all_papers(ballot)
         for point in ("opened", "recording", "recorded", "key_gone"):
             machine.start_worker("die", point)
             machine.await_death("worker", COMES_WITHIN_SECONDS)
@@ -34,7 +34,7 @@ def test_database_and_api_killed_during_the_count_leave_one_count_and_no_key(pos
     with open_ballot(machine) as ballot:
         machine.kill("worker")
         machine.start_worker("hold", "recording", str(machine.folder))
-        everyone_casts(ballot)
+        cast_all_papers(ballot)
         await_the_recording(machine)
         cluster.kill()
         machine.kill("api")
@@ -46,7 +46,7 @@ def test_database_and_api_killed_during_the_count_leave_one_count_and_no_key(pos
     all_agree(ballot)
 
 
-def everyone_casts(ballot: WatchedBallot) -> None:
+def cast_all_papers(ballot: WatchedBallot) -> None:
     for unit in UNITS:
         ballot.cast(unit)
 

@@ -45,8 +45,8 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(s
         *nominations, draft = await office.create_nominations_with_draft()
         path = f"/decisions/{draft}"
         signer, clerk = service.get_or_sign_in_user("pho-chu-tich"), service.get_or_sign_in_user("van-thu")
-        await died_while(machine, ("signed",), signer, f"{path}/signature")
-        await died_while(machine, ("numbered", "filled", "issued"), clerk, f"{path}/issue")
+        await kill_workers_during(machine, ("signed",), signer, f"{path}/signature")
+        await kill_workers_during(machine, ("numbered", "filled", "issued"), clerk, f"{path}/issue")
         for nomination in nominations:
             await office.wait_for_stage(nomination, "awarded")
         issued = database.case_queries.get_decision(draft)
@@ -71,7 +71,7 @@ async def connect_office(machine: Machine, database: Database) -> Office:
     )
 
 
-async def died_while(machine: Machine, points: tuple[str, ...], by: SiteUser, path: str) -> Json:
+async def kill_workers_during(machine: Machine, points: tuple[str, ...], by: SiteUser, path: str) -> Json:
     """Send an act; a worker dies at each point in turn, with the last one Temporal too."""
     machine.kill("worker")
     machine.start_worker("die", points[0])

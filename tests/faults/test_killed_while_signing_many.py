@@ -26,7 +26,7 @@ def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_d
         drafts = [draft(service.get_or_sign_in_user(unit), office, unit, "chu-tich") for unit in UNITS]
         body = {"act": "sign", "decision_ids": drafts, "secret": KEY_PASSWORD}
         batch = signer.post_act("/signing-batches", "first", body)
-        until(signer, batch, "done")
+        wait_for_batch(signer, batch, "done")
         machine.kill("api")
         machine.start_api()
         left = database.signing_batches.get_batch(batch["id"])
@@ -36,7 +36,7 @@ def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_d
         assert left.get_status_at(later) is SigningBatchStatus.INTERRUPTED
         # The confirmation sent again starts nothing: its secret died with the process.
         assert signer.post_act("/signing-batches", "first", body)["id"] == batch["id"]
-        second_batch = until(signer, signer.post_act("/signing-batches", "second", body), "")
+        second_batch = wait_for_batch(signer, signer.post_act("/signing-batches", "second", body), "")
         assert {one["error"] for one in second_batch["items"]} <= {"", "wrong_stage"}
         for decision_id in drafts:
             assert database.case_queries.get_decision(decision_id).stage == "signed"
@@ -46,7 +46,7 @@ def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_d
     assert status == 0, output
 
 
-def until(signer: SiteUser, batch: Json, standing: str) -> Json:
+def wait_for_batch(signer: SiteUser, batch: Json, standing: str) -> Json:
     """The batch once something in it is ``standing``; or, where that is empty, once it is over."""
     for _ in range(600):
         batch = signer.fetch_json(f"/signing-batches/{batch['id']}")

@@ -10,7 +10,7 @@ from suyton.demo.player import StoryPlayer
 from suyton.demo.site import Site
 from suyton.demo.stories import bloc_story
 from suyton.demo.stories.second_round import ECONOMY
-from tests.faults.bloc_vote import ROUND, cast, up_to_the_first_paper
+from tests.faults.bloc_vote import ROUND, cast, play_to_first_paper
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import Machine
 from tests.support.not_run import needs_postgresql
@@ -29,7 +29,7 @@ def test_people_go_on_from_a_backup_that_was_taken_while_they_worked(postgres_ma
         player = StoryPlayer(service, "restored", lambda line: None)
         bloc_story.open_round(player, ECONOMY)
         while_working(lambda: bloc_story.submit_all_nominations(player, ECONOMY), machine, backups)
-        up_to_the_first_paper(player)
+        play_to_first_paper(player)
     [taken] = backups.glob("2*")
     assert not list(taken.glob("*key*"))
     restore_backup(machine, taken)
@@ -38,7 +38,7 @@ def test_people_go_on_from_a_backup_that_was_taken_while_they_worked(postgres_ma
         player = StoryPlayer(service, "restored", lambda line: None)
         # Under the same keys: what the backup has is answered from the book, the rest is done.
         bloc_story.submit_all_nominations(player, ECONOMY)
-        up_to_the_first_paper(player)
+        play_to_first_paper(player)
         for place in range(1, len(ECONOMY.candidates)):
             cast(player, place)
         ended = player.wait_until_past_stages(ECONOMY.leader_login, ROUND, {"balloting"})

@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
 
 
 @pytest.fixture
-def service(tmp_path: Path) -> Iterator[Processes]:
+def service_processes(tmp_path: Path) -> Iterator[Processes]:
     with processes(tmp_path, {}) as started:
         yield started
 
@@ -32,25 +32,25 @@ def serve(home: Path, port: int) -> tuple[str, ...]:
     return ("serve", "--var", str(home), "--port", str(port), "--no-story")
 
 
-def start_serving(service, name, home, port, *more):
-    process = service.start(name, build_suyton_command(*serve(home, port), "--lang", "en", *more))
+def start_serving(service_processes, name, home, port, *more):
+    process = service_processes.start(name, build_suyton_command(*serve(home, port), "--lang", "en", *more))
     wait_for_answer(f"http://127.0.0.1:{port}/health/ready", expected={"engine": "ok"})
     return process
 
 
-def temporals_page_is_encrypted(service, name, home):
-    page = wait_for_output(service, name, r"Temporal +(http://\S+)")
+def temporals_page_is_encrypted(service_processes, name, home):
+    page = wait_for_output(service_processes, name, r"Temporal +(http://\S+)")
     assert httpx.get(page, timeout=20, follow_redirects=True).is_success
     is_encrypted = (home / "payload.keys").exists()
-    assert ("(encrypted" in service.log(name)) is is_encrypted
+    assert ("(encrypted" in service_processes.log(name)) is is_encrypted
     return is_encrypted
 
 
-def test_the_demonstration_survives_a_killed_temporal_and_stops_without_leaving_a_child(service, tmp_path):
+def test_the_demonstration_survives_a_killed_temporal_and_stops_without_leaving_a_child(service_processes, tmp_path):
     home, port = tmp_path / "var", find_free_port()
-    process = start_serving(service, "serve", home, port)
-    assert not temporals_page_is_encrypted(service, "serve", home)
-    second = service.run(*serve(home, find_free_port()))
+    process = start_serving(service_processes, "serve", home, port)
+    assert not temporals_page_is_encrypted(service_processes, "serve", home)
+    second = service_processes.run(*serve(home, find_free_port()))
     assert second.returncode == 1
     assert f"Another Suy Tôn (process {process.pid}) is already running" in second.stderr
 
@@ -63,31 +63,33 @@ def test_the_demonstration_survives_a_killed_temporal_and_stops_without_leaving_
     os.kill(process.pid, signal.SIGINT)
     assert process.wait(20) == 0
     assert not is_alive(temporal_process)
-    log = service.log("serve")
+    log = service_processes.log("serve")
     assert "Traceback" not in log
     assert "Stopping." in log
 
 
-def wait_for_output(service: Processes, name: str, expected: str) -> str:
+def wait_for_output(service_processes: Processes, name: str, expected: str) -> str:
     """Return a process's console output once it contains the expected text."""
     give_up_at = time.monotonic() + 30
-    while not (found := re.search(expected, service.log(name))):
-        assert time.monotonic() < give_up_at, service.log(name)
+    while not (found := re.search(expected, service_processes.log(name))):
+        assert time.monotonic() < give_up_at, service_processes.log(name)
         time.sleep(0.2)
     return found[1]
 
 
-def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(service, tmp_path, monkeypatch):
+def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(
+    service_processes, tmp_path, monkeypatch
+):
     """Two servers would write one database. A narrow terminal hides none of them."""
     monkeypatch.setenv("COLUMNS", "80")
     home, port = tmp_path / "var", find_free_port()
-    killed = start_serving(service, "killed", home, port, "--empty")
-    assert temporals_page_is_encrypted(service, "killed", home)
+    killed = start_serving(service_processes, "killed", home, port, "--empty")
+    assert temporals_page_is_encrypted(service_processes, "killed", home)
     [left] = children_of(killed.pid)
     os.kill(killed.pid, signal.SIGKILL)
     killed.wait(20)
     assert is_alive(left)
-    process = start_serving(service, "next", home, port)
+    process = start_serving(service_processes, "next", home, port)
     assert not is_alive(left)
     os.kill(process.pid, signal.SIGINT)
     assert process.wait(20) == 0
@@ -110,10 +112,12 @@ async def test_a_temporal_server_that_has_started_takes_requests_with_ids_that_f
 
 
 @pytest.mark.parametrize("more", [(), ("--temporal-ui-host", "localhost")])
-def test_temporal_keeps_closed_runs_for_thirty_days_and_its_web_ui_listens_where_it_is_told(service, tmp_path, more):
-    process = start_serving(service, "serve", tmp_path / "var", find_free_port(), "--empty", *more)
+def test_temporal_keeps_closed_runs_for_thirty_days_and_its_web_ui_listens_where_it_is_told(
+    service_processes, tmp_path, more
+):
+    process = start_serving(service_processes, "serve", tmp_path / "var", find_free_port(), "--empty", *more)
     try:
-        page = wait_for_output(service, "serve", r"Temporal +(http://\S+)")
+        page = wait_for_output(service_processes, "serve", r"Temporal +(http://\S+)")
         namespace = httpx.get(f"{page}/api/v1/namespaces/default", timeout=20).json()
     finally:
         process.terminate()  # a killed service would leave its Temporal running
@@ -146,12 +150,12 @@ def test_console_output_is_in_the_consoles_language(environ, language):
     assert detect_console_language(environ) == language
 
 
-def test_a_taken_port_is_one_plain_sentence(service, tmp_path):
+def test_a_taken_port_is_one_plain_sentence(service_processes, tmp_path):
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))
         taken.listen()
         port = taken.getsockname()[1]
-        ended = service.run(*serve(tmp_path / "var", port))
+        ended = service_processes.run(*serve(tmp_path / "var", port))
         with pytest.raises(CannotStart) as error:
             check_port_free("127.0.0.1", port)
     assert ended.returncode == 1
@@ -160,10 +164,10 @@ def test_a_taken_port_is_one_plain_sentence(service, tmp_path):
     assert error.value.format_message("vi").startswith(f"Cổng {port} trên 127.0.0.1 đang được")
 
 
-def test_a_folder_that_cannot_be_written_is_one_plain_sentence(service, tmp_path):
+def test_a_folder_that_cannot_be_written_is_one_plain_sentence(service_processes, tmp_path):
     in_the_way = tmp_path / "var"
     in_the_way.write_text("a file, not a folder")
-    ended = service.run(*serve(in_the_way, find_free_port()))
+    ended = service_processes.run(*serve(in_the_way, find_free_port()))
     assert ended.returncode == 1
     assert len(ended.stderr.splitlines()) == 1
     assert "cannot be written to" in ended.stderr
@@ -175,14 +179,14 @@ def test_a_folder_that_cannot_be_written_is_one_plain_sentence(service, tmp_path
 def test_a_process_waits_for_an_unavailable_store_and_says_why(command, advice, tmp_path):
     nobody = f"127.0.0.1:{find_free_port()}"
     away = {"SUYTON_TEMPORAL_ADDRESS": nobody, "SUYTON_DATABASE_URL": f"postgresql://suyton@{nobody}/suyton"}
-    with processes(tmp_path, settings(tmp_path) | away | {"LC_ALL": "C.UTF-8"}) as service:
-        service.start(command, build_suyton_command(command))
-        wait_for_output(service, command, f"process.waiting.*({advice})")
-        assert not service.has_ended(command)
-        assert "Traceback" not in service.log(command)
+    with processes(tmp_path, settings(tmp_path) | away | {"LC_ALL": "C.UTF-8"}) as service_processes:
+        service_processes.start(command, build_suyton_command(command))
+        wait_for_output(service_processes, command, f"process.waiting.*({advice})")
+        assert not service_processes.has_ended(command)
+        assert "Traceback" not in service_processes.log(command)
 
 
-def test_verify_names_the_folder_it_was_pointed_at(service, tmp_path):
-    ended = service.run("verify", "--var", str(tmp_path / "nowhere"))
+def test_verify_names_the_folder_it_was_pointed_at(service_processes, tmp_path):
+    ended = service_processes.run("verify", "--var", str(tmp_path / "nowhere"))
     assert ended.returncode == 2
     assert "There is no database in" in ended.stderr

@@ -21,12 +21,12 @@ def format_days_ahead(days: float) -> str:
     return (datetime.now(UTC) + timedelta(days=days)).astimezone(HANOI).strftime("%Y-%m-%dT%H:%M")
 
 
-def pdf(name: str) -> FilePayload:
+def build_pdf_attachment(name: str) -> FilePayload:
     """A small file to attach."""
     return {"name": name, "mimeType": "application/pdf", "buffer": plain_papers.build_plain_pdf(name)}
 
 
-class Hand:
+class BrowserUser:
     """One signed-in person's window."""
 
     def __init__(self, page: Page) -> None:
@@ -77,7 +77,7 @@ class Hand:
         if kind != "hidden" and await folded.count():
             await folded.locator("summary").first.click()
         if kind == "file":
-            await field.set_input_files(pdf(value))
+            await field.set_input_files(build_pdf_attachment(value))
         elif kind == "hidden":
             assert await field.input_value() == value
         elif kind == "radio":
@@ -111,7 +111,9 @@ class Hand:
 
 
 @asynccontextmanager
-async def open_browser_as(browser: Browser, site: str, login: str, *, script: bool = False) -> AsyncIterator[Hand]:
+async def open_browser_as(
+    browser: Browser, site: str, login: str, *, script: bool = False
+) -> AsyncIterator[BrowserUser]:
     """Open a browser window, and sign in through the form."""
     async with open_window(browser, site, script=script) as page:
         await page.goto("/sign-in")
@@ -119,4 +121,4 @@ async def open_browser_as(browser: Browser, site: str, login: str, *, script: bo
         await page.get_by_label("Mật khẩu").fill(PASSWORD)
         await page.get_by_role("button", name="Đăng nhập").click()
         await page.wait_for_url("**/tasks")
-        yield Hand(page)
+        yield BrowserUser(page)

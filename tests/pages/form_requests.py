@@ -37,7 +37,7 @@ SOON, SOON_UTC = "2030-01-05T17:00", datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
 ME = Actor("", "")
 """Whoever has signed in."""
 
-Asked = tuple[str, str, dict[str, Any], Request[Any]]
+FormExample = tuple[str, str, dict[str, Any], Request[Any]]
 """Login, the case's page, what is typed into the form of the request's name, and the request."""
 
 # fmt: off
@@ -47,7 +47,7 @@ def get_form_name(request):
     return "adopt_scores" if isinstance(request, AdoptSheets) else get_request_name(type(request))
 
 
-FORMS: list[Asked] = [
+FORM_EXAMPLES: list[FormExample] = [
     ("ban-dan-toc", f"/rounds/{ROUND}", {"unit_id": "ban-dan-toc", "score": "95"},
      SubmitSelfScore(ME, "ban-dan-toc", Decimal(95))),
     ("pho-khoi", f"/rounds/{ROUND}",

@@ -51,6 +51,6 @@ YEAR = datetime.now(HANOI).year
 
 
 @asynccontextmanager
-async def calling(site: Service, login: str) -> AsyncIterator[ApiClient]:
+async def open_api_client(site: Service, login: str) -> AsyncIterator[ApiClient]:
     async with httpx.AsyncClient(base_url=site.base_url, timeout=30) as caller:
         yield await sign_in_client(caller, login)

@@ -25,8 +25,8 @@ def published(registrar: Registrar, store: DocumentStore, pdf: bytes) -> OnTheLi
     """Over a populated province: ``pdf`` is the paper of the decision that stands."""
     queries = registrar.database.case_queries
     paper = store.put(BytesIO(pdf), "application/pdf", "quyet-dinh.pdf", "issued")
-    standing = registrar.issued(queries.get_decision("d-1"), paper)
-    registrar.sealed(replace(queries.get_decision("d-8"), code="7K3M9QXT24N8"))
+    standing = registrar.sign_and_issue(queries.get_decision("d-1"), paper)
+    registrar.number_and_issue(replace(queries.get_decision("d-8"), code="7K3M9QXT24N8"))
     return OnTheList(standing, queries.get_decision("d-0"), _cancelled(registrar))
 
 
@@ -34,9 +34,9 @@ def _cancelled(registrar: Registrar) -> Decision:
     """Granted to one, and taken back by a later decision."""
     waiting = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-lao-dong.{MERIT}")
     ways = (NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND)
-    listed = registrar.process(waiting, *ways, sitting_id="s-0")
-    granted = registrar.issued(registrar.decision("d-2", (listed,)))
-    cancelling = registrar.changing(
+    listed = registrar.record_system_acts(waiting, *ways, sitting_id="s-0")
+    granted = registrar.sign_and_issue(registrar.draft_decision("d-2", (listed,)))
+    cancelling = registrar.draft_change(
         "d-9",
         granted.id,
         (listed,),
@@ -46,5 +46,5 @@ def _cancelled(registrar: Registrar) -> Decision:
         explanation="Kết luận thanh tra",
         code="7K3M9QXT24N9",
     )
-    registrar.issued(cancelling)
+    registrar.sign_and_issue(cancelling)
     return granted

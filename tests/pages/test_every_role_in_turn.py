@@ -14,8 +14,8 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from tests.api.callers import MERIT
 from tests.fixtures.browser import open_window
-from tests.pages.browser_user import pdf
-from tests.pages.live_service import MAIN_BUTTON, UNIT, YEAR, Person, calling
+from tests.pages.browser_user import build_pdf_attachment
+from tests.pages.live_service import MAIN_BUTTON, UNIT, YEAR, Person, open_api_client
 from tests.pages.signing_in import sign_in_browser
 from tests.support.not_run import needs_chromium
 from tests.support.waiting import wait_until
@@ -58,8 +58,10 @@ async def test_every_role_does_its_main_task(browser, live_site, width, language
         live_site.database.case_queries.get_nomination(case).sitting_id
     )
     for login in OTHER_VOTERS:
-        async with calling(live_site, login) as member:
-            assert (await member.act(f"/ballots/{sitting.ballot_id}/papers", {"choices": {case: "yes"}})).is_success
+        async with open_api_client(live_site, login) as member:
+            assert (
+                await member.post_act(f"/ballots/{sitting.ballot_id}/papers", {"choices": {case: "yes"}})
+            ).is_success
     async with signed_in(VOTER) as member:
         await member.click()
         await member.page.locator('.pick [value="yes"]').check()
@@ -98,7 +100,7 @@ async def propose(unit, name):
     fields = unit.page.locator("#propose :is(input, select, textarea):visible:not([type=file], [type=radio])")
     await expect(fields).to_have_count(7)
     for paper in await unit.page.locator("#papers [type=file]").all():
-        await paper.set_input_files(pdf("giay-to.pdf"))
+        await paper.set_input_files(build_pdf_attachment("giay-to.pdf"))
     await unit.click()
     await unit.click("form.last-look button.main")
     return unit.page.url.partition("?")[0].partition("#")[0].rpartition("/")[2]

@@ -14,7 +14,17 @@ from suyton.domain.nomination.requests import Withdraw
 from suyton.domain.round.requests import AdoptScores
 from suyton.domain.round.score_table import FinalScore
 from tests.fixtures.province import PASSWORD
-from tests.pages.form_requests import APPRAISED, AWARDED, FLAG, FORMS, OTHERS, ROUND, SOON, SOON_UTC, get_form_name
+from tests.pages.form_requests import (
+    APPRAISED,
+    AWARDED,
+    FLAG,
+    FORM_EXAMPLES,
+    OTHERS,
+    ROUND,
+    SOON,
+    SOON_UTC,
+    get_form_name,
+)
 from tests.pages.page_reading import (
     FormRead,
     drop_file_fields,
@@ -226,7 +236,7 @@ async def test_a_paper_that_is_none_is_refused_on_the_page_and_nothing_is_sent(r
     assert not recorded.last
 
 
-@pytest.mark.parametrize(("login", "page", "typed", "request_"), FORMS)
+@pytest.mark.parametrize(("login", "page", "typed", "request_"), FORM_EXAMPLES)
 async def test_each_form_asks_its_request(recording_visitor, recorded, populated, login, page, typed, request_):
     form = (await open_as(recording_visitor, login, page)).form(get_form_name(request_))
     answer = await submit_form(recording_visitor, form, typed)

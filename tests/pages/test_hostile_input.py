@@ -32,7 +32,7 @@ from tests.api.callers import API, Json, make_unique_key
 from tests.factories.act_samples import PATH_VALUES, WORKFLOW_NOUNS, list_acts, prepare_case
 from tests.factories.registrar import Registrar
 from tests.fixtures.database import new_postgres_database
-from tests.pages.form_requests import FORMS, get_form_name
+from tests.pages.form_requests import FORM_EXAMPLES, get_form_name
 from tests.pages.page_reading import submit_form
 from tests.pages.populated_folders import create_populated_province
 from tests.pages.signing_in import open_as
@@ -54,7 +54,7 @@ NUMBERS = (2**63, -(10**25), 10**15, 0.1, float("nan"))
 PARTS: tuple[object, ...] = (None, [], {}, [[[[]]]], [None] * 1_001)
 
 
-def hostile_values_for(value: object) -> Sequence[object]:
+def list_hostile_values(value: object) -> Sequence[object]:
     """Return hostile values to try in place of this one."""
     if isinstance(value, str):
         kinds = {r"\d{4}-\d\d-\d\dT.*": TIMES, r"\d{4}-\d\d-\d\d": DAYS, r"[\d.]+": POINTS}
@@ -62,12 +62,12 @@ def hostile_values_for(value: object) -> Sequence[object]:
     return PARTS if isinstance(value, dict | list) else NUMBERS
 
 
-def hostile_variants(value: Any) -> Iterator[Any]:
+def generate_hostile_variants(value: Any) -> Iterator[Any]:
     """Generate copies of ``value`` with a hostile value in each position in turn."""
-    yield from hostile_values_for(value)
+    yield from list_hostile_values(value)
     places = enumerate(value) if isinstance(value, list) else ()
     for place, part in value.items() if isinstance(value, dict) else places:
-        for hostile in hostile_variants(part):
+        for hostile in generate_hostile_variants(part):
             other = value.copy()
             other[place] = hostile
             yield other
@@ -84,7 +84,7 @@ def populated(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathF
         yield registrar
 
 
-def put(registrar: Registrar, case: Any) -> Any:
+def overwrite_case(registrar: Registrar, case: Any) -> Any:
     """Write a case as it is given here, whatever it has become meanwhile."""
     now = getattr(registrar.database.case_queries, "get_" + case.chain.partition(":")[0])(case.id)
     return registrar.overwrite(replace(case, revision=now.revision + 1), make_unique_key(), now.stage)
@@ -104,7 +104,7 @@ def at_once(populated: Registrar, app: Any, monkeypatch: pytest.MonkeyPatch) -> 
         populated.record_and_reload(request.validate_and_apply(case, doing, populated.rulebook))
         with monkeypatch.context() as putting_back:  # an item that was set aside is still held
             putting_back.setattr("suyton.adapters.persistence.cases.repository.reserve_nominations", lambda *_: None)
-            put(populated, case)
+            overwrite_case(populated, case)
         receipt = populated.database.case_queries.find_act_receipt(sending.chain, sending.id)
         assert receipt is not None
         return receipt
@@ -121,7 +121,7 @@ def at_once(populated: Registrar, app: Any, monkeypatch: pytest.MonkeyPatch) -> 
 
 
 @pytest.mark.usefixtures("at_once")
-@pytest.mark.parametrize(("login", "page", "typed", "asked"), [one for one in FORMS if one[2]])
+@pytest.mark.parametrize(("login", "page", "typed", "asked"), [one for one in FORM_EXAMPLES if one[2]])
 async def test_an_act_of_a_person_is_refused_or_done(visitor, login, page, typed, asked):
     form = (await open_as(visitor, login, page)).form(get_form_name(asked))
     for hostile in (*TEXTS, *TIMES, *POINTS):
@@ -137,7 +137,7 @@ NOW = datetime.now(UTC)
 SOON = (NOW + timedelta(days=40)).isoformat()
 
 
-def ready(registrar: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
+def prepare_cases(registrar: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
     """Cases on which the act may be possible."""
     case_type, queries = request.procedure.noun, registrar.database.case_queries
     every: Sequence[Any] = (
@@ -149,10 +149,10 @@ def ready(registrar: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
     stages = sorted({stage for row in rows for stage in row.at})
     found = [case for case in every if case.stage in stages]
     for case in found or [replace(every[0], stage=stages[0])]:
-        yield put(registrar, prepare_case(request, case))
+        yield overwrite_case(registrar, prepare_case(request, case))
 
 
-def fitting(case: Any) -> dict[str, Any]:
+def build_valid_values(case: Any) -> dict[str, Any]:
     """Return valid values for fields that refer to the case or to a future time."""
     values: dict[str, Any] = dict.fromkeys(("until", "closes_at", "meets_at", "postpone_to"), SOON)
     values |= {"reason": "Chậm", "remark": "Đã xem"}
@@ -169,14 +169,14 @@ def fitting(case: Any) -> dict[str, Any]:
     return values
 
 
-def fitted(value: Any, values: Mapping[str, Any]) -> Any:
+def adapt_example(value: Any, values: Mapping[str, Any]) -> Any:
     """Adapt an example to the case."""
     if isinstance(value, Mapping):
-        return {name: values.get(name, fitted(part, values)) for name, part in value.items()}
-    return [fitted(part, values) for part in value] if isinstance(value, list | tuple) else value
+        return {name: values.get(name, adapt_example(part, values)) for name, part in value.items()}
+    return [adapt_example(part, values) for part in value] if isinstance(value, list | tuple) else value
 
 
-def somebody(case: Any, request: type[Request[Any]]) -> str:
+def find_only_actor(case: Any, request: type[Request[Any]]) -> str:
     """The account that the act is up to, where it is up to one alone."""
     if isinstance(case, Sitting):
         return case.seats[-2 if request is GiveOpinion else 0].account_id
@@ -194,23 +194,23 @@ async def test_an_act_of_an_api_client_is_refused_or_done(kind, visitor, populat
 
     async def sent(case: Any, body: Json) -> str:
         """The problem's code; empty where the act was done."""
-        who = somebody(case, kind)
+        who = find_only_actor(case, kind)
         actor = Anyone(who, "Người", STANDING_OFFICER.appointments)
         caller = Identity(Account(who, who, who), actor, has_key=False, provinces={})
         monkeypatch.setattr("api.web.auth.identity._identify_with_csrf_check", lambda *_: caller)
-        path = kind.endpoint.path.format_map(PATH_VALUES | fitting(case))
+        path = kind.endpoint.path.format_map(PATH_VALUES | build_valid_values(case))
         headers = {"Idempotency-Key": make_unique_key(), "Content-Type": "application/json"}
         answer = await visitor.post(f"{API}/{case_type}s/{case.id}{path}", content=json.dumps(body), headers=headers)
         assert answer.status_code < 500, (body, answer.text)
         code: str = answer.json().get("code", "")
         return code
 
-    for case in ready(populated, kind):
-        ordinary = fitted(kind.example, fitting(case))
+    for case in prepare_cases(populated, kind):
+        ordinary = adapt_example(kind.example, build_valid_values(case))
         before = await sent(case, ordinary)
         if not before:
             break
     assert before not in {"not_authorised", "unknown"}, "no worst value would reach the act"
-    for body in hostile_variants(ordinary):
+    for body in generate_hostile_variants(ordinary):
         await sent(case, body)
     assert await sent(case, ordinary) == before

@@ -18,8 +18,8 @@ from tests.api.callers import MERIT, Json, format_days_ahead, make_unique_key
 from tests.api.nominations.stages import create_nomination_at
 from tests.fixtures.service import Service, run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.browser_user import Hand, open_browser_as, pdf
-from tests.pages.live_service import YEAR, calling
+from tests.pages.browser_user import BrowserUser, build_pdf_attachment, open_browser_as
+from tests.pages.live_service import YEAR, open_api_client
 from tests.support.not_run import needs_chromium
 from tests.support.papers.plain_papers import SECRET
 
@@ -32,7 +32,7 @@ LEADER, CHECKER, SCORED, PROPOSER = ("so-tai-chinh", "so-cong-thuong", "so-nong-
 class Mouse:
     """All clicks of one person."""
 
-    def __init__(self, person: Hand) -> None:
+    def __init__(self, person: BrowserUser) -> None:
         self.page = person.page
         self.clicks = 0
 
@@ -56,7 +56,7 @@ class Mouse:
 
 
 @pytest.fixture(scope="module")
-async def site(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Service]:
+async def live_service(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Service]:
     """A service of its own, so that nothing waits for these people but what is arranged here."""
     folder = tmp_path_factory.mktemp("main-tasks")
     async with running_dev_server() as temporal, run_service(temporal.client, folder) as service:
@@ -67,17 +67,17 @@ async def site(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Servic
         yield service
 
 
-async def do_act_as(site: Service, login: str, path: str, body: Json) -> str:
+async def do_act_as(live_service: Service, login: str, path: str, body: Json) -> str:
     """An act done before the task begins; the id of its case."""
-    async with calling(site, login) as person:
-        answer = await person.act(path, body)
+    async with open_api_client(live_service, login) as person:
+        answer = await person.post_act(path, body)
     assert answer.is_success, answer.text
     return str(answer.json()["chain"]).partition(":")[2]
 
 
-async def proposed(site: Service, unit: str, kind: str, names: Sequence[str]) -> list[str]:
+async def propose_people(live_service: Service, unit: str, kind: str, names: Sequence[str]) -> list[str]:
     """Dossiers of these people of a unit, as they reach the standing body."""
-    async with calling(site, unit) as officer:
+    async with open_api_client(live_service, unit) as officer:
         papers = [
             (await officer.upload(f"{name}.txt", name, name.encode())).json()
             for name in ("submission_letter", "achievement_report", "selection_minutes")
@@ -91,28 +91,28 @@ async def proposed(site: Service, unit: str, kind: str, names: Sequence[str]) ->
         return [await officer.open_case("/nominations", body | one) for one in people]
 
 
-async def appraised(site: Service, unit: str, kind: str, name: str) -> str:
-    (case,) = await proposed(site, unit, kind, [name])
-    return await do_act_as(site, "so-noi-vu", f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
+async def pass_appraisal(live_service: Service, unit: str, kind: str, name: str) -> str:
+    (case,) = await propose_people(live_service, unit, kind, [name])
+    return await do_act_as(live_service, "so-noi-vu", f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
 
 
-async def drafted(site: Service, unit: str, name: str) -> str:
+async def draft_decision(live_service: Service, unit: str, name: str) -> str:
     """Create a decision that awaits the vice-chairman's signature."""
     person = {"subject_kind": "individual", "subject_name": name}
-    async with httpx.AsyncClient(base_url=site.base_url, timeout=30) as caller:
+    async with httpx.AsyncClient(base_url=live_service.base_url, timeout=30) as caller:
         case = await create_nomination_at(
             caller, "in_signing", unit, draft={"title": f"Tặng Bằng khen {name}"}, **person
         )
     return case["decision_id"]
 
 
-async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
-    async with open_browser_as(browser, site.base_url, PROPOSER) as unit:
+async def test_a_unit_proposes_itself_in_3_clicks(browser, live_service):
+    async with open_browser_as(browser, live_service.base_url, PROPOSER) as unit:
         mouse = Mouse(unit)
         await mouse.click(unit.page.locator("main .acts a", has_text="Khối thi đua Kinh tế, năm 2022"))
         await unit.page.locator('[name="summary"]').fill("Dẫn đầu phong trào thi đua của khối.")
         for paper in await unit.page.locator('main input[type="file"]').all():
-            await paper.set_input_files(pdf("giay-to.pdf"))
+            await paper.set_input_files(build_pdf_attachment("giay-to.pdf"))
         await mouse.button("Xem lại và gửi")
         await unit.assert_sees("Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh", "Khối thi đua Kinh tế")
         await mouse.button("Gửi đề nghị")
@@ -122,11 +122,11 @@ async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
     assert mouse.clicks == 3
 
 
-async def test_another_units_score_is_checked_in_2_clicks(browser, site):
-    await do_act_as(site, SCORED, f"/rounds/{ROUND}/self-scores", {"unit_id": SCORED, "score": "97"})
+async def test_another_units_score_is_checked_in_2_clicks(browser, live_service):
+    await do_act_as(live_service, SCORED, f"/rounds/{ROUND}/self-scores", {"unit_id": SCORED, "score": "97"})
     body = {"checks": [{"unit_id": SCORED, "by_unit_id": CHECKER}]}
-    await do_act_as(site, LEADER, f"/rounds/{ROUND}/checks", body)
-    async with open_browser_as(browser, site.base_url, CHECKER) as checker:
+    await do_act_as(live_service, LEADER, f"/rounds/{ROUND}/checks", body)
+    async with open_browser_as(browser, live_service.base_url, CHECKER) as checker:
         mouse = Mouse(checker)
         await mouse.click(checker.page.locator('main a[href*="cross_check_score"]'))
         form = checker.page.locator("form#cross_check_score")
@@ -140,9 +140,9 @@ async def test_another_units_score_is_checked_in_2_clicks(browser, site):
     assert mouse.clicks == 2
 
 
-async def test_a_sitting_is_convened_in_2_clicks(browser, site):
-    await appraised(site, "so-y-te", "movement", "Hoàng Thị Lan")
-    async with open_browser_as(browser, site.base_url, "thu-ky") as secretary:
+async def test_a_sitting_is_convened_in_2_clicks(browser, live_service):
+    await pass_appraisal(live_service, "so-y-te", "movement", "Hoàng Thị Lan")
+    async with open_browser_as(browser, live_service.base_url, "thu-ky") as secretary:
         mouse = Mouse(secretary)
         await mouse.link("Triệu tập phiên họp")
         await mouse.button("Triệu tập phiên họp")
@@ -150,11 +150,11 @@ async def test_a_sitting_is_convened_in_2_clicks(browser, site):
     assert mouse.clicks == 2
 
 
-async def test_attendance_with_two_absent_is_recorded_in_5_clicks(browser, site):
-    case = await appraised(site, "so-giao-duc", "movement", "Lý Văn Minh")
+async def test_attendance_with_two_absent_is_recorded_in_5_clicks(browser, live_service):
+    case = await pass_appraisal(live_service, "so-giao-duc", "movement", "Lý Văn Minh")
     convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": [case]}
-    sitting = await do_act_as(site, "thu-ky", "/sittings", convened | {"meets_at": format_days_ahead(0.01)})
-    async with open_browser_as(browser, site.base_url, "thu-ky", script=True) as secretary:
+    sitting = await do_act_as(live_service, "thu-ky", "/sittings", convened | {"meets_at": format_days_ahead(0.01)})
+    async with open_browser_as(browser, live_service.base_url, "thu-ky", script=True) as secretary:
         mouse = Mouse(secretary)
         await mouse.click(secretary.page.locator(f'main a[href*="{sitting}#"]'))
         await mouse.tick(secretary.page.get_by_role("button", name="Đánh dấu tất cả"))
@@ -165,14 +165,17 @@ async def test_attendance_with_two_absent_is_recorded_in_5_clicks(browser, site)
     assert mouse.clicks == 5
 
 
-async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, site):
-    cases = [await appraised(site, unit, "movement", "Ma Thị Sen") for unit in ("so-y-te", "so-giao-duc", "so-van-hoa")]
+async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, live_service):
+    cases = [
+        await pass_appraisal(live_service, unit, "movement", "Ma Thị Sen")
+        for unit in ("so-y-te", "so-giao-duc", "so-van-hoa")
+    ]
     everyone = [f"uy-vien-{number:02}" for number in range(1, 16)]
     convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": cases}
-    sitting = await do_act_as(site, "thu-ky", "/sittings", convened | {"meets_at": format_days_ahead(0.01)})
+    sitting = await do_act_as(live_service, "thu-ky", "/sittings", convened | {"meets_at": format_days_ahead(0.01)})
     opened = {"present": everyone, "closes_at": format_days_ahead(1)}
-    await do_act_as(site, "thu-ky", f"/sittings/{sitting}/presence", opened)
-    async with open_browser_as(browser, site.base_url, everyone[2], script=True) as member:
+    await do_act_as(live_service, "thu-ky", f"/sittings/{sitting}/presence", opened)
+    async with open_browser_as(browser, live_service.base_url, everyone[2], script=True) as member:
         mouse = Mouse(member)
         await mouse.click(member.page.locator(f'main a[href*="{sitting}"]'))
         for case in cases[:2]:
@@ -184,43 +187,43 @@ async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, site):
     assert mouse.clicks == 6
 
 
-async def test_a_dossier_refused_by_mistake_is_brought_back_in_3_clicks(browser, site):
-    (case,) = await proposed(site, "so-tu-phap", "movement", ["Nông Văn Lành"])
-    await do_act_as(site, "so-noi-vu", f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ"})
-    async with open_browser_as(browser, site.base_url, "so-noi-vu") as clerk:
+async def test_a_dossier_refused_by_mistake_is_brought_back_in_3_clicks(browser, live_service):
+    (case,) = await propose_people(live_service, "so-tu-phap", "movement", ["Nông Văn Lành"])
+    await do_act_as(live_service, "so-noi-vu", f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ"})
+    async with open_browser_as(browser, live_service.base_url, "so-noi-vu") as clerk:
         mouse = Mouse(clerk)
         await mouse.tick(clerk.page.locator(".me > summary"))
         await mouse.click(clerk.page.get_by_role("link", name="Việc vừa làm"))
         row = clerk.page.get_by_role("row", name="Nông Văn Lành")
         await mouse.click(row.get_by_role("button", name="Rút lại"))
     assert mouse.clicks == 3
-    assert site.database.case_queries.get_nomination(case).stage is NominationStage.IN_APPRAISAL
+    assert live_service.database.case_queries.get_nomination(case).stage is NominationStage.IN_APPRAISAL
     # The clerk's desk is left empty for the next test.
-    await do_act_as(site, "so-tu-phap", f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
+    await do_act_as(live_service, "so-tu-phap", f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
 
 
-async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(browser, site):
+async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(browser, live_service):
     fields = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
-    async with calling(site, "so-khoa-hoc") as unit:
-        fields |= {"dossier": await unit.dossier()}
+    async with open_api_client(live_service, "so-khoa-hoc") as unit:
+        fields |= {"dossier": await unit.upload_dossier()}
         cases = [await unit.open_case("/nominations", fields | {"subject_name": one}) for one in PEOPLE[:3]]
-    async with open_browser_as(browser, site.base_url, "so-khoa-hoc") as officer:
+    async with open_browser_as(browser, live_service.base_url, "so-khoa-hoc") as officer:
         mouse = Mouse(officer)
         await mouse.click(officer.page.locator('main a[href*="act=record_unit_decision"]'))
         form = officer.page.locator("form#record_unit_decision")
         await form.locator('[name="number"]').fill("12/QĐ-SKHCN")
         await form.locator('[name="decided_on"]').fill(f"{datetime.now(HANOI):%Y-%m-%d}")
-        await form.locator('[type="file"]').set_input_files(pdf("quyet-dinh.pdf"))
+        await form.locator('[type="file"]').set_input_files(build_pdf_attachment("quyet-dinh.pdf"))
         await mouse.click(form.locator("button.main"))
         await officer.assert_sees("3 xong")
     assert mouse.clicks == 2
-    found = {site.database.case_queries.get_nomination(case).decision_number for case in cases}
+    found = {live_service.database.case_queries.get_nomination(case).decision_number for case in cases}
     assert found == {"12/QĐ-SKHCN"}
 
 
-async def test_a_decision_is_read_and_signed_in_2_clicks(browser, site):
-    await drafted(site, "so-van-hoa", "Nông Thị Hoa")
-    async with open_browser_as(browser, site.base_url, "pho-chu-tich") as signer:
+async def test_a_decision_is_read_and_signed_in_2_clicks(browser, live_service):
+    await draft_decision(live_service, "so-van-hoa", "Nông Thị Hoa")
+    async with open_browser_as(browser, live_service.base_url, "pho-chu-tich") as signer:
         mouse = Mouse(signer)
         await mouse.link("Đọc và ký")
         await signer.assert_sees("Nông Thị Hoa")
@@ -231,13 +234,13 @@ async def test_a_decision_is_read_and_signed_in_2_clicks(browser, site):
     assert mouse.clicks == 2
 
 
-async def test_the_auditor_has_each_answer_in_1_click(browser, site):
-    decision = await drafted(site, "ban-dan-toc", "Triệu Văn Nam")
-    (returned,) = await proposed(site, "bao-hiem", "movement", ["Bế Thị Tâm"])
-    await do_act_as(site, "pho-chu-tich", f"/decisions/{decision}/signature", {"secret": SECRET})
+async def test_the_auditor_has_each_answer_in_1_click(browser, live_service):
+    decision = await draft_decision(live_service, "ban-dan-toc", "Triệu Văn Nam")
+    (returned,) = await propose_people(live_service, "bao-hiem", "movement", ["Bế Thị Tâm"])
+    await do_act_as(live_service, "pho-chu-tich", f"/decisions/{decision}/signature", {"secret": SECRET})
     why = {"reason": "Thiếu xác nhận thuế"}
-    await do_act_as(site, "so-noi-vu", f"/nominations/{returned}/return", why)
-    async with open_browser_as(browser, site.base_url, "kiem-toan") as auditor:
+    await do_act_as(live_service, "so-noi-vu", f"/nominations/{returned}/return", why)
+    async with open_browser_as(browser, live_service.base_url, "kiem-toan") as auditor:
         mouse = Mouse(auditor)
         question = f"Ai đã ký cho Ban Dân tộc năm {YEAR}, thay mặt ai?"
         await auditor.page.locator("main").get_by_role("searchbox").fill(question)
@@ -259,12 +262,12 @@ RETURNED = 2
 
 
 @pytest.mark.exhaustive
-async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, site):
+async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, live_service):
     """Each of its papers opened, some returned; then a sitting with the others. So forty, of which three
     are returned, take 204."""
-    came = await asyncio.gather(*(proposed(site, unit, "movement", PEOPLE) for unit in UNITS))
+    came = await asyncio.gather(*(propose_people(live_service, unit, "movement", PEOPLE) for unit in UNITS))
     cases = {case for several in came for case in several}
-    async with open_browser_as(browser, site.base_url, "so-noi-vu", script=True) as clerk:
+    async with open_browser_as(browser, live_service.base_url, "so-noi-vu", script=True) as clerk:
         mouse, page = Mouse(clerk), clerk.page
         await mouse.click(page.locator('main tbody th a[href^="/nominations/"]'))
         for number in range(len(cases)):
@@ -284,14 +287,14 @@ async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, site):
         await clerk.assert_sees("Đã triệu tập phiên họp Hội đồng.")
         assert await clerk.page.locator("main tbody td.no").count() == 18
     assert mouse.clicks == 5 * len(cases) + 4
-    stages = [site.database.case_queries.get_nomination(case).stage for case in cases]
+    stages = [live_service.database.case_queries.get_nomination(case).stage for case in cases]
     assert sorted(map(str, set(stages))) == ["in_council", "returned"]
     assert sum(one is NominationStage.RETURNED for one in stages) == RETURNED
 
 
-async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(browser, site):
-    cases = await proposed(site, "so-lao-dong", "movement", ["Hà Văn Chuột", "Hà Thị Phím"])
-    async with open_browser_as(browser, site.base_url, "so-noi-vu", script=True) as clerk:
+async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(browser, live_service):
+    cases = await propose_people(live_service, "so-lao-dong", "movement", ["Hà Văn Chuột", "Hà Thị Phím"])
+    async with open_browser_as(browser, live_service.base_url, "so-noi-vu", script=True) as clerk:
         mouse, remark = Mouse(clerk), clerk.page.locator("#pass_appraisal-remark")
         await clerk.open(f"/nominations/{cases[0]}")
         verdict = clerk.page.locator(".act:has(#pass_appraisal) > summary")
@@ -307,18 +310,18 @@ async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(brow
         await clerk.page.keyboard.type("Đã xem bản giấy")
         await mouse.click(clerk.page.locator("#pass_appraisal button.main"))
     assert mouse.clicks == 2 + 3
-    passed = map(site.database.case_queries.get_nomination, cases)
+    passed = map(live_service.database.case_queries.get_nomination, cases)
     assert NominationStage.IN_APPRAISAL not in {one.stage for one in passed}
 
 
-async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(browser, site):
-    decision = await drafted(site, "so-lao-dong", "Lý Văn Giấy")
-    async with open_browser_as(browser, site.base_url, "van-thu") as clerk:
+async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(browser, live_service):
+    decision = await draft_decision(live_service, "so-lao-dong", "Lý Văn Giấy")
+    async with open_browser_as(browser, live_service.base_url, "van-thu") as clerk:
         mouse, form = Mouse(clerk), clerk.page.locator("#issue_on_paper")
         await mouse.click(clerk.page.locator(f'main a[href$="{decision}#issue_on_paper"]'))
         await form.locator("[name=number]").fill("3128/QĐ-UBND")
         await form.locator("[name=signed_on]").fill(str(datetime.now(HANOI).date()))
-        await form.locator("[type=file]").set_input_files(pdf("ban-quet.pdf"))
+        await form.locator("[type=file]").set_input_files(build_pdf_attachment("ban-quet.pdf"))
         await mouse.click(form.locator("button.main"))
         await mouse.click(clerk.page.locator("form.last-look button.main"))
         await clerk.assert_sees("3128/QĐ-UBND", "Đã ban hành", "Trên giấy")

@@ -14,7 +14,7 @@ from suyton.adapters.temporal.connection import connect
 from suyton.wording import Language, Wording
 from tests.adapters.documents.signing.kit import SigningKit
 from tests.fixtures.browser import open_window, serve_app
-from tests.fixtures.service import NO_SERVER, application, build_test_settings
+from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 from tests.pages import populated_folders
 from tests.pages.published_papers import OnTheList, published
 from tests.support.not_run import needs_chromium
@@ -46,7 +46,7 @@ def public_app(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastA
     with populated_folders.create_populated_province(folder) as there:
         listed = published(there, build_document_store(settings), kit.sealed)
         client = asyncio.run(connect(NO_SERVER, lazy=True))
-        yield application(settings, there.database, client), listed, kit
+        yield build_application(settings, there.database, client), listed, kit
 
 
 @pytest.fixture(scope="module")
@@ -71,7 +71,7 @@ def verify_page_text(language: Language, key: str) -> str:
     return WORDING.format_message(language, f"page.verify.{key}")
 
 
-def verdict(language: Language, code: str) -> str:
+def read_verdict(language: Language, code: str) -> str:
     """The one sentence that the public page begins with."""
     return WORDING.get_label(language, "verdict", code)
 
@@ -88,7 +88,7 @@ async def pressed(page: Page, button: str) -> None:
         await page.get_by_role("button", name=button, exact=True).click()
 
 
-async def typed(page: Page, language: Language, code: str) -> str:
+async def type_and_read(page: Page, language: Language, code: str) -> str:
     await page.goto("/verify")
     await page.get_by_label(verify_page_text(language, "code")).fill(code)
     await pressed(page, verify_page_text(language, "ask"))
@@ -103,17 +103,17 @@ async def test_a_code_is_typed_and_shows_what_has_become_of_the_paper(phone, cou
         (listed.corrected, "corrected"),
         (listed.cancelled, "cancelled"),
     ):
-        text = await typed(page, language, decision.code.lower())
+        text = await type_and_read(page, language, decision.code.lower())
         assert page.url == f"{counter.address}/verify/{decision.code}"
         assert decision.number in text
         assert decision.recipients[0].unit_name in text
-        assert await page.locator("h1").inner_text() == verdict(language, becomes)
+        assert await page.locator("h1").inner_text() == read_verdict(language, becomes)
 
 
 async def test_a_code_that_no_issued_paper_bears_is_reported_as_unknown(phone, counter):
     page, language = phone
-    text = await typed(page, language, counter.listed.unknown_code)
-    assert verdict(language, "unknown") in text
+    text = await type_and_read(page, language, counter.listed.unknown_code)
+    assert read_verdict(language, "unknown") in text
     assert verify_page_text(language, "register") not in text
 
 
@@ -121,7 +121,7 @@ async def test_a_file_is_chosen_and_four_facts_are_shown_for_each_signature(phon
     page, language = phone
     ours = counter.desk.sealed
     assert await facts_of(page, language, ours) == ("same", [(True,) * 4, (True,) * 4])
-    changed = flipped(ours)
+    changed = flip_signed_bit(ours)
     assert await facts_of(page, language, changed) == ("other", [(False, True, True, True), (False, True, True, True)])
     assert await facts_of(page, language, foreign) == ("other", [(True, True, False, True), (True, True, False, True)])
 
@@ -140,7 +140,7 @@ async def test_the_list_leads_to_each_paper(phone, counter):
     assert (fetched.status, await fetched.body()) == (200, counter.desk.sealed)
     async with page.expect_navigation():
         await page.locator(f"a[href='/verify/{listed.cancelled.code}']").click()
-    assert verdict(language, "cancelled") in await read(page)
+    assert read_verdict(language, "cancelled") in await read(page)
 
 
 @pytest.fixture(scope="module")
@@ -149,7 +149,7 @@ def foreign(tmp_path_factory: pytest.TempPathFactory) -> bytes:
     return SigningKit(tmp_path_factory.mktemp("foreign")).sealed
 
 
-def flipped(pdf: bytes) -> bytes:
+def flip_signed_bit(pdf: bytes) -> bytes:
     """One bit in the face of the text, which both signatures cover, is another."""
     face = re.search(rb"/Length \d{5}/Filter/FlateDecode>>\s+stream\n", pdf)
     assert face
@@ -168,7 +168,7 @@ async def facts_of(page: Page, language: Language, pdf: bytes) -> tuple[str, lis
     await pressed(page, verify_page_text(language, "check"))
     text = await read(page)
     known = "same" if verify_page_text(language, "same") in text else "other"
-    assert (verdict(language, "other") in text) is (known == "other")
+    assert (read_verdict(language, "other") in text) is (known == "other")
     found = []
     for one in await page.locator("section[aria-labelledby=file] ul").all():
         lines = [line.strip("✓✗ ") for line in await one.locator("li").all_inner_texts()]

@@ -51,7 +51,7 @@ async def test_a_sudden_deed_stands_first_though_it_is_due_last_and_not_the_newe
         route=(Station.APPRAISAL, Station.DECISION),
     )
     for id_, kind in (("flood", SUDDEN), ("year", CommendationKind.MERIT)):
-        there.moved(replace(blank, id=id_, kind=kind), NominationAct.PROPOSE, there.act(unit))
+        there.record_nomination_act(replace(blank, id=id_, kind=kind), NominationAct.PROPOSE, there.build_act(unit))
     assert there.database.case_queries.list_todos(there.actor("so-noi-vu"), there.now)[0].case.id == "flood"
     await sign_in(visitor, "so-noi-vu")
     for rows in (100, 3):

@@ -54,14 +54,14 @@ async def test_the_list_behind_a_successors_figure_has_the_award(visitor, popula
 
 async def test_the_list_of_decisions_cites_the_grant_as_it_is_now(visitor, populated):
     queries = populated.database.case_queries
-    draft = populated.correcting("d-9", "d-0", (queries.get_nomination(AWARDED),))
+    draft = populated.draft_correction("d-9", "d-0", (queries.get_nomination(AWARDED),))
     with populated.database.engine.begin() as connection:
         outdated = replace(draft, refers_to_number="99/QĐ-UBND")
         connection.execute(update(DecisionRow).filter_by(id=draft.id).values(state=outdated))
-    office = await sign_in_client(visitor, "so-noi-vu")
-    (listed,) = [one for one in await office.read_list("/decisions") if one["id"] == draft.id]
+    standing_body = await sign_in_client(visitor, "so-noi-vu")
+    (listed,) = [one for one in await standing_body.read_list("/decisions") if one["id"] == draft.id]
     assert listed["refers_to_number"] == queries.get_decision("d-0").number
-    assert listed | {"next_acts": []} == await office.read(f"/decisions/{draft.id}") | {"next_acts": []}
+    assert listed | {"next_acts": []} == await standing_body.read(f"/decisions/{draft.id}") | {"next_acts": []}
 
 
 def test_a_correction_that_repeats_the_grant_is_refused(registrar):
@@ -71,13 +71,13 @@ def test_a_correction_that_repeats_the_grant_is_refused(registrar):
     recipients = build_change_recipients(queries.get_decision("d-0"), (case,), {}, same)
     terms = {"kind": DecisionKind.CORRECT, "explanation": "Sai", "recipients": recipients}
     with pytest.raises(NameUnchanged):
-        registrar.changing("d-9", "d-0", (case,), {}, **terms)
+        registrar.draft_change("d-9", "d-0", (case,), {}, **terms)
 
 
 def test_a_correction_that_another_has_made_meanwhile_is_not_signed(registrar):
     queries = registrar.database.case_queries
-    again = registrar.correcting("d-9", "d-0", (queries.get_nomination(AWARDED),))
-    registrar.sealed(queries.get_decision("d-8"))
+    again = registrar.draft_correction("d-9", "d-0", (queries.get_nomination(AWARDED),))
+    registrar.number_and_issue(queries.get_decision("d-8"))
     current = sync_change_with_grant(again, queries.get_decision("d-0"), queries.list_decision_changes("d-0"))
     with pytest.raises(NameUnchanged):
-        registrar.signed(current)
+        registrar.sign_decision(current)

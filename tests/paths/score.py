@@ -11,24 +11,24 @@ from suyton.domain.round.requests import AssignChecks, SubmitSelfScore, suggest_
 from suyton.domain.round.score_table import FinalSheet, ScoreTable, SheetKind, SheetLine
 from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from tests.factories.blanks import FLAG
-from tests.factories.sheets import TABLE, lines, own
-from tests.support.acting import adopting
+from tests.factories.sheets import TABLE, build_self_score, build_sheet_lines
+from tests.support.acting import build_adoption_request
 from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT
 from tests.support.office import Office
 
 
 async def adopt_table(office: Office, table: ScoreTable = TABLE, reason: str = "") -> None:
-    await office.send_update(office.round_chain, adopting(office.leader, table, reason))
+    await office.send_update(office.round_chain, build_adoption_request(office.leader, table, reason))
 
 
 async def submit_self_sheet(office: Office, unit: str, points: Mapping[str, str], version: int) -> None:
-    request = SubmitSelfSheet(office.officer(unit), unit, version, lines(points))
+    request = SubmitSelfSheet(office.officer(unit), unit, version, build_sheet_lines(points))
     await office.send_update(office.round_chain, request)
 
 
 async def submit_all_self_sheets(office: Office, version: int) -> None:
     for place, unit in enumerate(office.units):
-        await submit_self_sheet(office, unit, own(place), version)
+        await submit_self_sheet(office, unit, build_self_score(place), version)
 
 
 async def cross_check_sheet(office: Office, unit: str, by: str, checked: tuple[SheetLine, ...], version: int) -> None:
@@ -48,7 +48,7 @@ async def scored_by_table(office: Office) -> None:
     await office.open_round()
     flags = [await office.propose(unit, FLAG) for unit in (FIRST_UNIT, SECOND_UNIT)]
     await adopt_table(office)
-    await submit_self_sheet(office, FIRST_UNIT, own(0), 1)
+    await submit_self_sheet(office, FIRST_UNIT, build_self_score(0), 1)
     await adopt_table(office, replace(TABLE, bonus_maximum=Decimal(3)), "Hạ mức điểm thưởng")
     assert office.round.scores[0].self_score is None
     notices = office.database.case_queries.list_notices(office.officer(FIRST_UNIT), await office.now()).items
@@ -58,10 +58,10 @@ async def scored_by_table(office: Office) -> None:
     with pytest.raises(ScoredByTable):
         await office.send_update(office.round_chain, typed)
     await submit_all_self_sheets(office, 2)
-    lower = own(0) | {"I.1": "57.5"}
+    lower = build_self_score(0) | {"I.1": "57.5"}
     with pytest.raises(CriterionUnexplained):
-        await cross_check_sheet(office, FIRST_UNIT, SECOND_UNIT, lines(lower), 2)
-    await cross_check_sheet(office, FIRST_UNIT, SECOND_UNIT, lines(lower, {"I.1": "Một chỉ tiêu chậm"}), 2)
+        await cross_check_sheet(office, FIRST_UNIT, SECOND_UNIT, build_sheet_lines(lower), 2)
+    await cross_check_sheet(office, FIRST_UNIT, SECOND_UNIT, build_sheet_lines(lower, {"I.1": "Một chỉ tiêu chậm"}), 2)
     await adopt_sheets(office, 2)
     _check_three_sheets_stored(office)
     await office.open_ballot()
@@ -81,10 +81,10 @@ async def checked_as_assigned(office: Office) -> None:
     checker = {one.unit_id: one.by_unit_id for one in next_in_turn}
     await submit_all_self_sheets(office, 1)
     with pytest.raises(CheckedByAnother):
-        await cross_check_sheet(office, FIRST_UNIT, SECOND_UNIT, lines(own(0)), 1)
-    lower = lines(own(0) | {"I.1": "57.5"}, {"I.1": "Một chỉ tiêu chậm"})
+        await cross_check_sheet(office, FIRST_UNIT, SECOND_UNIT, build_sheet_lines(build_self_score(0)), 1)
+    lower = build_sheet_lines(build_self_score(0) | {"I.1": "57.5"}, {"I.1": "Một chỉ tiêu chậm"})
     await cross_check_sheet(office, FIRST_UNIT, checker[FIRST_UNIT], lower, 1)
-    await cross_check_sheet(office, SECOND_UNIT, checker[SECOND_UNIT], lines(own(1)), 1)
+    await cross_check_sheet(office, SECOND_UNIT, checker[SECOND_UNIT], build_sheet_lines(build_self_score(1)), 1)
     await adopt_sheets(office, 1)
     now = await office.now()
 

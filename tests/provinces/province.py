@@ -29,15 +29,15 @@ class Province:
 
     async def send_proposal(self, login, papers=KINDS, **body):
         unit = await self.sign_in(login)
-        dossier = [await unit.hand_in(kind) for kind in papers]
-        return await unit.act("/nominations", {"dossier": dossier, "summary": "Thành tích"} | body)
+        dossier = [await unit.upload_paper(kind) for kind in papers]
+        return await unit.post_act("/nominations", {"dossier": dossier, "summary": "Thành tích"} | body)
 
     async def propose(self, login, **body):
         answer = await self.send_proposal(login, **body)
         assert answer.status_code == 201, answer.text
         return "/nominations/" + answer.json()["chain"].partition(":")[2]
 
-    async def act(self, path, body=None):
+    async def post_act(self, path, body=None):
         await do_with_retries(self.office, path, body or {})
 
     async def read_refusal(self, path, body=None):
@@ -57,7 +57,7 @@ class Province:
 
     async def appraise(self, case):
         await self.waive_if_late(case)
-        await self.act(f"{case}/appraisal", PASSING)
+        await self.post_act(f"{case}/appraisal", PASSING)
 
     async def convene(self, *cases):
         body = {
@@ -75,9 +75,9 @@ class Province:
             "ballot_papers": present,
             "present": [f"uy-vien-{number + 1:02}" for number in range(present)],
             "votes": votes,
-            "minutes": await self.office.hand_in("selection_minutes"),
+            "minutes": await self.office.upload_paper("selection_minutes"),
         }
-        return await self.office.act(f"{sitting}/paper-counts", body)
+        return await self.office.post_act(f"{sitting}/paper-counts", body)
 
     async def count_votes(self, sitting, yes_by_case, present=15):
         """Enter and confirm a vote; return each case's next stage."""
@@ -95,7 +95,7 @@ class Province:
                 "y-kien.pdf", "written_opinion", build_plain_pdf(one["agency_name"].encode().hex())
             )
             body = {"agrees": True, "paper": letter.json()}
-            await self.act(f"{case}/consultations/{one['id']}/answer", body)
+            await self.post_act(f"{case}/consultations/{one['id']}/answer", body)
         return [one["agency_name"] for one in awaited]
 
     async def award(self, *cases):

@@ -41,14 +41,14 @@ async def play_round(province, bloc_id, flags, certificates):
     opened = await leader.read(round_)
     for unit in members:
         choices = {one["nomination_id"]: "yes" for one in opened["slate"]}
-        answer = await (await province.sign_in(unit)).act(
+        answer = await (await province.sign_in(unit)).post_act(
             f"/ballots/{opened['ballot_id']}/papers", {"choices": choices}
         )
         assert answer.is_success, answer.text
     for *endorsed, last in cases.values():
         stages = [(await province.wait_until_past(one, "in_bloc", "in_ballot"))["stage"] for one in (*endorsed, last)]
         assert stages == ["acclaimed"] * len(endorsed) + ["not_acclaimed"]
-    await do_with_retries(leader, f"{round_}/report", {"minutes": [await leader.hand_in("selection_minutes")]})
+    await do_with_retries(leader, f"{round_}/report", {"minutes": [await leader.upload_paper("selection_minutes")]})
     return {award_id: found[:-1] for award_id, found in cases.items()}
 
 

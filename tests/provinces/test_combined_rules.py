@@ -19,7 +19,7 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
         one for one in province_file().bloc_years if (one.bloc_id, one.year) == ("vhxh", 2023)
     ).member_unit_ids
     for unit in {*members} - {"cao-dang"}:
-        await admin.do(f"/units/{unit}/kind", {"kind": "school"})
+        await admin.post_act_ok(f"/units/{unit}/kind", {"kind": "school"})
     round_ = "/rounds/" + await leader.open_case(
         "/rounds", {"bloc_id": "vhxh", "year": 2023, "scores_due_at": format_days_ahead(1)}
     )
@@ -35,14 +35,14 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
     votes = f"/ballots/{(await leader.read(round_))['ballot_id']}/papers"
     for unit in members:
         choices = {get_id(cases[0]): "yes", get_id(cases[1]): "no" if unit == "so-y-te" else "yes"}
-        answer = await (await province.sign_in(unit)).act(votes, {"choices": choices})
+        answer = await (await province.sign_in(unit)).post_act(votes, {"choices": choices})
         assert answer.is_success, answer.text
     stages = [(await province.wait_until_past(case, "in_bloc", "in_ballot"))["stage"] for case in cases]
     assert stages == ["acclaimed", "not_acclaimed"]
     assert ", năm học 2022-2023" in (await open_as(province.client, "so-noi-vu", round_)).words
     assert "năm học 2022-2023" in read_pdf_text((await leader.get(f"{round_}/papers/bloc_minutes")).content)
 
-    await do_with_retries(leader, f"{round_}/report", {"minutes": [await leader.hand_in("selection_minutes")]})
+    await do_with_retries(leader, f"{round_}/report", {"minutes": [await leader.upload_paper("selection_minutes")]})
     await province.wait_until_past(cases[0], "acclaimed")
     await province.appraise(cases[0])
     await province.award(cases[0])

@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(600)]
 UNIT = "so-y-te"
 
 
-def nominee(name, kind="individual"):
+def build_nominee(name, kind="individual"):
     return {"subject_kind": kind, "subject_name": name}
 
 
@@ -23,19 +23,19 @@ def nominee(name, kind="individual"):
 async def test_schools_have_their_own_last_day_and_the_committee_is_asked_after_the_council(province):
     papers = (*KINDS, "ballot_result", "initiative_recognition")
     proposal = {"award_id": "provincial_emulation_fighter", "year": YEAR - 1, "papers": papers}
-    case = await province.propose("cao-dang", **proposal, **nominee("Lê Thị Hạnh"))
-    other = await province.propose(UNIT, **proposal, **nominee("Hà Văn Nam"))
+    case = await province.propose("cao-dang", **proposal, **build_nominee("Lê Thị Hạnh"))
+    other = await province.propose(UNIT, **proposal, **build_nominee("Hà Văn Nam"))
     assert await province.read_refusal(f"{case}/appraisal", PASSING) == "late_unwaived"
     assert await province.waive_if_late(case) == f"{YEAR - 1}-07-10"
     assert await province.waive_if_late(other) == f"{YEAR - 1}-12-10"
-    await province.act(f"{case}/appraisal", PASSING)
+    await province.post_act(f"{case}/appraisal", PASSING)
 
     sitting = await province.convene(case)
     assert read_problem(await province.enter_count(sitting, {case: 11}, present=11))[1] == "quorum_lost"
     assert await province.count_votes(sitting, {case: 15}) == ["awaiting_opinions"]
     assert await province.read_refusal(f"{case}/opinions-conclusion") == "opinion_required"
     assert await province.enter_awaited_opinions(case) == ["Ủy ban nhân dân tỉnh"]
-    await province.act(f"{case}/opinions-conclusion")
+    await province.post_act(f"{case}/opinions-conclusion")
     decision = await province.award(case)
     assert f"năm học {YEAR - 2}-{YEAR - 1}" in (await province.read_paper(decision, "certificate")).lower()
 
@@ -48,18 +48,21 @@ async def test_the_tenth_outstanding_citizen_of_a_year_takes_the_last_place(prov
     imported = await office.open_case("/history-imports", {"pasted": build_pasted_table(*rows)})
     await province.wait_until_past(f"/history-imports/{imported}", "history_importing")
 
-    late = await province.send_proposal(UNIT, **proposal, **nominee("Vũ Văn Mất"), is_posthumous=True)
+    late = await province.send_proposal(UNIT, **proposal, **build_nominee("Vũ Văn Mất"), is_posthumous=True)
     assert read_problem(late)[1] == "award_not_posthumous"
-    assert read_problem(await province.send_proposal(UNIT, **proposal, **nominee("Đỗ Văn Cũ")))[1] == "award_repeated"
+    assert (
+        read_problem(await province.send_proposal(UNIT, **proposal, **build_nominee("Đỗ Văn Cũ")))[1]
+        == "award_repeated"
+    )
     names = ("Mai Văn Lỗi", "Lê Thị Hạnh", "Hà Văn Nam", "Ngô Thị Thu")
-    disciplined, *cases = [await province.propose(UNIT, **proposal, **nominee(name)) for name in names]
+    disciplined, *cases = [await province.propose(UNIT, **proposal, **build_nominee(name)) for name in names]
     facts = "/subjects/" + (await office.read(disciplined))["subject_id"] + "/facts"
     reprimand = {"kind": "discipline", "content": {"level": "reprimand", "since": "1999-01-01", "to": "2000-01-01"}}
-    await (await province.sign_in(UNIT)).do(facts, reprimand, 201)
+    await (await province.sign_in(UNIT)).post_act_ok(facts, reprimand, 201)
     for fact in (await office.read(facts.removesuffix("/facts")))["facts"]:
-        await office.do(f"{facts}/{fact['id']}/confirm", {})
+        await office.post_act_ok(f"{facts}/{fact['id']}/confirm", {})
     await province.waive_if_late(disciplined)
-    assert "never_disciplined.not_eligible" in (await office.act(f"{disciplined}/appraisal", PASSING)).text
+    assert "never_disciplined.not_eligible" in (await office.post_act(f"{disciplined}/appraisal", PASSING)).text
 
     for case in cases:
         await province.appraise(case)
@@ -72,23 +75,28 @@ async def test_the_tenth_outstanding_citizen_of_a_year_takes_the_last_place(prov
     assert await province.enter_awaited_opinions(first) == ["Đảng ủy UBND Thành phố"]
     assert await province.enter_awaited_opinions(first) == ["Thường trực Thành ủy", "Ban Thường vụ Thành ủy"]
     assert await province.read_refusal(f"{first}/opinions-conclusion") == "publication_needed"
-    await province.act(f"{first}/publication")
+    await province.post_act(f"{first}/publication")
     assert await province.read_refusal(f"{first}/opinions-conclusion") == "publication_runs"
     await province.temporal.sleep(timedelta(days=25))  # seven working days, also across the lunar new year
-    await province.act(f"{first}/opinions-conclusion")
+    await province.post_act(f"{first}/opinions-conclusion")
     assert "25.000.000" in await province.read_paper(await province.award(first), "money_table")
 
 
 @pytest.mark.parametrize("rule_file", ["ha-noi-honorary-citizen"])
 async def test_an_honorary_citizen_is_a_foreigner_on_whom_two_ministries_agree(province):
-    proposal = {"award_id": "honorary_citizen", "year": YEAR, "achievement": "Hợp tác y tế", **nominee("Sato Hana")}
+    proposal = {
+        "award_id": "honorary_citizen",
+        "year": YEAR,
+        "achievement": "Hợp tác y tế",
+        **build_nominee("Sato Hana"),
+    }
     assert read_problem(await province.send_proposal(UNIT, **proposal))[1] == "award_for_foreigners"
     case = await province.propose(UNIT, **proposal, nationality="Nhật Bản")
     await province.appraise(case)
     assert await province.read_refusal(f"{case}/opinions-conclusion") == "opinion_required"
     assert await province.enter_awaited_opinions(case) == ["Bộ Ngoại giao", "Bộ Công an"]
     assert await province.enter_awaited_opinions(case) == ["Cấp có thẩm quyền"]
-    await province.act(f"{case}/opinions-conclusion")
+    await province.post_act(f"{case}/opinions-conclusion")
     certificate = (await province.read_paper(await province.award(case), "certificate")).lower()
     assert all(one in certificate for one in ("công dân danh dự thủ đô", "sato hana", "nhật bản"))
 
@@ -98,18 +106,18 @@ async def test_an_honorary_citizen_is_a_foreigner_on_whom_two_ministries_agree(p
 
 @pytest.mark.parametrize("rule_file", ["dak-lak"])
 async def test_each_proposer_in_the_election_movement_has_its_own_quota(province):
-    await (await province.sign_in("quan-tri")).do("/units/ban-dan-toc/kind", {"kind": "commune"})
+    await (await province.sign_in("quan-tri")).post_act_ok("/units/ban-dan-toc/kind", {"kind": "commune"})
     movement, plan = await province.launch_movement("dak-lak")
-    await province.act(f"{movement}/last-day", plan["last_day"])
+    await province.post_act(f"{movement}/last-day", plan["last_day"])
     for terms in plan["allowances"]:
-        await province.act(
+        await province.post_act(
             f"{movement}/allowances", terms | {"award_id": MERIT, "per": "unit", "if_exceeded": "refuse"}
         )
     proposal = {"award_id": MERIT, "year": 2026, "kind": "movement", "achievement_id": get_id(movement)}
 
     async def fill_quota(login, *kinds):
         """Propose all but the last nominee, who must find no place."""
-        *fitting, last = (nominee(f"{kind} {login} {'ABCDE'[nth]}", kind) for nth, kind in enumerate(kinds))
+        *fitting, last = (build_nominee(f"{kind} {login} {'ABCDE'[nth]}", kind) for nth, kind in enumerate(kinds))
         cases = [await province.propose(login, **proposal, **one) for one in fitting]
         assert read_problem(await province.send_proposal(login, **proposal, **last)) == (409, "allowance_used_up")
         return cases
@@ -119,7 +127,7 @@ async def test_each_proposer_in_the_election_movement_has_its_own_quota(province
     await fill_quota(UNIT, "individual", "collective")
     case, _ = await fill_quota("ban-dan-toc", "individual", "collective", "individual")
     assert await province.waive_if_late(case) == "2026-03-31"
-    await province.act(f"{case}/appraisal", PASSING)
+    await province.post_act(f"{case}/appraisal", PASSING)
     await province.award(case)
 
 
@@ -129,10 +137,12 @@ async def test_a_tenth_of_a_movements_collectives_and_a_twentieth_of_its_people_
     units = [UNIT, "ban-dan-toc", "so-giao-duc", "so-khoa-hoc", "so-lao-dong", "so-van-hoa", "so-thong-tin"]
     for unit in (*units, "dai-phat-thanh", "bao-hiem", "cao-dang"):
         joining = {"unit_id": unit, "award_ids": [MERIT], "targets": "70% nhận qua tài khoản", "headcount": 5}
-        await (await province.sign_in(unit)).do(f"{movement}/registrations", joining)
+        await (await province.sign_in(unit)).post_act_ok(f"{movement}/registrations", joining)
     proposal = {"award_id": MERIT, "year": 2025, "kind": "movement", "achievement_id": get_id(movement)}
     collectives = [await province.propose(unit, **proposal) for unit in units[:2]]
-    people = [await province.propose(UNIT, **proposal, **nominee(f"Lê Văn {name}")) for name in ("An", "Ba", "Cư")]
+    people = [
+        await province.propose(UNIT, **proposal, **build_nominee(f"Lê Văn {name}")) for name in ("An", "Ba", "Cư")
+    ]
 
     # 10% of 10 units, appraised one by one.
     await province.appraise(collectives[0])

@@ -29,11 +29,11 @@ async def award_and_cancel(province, case):
 
 async def test_two_periods_of_one_year_get_two_cases_and_an_unlawful_appraisal_is_not_reused(province):
     unit, year = await province.sign_in("so-y-te"), datetime.now(HANOI).year - 1
-    dossier = [await unit.hand_in(kind) for kind in (*KINDS, "achievement_confirmation")]
+    dossier = [await unit.upload_paper(kind) for kind in (*KINDS, "achievement_confirmation")]
 
     async def send(first, last):
         period = {"achieved_from": f"{year}-{first}", "achieved_to": f"{year}-{last}", "kind": "movement"}
-        return await unit.act("/nominations", DEED | NOMINEE | period | {"dossier": dossier})
+        return await unit.post_act("/nominations", DEED | NOMINEE | period | {"dossier": dossier})
 
     first, second = (await send("01-02", "03-31")).json(), (await send("04-01", "11-30")).json()
     assert second["id"] == f"{first['id']}~2"
@@ -44,31 +44,31 @@ async def test_two_periods_of_one_year_get_two_cases_and_an_unlawful_appraisal_i
     )
     await province.appraise(case)
     await award_and_cancel(province, case)
-    await province.act(f"{case}/recovery", RECOVERY)
-    await unit.do(f"{case}/complaint", {"reason": "Lỗi của cơ quan thẩm định"})
+    await province.post_act(f"{case}/recovery", RECOVERY)
+    await unit.post_act_ok(f"{case}/complaint", {"reason": "Lỗi của cơ quan thẩm định"})
     chairman = await province.sign_in("chu-tich")
-    upheld = await chairman.do(f"{case}/complaint/answer", {"upheld": True, "reason": "Đúng"})
+    upheld = await chairman.post_act_ok(f"{case}/complaint/answer", {"upheld": True, "reason": "Đúng"})
     assert upheld["stage"] == "in_appraisal"
 
 
 async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(province):
     unit, chairman = await province.sign_in("so-y-te"), await province.sign_in("chu-tich")
-    dossier = [await unit.hand_in(kind) for kind in (*KINDS, "achievement_confirmation")]
+    dossier = [await unit.upload_paper(kind) for kind in (*KINDS, "achievement_confirmation")]
     proposal, key = DEED | NOMINEE | {"dossier": dossier}, make_unique_key()
-    receipt = await unit.do("/nominations", proposal, 201, key=key)
+    receipt = await unit.post_act_ok("/nominations", proposal, 201, key=key)
     first = f"/nominations/{receipt['id']}"
     await province.appraise(first)
     await award_and_cancel(province, first)
-    early = await unit.act("/nominations", proposal)
+    early = await unit.post_act("/nominations", proposal)
     assert (read_problem(early), early.json()["facts"]["whom"]) == ((409, "already_proposed"), "after_recovery")
-    await province.act(f"{first}/recovery", RECOVERY)
+    await province.post_act(f"{first}/recovery", RECOVERY)
 
-    assert await unit.do("/nominations", proposal, 201, key=key) == receipt
+    assert await unit.post_act_ok("/nominations", proposal, 201, key=key) == receipt
     listed = {
         "pasted": "Họ và tên\tChức vụ\tHình thức\tThành tích\nLê Thị Hạnh\tBác sĩ\tBằng khen\tTốt",
         "dossier": dossier,
     }
-    preview = await unit.do(
+    preview = await unit.post_act_ok(
         "/lists/proposals/preview", listed | {"kind": "sudden", "achievement_name": DEED["achievement"]}
     )
     assert preview["is_ready"], preview
@@ -90,14 +90,14 @@ async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(prov
     page = await open_as(province.client, "so-noi-vu", second)
     assert first in page.links
     assert "chưa thu hồi được" in page.words
-    again = await unit.act("/nominations", proposal)
+    again = await unit.post_act("/nominations", proposal)
     assert (read_problem(again), again.json()["facts"]["nomination"]) == ((409, "already_proposed"), get_id(second))
     await province.appraise(second)
     assert "chưa thu hồi được" in (await open_as(province.client, "so-noi-vu", "/decisions/new")).words
     await province.award(second)
 
     # The deed is now taken, but a complaint about the cancellation can still be upheld.
-    await unit.do(f"{first}/complaint", {"reason": "Thẩm định đã đúng"})
-    upheld = await chairman.do_twice(f"{first}/complaint/answer", {"upheld": True, "reason": "Đúng"})
+    await unit.post_act_ok(f"{first}/complaint", {"reason": "Thẩm định đã đúng"})
+    upheld = await chairman.post_act_ok_twice(f"{first}/complaint/answer", {"upheld": True, "reason": "Đúng"})
     assert upheld["stage"] == "in_appraisal"
-    assert (await province.office.act(f"{first}/appraisal", PASSING)).status_code == 409
+    assert (await province.office.post_act(f"{first}/appraisal", PASSING)).status_code == 409

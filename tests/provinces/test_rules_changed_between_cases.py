@@ -21,7 +21,7 @@ async def bring_to_council(province, name, award_id=FIGHTER):
 
 async def set_rule(province, rule, value, award_id=""):
     body = {"rule": rule, "award_id": award_id, "value": [value], "source": "Điều 5", "is_checked": False}
-    await (await province.sign_in("quan-tri")).do("/provinces/bac-kan/rules", body)
+    await (await province.sign_in("quan-tri")).post_act_ok("/provinces/bac-kan/rules", body)
 
 
 async def test_each_item_is_voted_on_by_its_own_rules_and_only_a_differing_rule_is_refused(province):
@@ -37,16 +37,16 @@ async def test_each_item_is_voted_on_by_its_own_rules_and_only_a_differing_rule_
 
     page = await open_as(province.client, "so-noi-vu", sitting)
     assert ("Hà Văn Nam" in page.words, "Mai Văn Sơn" in page.words) == (True, False)
-    refused = await province.office.act(f"{sitting}/items", {"nomination_ids": [get_id(stricter)]})
+    refused = await province.office.post_act(f"{sitting}/items", {"nomination_ids": [get_id(stricter)]})
     assert read_problem(refused) == (422, "mixed_rules")
     convening = {
         "council_id": "hoi-dong-tdkt",
         "meets_at": format_days_ahead(1),
         "nomination_ids": [get_id(second), get_id(stricter)],
     }
-    for answer in (refused, await province.office.act("/sittings", convening)):
+    for answer in (refused, await province.office.post_act("/sittings", convening)):
         assert (answer.json()["facts"]["rule"], answer.json()["facts"]["award"]) == ("threshold", FIGHTER)
-    await province.act(f"{sitting}/items", {"nomination_ids": [get_id(second), get_id(merit)]})
+    await province.post_act(f"{sitting}/items", {"nomination_ids": [get_id(second), get_id(merit)]})
     stages = await province.count_votes(sitting, dict.fromkeys((first, second, merit), 14))
     assert stages == ["awaiting_decision", "awaiting_decision", "not_recommended"]
     await province.award(first, second)

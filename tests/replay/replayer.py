@@ -18,7 +18,7 @@ def find_workflow(history_name):
     return WORKFLOW_BY_NOUN[history_name.rpartition("-")[2]]
 
 
-async def replay(history_name, runner=None):
+async def replay_history(history_name, runner=None):
     replayer = Replayer(
         workflows=[find_workflow(history_name)],
         data_converter=DATA_CONVERTER,

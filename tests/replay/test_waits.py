@@ -6,7 +6,7 @@ import re
 import pytest
 from temporalio import workflow
 
-from tests.replay.replayer import WORKFLOW_BY_NOUN, find_workflow, replay
+from tests.replay.replayer import WORKFLOW_BY_NOUN, find_workflow, replay_history
 from workflows import bloc_round, decision, nomination, sitting
 
 WITH_COMMANDS = [
@@ -59,22 +59,22 @@ async def test_an_emptied_wait_issues_no_commands(history, whom, monkeypatch):
 
     monkeypatch.setattr(cls, name, wait_for_next_stage)
     with pytest.raises(workflow.NondeterminismError):
-        await replay(history)
+        await replay_history(history)
 
 
 @pytest.mark.parametrize(("history", "whom"), WAITS)
 async def test_a_wait_says_whom_it_awaits(history, whom, monkeypatch):
     statuses = []
     monkeypatch.setattr(workflow, "set_current_details", statuses.append)
-    await replay(history)
+    await replay_history(history)
     assert any(f"Waits for {whom}" in status for status in statuses)
 
 
 async def test_the_appraisal_times_its_consultations(monkeypatch):
-    await replay("agency-agrees.2-nomination")
+    await replay_history("agency-agrees.2-nomination")
     monkeypatch.setattr(nomination.NominationWorkflow, "_start_consultation_timer", lambda _: None)
     with pytest.raises(workflow.NondeterminismError):
-        await replay("agency-agrees.2-nomination")
+        await replay_history("agency-agrees.2-nomination")
 
 
 @pytest.mark.parametrize("cls", WORKFLOW_BY_NOUN.values())
@@ -98,4 +98,4 @@ async def test_a_stage_without_a_wait_fails_loudly(module, history, stage, monke
     without_it = type("Stage", (), {**module.Stage.__members__, stage: None})
     monkeypatch.setattr(module, "Stage", without_it)
     with pytest.raises(RuntimeError, match=f"no wait.*{stage.lower()}"):
-        await replay(history)
+        await replay_history(history)

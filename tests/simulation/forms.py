@@ -33,7 +33,7 @@ from tests.simulation.people import (
 from tests.simulation.view import Case, View
 from tests.simulation.world import BLOC, COUNCIL, MEMBERS, PROVINCE, UNITS, make_file, refer_to
 from tests.support.papers.pki import Authority
-from tests.support.papers.plain_papers import SECRET, certificate_of, signed_by
+from tests.support.papers.plain_papers import SECRET, add_signature, build_certificate_for
 
 POSTS = ("Chuyên viên", "Trưởng phòng", "Kế toán")
 CLAIMS = {
@@ -299,8 +299,8 @@ def _hand_in_signed(form: Form) -> dict[str, Any]:
     """Sign the prepared file as a signer's own software would."""
     prepared = form.pick([form.state.paper] if form.state.paper else [])
     with form.view.store.open(prepared.sha256) as file:
-        fingerprint = certificate_of(form.state.signer_id).fingerprint
-        signed = signed_by(file.read(), SIGNATURE, fingerprint)
+        fingerprint = build_certificate_for(form.state.signer_id).fingerprint
+        signed = add_signature(file.read(), SIGNATURE, fingerprint)
     form.files.append(signed)
     return {"document": refer_to(signed, "signed_paper", "application/pdf")}
 
@@ -368,7 +368,7 @@ def _enter_authority(form: Form) -> dict[str, Any]:
 
 def _spare_certificate(form: Form) -> str:
     """Return a certificate that nobody signs decisions with."""
-    is_spare = form.state.certificate != certificate_of(form.state.holder)
+    is_spare = form.state.certificate != build_certificate_for(form.state.holder)
     return form.pick([form.case.id] if is_spare else [])
 
 

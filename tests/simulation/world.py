@@ -34,13 +34,13 @@ from suyton.cli.repair import describe_gap, repair_cases
 from tests.factories.databases import LOG_KEYS, QUICK_HASHER, set_up_province
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import load_rule_packs
-from tests.fixtures.service import application, build_test_settings
+from tests.fixtures.service import build_application, build_test_settings
 from tests.simulation.clock import START, Clock, simulated_time
 from tests.simulation.damage import Damage, Harm
 from tests.simulation.moves import MOVES
 from tests.simulation.server import Server, new_server
 from tests.simulation.traffic import TIME_PASSED, Traffic
-from tests.support.papers.plain_papers import bind_plain, build_plain_pdf, plain_paperwork
+from tests.support.papers.plain_papers import bind_plain, build_plain_paperwork, build_plain_pdf
 from worker import build_worker
 from workflows.base.case_workflow import CaseWorkflow
 
@@ -339,9 +339,9 @@ async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
             database.rulebooks.save_rulebooks(load_rule_packs().packs(), START)
             converter = with_rules_by_hash(DATA_CONVERTER, database.rulebooks)
             client = Client(**connected.config() | {"data_converter": converter, "interceptors": [traffic]})
-            app = application(settings, database, client)
+            app = build_application(settings, database, client)
             transport = httpx.ASGITransport(app, raise_app_exceptions=False)
-            worker = partial(build_worker, client, database, plain_paperwork(build_document_store(settings)))
+            worker = partial(build_worker, client, database, build_plain_paperwork(build_document_store(settings)))
             async with httpx.AsyncClient(transport=transport, base_url="http://service.test/api/v1") as http:
                 world, log = World(app, http, clock, traffic, server, worker), logging.getLogger("suyton.repairs")
                 log.addHandler(world.repairs)

@@ -15,6 +15,6 @@ def act_of(request: Request[Any], at: datetime, key: str = "k1") -> Act:
     return Act(key, request.actor, at, request.reason_given, request.attached_files)
 
 
-def adopting(leader: Actor, table: ScoreTable, reason: str = "") -> AdoptScoreTable:
+def build_adoption_request(leader: Actor, table: ScoreTable, reason: str = "") -> AdoptScoreTable:
     """The request by which a bloc adopts this table."""
     return AdoptScoreTable(leader, table.criteria, table.decimals, table.bonus_maximum, reason)

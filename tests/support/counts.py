@@ -41,7 +41,9 @@ def fake_paper_hash(number: int) -> str:
     return sha256(f"sealed {number}".encode()).hexdigest()
 
 
-def published(voters: int = 10, *, health: str = "yyyyyyyyn", culture: str = "nnnnnnnny") -> PublishedCount:
+def build_published_count_from_letters(
+    voters: int = 10, *, health: str = "yyyyyyyyn", culture: str = "nnnnnnnny"
+) -> PublishedCount:
     """A count of papers given by their first letters, one letter a paper: y, n or a."""
     choice_by_letter = {choice.value[0]: choice for choice in Choice}
     papers: list[Choices] = [

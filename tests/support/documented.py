@@ -6,7 +6,7 @@ from pathlib import Path
 ROOT = Path(__file__).parents[2]
 
 
-def blocks(page: str, heading: str) -> dict[str, str]:
+def read_code_blocks(page: str, heading: str) -> dict[str, str]:
     """The blocks of code under a heading of a Markdown file, up to the next one, by their language."""
     text = (ROOT / page).read_text("utf-8")
     # Every other part is code, in which a line may begin with # too.

@@ -26,7 +26,7 @@ A_CHOICE = re.compile(rb"""["'](?:yes|no|abstain)\\*["'](?!\s*:)|Choice\.(?:YES|
 total, which is no secret once it is counted."""
 
 
-def rows(engine: Engine) -> dict[str, Lines]:
+def dump_rows(engine: Engine) -> dict[str, Lines]:
     """Every row of every table, as bytes."""
     with engine.connect() as connection:
         return {
@@ -43,7 +43,7 @@ def _written(value: Any) -> bytes:
     return str(value).encode()
 
 
-def files_of(engine: Engine) -> Lines:
+def read_database_files(engine: Engine) -> Lines:
     """The files of an SQLite database with its write-ahead log, as a backup would take them."""
     name = engine.url.database
     if engine.dialect.name != "sqlite" or name is None:
@@ -57,13 +57,13 @@ async def events(client: Client, workflow_ids: list[str], codec: AesGcmCodec) ->
     for workflow_id in workflow_ids:
         history = await client.get_workflow_handle(workflow_id).fetch_history()
         for event in history.events:
-            carried = await codec.decode(list(payloads(event)))
+            carried = await codec.decode(list(list_payloads(event)))
             texts = (part.data for part in carried)
             found.append(b"|".join((event.SerializeToString(), *texts)))
     return found
 
 
-def payloads(message: Message) -> Iterator[Payload]:
+def list_payloads(message: Message) -> Iterator[Payload]:
     """Every payload anywhere in a message."""
     if isinstance(message, Payload):
         yield message
@@ -76,7 +76,7 @@ def payloads(message: Message) -> Iterator[Payload]:
         else:
             inner = list(value) if field.is_repeated else [value]
         for one in inner:
-            yield from payloads(one)
+            yield from list_payloads(one)
 
 
 def forms_of(choices: Choices, size: int) -> set[bytes]:

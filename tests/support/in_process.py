@@ -9,13 +9,13 @@ from fastapi import FastAPI
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from suyton.ports import DecisionPapers
-from tests.fixtures.service import NO_SERVER, application, build_test_settings
+from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 
 
 async def build_app(database: Database, folder: Path, papers: DecisionPapers | None = None, **settings: Any) -> FastAPI:
     """Build the application on this database, without Temporal; ``papers`` renders real ones."""
     client = await connect(NO_SERVER, lazy=True)
-    return application(build_test_settings(folder, **settings), database, client, papers)
+    return build_application(build_test_settings(folder, **settings), database, client, papers)
 
 
 def open_http_client(app: FastAPI, base_url: str = "http://service.test", **more: Any) -> httpx.AsyncClient:

@@ -32,7 +32,7 @@ from suyton.ports import Paperwork
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.factories.blanks import MERIT, blank_decision, blank_sitting
 from tests.support.bloc_driver import BlocDriver
-from tests.support.papers.plain_papers import certificate_of, plain_paperwork, signed_by
+from tests.support.papers.plain_papers import add_signature, build_certificate_for, build_plain_paperwork
 from tests.support.people import CLERK, SECRETARY, SIGNER, STANDING_OFFICER, member
 from tests.support.waiting import wait_until
 from workflows.decision import DecisionWorkflow
@@ -48,7 +48,7 @@ class Office(BlocDriver):
     secretary: Actor = SECRETARY
     signer: Actor = SIGNER
     clerk: Actor = CLERK
-    paperwork: Paperwork = field(default_factory=plain_paperwork)
+    paperwork: Paperwork = field(default_factory=build_plain_paperwork)
     members: tuple[Actor, ...] = tuple(member(number) for number in range(1, 16))
 
     @property
@@ -305,7 +305,7 @@ class Office(BlocDriver):
     def add_signature(self, decision_id: str, which: str, field_name: str, holder: str) -> DocumentReference:
         """Store a copy of one of the decision's files with the signature of ``holder`` added."""
         before = self.read_file(getattr(self.get_decision(decision_id), which))
-        return self.store_file(signed_by(before, field_name, certificate_of(holder).fingerprint))
+        return self.store_file(add_signature(before, field_name, build_certificate_for(holder).fingerprint))
 
     def read_file(self, file: DocumentReference) -> bytes:
         with self.paperwork.store.open(file.sha256) as content:

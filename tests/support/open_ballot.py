@@ -37,7 +37,7 @@ class OpenBallotApp:
         """Each unit's officer signs in by the unit's name."""
         return [voter.id for voter in self.ballot.roll]
 
-    def casts(self) -> list[SealedEntry]:
+    def list_cast_entries(self) -> list[SealedEntry]:
         """The audit entries of the papers that were cast."""
         entries = self.database.case_queries.list_chain_entries(f"ballot:{self.ballot.id}")
         return [hashed for hashed in entries if hashed.entry.tag == CAST_TAG]
@@ -46,11 +46,11 @@ class OpenBallotApp:
         """Close the box; how many papers it holds, by the roll."""
         return self.database.ballot_box.close(self.ballot.id, "close", datetime.now(UTC)).cast
 
-    def check_agreement(self) -> int:
+    def close_box_and_assert_records_agree(self) -> int:
         """Assert that papers, marks on the roll and audit entries agree in number and hashes."""
         cast = self.close()
         opened = self.database.ballot_box.papers(self.ballot.id)
-        hashes = sorted(hashed.entry.facts["paper"] for hashed in self.casts())
+        hashes = sorted(hashed.entry.facts["paper"] for hashed in self.list_cast_entries())
         assert list(opened.sealed) == hashes
         assert len(opened.papers) == cast == len(hashes)
         assert list(self.database.case_queries.find_broken_audit_links()) == []

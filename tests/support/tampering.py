@@ -29,7 +29,7 @@ Copy = dict[str, list[dict[str, Any]]]
 
 
 @contextmanager
-def unguarded(database: Database) -> Iterator[Connection]:
+def open_without_audit_triggers(database: Database) -> Iterator[Connection]:
     """Open a transaction without the audit log's triggers; they stay dropped afterwards."""
     with database.engine.begin() as connection:
         for table in GUARDED:
@@ -47,7 +47,7 @@ def unguarded(database: Database) -> Iterator[Connection]:
 def tamper_with_database(database: Database, *statements: str, **values: object) -> None:
     """Run SQL; ``:json`` stands for the type in which a state can be put back from its text."""
     kind = "JSONB" if database.engine.dialect.name == "postgresql" else "TEXT"
-    with unguarded(database) as connection:
+    with open_without_audit_triggers(database) as connection:
         for statement in statements:
             connection.execute(text(statement.replace(":json", kind)), values)
 
@@ -65,7 +65,7 @@ def put_back(database: Database, copy: Copy, *, but: str = "") -> None:
     """Make the database what it was, ``but`` for one table."""
     # The database itself counts nominations, whoever writes them.
     tables = [one for one in Base.metadata.sorted_tables if one.name not in {but, "nomination_counts"}]
-    with unguarded(database) as connection:
+    with open_without_audit_triggers(database) as connection:
         for table in reversed(tables):
             connection.execute(table.delete())
         for table in tables:
@@ -78,7 +78,7 @@ def rehash_audit_log(database: Database) -> None:
     """Make a rewritten audit log consistent again: gapless positions, every chain rehashed from its first entry, and no
     trace of what was seen or signed before.
     """
-    with unguarded(database) as connection, Session(connection) as session:
+    with open_without_audit_triggers(database) as connection, Session(connection) as session:
         places = session.scalars(select(AuditPositionRow).order_by(AuditPositionRow.place)).all()
         for row in places:
             row.place = -1000 - row.entry_id

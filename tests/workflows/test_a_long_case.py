@@ -70,7 +70,7 @@ def enact(home: Path, day: date) -> None:
     (home / "packs" / "next" / "pack.toml").write_text(NEW_LAW.format(since=day), "utf-8")
 
 
-def opened(home: Path, database: Database) -> ArchivedRulebooks:
+def load_current_rules(home: Path, database: Database) -> ArchivedRulebooks:
     """What a process that starts now judges by."""
     return archive_rulebooks(RulePacks.load(home), database.rulebooks)
 
@@ -79,7 +79,7 @@ def in_hanoi(at: datetime) -> date:
     return at.astimezone(HANOI).date()
 
 
-async def proposed(office: Office, unit: str, rulebooks: ArchivedRulebooks) -> Nomination:
+async def propose_today(office: Office, unit: str, rulebooks: ArchivedRulebooks) -> Nomination:
     """A sudden achievement put forward today, under the rules that the API would choose."""
     now = await office.now()
     rules = rulebooks.in_force("").select_rulebook_for_case(SUDDEN, now.year, in_hanoi(now)).only([MERIT])
@@ -104,7 +104,7 @@ async def proposed(office: Office, unit: str, rulebooks: ArchivedRulebooks) -> N
     return office.get_nomination(draft.id)
 
 
-async def reassigned(office: Office, decision: str) -> None:
+async def reassign_signer(office: Office, decision: str) -> None:
     """The signer's assignment has run out: another vice-chairman, newly assigned, signs instead."""
     now = await office.now()
     office.revoke_assignment(now - timedelta(seconds=1))
@@ -143,16 +143,16 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
         begun = await office.now()
         change = max(in_hanoi(begun), date(2026, 10, 1)) + timedelta(days=30)
         home = copytree(Path(suyton.adapters.rules.__file__).parent, tmp_path / "rules")
-        old = await proposed(office, FIRST_UNIT, opened(home, sqlite_database))
+        old = await propose_today(office, FIRST_UNIT, load_current_rules(home, sqlite_database))
         assert (old.stage, old.pack_id.partition(".")[0]) == ("in_appraisal", "2026-10")
 
         enact(home, change)
-        rulebooks = opened(home, sqlite_database)
+        rulebooks = load_current_rules(home, sqlite_database)
         await time_skipping.sleep(timedelta(days=40))
         now = await office.now()
         name = UnitName(NEW_NAME, in_hanoi(now), "12/NQ-HĐND")
         sqlite_database.units.rename_unit(FIRST_UNIT, name, office.standing, "renamed", now)
-        young = await proposed(office, SECOND_UNIT, rulebooks)
+        young = await propose_today(office, SECOND_UNIT, rulebooks)
         assert young.pack_id.partition("+")[0] == "next"
         assert young.due_at is not None
         assert young.due_at - now < timedelta(days=20)  # three working days, wherever Tết falls
@@ -164,7 +164,7 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
         assert (old_rules.pack_id, old_rules.pack_sha256) == (old.pack_id, old.pack_sha256)
         office.rulebook = old_rules.to_vote_on([MERIT])
         decision = await office.put_in_draft(old.id)
-        await reassigned(office, decision)
+        await reassign_signer(office, decision)
         await office.wait_for_stage(old.id, "awarded")
         await office.wait_for_workflow_end(old.id)
 

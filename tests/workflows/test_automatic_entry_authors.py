@@ -11,7 +11,7 @@ from tests.support.office import Office
 pytestmark = pytest.mark.slow
 
 
-def causes(office: Office, nomination: str) -> dict[str, Cause | None]:
+def map_causes(office: Office, nomination: str) -> dict[str, Cause | None]:
     """Return the cause of each act on the nomination, by its tag."""
     entries = office.database.case_queries.list_chain_entries(f"nomination:{nomination}")
     return {one.entry.tag: one.caused_by for one in entries}
@@ -21,7 +21,7 @@ async def test_counts_and_signature_are_reported_with_their_people(dev_server, d
     async with run_office(dev_server, database) as office:
         nomination = await office.create_nomination_at("awaiting_decision")
         decision = await office.grant_award(nomination)
-        found = causes(office, nomination)
+        found = map_causes(office, nomination)
 
     def told(tag: str) -> tuple[str, int | None, int | None]:
         cause = found[tag]
@@ -43,7 +43,7 @@ async def test_whoever_broke_a_tie_is_named(dev_server, database):
     async with run_office(dev_server, database) as office:
         await tie_broken_in_the_bloc(office)
         for unit, tag in ((SECOND_UNIT, "acclaimed"), (FIRST_UNIT, "not_acclaimed")):
-            cause = causes(office, office.get_nomination_id(unit))[f"bloc:nomination:{tag}"]
+            cause = map_causes(office, office.get_nomination_id(unit))[f"bloc:nomination:{tag}"]
             assert cause is not None
             assert (cause.tag, cause.name) == ("bloc:ballot:tie_broken", office.leader.name)
             assert (cause.yes, cause.of) == (5, 5)

@@ -29,7 +29,7 @@ def held(monkeypatch):
     return signals
 
 
-async def appraised(office, *route):
+async def propose_and_appraise_all(office, *route):
     route = (Station.APPRAISAL, *route, Station.DECISION)
     names = [await office.propose_outside_bloc(*route, unit=unit) for unit in office.units]
     await office.pass_appraisal(*names)
@@ -43,11 +43,11 @@ async def assert_progress_reaches(office, chain, placed, total=NAMES):
     )
 
 
-def tags(office, name):
+def list_audit_tags(office, name):
     return [one.entry.tag for one in office.database.case_queries.list_chain_entries(f"nomination:{name}")]
 
 
-async def accepted(office, chain, count):
+async def wait_until_accepted(office, chain, count):
     """Wait until the workflow has taken in this many acts."""
 
     async def look():
@@ -58,7 +58,7 @@ async def accepted(office, chain, count):
 
 
 async def test_a_short_list_is_signalled_before_the_answer(office, held):
-    names = (await appraised(office))[:BATCH]
+    names = (await propose_and_appraise_all(office))[:BATCH]
     draft = await office.create_draft(names)
     events = (await office.client.get_workflow_handle(f"decision:{draft}").fetch_history()).events
     kinds = [one.WhichOneof("attributes") for one in events]
@@ -67,20 +67,20 @@ async def test_a_short_list_is_signalled_before_the_answer(office, held):
 
 
 async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, held):
-    names = await appraised(office)
+    names = await propose_and_appraise_all(office)
     held.acts = {A.PLACE_ON_DECISION}
     chain = f"decision:{await office.create_draft(names)}"
     await assert_progress_reaches(office, chain, BATCH)
     request = TakeBackDraft(office.standing, "Trình nhầm")
     next_act = asyncio.create_task(office.send_update(chain, request))
-    await accepted(office, chain, 2)
+    await wait_until_accepted(office, chain, 2)
     assert len(office.database.case_queries.list_chain_entries(chain)) == 1
     await release(office.client, chain, A.PLACE_ON_DECISION)
     await next_act
     await office.client.get_workflow_handle(chain).result()
     await assert_progress_reaches(office, chain, NAMES)
     for one in names:
-        assert tags(office, one)[2:] == ["decision:nomination:listed", "decision:nomination:sent_back"]
+        assert list_audit_tags(office, one)[2:] == ["decision:nomination:listed", "decision:nomination:sent_back"]
     await assert_invariants_hold(office.database)
 
 
@@ -88,7 +88,7 @@ async def test_a_new_worker_goes_on_and_the_run_continues_only_then(dev_server, 
     office = build_office(dev_server, sqlite_database)
     held.acts = {A.PLACE_ON_AGENDA}
     async with running_worker(office):
-        names = await appraised(office, Station.COUNCIL)
+        names = await propose_and_appraise_all(office, Station.COUNCIL)
         office.history_limit_events = 12  # reached by the first batch
         chain = f"sitting:{await office.convene(names)}"
         await assert_progress_reaches(office, chain, BATCH)
@@ -97,12 +97,12 @@ async def test_a_new_worker_goes_on_and_the_run_continues_only_then(dev_server, 
         await release(office.client, chain, A.PLACE_ON_AGENDA)
         await assert_progress_reaches(office, chain, NAMES)
         await wait_until(lambda: office.count_runs(chain), lambda runs: runs > 1)
-        assert {tags(office, one).count("council:nomination:listed") for one in names} == {1}
+        assert {list_audit_tags(office, one).count("council:nomination:listed") for one in names} == {1}
         await terminate_workflows(office)
 
 
 async def test_who_withdraws_before_hearing_is_struck_from_the_draft(office, held):
-    *names, last = await appraised(office)
+    *names, last = await propose_and_appraise_all(office)
     held.acts = {A.PLACE_ON_DECISION}
     draft = await office.create_draft([*names, last])
     await office.withdraw(last)
@@ -129,7 +129,7 @@ async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office,
 
 
 async def test_who_asks_to_leave_an_issued_decision_is_notified_of_the_award_first(office, held):
-    names = await appraised(office)
+    names = await propose_and_appraise_all(office)
     draft = await office.put_in_draft(*names)
     held.acts = {A.AWARD}
     await office.sign_and_issue(draft)
@@ -153,7 +153,7 @@ async def test_who_asks_to_leave_an_issued_decision_is_notified_of_the_award_fir
 
 
 async def test_a_postponement_shows_its_progress_though_no_stage_changes(office, held):
-    names = await appraised(office, Station.COUNCIL)
+    names = await propose_and_appraise_all(office, Station.COUNCIL)
     chain = f"sitting:{await office.put_on_agenda(*names)}"
     held.acts = {A.NOTE_PUT_OFF}
     await office.send_update(chain, Postpone(office.secretary, await office.time_from_now(days=3), "Bận họp"))
@@ -163,7 +163,7 @@ async def test_a_postponement_shows_its_progress_though_no_stage_changes(office,
 
 
 async def test_the_relay_finishes_a_list_whose_workflow_is_lost(office, held):
-    names = await appraised(office, Station.COUNCIL)
+    names = await propose_and_appraise_all(office, Station.COUNCIL)
     chain = f"sitting:{await office.put_on_agenda(*names)}"
     held.acts = {A.TAKE_OFF_AGENDA}
     await office.send_update(chain, Cancel(office.secretary, "Hoãn đến năm sau"))
@@ -172,4 +172,4 @@ async def test_the_relay_finishes_a_list_whose_workflow_is_lost(office, held):
     assert list_pending_messages_and_counts(office.database) == (CaseGap(chain, Gap.UNHEARD, NAMES - BATCH),)
     assert await wait_for_pending_messages_and_counts(office.database, office.repairs) == ()
     await office.wait_for_stage(names, "awaiting_council")
-    assert {len(tags(office, one)) for one in names} == {4}
+    assert {len(list_audit_tags(office, one)) for one in names} == {4}

@@ -14,7 +14,7 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.slow
 
 
-async def notice_facts(office, code, fact):
+async def list_notice_facts(office, code, fact):
     """List one fact of each notice of this code that the unit has, sorted."""
     page = office.database.case_queries.list_notices(office.officer(FIRST_UNIT), await office.now(), limit=200)
     return sorted(one.facts[fact] for one in page.items if one.code == code)
@@ -27,7 +27,7 @@ async def test_a_second_refusal_is_announced_with_its_reason(office):
     await office.refuse(case, "2", RefusalGround.STANDARDS)
     await office.reopen_nomination(case, KeepDossier(office.standing, (await office.now()).date(), "Tòa hỏi"))
     await office.wait_for_workflow_end(case)
-    assert await notice_facts(office, "nomination_refused", "reason") == ["1", "2"]
+    assert await list_notice_facts(office, "nomination_refused", "reason") == ["1", "2"]
 
 
 async def test_a_higher_levels_answer_is_announced_again_with_its_corrected_number(office):
@@ -39,7 +39,7 @@ async def test_a_higher_levels_answer_is_announced_again_with_its_corrected_numb
     for number in ("1/QĐ-TTg", "2/QĐ-TTg", "2/QĐ-TTg"):
         await office.reopen_nomination(case, RecordHigherDecision(office.standing, True, number, today))
     await office.wait_for_workflow_end(case)
-    assert await notice_facts(office, "nomination_awarded", "number") == ["1/QĐ-TTg", "2/QĐ-TTg"]
+    assert await list_notice_facts(office, "nomination_awarded", "number") == ["1/QĐ-TTg", "2/QĐ-TTg"]
 
 
 async def test_a_letter_that_is_renumbered_after_the_higher_levels_answer_is_not_announced(office):
@@ -53,7 +53,7 @@ async def test_a_letter_that_is_renumbered_after_the_higher_levels_answer_is_not
     await office.client.get_workflow_handle(f"decision:{letter}").result()
     await correct_paper_entry(office, letter, 8)
     await wait_until(lambda: office.get_nomination(case).revision, lambda revision: revision > answered.revision)
-    assert await notice_facts(office, "decision_renumbered", "number") == []
+    assert await list_notice_facts(office, "decision_renumbered", "number") == []
 
 
 async def test_a_renumbered_correction_is_announced_with_its_own_number_and_not_again(office):
@@ -68,7 +68,7 @@ async def test_a_renumbered_correction_is_announced_with_its_own_number_and_not_
         await office.client.get_workflow_handle(f"decision:{correction}").result()
         await correct_paper_entry(office, correction, number)
     numbers = await wait_until(
-        lambda: notice_facts(office, "decision_renumbered", "number"), lambda found: len(found) >= 2
+        lambda: list_notice_facts(office, "decision_renumbered", "number"), lambda found: len(found) >= 2
     )
     assert numbers == ["21/QĐ-UBND", "22/QĐ-UBND"]
     await office.wait_for_notice(FIRST_UNIT, "award_corrected")

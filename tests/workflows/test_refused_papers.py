@@ -24,7 +24,7 @@ from suyton.domain.errors import (
 )
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.support.office import Office
-from tests.support.papers.plain_papers import PlainChecker, certificate_of, signed_by
+from tests.support.papers.plain_papers import PlainChecker, add_signature, build_certificate_for
 from tests.support.people import CHAIRMAN
 
 pytestmark = pytest.mark.slow
@@ -40,16 +40,16 @@ FILES: dict[str, type[DomainError]] = {
 }
 
 
-def spoilt(office: Office, before: DocumentReference, how: str, field: str) -> DocumentReference:
+def build_spoilt_file(office: Office, before: DocumentReference, how: str, field: str) -> DocumentReference:
     """A file that is not ``before`` with the signature that is asked for."""
     other, own = (SEAL, "pho-chu-tich") if field == SIGNATURE else (SIGNATURE, SEALED_BY)
-    paper, by = office.read_file(before), certificate_of(own).fingerprint
+    paper, by = office.read_file(before), build_certificate_for(own).fingerprint
     files = {
         "unsigned": paper,
-        "altered": signed_by(paper.replace(b"\n", b" \n", 1), field, by),
-        "another file": signed_by(b"Another paper\n", field, by),
-        "another's certificate": signed_by(paper, field, certificate_of("chu-tich").fingerprint),
-        "in the other's place": signed_by(paper, other, by),
+        "altered": add_signature(paper.replace(b"\n", b" \n", 1), field, by),
+        "another file": add_signature(b"Another paper\n", field, by),
+        "another's certificate": add_signature(paper, field, build_certificate_for("chu-tich").fingerprint),
+        "in the other's place": add_signature(paper, other, by),
     }
     return office.store_file(files[how])
 
@@ -64,7 +64,7 @@ async def assert_signature_refused(
     assert office.get_decision(draft) == before
 
 
-async def refused_seal(
+async def assert_seal_is_refused(
     office: Office, draft: str, expected: type[DomainError], document: DocumentReference | None
 ) -> None:
     """The seal is refused; the decision keeps its number, and is not issued."""
@@ -90,14 +90,14 @@ async def test_no_file_but_the_prepared_one_rightly_signed_is_taken(office):
     paper = office.get_decision(draft).paper
     assert paper is not None
     for how, expected in FILES.items():
-        await assert_signature_refused(office, draft, expected, spoilt(office, paper, how, SIGNATURE))
+        await assert_signature_refused(office, draft, expected, build_spoilt_file(office, paper, how, SIGNATURE))
     await assert_signature_refused(office, draft, DocumentNotPrepared, None)
     await assert_valid_signature_accepted(office, draft)
     numbered = office.get_decision(draft).numbered_paper
     assert numbered is not None
     for how, expected in FILES.items():
-        await refused_seal(office, draft, expected, spoilt(office, numbered, how, SEAL))
-    await refused_seal(office, draft, DocumentNotPrepared, None)
+        await assert_seal_is_refused(office, draft, expected, build_spoilt_file(office, numbered, how, SEAL))
+    await assert_seal_is_refused(office, draft, DocumentNotPrepared, None)
     assert office.get_stage(first) == "in_signing", "nobody is told before it is issued"
     await office.seal_and_issue(draft)
     await office.wait_for_stage(first, "awarded")
@@ -109,15 +109,15 @@ async def test_a_certificate_that_does_not_hold_signs_and_seals_nothing(office):
     _, _, draft = await office.create_nominations_with_draft()
     await office.prepare_pdf(draft)
     for error in CERTIFICATE_ERRORS:
-        checker.troubles = {certificate_of("pho-chu-tich").fingerprint: error}
+        checker.troubles = {build_certificate_for("pho-chu-tich").fingerprint: error}
         signed = office.add_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
         await assert_signature_refused(office, draft, error, signed)
     checker.troubles = {}
     await assert_valid_signature_accepted(office, draft)
     for error in CERTIFICATE_ERRORS:
-        checker.troubles = {certificate_of(SEALED_BY).fingerprint: error}
+        checker.troubles = {build_certificate_for(SEALED_BY).fingerprint: error}
         sealed = office.add_signature(draft, "numbered_paper", SEAL, SEALED_BY)
-        await refused_seal(office, draft, error, sealed)
+        await assert_seal_is_refused(office, draft, error, sealed)
     checker.troubles = {}
     await office.seal_and_issue(draft)
     assert office.get_decision(draft).stage is DecisionStage.ISSUED

@@ -7,7 +7,7 @@ from temporalio.contrib.pydantic import pydantic_data_converter
 
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
 from suyton.domain.round.sheets import AdoptSheets, SubmitSelfSheet
-from tests.factories.sheets import PROOF, lines, own
+from tests.factories.sheets import PROOF, build_self_score, build_sheet_lines
 from tests.fixtures.offices import run_office
 from tests.paths.score import adopt_table, cross_check_sheet, submit_all_self_sheets, submit_self_sheet
 
@@ -64,7 +64,7 @@ async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(dev_
         await adopt_table(office)
         await submit_all_self_sheets(office, 1)
         first, second = office.units[:2]
-        lower = lines(own(0) | {"I.1": "57"}, {"I.1": "Chậm"})
+        lower = build_sheet_lines(build_self_score(0) | {"I.1": "57"}, {"I.1": "Chậm"})
         await cross_check_sheet(office, first, second, lower, 1)
         described = await office.client.get_workflow_handle(office.round_chain).describe()
         assert described.run_id not in office.started, "another run holds the case by now"
@@ -77,13 +77,13 @@ async def test_a_sheet_that_its_workflow_forgot_is_recovered_from_the_database(o
     await office.open_round()
     await adopt_table(office)
     first, second = office.units[:2]
-    sheet = SubmitSelfSheet(office.officer(first), first, 1, lines(own(0)))
+    sheet = SubmitSelfSheet(office.officer(first), first, 1, build_sheet_lines(build_self_score(0)))
     written = await office.record_without_workflow(office.round, sheet)
-    await submit_self_sheet(office, second, own(1), 1)
+    await submit_self_sheet(office, second, build_self_score(1), 1)
     round_ = office.round
     assert [line.self_score for line in round_.scores[:2]] == [Decimal("99.0"), Decimal("98.0")]
     receipt = await office.send_update(office.round_chain, sheet, key="forgotten")
     assert receipt == written
-    lower = lines(own(0) | {"I.1": "57"}, {"I.1": "Chậm"})
+    lower = build_sheet_lines(build_self_score(0) | {"I.1": "57"}, {"I.1": "Chậm"})
     await cross_check_sheet(office, first, second, lower, 1)
     assert list(office.database.case_queries.find_broken_audit_links()) == []

@@ -32,7 +32,7 @@ from tests.api.callers import read_problem, sign_in_client
 from tests.factories.databases import QUICK_HASHER, set_up_province
 from tests.fixtures.browser import serve_app
 from tests.fixtures.offices import run_office
-from tests.fixtures.service import application, build_test_settings
+from tests.fixtures.service import build_application, build_test_settings
 from tests.support import dumps
 from tests.support.office import Office
 from tests.support.waiting import wait_until
@@ -83,7 +83,7 @@ class Polling:
     async def cast(self, voter: str, choices: Mapping[str, str]) -> httpx.Response:
         """Cast a paper and save the whole response, as a voter might save a screenshot."""
         caller = await sign_in_client(self.site, voter)
-        answer = await caller.act(f"/ballots/{self.ballot_id}/papers", {"choices": choices})
+        answer = await caller.post_act(f"/ballots/{self.ballot_id}/papers", {"choices": choices})
         header_bytes = b"\n".join(b"%s: %s" % pair for pair in answer.headers.raw)
         self.answers.append(header_bytes + answer.content)
         return answer
@@ -95,9 +95,9 @@ class Polling:
         self.printed += [text.encode() for text in self.capfd.readouterr()]
         chains = list(dict.fromkeys(self.office.started.values()))
         return StoredData(
-            dumps.rows(self.database.engine),
+            dumps.dump_rows(self.database.engine),
             {
-                "files": dumps.files_of(self.database.engine),
+                "files": dumps.read_database_files(self.database.engine),
                 "histories": await dumps.events(self.office.client, chains, AesGcmCodec(KEYS)),
                 "logs": [formatter.format(one).encode() for one in self.caplog.records],
                 "traces": [span.to_json(None).encode() for span in self.spans.get_finished_spans()],
@@ -143,7 +143,7 @@ async def _open(
         database.organisation.save_bloc(Bloc(office.bloc, "Khối thử nghiệm", "bac-kan"))
         year = BlocYear(office.bloc, 2023, office.units[0], office.units[1], tuple(office.units))
         database.organisation.save_bloc_year(year)
-        app = application(build_test_settings(folder), database, environment.client)
+        app = build_application(build_test_settings(folder), database, environment.client)
         traces.trace_requests(app)
         async with (
             serve_app(app, log_config=None, log_level="debug") as url,
@@ -153,14 +153,14 @@ async def _open(
             yield office, site
 
 
-def papers_of(office: Office) -> dict[str, Choices]:
+def build_distinct_papers(office: Office) -> dict[str, Choices]:
     """Each voter's own paper: no two alike, and none that a total would be taken for."""
     slate = [office.get_nomination_id(unit) for unit in office.units]
     patterns = islice(product(Choice, repeat=len(slate)), 11, None, 23)
     return {unit: dict(zip(slate, pattern, strict=True)) for unit, pattern in zip(office.units, patterns, strict=False)}
 
 
-def revealing_values(papers: dict[str, Choices], size: int) -> set[bytes]:
+def list_revealing_values(papers: dict[str, Choices], size: int) -> set[bytes]:
     """Return everything that would reveal any voter's paper."""
     return {form for choices in papers.values() for form in dumps.forms_of(choices, size)}
 
@@ -186,10 +186,10 @@ async def put_in(polling: Polling, voter: str, papers: dict[str, Choices]) -> No
 
 async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_voter(polling):
     office, database = polling.office, polling.database
-    papers = papers_of(office)
+    papers = build_distinct_papers(office)
     assert len({tuple(choices.values()) for choices in papers.values()}) == len(office.units)
     size = paper.compute_padded_size(database.case_queries.get_ballot_view(polling.ballot_id).ballot)
-    revealing = revealing_values(papers, size)
+    revealing = list_revealing_values(papers, size)
 
     await refused(polling, papers)
     for voter in office.units[1:-1]:
@@ -252,7 +252,7 @@ CHOICES: Choices = {"2023.a": Choice.YES, "2023.b": Choice.ABSTAIN, "2023.c": Ch
     ],
 )
 def test_the_search_finds_what_would_reveal_a_paper(planted):
-    revealing = revealing_values({"u1": CHOICES}, 200)
+    revealing = list_revealing_values({"u1": CHOICES}, 200)
     silent = [b'{"yes": 3, "no": 1, "abstain": 0}'] * 501
     check_silent(silent, revealing)
     with pytest.raises(AssertionError):

@@ -10,13 +10,13 @@ from workflows.messages import CaseStatus
 pytestmark = pytest.mark.slow
 
 
-async def status(office: Office, chain: str) -> CaseStatus:
+async def query_status(office: Office, chain: str) -> CaseStatus:
     handle = office.client.get_workflow_handle(chain)
     return await handle.query("status", result_type=CaseStatus)
 
 
-async def waits_for(office: Office, chain: str) -> tuple[str, str, set[str]]:
-    reported = await status(office, chain)
+async def query_awaited(office: Office, chain: str) -> tuple[str, str, set[str]]:
+    reported = await query_status(office, chain)
     assert reported.last_act is not None
     return reported.stage, reported.waits_for, {task.act for task in reported.awaited}
 
@@ -27,38 +27,38 @@ async def test_a_case_and_the_body_that_has_it_report_who_is_awaited(dev_server,
         flag = await office.propose("ban-dan-toc", FLAG)
         case, bloc_year = f"nomination:{flag}", f"round:{office.round_id}"
         await office.score_units()
-        stage, whom, acts = await waits_for(office, bloc_year)
+        stage, whom, acts = await query_awaited(office, bloc_year)
         assert (stage, acts) == ("adopted", {"open_ballot"})
         assert whom == "the leader to open the ballot"
         await office.put_to_vote(flag)
-        in_ballot = await status(office, case)
+        in_ballot = await query_status(office, case)
         assert (in_ballot.stage, in_ballot.lies_with) == ("in_ballot", bloc_year)
         assert in_ballot.waits_for == "its bloc to endorse it by secret ballot"
-        voting = await status(office, bloc_year)
+        voting = await query_status(office, bloc_year)
         assert voting.waits_for == "every unit to vote"
         assert voting.due_at == office.round.ballot_closes_at
         await office.endorse_in_bloc(flag)
         await office.send_to_appraisal(flag)
-        stage, whom, acts = await waits_for(office, case)
+        stage, whom, acts = await query_awaited(office, case)
         assert (stage, acts) == ("in_appraisal", {"pass_appraisal"})
         assert whom == "the standing body to pass, return or refuse it"
-        assert (await status(office, case)).due_at is not None
+        assert (await query_status(office, case)).due_at is not None
         await office.pass_appraisal(flag)
         sitting = await office.convene([flag])
         await office.record_presence(sitting, office.members)
-        assert (await status(office, f"sitting:{sitting}")).waits_for == ("every member to vote or answer")
+        assert (await query_status(office, f"sitting:{sitting}")).waits_for == ("every member to vote or answer")
         await office.cast_votes(office.members, [flag])
         await office.wait_for_stage(flag, "awaiting_decision")
-        concluded = await status(office, f"sitting:{sitting}")
+        concluded = await query_status(office, f"sitting:{sitting}")
         assert (concluded.stage, concluded.waits_for, concluded.due_at) == ("concluded", "", None)
         decision = await office.put_in_draft(flag, award=FLAG)
-        assert (await status(office, case)).lies_with == f"decision:{decision}"
-        assert (await status(office, f"decision:{decision}")).waits_for == (
+        assert (await query_status(office, case)).lies_with == f"decision:{decision}"
+        assert (await query_status(office, f"decision:{decision}")).waits_for == (
             "the signer to read and sign it, or to send it back"
         )
         await office.sign_and_issue(decision)
         await office.wait_for_stage(flag, "awarded")
-        awarded = await status(office, case)
+        awarded = await query_status(office, case)
         assert (awarded.waits_for, awarded.awaited, awarded.due_at) == ("", (), None)
         assert awarded.decision.endswith("/QĐ-UBND")
 

@@ -14,7 +14,7 @@ from suyton.adapters.persistence.database import Database
 from tests.adapters.persistence import samples
 from tests.factories.held_files import HeldFiles
 from tests.fixtures.temporal import running_dev_server
-from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.support.waiting import wait_until
 from worker import build_worker
 from workflows.base.ids import VERIFICATION
@@ -23,10 +23,10 @@ from workflows.schedules import register_attributes_and_schedules
 pytestmark = pytest.mark.slow
 
 
-def two_cases_one_changed(database: Database) -> str:
+def truncate_one_of_two_chains(database: Database) -> str:
     """Somebody who owns the database has cut the end off one chain; names it."""
-    database.cases.record_round(samples.opened_round(2022))
-    database.cases.record_round(samples.opened_round(2023))
+    database.cases.record_round(samples.build_open_round_step(2022))
+    database.cases.record_round(samples.build_open_round_step(2023))
     changed = samples.new_round(year=2023).chain
     with database.engine.begin() as connection:
         cut = text("UPDATE audit_chains SET length = 2 WHERE chain = :chain")
@@ -36,11 +36,11 @@ def two_cases_one_changed(database: Database) -> str:
 
 @pytest.mark.timeout(30)
 async def test_a_new_installation_verifies_its_audit_log_by_itself(sqlite_database):
-    changed = two_cases_one_changed(sqlite_database)
+    changed = truncate_one_of_two_chains(sqlite_database)
     async with running_dev_server() as server:
         client = server.client
         await asyncio.gather(register_attributes_and_schedules(client), register_attributes_and_schedules(client))
-        async with build_worker(client, sqlite_database, plain_paperwork()):
+        async with build_worker(client, sqlite_database, build_plain_paperwork()):
             found, *_ = await wait_until(sqlite_database.verifications.list_latest_results)
         assert (found.chains, found.broken) == (2, 1)
         assert [link.chain for link in found.links] == [changed]
@@ -70,11 +70,11 @@ async def test_a_schedule_that_does_not_answer_is_replaced_and_stays_paused():
 
 
 async def test_a_walk_that_was_ended_is_not_made_again(database):
-    changed = two_cases_one_changed(database)
+    changed = truncate_one_of_two_chains(database)
     activities = VerificationActivities(database.verifications, HeldFiles())
     first = await ActivityEnvironment().run(activities.verify_audit_log, "run-1")
     assert [link.chain for link in first.links] == [changed]
-    database.cases.record_round(samples.opened_round(2024))
+    database.cases.record_round(samples.build_open_round_step(2024))
     assert await ActivityEnvironment().run(activities.verify_audit_log, "run-1") == first
     assert (await ActivityEnvironment().run(activities.verify_audit_log, "run-2")).chains == 3
     assert [one.id for one in database.verifications.list_latest_results(5)] == ["run-2", "run-1"]

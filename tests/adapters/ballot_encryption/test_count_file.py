@@ -16,9 +16,9 @@ from suyton.adapters.ballot_encryption.count_file import (
 )
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published import PublishedBallotPaper
-from tests.support.counts import HEALTH, published
+from tests.support.counts import HEALTH, build_published_count_from_letters
 
-COUNT = published()
+COUNT = build_published_count_from_letters()
 
 
 def test_a_count_comes_back_as_it_was():

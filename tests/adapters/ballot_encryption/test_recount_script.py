@@ -21,7 +21,7 @@ from suyton.domain.ballot.published import PublishedBallotPaper, PublishedCount,
 from suyton.domain.ballot.published import build_published_count as lay_open
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Citation, Ratio, Recusal, TieRule
-from tests.support.counts import ballot, fake_paper_hash, published, with_votes
+from tests.support.counts import ballot, build_published_count_from_letters, fake_paper_hash, with_votes
 
 DOCS = Path(__file__).parents[3] / "docs"
 SCRIPT = DOCS / "recount.py"
@@ -38,19 +38,19 @@ def _script(folder: Path, count: PublishedCount) -> int:
 
 
 def test_the_script_and_the_command_agree_on_a_true_count_and_on_an_altered_one(tmp_path):
-    assert _script(tmp_path, published()) == 0
-    assert _script(tmp_path, with_votes(published(), 9)) == 1
+    assert _script(tmp_path, build_published_count_from_letters()) == 0
+    assert _script(tmp_path, with_votes(build_published_count_from_letters(), 9)) == 1
 
 
 def test_the_worked_example_is_a_published_count_that_holds():
     example = (DOCS / "published-count.json").read_text("utf-8")
     assert not verify_published_count(parse_count_text(example)).discrepancy_count
-    assert parse_count_text(example) == published(5, health="yyyy", culture="ynny")
+    assert parse_count_text(example) == build_published_count_from_letters(5, health="yyyy", culture="ynny")
 
 
 def test_every_key_of_a_file_is_named_in_the_page():
     page = (DOCS / "published-count.md").read_text()
-    count = replace(published(), papers=(PublishedBallotPaper({}, "u1", "Đơn vị 1"),))
+    count = replace(build_published_count_from_letters(), papers=(PublishedBallotPaper({}, "u1", "Đơn vị 1"),))
     everything = TypeAdapter(PublishedCount).dump_json(count).decode()
     names = set(re.findall(r'"([a-z_]+)":', everything))
     assert not {name for name in names if f"`{name}`" not in page}

@@ -18,7 +18,7 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreUnavailable
 from suyton.ports import DocumentStore
 from suyton.settings import Settings
-from tests.support.servers.small_servers import answering
+from tests.support.servers.small_servers import serve_in_thread
 
 pytestmark = pytest.mark.slow
 
@@ -111,7 +111,7 @@ def test_a_bucket_that_gives_other_bytes_gives_none(bucket, bucket_service):
 @contextmanager
 def bucket_behind(service: type[BaseHTTPRequestHandler]) -> Iterator[S3Store]:
     server = ThreadingHTTPServer(("127.0.0.1", 0), service)
-    with answering(server):
+    with serve_in_thread(server):
         endpoint = f"http://127.0.0.1:{server.server_port}"
         yield S3Store(f"s3://{BUCKET}", 1, endpoint=endpoint, region="x")
 

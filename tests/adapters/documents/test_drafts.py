@@ -47,7 +47,7 @@ def read_paragraphs(written: bytes) -> Iterator[str]:
             yield text
 
 
-def refusal_of(drafts: WordDraftRenderer) -> Mapping[str, str]:
+def catch_draft_refusal(drafts: WordDraftRenderer) -> Mapping[str, str]:
     """Return the refusal for a letter that cannot be generated."""
     with pytest.raises(TemplateFailed) as refusal:
         drafts.render_draft(LETTER, SAID[LETTER])
@@ -169,7 +169,7 @@ def test_characters_that_a_file_cannot_hold_are_left_out(tmp_path):
     ],
 )
 def test_a_template_cannot_run_code(tmp_path, attempt):
-    assert refusal_of(write_own_template(tmp_path, attempt))["template"] == "submission_letter.docx"
+    assert catch_draft_refusal(write_own_template(tmp_path, attempt))["template"] == "submission_letter.docx"
 
 
 @pytest.mark.parametrize(
@@ -183,7 +183,7 @@ def test_a_template_cannot_run_code(tmp_path, attempt):
     ],
 )
 def test_an_error_is_reported_with_its_paragraph_and_field(tmp_path, fault, problem):
-    facts = refusal_of(write_own_template(tmp_path, "{{ unit }}", "Dòng hai", fault))
+    facts = catch_draft_refusal(write_own_template(tmp_path, "{{ unit }}", "Dòng hai", fault))
     assert problem in facts["problem"]
     if "Unexpected end" not in problem:
         assert facts["line"] == "3"
@@ -192,7 +192,7 @@ def test_an_error_is_reported_with_its_paragraph_and_field(tmp_path, fault, prob
 
 def test_a_file_that_is_not_a_word_file_is_reported(tmp_path):
     (tmp_path / "submission_letter.docx").write_bytes(b"%PDF-1.7")
-    assert refusal_of(WordDraftRenderer(tmp_path))["cause"]
+    assert catch_draft_refusal(WordDraftRenderer(tmp_path))["cause"]
 
 
 @pytest.mark.parametrize(
@@ -206,7 +206,7 @@ def test_a_file_that_is_not_a_word_file_is_reported(tmp_path):
 )
 def test_a_draft_cannot_make_word_fetch_or_run_anything(tmp_path, attempt):
     """Otherwise opening it could leak the case to a third party."""
-    assert refusal_of(write_own_template(tmp_path, attempt))["cause"] == "reaches_out"
+    assert catch_draft_refusal(write_own_template(tmp_path, attempt))["cause"] == "reaches_out"
 
 
 @pytest.mark.parametrize("kind", ["image", "oleObject"])

@@ -34,7 +34,7 @@ def lay_times_in(folder: Path) -> None:
     font.save(folder / "times.ttf")
 
 
-def faces_in(pdf: bytes) -> set[str]:
+def list_font_faces(pdf: bytes) -> set[str]:
     found = {
         str(face.get_object()["/BaseFont"])
         for page in pypdf.PdfReader(io.BytesIO(pdf)).pages
@@ -48,7 +48,7 @@ def test_an_installed_times_is_used_only_if_system_fonts_are_enabled(tmp_path, m
     monkeypatch.setenv("HOME", str(tmp_path))
     assert TIMES in load_fonts().families()
     rendered = TypstRenderer().render(DocumentKind.DECISION, build_paper_content(GRANT), AT)
-    assert "TimesNewRoman" in faces_in(rendered.pdf)
+    assert "TimesNewRoman" in list_font_faces(rendered.pdf)
     assert TIMES not in load_fonts(system_fonts=False).families()
 
 
@@ -56,7 +56,7 @@ def test_a_province_may_bring_times_with_its_templates(tmp_path):
     lay_times_in(tmp_path / "fonts")
     renderer = TypstRenderer(tmp_path, system_fonts=False)
     rendered = renderer.render(DocumentKind.DECISION, build_paper_content(GRANT), AT)
-    assert "TimesNewRoman" in faces_in(rendered.pdf)
+    assert "TimesNewRoman" in list_font_faces(rendered.pdf)
 
 
 def test_an_installed_liberation_never_takes_the_place_of_ours(tmp_path, monkeypatch):
@@ -66,4 +66,4 @@ def test_an_installed_liberation_never_takes_the_place_of_ours(tmp_path, monkeyp
     files = {one.path for one in load_fonts().fonts() if one.family == "Liberation Serif"}
     assert {Path(file).parent for file in files} == {BUNDLED_FONTS_DIR}
     rendered = TypstRenderer().render(DocumentKind.DECISION, build_paper_content(GRANT), AT)
-    assert "LibertinusSerif" not in faces_in(rendered.pdf)
+    assert "LibertinusSerif" not in list_font_faces(rendered.pdf)

@@ -23,7 +23,7 @@ def store(tmp_path: Path) -> FolderStore:
     return FolderStore(tmp_path, 5)
 
 
-def scanned(form: str, pages: int = 1) -> bytes:
+def build_scanned_sheets(form: str, pages: int = 1) -> bytes:
     """Sheets as a scanner gives them, each of another grey."""
     sheets = [Image.new("RGB", SHEET, (200 + number,) * 3) for number in range(pages)]
     file = io.BytesIO()
@@ -38,7 +38,7 @@ def store_pdf(store: FolderStore, content: bytes) -> str:
 
 @pytest.mark.parametrize(("form", "pages"), [("PDF", 2), ("PNG", 1), ("JPEG", 1)])
 def test_a_scan_is_seen_page_by_page(store, form, pages):
-    previews, sha256 = PagePreviews(store), store_pdf(store, scanned(form, pages))
+    previews, sha256 = PagePreviews(store), store_pdf(store, build_scanned_sheets(form, pages))
     assert len(previews.words(sha256)) == pages
     for page in range(1, pages + 1):
         seen = Image.open(io.BytesIO(previews.picture(sha256, page)))
@@ -67,7 +67,7 @@ def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, 
         raise FileTooComplex()
 
     monkeypatch.setattr(SandboxedProcess, "run_module", hard)
-    previews, sha256 = PagePreviews(store), store_pdf(store, scanned("PDF"))
+    previews, sha256 = PagePreviews(store), store_pdf(store, build_scanned_sheets("PDF"))
     for page in range(1, 5):
         with pytest.raises(FileTooComplex):
             previews.picture(sha256, page)

@@ -35,7 +35,7 @@ def read_from(pdf: bytes, dots_per_inch: int, turned: int = 0) -> list[list[str]
     return [[one.text for one in zxingcpp.read_barcodes(page, codes)] for page in pictures]
 
 
-def decision_paper(decision: Decision, public_url: str) -> bytes:
+def render_decision_paper(decision: Decision, public_url: str) -> bytes:
     papers = DecisionRenderer(RENDERER, FIELDS, lambda _: OFFICE, public_url)
     prepared = papers.prepare(decision, RULES, date(2023, 12, 29), AT)
     numbered = replace(decision, number="0051/QĐ-UBND", dated_on=ON)
@@ -45,7 +45,7 @@ def decision_paper(decision: Decision, public_url: str) -> bytes:
 @pytest.mark.parametrize("dots_per_inch", [OFFICE_SCANNER, COARSE_FAX])
 @pytest.mark.parametrize("decision", [GRANT, FORWARD, CORRECT, CANCEL], ids=lambda one: one.kind)
 def test_a_decision_on_paper_leads_to_where_it_is_verified(decision, dots_per_inch):
-    paper = decision_paper(replace(decision, code=CODE), PUBLIC_URL)
+    paper = render_decision_paper(replace(decision, code=CODE), PUBLIC_URL)
     first, *further = read_from(paper, dots_per_inch)
     assert first == [SAYS]
     assert further == [[]] * len(further)
@@ -62,11 +62,11 @@ def test_each_certificate_leads_to_where_its_decision_is_verified(dots_per_inch,
 
 
 def test_a_paper_turned_upside_down_is_read_all_the_same():
-    paper = decision_paper(replace(GRANT, code=CODE), PUBLIC_URL)
+    paper = render_decision_paper(replace(GRANT, code=CODE), PUBLIC_URL)
     assert read_from(paper, OFFICE_SCANNER, turned=180)[0] == [SAYS]
 
 
 def test_no_qr_code_is_printed_without_a_public_url_or_a_code():
     for decision, public_url in ((replace(GRANT, code=CODE), ""), (GRANT, PUBLIC_URL)):
-        paper = decision_paper(decision, public_url)
+        paper = render_decision_paper(decision, public_url)
         assert not any(read_from(paper, OFFICE_SCANNER))

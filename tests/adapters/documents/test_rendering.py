@@ -19,7 +19,7 @@ from tests.papers.samples import AT, GRANT, build_long_grant, build_paper_conten
 DECISION = build_paper_content(GRANT)
 
 
-def text_of(rendered: RenderedPdf) -> str:
+def read_text(rendered: RenderedPdf) -> str:
     """The text of all pages on one line, so that where lines break does not matter."""
     pages = pypdf.PdfReader(io.BytesIO(rendered.pdf)).pages
     return " ".join(" ".join(page.extract_text() for page in pages).split())
@@ -34,12 +34,12 @@ def test_the_same_content_and_time_give_the_same_bytes():
 
 def test_what_people_wrote_is_text_and_never_markup():
     content = {**DECISION, "proposal": {"by": AS_MARKUP, "paper": ""}}
-    assert AS_MARKUP in text_of(render_paper(content))
+    assert AS_MARKUP in read_text(render_paper(content))
 
 
 def test_decomposed_characters_are_rendered_composed():
     content = {**DECISION, "authority": "Nguye\u0302\u0303n Thi\u0323 Hue\u0323\u0302"}
-    assert "Nguyễn Thị Huệ" in text_of(render_paper(content))
+    assert "Nguyễn Thị Huệ" in read_text(render_paper(content))
 
 
 def test_a_paper_is_made_for_the_archive_and_for_screen_readers():
@@ -109,8 +109,8 @@ def test_a_provinces_template_takes_the_place_of_ours_and_may_build_on_it(tmp_pa
         '#import "decree30.typ": *\n#show: paper\n#letterhead(facts.letterhead)\nMẫu của tỉnh', "utf-8"
     )
     rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
-    assert "Độc lập - Tự do - Hạnh phúc" in text_of(rendered)
-    assert "Mẫu của tỉnh" in text_of(rendered)
+    assert "Độc lập - Tự do - Hạnh phúc" in read_text(rendered)
+    assert "Mẫu của tỉnh" in read_text(rendered)
     assert set(rendered.places) == {"Number", "Date"}
 
 
@@ -119,7 +119,7 @@ def test_a_provinces_layout_serves_our_templates_too(tmp_path):
         '#import "built-in/decree30.typ": *\n#let authority(words) = [Thay: #words]', "utf-8"
     )
     rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
-    assert "Thay: CHỦ TỊCH ỦY BAN NHÂN DÂN" in text_of(rendered)
+    assert "Thay: CHỦ TỊCH ỦY BAN NHÂN DÂN" in read_text(rendered)
 
 
 @pytest.mark.parametrize(
@@ -151,13 +151,13 @@ def test_concurrent_renderings_do_not_mix():
     alone = [render_paper(content) for content in contents]
     with ThreadPoolExecutor(4) as threads:
         assert list(threads.map(render_paper, contents)) == alone
-    assert all(f"Người ký số {nth}" in text_of(rendered) for nth, rendered in enumerate(alone))
+    assert all(f"Người ký số {nth}" in read_text(rendered) for nth, rendered in enumerate(alone))
 
 
 @pytest.mark.parametrize("sign", ["\x00", "\x07", "\u202e", "\u200b", "\ue000", "\ud800"])
 def test_invisible_characters_are_left_out(sign):
     rendered = render_paper({**DECISION, "authority": f"GIÁM{sign} ĐỐC"})
-    assert "GIÁM ĐỐC" in text_of(rendered)
+    assert "GIÁM ĐỐC" in read_text(rendered)
 
 
 @pytest.mark.parametrize("sign", ["😀", "中"])

@@ -22,7 +22,7 @@ def store(tmp_path: Path) -> FolderStore:
     return FolderStore(tmp_path / "documents", 1)
 
 
-def files(tmp_path: Path) -> list[str]:
+def list_files(tmp_path: Path) -> list[str]:
     return sorted(path.name for path in tmp_path.rglob("*") if path.is_file())
 
 
@@ -37,7 +37,7 @@ def test_a_document_is_stored_by_its_sha256_and_read_back(store):
 def test_the_same_bytes_are_stored_once(store, tmp_path):
     for name in ("a.txt", "b.txt"):
         store.put(io.BytesIO(CONTENT), "text/plain", name, "other")
-    assert files(tmp_path) == [SHA256]
+    assert list_files(tmp_path) == [SHA256]
 
 
 def test_a_file_over_the_limit_leaves_nothing(store, tmp_path):
@@ -45,7 +45,7 @@ def test_a_file_over_the_limit_leaves_nothing(store, tmp_path):
     with pytest.raises(FileTooLarge) as refusal:
         store.put(io.BytesIO(b"y" * (MEGABYTE + 1)), "text/plain", "a", "other")
     assert refusal.value.facts == {"limit": "1"}
-    assert len(files(tmp_path)) == 1
+    assert len(list_files(tmp_path)) == 1
 
 
 def test_a_stream_that_breaks_leaves_nothing(store, tmp_path):
@@ -58,7 +58,7 @@ def test_a_stream_that_breaks_leaves_nothing(store, tmp_path):
 
     with pytest.raises(ConnectionResetError):
         store.put(Broken(CONTENT), "text/plain", "a", "other")
-    assert files(tmp_path) == []
+    assert list_files(tmp_path) == []
     assert not store.has(SHA256)
 
 
@@ -89,7 +89,7 @@ def test_a_full_disk_is_reported_and_leaves_nothing(store, tmp_path):
 
     with pytest.raises(StoreFull):
         store.put(NoRoom(CONTENT), "text/plain", "a", "other")
-    assert files(tmp_path) == []
+    assert list_files(tmp_path) == []
 
 
 def test_a_folder_that_does_not_answer_is_an_outage_and_the_operator_learns_why(store):

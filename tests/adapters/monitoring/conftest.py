@@ -71,10 +71,10 @@ async def watched(tmp_path_factory: pytest.TempPathFactory) -> Watched:
 async def extend_a_round(caller: httpx.AsyncClient) -> None:
     leader = await sign_in_client(caller, "pho-khoi")
     opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
-    opened = await leader.act("/rounds", opening)
+    opened = await leader.post_act("/rounds", opening)
     extension = {"until": format_days_ahead(6), "reason": REASON}
-    extended = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
-    refused = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
+    extended = await leader.post_act("/rounds/2024.vhxh/scoring-extension", extension)
+    refused = await leader.post_act("/rounds/2024.vhxh/scoring-extension", extension)
     response = await leader.get("/nominations", text=SOUGHT)
     answers = (opened, extended, refused, response)
     assert [answer.status_code for answer in answers] == [201, 200, 422, 200], refused.text

@@ -74,7 +74,7 @@ async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joi
     leader = await sign_in_client(client_without_temporal, "pho-khoi")
     configure_logging("INFO", log_format="json")
     extension = {"until": format_days_ahead(6), "reason": "Chờ ông An"}
-    answer = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
+    answer = await leader.post_act("/rounds/2024.vhxh/scoring-extension", extension)
     lines = [json.loads(line) for line in capfd.readouterr().err.splitlines()]
     (line,) = [one for one in lines if one["event"] == "request.answered"]
     assert line["request"] == answer.headers["x-request-id"]

@@ -22,7 +22,7 @@ from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import wait_until
 
 
-def environment(folder, database_url, address):
+def build_environment(folder, database_url, address):
     return {
         "SUYTON_DATABASE_URL": database_url,
         "SUYTON_TEMPORAL_ADDRESS": address,
@@ -47,7 +47,9 @@ async def test_an_older_key_is_needed_while_anything_names_it(sqlite_database, s
         address = server.client.service_client.config.target_host
 
         async def check():
-            status = await asyncio.to_thread(run, ["payload-keys", "check"], environment(tmp_path, sqlite_url, address))
+            status = await asyncio.to_thread(
+                run, ["payload-keys", "check"], build_environment(tmp_path, sqlite_url, address)
+            )
             return status, capsys.readouterr().out
 
         old = append_new_key_to_file(file)
@@ -74,7 +76,7 @@ async def test_an_older_key_is_needed_while_anything_names_it(sqlite_database, s
 def test_no_key_is_called_unused_while_temporal_is_unavailable(sqlite_url, tmp_path, capsys):
     create_key_file(tmp_path / "keys")
     append_new_key_to_file(tmp_path / "keys")
-    assert run(["payload-keys", "check"], environment(tmp_path, sqlite_url, NO_SERVER)) == 2
+    assert run(["payload-keys", "check"], build_environment(tmp_path, sqlite_url, NO_SERVER)) == 2
     output = capsys.readouterr()
     assert (output.out, "Keep every key" in output.err) == ("", True)
 
@@ -86,7 +88,7 @@ def test_an_added_key_is_not_offered_for_removal(sqlite_database, sqlite_url, tm
     append_new_key_to_file(tmp_path / "keys")
     promote_newest_key(tmp_path / "keys")
     added = append_new_key_to_file(tmp_path / "keys")
-    assert run(["payload-keys", "check"], environment(tmp_path, sqlite_url, NO_SERVER)) == 0
+    assert run(["payload-keys", "check"], build_environment(tmp_path, sqlite_url, NO_SERVER)) == 0
     output = capsys.readouterr().out
     assert f"Key {old} can be removed" in output
     assert f"Key {added} awaits `suyton payload-keys promote`" in output

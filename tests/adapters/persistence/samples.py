@@ -66,12 +66,12 @@ def apply_request(case: CaseT, request: Request[CaseT], key: str, at: datetime =
     return request.validate_and_apply(case, act_of(request, at, key), build_rulebook())
 
 
-def altered(step: Step[CaseT], **changes: Any) -> Step[CaseT]:
+def alter_step(step: Step[CaseT], **changes: Any) -> Step[CaseT]:
     """The same step, leaving its case otherwise."""
     return replace(step, state=replace(step.state, **changes))
 
 
-def dated(step: Step[CaseT], at: datetime) -> Step[CaseT]:
+def redate_step(step: Step[CaseT], at: datetime) -> Step[CaseT]:
     """Return the same step with another timestamp."""
     return replace(step, entry=replace(step.entry, at=at))
 
@@ -87,16 +87,16 @@ def build_proposal_step(unit_id: str = "ban-dan-toc", year: int = 2023, key: str
     return nomination.apply_nomination_act(new_nomination(unit_id, year), NominationAct.PROPOSE, proposing)
 
 
-def at_stage(stage: NominationStage, unit_id: str = "ban-dan-toc") -> Step[Nomination]:
+def build_step_to_stage(stage: NominationStage, unit_id: str = "ban-dan-toc") -> Step[Nomination]:
     """A first step that leaves the nomination at ``stage``, for tests of what comes after."""
-    return altered(build_proposal_step(unit_id), stage=stage)
+    return alter_step(build_proposal_step(unit_id), stage=stage)
 
 
 def store_nomination(
     database: Database, stage: NominationStage, unit_id: str = "ban-dan-toc", **changes: Any
 ) -> Nomination:
     """Store a case at this stage, with ``changes`` applied."""
-    step = at_stage(stage, unit_id)
+    step = build_step_to_stage(stage, unit_id)
     due_at = NOW + timedelta(days=14) if stage in STAGES_THAT_LOST_DEADLINES else None
     state = replace(step.state, **{"due_at": due_at} | changes)
     database.cases.record_nomination(Step(state, replace(step.entry, chain=state.chain)))
@@ -121,7 +121,7 @@ def send_back(database: Database, case: Nomination, at: datetime = NOW, due_at: 
     return move(database, case, NominationAct.RETURN, back, Clock(due_at))
 
 
-def candidate(nominated: Nomination) -> Candidate:
+def build_candidate(nominated: Nomination) -> Candidate:
     return Candidate(nominated.id, nominated.unit_id, nominated.unit_name, nominated.award_id)
 
 
@@ -131,27 +131,27 @@ def new_round(units: int = 3, year: int = 2023) -> BlocRound:
     return blank_round(led, NOW, bloc_name="Khối Văn hóa - Xã hội", scores=scores, **PACK)
 
 
-def opened_round(year: int = 2023) -> Step[BlocRound]:
+def build_open_round_step(year: int = 2023) -> Step[BlocRound]:
     return apply_request(new_round(year=year), OpenRound(LEADER), "open")
 
 
-def scored(round_: BlocRound, unit_id: str, score: str, key: str) -> Step[BlocRound]:
+def build_scoring_step(round_: BlocRound, unit_id: str, score: str, key: str) -> Step[BlocRound]:
     lines = tuple(
         replace(line, self_score=Decimal(score)) if line.unit_id == unit_id else line for line in round_.scores
     )
     step = apply_request(round_, ExtendScoring(LEADER, add_to_now(days=20), "Chờ điểm"), key)
-    return altered(step, scores=lines)
+    return alter_step(step, scores=lines)
 
 
 def new_sitting(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Sitting:
     seats = tuple(Seat(f"uv-{n}", f"Ủy viên {n}", "member", n < 2) for n in range(5))
     name = "Hội đồng Thi đua - Khen thưởng"
     council = Council("hoi-dong-tdkt", name, "bac-kan", "12/QĐ-UBND", seats)
-    agenda, then = tuple(map(candidate, items)), add_to_now(days=3)
+    agenda, then = tuple(map(build_candidate, items)), add_to_now(days=3)
     return blank_sitting(sitting_id, council, NOW, agenda=agenda, meets_at=then, pack_id="2022")
 
 
-def convened(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Step[Sitting]:
+def build_convene_step(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Step[Sitting]:
     return apply_request(new_sitting(items, sitting_id), Convene(STANDING_OFFICER), f"{sitting_id}:convene")
 
 
@@ -171,18 +171,18 @@ def build_draft_step(items: tuple[Nomination, ...], decision_id: str = "d-1") ->
     return apply_request(new_decision(items, decision_id), Draft(STANDING_OFFICER), f"{decision_id}:draft")
 
 
-def prepared(decision: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()) -> Step[Decision]:
+def build_prepare_step(decision: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()) -> Step[Decision]:
     draft = decision_issue.with_signing_capacity(decision, ASSIGNMENT, build_act("", SIGNER, at))
     rendered = DrawnPaper(draft, names or decision.recipients, PAPER)
     return apply_request(decision, Prepare(SIGNER, rendered), f"{decision.id}:prepare", at)
 
 
-def signed(ready: Decision, at: datetime = NOW) -> Step[Decision]:
+def build_sign_step(ready: Decision, at: datetime = NOW) -> Step[Decision]:
     signing = Sign(SIGNER, PAPER, ASSIGNMENT, is_looked_up=True)
     return apply_request(ready, signing, f"{ready.id}:sign", at)
 
 
-def numbered(decision: Decision, at: datetime = NOW) -> Step[Decision]:
+def build_number_step(decision: Decision, at: datetime = NOW) -> Step[Decision]:
     return apply_request(decision, Number(CLERK), f"{decision.id}:number", at)
 
 
@@ -190,7 +190,7 @@ def record_numbered_paper(decision: Decision) -> Step[Decision]:
     return decision_issue.record_numbered_paper(decision, PAPER, build_act(f"{decision.id}:filled", SYSTEM_ACTOR))
 
 
-def issued(decision: Decision) -> Step[Decision]:
+def build_issue_step(decision: Decision) -> Step[Decision]:
     return apply_request(decision, Issue(CLERK, PAPER), f"{decision.id}:issue")
 
 
@@ -202,7 +202,7 @@ def unit_ballot(voters: int = 3, ballot_id: str = "2023.vhxh.b1") -> Ballot:
         id=ballot_id,
         owner="round:2023.vhxh",
         workflow_id="round:2023.vhxh",
-        slate=(candidate(new_nomination()), candidate(new_nomination("so-y-te"))),
+        slate=(build_candidate(new_nomination()), build_candidate(new_nomination("so-y-te"))),
         rules=(AwardBallotRule(FLAG, RULE),),
         voter_role=Role.UNIT_OFFICER,
         roll=tuple(Voter(f"u{n}", f"Đơn vị {n}") for n in range(voters)),

@@ -12,11 +12,11 @@ from tests.adapters.persistence.samples import NOW
 def to_be_signed(database: Database, draft: Step[Decision], at: datetime = NOW) -> Step[Decision]:
     """Submit and prepare the draft, and return the step that signs it."""
     submitted = database.cases.record_decision(draft).decision
-    ready = database.cases.record_decision(samples.prepared(submitted, at)).decision
-    return samples.signed(ready, at)
+    ready = database.cases.record_decision(samples.build_prepare_step(submitted, at)).decision
+    return samples.build_sign_step(ready, at)
 
 
 def to_be_numbered(database: Database, draft: Step[Decision], at: datetime = NOW) -> Step[Decision]:
     """Signed too; the step that gives it its number."""
     signed = database.cases.record_decision(to_be_signed(database, draft, at)).decision
-    return samples.numbered(signed, at)
+    return samples.build_number_step(signed, at)

@@ -26,7 +26,7 @@ def sample_database(database: Database) -> Database:
     for number in range(10):
         year = 2023 if number < 7 else 2024
         bloc_id = "vhxh" if number % 2 == 0 else "kinh-te"
-        step = samples.altered(samples.build_proposal_step(f"u{number}", year), bloc_id=bloc_id)
+        step = samples.alter_step(samples.build_proposal_step(f"u{number}", year), bloc_id=bloc_id)
         database.cases.record_nomination(step)
         if number == 3:
             out = build_act("out", build_officer("u3"), add_to_now(hours=1), "Xin rút")
@@ -99,24 +99,24 @@ def test_a_cursor_from_elsewhere_is_invalid(sample_database, cursor):
         sample_database.case_queries.list_audit_entries(HistoryFilter(), cursor)
 
 
-def _keys(database: Database, **filters: object) -> list[tuple[str, str]]:
+def _list_keys(database: Database, **filters: object) -> list[tuple[str, str]]:
     found = database.case_queries.list_audit_entries(HistoryFilter(**filters))  # type: ignore[arg-type]
     return [(hashed.entry.account_id, hashed.entry.key) for hashed in found.items]
 
 
 def test_history_is_filtered_by_each_field(sample_database):
     chain = samples.new_nomination("u3").chain
-    assert _keys(sample_database, chain=chain) == [("u3", "k1"), ("u3", "out")]
-    assert _keys(sample_database, unit_id="u3") == [("u3", "out"), ("u3", "k1")]
-    assert _keys(sample_database, account_id="u3") == [("u3", "out"), ("u3", "k1")]
-    assert _keys(sample_database, tag="unit:nomination:withdrawn") == [("u3", "out")]
-    assert _keys(sample_database, stage="withdrawn") == [("u3", "out")]
-    assert len(_keys(sample_database, bloc_id="kinh-te")) == 6
-    assert len(_keys(sample_database, award_id=samples.FLAG)) == 11
-    assert _keys(sample_database, noun="round") == []
-    assert len(_keys(sample_database, noun="nomination", before=add_to_now(hours=1))) == 10
-    assert _keys(sample_database, since=add_to_now(hours=1)) == [("u3", "out")]
-    assert _keys(sample_database, since=add_to_now(hours=2)) == []
+    assert _list_keys(sample_database, chain=chain) == [("u3", "k1"), ("u3", "out")]
+    assert _list_keys(sample_database, unit_id="u3") == [("u3", "out"), ("u3", "k1")]
+    assert _list_keys(sample_database, account_id="u3") == [("u3", "out"), ("u3", "k1")]
+    assert _list_keys(sample_database, tag="unit:nomination:withdrawn") == [("u3", "out")]
+    assert _list_keys(sample_database, stage="withdrawn") == [("u3", "out")]
+    assert len(_list_keys(sample_database, bloc_id="kinh-te")) == 6
+    assert len(_list_keys(sample_database, award_id=samples.FLAG)) == 11
+    assert _list_keys(sample_database, noun="round") == []
+    assert len(_list_keys(sample_database, noun="nomination", before=add_to_now(hours=1))) == 10
+    assert _list_keys(sample_database, since=add_to_now(hours=1)) == [("u3", "out")]
+    assert _list_keys(sample_database, since=add_to_now(hours=2)) == []
 
 
 def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
@@ -125,12 +125,12 @@ def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
         listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION, unit, decision_id=f"d-{unit}")
         draft = samples.build_draft_step((listed,), f"d-{unit}")
         database.cases.record_decision(to_be_signed(database, draft))
-    signed = _keys(database, for_another=True, cases_of=("u1", 2023))
+    signed = _list_keys(database, for_another=True, cases_of=("u1", 2023))
     assert signed == [(samples.SIGNER.account_id, "d-u1:sign")]
-    assert len(_keys(database, for_another=True)) == 2
-    assert len(_keys(database, cases_of=("u1", 0))) == 4
-    assert _keys(database, cases_of=("u1", 2022)) == []
-    assert len(_keys(database, role="vice_chairman")) == 4
+    assert len(_list_keys(database, for_another=True)) == 2
+    assert len(_list_keys(database, cases_of=("u1", 0))) == 4
+    assert _list_keys(database, cases_of=("u1", 2022)) == []
+    assert len(_list_keys(database, role="vice_chairman")) == 4
     tags = ("signer:decision:signed", "standing:decision:drafted")
     filters = HistoryFilter(tags=tags)
     newest = database.case_queries.list_audit_entries(filters).items
@@ -141,14 +141,16 @@ def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
 def test_visibility_limits_the_history_too(database):
     in_bloc = samples.build_proposal_step("u0", 2023, key="in the bloc")
     in_next_year = samples.build_proposal_step("u1", 2024, key="in the next year")
-    in_other_bloc = samples.altered(samples.build_proposal_step("u2", 2023, key="in another bloc"), bloc_id="kinh-te")
+    in_other_bloc = samples.alter_step(
+        samples.build_proposal_step("u2", 2023, key="in another bloc"), bloc_id="kinh-te"
+    )
     for step in (in_bloc, in_next_year, in_other_bloc):
         database.cases.record_nomination(step)
     withdrawal = build_act("withdrawn", build_officer("u2"), add_to_now(hours=1), "Xin rút")
     samples.move(database, in_other_bloc.state, NominationAct.WITHDRAW, withdrawal)
 
     def list_visible_keys(**scopes):
-        return sorted(key for _, key in _keys(database, visible_to=Visibility(everything=False, **scopes)))
+        return sorted(key for _, key in _list_keys(database, visible_to=Visibility(everything=False, **scopes)))
 
     assert list_visible_keys() == []
     assert list_visible_keys(unit_ids=("u2",)) == ["in another bloc", "withdrawn"]
@@ -175,7 +177,7 @@ def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(sample_database):
 
 def test_rounds_are_filtered_and_paged(database):
     for year in (2022, 2023, 2024):
-        database.cases.record_round(samples.opened_round(year))
+        database.cases.record_round(samples.build_open_round_step(year))
     first = database.case_queries.list_rounds(limit=2)
     assert [found.year for found in first.items] == [2024, 2023]
     rest = database.case_queries.list_rounds(cursor=first.next_cursor, limit=2)
@@ -185,7 +187,7 @@ def test_rounds_are_filtered_and_paged(database):
     assert database.case_queries.list_rounds(bloc_id="x").items == ()
 
 
-def _ids(page: Page[Sitting] | Page[Decision] | Page[DecisionLine]) -> list[str]:
+def _list_ids(page: Page[Sitting] | Page[Decision] | Page[DecisionLine]) -> list[str]:
     return [item.id for item in page.items]
 
 
@@ -193,19 +195,19 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database):
     for number in range(3):
         council = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL, f"c{number}")
         signing = samples.store_nomination(database, NominationStage.AWAITING_DECISION, f"d{number}")
-        sitting = samples.convened((council,), f"s-{number}")
-        database.cases.record_sitting(samples.dated(sitting, add_to_now(minutes=number)))
+        sitting = samples.build_convene_step((council,), f"s-{number}")
+        database.cases.record_sitting(samples.redate_step(sitting, add_to_now(minutes=number)))
         draft = samples.build_draft_step((signing,), f"d-{number}")
-        database.cases.record_decision(samples.dated(draft, add_to_now(minutes=number)))
+        database.cases.record_decision(samples.redate_step(draft, add_to_now(minutes=number)))
     sittings = database.case_queries.list_sittings(limit=2)
-    assert _ids(sittings) == ["s-2", "s-1"]
-    assert _ids(database.case_queries.list_sittings(sittings.next_cursor, 2)) == ["s-0"]
+    assert _list_ids(sittings) == ["s-2", "s-1"]
+    assert _list_ids(database.case_queries.list_sittings(sittings.next_cursor, 2)) == ["s-0"]
     decisions = database.case_queries.list_decisions(limit=2)
-    assert _ids(decisions) == ["d-2", "d-1"]
-    assert _ids(database.case_queries.list_decisions(decisions.next_cursor, 2)) == ["d-0"]
+    assert _list_ids(decisions) == ["d-2", "d-1"]
+    assert _list_ids(database.case_queries.list_decisions(decisions.next_cursor, 2)) == ["d-0"]
     drafted = decisions.items[0]
     listed = database.case_queries.list_decision_rows(DecisionFilter())
-    assert _ids(listed) == ["d-2", "d-1", "d-0"]
+    assert _list_ids(listed) == ["d-2", "d-1", "d-0"]
     line = listed.items[0]
     assert (line.honoured_name, line.names) == (drafted.honoured_name, 1)
     assert (line.stage, line.due_at, line.dated_on) == (drafted.stage, drafted.due_at, None)
@@ -230,10 +232,10 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
             database, NominationStage.AWAITING_DECISION, decision_id, year=year - 1, decision_id=pointer
         )
         database.cases.record_decision(
-            samples.altered(samples.build_draft_step((case,), decision_id), refers_to=refers_to)
+            samples.alter_step(samples.build_draft_step((case,), decision_id), refers_to=refers_to)
         )
     listed = {
-        one: set(_ids(database.case_queries.list_decisions(filters=DecisionFilter(year=one))))
+        one: set(_list_ids(database.case_queries.list_decisions(filters=DecisionFilter(year=one))))
         for one in (year - 1, year)
     }
     assert listed == {year - 1: {"granted", "correction"}, year: {"sent-back"}}

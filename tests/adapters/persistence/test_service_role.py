@@ -21,7 +21,7 @@ pytestmark = needs_postgresql
 
 
 @pytest.fixture
-def service(postgres_url: str, ballot_keys: FolderKeys) -> Iterator[Database]:
+def service_database(postgres_url: str, ballot_keys: FolderKeys) -> Iterator[Database]:
     """Connect to the database in the service's own role."""
     url = service_role_url(postgres_url)
     with Database.connect(postgres_url) as owners:
@@ -31,21 +31,21 @@ def service(postgres_url: str, ballot_keys: FolderKeys) -> Iterator[Database]:
         yield opened
 
 
-def test_the_service_can_do_all_its_work(service):
-    assert service.case_queries.is_database_ready()
-    fill(service)
-    service.marks.record_verified_chain_heads()
-    assert list_broken_chains(service) == []
+def test_the_service_can_do_all_its_work(service_database):
+    assert service_database.case_queries.is_database_ready()
+    fill(service_database)
+    service_database.marks.record_verified_chain_heads()
+    assert list_broken_chains(service_database) == []
 
 
-def test_the_role_still_works_in_a_restored_database(service, postgres_url, tmp_path):
-    fill(service)
-    service.close()
+def test_the_role_still_works_in_a_restored_database(service_database, postgres_url, tmp_path):
+    fill(service_database)
+    service_database.close()
     stores = Stores({"register": postgres_url}, None, service=service_role_url(postgres_url))
     assert create_backup(stores, tmp_path) == 0
     assert restore_backup(stores, next(tmp_path.glob("2*"))) == 0
-    service.cases.record_round(samples.opened_round(2024))
-    assert list_broken_chains(service) == []
+    service_database.cases.record_round(samples.build_open_round_step(2024))
+    assert list_broken_chains(service_database) == []
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def test_the_role_still_works_in_a_restored_database(service, postgres_url, tmp_
         "CREATE TABLE own (id int)",
     ],
 )
-def test_it_is_refused_whatever_would_change_the_past(service, statement):
+def test_it_is_refused_whatever_would_change_the_past(service_database, statement):
     with pytest.raises(ProgrammingError) as refused:
-        run_sql(service, statement)
+        run_sql(service_database, statement)
     assert isinstance(refused.value.orig, InsufficientPrivilege)

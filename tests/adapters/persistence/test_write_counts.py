@@ -25,7 +25,7 @@ def count(database, write, *given):
     return len(sent)
 
 
-def notices_to(*units):
+def build_notices_to(*units):
     return [Notice(f"k:{one}", Role.UNIT_OFFICER, one, "round:r", "code", NOW) for one in units]
 
 
@@ -57,13 +57,13 @@ def test_a_step_updates_only_the_columns_that_change(database):
 
 def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
     record = database.cases.record_round
-    opened = samples.opened_round()
+    opened = samples.build_open_round_step()
     record(opened)
     first = samples.apply_request(opened.state, SubmitSelfScore(build_officer("u0"), "u0", Decimal(90)), "first")
     second = samples.apply_request(first.state, SubmitSelfScore(build_officer("u1"), "u1", Decimal(90)), "second")
     alone = count(database, record, first)
     assert alone == 7
-    assert count(database, record, second, (), notices_to("u0", "u1", "u2")) == alone + 1
+    assert count(database, record, second, (), build_notices_to("u0", "u1", "u2")) == alone + 1
     assert count_notices(database, "u2") == 1
 
 
@@ -71,16 +71,16 @@ def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
 def test_convening_reserves_all_its_nominations_at_once(database, names):
     stage = NominationStage.AWAITING_COUNCIL
     items = tuple(samples.store_nomination(database, stage, f"u{number}") for number in range(names))
-    assert count(database, database.cases.record_sitting, samples.convened(items)) == 13
+    assert count(database, database.cases.record_sitting, samples.build_convene_step(items)) == 13
 
 
 def test_an_act_and_its_notices_are_written_together_or_not_at_all(database):
-    step, (notice,) = samples.build_proposal_step(), notices_to("u0")
+    step, (notice,) = samples.build_proposal_step(), build_notices_to("u0")
     without_zone = replace(notice, at=NOW.replace(tzinfo=None))
     with pytest.raises(Unrecordable):
         database.cases.record_nomination(step, [without_zone])
     assert database.cases.nomination(step.state.id) is None
-    broken = samples.dated(step, NOW.replace(tzinfo=None))
+    broken = samples.redate_step(step, NOW.replace(tzinfo=None))
     with pytest.raises(ValueError, match="has no zone"):
         database.cases.record_nomination(broken, [notice])
     assert count_notices(database, "u0") == 0

@@ -44,19 +44,19 @@ def build_own_rule(name: str, *value: str, award_id: str = "") -> OwnRule:
     return OwnRule(name, award_id, value, SOURCE)
 
 
-def having(*rules: OwnRule | OwnDay) -> OwnRules:
+def build_own_rules(*rules: OwnRule | OwnDay) -> OwnRules:
     own = OwnRules()
     for one in rules:
         own = own.with_override(one)
     return own
 
 
-def proposed(*rules: OwnRule | OwnDay) -> RulePacks:
-    return PACKS.proposed("", having(*rules), TODAY)
+def preview_own_rules(*rules: OwnRule | OwnDay) -> RulePacks:
+    return PACKS.proposed("", build_own_rules(*rules), TODAY)
 
 
 def build_latest_pack_with(*rules: OwnRule | OwnDay) -> Rulebook:
-    return proposed(*rules).packs()[-1]
+    return preview_own_rules(*rules).packs()[-1]
 
 
 @pytest.mark.parametrize("known", SETTABLE_RULES.values(), ids=lambda known: known.rule)
@@ -137,12 +137,12 @@ def test_what_stands_beside_a_rule_goes_with_it():
 )
 def test_a_rule_that_the_state_does_not_allow_is_refused_by_its_kind(wrong, refusal):
     with pytest.raises(refusal):
-        proposed(wrong)
+        preview_own_rules(wrong)
 
 
 def test_what_another_rule_rests_on_is_not_taken_back_under_it():
     quota = build_own_rule("bloc_ballot.quota", "2", award_id=MERIT)
-    own = having(quota, build_own_rule("bloc_ballot.second_ballots", "1", award_id=MERIT))
+    own = build_own_rules(quota, build_own_rule("bloc_ballot.second_ballots", "1", award_id=MERIT))
     now = PACKS.proposed("", own, TODAY)
     with pytest.raises(RequiredRuleMissing):
         PACKS.apply_province_rules(own.without_override(quota)).require_no_new_fault(now, TODAY)
@@ -151,30 +151,30 @@ def test_what_another_rule_rests_on_is_not_taken_back_under_it():
 def test_a_rule_that_a_newer_law_forbids_is_skipped_and_reported_and_blocks_nothing():
     """The rule was never checked against the Law, as if the Law had changed since."""
     below, tie = build_own_rule("council_ballot.quorum", "1/2"), build_own_rule("council_ballot.tie", "nobody")
-    packs = PACKS.apply_province_rules(having(below, tie))
+    packs = PACKS.apply_province_rules(build_own_rules(below, tie))
     assert [*packs.list_rejected_rules(TODAY)] == [below]
     assert isinstance(packs.list_rejected_rules(TODAY)[below], RuleBelowLaw)
     ballot = packs.packs()[-1].award(MERIT).council_ballot
     assert (ballot.quorum, ballot.tie) == (Ratio(2, 3), TieRule.NOBODY)
-    more = having(below, tie, build_own_rule("limit.signing_limit_working_days", "3"))
+    more = build_own_rules(below, tie, build_own_rule("limit.signing_limit_working_days", "3"))
     assert PACKS.apply_province_rules(more).require_no_new_fault(packs, TODAY)
 
 
 def test_the_same_rules_are_the_same_edition_and_none_of_ones_own_is_the_states():
     first = build_own_rule("council_ballot.quorum", "3/4")
-    names = [one.id for one in proposed(first).list_editions()]
-    assert names == [one.id for one in proposed(first).list_editions()]
+    names = [one.id for one in preview_own_rules(first).list_editions()]
+    assert names == [one.id for one in preview_own_rules(first).list_editions()]
     assert set(names).isdisjoint(one.id for one in PACKS.list_editions())
     elsewhere = replace(first, citation=Citation("Quy chế", confirmed=False))
-    cited = proposed(elsewhere).list_editions()
+    cited = preview_own_rules(elsewhere).list_editions()
     assert [one.id for one in cited] == names, "they may share a list"
-    assert cited[-1].sha256 != proposed(first).list_editions()[-1].sha256
+    assert cited[-1].sha256 != preview_own_rules(first).list_editions()[-1].sha256
     day = OwnDay(date(2027, 6, 11), is_worked=False, occasion="Lễ", citation=SOURCE)
-    assert [one.id for one in proposed(day).list_editions()] == [one.id for one in PACKS.list_editions()]
+    assert [one.id for one in preview_own_rules(day).list_editions()] == [one.id for one in PACKS.list_editions()]
 
 
 def test_a_change_names_its_source_and_who_says_so():
-    after = proposed(build_own_rule("limit.signing_limit_working_days", "3")).list_editions()[-1]
+    after = preview_own_rules(build_own_rule("limit.signing_limit_working_days", "3")).list_editions()[-1]
     (found,) = list_edition_differences(LATEST, after)
     assert found.after is not None
     assert (found.after.source, found.after.confirmed) == (SOURCE.source, True)
@@ -192,14 +192,14 @@ def test_a_day_of_the_provinces_own_takes_precedence():
 def test_setting_the_same_again_says_so():
     one = build_own_rule("council_ballot.quorum", "3/4")
     with pytest.raises(RuleAlreadySet):
-        having(one, one)
+        build_own_rules(one, one)
 
 
 def test_another_way_asks_for_the_papers_that_the_old_one_did():
     ours = build_own_rule("route.sudden", "appraisal", "council", "decision", award_id=MERIT)
     before, after = (
         next(one for one in packs.packs()[-1].award(MERIT).routes if one.kind == "sudden")
-        for packs in (PACKS, proposed(ours))
+        for packs in (PACKS, preview_own_rules(ours))
     )
     assert after.stations == ours.value != before.stations
     assert after.dossier == before.dossier != ()
@@ -223,7 +223,7 @@ def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition(
     def wage(vnd: str, since: str) -> OwnRule:
         return SetRule(STANDING_OFFICER, "money.base_wage", (vnd, since), SOURCE.source, True).own
 
-    own = having(wage("2.750.000", "2027-07-01"), wage("3000000", "2028-07-01"))
+    own = build_own_rules(wage("2.750.000", "2027-07-01"), wage("3000000", "2028-07-01"))
     packs = PACKS.proposed("", own, TODAY)
     paid = [one.vnd for one in packs.packs()[-1].base_wages]
     assert paid == [1_490_000, 1_800_000, 2_340_000, 2_530_000, 2_750_000, 3_000_000]
@@ -233,7 +233,7 @@ def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition(
     assert [one.vnd for one in PACKS.apply_province_rules(after).packs()[-1].base_wages] == [*paid[:4], paid[5]]
     for wrong in (wage("2,75", "2027-07-01"), wage("2750000", "1/7/2027"), wage("2750000", "")):
         with pytest.raises(RuleValueWrong):
-            proposed(wrong)
+            preview_own_rules(wrong)
 
 
 def test_every_way_offered_can_be_gone():
@@ -251,7 +251,7 @@ def test_a_year_that_ended_is_worked_on_first_until_a_day_that_the_province_sets
         date(2027, 4, 1): (2027,),
     }.items():
         assert PACKS.list_open_award_years(day) == years
-    packs = proposed(build_own_rule("policy.last_year_until", "28/2", "1"))
+    packs = preview_own_rules(build_own_rule("policy.last_year_until", "28/2", "1"))
     assert packs.list_open_award_years(date(2027, 2, 28)) == (2026, 2027)
     assert packs.list_open_award_years(date(2027, 3, 1)) == (2027,)
     editions = [(one.id, one.sha256) for one in packs.list_editions()]

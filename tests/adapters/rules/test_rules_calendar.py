@@ -92,12 +92,12 @@ def test_what_the_package_swaps_is_not_taken_from_it(rule_files):
 )
 def test_a_wrong_day_in_a_calendar_is_named(rule_files, name, old, new, key):
     rule_files.change(f"calendar/{name}.toml", old, new)
-    refusal = rule_files.refusal(overlay="son-ha")
+    refusal = rule_files.catch_refusal(overlay="son-ha")
     assert refusal.file == f"calendar/{name}.toml"
     assert refusal.key == key
 
 
 def test_a_calendar_that_an_overlay_names_must_be_there(rule_files):
     (rule_files.home / "calendar" / "son-ha.toml").unlink()
-    refusal = rule_files.refusal(overlay="son-ha")
+    refusal = rule_files.catch_refusal(overlay="son-ha")
     assert refusal.file == "calendar/son-ha.toml"

@@ -45,7 +45,7 @@ CITED = 'citation = "Quy chế"\nconfirmed = false\n'
 )
 def test_a_route_that_leads_nowhere_is_refused(rule_files, stations, problem):
     file = "packs/2024-01/collectives.toml"
-    refusal = rule_files.refusal_after(file, MERIT_OF_FLAG + STATIONS, MERIT_OF_FLAG + stations)
+    refusal = rule_files.catch_refusal_after_edit(file, MERIT_OF_FLAG + STATIONS, MERIT_OF_FLAG + stations)
     assert refusal.file == "2024-01/collectives.toml"
     assert refusal.key == f"award.{FLAG}.route.merit.stations"
     assert problem in str(refusal)
@@ -54,13 +54,13 @@ def test_a_route_that_leads_nowhere_is_refused(rule_files, stations, problem):
 def test_a_route_that_an_overlay_breaks_names_the_overlay(rule_files):
     for _ in range(2):  # both of its routes
         rule_files.change(SON_HA, '"standing_committee", "decision"]', '"decision", "bloc"]')
-    refusal = rule_files.refusal(overlay="son-ha")
+    refusal = rule_files.catch_refusal(overlay="son-ha")
     assert refusal.file == "overlays/son-ha.toml"
 
 
 def test_a_ground_for_a_kind_without_a_route_is_refused(rule_files):
     file = "packs/2024-01/collectives.toml"
-    refusal = rule_files.refusal_after(file, 'kinds = ["movement"]', 'kinds = ["external"]')
+    refusal = rule_files.catch_refusal_after_edit(file, 'kinds = ["movement"]', 'kinds = ["external"]')
     assert refusal.key == f"award.{FLAG}.ground.movement_leader.kinds"
     assert refusal.allowed == "merit, movement"
 
@@ -68,7 +68,7 @@ def test_a_ground_for_a_kind_without_a_route_is_refused(rule_files):
 def test_a_condition_of_a_ground_that_is_not_there_is_refused(rule_files):
     old = f"[award.{FLAG}.ground.movement_leader.condition.leads_movement]"
     new = f"[award.{FLAG}.ground.nowhere.condition.leads_movement]"
-    refusal = rule_files.refusal_after("packs/2024-01/collectives.toml", old, new)
+    refusal = rule_files.catch_refusal_after_edit("packs/2024-01/collectives.toml", old, new)
     assert refusal.key == f"award.{FLAG}.ground.nowhere.name_vi"
 
 
@@ -91,7 +91,7 @@ def test_a_condition_of_a_ground_that_is_not_there_is_refused(rule_files):
     ],
 )
 def test_a_wrong_term_in_any_file_of_a_pack_is_named(rule_files, file, old, new, key):
-    refusal = rule_files.refusal_after(f"packs/2024-01/{file}", old, new)
+    refusal = rule_files.catch_refusal_after_edit(f"packs/2024-01/{file}", old, new)
     assert refusal.file == f"2024-01/{file}"
     assert refusal.key.endswith(key)
     assert refusal.allowed
@@ -99,14 +99,14 @@ def test_a_wrong_term_in_any_file_of_a_pack_is_named(rule_files, file, old, new,
 
 def test_a_cut_off_on_a_day_that_no_year_has_is_refused(rule_files):
     rule_files.change(SON_HA, "day = 10", "day = 32")
-    refusal = rule_files.refusal(overlay="son-ha")
+    refusal = rule_files.catch_refusal(overlay="son-ha")
     assert refusal.key == f"award.{FLAG}.cut_off.day"
 
 
 def test_one_path_may_stand_in_one_file_of_a_pack_only(rule_files):
     twice = '[limit.score_maximum]\nvalue = 10\ncitation = "x"\nconfirmed = false\n'
     (rule_files.home / "packs" / "2024-01" / "more.toml").write_text(twice, "utf-8")
-    refusal = rule_files.refusal()
+    refusal = rule_files.catch_refusal()
     assert refusal.file == "2024-01/more.toml"
     assert "twice" in refusal.problem
 
@@ -130,7 +130,7 @@ def test_a_later_pack_may_leave_out_what_its_base_has(rule_files):
 
 
 def test_a_pack_cannot_leave_out_what_its_base_never_had(rule_files):
-    refusal = rule_files.refusal_after(FILLED, "without = [", 'without = ["award.flag",')
+    refusal = rule_files.catch_refusal_after_edit(FILLED, "without = [", 'without = ["award.flag",')
     assert refusal.key == "pack.without"
     assert "award.flag" in refusal.problem
 
@@ -215,7 +215,7 @@ def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(rule_files):
 def test_what_a_ballot_limits_by_nothing_is_refused(rule_files, path, value, key, problem):
     table = f"[award.state_order.bloc_ballot.{path}]\nvalue = {value}\n"
     rule_files.append(SON_HA, f"\n{table}{CITED}")
-    refusal = rule_files.refusal(overlay="son-ha")
+    refusal = rule_files.catch_refusal(overlay="son-ha")
     assert refusal.key == f"award.state_order.bloc_ballot.{key}"
     assert problem in str(refusal)
 
@@ -223,6 +223,6 @@ def test_what_a_ballot_limits_by_nothing_is_refused(rule_files, path, value, key
 def test_a_council_cannot_be_configured_to_recuse_units(rule_files):
     table = '[default.council_ballot.recusal]\nvalue = "stays"\n'
     rule_files.append(SON_HA, f"\n{table}{CITED}")
-    refusal = rule_files.refusal(overlay="son-ha")
+    refusal = rule_files.catch_refusal(overlay="son-ha")
     assert refusal.key.endswith("council_ballot.recusal")
     assert refusal.allowed == '"none"'

@@ -42,7 +42,7 @@ THRESHOLD = "award.provincial_emulation_flag.council_ballot.threshold"
     ],
 )
 def test_a_wrong_key_or_value_in_a_pack_is_named(rule_files, old, new, key, allowed):
-    refusal = rule_files.refusal_after(PACK, old, new)
+    refusal = rule_files.catch_refusal_after_edit(PACK, old, new)
     assert refusal.file == "2024-01/pack.toml"
     assert refusal.key.endswith(key)
     assert allowed in refusal.allowed
@@ -60,7 +60,7 @@ def test_a_wrong_key_or_value_in_a_pack_is_named(rule_files, old, new, key, allo
 )
 def test_a_provision_left_out_of_a_pack_is_named(rule_files, file, path):
     _without_table(rule_files.home / "packs" / "2024-01" / file, path)
-    refusal = rule_files.refusal()
+    refusal = rule_files.catch_refusal()
     assert refusal.key.rpartition(".")[2] == path.rpartition(".")[2]
     assert "missing" in refusal.problem
 
@@ -71,14 +71,14 @@ def _without_table(file: Path, path: str) -> None:
 
 
 def test_two_packs_that_begin_on_one_day_are_refused(rule_files):
-    refusal = rule_files.refusal_after(PACK, "valid_from = 2024-01-01", "valid_from = 2025-07-01")
+    refusal = rule_files.catch_refusal_after_edit(PACK, "valid_from = 2024-01-01", "valid_from = 2025-07-01")
     assert refusal.file == "2025-07/pack.toml"
     assert refusal.key == "pack.valid_from"
     assert "2024-01" in refusal.problem
 
 
 def test_an_overlay_for_an_award_that_no_pack_has_is_refused(rule_files):
-    refusal = rule_files.refusal_after(OVERLAY, "[award.provincial_emulation_flag.", "[award.flag.")
+    refusal = rule_files.catch_refusal_after_edit(OVERLAY, "[award.provincial_emulation_flag.", "[award.flag.")
     assert refusal.file == "overlays/bac-kan.toml"
     assert refusal.key == "award.flag.council_ballot.quorum"
     assert "provincial_emulation_flag" in refusal.allowed
@@ -87,7 +87,7 @@ def test_an_overlay_for_an_award_that_no_pack_has_is_refused(rule_files):
 def test_an_overlay_may_not_make_an_award_by_its_name_alone(rule_files):
     named = '[award.flag]\nname_vi = "Cờ"\nname_en = "Flag"\ncategory = "emulation_title"\n'
     created = '[award.flag.created_by]\ncitation = "không có"\nconfirmed = false\n\n[award'
-    refusal = rule_files.refusal_after(OVERLAY, "[award", named + created)
+    refusal = rule_files.catch_refusal_after_edit(OVERLAY, "[award", named + created)
     assert refusal.key == "award.flag.subjects"
 
 
@@ -116,7 +116,7 @@ confirmed = false
 )
 def test_a_province_may_ask_for_more_than_the_state_and_not_for_less(rule_files, text, less, more, article):
     rule_files.append(OVERLAY, text.format(share=less))
-    refusal = rule_files.refusal()
+    refusal = rule_files.catch_refusal()
     assert refusal.file == "overlays/bac-kan.toml"
     assert article in refusal.problem
     rule_files.change(OVERLAY, text.format(share=less), text.format(share=more))
@@ -127,20 +127,20 @@ def test_an_invented_quotation_is_not_taken_for_checked(rule_files):
     """Only words that stand in the text of the instrument are."""
     invented = 'citation = "Luật 06/2022/QH15 Điều 26 khoản 1"\nphrase = "mọi tập thể đều được tặng cờ"\n'
     old = 'citation = "Theo mẫu 86/2025/QĐ-UBND tỉnh Bắc Ninh Điều 8 khoản 4; quy chế của Bắc Kạn chưa đọc"\nconfirmed = false'
-    refusal = rule_files.refusal_after(OVERLAY, old, f"{invented}confirmed = true")
+    refusal = rule_files.catch_refusal_after_edit(OVERLAY, old, f"{invented}confirmed = true")
     assert refusal.key.endswith("phrase")
     assert "Điều 26 khoản 1" in refusal.problem
 
 
 def test_an_overlay_that_is_not_there_is_refused(rule_files):
-    refusal = rule_files.refusal(overlay="ha-noi")
+    refusal = rule_files.catch_refusal(overlay="ha-noi")
     assert refusal.file == "overlays/ha-noi.toml"
 
 
 def test_equal_totals_are_parted_by_a_group_only_where_it_is_named(rule_files):
     policy = '[policy.equal_scores]\nvalue = "group"\ncitation = "Quy chế"\nconfirmed = false\n\n'
     first = "[award.provincial_emulation_flag."
-    refusal = rule_files.refusal_after(OVERLAY, first, policy + first)
+    refusal = rule_files.catch_refusal_after_edit(OVERLAY, first, policy + first)
     assert (refusal.file, refusal.key) == ("overlays/bac-kan.toml", "policy.equal_scores_group")
     named = policy.replace("scores]", "scores_group]").replace('group"', 'I"')
     rule_files.change(OVERLAY, first, named + first)
@@ -148,7 +148,7 @@ def test_equal_totals_are_parted_by_a_group_only_where_it_is_named(rule_files):
 
 
 def test_a_file_that_is_not_toml_is_refused_by_name(rule_files):
-    refusal = rule_files.refusal_after(PACK, "[pack]", "[pack")
+    refusal = rule_files.catch_refusal_after_edit(PACK, "[pack]", "[pack")
     assert refusal.file == "2024-01/pack.toml"
     assert "TOML" in refusal.allowed
 

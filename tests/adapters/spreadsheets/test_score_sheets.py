@@ -22,7 +22,7 @@ from suyton.domain.errors import SheetFileFaulty
 from suyton.domain.round import score_table
 from suyton.domain.round.score_table import SheetLine
 from suyton.wording import Wording
-from tests.adapters.documents.uploads.files import build_zip, unpacked
+from tests.adapters.documents.uploads.files import build_zip, unzip_parts
 from tests.domain.score_tables import TABLE, build_sheet
 
 SENTENCES = Wording.load().sentences["vi"]
@@ -100,7 +100,7 @@ def test_text_that_looks_like_a_formula_is_written_as_text(text):
     content = build_sheet_file((replace(build_sheet()[0], reason=text), *build_sheet()[1:]))
     cell = load_workbook(BytesIO(content)).worksheets[0]["F4"]
     assert (cell.value, cell.data_type, cell.quotePrefix) == (text, "s", True)
-    parts = [part for name, part in unpacked(content).items() if "worksheets" in name]
+    parts = [part for name, part in unzip_parts(content).items() if "worksheets" in name]
     assert not any(b"<f>" in part or b"<f " in part for part in parts)
     assert parse_sheet_file(content)[0].reason == text
 
@@ -198,7 +198,7 @@ def test_a_file_that_is_too_long_is_refused():
 
 
 def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread():
-    bomb = build_zip(unpacked(build_sheet_file(build_sheet())) | {"xl/bomb.xml": b"0" * (LIMITS.unpacked_bytes + 1)})
+    bomb = build_zip(unzip_parts(build_sheet_file(build_sheet())) | {"xl/bomb.xml": b"0" * (LIMITS.unpacked_bytes + 1)})
     assert len(bomb) < LIMITS.file_bytes
     assert list_faults(bomb) == [("", "unpacks_too_large")]
 
@@ -210,14 +210,14 @@ def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
     for number in range(LIMITS.rows + 1):
         rows.append([f"Đơn vị {number}"])
     book.save(out)
-    assert b"<dimension" not in unpacked(out.getvalue())["xl/worksheets/sheet1.xml"]
+    assert b"<dimension" not in unzip_parts(out.getvalue())["xl/worksheets/sheet1.xml"]
     with pytest.raises(FileUnusable, match="too_many_rows"):
         read_worksheets(BytesIO(out.getvalue()))
 
 
 def with_first_page(content: bytes) -> bytes:
     """The file with the part of its first page exchanged."""
-    parts, page = unpacked(build_sheet_file(build_sheet())), "xl/worksheets/sheet1.xml"
+    parts, page = unzip_parts(build_sheet_file(build_sheet())), "xl/worksheets/sheet1.xml"
     assert page in parts
     return build_zip(parts | {page: content})
 

@@ -12,7 +12,7 @@ async def joined(client: httpx.AsyncClient, login: str, office: str, **fields: s
     keeper = await sign_in_client(client, "quan-tri")
     today = datetime.now(UTC).date().isoformat()
     person = {"login": login, "name": "Phần mềm quản lý cán bộ", "office": office}
-    await keeper.do("/people", person | {"begins_on": today}, 201)
+    await keeper.post_act_ok("/people", person | {"begins_on": today}, 201)
     link = (await keeper.read(f"/people/{login}/link"))["address"]
     given = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **fields})
     assert given.status_code == 201, given.text

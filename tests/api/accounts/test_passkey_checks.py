@@ -24,7 +24,7 @@ NEW = {"login": "sap-den", "name": "Người Sắp Đến", "office": "chairman/
 HELD = {Role.CHAIRMAN: "bac-kan", Role.RECORDS_CLERK: "bac-kan", Role.STANDING_OFFICER: "so-noi-vu"}
 
 
-class Visitor:
+class SessionUser:
     """A browser in which an administrator once passed a passkey check, and an API client."""
 
     def __init__(self, client: httpx.AsyncClient, database: Database, csrf: str) -> None:
@@ -37,7 +37,7 @@ class Visitor:
         with self._database.engine.begin() as connection:
             connection.execute(statement, {"at": (datetime.now(UTC) - ago).isoformat(" ")})
 
-    async def act(self, path: str, body: Json) -> httpx.Response:
+    async def post_act(self, path: str, body: Json) -> httpx.Response:
         headers = {"Idempotency-Key": make_unique_key(), "X-CSRF-Token": self._csrf}
         return await self.client.post(API + path, json=body, headers=headers)
 
@@ -55,7 +55,7 @@ def typed(value: object) -> str:
 
 
 @pytest.fixture
-async def visitor(client_without_temporal: httpx.AsyncClient, sqlite_database: Database) -> Visitor:
+async def session_user(client_without_temporal: httpx.AsyncClient, sqlite_database: Database) -> SessionUser:
     for role, scope in HELD.items():
         held = Appointment(role, scope, samples.LONG_AGO)
         sqlite_database.accounts.add_appointment(KEEPER["login"], held)
@@ -71,7 +71,7 @@ async def visitor(client_without_temporal: httpx.AsyncClient, sqlite_database: D
             ),
             {"now": now.isoformat(" ")},
         )
-    return Visitor(client_without_temporal, sqlite_database, opened.json()["csrf"])
+    return SessionUser(client_without_temporal, sqlite_database, opened.json()["csrf"])
 
 
 PLACES = {
@@ -108,29 +108,29 @@ def asks_for_key(answer: httpx.Response) -> bool:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("noun", PLACES)
-async def test_an_act_asks_for_the_passkey_on_its_page_as_it_does_by_the_api(visitor, noun):
+async def test_an_act_asks_for_the_passkey_on_its_page_as_it_does_by_the_api(session_user, noun):
     acts = [one for one in list_acts(noun) if one not in SHEET_REQUESTS]
     binds = acts[0].procedure.binds
     for ago, is_required, some in ((31, binds, acts), (1, False, acts[:1])):
-        visitor.age_passkey_check(timedelta(minutes=ago))
+        session_user.age_passkey_check(timedelta(minutes=ago))
         for one in some:
-            by_api = await visitor.act(PLACES[noun][0] + one.endpoint.path, dict(one.example))
-            by_hand = await visitor.send(page_of(one), one.example)
+            by_api = await session_user.post_act(PLACES[noun][0] + one.endpoint.path, dict(one.example))
+            by_hand = await session_user.send(page_of(one), one.example)
             answers = asks_for_key(by_api), asks_for_key(by_hand)
             assert answers == (is_required, is_required), (get_request_name(one), by_api.text)
 
 
-async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(visitor):
-    visitor.age_passkey_check(timedelta(0))
-    assert (await visitor.act("/people", NEW)).status_code == 201
+async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(session_user):
+    session_user.age_passkey_check(timedelta(0))
+    assert (await session_user.post_act("/people", NEW)).status_code == 201
     url = f"{API}/people/{NEW['login']}/link"
-    link = (await visitor.client.get(url)).json()["address"]
+    link = (await session_user.client.get(url)).json()["address"]
     pages = ("/people?only=waiting", f"/people/{NEW['login']}")
-    assert all([link in (await visitor.client.get(page)).text for page in pages])
-    visitor.age_passkey_check(timedelta(minutes=31))
-    assert read_problem(await visitor.client.get(url)) == (403, "key_needed")
+    assert all([link in (await session_user.client.get(page)).text for page in pages])
+    session_user.age_passkey_check(timedelta(minutes=31))
+    assert read_problem(await session_user.client.get(url)) == (403, "key_needed")
     for page in pages:
-        page_html = (await visitor.client.get(page)).text
+        page_html = (await session_user.client.get(page)).text
         assert "/join/" not in page_html
         assert "/prove?next=" in page_html
 
@@ -140,7 +140,7 @@ async def test_a_token_that_only_reads_gets_no_link(client_without_temporal):
     answer = await client_without_temporal.post(f"{API}/tokens", json=body)
     reader = ApiClient(client_without_temporal, answer.json()["token"])
     keeper = await sign_in_client(client_without_temporal, KEEPER["login"])
-    await keeper.act("/people", NEW)
+    await keeper.post_act("/people", NEW)
     path = f"/people/{NEW['login']}/link"
     assert (await keeper.get(path)).status_code == 200
     assert read_problem(await reader.get(path)) == (403, "token_reads_only")

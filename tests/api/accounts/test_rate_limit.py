@@ -15,7 +15,7 @@ class Clock:
         return self.now
 
 
-def refused_for(limit: RateLimit, address: str) -> int:
+def read_retry_seconds(limit: RateLimit, address: str) -> int:
     try:
         limit.consume_token(address)
     except ApiFault as error:
@@ -26,31 +26,31 @@ def refused_for(limit: RateLimit, address: str) -> int:
 def test_after_the_burst_a_caller_waits_as_long_as_told_and_no_longer():
     clock = Clock()
     limit = RateLimit(3, 10.0, clock)
-    assert [refused_for(limit, "a") for _ in range(4)] == [0, 0, 0, 10]
+    assert [read_retry_seconds(limit, "a") for _ in range(4)] == [0, 0, 0, 10]
     clock.now = 4.0
-    assert refused_for(limit, "a") == 6
+    assert read_retry_seconds(limit, "a") == 6
     clock.now = 10.0
-    assert [refused_for(limit, "a") for _ in range(2)] == [0, 10]
+    assert [read_retry_seconds(limit, "a") for _ in range(2)] == [0, 10]
 
 
 def test_one_caller_does_not_use_up_anothers_questions():
     limit = RateLimit(1, 10.0, Clock())
     callers = ("192.0.2.1", "192.0.2.2", "192.0.2.1")
-    assert [refused_for(limit, one) for one in callers] == [0, 0, 10]
+    assert [read_retry_seconds(limit, one) for one in callers] == [0, 0, 10]
 
 
 def test_a_long_rest_does_not_gather_more_than_the_burst():
     clock = Clock()
     limit = RateLimit(2, 1.0, clock)
-    refused_for(limit, "a")
+    read_retry_seconds(limit, "a")
     clock.now = 1_000.0
-    assert [refused_for(limit, "a") for _ in range(3)] == [0, 0, 1]
+    assert [read_retry_seconds(limit, "a") for _ in range(3)] == [0, 0, 1]
 
 
 def test_only_so_many_callers_are_remembered():
     limit = RateLimit(1, 1_000.0, Clock())
     for one in range(MAX_TRACKED_CALLERS + 500):
-        refused_for(limit, f"caller-{one}")
+        read_retry_seconds(limit, f"caller-{one}")
     assert len(limit._buckets) == MAX_TRACKED_CALLERS
 
 
@@ -71,5 +71,5 @@ def test_the_addresses_of_one_subnet_are_one_caller(one, other, same):
 def test_requests_at_the_same_instant_are_each_counted():
     limit = RateLimit(50, 1_000.0, Clock())
     with ThreadPoolExecutor(8) as pool:
-        admitted = list(pool.map(lambda _: refused_for(limit, "a") == 0, range(200)))
+        admitted = list(pool.map(lambda _: read_retry_seconds(limit, "a") == 0, range(200)))
     assert admitted.count(True) == 50

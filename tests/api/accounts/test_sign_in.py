@@ -201,7 +201,7 @@ async def test_a_token_that_only_reads_does_no_act(client_without_temporal):
     answer = await client_without_temporal.post(f"{API}/tokens", json=credentials)
     reader = ApiClient(client_without_temporal, answer.json()["token"])
     assert (await reader.get("/me")).status_code == 200
-    assert read_problem(await reader.act("/movements", {})) == (403, "token_reads_only")
+    assert read_problem(await reader.post_act("/movements", {})) == (403, "token_reads_only")
     (token,) = await reader.read_list("/tokens")
     assert token["used_at"], "its owner sees when it was last used"
 
@@ -211,4 +211,4 @@ async def test_a_read_only_token_may_run_a_what_if_query(client_without_temporal
     credentials = {"login": "so-y-te", "password": PASSWORD, "name": "t", "reads_only": True}
     answer = await client_without_temporal.post(f"{API}/tokens", json=credentials)
     reader = ApiClient(client_without_temporal, answer.json()["token"])
-    assert read_problem(await reader.act("/what-if", {}))[0] == 422
+    assert read_problem(await reader.post_act("/what-if", {}))[0] == 422

@@ -24,7 +24,7 @@ MOVEMENT = {
 }
 
 
-async def offices(person: ApiClient) -> list[Json]:
+async def fetch_appointments(person: ApiClient) -> list[Json]:
     return (await person.read("/me"))["appointments"]
 
 
@@ -32,60 +32,60 @@ async def test_a_substitute_acts_under_both_names_until_the_other_is_back(
     client_without_temporal, standing_body, auditor, admin
 ):
     other = await sign_in_client(client_without_temporal, "so-y-te")
-    assert read_problem(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
-    await standing_body.do("/people/so-noi-vu/absences", ABSENCE)
+    assert read_problem(await other.post_act("/movements", MOVEMENT)) == (403, "not_authorised")
+    await standing_body.post_act_ok("/people/so-noi-vu/absences", ABSENCE)
 
-    launched = await other.do("/movements", MOVEMENT, 201)
+    launched = await other.post_act_ok("/movements", MOVEMENT, 201)
     (entry,) = await auditor.read_list("/history", chain=launched["chain"])
     assert entry["entry"]["account_id"] == "so-y-te"
     assert entry["entry"]["facts"]["in_place_of"] == "so-noi-vu"
 
-    await standing_body.do("/people/so-noi-vu/absences/end", {})
+    await standing_body.post_act_ok("/people/so-noi-vu/absences/end", {})
     again = MOVEMENT | {"name": "Cải cách hành chính"}
-    assert read_problem(await other.act("/movements", again)) == (403, "not_authorised")
+    assert read_problem(await other.post_act("/movements", again)) == (403, "not_authorised")
 
 
 async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_own_role(
     client_without_temporal, auditor
 ):
     absent, other = [await sign_in_client(client_without_temporal, one) for one in ("so-giao-duc", "so-y-te")]
-    await absent.do("/people/so-giao-duc/absences", ABSENCE)
-    await other.do("/people/so-y-te/absences", ABSENCE | {"substitute": "ban-dan-toc"})
-    await absent.do("/people/so-giao-duc/absences/end", {})
-    await other.do("/people/so-y-te/absences/end", {})
+    await absent.post_act_ok("/people/so-giao-duc/absences", ABSENCE)
+    await other.post_act_ok("/people/so-y-te/absences", ABSENCE | {"substitute": "ban-dan-toc"})
+    await absent.post_act_ok("/people/so-giao-duc/absences/end", {})
+    await other.post_act_ok("/people/so-y-te/absences/end", {})
     entries = [one["entry"] for one in await auditor.read_list("/history", chain="account:so-y-te")]
     assert [one["facts"].get("in_place_of") for one in entries if ":absence:" in one["tag"]] == [None, None]
 
 
 async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(client_without_temporal, admin):
     for alone in ("chu-tich", "pho-chu-tich", "uy-vien-06", "kiem-toan"):
-        refused = await admin.act(f"/people/{alone}/absences", ABSENCE)
+        refused = await admin.post_act(f"/people/{alone}/absences", ABSENCE)
         assert read_problem(refused) == (409, "nothing_to_pass_on"), alone
-    await admin.do("/people/van-thu/absences", ABSENCE)
+    await admin.post_act_ok("/people/van-thu/absences", ABSENCE)
     other = await sign_in_client(client_without_temporal, "so-y-te")
     lent = {"role": "records_clerk", "scope_id": "bac-kan", "in_place_of": "van-thu"}
-    assert any(lent.items() <= one.items() for one in await offices(other))
+    assert any(lent.items() <= one.items() for one in await fetch_appointments(other))
 
     handed_on = ABSENCE | {"substitute": "ban-dan-toc"}
-    await other.do("/people/so-y-te/absences", handed_on)
-    third = await offices(await sign_in_client(client_without_temporal, "ban-dan-toc"))
+    await other.post_act_ok("/people/so-y-te/absences", handed_on)
+    third = await fetch_appointments(await sign_in_client(client_without_temporal, "ban-dan-toc"))
     assert "records_clerk" not in {one["role"] for one in third}, "what is lent is not lent on"
 
     leaves = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
-    await admin.do("/people/van-thu/relief", leaves)
-    assert "records_clerk" not in {one["role"] for one in await offices(other)}
+    await admin.post_act_ok("/people/van-thu/relief", leaves)
+    assert "records_clerk" not in {one["role"] for one in await fetch_appointments(other)}
 
 
 async def test_only_oneself_and_the_administrator_enter_an_absence(client_without_temporal, admin):
     other_user = await sign_in_client(client_without_temporal, "ban-dan-toc")
-    refused = await other_user.act("/people/van-thu/absences", ABSENCE | {"substitute": "ban-dan-toc"})
+    refused = await other_user.post_act("/people/van-thu/absences", ABSENCE | {"substitute": "ban-dan-toc"})
     assert read_problem(refused) == (404, "unknown"), "nobody learns who signs in by which name"
     for unfit in ("van-thu", "nobody"):
-        refused = await admin.act("/people/van-thu/absences", ABSENCE | {"substitute": unfit})
+        refused = await admin.post_act("/people/van-thu/absences", ABSENCE | {"substitute": unfit})
         assert read_problem(refused) == (422, "substitute_unfit")
 
 
-def days(first: int, last: int) -> Json:
+def build_period(first: int, last: int) -> Json:
     return {"begins_on": f"{TODAY + timedelta(first)}", "ends_on": f"{TODAY + timedelta(last)}"}
 
 
@@ -96,24 +96,24 @@ def is_clerk(database, account_id: str, *days_ahead: int) -> list[bool]:
 
 
 async def test_the_administrator_cannot_name_themselves_as_a_substitute(admin):
-    refused = await admin.act("/people/van-thu/absences", ABSENCE | {"substitute": "quan-tri"})
+    refused = await admin.post_act("/people/van-thu/absences", ABSENCE | {"substitute": "quan-tri"})
     assert read_problem(refused) == (403, "own_substitute")
-    assert {one["role"] for one in await offices(admin)} == {"administrator"}
+    assert {one["role"] for one in await fetch_appointments(admin)} == {"administrator"}
 
 
 async def test_nobody_names_the_administrator_as_their_substitute(standing_body):
-    refused = await standing_body.act("/people/so-noi-vu/absences", ABSENCE | {"substitute": "quan-tri"})
+    refused = await standing_body.post_act("/people/so-noi-vu/absences", ABSENCE | {"substitute": "quan-tri"})
     assert read_problem(refused) == (422, "substitute_unfit")
 
 
 async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(
     client_without_temporal, admin, standing_body
 ):
-    await admin.do_twice("/people/so-noi-vu/absences", ABSENCE)
+    await admin.post_act_ok_twice("/people/so-noi-vu/absences", ABSENCE)
     other = await sign_in_client(client_without_temporal, "so-y-te")
     assert [one["code"] for one in await other.read_list("/notices")] == ["named_substitute"]
     for name in ("Chuyển đổi số", "Cải cách hành chính"):
-        await other.do("/movements", MOVEMENT | {"name": name}, 201)
+        await other.post_act_ok("/movements", MOVEMENT | {"name": name}, 201)
     notices = [one["code"] for one in await standing_body.read_list("/notices")]
     assert notices == ["acted_in_your_place", "substitute_named"]
 
@@ -124,65 +124,65 @@ async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts
     [("absences/end", {}), ("absences", ABSENCE | {"substitute": "van-thu"}), ("dismissal", {"reason": "Nghỉ hưu"})],
 )
 async def test_a_substitute_is_told_when_the_duty_is_cut_short(client_without_temporal, admin, act, body):
-    await admin.do("/people/so-noi-vu/absences", ABSENCE)
-    await admin.do_twice(f"/people/so-noi-vu/{act}", body)
+    await admin.post_act_ok("/people/so-noi-vu/absences", ABSENCE)
+    await admin.post_act_ok_twice(f"/people/so-noi-vu/{act}", body)
     notices = await (await sign_in_client(client_without_temporal, "so-y-te")).read_list("/notices")
     assert [one["code"] for one in notices] == ["stand_in_duty_cut", "named_substitute"]
 
 
 @pytest.mark.slow
 async def test_the_absent_person_is_told_that_the_substitute_leaves(client_without_temporal, admin, standing_body):
-    await admin.do("/people/so-noi-vu/absences", ABSENCE)
+    await admin.post_act_ok("/people/so-noi-vu/absences", ABSENCE)
     assert "được cử làm thay" in (await open_as(client_without_temporal, "quan-tri", "/people/so-y-te/leaving")).words
-    await admin.do("/people/so-y-te/dismissal", {"reason": "Nghỉ hưu"})
+    await admin.post_act_ok("/people/so-y-te/dismissal", {"reason": "Nghỉ hưu"})
     assert (await standing_body.read_list("/notices"))[0]["code"] == "substitute_lost"
 
 
 async def test_a_substitute_becomes_an_administrator_only_after_that_duty(admin):
-    await admin.do("/people/so-noi-vu/absences", ABSENCE)
+    await admin.post_act_ok("/people/so-noi-vu/absences", ABSENCE)
     office = {"office": "administrator/bac-kan", "begins_on": TODAY.isoformat()}
-    assert read_problem(await admin.act("/people/so-y-te/offices", office)) == (409, "stands_in")
-    await admin.do("/people/so-noi-vu/absences/end", {})
-    await admin.do("/people/so-y-te/offices", office)
+    assert read_problem(await admin.post_act("/people/so-y-te/offices", office)) == (409, "stands_in")
+    await admin.post_act_ok("/people/so-noi-vu/absences/end", {})
+    await admin.post_act_ok("/people/so-y-te/offices", office)
 
 
 async def test_only_overlapping_absences_replace_each_other(admin, sqlite_database):
-    await admin.do("/people/van-thu/absences", ABSENCE | days(0, 5))
-    await admin.do("/people/van-thu/absences", ABSENCE | days(40, 45))
+    await admin.post_act_ok("/people/van-thu/absences", ABSENCE | build_period(0, 5))
+    await admin.post_act_ok("/people/van-thu/absences", ABSENCE | build_period(40, 45))
     assert is_clerk(sqlite_database, "so-y-te", 0, 5, 6, 40) == [True, True, False, True]
 
-    await admin.do("/people/van-thu/absences", ABSENCE | days(3, 8) | {"substitute": "ban-dan-toc"})
-    await admin.do("/people/van-thu/absences", ABSENCE | days(42, 47))
+    await admin.post_act_ok("/people/van-thu/absences", ABSENCE | build_period(3, 8) | {"substitute": "ban-dan-toc"})
+    await admin.post_act_ok("/people/van-thu/absences", ABSENCE | build_period(42, 47))
     assert is_clerk(sqlite_database, "so-y-te", 2, 3, 40, 47) == [True, False, False, True]
 
-    await admin.do("/people/van-thu/absences/end", {})
+    await admin.post_act_ok("/people/van-thu/absences/end", {})
     assert is_clerk(sqlite_database, "so-y-te", 0, 47) == [False, True]
-    await admin.do("/people/van-thu/absences/end", {})
+    await admin.post_act_ok("/people/van-thu/absences/end", {})
     assert is_clerk(sqlite_database, "so-y-te", 47) == [False]
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_substitute_who_is_absent_too_is_refused(admin):
-    await admin.do("/people/so-y-te/absences", ABSENCE | days(2, 4) | {"substitute": "ban-dan-toc"})
-    assert read_problem(await admin.act("/people/van-thu/absences", ABSENCE)) == (409, "substitute_away")
-    await admin.do("/people/van-thu/absences", ABSENCE | days(0, 1))
+    await admin.post_act_ok("/people/so-y-te/absences", ABSENCE | build_period(2, 4) | {"substitute": "ban-dan-toc"})
+    assert read_problem(await admin.post_act("/people/van-thu/absences", ABSENCE)) == (409, "substitute_away")
+    await admin.post_act_ok("/people/van-thu/absences", ABSENCE | build_period(0, 1))
 
 
 async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_off(admin, sqlite_database):
     clerk, unit = "records_clerk/bac-kan", "unit_officer/ban-dan-toc"
-    await admin.do("/people", {"login": "lan", "name": "Lan", "office": clerk} | days(0, 30), 201)
-    await admin.do("/people/lan/offices", {"office": unit, "begins_on": f"{TODAY}"})
+    await admin.post_act_ok("/people", {"login": "lan", "name": "Lan", "office": clerk} | build_period(0, 30), 201)
+    await admin.post_act_ok("/people/lan/offices", {"office": unit, "begins_on": f"{TODAY}"})
     successors = [{"office": one, "account_id": "so-y-te"} for one in (clerk, unit)]
 
     def leaves(days_ahead: int) -> Json:
         return {"reason": "Nghỉ hưu", "last_day": f"{TODAY + timedelta(days_ahead)}"}
 
-    await admin.do_twice("/people/lan/dismissal", leaves(3) | {"successors": successors})
-    await admin.do_twice("/people/lan/dismissal", leaves(20))
+    await admin.post_act_ok_twice("/people/lan/dismissal", leaves(3) | {"successors": successors})
+    await admin.post_act_ok_twice("/people/lan/dismissal", leaves(20))
     assert is_clerk(sqlite_database, "lan", 20, 21) == [True, False]
     assert is_clerk(sqlite_database, "so-y-te", 20, 21) == [False, True]
 
-    await admin.do_twice("/people/lan/return", {"reason": "Ở lại"})
+    await admin.post_act_ok_twice("/people/lan/return", {"reason": "Ở lại"})
     assert is_clerk(sqlite_database, "lan", 30, 31) == [True, False], "its own end stays"
     assert is_clerk(sqlite_database, "so-y-te", 21) == [False]
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
@@ -190,9 +190,9 @@ async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_of
 
 async def test_a_chairman_who_stays_does_not_regain_a_role_given_to_another(admin, sqlite_database):
     why = {"reason": "Nghỉ hưu"}
-    await admin.do("/people/chu-tich/dismissal", why | {"last_day": f"{TODAY + timedelta(3)}"})
-    await admin.do("/people/pho-chu-tich/offices", {"office": "chairman/bac-kan"} | days(4, 90))
-    await admin.do("/people/chu-tich/return", why)
+    await admin.post_act_ok("/people/chu-tich/dismissal", why | {"last_day": f"{TODAY + timedelta(3)}"})
+    await admin.post_act_ok("/people/pho-chu-tich/offices", {"office": "chairman/bac-kan"} | build_period(4, 90))
+    await admin.post_act_ok("/people/chu-tich/return", why)
     at = start_of_day(TODAY + timedelta(5))
     held = sqlite_database.accounts.list_role_holders({Role.CHAIRMAN}, "bac-kan", at)
     assert [account.id for account, _ in held] == ["pho-chu-tich"]

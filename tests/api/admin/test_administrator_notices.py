@@ -20,7 +20,7 @@ from suyton.domain.email_preferences import EmailPreferences
 from tests.adapters.persistence import samples
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import actor
-from tests.fixtures.service import NO_SERVER, application, build_test_settings
+from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import open_http_client
 
@@ -30,7 +30,7 @@ MONDAY = date(2026, 3, 2)
 @pytest.fixture
 async def app(sqlite_database, tmp_path):
     set_up_province(sqlite_database)
-    return application(build_test_settings(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
+    return build_application(build_test_settings(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
 
 
 @pytest.fixture

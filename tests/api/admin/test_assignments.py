@@ -24,28 +24,28 @@ ASSIGNMENT_BODY = {"signer_id": "pho-chu-tich", "valid_from": format_days_ahead(
 async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(client_without_temporal, sqlite_database):
     for login in ("pho-chu-tich", "so-noi-vu", "quan-tri", "ban-dan-toc"):
         person = await sign_in_client(client_without_temporal, login)
-        assert read_problem(await person.act("/assignments", ASSIGNMENT_BODY)) == (403, "not_authorised"), login
+        assert read_problem(await person.post_act("/assignments", ASSIGNMENT_BODY)) == (403, "not_authorised"), login
         nobody = ASSIGNMENT_BODY | {"signer_id": "nobody"}
-        assert read_problem(await person.act("/assignments", nobody)) == (403, "not_authorised"), login
+        assert read_problem(await person.post_act("/assignments", nobody)) == (403, "not_authorised"), login
     chairman = await sign_in_client(client_without_temporal, "chu-tich")
-    assert read_problem(await chairman.act("/assignments", nobody)) == (404, "unknown")
+    assert read_problem(await chairman.post_act("/assignments", nobody)) == (404, "unknown")
     neighbour = Province("cao-bang", "Cao Bằng", "snv-cb", "Sở Nội vụ Cao Bằng", "hd-cb")
     sqlite_database.organisation.save_province(neighbour)
     sqlite_database.accounts.save_account(Account("lan", "lan", "Lan"), None)
     appointment = Appointment(Role.VICE_CHAIRMAN, "cao-bang", datetime(2020, 1, 1, tzinfo=UTC))
     sqlite_database.accounts.add_appointment("lan", appointment)
-    elsewhere = await chairman.act("/assignments", ASSIGNMENT_BODY | {"signer_id": "lan"})
+    elsewhere = await chairman.post_act("/assignments", ASSIGNMENT_BODY | {"signer_id": "lan"})
     assert read_problem(elsewhere) == (404, "unknown"), "as if there were no such account"
     before = len(await chairman.read_list("/assignments"))
-    given = await chairman.do_twice("/assignments", ASSIGNMENT_BODY, 201)
+    given = await chairman.post_act_ok_twice("/assignments", ASSIGNMENT_BODY, 201)
     assert len(await chairman.read_list("/assignments")) == before + 1
     path = f"/assignments/{given['chain'].removeprefix('assignment:')}/revocation"
     why = {"reason": "Đi học dài hạn"}
     other = await sign_in_client(client_without_temporal, "pho-chu-tich")
-    assert read_problem(await other.act(path, why)) == (403, "not_authorised")
-    assert read_problem(await chairman.act(path, {"reason": " "})) == (422, "reason_missing")
-    await chairman.do(path, why)
-    assert read_problem(await chairman.act(path, why)) == (409, "wrong_stage")
+    assert read_problem(await other.post_act(path, why)) == (403, "not_authorised")
+    assert read_problem(await chairman.post_act(path, {"reason": " "})) == (422, "reason_missing")
+    await chairman.post_act_ok(path, why)
+    assert read_problem(await chairman.post_act(path, why)) == (409, "wrong_stage")
 
 
 async def test_older_api_clients_end_an_assignment_without_a_reason(client_without_temporal):
@@ -87,15 +87,15 @@ async def test_the_office_enters_what_the_chairman_has_signed_on_paper(client_wi
     for login in ("pho-chu-tich", "quan-tri", "ban-dan-toc"):
         person = await sign_in_client(client_without_temporal, login)
         own = body | {"paper": await upload_assignment_paper(person, -41)}
-        assert read_problem(await person.act("/assignments", own)) == (403, "not_authorised"), login
+        assert read_problem(await person.post_act("/assignments", own)) == (403, "not_authorised"), login
     ahead = body | {"paper": paper | {"decided_on": format_days_ahead(3)[:10]}}
-    assert read_problem(await clerk.act("/assignments", ahead)) == (422, "day_ahead")
-    await clerk.do("/assignments", body, 201)
+    assert read_problem(await clerk.post_act("/assignments", ahead)) == (422, "day_ahead")
+    await clerk.post_act_ok("/assignments", body, 201)
     id_ = await clerk.open_case("/assignments", ASSIGNMENT_BODY | {"paper": paper})
     entered = await find_assignment(clerk, id_)
     assert (entered["chairman_id"], entered["paper"]["number"]) == ("chu-tich", "15/QĐ-UBND")
     standing = await sign_in_client(client_without_temporal, "so-noi-vu")
-    await standing.do(f"/assignments/{id_}/revocation", {"reason": "Ghi nhầm người"})
+    await standing.post_act_ok(f"/assignments/{id_}/revocation", {"reason": "Ghi nhầm người"})
 
 
 async def test_an_entry_needs_its_scan_a_vice_chairman_and_a_start_not_before_the_paper(clerk, sqlite_database):
@@ -111,19 +111,19 @@ async def test_an_entry_needs_its_scan_a_vice_chairman_and_a_start_not_before_th
         ({"signer_id": "chu-tich"}, (422, "not_vice_chairman")),
         ({"valid_from": format_days_ahead(-7)}, (422, "assignment_before_paper")),
     ):
-        assert read_problem(await clerk.act("/assignments", ASSIGNMENT_BODY | {"paper": paper} | wrong)) == refusal
+        assert read_problem(await clerk.post_act("/assignments", ASSIGNMENT_BODY | {"paper": paper} | wrong)) == refusal
     assert await clerk.read_list("/assignments") == before
 
 
 async def test_an_entry_starts_on_the_day_of_its_paper_by_default(client_without_temporal, clerk):
     paper, signer = await upload_assignment_paper(clerk, -30), {"signer_id": "pho-chu-tich"}
-    receipt = await clerk.do_twice("/assignments", signer | {"paper": paper}, 201)
+    receipt = await clerk.post_act_ok_twice("/assignments", signer | {"paper": paper}, 201)
     entered = await find_assignment(clerk, receipt["chain"].removeprefix("assignment:"))
     start = datetime.fromisoformat(f"{paper['decided_on']}T00:00+07:00")
     assert datetime.fromisoformat(entered["valid_from"]) == start
     chairman = await sign_in_client(client_without_temporal, "chu-tich")
     before = datetime.now(UTC)
-    receipt = await chairman.do_twice("/assignments", signer, 201)
+    receipt = await chairman.post_act_ok_twice("/assignments", signer, 201)
     given = await find_assignment(chairman, receipt["chain"].removeprefix("assignment:"))
     assert datetime.fromisoformat(given["valid_from"]) >= before
 
@@ -147,10 +147,10 @@ async def test_the_scan_is_a_pdf_or_photos_turned_into_one(clerk):
         return (await clerk.upload(name, "assignment_scan", content)).json()
 
     paper = await upload_assignment_paper(clerk, -5) | {"scan": await upload("quet.txt", b"x")}
-    assert read_problem(await clerk.act("/assignments", ASSIGNMENT_BODY | {"paper": paper})) == (422, "not_a_scan")
+    assert read_problem(await clerk.post_act("/assignments", ASSIGNMENT_BODY | {"paper": paper})) == (422, "not_a_scan")
     photos = [await upload(f"{one}.jpg", build_photo(colour=one)) for one in ("white", "grey")]
     body = ASSIGNMENT_BODY | {"paper": paper | {"scan": None, "photos": photos}}
-    receipt = await clerk.do_twice("/assignments", body, 201)
+    receipt = await clerk.post_act_ok_twice("/assignments", body, 201)
     scan = (await find_assignment(clerk, receipt["chain"].removeprefix("assignment:")))["paper"]["scan"]
     chairman = await sign_in_client(clerk.client, "chu-tich")
     assert len(PdfDocument((await chairman.get(f"/documents/{scan['sha256']}")).content)) == 2
@@ -167,17 +167,17 @@ async def test_only_a_newer_paper_restores_what_the_chairman_revoked(clerk, sqli
         await upload_assignment_paper(clerk, -10, "cùng ngày"),
         newer | {"scan": first["scan"]},
     ):
-        refused = await clerk.act("/assignments", signer | {"paper": paper})
+        refused = await clerk.post_act("/assignments", signer | {"paper": paper})
         assert read_problem(refused) == (409, "assignment_revoked")
     over_before = {"paper": await upload_assignment_paper(clerk, -60, "đợt trước"), "valid_to": format_days_ahead(-40)}
-    await clerk.do("/assignments", signer | over_before, 201)
-    await clerk.do("/assignments", signer | {"paper": newer}, 201)
+    await clerk.post_act_ok("/assignments", signer | over_before, 201)
+    await clerk.post_act_ok("/assignments", signer | {"paper": newer}, 201)
 
 
 async def test_the_office_may_enter_again_what_it_ended_itself(clerk):
     body = ASSIGNMENT_BODY | {"paper": await upload_assignment_paper(clerk, -30)}
     id_ = await clerk.open_case("/assignments", body)
-    await clerk.do(f"/assignments/{id_}/revocation", {"reason": "Sai ngày", "from_start": True})
+    await clerk.post_act_ok(f"/assignments/{id_}/revocation", {"reason": "Sai ngày", "from_start": True})
     again = await clerk.open_case("/assignments", body)
     ended, entered = await find_assignment(clerk, id_), await find_assignment(clerk, again)
     assert ended["valid_to"] == ended["valid_from"]
@@ -186,11 +186,11 @@ async def test_the_office_may_enter_again_what_it_ended_itself(clerk):
 
 
 async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_does(client_without_temporal, clerk):
-    given = await clerk.do_twice(
+    given = await clerk.post_act_ok_twice(
         "/assignments", ASSIGNMENT_BODY | {"paper": await upload_assignment_paper(clerk, -5)}, 201
     )
     id_ = given["chain"].removeprefix("assignment:")
-    await clerk.do_twice(f"/assignments/{id_}/revocation", {"reason": "Hết đợt công tác"})
+    await clerk.post_act_ok_twice(f"/assignments/{id_}/revocation", {"reason": "Hết đợt công tác"})
     both = ["assignment_ended", "assignment_entered"]
     for login, codes in (("chu-tich", both), ("pho-chu-tich", both), ("ban-dan-toc", [])):
         notices = await (await sign_in_client(client_without_temporal, login)).read_list("/notices")
@@ -214,27 +214,27 @@ async def test_the_chairman_voids_a_false_entry_whose_period_is_over(client_with
     client_without_temporal.cookies.clear()
     entered = await find_assignment(clerk, id_)
     assert entered["valid_to"] == entered["valid_from"]
-    assert read_problem(await clerk.act("/assignments", body)) == (409, "assignment_revoked")
+    assert read_problem(await clerk.post_act("/assignments", body)) == (409, "assignment_revoked")
 
 
 async def test_what_the_chairman_gave_himself_is_not_voided(client_without_temporal):
     chairman = await sign_in_client(client_without_temporal, "chu-tich")
     path = f"/assignments/{await chairman.open_case('/assignments', ASSIGNMENT_BODY)}/revocation"
     voiding = {"reason": "Nhầm", "from_start": True}
-    assert read_problem(await chairman.act(path, voiding)) == (409, "assignment_not_entered")
+    assert read_problem(await chairman.post_act(path, voiding)) == (409, "assignment_not_entered")
 
 
 async def test_an_authority_without_a_start_that_is_sent_twice_at_once_gets_one_receipt(
     client_without_temporal, sqlite_database, monkeypatch
 ):
     chairman, key = await sign_in_client(client_without_temporal, "chu-tich"), make_unique_key()
-    first = await chairman.do("/assignments", {"signer_id": "pho-chu-tich"}, 201, key=key)
+    first = await chairman.post_act_ok("/assignments", {"signer_id": "pho-chu-tich"}, 201, key=key)
 
     def read_before_the_twin_commits(*_):
         monkeypatch.undo()
         return ()
 
     monkeypatch.setattr(type(sqlite_database.accounts), "list_signing_assignments", read_before_the_twin_commits)
-    assert await chairman.do("/assignments", {"signer_id": "pho-chu-tich"}, 201, key=key) == first
-    other = await chairman.act("/assignments", ASSIGNMENT_BODY, key=key)
+    assert await chairman.post_act_ok("/assignments", {"signer_id": "pho-chu-tich"}, 201, key=key) == first
+    other = await chairman.post_act("/assignments", ASSIGNMENT_BODY, key=key)
     assert read_problem(other) == (409, "idempotency_key_reused")

@@ -15,7 +15,7 @@ from suyton.domain.units.document_settings import OwnPapers
 from tests.api.admin.certificates import upload_authorities
 from tests.api.callers import make_unique_key, read_problem
 from tests.pages.signing_in import open_as
-from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack
+from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack_certificates
 
 FIRST, SECOND, THIRD = (VALID_FROM + timedelta(days=days) for days in (1, 2, 3))
 REVOKED = "certificate_revoked"
@@ -28,7 +28,7 @@ async def upload_authority(admin, content, key=""):
 
 async def link_certificate(admin, issued):
     """Link a certificate, and return the refusal's code, the cause of its problem, or "good"."""
-    answer = await admin.act("/certificates", {"holder": "chu-tich", "certificate": issued.pem.decode()})
+    answer = await admin.post_act("/certificates", {"holder": "chu-tich", "certificate": issued.pem.decode()})
     if not answer.is_success:
         return read_problem(answer)[1]
     problem = answer.json()["problem"]
@@ -52,11 +52,11 @@ async def authority(admin):
 @pytest.mark.parametrize("has_new_root", [False, True])
 async def test_a_renewed_authoritys_list_leaves_the_old_keys_list_in_use(admin, authority, places, has_new_root):
     root = Authority.root("Gốc mới") if has_new_root else authority
-    old, new = authority.below("CA"), root.below("CA")
+    old, new = authority.create_sub_authority("CA"), root.create_sub_authority("CA")
     good, revoked = old.issue("A"), old.issue("B")
     old.revoke(revoked, VALID_FROM)
     await upload_authorities(
-        admin, root.own.der, old.own.der, new.own.der, old.crl(FIRST), new.crl(THIRD), old.crl(SECOND)
+        admin, root.own.der, old.own.der, new.own.der, old.build_crl(FIRST), new.build_crl(THIRD), old.build_crl(SECOND)
     )
     assert (await link_certificate(admin, good), await link_certificate(admin, revoked), len(places("crls/"))) == (
         "good",
@@ -71,58 +71,61 @@ async def test_a_list_replaces_only_an_older_one_of_its_scope_and_kind(admin, au
     of_authorities = x509.IssuingDistributionPoint(None, None, False, True, None, False, False)
     for at in FIRST, THIRD:
         await upload_authorities(
-            admin, authority.crl(at), authority.delta_crl(at), authority.crl(at, VALID_TO, of_authorities)
+            admin,
+            authority.build_crl(at),
+            authority.build_delta_crl(at),
+            authority.build_crl(at, VALID_TO, of_authorities),
         )
         assert len(places("crls/")) == 3
     assert await link_certificate(admin, authority.issue("A")) == "good"
-    for older in authority.crl(SECOND), authority.delta_crl(SECOND):
+    for older in authority.build_crl(SECOND), authority.build_delta_crl(SECOND):
         assert read_problem(await upload_authority(admin, older)) == (409, "revocations_older")
 
 
 async def test_of_two_lists_of_one_second_the_higher_number_is_newer(admin, authority):
-    older = authority.crl()
+    older = authority.build_crl()
     authority.revoke(authority.issue("A"), VALID_FROM)
-    await upload_authorities(admin, authority.crl())
+    await upload_authorities(admin, authority.build_crl())
     assert read_problem(await upload_authority(admin, older)) == (409, "revocations_older")
 
 
 async def test_a_list_that_no_entered_authority_signed_replaces_and_revokes_nothing(admin, authority):
     issued, namesake = authority.issue("A"), Authority.root("Gốc")
     namesake.revoke(issued, VALID_FROM)
-    await upload_authorities(admin, authority.crl(FIRST), namesake.crl(THIRD), authority.crl(SECOND))
+    await upload_authorities(admin, authority.build_crl(FIRST), namesake.build_crl(THIRD), authority.build_crl(SECOND))
     assert await link_certificate(admin, issued) == "good"
 
 
 async def test_a_list_entered_before_its_authority_is_replaced_afterwards(admin, places):
     authority = Authority.root("Gốc")
-    await upload_authorities(admin, authority.crl(FIRST), authority.own.der, authority.crl(SECOND))
+    await upload_authorities(admin, authority.build_crl(FIRST), authority.own.der, authority.build_crl(SECOND))
     assert len(places("crls/")) == 1
 
 
 @pytest.mark.parametrize("leaves_by", ["replacement", "removal"])
 async def test_a_revocation_outlasts_its_uploaded_list(admin, authority, places, leaves_by):
-    issued, without_entry = authority.issue("A"), authority.crl(SECOND)
+    issued, without_entry = authority.issue("A"), authority.build_crl(SECOND)
     authority.revoke(issued, VALID_FROM)
-    await upload_authorities(admin, authority.crl(FIRST))
+    await upload_authorities(admin, authority.build_crl(FIRST))
     if leaves_by == "removal":
-        await admin.do("/provinces/bac-kan/files/end", {"place": places("crls/")[0], "reason": "Nhầm tệp"})
+        await admin.post_act_ok("/provinces/bac-kan/files/end", {"place": places("crls/")[0], "reason": "Nhầm tệp"})
     await upload_authorities(admin, without_entry)
     assert (await link_certificate(admin, issued), len(places("crls/"))) == (REVOKED, 1)
 
 
 async def test_a_list_stored_by_a_release_counts_until_its_successor_replaces_it(admin, sqlite_database, places):
     old, new = Authority.root("CA"), Authority.root("CA")
-    good, revoked, successor = old.issue("A"), old.issue("B"), old.crl(THIRD)
+    good, revoked, successor = old.issue("A"), old.issue("B"), old.build_crl(THIRD)
     old.revoke(revoked, VALID_FROM)
     store = admin.client._transport.app.state.container.paper_sources.store
-    file = store.put(BytesIO(old.crl(SECOND)), "application/octet-stream", "ca.crl", "authority")
+    file = store.put(BytesIO(old.build_crl(SECOND)), "application/octet-stream", "ca.crl", "authority")
     place = f"crls/{sha256(old.own.certificate.subject.public_bytes()).hexdigest()[:16]}.{SECOND:%Y%m%d%H%M%S}.crl"
     with Session(sqlite_database.engine) as session, session.begin():
         session.merge(OwnPapersRow(province_id="bac-kan", settings=OwnPapers(files={place: file})))
 
-    await upload_authorities(admin, old.own.der, new.own.der, new.crl(datetime.now(UTC)))
+    await upload_authorities(admin, old.own.der, new.own.der, new.build_crl(datetime.now(UTC)))
     assert (await link_certificate(admin, good), place in places("crls/")) == ("good", True)
-    assert read_problem(await upload_authority(admin, old.crl(FIRST))) == (409, "revocations_older")
+    assert read_problem(await upload_authority(admin, old.build_crl(FIRST))) == (409, "revocations_older")
     await upload_authorities(admin, successor)
     assert (await link_certificate(admin, revoked), place in places("crls/"), len(places("crls/"))) == (
         REVOKED,
@@ -132,19 +135,19 @@ async def test_a_list_stored_by_a_release_counts_until_its_successor_replaces_it
 
 
 async def test_an_authority_that_came_only_in_a_linked_file_has_its_lists_replaced_too(admin, authority, places):
-    below = authority.below("CA")
-    chain = pack("PEM bundle", below.issue("A"), below.own)
-    await admin.do("/certificates", {"holder": "chu-tich", "certificate": chain.decode()}, 201)
-    await upload_authorities(admin, below.crl(FIRST), below.crl(SECOND))
+    below = authority.create_sub_authority("CA")
+    chain = pack_certificates("PEM bundle", below.issue("A"), below.own)
+    await admin.post_act_ok("/certificates", {"holder": "chu-tich", "certificate": chain.decode()}, 201)
+    await upload_authorities(admin, below.build_crl(FIRST), below.build_crl(SECOND))
     assert len(places("crls/")) == 1
 
 
 @pytest.mark.parametrize("form", ["DER p7b", "PEM p7b", "PEM bundle"])
 async def test_each_authority_of_a_bundle_is_filed_by_itself(admin, places, form):
     root = Authority.root("Gốc")
-    below = root.below("CA")
+    below = root.create_sub_authority("CA")
     issued = below.issue("A")
-    bundle = pack(form, below.own, root.own, issued)
+    bundle = pack_certificates(form, below.own, root.own, issued)
     first, again = [await upload_authority(admin, bundle, "same-key") for _ in range(2)]
     assert (first.status_code, again.json()["hash"]) == (201, first.json()["hash"])
     assert sorted(places("")) == [
@@ -153,20 +156,24 @@ async def test_each_authority_of_a_bundle_is_filed_by_itself(admin, places, form
     ]
     listed = await admin.read_list("/certificates/authorities")
     assert {one["name"]: one["certified_by"] for one in listed} == {"Gốc": "", "CA": ""}
-    await upload_authorities(admin, below.crl())
+    await upload_authorities(admin, below.build_crl())
     assert await link_certificate(admin, issued) == "good"
 
 
 async def test_a_bundle_without_an_authority_or_with_a_damaged_part_is_refused_whole(admin, places):
     root = Authority.root("Gốc")
-    for content in pack("DER p7b", root.issue("A")), pack("DER p7b", root.own)[:-9], root.own.pem + root.own.key_pem():
+    for content in (
+        pack_certificates("DER p7b", root.issue("A")),
+        pack_certificates("DER p7b", root.own)[:-9],
+        root.own.pem + root.own.key_pem(),
+    ):
         assert read_problem(await upload_authority(admin, content)) == (422, "authority_unreadable")
     assert places("") == []
 
 
 async def test_an_authority_may_renew_with_another_kind_of_key(admin, authority, places):
     old, new = (Authority(authority.issue("CA", kind, is_ca=True)) for kind in ("rsa", "p256"))
-    await upload_authorities(admin, old.own.der, new.own.der, old.crl(FIRST), new.crl(SECOND))
+    await upload_authorities(admin, old.own.der, new.own.der, old.build_crl(FIRST), new.build_crl(SECOND))
     assert (await link_certificate(admin, old.issue("A")), await link_certificate(admin, new.issue("B"))) == (
         "good",
         "good",
@@ -175,33 +182,35 @@ async def test_an_authority_may_renew_with_another_kind_of_key(admin, authority,
 
 
 async def test_the_list_of_another_key_neither_clears_nor_revokes_a_certificate(admin, authority):
-    old, new = authority.below("CA"), authority.below("CA")
+    old, new = authority.create_sub_authority("CA"), authority.create_sub_authority("CA")
     same_serial = old.issue("A")
     new.revoke(same_serial, VALID_FROM)
-    await upload_authorities(admin, old.own.der, new.own.der, new.crl(FIRST))
+    await upload_authorities(admin, old.own.der, new.own.der, new.build_crl(FIRST))
     assert await link_certificate(admin, old.issue("B")) == "list_invalid"
-    await upload_authorities(admin, old.crl(FIRST, SECOND))
+    await upload_authorities(admin, old.build_crl(FIRST, SECOND))
     assert await link_certificate(admin, old.issue("C")) == "list_expired"
-    await upload_authorities(admin, old.crl(THIRD))
+    await upload_authorities(admin, old.build_crl(THIRD))
     assert await link_certificate(admin, same_serial) == "good"
 
 
 @pytest.mark.parametrize("arrives", ["with its successor", "after its successor"])
 async def test_a_list_that_never_comes_into_use_still_revokes(admin, arrives):
     root = Authority.root("Gốc")
-    issued, bundle = root.issue("A"), root.own.pem + pem.armor("X509 CRL", root.crl(SECOND))
+    issued, bundle = root.issue("A"), root.own.pem + pem.armor("X509 CRL", root.build_crl(SECOND))
     root.revoke(issued, VALID_FROM)
     if arrives == "with its successor":
-        await upload_authorities(admin, bundle + pem.armor("X509 CRL", root.crl(FIRST)))
+        await upload_authorities(admin, bundle + pem.armor("X509 CRL", root.build_crl(FIRST)))
     else:
         await upload_authorities(admin, bundle)
-        assert read_problem(await upload_authority(admin, root.crl(FIRST))) == (409, "revocations_older")
+        assert read_problem(await upload_authority(admin, root.build_crl(FIRST))) == (409, "revocations_older")
     assert await link_certificate(admin, issued) == REVOKED
 
 
 async def test_a_bundle_that_was_cut_short_is_refused_whole(admin, places):
     root = Authority.root("Gốc")
-    assert read_problem(await upload_authority(admin, root.own.pem + root.below("CA").own.pem[:-99])) == (
+    assert read_problem(
+        await upload_authority(admin, root.own.pem + root.create_sub_authority("CA").own.pem[:-99])
+    ) == (
         422,
         "authority_unreadable",
     )
@@ -210,27 +219,27 @@ async def test_a_bundle_that_was_cut_short_is_refused_whole(admin, places):
 
 async def test_a_file_may_begin_with_a_byte_order_mark(admin):
     root = Authority.root("Gốc")
-    await upload_authorities(admin, BOM_UTF8 + root.own.pem, root.crl())
+    await upload_authorities(admin, BOM_UTF8 + root.own.pem, root.build_crl())
     assert await link_certificate(admin, root.issue("A")) == "good"
 
 
 async def test_a_list_that_is_dated_ahead_is_refused(admin, authority, places):
-    answer = await upload_authority(admin, authority.crl(datetime.now(UTC) + timedelta(hours=2)))
+    answer = await upload_authority(admin, authority.build_crl(datetime.now(UTC) + timedelta(hours=2)))
     assert (read_problem(answer), places("crls/")) == ((422, "authority_unreadable"), [])
     assert "tương lai" in answer.json()["detail"]
 
 
 @pytest.mark.slow
 async def test_an_authority_under_which_nobody_can_sign_is_listed_with_the_cause(admin, authority):
-    revoked, halved = authority.below("A"), authority.below("B")
-    below = revoked.below("C")
+    revoked, halved = authority.create_sub_authority("A"), authority.create_sub_authority("B")
+    below = revoked.create_sub_authority("C")
     expired = Authority(authority.issue("D", valid_to=FIRST, is_ca=True))
     authority.revoke(revoked.own, VALID_FROM)
     await upload_authorities(
-        admin, *(file for one in (authority, revoked, below, expired) for file in (one.own.der, one.crl()))
+        admin, *(file for one in (authority, revoked, below, expired) for file in (one.own.der, one.build_crl()))
     )
     await upload_authorities(
-        admin, halved.own.der, halved.crl(FIRST, VALID_TO, x509.FreshestCRL(name_points("ldap:///delta")))
+        admin, halved.own.der, halved.build_crl(FIRST, VALID_TO, x509.FreshestCRL(name_points("ldap:///delta")))
     )
     problems = {one["name"]: one["problem"] for one in await admin.read_list("/certificates/authorities")}
     assert problems == {"Gốc": "", "A": "revoked", "B": "delta_missing", "C": "revoked", "D": "expired"}

@@ -12,13 +12,13 @@ from suyton.domain.decision.certificates import BoundCertificate
 from tests.api.admin.certificates import upload_authorities
 from tests.api.callers import read_problem, sign_in_client
 from tests.fixtures.province import actor
-from tests.support.papers.online_authority import online_authority
-from tests.support.papers.pki import VALID_FROM, Authority, Issued, government_chain
+from tests.support.papers.online_authority import serve_online_authority
+from tests.support.papers.pki import VALID_FROM, Authority, Issued, build_government_chain
 
 pytestmark = pytest.mark.slow
 
 
-def _pem(issued: Issued) -> str:
+def _encode_pem(issued: Issued) -> str:
     return issued.certificate.public_bytes(Encoding.PEM).decode()
 
 
@@ -27,27 +27,27 @@ async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(cl
     issued = Authority.root("CA thử nghiệm").issue("Khóa của người khác")
     keeper = await sign_in_client(client_without_temporal, "quan-tri")
     for holder in ("cb-moi-viec", "seal:cao-bang"):
-        body = {"holder": holder, "certificate": _pem(issued)}
-        assert read_problem(await keeper.act("/certificates", body)) == (404, "unknown"), holder
+        body = {"holder": holder, "certificate": _encode_pem(issued)}
+        assert read_problem(await keeper.post_act("/certificates", body)) == (404, "unknown"), holder
         assert sqlite_database.certificates.bound_to(holder, datetime.now(UTC)) == ()
 
 
 async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(client_without_temporal):
     issued = Authority.root("CA thử nghiệm").issue("Người ký mới")
-    body = {"holder": "pho-chu-tich", "certificate": _pem(issued)}
+    body = {"holder": "pho-chu-tich", "certificate": _encode_pem(issued)}
     ending = f"/certificates/{issued.fingerprint}/end"
     for login in ("pho-chu-tich", "so-noi-vu", "chu-tich", "ban-dan-toc"):
         person = await sign_in_client(client_without_temporal, login)
-        assert read_problem(await person.act("/certificates", body)) == (403, "not_authorised"), login
+        assert read_problem(await person.post_act("/certificates", body)) == (403, "not_authorised"), login
         nobody = body | {"holder": "nobody"}
-        assert read_problem(await person.act("/certificates", nobody)) == (403, "not_authorised"), login
+        assert read_problem(await person.post_act("/certificates", nobody)) == (403, "not_authorised"), login
         assert await person.read_list("/certificates") == []
     keeper = await sign_in_client(client_without_temporal, "quan-tri")
-    assert read_problem(await keeper.act("/certificates", body | {"holder": "nobody"}))[0] == 404
+    assert read_problem(await keeper.post_act("/certificates", body | {"holder": "nobody"}))[0] == 404
     unread = body | {"certificate": "-----BEGIN CERTIFICATE-----"}
-    assert read_problem(await keeper.act("/certificates", unread)) == (422, "certificate_unreadable")
-    await keeper.do_twice("/certificates", body, 201)
-    taken = await keeper.act("/certificates", body)
+    assert read_problem(await keeper.post_act("/certificates", unread)) == (422, "certificate_unreadable")
+    await keeper.post_act_ok_twice("/certificates", body, 201)
+    taken = await keeper.post_act("/certificates", body)
     assert read_problem(taken) == (409, "certificate_taken")
     assert taken.json()["facts"]["holder"] == "pho-chu-tich"
     assert "pho-chu-tich" not in taken.json()["detail"], "people have names"
@@ -56,10 +56,10 @@ async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(cli
 
     why = {"reason": "Mất thiết bị"}
     signer = await sign_in_client(client_without_temporal, "pho-chu-tich")
-    assert read_problem(await signer.act(ending, why)) == (403, "not_authorised")
-    assert read_problem(await keeper.act(ending, {"reason": " "})) == (422, "reason_missing")
-    await keeper.do(ending, why)
-    assert read_problem(await keeper.act(ending, why)) == (409, "wrong_stage")
+    assert read_problem(await signer.post_act(ending, why)) == (403, "not_authorised")
+    assert read_problem(await keeper.post_act(ending, {"reason": " "})) == (422, "reason_missing")
+    await keeper.post_act_ok(ending, why)
+    assert read_problem(await keeper.post_act(ending, why)) == (409, "wrong_stage")
 
 
 async def find_problem(keeper, issued):
@@ -69,24 +69,24 @@ async def find_problem(keeper, issued):
 
 
 async def test_binding_names_what_is_missing_until_the_certificate_can_sign(admin):
-    root, authority = government_chain()
+    root, authority = build_government_chain()
     issued = authority.issue("Người ký mới")
-    body = {"holder": "pho-chu-tich", "certificate": _pem(issued)}
-    problem = (await admin.do("/certificates", body, 201, key="first"))["problem"]
+    body = {"holder": "pho-chu-tich", "certificate": _encode_pem(issued)}
+    problem = (await admin.post_act_ok("/certificates", body, 201, key="first"))["problem"]
     assert problem["facts"]["cause"] == "issuer_unknown"
     assert "“Co quan chung thuc so thu nghiem” issued it" in problem["detail"]
     steps = {authority.own.der: "chain_incomplete", root.own.der: "list_missing"}
-    for file, cause in (steps | {authority.crl(): None}).items():
+    for file, cause in (steps | {authority.build_crl(): None}).items():
         await upload_authorities(admin, file)
         assert await find_problem(admin, issued) == cause
 
     other = authority.issue("Người đã nghỉ")
     for one in (issued, other):
         authority.revoke(one, VALID_FROM)
-    await upload_authorities(admin, authority.crl())
-    refused = await admin.act("/certificates", body | {"certificate": _pem(other)})
+    await upload_authorities(admin, authority.build_crl())
+    refused = await admin.post_act("/certificates", body | {"certificate": _encode_pem(other)})
     assert read_problem(refused) == (409, "certificate_revoked")
-    again = await admin.do("/certificates", body, 201, key="first")
+    again = await admin.post_act_ok("/certificates", body, 201, key="first")
     assert again["problem"]["code"] == "certificate_revoked"
 
 
@@ -94,8 +94,8 @@ async def test_a_certificate_may_be_bound_before_it_is_valid_but_not_after(admin
     authority, now = Authority.root("CA thử nghiệm"), datetime.now(UTC)
     early = authority.issue("A", valid_from=now + timedelta(days=9))
     late = authority.issue("B", valid_to=now - timedelta(days=9))
-    await admin.do("/certificates", {"holder": "chu-tich", "certificate": _pem(early)}, 201)
-    refused = await admin.act("/certificates", {"holder": "chu-tich", "certificate": _pem(late)})
+    await admin.post_act_ok("/certificates", {"holder": "chu-tich", "certificate": _encode_pem(early)}, 201)
+    refused = await admin.post_act("/certificates", {"holder": "chu-tich", "certificate": _encode_pem(late)})
     assert read_problem(refused) == (409, "certificate_expired")
 
 
@@ -104,10 +104,10 @@ async def test_a_certificate_bound_without_its_file_gets_it_by_binding_again(adm
     bound = BoundCertificate("chu-tich", "bac-kan", issued.described, now)
     first = sqlite_database.certificates.bind(bound, actor("quan-tri"), "earlier", now)
     assert await find_problem(admin, issued) == "file_missing"
-    body = {"holder": "chu-tich", "certificate": _pem(issued)}
-    taken = await admin.act("/certificates", body | {"holder": "pho-chu-tich"})
+    body = {"holder": "chu-tich", "certificate": _encode_pem(issued)}
+    taken = await admin.post_act("/certificates", body | {"holder": "pho-chu-tich"})
     assert read_problem(taken) == (409, "certificate_taken")
-    assert (await admin.do("/certificates", body, 201))["hash"] == first.hash
+    assert (await admin.post_act_ok("/certificates", body, 201))["hash"] == first.hash
     assert await find_problem(admin, issued) == "issuer_unknown"
 
 
@@ -120,17 +120,17 @@ def refresher(client_without_temporal):
 
 async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(admin, standing_body, refresher):
     switch, status = "/provinces/bac-kan/revocation-fetching", "/certificates/revocation-fetching"
-    assert read_problem(await standing_body.act(switch, {"is_fetching": True})) == (403, "not_authorised")
+    assert read_problem(await standing_body.post_act(switch, {"is_fetching": True})) == (403, "not_authorised")
     assert (await standing_body.get(status)).status_code == 404
-    with online_authority() as online:
+    with serve_online_authority() as online:
         issued = online.issue("Người ký mới")
         await upload_authorities(admin, online.authority.own.der)
-        await admin.do("/certificates", {"holder": "chu-tich", "certificate": _pem(issued)}, 201)
+        await admin.post_act_ok("/certificates", {"holder": "chu-tich", "certificate": _encode_pem(issued)}, 201)
         await refresher.run_once()
         assert await admin.read(status) == {"is_fetching": False, "sources": []}
         assert (online.asked, await find_problem(admin, issued)) == ([], "list_missing")
 
-        receipt = await admin.do_twice(switch, {"is_fetching": True})
+        receipt = await admin.post_act_ok_twice(switch, {"is_fetching": True})
         assert receipt["tag"] == "administrator:revocations:set"
         for _ in range(2):  # the second finds nothing due
             await refresher.run_once()
@@ -139,14 +139,14 @@ async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(ad
         assert await find_problem(admin, issued) is None
         revoked = online.issue("Người đã nghỉ")
         online.authority.revoke(revoked, VALID_FROM)
-        body = {"holder": "chu-tich", "certificate": _pem(revoked)}
-        assert read_problem(await standing_body.act("/certificates", body)) == (403, "not_authorised")
+        body = {"holder": "chu-tich", "certificate": _encode_pem(revoked)}
+        assert read_problem(await standing_body.post_act("/certificates", body)) == (403, "not_authorised")
         assert len(online.asked) == 2
-        assert read_problem(await admin.act("/certificates", body)) == (409, "certificate_revoked")
+        assert read_problem(await admin.post_act("/certificates", body)) == (409, "certificate_revoked")
 
         for is_fetching, expected_paths in ((True, ["/crl", "/ocsp"]), (False, [])):
             online.asked.clear()
-            await admin.do(switch, {"is_fetching": is_fetching})
+            await admin.post_act_ok(switch, {"is_fetching": is_fetching})
             await refresher.run_once()
             assert sorted(online.asked) == expected_paths
 
@@ -154,6 +154,6 @@ async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(ad
 async def test_the_background_task_remembers_revocations_while_nothing_is_fetched(admin, refresher, sqlite_database):
     authority = Authority.root("CA thử nghiệm")
     authority.revoke(authority.issue("Người đã nghỉ"), VALID_FROM)
-    await upload_authorities(admin, authority.own.der, authority.crl())
+    await upload_authorities(admin, authority.own.der, authority.build_crl())
     await refresher.run_once()
     assert sqlite_database.revocations.count_seen_revocations() == 1

@@ -28,27 +28,27 @@ def build_ending(days, **more):
 
 async def test_a_units_changes_are_taken_back_from_the_last_to_the_first(standing_body, unit, sqlite_database):
     first = await standing_body.read(UNIT)
-    await standing_body.do(
+    await standing_body.post_act_ok(
         f"{UNIT}/names", {"name": "Sở Mới", "valid_from": format_day(-9), "decision_number": "1"}, 201
     )
     renamed = await standing_body.read(UNIT)
     for act, more in (("dissolution", {}), ("merger", {"successor_id": "so-tu-phap"})):
-        await standing_body.do(f"{UNIT}/{act}", build_ending(-1, **more))
-        assert read_problem(await unit.act(f"{UNIT}/taking-back", WHY)) == (403, "not_authorised")
-        await standing_body.do_twice(f"{UNIT}/taking-back", WHY)
+        await standing_body.post_act_ok(f"{UNIT}/{act}", build_ending(-1, **more))
+        assert read_problem(await unit.post_act(f"{UNIT}/taking-back", WHY)) == (403, "not_authorised")
+        await standing_body.post_act_ok_twice(f"{UNIT}/taking-back", WHY)
         assert await standing_body.read(UNIT) == renamed
-    await standing_body.do(f"{UNIT}/taking-back", WHY)
+    await standing_body.post_act_ok(f"{UNIT}/taking-back", WHY)
     assert await standing_body.read(UNIT) == first
-    assert read_problem(await standing_body.act(f"{UNIT}/taking-back", WHY)) == (409, "no_unit_change")
+    assert read_problem(await standing_body.post_act(f"{UNIT}/taking-back", WHY)) == (409, "no_unit_change")
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_planned_merger_has_not_ended_the_unit_and_is_moved_by_page(standing_body, client_without_temporal):
-    await standing_body.do(f"{UNIT}/merger", build_ending(60, successor_id="so-tu-phap"))
-    await standing_body.do(f"{UNIT}/spelling", {"name": "Sở Y Tế"})
-    await standing_body.do(f"{UNIT}/parent", {"parent_id": "so-tu-phap"})
+    await standing_body.post_act_ok(f"{UNIT}/merger", build_ending(60, successor_id="so-tu-phap"))
+    await standing_body.post_act_ok(f"{UNIT}/spelling", {"name": "Sở Y Tế"})
+    await standing_body.post_act_ok(f"{UNIT}/parent", {"parent_id": "so-tu-phap"})
     later = build_ending(180, successor_id="so-tu-phap")
-    assert "undo that change" in (await standing_body.act(f"{UNIT}/merger", later)).text
+    assert "undo that change" in (await standing_body.post_act(f"{UNIT}/merger", later)).text
 
     page = await open_as(client_without_temporal, "so-noi-vu", UNIT)
     assert "Sẽ sáp nhập vào Sở Tư pháp" in page.words
@@ -57,20 +57,20 @@ async def test_a_planned_merger_has_not_ended_the_unit_and_is_moved_by_page(stan
     review = await submit_through_review(client_without_temporal, page.form("take_back_unit_change"), WHY)
     assert "Sở Tư pháp" in review.words
     assert "take_back_unit_change" not in (await open_as(client_without_temporal, "so-noi-vu", UNIT)).acts
-    await standing_body.do(f"{UNIT}/merger", later)
+    await standing_body.post_act_ok(f"{UNIT}/merger", later)
 
 
 async def test_the_history_names_a_unit_as_successor_although_a_login_has_its_id(
     standing_body, client_without_temporal
 ):
-    await standing_body.do(f"{UNIT}/merger", build_ending(0, successor_id="so-tu-phap"))
+    await standing_body.post_act_ok(f"{UNIT}/merger", build_ending(0, successor_id="so-tu-phap"))
     words = (await open_as(client_without_temporal, "so-noi-vu", UNIT)).words
     assert re.search(r"Đơn vị kế tục ?Sở Tư pháp", words)
 
 
 async def test_a_movement_is_found_under_its_corrected_name_and_dates(standing_body, client_without_temporal):
     movement = "/movements/" + await standing_body.open_case("/movements", LAUNCH)
-    await standing_body.do(f"{movement}/last-day", {"dossiers_due_on": "2027-12-15"})
+    await standing_body.post_act_ok(f"{movement}/last-day", {"dossiers_due_on": "2027-12-15"})
     form = (await open_as(client_without_temporal, "so-noi-vu", movement)).form("correct_movement")
     assert (await client_without_temporal.post(form.action, data=form.untouched | CORRECTION)).status_code == 303
 
@@ -86,10 +86,13 @@ async def test_a_movement_is_found_under_its_corrected_name_and_dates(standing_b
 
 async def test_two_movements_never_share_a_name(standing_body):
     first = await standing_body.open_case("/movements", LAUNCH)
-    await standing_body.do_twice(f"/movements/{first}/correction", CORRECTION)
-    assert read_problem(await standing_body.act("/movements", LAUNCH | CORRECTION)) == (409, "name_taken")
+    await standing_body.post_act_ok_twice(f"/movements/{first}/correction", CORRECTION)
+    assert read_problem(await standing_body.post_act("/movements", LAUNCH | CORRECTION)) == (409, "name_taken")
     second = await standing_body.open_case("/movements", LAUNCH | {"name": "Cao điểm"})
-    assert read_problem(await standing_body.act(f"/movements/{second}/correction", CORRECTION)) == (409, "name_taken")
+    assert read_problem(await standing_body.post_act(f"/movements/{second}/correction", CORRECTION)) == (
+        409,
+        "name_taken",
+    )
 
 
 @pytest.mark.parametrize(
@@ -115,6 +118,8 @@ async def test_a_final_act_says_so_on_its_review_page(standing_body, client_with
 async def test_a_draft_for_a_unit_that_the_officer_has_left_says_why_it_does_not_open(admin, client_without_temporal):
     url = "/proposals?unit_id=so-y-te&award_id=provincial_certificate_of_merit&kind=sudden&draft_id=1"
     assert "Không thể lập" not in (await open_as(client_without_temporal, "so-y-te", url)).words
-    await admin.do("/people/so-y-te/offices", {"office": "unit_officer/so-tu-phap", "begins_on": format_day(0)})
-    await admin.do("/people/so-y-te/relief", {"office": "unit_officer/so-y-te"} | WHY)
+    await admin.post_act_ok(
+        "/people/so-y-te/offices", {"office": "unit_officer/so-tu-phap", "begins_on": format_day(0)}
+    )
+    await admin.post_act_ok("/people/so-y-te/relief", {"office": "unit_officer/so-y-te"} | WHY)
     assert "viết tiếp đề nghị của Sở Y tế" in (await open_as(client_without_temporal, "so-y-te", url)).words

@@ -26,7 +26,7 @@ ENDED = datetime(2025, 6, 2, 3, tzinfo=UTC)
 ARCHIVE = "/provinces/bac-kan/archive"
 
 
-def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
+def create_case_sent_to_state(database: Database, unit_id: str) -> Nomination:
     """A case of 2025 that the province has sent to the Government."""
     step, rules = samples.build_proposal_step(unit_id, 2025), load_rule_packs().select_rulebook_for_year(2025)
     state = replace(
@@ -48,8 +48,8 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
 ):
     there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2025), ENDED)
     ready = samples.store_nomination(sqlite_database, NominationStage.AWAITING_DECISION)
-    decision = there.issued(there.decision("d-1", (ready,)))
-    case = sent_to_the_state(sqlite_database, "so-y-te")
+    decision = there.sign_and_issue(there.draft_decision("d-1", (ready,)))
+    case = create_case_sent_to_state(sqlite_database, "so-y-te")
     clerk = await sign_in_client(client_without_temporal, "van-thu")
 
     awaited = await clerk.read_list(ARCHIVE, year=2025)
@@ -74,13 +74,13 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
 
     receipt = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-03-02"}
     receipt |= {"not_taken": [decision.id]}
-    assert read_problem(await unit.act("/provinces/bac-kan/handovers", receipt)) == (403, "not_authorised")
+    assert read_problem(await unit.post_act("/provinces/bac-kan/handovers", receipt)) == (403, "not_authorised")
     form = (await open_as(client_without_temporal, "van-thu", "/provinces/bac-kan/archive?year=2025")).form("hand_over")
     review = await open_review(client_without_temporal, form, {"receipt": "15/BB-LTLS", "received_on": "02/03/2026"})
     assert "không thể rút lại" in review.words
-    await clerk.do_twice("/provinces/bac-kan/handovers", receipt)
+    await clerk.post_act_ok_twice("/provinces/bac-kan/handovers", receipt)
     (left,) = await clerk.read_list(ARCHIVE, year=2025)
     assert left["chain"] == decision.chain
-    other = await clerk.act("/provinces/bac-kan/handovers", receipt)
+    other = await clerk.post_act("/provinces/bac-kan/handovers", receipt)
     assert read_problem(other) == (409, "nothing_to_hand_over")
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []

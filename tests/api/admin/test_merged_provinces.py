@@ -46,14 +46,17 @@ def provinces(sqlite_database: Database) -> Database:
     return sqlite_database
 
 
-def appraised(database: Database, unit_id: str, province_id: str) -> Nomination:
+def create_appraised_case(database: Database, unit_id: str, province_id: str) -> Nomination:
     """A case that waits for its decision."""
     stage, pack = NominationStage.AWAITING_DECISION, pack_of(load_rule_packs().select_rulebook_for_year(2024))
     return samples.store_nomination(database, stage, unit_id, province_id=province_id, **pack)
 
 
 async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(provinces, tmp_path):
-    cases = [appraised(provinces, "so-y-te", "bac-kan").id, appraised(provinces, "cb-y-te", "cao-bang").id]
+    cases = [
+        create_appraised_case(provinces, "so-y-te", "bac-kan").id,
+        create_appraised_case(provinces, "cb-y-te", "cao-bang").id,
+    ]
     temporal, openings = intercept_openings(provinces)
     granting = Granting(TITLE, EVERYTHING_THERE, samples.FLAG, tuple(cases))
     drafter = samples.build_actor("cb-soan-thao", (Role.STANDING_OFFICER, "cb-noi-vu"))
@@ -93,7 +96,7 @@ def test_a_province_is_merged_once_nothing_is_left_to_sign(provinces, tmp_path):
         merge(provinces, tmp_path, into="thai-nguyen")
     with pytest.raises(DataFileFault, match="lies ahead"):
         merge(provinces, tmp_path, on=date(2999, 1, 1))
-    provinces.cases.record_decision(samples.build_draft_step((appraised(provinces, "a", "bac-kan"),)))
+    provinces.cases.record_decision(samples.build_draft_step((create_appraised_case(provinces, "a", "bac-kan"),)))
     with pytest.raises(DataFileFault, match="decision:d-1"):
         merge(provinces, tmp_path)
     assert provinces.case_queries.get_province("bac-kan").id == "bac-kan"

@@ -64,11 +64,11 @@ async def test_the_medal_is_named_and_no_other_award_of_the_state(admin, client_
         return (await open_as(client_without_temporal, "so-y-te", "/rules/2026-10")).words
 
     naming = {"rule": "given_name", "award_id": "commemorative_medal"}
-    other = await admin.act(RULES, naming | SOURCE | {"award_id": "advanced_worker", "value": ["X"]})
+    other = await admin.post_act(RULES, naming | SOURCE | {"award_id": "advanced_worker", "value": ["X"]})
     assert read_problem(other)[1] == "award_unknown"
-    await admin.do(RULES, naming | SOURCE | {"value": ["Kỷ niệm chương Vì Ba Bể", "Medal for Ba Bể"]})
+    await admin.post_act_ok(RULES, naming | SOURCE | {"value": ["Kỷ niệm chương Vì Ba Bể", "Medal for Ba Bể"]})
     assert "Vì Ba Bể" in await read_medal_page()
-    await (await sign_in_client(client_without_temporal, "quan-tri")).do(f"{RULES}/end", naming)
+    await (await sign_in_client(client_without_temporal, "quan-tri")).post_act_ok(f"{RULES}/end", naming)
     assert "Vì Ba Bể" not in await read_medal_page()
 
 
@@ -84,7 +84,7 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         keeper, unit, office, signer, clerk = [await sign_in_client(client, one) for one in logins]
         await save_award(browser, "/rules/own-award", TYPED)
         year = datetime.now(HANOI).year
-        proposal = {"award_id": AWARD, "subject_name": "Lê Thị Hạnh", "dossier": await unit.dossier()}
+        proposal = {"award_id": AWARD, "subject_name": "Lê Thị Hạnh", "dossier": await unit.upload_dossier()}
         ids = [await unit.open_case("/nominations", proposal | {"year": one}) for one in (year, year - 1)]
         first, second = (f"/nominations/{one}" for one in ids)
         assert "đang có đề nghị khác" in (await office.get(f"{second}/eligibility")).text
@@ -92,8 +92,8 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         await do_with_retries(office, f"{first}/appraisal", passing)
         assert "never_held.passed" in (await do_with_retries(office, f"{second}/appraisal", passing, 409)).text
 
-        await keeper.do(RULES, SOURCE | {"rule": "retired", "award_id": AWARD, "value": ["yes"]})
-        late = await unit.act("/nominations", proposal | {"subject_name": "Hà Văn Nam", "year": year})
+        await keeper.post_act_ok(RULES, SOURCE | {"rule": "retired", "award_id": AWARD, "value": ["yes"]})
+        late = await unit.post_act("/nominations", proposal | {"subject_name": "Hà Văn Nam", "year": year})
         assert read_problem(late) == (422, "award_retired")
 
         body = {"title": "Tặng danh hiệu", "award_id": AWARD, "signer_id": "chu-tich"}

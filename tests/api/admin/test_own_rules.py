@@ -39,9 +39,9 @@ HELD = {
 
 async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(admin, sqlite_database):
     plain = [one["id"] for one in await admin.read_list("/rules")]
-    await admin.do_twice(f"{PROVINCE_PATH}/rules", QUORUM)
-    assert read_problem(await admin.act(f"{PROVINCE_PATH}/rules", QUORUM)) == (409, "already_so")
-    await admin.do(f"{PROVINCE_PATH}/days", DAY)
+    await admin.post_act_ok_twice(f"{PROVINCE_PATH}/rules", QUORUM)
+    assert read_problem(await admin.post_act(f"{PROVINCE_PATH}/rules", QUORUM)) == (409, "already_so")
+    await admin.post_act_ok(f"{PROVINCE_PATH}/days", DAY)
     own = await admin.read(f"{PROVINCE_PATH}/rules")
     assert [one["value"] for one in own["rules"]] == [["3/4"]]
     assert [one["day"] for one in own["days"]] == [DAY["day"]]
@@ -49,7 +49,7 @@ async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(admin,
     found = await admin.read_list("/rules/diff", a=plain[-1], b=now)
     assert {one["after"]["facts"][0][1] for one in found} == {"3/4"}
     for path in ("/rules/end", "/days/end"):
-        await admin.do(PROVINCE_PATH + path, ACTS[path])
+        await admin.post_act_ok(PROVINCE_PATH + path, ACTS[path])
     assert [one["id"] for one in await admin.read_list("/rules")] == plain
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
@@ -60,18 +60,20 @@ async def test_a_rule_sent_twice_at_once_gets_one_receipt(admin, monkeypatch):
     def find_nothing_and_let_the_twin_finish(_sender, _act):
         monkeypatch.setattr(ActSender, "find_receipt", find_receipt)
         receipts.append(
-            asyncio.run_coroutine_threadsafe(admin.do(f"{PROVINCE_PATH}/rules", QUORUM, key=key), loop).result()
+            asyncio.run_coroutine_threadsafe(
+                admin.post_act_ok(f"{PROVINCE_PATH}/rules", QUORUM, key=key), loop
+            ).result()
         )
 
     find_receipt = ActSender.find_receipt
     monkeypatch.setattr(ActSender, "find_receipt", find_nothing_and_let_the_twin_finish)
-    assert [await admin.do(f"{PROVINCE_PATH}/rules", QUORUM, key=key)] == receipts
+    assert [await admin.post_act_ok(f"{PROVINCE_PATH}/rules", QUORUM, key=key)] == receipts
 
 
 async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(admin):
     below = QUORUM | {"value": ["1/2"]}
     for language, words in (("vi", "không được thấp hơn"), ("en", "not for less")):
-        answer = await admin.act(f"{PROVINCE_PATH}/rules", below, language=language)
+        answer = await admin.post_act(f"{PROVINCE_PATH}/rules", below, language=language)
         assert read_problem(answer) == (422, "rule_below_law")
         assert words in answer.json()["detail"]
         assert "Nghị định 152/2025/NĐ-CP" in answer.json()["detail"]
@@ -82,7 +84,7 @@ async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(a
 async def test_no_other_role_sets_rules_and_each_may_read_them(client_without_temporal, sqlite_database, role):
     someone = await sign_in_client(client_without_temporal, HELD[role])
     for path, body in ACTS.items():
-        assert read_problem(await someone.act(PROVINCE_PATH + path, body)) == (403, "not_authorised"), path
+        assert read_problem(await someone.post_act(PROVINCE_PATH + path, body)) == (403, "not_authorised"), path
     assert (await someone.read(f"{PROVINCE_PATH}/rules"))["edition"] == 0
     assert not sqlite_database.case_queries.list_chain_entries("province:bac-kan")
 
@@ -90,8 +92,8 @@ async def test_no_other_role_sets_rules_and_each_may_read_them(client_without_te
 async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(client_without_temporal, sqlite_database):
     province.load_province_file(sqlite_database, path=CAO_BANG)
     neighbour = await sign_in_client(client_without_temporal, "cb-moi-viec")
-    assert read_problem(await neighbour.act(f"{PROVINCE_PATH}/rules", QUORUM)) == (403, "not_authorised")
-    await neighbour.do("/provinces/cao-bang/rules", QUORUM)
+    assert read_problem(await neighbour.post_act(f"{PROVINCE_PATH}/rules", QUORUM)) == (403, "not_authorised")
+    await neighbour.post_act_ok("/provinces/cao-bang/rules", QUORUM)
 
     unit_here, year = await sign_in_client(client_without_temporal, "ban-dan-toc"), datetime.now(UTC).year
     assert (await unit_here.read(f"{PROVINCE_PATH}/rules"))["edition"] == 0

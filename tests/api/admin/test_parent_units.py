@@ -55,14 +55,17 @@ async def test_a_parent_is_set_and_removed_and_never_forms_a_cycle(client_withou
     parent = await sign_in_client(client_without_temporal, "so-y-te")
     url, under = "/units/ban-dan-toc/parent", {"parent_id": "so-y-te"}
     fact = "/subjects/ban-dan-toc/facts", {"kind": "rating", "content": {"year": 2022, "level": "good"}}
-    assert read_problem(await parent.act(url, under)) == (403, "not_authorised")
-    assert (await parent.act(*fact)).status_code == 404
-    await admin.do(url, under)
-    assert (await parent.act(*fact)).status_code == 201
+    assert read_problem(await parent.post_act(url, under)) == (403, "not_authorised")
+    assert (await parent.post_act(*fact)).status_code == 404
+    await admin.post_act_ok(url, under)
+    assert (await parent.post_act(*fact)).status_code == 201
     for parent_id in ("so-y-te", "ban-dan-toc"):
-        assert read_problem(await admin.act("/units/so-y-te/parent", {"parent_id": parent_id})) == (422, "parent_cycle")
-    await admin.do(url, {"parent_id": ""})
-    assert (await parent.act(*fact)).status_code == 404
+        assert read_problem(await admin.post_act("/units/so-y-te/parent", {"parent_id": parent_id})) == (
+            422,
+            "parent_cycle",
+        )
+    await admin.post_act_ok(url, {"parent_id": ""})
+    assert (await parent.post_act(*fact)).status_code == 404
 
 
 @pytest.mark.slow
@@ -74,23 +77,23 @@ async def test_the_list_of_units_sets_parents(client_without_temporal):
 
     rows = "Trạm Y tế Một\tTrung tâm Y tế Hai", "Trung tâm Y tế Hai\tSở Y tế"
     for wrong in ("Sở Y tế\tTrạm Y tế Một", "Trạm Y tế Ba\tSở Không có"):
-        shown = await admin.do("/lists/units/preview", build_body(*rows, wrong))
+        shown = await admin.post_act_ok("/lists/units/preview", build_body(*rows, wrong))
         assert len(shown["errors"]) == 1
-    await admin.do("/lists/units", build_body(*rows))
+    await admin.post_act_ok("/lists/units", build_body(*rows))
     assert (await admin.read("/units/tram-y-te-mot"))["parent_id"] == "trung-tam-y-te-hai"
-    assert (await admin.do("/lists/units/preview", build_body(*rows)))["confirms"] == []
+    assert (await admin.post_act_ok("/lists/units/preview", build_body(*rows)))["confirms"] == []
 
 
 async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_its_own_in_its_own_name(
     client_without_temporal, sqlite_database
 ):
     there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
-    round_ = there.round("vhxh", 2023, "truong-khoi")
+    round_ = there.open_round("vhxh", 2023, "truong-khoi")
     case = there.record_proposal(round_, "ban-dan-toc", FLAG)
     admin = await sign_in_client(client_without_temporal, "quan-tri")
-    await admin.do("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
+    await admin.post_act_ok("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
     parent = await sign_in_client(client_without_temporal, "so-y-te")
-    proposal = {"unit_id": "ban-dan-toc", "award_id": MERIT, "dossier": await parent.dossier()}
+    proposal = {"unit_id": "ban-dan-toc", "award_id": MERIT, "dossier": await parent.upload_dossier()}
     acts = {
         f"/rounds/{round_.id}/self-scores": {"unit_id": "ban-dan-toc", "score": "10"},
         f"/rounds/{round_.id}/cross-checks": {"unit_id": "so-y-te", "by_unit_id": "ban-dan-toc", "score": "100"},
@@ -98,21 +101,26 @@ async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_it
         "/nominations": proposal | {"round_id": round_.id},
     }
     for url, body in acts.items():
-        assert read_problem(await parent.act(url, body)) == (403, "parent_in_same_round"), url
+        assert read_problem(await parent.post_act(url, body)) == (403, "parent_in_same_round"), url
     own = {"kind": "sudden", "subject_kind": "individual", "subject_name": "Lý Văn An", "home_unit_id": "so-y-te"}
-    assert read_problem(await parent.act("/nominations", proposal | own)) == (403, "parent_proposes_own_nominee")
+    assert read_problem(await parent.post_act("/nominations", proposal | own)) == (403, "parent_proposes_own_nominee")
     PeopleOffice.open(sqlite_database).propose("an", unit_id="so-y-te", subject_name="Lý Văn An", birth="1980-02-03")
     typed = proposal | own | {"home_unit_id": ""}
     for details in ({}, {"birth": "1980"}, {"birth": "1980-02-03"}):
-        assert read_problem(await parent.act("/nominations", typed | details)) == (403, "parent_proposes_own_nominee")
-    assert (await parent.act("/nominations", typed | {"birth": "1991"})).status_code != 403
+        assert read_problem(await parent.post_act("/nominations", typed | details)) == (
+            403,
+            "parent_proposes_own_nominee",
+        )
+    assert (await parent.post_act("/nominations", typed | {"birth": "1991"})).status_code != 403
 
 
 async def test_a_parents_act_stays_right_when_its_name_is_corrected_later(client_without_temporal, sqlite_database):
-    office, admin = PeopleOffice.open(sqlite_database), await sign_in_client(client_without_temporal, "quan-tri")
-    await admin.do("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
-    office.now = datetime.now(UTC)
-    office.record_request(office.propose("an", unit_id="ban-dan-toc"), Withdraw(office.actor("so-y-te"), "Rút"))
-    await admin.do("/units/ban-dan-toc/parent", {"parent_id": ""})
-    await admin.do("/units/so-y-te/spelling", {"name": "Sở Y tế tỉnh", "short_name": ""})
-    assert office.list_violations(Invariant.VISIBILITY) == []
+    people_office, admin = PeopleOffice.open(sqlite_database), await sign_in_client(client_without_temporal, "quan-tri")
+    await admin.post_act_ok("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
+    people_office.now = datetime.now(UTC)
+    people_office.record_request(
+        people_office.propose("an", unit_id="ban-dan-toc"), Withdraw(people_office.actor("so-y-te"), "Rút")
+    )
+    await admin.post_act_ok("/units/ban-dan-toc/parent", {"parent_id": ""})
+    await admin.post_act_ok("/units/so-y-te/spelling", {"name": "Sở Y tế tỉnh", "short_name": ""})
+    assert people_office.list_violations(Invariant.VISIBILITY) == []

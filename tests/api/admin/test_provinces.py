@@ -41,8 +41,8 @@ async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_databa
     app = await build_app(sqlite_database, tmp_path)
     async with open_http_client(app) as client:
         first = await sign_in_client(client, "quan-tri", "con mèo ngủ trên mái nhà")
-        await first.do_twice("/provinces", NEW, 201)
-        assert read_problem(await first.act("/provinces", NEW | {"name": "Tỉnh Khác"}))[0] == 403
+        await first.post_act_ok_twice("/provinces", NEW, 201)
+        assert read_problem(await first.post_act("/provinces", NEW | {"name": "Tỉnh Khác"}))[0] == 403
         (office,) = (await first.read("/me"))["appointments"]
         assert (office["role"], office["scope_id"]) == ("administrator", "tinh-son-ha")
     assert sqlite_database.credentials.get_or_create_first_admin_link(now) is None
@@ -50,13 +50,13 @@ async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_databa
 
 
 async def test_nobody_begins_a_second_province(admin):
-    assert read_problem(await admin.act("/provinces", NEW)) == (403, "not_authorised")
+    assert read_problem(await admin.post_act("/provinces", NEW)) == (403, "not_authorised")
 
 
 async def test_posts_go_to_members_and_are_lost_with_the_seat(admin):
     outsider = POSTS | {"chair": "van-thu"}
-    assert read_problem(await admin.act(COUNCIL, outsider)) == (422, "not_a_council_member")
-    await admin.do(COUNCIL, POSTS)
+    assert read_problem(await admin.post_act(COUNCIL, outsider)) == (422, "not_a_council_member")
+    await admin.post_act_ok(COUNCIL, POSTS)
     seats = (await admin.read("/councils/hoi-dong-tdkt"))["seats"]
     assert [(one["account_id"], one["post"]) for one in seats[:2]] == [
         ("uy-vien-03", "chair"),
@@ -64,7 +64,7 @@ async def test_posts_go_to_members_and_are_lost_with_the_seat(admin):
     ]
     assert [one["account_id"] for one in seats if one["on_committee"]] == ["uy-vien-03"]
     leaves = {"office": "council_member/hoi-dong-tdkt", "reason": "Nghỉ hưu"}
-    await admin.do("/people/uy-vien-03/relief", leaves)
+    await admin.post_act_ok("/people/uy-vien-03/relief", leaves)
     left = (await admin.read("/councils/hoi-dong-tdkt"))["seats"]
     assert "uy-vien-03" not in {one["account_id"] for one in left}
     assert len(left) == len(seats) - 1
@@ -79,27 +79,27 @@ ACTS: dict[str, Json] = {OFFICE: NAMED, f"{TEMPLATES}/end": {"draft": "decision"
 async def test_an_administrator_says_what_stands_on_papers(admin, sqlite_database):
     before = await admin.read(OFFICE)
     assert (before["today"]["standing_name"], before["own"]["standing_name"]) == ("Sở Nội vụ", "")
-    await admin.do_twice(OFFICE, NAMED)
+    await admin.post_act_ok_twice(OFFICE, NAMED)
     after = await admin.read(OFFICE)
     assert after["own"] == before["own"] | NAMED
     assert after["today"]["standing_symbol"] == "BTĐKT"
     for wrong, why in (({"standing_symbol": "b t"}, "symbol_faulty"), ({"standing_name": "Sở 漢"}, "sign_unprintable")):
-        assert read_problem(await admin.act(OFFICE, wrong)) == (422, why)
+        assert read_problem(await admin.post_act(OFFICE, wrong)) == (422, why)
     assert await admin.read(OFFICE) == after
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_a_series_goes_on_from_the_register_on_paper(admin, sqlite_database):
     assert (await admin.read(NUMBERS))["QĐ-UBND"] == 1
-    assert read_problem(await admin.act(NUMBERS, CONTINUED | {"reason": ""})) == (422, "reason_missing")
-    assert read_problem(await admin.act(NUMBERS, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
-    await admin.do(NUMBERS, CONTINUED)
+    assert read_problem(await admin.post_act(NUMBERS, CONTINUED | {"reason": ""})) == (422, "reason_missing")
+    assert read_problem(await admin.post_act(NUMBERS, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
+    await admin.post_act_ok(NUMBERS, CONTINUED)
     assert await admin.read(NUMBERS) == {"QĐ-UBND": 948, "TTr-UBND": 1, "Sổ vàng": 1}
     given = NumberSeries("bac-kan", datetime.now(HANOI).year, "QĐ-UBND")
     with Transactions(sqlite_database.engine).open_write_session() as session:
         assert [allocate_number(session, given, one) for one in ("d-1", "d-2")] == [948, 949]
-    assert read_problem(await admin.act(NUMBERS, CONTINUED)) == (409, "number_taken")
-    await admin.do(NUMBERS, CONTINUED | {"number": 947})
+    assert read_problem(await admin.post_act(NUMBERS, CONTINUED)) == (409, "number_taken")
+    await admin.post_act_ok(NUMBERS, CONTINUED | {"number": 947})
     with Transactions(sqlite_database.engine).open_write_session() as session:
         assert [allocate_number(session, given, one) for one in ("d-3", "d-4")] == [947, 950]
 
@@ -110,7 +110,7 @@ async def test_a_series_goes_on_from_the_register_on_paper(admin, sqlite_databas
 async def test_nobody_else_changes_papers_and_the_clerk_only_their_numbers(client_without_temporal, login):
     other = await sign_in_client(client_without_temporal, login)
     for path, body in ACTS.items():
-        answer = await other.act(path, body)
+        answer = await other.post_act(path, body)
         if (login, path) == ("van-thu", NUMBERS):
             assert answer.status_code == 200, answer.text
         else:
@@ -124,12 +124,12 @@ async def test_drafts_are_made_from_the_provinces_own_template(admin):
     document.save(made)
     stored = await admin.upload("mau.docx", "draft_template", made.getvalue())
     body = {"draft": "submission_letter", "template": stored.json()}
-    await admin.do(TEMPLATES, body)
+    await admin.post_act_ok(TEMPLATES, body)
     # A decision has no summary: the same file is no template for it.
-    refused = await admin.act(TEMPLATES, body | {"draft": "decision"})
+    refused = await admin.post_act(TEMPLATES, body | {"draft": "decision"})
     assert read_problem(refused) == (409, "template_failed")
     assert "summary" in refused.json()["facts"]["problem"]
-    await admin.do(f"{TEMPLATES}/end", {"draft": "submission_letter"})
+    await admin.post_act_ok(f"{TEMPLATES}/end", {"draft": "submission_letter"})
 
 
 async def test_a_province_founded_under_the_name_of_a_demonstration_is_none(sqlite_database, tmp_path):

@@ -28,7 +28,7 @@ from tests.api.callers import format_days_ahead, read_problem, sign_in_client
 from tests.factories.databases import set_up_province
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import actor
-from tests.fixtures.service import NO_SERVER, application, build_test_settings, run_service
+from tests.fixtures.service import NO_SERVER, build_application, build_test_settings, run_service
 from tests.fixtures.temporal import running_dev_server
 from tests.support.in_process import open_http_client
 from tests.support.not_run import needs_postgresql
@@ -43,7 +43,7 @@ SIGNER = "Chứng thư của văn phòng"
 
 async def fetch_readiness(settings: Settings, database: Database, address: str) -> httpx.Response:
     """Return the readiness response of a new API process."""
-    app = application(settings, database, await connect(address, lazy=True))
+    app = build_application(settings, database, await connect(address, lazy=True))
     async with open_http_client(app) as caller:
         return await caller.get("/health/ready", headers={"Accept-Language": "en"})
 
@@ -100,7 +100,7 @@ async def test_each_trouble_is_named_while_queries_are_still_answered(sqlite_dat
     set_up_province(sqlite_database)
     authority = Authority.root("Cơ quan chứng thực")
     trust = write_trust(tmp_path / "trust", authority)
-    ended = authority.crl(until=NOW - timedelta(hours=1))
+    ended = authority.build_crl(until=NOW - timedelta(hours=1))
     (trust / "crls" / "0.crl").write_bytes(ended)
     seal = authority.issue(SIGNER, valid_to=NOW + timedelta(days=9)).described
     bound = BoundCertificate(seal_holder_id("bac-kan"), "bac-kan", seal, NOW)
@@ -125,7 +125,7 @@ async def test_each_trouble_is_named_while_queries_are_still_answered(sqlite_dat
     assert SIGNER not in answer.text
 
     # A newer list beside the old one is enough.
-    (trust / "crls" / "new.crl").write_bytes(authority.crl())
+    (trust / "crls" / "new.crl").write_bytes(authority.build_crl())
     again = await fetch_readiness(settings, sqlite_database, NO_SERVER)
     assert set(read_troubles(again)) == expected - {"revocations_ended"}
 
@@ -203,7 +203,7 @@ async def test_a_rejected_temporal_key_is_named_and_acts_may_be_retried(client_w
     assert "SUYTON_TEMPORAL_API_KEY" in read_troubles(answer)["engine_away"]
     leader = await sign_in_client(client_without_temporal, "pho-khoi")
     opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
-    assert read_problem(await leader.act("/rounds", opening)) == (503, "engine_away")
+    assert read_problem(await leader.post_act("/rounds", opening)) == (503, "engine_away")
 
 
 @needs_postgresql

@@ -24,9 +24,9 @@ async def admin(client_without_temporal: httpx.AsyncClient, sqlite_database: Dat
 async def test_central_bodies_read_the_appointments_of_their_own_province_only(
     client_without_temporal, admin, sqlite_database
 ):
-    await admin.do("/people", NEW, 201)
+    await admin.post_act_ok("/people", NEW, 201)
     seated = {"founding_decision": "12/QĐ-UBND", "chair": "uy-vien-03"}
-    await admin.do("/provinces/bac-kan/council", seated)
+    await admin.post_act_ok("/provinces/bac-kan/council", seated)
 
     async def told(login: str) -> set[str]:
         reader = await sign_in_client(client_without_temporal, login)
@@ -57,6 +57,6 @@ async def test_each_province_has_its_own_names_of_units_and_blocs(client_without
     ours = (one for one in sqlite_database.case_queries.list_blocs() if one.province_id == "bac-kan")
     bloc = {"name": next(ours).name}
     for path, body in (("/units", unit), ("/blocs", bloc)):
-        assert read_problem(await admin.act(path, body)) == (409, "name_taken")
-        await neighbour.do(path, body, 201)
-        assert read_problem(await neighbour.act(path, body)) == (409, "name_taken")
+        assert read_problem(await admin.post_act(path, body)) == (409, "name_taken")
+        await neighbour.post_act_ok(path, body, 201)
+        assert read_problem(await neighbour.post_act(path, body)) == (409, "name_taken")

@@ -25,18 +25,18 @@ LEADERS = {"leader_unit_id": "so-lao-dong", "deputy_unit_id": "so-van-hoa"}
 STRANGERS = {"ban-dan-toc", "truong-khoi", "pho-khoi", "thu-ky", "chu-tich", "pho-chu-tich", "quan-tri"}
 
 
-async def proposal(person: ApiClient, **changed: str) -> dict[str, object]:
+async def build_proposal(person: ApiClient, **changed: str) -> dict[str, object]:
     body = {"unit_id": "ban-dan-toc", "award_id": MERIT, "year": TODAY.year}
-    return {**body, "dossier": await person.dossier(), **changed}
+    return {**body, "dossier": await person.upload_dossier(), **changed}
 
 
 async def test_a_mistyped_name_is_fixed_without_a_decision(standing_body, admin, sqlite_database):
     path, corrected = "/units/so-y-te/spelling", {"name": "Sở Y tế tỉnh", "short_name": "SYT"}
-    assert (await admin.act(path, corrected)).is_success
-    assert (await standing_body.act("/units/so-y-te/names", NAME)).is_success
+    assert (await admin.post_act(path, corrected)).is_success
+    assert (await standing_body.post_act("/units/so-y-te/names", NAME)).is_success
     taken = {"name": "Ban Dân tộc"}
-    assert read_problem(await admin.act(path, taken)) == (409, "name_taken")
-    assert (await admin.act(path, {"name": "Sở Y tế và Dân số"})).is_success
+    assert read_problem(await admin.post_act(path, taken)) == (409, "name_taken")
+    assert (await admin.post_act(path, {"name": "Sở Y tế và Dân số"})).is_success
     unit = sqlite_database.case_queries.get_unit_histories().get_history("so-y-te")
     before = date.fromisoformat(NAME["valid_from"]) - timedelta(days=1)
     assert [unit.name_on(before), unit.name_on(TODAY)] == ["Sở Y tế tỉnh", "Sở Y tế và Dân số"]
@@ -47,9 +47,9 @@ async def test_a_mistyped_name_is_fixed_without_a_decision(standing_body, admin,
 async def test_mending_todays_name_leaves_one_that_is_to_come(standing_body, sqlite_database, renamed_before):
     here, ahead = "/units/so-y-te", TODAY + timedelta(days=9)
     if renamed_before:
-        await standing_body.do(f"{here}/names", NAME, 201)
-    await standing_body.do(f"{here}/names", NAME | {"name": "Sở ngày mai", "valid_from": f"{ahead}"}, 201)
-    await standing_body.do(f"{here}/spelling", {"name": "Sở hôm nay"})
+        await standing_body.post_act_ok(f"{here}/names", NAME, 201)
+    await standing_body.post_act_ok(f"{here}/names", NAME | {"name": "Sở ngày mai", "valid_from": f"{ahead}"}, 201)
+    await standing_body.post_act_ok(f"{here}/spelling", {"name": "Sở hôm nay"})
     unit = sqlite_database.case_queries.get_unit_histories().get_history("so-y-te")
     assert (unit.name_on(TODAY), unit.name_on(ahead)) == ("Sở hôm nay", "Sở ngày mai")
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
@@ -69,19 +69,19 @@ async def test_only_the_standing_body_enters_a_change_and_each_once(
 ):
     for login in sorted(strangers):
         person = await sign_in_client(client_without_temporal, login)
-        assert read_problem(await person.act(address, body)) == (403, "not_authorised"), login
+        assert read_problem(await person.post_act(address, body)) == (403, "not_authorised"), login
     key = make_unique_key()
-    entered = await standing_body.act(address, body, key=key)
-    again = await standing_body.act(address, body, key=key)
+    entered = await standing_body.post_act(address, body, key=key)
+    again = await standing_body.post_act(address, body, key=key)
     assert entered.status_code in {200, 201}, entered.text
     assert again.json() == entered.json()
 
 
 async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_names(standing_body):
-    await standing_body.act("/units/ban-dan-toc/names", NAME)
+    await standing_body.post_act("/units/ban-dan-toc/names", NAME)
     ahead = (TODAY + timedelta(days=9)).isoformat()
     later = {**NAME, "name": "Sở của ngày mai", "valid_from": ahead}
-    await standing_body.act("/units/ban-dan-toc/names", later)
+    await standing_body.post_act("/units/ban-dan-toc/names", later)
     view = await standing_body.read("/units/ban-dan-toc")
     assert (view["name"], view["founding_name"]) == ("Sở Dân tộc và Tôn giáo", "Ban Dân tộc")
     assert [one["name"] for one in view["names"]] == [NAME["name"], "Sở của ngày mai"]
@@ -92,31 +92,31 @@ async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_na
 async def test_changes_that_cannot_be_are_refused_by_name(standing_body):
     here = "/units/ban-dan-toc"
     itself = {**MERGER, "successor_id": "ban-dan-toc"}
-    assert read_problem(await standing_body.act(f"{here}/merger", itself)) == (422, "merger_cycle")
-    assert read_problem(await standing_body.act("/units/nobody/names", NAME)) == (404, "unknown")
+    assert read_problem(await standing_body.post_act(f"{here}/merger", itself)) == (422, "merger_cycle")
+    assert read_problem(await standing_body.post_act("/units/nobody/names", NAME)) == (404, "unknown")
     nameless = {**NAME, "name": " "}
-    assert read_problem(await standing_body.act(f"{here}/names", nameless)) == (422, "change_incomplete")
-    await standing_body.act(f"{here}/names", NAME)
-    assert read_problem(await standing_body.act(f"{here}/names", NAME)) == (422, "change_too_early")
-    await standing_body.act(f"{here}/merger", MERGER)
-    assert read_problem(await standing_body.act(f"{here}/dissolution", DISSOLUTION)) == (409, "wrong_stage")
+    assert read_problem(await standing_body.post_act(f"{here}/names", nameless)) == (422, "change_incomplete")
+    await standing_body.post_act(f"{here}/names", NAME)
+    assert read_problem(await standing_body.post_act(f"{here}/names", NAME)) == (422, "change_too_early")
+    await standing_body.post_act(f"{here}/merger", MERGER)
+    assert read_problem(await standing_body.post_act(f"{here}/dissolution", DISSOLUTION)) == (409, "wrong_stage")
     into_ended = {**MERGER, "successor_id": "ban-dan-toc"}
-    ring = await standing_body.act("/units/so-y-te/merger", into_ended)
+    ring = await standing_body.post_act("/units/so-y-te/merger", into_ended)
     assert read_problem(ring) == (422, "merger_cycle")
-    assert read_problem(await standing_body.act("/units/cao-dang/merger", into_ended)) == (409, "unit_merged")
+    assert read_problem(await standing_body.post_act("/units/cao-dang/merger", into_ended)) == (409, "unit_merged")
 
 
 async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(client_without_temporal, standing_body):
-    await standing_body.act("/units/ban-dan-toc/merger", MERGER)
-    await standing_body.act("/units/cao-dang/dissolution", DISSOLUTION)
+    await standing_body.post_act("/units/ban-dan-toc/merger", MERGER)
+    await standing_body.post_act("/units/cao-dang/dissolution", DISSOLUTION)
     merged = await sign_in_client(client_without_temporal, "ban-dan-toc")
     dissolved = await sign_in_client(client_without_temporal, "cao-dang")
     sudden = {"kind": "sudden", "achievement": "Bão lũ", "ground_id": "collective_sudden"}
-    refused = await merged.act("/nominations", await proposal(merged, **sudden))
+    refused = await merged.post_act("/nominations", await build_proposal(merged, **sudden))
     assert read_problem(refused) == (409, "unit_merged")
     assert "Sở Y tế" in refused.json()["detail"]
-    ended = await proposal(dissolved, unit_id="cao-dang", **sudden)
-    assert read_problem(await dissolved.act("/nominations", ended)) == (409, "unit_dissolved")
+    ended = await build_proposal(dissolved, unit_id="cao-dang", **sudden)
+    assert read_problem(await dissolved.post_act("/nominations", ended)) == (409, "unit_dissolved")
 
 
 @pytest.mark.parametrize(
@@ -138,24 +138,24 @@ async def test_a_years_round_is_opened_by_that_years_leaders_alone(
 
     monkeypatch.setattr(ActSender, "send_opening_act", record_as_the_workflow_would)
     if new_leaders:
-        await standing_body.do("/blocs/vhxh/years/2024/leaders", new_leaders)
+        await standing_body.post_act_ok("/blocs/vhxh/years/2024/leaders", new_leaders)
     body = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(9)}
-    refused = await (await sign_in_client(client_without_temporal, other)).act("/rounds", body)
+    refused = await (await sign_in_client(client_without_temporal, other)).post_act("/rounds", body)
     assert read_problem(refused) == (403, "not_authorised")
-    await (await sign_in_client(client_without_temporal, leader)).do("/rounds", body, 201)
+    await (await sign_in_client(client_without_temporal, leader)).post_act_ok("/rounds", body, 201)
     assert (await standing_body.read("/rounds/2024.vhxh"))["stage"] == "scoring"
 
 
 async def test_the_next_year_takes_over_the_members_that_still_are(standing_body):
-    await standing_body.act("/units/cao-dang/dissolution", DISSOLUTION)
+    await standing_body.post_act("/units/cao-dang/dissolution", DISSOLUTION)
     path = "/blocs/vhxh/years/2025/leaders"
     alike = {"leader_unit_id": "so-y-te", "deputy_unit_id": "so-y-te"}
-    assert read_problem(await standing_body.act(path, alike)) == (422, "leaders_alike")
+    assert read_problem(await standing_body.post_act(path, alike)) == (422, "leaders_alike")
     ended = {"leader_unit_id": "so-y-te", "deputy_unit_id": "cao-dang"}
-    assert read_problem(await standing_body.act(path, ended)) == (409, "unit_dissolved")
+    assert read_problem(await standing_body.post_act(path, ended)) == (409, "unit_dissolved")
     foreign = {"leader_unit_id": "so-y-te", "deputy_unit_id": "so-tai-chinh"}
-    assert read_problem(await standing_body.act(path, foreign)) == (422, "not_a_member")
-    await standing_body.do(path, LEADERS)
+    assert read_problem(await standing_body.post_act(path, foreign)) == (422, "not_a_member")
+    await standing_body.post_act_ok(path, LEADERS)
     years = {one["year"]: one for one in (await standing_body.read("/blocs/vhxh"))["years"]}
     assert years[2025]["leader_unit_id"] == "so-lao-dong"
     assert "cao-dang" not in years[2025]["member_unit_ids"]
@@ -190,11 +190,11 @@ async def test_a_unit_that_its_twin_request_creates_meanwhile_gets_the_same_rece
     def read_and_let_the_twin_finish(records):
         found = read(records)
         monkeypatch.undo()
-        twin = standing_body.act("/units", body, key=key)
+        twin = standing_body.post_act("/units", body, key=key)
         twins.append(Context().run(asyncio.run_coroutine_threadsafe, twin, loop).result())
         return found
 
     monkeypatch.setattr(queries, "get_unit_histories", read_and_let_the_twin_finish)
-    answer = await standing_body.act("/units", body, key=key)
+    answer = await standing_body.post_act("/units", body, key=key)
     assert answer.is_success, answer.text
     assert answer.json()["hash"] == twins[0].json()["hash"]

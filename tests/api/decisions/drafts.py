@@ -10,8 +10,8 @@ async def submit_drafts(caller: httpx.AsyncClient, *signers: str) -> list[str]:
 
     Each corrects a different award of the story, because a correction outdates a signed one for the same name.
     """
-    office = await sign_in_client(caller, "so-noi-vu")
-    items = await office.read_list("/decisions")
+    standing_body = await sign_in_client(caller, "so-noi-vu")
+    items = await standing_body.read_list("/decisions")
     granted = [one for one in items if one["stage"] == "issued" and one["kind"] == "grant"]
     awards = [
         (one["id"], recipient["nomination_id"])
@@ -28,5 +28,5 @@ async def submit_drafts(caller: httpx.AsyncClient, *signers: str) -> list[str]:
             "signer_id": signer,
             "names": {named: f"Tên đúng {make_unique_key()}"},
         }
-        ids.append(await office.open_case(f"/decisions/{decision_id}/corrections", body))
+        ids.append(await standing_body.open_case(f"/decisions/{decision_id}/corrections", body))
     return ids

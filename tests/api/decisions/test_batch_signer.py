@@ -17,7 +17,7 @@ from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.signing import BatchAct, ItemStanding, SigningBatch, SigningBatchStatus
 from suyton.domain.errors import TemporalUnavailable, WrongSecret, WrongStage
 from tests.factories.databases import set_up_province
-from tests.support.dumps import rows
+from tests.support.dumps import dump_rows
 from tests.support.in_process import build_app
 from tests.support.waiting import wait_until
 
@@ -86,7 +86,7 @@ async def wait_for_batch_end(database: Database, batch: SigningBatch) -> Signing
     return await wait_for_batch(database, batch, lambda now: now.ended_at is not None)
 
 
-def standings(batch: SigningBatch) -> list[ItemStanding]:
+def list_item_standings(batch: SigningBatch) -> list[ItemStanding]:
     return [one.standing for one in batch.items]
 
 
@@ -108,7 +108,7 @@ async def test_one_that_is_refused_says_why_and_the_others_are_done(signer, sign
 
     signing_acts.doing = second_refused
     batch = await wait_for_batch_end(sqlite_database, await start_batch(signer))
-    assert standings(batch) == [ItemStanding.DONE, ItemStanding.FAILED, ItemStanding.DONE]
+    assert list_item_standings(batch) == [ItemStanding.DONE, ItemStanding.FAILED, ItemStanding.DONE]
     assert batch.items[1].error == "wrong_stage"
     assert batch.items[1].facts == {"act": "sign", "stage": "lapsed"}
 
@@ -207,7 +207,7 @@ async def test_sent_twice_it_runs_once(signer, signing_acts, sqlite_database):
 
 async def test_the_secret_is_stored_nowhere(signer, sqlite_database):
     await wait_for_batch_end(sqlite_database, await start_batch(signer))
-    stored = rows(sqlite_database.engine)
+    stored = dump_rows(sqlite_database.engine)
     assert stored["signing_batch_items"]
     assert not [table for table, lines in stored.items() if any(PIN.encode() in one for one in lines)]
 

@@ -24,7 +24,7 @@ async def propose_worker(unit, name, **more):
         "subject_kind": "individual",
         "occupation": "worker",
         "subject_name": name,
-        "dossier": await unit.dossier(),
+        "dossier": await unit.upload_dossier(),
     }
     return await unit.open_case("/nominations", proposal | more)
 
@@ -46,8 +46,8 @@ async def test_a_units_decision_may_precede_its_nomination_but_not_the_achieveme
         (f"{LAST_YEAR - 1}-12-31", "day_before_award_year"),
         (f"{LAST_YEAR}-02-28", "day_before_achievement"),
     ):
-        assert read_problem(await unit.act(path, number | {"decided_on": day})) == (422, refusal)
-    await unit.do_twice(path, number | {"decided_on": f"{LAST_YEAR}-03-01"})
+        assert read_problem(await unit.post_act(path, number | {"decided_on": day})) == (422, refusal)
+    await unit.post_act_ok_twice(path, number | {"decided_on": f"{LAST_YEAR}-03-01"})
 
 
 async def test_a_units_decision_for_many_has_the_same_check(anonymous_client, service):
@@ -63,15 +63,15 @@ async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_lett
     award_id = "prime_minister_certificate_of_merit"
     forwarded = await create_nomination_at(anonymous_client, "forwarded", UNIT, award_id=award_id, draft=draft)
     case, letter = forwarded["id"], forwarded["decision_id"]
-    office = await sign_in_client(anonymous_client, "so-noi-vu")
+    standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
 
     dated = service.database.case_queries.get_decision(letter).dated_on
     path = f"/nominations/{case}/higher-decision"
     answer = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": str(dated)}
     early = answer | {"decided_on": str(dated - timedelta(days=1))}
-    assert read_problem(await office.act(path, early)) == (422, "day_before_forwarding")
-    await office.do_twice(path, answer)
-    assert read_problem(await office.act(path, early)) == (422, "day_before_forwarding")
+    assert read_problem(await standing_body.post_act(path, early)) == (422, "day_before_forwarding")
+    await standing_body.post_act_ok_twice(path, answer)
+    assert read_problem(await standing_body.post_act(path, early)) == (422, "day_before_forwarding")
     typed = early | {"granted": "yes"}
     page = await send_in_bulk(anonymous_client, "so-noi-vu", "record_higher_decision", case, typed)
     assert f"ở trước ngày của tờ trình gửi cấp trên ({dated:%d/%m/%Y})" in page

@@ -77,11 +77,11 @@ def build_paper_sources(decision: Decision = CODED, nomination: Nomination = AWA
     return paper_sources(cast(Database, database), PACKS)
 
 
-def pdf_text(answer: RenderedFile) -> str:
+def fetch_pdf_text(answer: RenderedFile) -> str:
     return read_pdf_text(answer.content)
 
 
-def alt_texts(answer: RenderedFile) -> str:
+def list_alt_texts(answer: RenderedFile) -> str:
     """Return the alternative texts of the pictures, including the QR code."""
     reader = pypdf.PdfReader(io.BytesIO(answer.content))
     size = int(str(reader.trailer["/Size"]))
@@ -108,7 +108,7 @@ def test_only_an_issued_grant_has_papers_by_what_it_grants(decision, papers):
 
 @pytest.mark.parametrize("kind", [DecisionPaper.CERTIFICATE, DecisionPaper.MONEY_TABLE])
 def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind):
-    text = pdf_text(of_decisions.render_decision_pdf(build_paper_sources(), CODED.id, kind, CLERK))
+    text = fetch_pdf_text(of_decisions.render_decision_pdf(build_paper_sources(), CODED.id, kind, CLERK))
     assert CODED.number in text
     assert "ngày 08 tháng 01 năm 2024" in text
     assert "Bà Nguyễn Thị Phượng Huyền" in text
@@ -117,9 +117,9 @@ def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind):
 def test_a_certificate_says_where_it_can_be_verified():
     kind = DecisionPaper.CERTIFICATE
     coded = of_decisions.render_decision_pdf(build_paper_sources(), "d", kind, CLERK)
-    assert "https://thidua.example.vn/verify/7K3M9QXT2ABC" in alt_texts(coded)
+    assert "https://thidua.example.vn/verify/7K3M9QXT2ABC" in list_alt_texts(coded)
     uncoded = build_paper_sources(replace(CODED, code=""))
-    assert "verify" not in alt_texts(of_decisions.render_decision_pdf(uncoded, "d", kind, CLERK))
+    assert "verify" not in list_alt_texts(of_decisions.render_decision_pdf(uncoded, "d", kind, CLERK))
 
 
 def test_a_draft_is_hidden_outside_the_central_bodies():
@@ -139,10 +139,10 @@ def test_only_who_prints_them_is_offered_certificates_and_gets_them():
         with pytest.raises(NotAuthorised):
             of_decisions.render_decision_pdf(build_paper_sources(), CODED.id, kind, OTHER)
     table = of_decisions.render_decision_pdf(build_paper_sources(), CODED.id, DecisionPaper.MONEY_TABLE, OTHER)
-    assert CODED.number in pdf_text(table)
+    assert CODED.number in fetch_pdf_text(table)
 
 
-def issued_merit(played: Service) -> Decision:
+def find_issued_merit(played: Service) -> Decision:
     """The story's decision on certificates; other tests may have drafted corrections of it."""
     decisions = played.database.case_queries.list_decisions().items
     merits = [one for one in decisions if one.award_id == MERIT]
@@ -156,7 +156,7 @@ def issued_merit(played: Service) -> Decision:
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["certificate", "certificate_overprint"])
 async def test_only_who_prints_them_gets_certificates_over_http(service_after_story, anonymous_client, kind):
-    merit = issued_merit(service_after_story)
+    merit = find_issued_merit(service_after_story)
     path = f"/decisions/{merit.id}/drawn/{kind}"
     for login in ("so-noi-vu", "van-thu", merit.signer_id):
         answer = await (await sign_in_client(anonymous_client, login)).get(path)
@@ -168,7 +168,7 @@ async def test_only_who_prints_them_gets_certificates_over_http(service_after_st
 
 @pytest.mark.slow
 async def test_a_certificate_says_for_what_its_recipient_is_honoured(service_after_story, anonymous_client):
-    merit = issued_merit(service_after_story)
+    merit = find_issued_merit(service_after_story)
     answer = await (await sign_in_client(anonymous_client, "van-thu")).get(f"/decisions/{merit.id}/drawn/certificate")
     pages = pypdf.PdfReader(io.BytesIO(answer.content)).pages
     # Another test corrects the merit of the first.
@@ -179,7 +179,7 @@ async def test_a_certificate_says_for_what_its_recipient_is_honoured(service_aft
 
 @pytest.mark.slow
 async def test_a_page_leads_to_certificates_only_for_who_prints_them(service_after_story):
-    merit = issued_merit(service_after_story)
+    merit = find_issued_merit(service_after_story)
     page = f"/decisions/{merit.id}"
     for login, offered in (("van-thu", True), ("kiem-toan", False)):
         async with httpx.AsyncClient(base_url=service_after_story.base_url) as visitor:
@@ -201,7 +201,7 @@ def test_a_notice_states_how_the_nomination_ended(stage):
 
 def test_a_notice_of_award_names_decision_and_recipient():
     answer = of_decisions.render_result_notice(build_paper_sources(), "n-2", NoticePaper.NOTICE_OF_AWARD, SEES)
-    text = pdf_text(answer)
+    text = fetch_pdf_text(answer)
     assert CODED.number in text
     assert "bà Nguyễn Thị Phượng Huyền" in text
 
@@ -219,7 +219,7 @@ def test_no_notice_of_award_for_a_name_that_was_struck():
 def test_a_notice_of_non_award_shows_the_count_that_ended_the_case(stage, count):
     case = replace(AWARDED, stage=stage, sitting_id="s-1", round_id="2023.vhxh")
     sources = build_paper_sources(nomination=case)
-    text = pdf_text(of_decisions.render_result_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
+    text = fetch_pdf_text(of_decisions.render_result_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
     assert (count in text) if count else ("Số phiếu đồng ý" not in text)
 
 
@@ -231,7 +231,7 @@ def test_a_notice_gives_the_share_by_the_rules_of_its_round():
     case = replace(AWARDED, stage=NominationStage.NOT_ACCLAIMED, round_id=round_.id)
     sources = replace(build_paper_sources(nomination=case), rulebooks=SimpleNamespace(of=lambda _: rules))
     sources.case_queries.get_round = lambda _: round_
-    text = pdf_text(of_decisions.render_result_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
+    text = fetch_pdf_text(of_decisions.render_result_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
     assert "1/3 (33,33%)" in text
 
 
@@ -239,7 +239,7 @@ def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
     renamed = Unit("so-y-te", "Sở Y tế và Dân số", "Sở YT&DS")
     sources = build_paper_sources(get_unit=lambda _: renamed)
     kind = NominationPaper.SUBMISSION_LETTER
-    text = pdf_text(of_nominations.render_nomination_pdf(sources, "n-2", kind, CLERK))
+    text = fetch_pdf_text(of_nominations.render_nomination_pdf(sources, "n-2", kind, CLERK))
     assert "SỞ Y TẾ" in text
     assert "TTr-SYT" in text
     assert "Dân số" not in text
@@ -250,7 +250,7 @@ def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
     sources = build_paper_sources(draft)
     assert list_papers_for_reader(sources, draft, OTHER) == (DecisionPaper.DRAFT, DecisionPaper.PRINTED_DRAFT)
     rendered = of_decisions.render_decision_pdf(sources, draft.id, DecisionPaper.DRAFT, OTHER)
-    assert draft.standing[0].unit_name in pdf_text(rendered)
+    assert draft.standing[0].unit_name in fetch_pdf_text(rendered)
     assert "Signature" in (pypdf.PdfReader(io.BytesIO(rendered.content)).get_fields() or {})
     printed = of_decisions.render_decision_pdf(sources, draft.id, DecisionPaper.PRINTED_DRAFT, OTHER)
     number = pypdf.PdfReader(io.BytesIO(printed.content)).get_fields()["Number"]["/V"]

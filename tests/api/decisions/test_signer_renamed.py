@@ -28,7 +28,7 @@ async def client(tmp_path_factory):
 
 
 async def rename_signer(client, name):
-    await (await sign_in_client(client, "quan-tri")).do(f"/people/{SIGNER}/name", {"name": name})
+    await (await sign_in_client(client, "quan-tri")).post_act_ok(f"/people/{SIGNER}/name", {"name": name})
 
 
 async def test_a_name_that_is_corrected_after_drafting_is_on_the_draft_the_print_and_the_issued_decision(client):
@@ -48,10 +48,12 @@ async def test_a_name_that_is_corrected_after_drafting_is_on_the_draft_the_print
 async def test_a_file_that_was_prepared_under_the_former_name_must_be_prepared_again(client):
     case, signer = await create_nomination_at(client, "in_signing"), await sign_in_client(client, SIGNER)
     path = f"/decisions/{case['decision_id']}"
-    await signer.do(f"{path}/preparation", {})
+    await signer.post_act_ok(f"{path}/preparation", {})
     await rename_signer(client, "Vi Hoài An")
-    office = await sign_in_client(client, "so-noi-vu")
-    handed_in = await office.act(f"{path}/signed-file", {"document": await office.hand_in("signed_paper")})
+    standing_body = await sign_in_client(client, "so-noi-vu")
+    handed_in = await standing_body.post_act(
+        f"{path}/signed-file", {"document": await standing_body.upload_paper("signed_paper")}
+    )
     assert read_problem(handed_in)[1] == "document_not_prepared"
-    await signer.do(f"{path}/signature", {"secret": SECRET})
-    assert (await office.read(path))["signer_name"] == "Vi Hoài An"
+    await signer.post_act_ok(f"{path}/signature", {"secret": SECRET})
+    assert (await standing_body.read(path))["signer_name"] == "Vi Hoài An"

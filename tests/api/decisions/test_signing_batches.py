@@ -25,14 +25,14 @@ async def desks_left_empty(anonymous_client: httpx.AsyncClient, service_after_st
         for task in await person.read_list("/tasks"):
             if task["act"] in ("sign", "issue"):
                 here = f"/decisions/{task['subject'].removeprefix('decision:')}/sending-back"
-                await chairman.do(here, {"reason": "Thử xong"})
+                await chairman.post_act_ok(here, {"reason": "Thử xong"})
 
 
 def build_batch_body(ids: list[str], act: str = "sign", secret: str = SECRET, **more: bool) -> Json:
     return {"act": act, "decision_ids": ids, "secret": secret, **more}
 
 
-async def ended(person: ApiClient, batch: Json) -> Json:
+async def wait_for_batch_end(person: ApiClient, batch: Json) -> Json:
     """The batch once it is over."""
     for _ in range(600):
         if batch["standing"] not in ("running", "stopping"):
@@ -43,10 +43,10 @@ async def ended(person: ApiClient, batch: Json) -> Json:
 
 
 async def run_batch(person: ApiClient, body: Json) -> Json:
-    return await ended(person, await person.do("/signing-batches", body, 202))
+    return await wait_for_batch_end(person, await person.post_act_ok("/signing-batches", body, 202))
 
 
-def results(batch: Json) -> list[tuple[str, str]]:
+def list_item_results(batch: Json) -> list[tuple[str, str]]:
     return [(one["standing"], one["error"]) for one in batch["items"]]
 
 
@@ -58,10 +58,10 @@ async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(service_a
     first, other, last = await submit_drafts(anonymous_client, "chu-tich", "pho-chu-tich", "chu-tich")
     batch = await run_batch(chairman, build_batch_body([first, other, "d-none", last]))
     assert batch["standing"] == "finished"
-    assert results(batch) == [("done", ""), ("failed", "not_the_signer"), ("failed", "unknown"), ("done", "")]
+    assert list_item_results(batch) == [("done", ""), ("failed", "not_the_signer"), ("failed", "unknown"), ("done", "")]
     assert (await chairman.read(f"/decisions/{other}"))["stage"] == "in_signing"
     batch = await run_batch(clerk, build_batch_body([last, other, first], "issue", publish=True))
-    assert results(batch) == [("done", ""), ("failed", "wrong_stage"), ("done", "")]
+    assert list_item_results(batch) == [("done", ""), ("failed", "wrong_stage"), ("done", "")]
     stored = [await clerk.read(f"/decisions/{one}") for one in (last, first)]
     numbers = [int(one["number"].partition("/")[0]) for one in stored]
     assert numbers[1] == numbers[0] + 1
@@ -84,7 +84,7 @@ async def test_sending_back_is_an_exception_only_after_the_signature(service_aft
     signed, unsigned = await submit_drafts(anonymous_client, "chu-tich", "chu-tich")
     await run_batch(chairman, build_batch_body([signed]))
     for draft in (signed, unsigned):
-        await chairman.do(f"/decisions/{draft}/sending-back", {"reason": "Ký nhầm"})
+        await chairman.post_act_ok(f"/decisions/{draft}/sending-back", {"reason": "Ký nhầm"})
     listed = {one["chain"] for one in await auditor.read_list("/exceptions?kind=corrected")}
     assert listed & {f"decision:{signed}", f"decision:{unsigned}"} == {f"decision:{signed}"}
 
@@ -94,24 +94,24 @@ async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_
 ):
     chairman, key = await sign_in_client(anonymous_client, "chu-tich"), make_unique_key()
     (draft,) = await submit_drafts(anonymous_client, "chu-tich")
-    answers = [await chairman.act("/signing-batches", build_batch_body([draft]), key=key) for _ in range(2)]
+    answers = [await chairman.post_act("/signing-batches", build_batch_body([draft]), key=key) for _ in range(2)]
     assert len({answer.json()["id"] for answer in answers}) == 1
-    assert results(await ended(chairman, answers[1].json())) == [("done", "")]
-    other = await chairman.act("/signing-batches", build_batch_body([draft], "issue"), key=key)
+    assert list_item_results(await wait_for_batch_end(chairman, answers[1].json())) == [("done", "")]
+    other = await chairman.post_act("/signing-batches", build_batch_body([draft], "issue"), key=key)
     assert read_problem(other) == (409, "idempotency_key_reused")
 
 
 async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(service_after_story, anonymous_client):
     chairman = await sign_in_client(anonymous_client, "chu-tich")
-    begun = (await chairman.act("/signing-batches", build_batch_body(["d-none"]))).json()
+    begun = (await chairman.post_act("/signing-batches", build_batch_body(["d-none"]))).json()
     for login in ("pho-chu-tich", "van-thu", "kiem-toan", "ban-dan-toc"):
         other_user = await sign_in_client(anonymous_client, login)
         where = f"/signing-batches/{begun['id']}"
         assert read_problem(await other_user.get(where)) == (404, "unknown"), login
-        assert read_problem(await other_user.act(f"{where}/stop", {})) == (404, "unknown"), login
-    own = await chairman.act(f"/signing-batches/{begun['id']}/stop", {})
+        assert read_problem(await other_user.post_act(f"{where}/stop", {})) == (404, "unknown"), login
+    own = await chairman.post_act(f"/signing-batches/{begun['id']}/stop", {})
     assert own.status_code == 202
-    await ended(chairman, own.json())
+    await wait_for_batch_end(chairman, own.json())
 
 
 @pytest.mark.parametrize("act", ["sign", "issue"])
@@ -119,8 +119,8 @@ async def test_a_batch_gives_nobody_an_authority_they_lack(service_after_story, 
     (draft,) = await submit_drafts(anonymous_client, "chu-tich")
     for login in ("ban-dan-toc", "truong-khoi", "so-noi-vu", "kiem-toan", "uy-vien-01"):
         batch = await run_batch(await sign_in_client(anonymous_client, login), build_batch_body([draft], act))
-        assert results(batch)[0][0] == "failed", login
-        assert results(batch)[0][1] in ("not_authorised", "wrong_stage", "unknown"), login
+        assert list_item_results(batch)[0][0] == "failed", login
+        assert list_item_results(batch)[0][1] in ("not_authorised", "wrong_stage", "unknown"), login
     chairman = await sign_in_client(anonymous_client, "chu-tich")
     assert (await chairman.read(f"/decisions/{draft}"))["stage"] == "in_signing"
 
@@ -130,11 +130,11 @@ async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(service_after
     drafts = await submit_drafts(anonymous_client, "chu-tich", "chu-tich")
     batch = await run_batch(chairman, build_batch_body(drafts, secret="0000"))
     assert batch["standing"] == "stopped"
-    assert results(batch) == [("failed", "wrong_secret"), ("waiting", "")]
+    assert list_item_results(batch) == [("failed", "wrong_secret"), ("waiting", "")]
     assert (await chairman.read(f"/decisions/{drafts[0]}"))["stage"] == "in_signing"
 
 
 async def test_what_is_sent_is_looked_at_before_a_batch_begins(service_after_story, anonymous_client):
     chairman = await sign_in_client(anonymous_client, "chu-tich")
     for wrong in (build_batch_body([]), build_batch_body(["d-1"], "strike"), {"act": "sign"}):
-        assert read_problem(await chairman.act("/signing-batches", wrong)) == (422, "request_invalid")
+        assert read_problem(await chairman.post_act("/signing-batches", wrong)) == (422, "request_invalid")

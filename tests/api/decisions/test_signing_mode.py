@@ -37,7 +37,7 @@ def without_the_chairmans_certificate(database):
 
 
 @pytest.fixture(scope="module")
-async def site(tmp_path_factory):
+async def live_service(tmp_path_factory):
     folder = tmp_path_factory.mktemp("signing-mode")
     async with (
         running_dev_server() as server,
@@ -52,12 +52,12 @@ class Province:
     def __init__(self, api, browser):
         self.api, self.browser, self.drafts = api, browser, []
 
-    async def act(self, login, path, body):
-        return await (await sign_in_client(self.api, login)).act(path, body)
+    async def post_act(self, login, path, body):
+        return await (await sign_in_client(self.api, login)).post_act(path, body)
 
-    async def do(self, login, path, body):
+    async def post_act_ok(self, login, path, body):
         for _ in range(100):  # a nomination reaches its next stage a moment after the receipt
-            answer = await self.act(login, path, body)
+            answer = await self.post_act(login, path, body)
             if answer.is_success or read_problem(answer)[1] not in {"wrong_stage", "nomination_not_ready"}:
                 break
             await asyncio.sleep(0.1)
@@ -65,7 +65,7 @@ class Province:
         return answer.json()["chain"].partition(":")[2]
 
     async def choose(self, mode):
-        await self.do("quan-tri", MODE, {"signing_mode": mode})
+        await self.post_act_ok("quan-tri", MODE, {"signing_mode": mode})
 
     async def draft(self, signer):
         case = await create_nomination_at(self.api, "in_signing", "so-y-te", draft={"signer_id": signer})
@@ -96,26 +96,26 @@ class Province:
 
 
 @pytest.fixture
-async def province(site):
+async def province(live_service):
     async with (
-        httpx.AsyncClient(base_url=site.base_url, timeout=60) as api,
-        httpx.AsyncClient(base_url=site.base_url, timeout=60) as browser,
+        httpx.AsyncClient(base_url=live_service.base_url, timeout=60) as api,
+        httpx.AsyncClient(base_url=live_service.base_url, timeout=60) as browser,
     ):
         province = Province(api, browser)
         yield province
         for draft in province.drafts:  # an issued one refuses, and has no task left either
-            await province.act("chu-tich", f"{draft}/sending-back", {"reason": "Thử xong"})
+            await province.post_act("chu-tich", f"{draft}/sending-back", {"reason": "Thử xong"})
 
 
 @pytest.fixture
-def no_keys(site):
-    container = site.app.state.container
-    site.app.state.container = replace(container, has_key=lambda _: False)
+def no_keys(live_service):
+    container = live_service.app.state.container
+    live_service.app.state.container = replace(container, has_key=lambda _: False)
     yield
-    site.app.state.container = container
+    live_service.app.state.container = container
 
 
-def acts_on(page):
+def list_acts_on_page(page):
     return {one.value("act") for one in page.forms if "act" in one.fields}
 
 
@@ -137,14 +137,14 @@ async def test_only_the_administrator_chooses_and_until_then_both_ways_work(clie
     clerk = await sign_in_client(client_without_temporal, CLERK)
     view = await clerk.read(MODE)
     assert (view["signing_mode"], view["chosen_at"]) == ("both", None)
-    assert read_problem(await clerk.act(MODE, {"signing_mode": "paper"})) == (403, "not_authorised")
-    assert (await admin.act(MODE, {"signing_mode": "fax"})).status_code == 422
+    assert read_problem(await clerk.post_act(MODE, {"signing_mode": "paper"})) == (403, "not_authorised")
+    assert (await admin.post_act(MODE, {"signing_mode": "fax"})).status_code == 422
     assert (await unit.get(MODE)).status_code == 404
-    receipt = await admin.do_twice(MODE, {"signing_mode": "digital"})
+    receipt = await admin.post_act_ok_twice(MODE, {"signing_mode": "digital"})
     assert receipt["tag"] == "administrator:signing_mode:chosen"
     chosen = await clerk.read(MODE)
     assert chosen["signing_mode"] == "digital"
-    await admin.do(MODE, {"signing_mode": "digital"})
+    await admin.post_act_ok(MODE, {"signing_mode": "digital"})
     assert await clerk.read(MODE) == chosen, "choosing it again reopens paper for no draft"
 
 
@@ -158,33 +158,35 @@ async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
     (notice,) = await province.listed(CLERK, "/notices", draft)
     assert notice["code"] == "decision_to_print"
 
-    signed = await (await sign_in_client(province.api, CERTIFIED)).hand_in("signed_paper")
+    signed = await (await sign_in_client(province.api, CERTIFIED)).upload_paper("signed_paper")
     for path, body in (("signature", {"secret": SECRET}), ("signature", {"document": signed}), ("preparation", {})):
-        refused = await province.act(CERTIFIED, f"{draft}/{path}", body)
+        refused = await province.post_act(CERTIFIED, f"{draft}/{path}", body)
         assert read_problem(refused) == (409, "signs_on_paper")
-    assert read_problem(await province.act("so-y-te", f"{draft}/preparation", {}))[1] != "signs_on_paper"
+    assert read_problem(await province.post_act("so-y-te", f"{draft}/preparation", {}))[1] != "signs_on_paper"
 
     printed = f"{draft}/papers/drawn/printed_draft"
     for login, offered in ((CERTIFIED, {"send_back"}), (CLERK, {"issue_on_paper"})):
         page = await province.page(login, draft)
-        assert acts_on(page) & {"sign", "prepare", "send_back", "issue_on_paper"} == offered
+        assert list_acts_on_page(page) & {"sign", "prepare", "send_back", "issue_on_paper"} == offered
         assert "ký trên giấy" in page.text
         assert f'class="button main" href="{printed}"' in (await province.browser.get(draft)).text
         assert printed in (await province.page(login, "/tasks")).links
         assert not await province.asks_for_a_pin(login, "/tasks", draft, "/signing", "/signing/all")
 
-    await province.do(CLERK, f"{draft}/paper-original", await province.sheet())
+    await province.post_act_ok(CLERK, f"{draft}/paper-original", await province.sheet())
     assert await province.tasks(CLERK, draft) == await province.tasks(CERTIFIED, draft) == []
     issued = (await province.browser.get(draft)).text
     assert issued.index("drawn/money_table") < issued.index("Các bản khác")
 
 
-async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province, site):
+async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province, live_service):
     await province.choose("paper")
-    site.database.emails.save_preferences(EmailPreferences(CLERK, "van-thu@example.vn", "vi", datetime.now(UTC)))
+    live_service.database.emails.save_preferences(
+        EmailPreferences(CLERK, "van-thu@example.vn", "vi", datetime.now(UTC))
+    )
     await province.draft(CERTIFIED)
-    SmtpMailer(site.database).deliver(date(2024, 3, 5))  # a working day
-    (message,) = site.database.emails.list_sent_emails(CLERK)
+    SmtpMailer(live_service.database).deliver(date(2024, 3, 5))  # a working day
+    (message,) = live_service.database.emails.list_sent_emails(CLERK)
     assert re.search(r"In dự thảo, ghi văn bản đã ký: Tặng Bằng khen, hạn .*\d", message.text)
     assert "ký tay, rồi ghi văn bản đã ký" in message.text
 
@@ -193,12 +195,12 @@ async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
     await province.choose("digital")
     draft = await province.draft(UNCERTIFIED)
     assert await province.tasks(CLERK, draft) == []
-    refused = await province.act(CLERK, f"{draft}/paper-original", await province.sheet())
+    refused = await province.post_act(CLERK, f"{draft}/paper-original", await province.sheet())
     assert read_problem(refused) == (409, "signs_digitally")
     await province.page(CLERK, "/tasks")
     assert (await province.browser.get(f"{draft}/papers/drawn/printed_draft")).status_code == 409
     page = await province.page(CLERK, draft)
-    assert "issue_on_paper" not in acts_on(page)
+    assert "issue_on_paper" not in list_acts_on_page(page)
     assert "chưa ký số được" in page.text
     links = [*page.links, *(await province.page(CLERK, "/tasks")).links]
     assert not [one for one in links if "printed_draft" in one or "#issue_on_paper" in one]
@@ -207,29 +209,29 @@ async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
 async def test_drafts_under_way_go_on_after_a_change(province):
     await province.choose("both")
     signed, printed = await province.draft(CERTIFIED), await province.draft(CERTIFIED)
-    await province.do(CERTIFIED, f"{signed}/signature", {"secret": SECRET})
+    await province.post_act_ok(CERTIFIED, f"{signed}/signature", {"secret": SECRET})
     assert await province.tasks(CLERK, printed) == []
 
     await province.choose("paper")
     assert await province.tasks(CLERK, printed) == ["issue_on_paper"]
     assert await province.tasks(CLERK, signed) == ["issue"]
-    assert "issue" in acts_on(await province.page(CLERK, signed))
-    await province.do(CLERK, f"{signed}/issue", {"secret": SECRET})
+    assert "issue" in list_acts_on_page(await province.page(CLERK, signed))
+    await province.post_act_ok(CLERK, f"{signed}/issue", {"secret": SECRET})
 
     await province.choose("digital")
     assert await province.tasks(CERTIFIED, printed) == ["sign"]
     assert await province.tasks(CLERK, printed) == []
     assert f"{printed}#issue_on_paper" in (await province.page(CLERK, "/tasks")).links
-    assert "issue_on_paper" in acts_on(await province.page(CLERK, printed))
-    await province.do(CLERK, f"{printed}/paper-original", await province.sheet())
+    assert "issue_on_paper" in list_acts_on_page(await province.page(CLERK, printed))
+    await province.post_act_ok(CLERK, f"{printed}/paper-original", await province.sheet())
 
 
 @pytest.mark.usefixtures("no_keys")
-async def test_with_both_a_signer_without_a_certificate_is_led_to_paper(province, site):
+async def test_with_both_a_signer_without_a_certificate_is_led_to_paper(province, live_service):
     await province.choose("both")
     draft = await province.draft(UNCERTIFIED)
     assert await province.tasks(CLERK, draft) == ["issue_on_paper"]
-    site.database.unsigned_drafts.refresh_draft_tasks(datetime.now(UTC))
+    live_service.database.unsigned_drafts.refresh_draft_tasks(datetime.now(UTC))
     assert len(await province.listed(CLERK, "/notices", draft)) == 1
     for path in ("/tasks", draft, "/signing"):
         page = await province.page(UNCERTIFIED, path)
@@ -237,7 +239,7 @@ async def test_with_both_a_signer_without_a_certificate_is_led_to_paper(province
         assert "trên giấy" in page.text
     assert not await province.asks_for_a_pin(UNCERTIFIED, draft, "/signing", "/signing/all")
     other = {"signer_id": CERTIFIED, "reason": "Đi vắng"}
-    await province.do("so-noi-vu", f"{draft}/reassignment", other)
+    await province.post_act_ok("so-noi-vu", f"{draft}/reassignment", other)
     assert await province.tasks(CLERK, draft) == []
 
 
@@ -248,20 +250,20 @@ async def test_without_a_key_in_the_service_nobody_is_asked_for_a_pin(province, 
     draft = await province.draft(CERTIFIED)
     pages = draft, "/signing", "/signing/test"
     assert f"{draft}#prepare" in (await province.page(CERTIFIED, "/signing")).links
-    await province.do(CERTIFIED, f"{draft}/preparation", {})
+    await province.post_act_ok(CERTIFIED, f"{draft}/preparation", {})
     assert f"{draft}#sign" in (await province.page(CERTIFIED, "/signing")).links
     assert not await province.asks_for_a_pin(CERTIFIED, *pages, "/signing/all")
     empty = await submit_form(province.browser, (await province.page(CERTIFIED, draft)).form("sign"), {})
     assert empty.status_code == 422
     assert "PIN" not in read_page(empty.text).text
 
-    await province.do(CERTIFIED, f"{draft}/signature", {"secret": SECRET})
+    await province.post_act_ok(CERTIFIED, f"{draft}/signature", {"secret": SECRET})
     assert f"{draft}#number" in (await province.page(CLERK, "/signing")).links
     assert not await province.asks_for_a_pin(CLERK, *pages, "/signing/all?act=issue")
-    await province.do(CLERK, f"{draft}/number", {})
-    assert "issue" in acts_on(await province.page(CLERK, draft))
+    await province.post_act_ok(CLERK, f"{draft}/number", {})
+    assert "issue" in list_acts_on_page(await province.page(CLERK, draft))
     assert not await province.asks_for_a_pin(CLERK, *pages)
-    await province.do(CLERK, f"{draft}/issue", {"secret": SECRET})
+    await province.post_act_ok(CLERK, f"{draft}/issue", {"secret": SECRET})
 
 
 async def test_whoever_has_a_key_in_the_service_is_asked_for_its_pin(province):

@@ -58,11 +58,11 @@ class Signing:
         chain = self.database.case_queries.list_chain_entries(f"decision:{self.decision_id}")
         return [hashed.entry.tag for hashed in chain]
 
-    async def act(self, who: ApiClient, act: str, secret: str, key: str) -> httpx.Response:
-        return await who.act(f"/decisions/{self.decision_id}/{act}", {"secret": secret}, key=key)
+    async def post_act(self, who: ApiClient, act: str, secret: str, key: str) -> httpx.Response:
+        return await who.post_act(f"/decisions/{self.decision_id}/{act}", {"secret": secret}, key=key)
 
-    async def do(self, who: ApiClient, act: str, key: str) -> Json:
-        return await who.do(f"/decisions/{self.decision_id}/{act}", {"secret": PIN}, key=key)
+    async def post_act_ok(self, who: ApiClient, act: str, key: str) -> Json:
+        return await who.post_act_ok(f"/decisions/{self.decision_id}/{act}", {"secret": PIN}, key=key)
 
 
 @pytest.fixture
@@ -111,11 +111,11 @@ async def check_refused_without_token_or_pin(signing: Signing, who: ApiClient, a
     before = signing.decision, signing.audit_tags
     signing.tokens.pull_out()
     try:
-        absent = await signing.act(who, act, PIN, key)
+        absent = await signing.post_act(who, act, PIN, key)
     finally:
         signing.tokens.put_back()
     assert read_problem(absent) == (409, "token_absent")
-    wrong = await signing.act(who, act, "000000", key)
+    wrong = await signing.post_act(who, act, "000000", key)
     assert read_problem(wrong) == (422, "wrong_secret")
     assert PIN not in absent.text + wrong.text
     assert (signing.decision, signing.audit_tags) == before
@@ -128,23 +128,23 @@ def raise_store_full(*_: object) -> DocumentReference:
 async def test_an_absent_token_or_a_wrong_pin_signs_nothing_and_uses_up_no_number(signing, monkeypatch):
     signer, clerk = [await sign_in_client(signing.client, login) for login in (SIGNER, "van-thu")]
     # Render the PDF first, so that only signing could change the decision afterwards.
-    await signer.do(f"/decisions/{signing.decision_id}/preparation", {})
+    await signer.post_act_ok(f"/decisions/{signing.decision_id}/preparation", {})
 
     key = make_unique_key()
     await check_refused_without_token_or_pin(signing, signer, "signature", key)
     assert signing.stage_and_number == (DecisionStage.IN_SIGNING, "")
-    receipt = await signing.do(signer, "signature", key)
+    receipt = await signing.post_act_ok(signer, "signature", key)
     assert signing.stage_and_number == (DecisionStage.SIGNED, "")
-    assert await signing.do(signer, "signature", key) == receipt
+    assert await signing.post_act_ok(signer, "signature", key) == receipt
 
     key = make_unique_key()
     await check_refused_without_token_or_pin(signing, clerk, "issue", key)
     assert signing.stage_and_number == (DecisionStage.SIGNED, "")
     with monkeypatch.context() as patch:
         patch.setattr(FolderStore, "put", raise_store_full)
-        full = await signing.act(clerk, "issue", PIN, key)
+        full = await signing.post_act(clerk, "issue", PIN, key)
     # The number is recorded, but the numbered PDF could not be stored. A retry stores it under the same number.
     assert read_problem(full) == (503, "unsettled")
     assert signing.stage_and_number == (DecisionStage.NUMBERED, "01/QĐ-UBND")
-    await signing.do(clerk, "issue", key)
+    await signing.post_act_ok(clerk, "issue", key)
     assert signing.stage_and_number == (DecisionStage.ISSUED, "01/QĐ-UBND")

@@ -90,13 +90,13 @@ async def enter_wage(keeper: ApiClient, vnd: str) -> None:
         "source": "Nghị định về mức lương cơ sở",
         "is_checked": False,
     }
-    await keeper.do("/provinces/bac-kan/rules", wage)
+    await keeper.post_act_ok("/provinces/bac-kan/rules", wage)
     await keeper.get("/rules")  # pages ask for the rules now and then; this has them asked now
 
 
 async def propose(unit: ApiClient) -> list[str]:
     """Everyone of the list, each for a deed of their own."""
-    dossier = [await unit.hand_in(one) for one in PAPERS]
+    dossier = [await unit.upload_paper(one) for one in PAPERS]
     cases = []
     for number, kind in enumerate(KINDS):
         body = {

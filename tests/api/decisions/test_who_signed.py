@@ -38,7 +38,7 @@ class Paper:
 
     async def correct(self, records, **right):
         body = self.entry | right | {"scan": None, "reason": "Ghi nhầm"}
-        await self.clerk.do(f"/decisions/{self.id}/paper-original/correction", body)
+        await self.clerk.post_act_ok(f"/decisions/{self.id}/paper-original/correction", body)
         number = f"{body['number']}/QĐ-UBND"
         await wait_until(lambda: records.get_nomination(self.nomination).decision_number == number)
 
@@ -55,7 +55,7 @@ async def enter_paper(caller, service, unit_id, name):
     clerk = await sign_in_client(caller, "van-thu")
     scan = (await clerk.upload("quet.pdf", "paper_original", build_plain_pdf(id_))).json()
     entry = {"number": next(NUMBERS), "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
-    await clerk.do(f"/decisions/{id_}/paper-original", entry)
+    await clerk.post_act_ok(f"/decisions/{id_}/paper-original", entry)
     await wait_until(lambda: service.database.case_queries.get_nomination(case).stage == "awarded")
     return Paper(id_, case, entry, clerk, service.database.accounts.get_account("van-thu").name)
 
@@ -130,7 +130,7 @@ async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(anonymous_cl
     paper = await enter_paper(anonymous_client, service, "so-xay-dung", "Bàn Văn Lộc")
     here, question = f"/decisions/{paper.id}/paper-original", "Ai ký cho Bàn Văn Lộc"
     signer = await sign_in_client(anonymous_client, "pho-chu-tich")
-    await signer.do(f"{here}/annulment", {"reason": "Tôi chưa ký"})
+    await signer.post_act_ok(f"{here}/annulment", {"reason": "Tôi chưa ký"})
     await wait_until(lambda: records.get_nomination(paper.nomination).stage == "in_signing")
     await sign_in(anonymous_client, "kiem-toan")
     assert (await ask(anonymous_client, question))[0].startswith("Không tìm thấy việc “Ký”")
@@ -142,7 +142,7 @@ async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(anonymous_cl
     assert f"{SIGNER} ký" not in history
 
     scan = (await paper.clerk.upload("moi.pdf", "paper_original", build_plain_pdf("ký lại"))).json()
-    await paper.clerk.do(here, paper.entry | {"scan": scan, "signer_id": "chu-tich"})
+    await paper.clerk.post_act_ok(here, paper.entry | {"scan": scan, "signer_id": "chu-tich"})
     answer, _ = await ask(anonymous_client, question)
     assert answer.startswith(f"{CHAIRMAN} ký Quyết định")
     assert SIGNER not in answer

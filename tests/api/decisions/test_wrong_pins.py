@@ -26,7 +26,7 @@ async def signing(sqlite_database: Database, tmp_path: Path) -> SigningActs:
     return found
 
 
-async def tried(signing: SigningActs, person: str, secret: str, times: int) -> Counter[str]:
+async def try_pins_at_once(signing: SigningActs, person: str, secret: str, times: int) -> Counter[str]:
     """What becomes of so many tries at the same instant."""
 
     async def once() -> str:
@@ -41,13 +41,13 @@ async def tried(signing: SigningActs, person: str, secret: str, times: int) -> C
 
 async def test_of_many_wrong_pins_at_once_only_some_reach_the_key(signing, caplog):
     caplog.set_level("INFO")
-    outcomes = await tried(signing, "van-thu", "0000", 30)
+    outcomes = await try_pins_at_once(signing, "van-thu", "0000", 30)
     assert outcomes == {"wrong_secret": MAX_WRONG_SECRETS, "key_resting": 30 - MAX_WRONG_SECRETS}
-    assert await tried(signing, "van-thu", SECRET, 1) == {"key_resting": 1}
-    assert await tried(signing, "van-thu-2", SECRET, 1) == {"opened": 1}
+    assert await try_pins_at_once(signing, "van-thu", SECRET, 1) == {"key_resting": 1}
+    assert await try_pins_at_once(signing, "van-thu-2", SECRET, 1) == {"opened": 1}
     logged = [vars(one) for one in caplog.records if one.message == "key.refused"]
     assert [(one["account"], one["key"]) for one in logged] == [("van-thu", SEAL)] * MAX_WRONG_SECRETS
 
 
 async def test_right_pins_at_the_same_instant_are_all_accepted(signing):
-    assert await tried(signing, "van-thu", SECRET, 20) == {"opened": 20}
+    assert await try_pins_at_once(signing, "van-thu", SECRET, 20) == {"opened": 20}

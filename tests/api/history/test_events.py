@@ -133,16 +133,16 @@ async def test_many_wait_without_a_connection_and_are_notified_at_once(follower,
 async def test_a_stream_that_broke_off_goes_on_where_it_was(follower, sqlite_database):
     before = sqlite_database.audit_order.assign_and_get_last_position()
     samples.propose(sqlite_database, UNITS[0])
-    *_, first = await streamed(follower, before + 1)
+    *_, first = await read_streamed_events(follower, before + 1)
     samples.propose(sqlite_database, UNITS[1])
     samples.propose(sqlite_database, UNITS[2])
-    more = await streamed(follower, 2, **{"Last-Event-ID": str(first["place"])})
+    more = await read_streamed_events(follower, 2, **{"Last-Event-ID": str(first["place"])})
     assert [event["place"] - before for event in (first, *more)] == [1, 2, 3]
     lost = await follower.client.get(f"{API}/events/stream", headers={**follower.headers, "Last-Event-ID": "99"})
     assert read_problem(lost) == (404, "unknown")
 
 
-async def streamed(caller: ApiClient, count: int, **headers: str) -> list[Json]:
+async def read_streamed_events(caller: ApiClient, count: int, **headers: str) -> list[Json]:
     """Read this many events from a stream, then disconnect."""
     received: list[Json] = []
     stream = caller.client.stream("GET", f"{API}/events/stream", headers=caller.headers | headers)
@@ -162,7 +162,7 @@ async def test_a_client_that_leaves_a_stream_while_it_catches_up_is_no_internal_
         samples.propose(sqlite_database, unit_id)
     caplog.set_level("INFO", "suyton.requests")
     for _ in range(30):
-        await streamed(follower, 1, **{"Last-Event-ID": "0"})
+        await read_streamed_events(follower, 1, **{"Last-Event-ID": "0"})
         await asyncio.sleep(0.05)
     assert {one.status for one in caplog.records if one.name == "suyton.requests"} == {200}
 

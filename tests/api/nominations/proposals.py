@@ -11,7 +11,7 @@ UNITS = ("so-khoa-hoc", "bao-hiem")
 async def propose_sudden_award(caller: httpx.AsyncClient, unit_id: str, deed: str = "Chống bão") -> str:
     """A case that lies before the standing body at once."""
     unit = await sign_in_client(caller, unit_id)
-    return await unit.open_case("/nominations", await unit.sudden_proposal(unit_id, deed))
+    return await unit.open_case("/nominations", await unit.build_sudden_proposal(unit_id, deed))
 
 
 def read_stage(service: Service, case: str) -> str:

@@ -21,9 +21,9 @@ async def create_nomination_at(client, stage, unit_id=UNIT, *, draft=None, **fie
     """
     unit = await sign_in_client(client, unit_id)
     if stage in BLOC_STAGES:
-        proposal = {"award_id": MERIT, "round_id": await _open_round(client), "dossier": await unit.dossier()}
+        proposal = {"award_id": MERIT, "round_id": await _open_round(client), "dossier": await unit.upload_dossier()}
     else:
-        proposal = await unit.sudden_proposal(unit_id, f"Cứu nạn {make_unique_key()}")
+        proposal = await unit.build_sudden_proposal(unit_id, f"Cứu nạn {make_unique_key()}")
     if stage in COUNCIL_STAGES:
         year = proposal["year"]
         proposal |= {"kind": "movement", "achieved_from": f"{year - 5}-01-01", "achieved_to": f"{year}-01-01"}

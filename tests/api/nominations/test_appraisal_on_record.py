@@ -15,43 +15,43 @@ TODAY = datetime.now(HANOI).date()
 RECORD = f"/subjects/{UNIT}"
 
 
-async def proposed(unit: ApiClient, deed: str) -> str:
+async def propose_for_appraisal(unit: ApiClient, deed: str) -> str:
     """Propose a case that goes straight to appraisal, and return its path."""
-    case = await unit.open_case("/nominations", await unit.sudden_proposal(UNIT, deed))
+    case = await unit.open_case("/nominations", await unit.build_sudden_proposal(UNIT, deed))
     return f"/nominations/{case}"
 
 
 async def test_only_an_agency_with_somebody_to_answer_is_consulted(anonymous_client):
-    where = await proposed(await sign_in_client(anonymous_client, UNIT), "Chữa cháy")
+    where = await propose_for_appraisal(await sign_in_client(anonymous_client, UNIT), "Chữa cháy")
     body = await sign_in_client(anonymous_client, "so-noi-vu")
     asked = {"question": "Đã nộp đủ chưa?"}
-    nobody = await body.act(f"{where}/consultations", asked | {"agency_id": "so-y-te"})
+    nobody = await body.post_act(f"{where}/consultations", asked | {"agency_id": "so-y-te"})
     assert read_problem(nobody) == (409, "nobody_answers")
-    await body.do(f"{where}/consultations", asked | {"agency_id": "bao-hiem"})
+    await body.post_act_ok(f"{where}/consultations", asked | {"agency_id": "bao-hiem"})
 
 
 async def test_a_refusal_names_only_fields_that_the_request_has(anonymous_client):
-    where = await proposed(await sign_in_client(anonymous_client, UNIT), "Cứu người")
+    where = await propose_for_appraisal(await sign_in_client(anonymous_client, UNIT), "Cứu người")
     body = await sign_in_client(anonymous_client, "so-noi-vu")
-    blank = (await body.act(f"{where}/consultations", {"agency_id": "bao-hiem", "question": " "})).json()
+    blank = (await body.post_act(f"{where}/consultations", {"agency_id": "bao-hiem", "question": " "})).json()
     assert (blank["code"], blank["concerns"]) == ("reason_missing", ["question"])
     assert "“question”" in blank["detail"]
     assert "reason" not in blank["detail"]
-    late = await body.act(
+    late = await body.post_act(
         f"{where}/consultations", {"agency_id": "bao-hiem", "question": "?", "answer_by": "2020-01-01"}
     )
     assert late.json()["concerns"] == ["answer_by"]
-    assert (await body.act(f"{where}/refusal", {"reason": " "})).json()["concerns"] == ["reason"]
+    assert (await body.post_act(f"{where}/refusal", {"reason": " "})).json()["concerns"] == ["reason"]
 
 
 async def test_each_office_is_offered_only_the_answers_that_it_may_give(anonymous_client):
-    where = await proposed(await sign_in_client(anonymous_client, UNIT), "Dập lửa")
+    where = await propose_for_appraisal(await sign_in_client(anonymous_client, UNIT), "Dập lửa")
     body, agency = (
         await sign_in_client(anonymous_client, "so-noi-vu"),
         await sign_in_client(anonymous_client, "y-kien-bao-hiem"),
     )
     for asked in ({"agency_id": "bao-hiem"}, {"agency_id": "Bộ Công an", "letter": "1"}):
-        await body.do(f"{where}/consultations", asked | {"question": "Xin ý kiến"})
+        await body.post_act_ok(f"{where}/consultations", asked | {"question": "Xin ý kiến"})
     for reader, own in ((agency, "c1"), (body, "c2")):
         offered = [
             one["href"] for one in (await reader.read(where))["next_acts"] if one["act"] == "answer_consultation"
@@ -61,28 +61,28 @@ async def test_each_office_is_offered_only_the_answers_that_it_may_give(anonymou
 
 async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struck(anonymous_client):
     unit, body = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, "so-noi-vu")
-    where = await proposed(unit, "Cứu hộ trong lũ")
+    where = await propose_for_appraisal(unit, "Cứu hộ trong lũ")
     matter = {"kind": "hold", "content": {"cause": "inspection", "since": TODAY.isoformat()}}
-    await unit.do(f"{RECORD}/facts", matter, 201)
+    await unit.post_act_ok(f"{RECORD}/facts", matter, 201)
     facts = (await body.read(RECORD))["facts"]
     (fact,) = [one["id"] for one in facts if one["standing"] == "declared"]
-    await body.act(f"{RECORD}/facts/{fact}/confirm", {})
+    await body.post_act(f"{RECORD}/facts/{fact}/confirm", {})
     assert (await unit.read(f"{where}/eligibility"))["answer"] == "not_eligible"
-    refused = await body.act(f"{where}/appraisal", {}, language="vi")
+    refused = await body.post_act(f"{where}/appraisal", {}, language="vi")
     assert read_problem(refused) == (409, "not_eligible")
     assert "thanh tra" in refused.json()["detail"]
-    await body.act(f"{RECORD}/facts/{fact}/strike", {"reason": "Đã có kết luận"})
-    assert read_problem(await body.act(f"{where}/appraisal", {}, key="same")) == (409, "pass_unexplained")
+    await body.post_act(f"{RECORD}/facts/{fact}/strike", {"reason": "Đã có kết luận"})
+    assert read_problem(await body.post_act(f"{where}/appraisal", {}, key="same")) == (409, "pass_unexplained")
     # A refusal uses up no key, although Temporal remembers its answer to that update.
-    await body.do(f"{where}/appraisal", {"remark": "Đã xem bản giấy"}, key="same")
+    await body.post_act_ok(f"{where}/appraisal", {"remark": "Đã xem bản giấy"}, key="same")
 
 
 async def test_one_deed_typed_otherwise_is_the_same_deed(anonymous_client):
     unit = await sign_in_client(anonymous_client, UNIT)
-    proposal = await unit.sudden_proposal(UNIT, "Chữa cháy rừng")
+    proposal = await unit.build_sudden_proposal(UNIT, "Chữa cháy rừng")
     deed = proposal.pop("achievement")
-    unknown = await unit.act("/nominations", {**proposal, "achievement_id": "chay-rung"})
+    unknown = await unit.post_act("/nominations", {**proposal, "achievement_id": "chay-rung"})
     assert read_problem(unknown) == (422, "achievement_unknown")
-    await unit.do("/nominations", {**proposal, "achievement": deed}, 201)
+    await unit.post_act_ok("/nominations", {**proposal, "achievement": deed}, 201)
     for again in ({"achievement": normalize("NFD", "CHỮA  cháy rừng ")}, {"achievement_id": "chua-chay-rung"}):
-        assert read_problem(await unit.act("/nominations", proposal | again)) == (409, "already_proposed")
+        assert read_problem(await unit.post_act("/nominations", proposal | again)) == (409, "already_proposed")

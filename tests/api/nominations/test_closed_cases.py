@@ -21,7 +21,7 @@ pytestmark = pytest.mark.slow
 NOMINATION = f"2023.vhxh.ban-dan-toc.{FLAG}"
 
 
-async def ids(played: Service) -> dict[str, str]:
+async def find_sitting_and_decision_ids(played: Service) -> dict[str, str]:
     """The story's only sitting and its decision on the flag."""
     case = played.database.case_queries.get_nomination(NOMINATION)
     return {"sitting": case.sitting_id, "decision": case.decision_id, "round": case.round_id}
@@ -84,28 +84,28 @@ async def test_a_closed_case_refuses_by_role_first_and_by_stage_then(
     service_after_story, anonymous_client, login, path, body, expected
 ):
     person = await sign_in_client(anonymous_client, login)
-    answer = await person.act(path.format(**await ids(service_after_story)), body)
+    answer = await person.post_act(path.format(**await find_sitting_and_decision_ids(service_after_story)), body)
     assert read_problem(answer) == (403 if expected == "not_authorised" else 409, expected)
 
 
 async def test_a_bloc_has_one_round_a_year(service_after_story, anonymous_client):
     leader = await sign_in_client(anonymous_client, "truong-khoi")
     again = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": format_days_ahead(1)}
-    assert read_problem(await leader.act("/rounds", again)) == (409, "round_exists")
+    assert read_problem(await leader.post_act("/rounds", again)) == (409, "round_exists")
 
 
 async def test_lists_take_only_cases_that_are_ready(service_after_story, anonymous_client):
     secretary = await sign_in_client(anonymous_client, "thu-ky")
     sitting = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(1), "nomination_ids": []}
-    assert read_problem(await secretary.act("/sittings", sitting)) == (422, "no_candidates")
+    assert read_problem(await secretary.post_act("/sittings", sitting)) == (422, "no_candidates")
     sitting["nomination_ids"] = [NOMINATION]
-    assert read_problem(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
+    assert read_problem(await secretary.post_act("/sittings", sitting)) == (409, "nomination_not_ready")
     unit = await sign_in_client(anonymous_client, "ban-dan-toc")
-    assert read_problem(await unit.act("/sittings", sitting)) == (403, "not_authorised")
+    assert read_problem(await unit.post_act("/sittings", sitting)) == (403, "not_authorised")
     officer = await sign_in_client(anonymous_client, "so-noi-vu")
     draft = {"award_id": FLAG, "title": "x", "nomination_ids": [NOMINATION], "signer_id": "thu-ky"}
-    assert read_problem(await officer.act("/decisions", draft)) == (409, "nomination_not_ready")
-    assert read_problem(await unit.act("/decisions", draft)) == (403, "not_authorised")
+    assert read_problem(await officer.post_act("/decisions", draft)) == (409, "nomination_not_ready")
+    assert read_problem(await unit.post_act("/decisions", draft)) == (403, "not_authorised")
 
 
 async def test_a_body_is_only_convened_over_what_its_route_gives_it(service_after_story, anonymous_client):
@@ -117,8 +117,10 @@ async def test_a_body_is_only_convened_over_what_its_route_gives_it(service_afte
     unit = next(line.unit_id for line in round_.scores if line.unit_id not in taken)
     case = there.record_proposal(round_, unit, FLAG)
     ways = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
-    reported = there.process(case, *ways)
-    there.moved(reported, NominationAct.PASS_APPRAISAL, there.act(there.actor("so-noi-vu"), "Đạt"))
+    reported = there.record_system_acts(case, *ways)
+    there.record_nomination_act(
+        reported, NominationAct.PASS_APPRAISAL, there.build_act(there.actor("so-noi-vu"), "Đạt")
+    )
     secretary = await sign_in_client(anonymous_client, "thu-ky")
     sitting = {
         "council_id": "hoi-dong-tdkt",
@@ -127,10 +129,10 @@ async def test_a_body_is_only_convened_over_what_its_route_gives_it(service_afte
         "body": "standing_committee",
     }
     # Written here by hand, the case has no workflow yet: it gets one before a no is final.
-    assert read_problem(await secretary.act("/sittings", sitting)) == (503, "unsettled")
-    assert read_problem(await secretary.act("/sittings", sitting)) == (422, "not_for_this_body")
+    assert read_problem(await secretary.post_act("/sittings", sitting)) == (503, "unsettled")
+    assert read_problem(await secretary.post_act("/sittings", sitting)) == (422, "not_for_this_body")
     nobody = sitting | {"body": "decision"}
-    assert read_problem(await secretary.act("/sittings", nobody)) == (422, "request_invalid")
+    assert read_problem(await secretary.post_act("/sittings", nobody)) == (422, "request_invalid")
 
 
 async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(service_after_story, anonymous_client):
@@ -140,14 +142,14 @@ async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(service_
     assert ballot["tally"]["cast"] == ballot["turnout"]["cast"]
     paper = {"choices": {one["nomination_id"]: "yes" for one in ballot["slate"]}}
     path = "/ballots/2023.vhxh.b1/papers"
-    assert read_problem(await unit.act(path, paper))[0] == 409
+    assert read_problem(await unit.post_act(path, paper))[0] == 409
     outsider = await sign_in_client(anonymous_client, "so-tai-chinh")
-    assert read_problem(await outsider.act(path, paper)) == (404, "unknown")
+    assert read_problem(await outsider.post_act(path, paper)) == (404, "unknown")
     assert read_problem(await outsider.get("/ballots/2023.vhxh.b1")) == (404, "unknown")
 
 
 async def test_sittings_and_drafts_are_the_centres_own(service_after_story, anonymous_client):
-    known = await ids(service_after_story)
+    known = await find_sitting_and_decision_ids(service_after_story)
     unit = await sign_in_client(anonymous_client, "ban-dan-toc")
     assert await unit.read_list("/sittings") == []
     assert read_problem(await unit.get(f"/sittings/{known['sitting']}")) == (404, "unknown")
@@ -164,7 +166,7 @@ async def test_sittings_and_drafts_are_the_centres_own(service_after_story, anon
 
 
 async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(service_after_story, anonymous_client):
-    decision = (await ids(service_after_story))["decision"]
+    decision = (await find_sitting_and_decision_ids(service_after_story))["decision"]
     auditor, unit = (
         await sign_in_client(anonymous_client, "kiem-toan"),
         await sign_in_client(anonymous_client, "ban-dan-toc"),

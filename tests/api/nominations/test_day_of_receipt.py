@@ -11,14 +11,17 @@ UNIT = "so-thong-tin"
 
 async def test_a_dossier_received_under_an_earlier_pack_is_judged_by_it_until_the_day_is_put_right(anonymous_client):
     unit, office = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, "so-noi-vu")
-    proposal = await unit.sudden_proposal(UNIT, "Cứu người năm trước") | {"achieved_from": "2023-11-01"}
+    proposal = await unit.build_sudden_proposal(UNIT, "Cứu người năm trước") | {"achieved_from": "2023-11-01"}
     case = f"/nominations/{await unit.open_case('/nominations', proposal | {'year': 2023})}"
     url, todays_pack = f"{case}/day-of-receipt", (await office.read(case))["pack_id"]
     entry = {"received_on": "2023-12-08", "reason": "Sổ văn bản đến, số 412"}
-    assert read_problem(await unit.act(url, entry)) == (403, "not_authorised")
-    assert read_problem(await office.act(url, entry | {"received_on": format_days_ahead(3)[:10]})) == (422, "day_ahead")
-    assert read_problem(await office.act(url, entry | {"received_on": "2023-10-31"})) == (422, "day_too_early")
-    await office.do_twice(url, entry)
+    assert read_problem(await unit.post_act(url, entry)) == (403, "not_authorised")
+    assert read_problem(await office.post_act(url, entry | {"received_on": format_days_ahead(3)[:10]})) == (
+        422,
+        "day_ahead",
+    )
+    assert read_problem(await office.post_act(url, entry | {"received_on": "2023-10-31"})) == (422, "day_too_early")
+    await office.post_act_ok_twice(url, entry)
     assert (await office.read(case))["pack_id"].startswith("2017-10")
-    await office.do(url, entry | {"received_on": format_days_ahead(-1)[:10]})
+    await office.post_act_ok(url, entry | {"received_on": format_days_ahead(-1)[:10]})
     assert (await office.read(case))["pack_id"] == todays_pack

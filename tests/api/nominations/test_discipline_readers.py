@@ -48,7 +48,9 @@ async def awarded(service):
         case, unit = await propose_person(client, "in_signing"), await sign_in_client(client, UNIT)
         id_, subject = case["id"], case["subject_id"]
         measure = {"kind": "discipline", "content": {"level": "demotion", "since": f"{get_this_year() - 1}-06-01"}}
-        await unit.do(f"/subjects/{subject}/facts", measure | {"evidence": await unit.hand_in("other")}, 201)
+        await unit.post_act_ok(
+            f"/subjects/{subject}/facts", measure | {"evidence": await unit.upload_paper("other")}, 201
+        )
         await advance_nomination(client, id_, "awarded")
         office = await sign_in_client(client, OFFICE)
         events = (await office.read("/events", after=0, case=f"nomination:{id_}"))["items"]
@@ -115,7 +117,8 @@ async def test_a_refusal_that_names_a_measure_logs_its_reader(anonymous_client, 
     )
     record_facts(service.database, case["subject_id"], Discipline("warning", date(case["year"] - 1, 1, 1), None))
     assert (
-        read_problem(await office.act(f"/nominations/{case['id']}/appraisal", {"remark": "Đạt"}))[1] == "not_eligible"
+        read_problem(await office.post_act(f"/nominations/{case['id']}/appraisal", {"remark": "Đạt"}))[1]
+        == "not_eligible"
     )
     assert take_readers(service.database, case["subject_id"]) == {OFFICE}
 

@@ -40,11 +40,11 @@ async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(unit, standing
         return [fact for one in findings for fact in one["used"]]
 
     before = await used()
-    await unit.act("/subjects/ban-dan-toc/facts", RATING)
+    await unit.post_act("/subjects/ban-dan-toc/facts", RATING)
     assert await used() == before
     facts = (await unit.read("/subjects/ban-dan-toc"))["facts"]
     waiting = [one["id"] for one in facts if one["standing"] == "declared"]
-    await standing_body.act(f"/subjects/ban-dan-toc/facts/{waiting[0]}/confirm", {})
+    await standing_body.post_act(f"/subjects/ban-dan-toc/facts/{waiting[0]}/confirm", {})
     assert rated in await used()
 
 
@@ -88,9 +88,9 @@ def test_a_fact_that_a_rule_looked_at_is_described_in_the_readers_words(used):
 async def test_a_unit_is_not_told_that_somebody_has_denounced_it(client_without_temporal, standing_body, case):
     record = "/subjects/ban-dan-toc"
     matter = {"kind": "hold", "content": {"cause": "complaint", "since": "2023-05-01"}}
-    await standing_body.act(f"{record}/facts", matter)
+    await standing_body.post_act(f"{record}/facts", matter)
     (fact,) = [one for one in (await standing_body.read(record))["facts"] if one["kind"] == "hold"]
-    await standing_body.act(f"{record}/facts/{fact['id']}/confirm", {})
+    await standing_body.post_act(f"{record}/facts/{fact['id']}/confirm", {})
     for login, is_disclosed in (("ban-dan-toc", False), ("so-noi-vu", True)):
         reader = await sign_in_client(client_without_temporal, login)
         for path in (record, case):

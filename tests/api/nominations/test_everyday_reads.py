@@ -60,7 +60,7 @@ async def test_a_unit_that_has_voted_is_told_who_has_not(anonymous_client):
     unit = await sign_in_client(anonymous_client, UNIT)
     case = await create_nomination_at(anonymous_client, "in_ballot")
     ballot_id = (await unit.read(f"/rounds/{case['round_id']}"))["ballot_id"]
-    await unit.do(f"/ballots/{ballot_id}/papers", {"choices": {}, "rest": "yes"})
+    await unit.post_act_ok(f"/ballots/{ballot_id}/papers", {"choices": {}, "rest": "yes"})
     (awaited,) = (await unit.read(f"/nominations/{case['id']}/summary"))["waiting_for"]
     assert (awaited["action"], len(awaited["who"])) == ("cast", 2)
 
@@ -69,7 +69,9 @@ async def test_a_consulted_agency_finds_the_case_in_the_audit_log(anonymous_clie
     office, agency = [await sign_in_client(anonymous_client, login) for login in ("so-noi-vu", "y-kien-bao-hiem")]
     case_id = (await create_nomination_at(anonymous_client, "in_appraisal"))["id"]
     assert await agency.read_list("/history", nomination_id=case_id) == []
-    await office.do(f"/nominations/{case_id}/consultations", {"agency_id": "bao-hiem", "question": "Có nợ không?"})
+    await office.post_act_ok(
+        f"/nominations/{case_id}/consultations", {"agency_id": "bao-hiem", "question": "Có nợ không?"}
+    )
     own = await agency.read_list(f"/nominations/{case_id}/history")
     assert await agency.read_list("/history", nomination_id=case_id) == own != []
 
@@ -79,7 +81,9 @@ async def test_a_measure_declared_after_the_appraisal_logs_those_who_see_its_war
     case = await create_nomination_at(anonymous_client, "in_signing", **person)
     subject_id, unit = case["subject_id"], await sign_in_client(anonymous_client, UNIT)
     measure = {"kind": "discipline", "content": {"level": "demotion", "since": f"{get_this_year() - 1}-06-01"}}
-    await unit.do(f"/subjects/{subject_id}/facts", measure | {"evidence": await unit.hand_in("other")}, 201)
+    await unit.post_act_ok(
+        f"/subjects/{subject_id}/facts", measure | {"evidence": await unit.upload_paper("other")}, 201
+    )
     member = await sign_in_client(anonymous_client, "uy-vien-01")
     assert (await member.read(f"/nominations/{case['id']}/summary"))["warnings"]
     await open_as(anonymous_client, "pho-chu-tich", f"/decisions/{case['decision_id']}")

@@ -47,13 +47,13 @@ async def test_routes_that_require_a_token_explain_how_to_get_one(client_without
 )
 async def test_each_refusal_names_what_lacks(client_without_temporal, sent, refused, told):
     unit = await sign_in_client(client_without_temporal, "so-y-te")
-    answer = await unit.act("/nominations", sent)
+    answer = await unit.post_act("/nominations", sent)
     assert read_problem(answer)[1] == refused
     assert told in answer.text  # the sentence says names, the facts beside it the codes to send
 
 
 async def test_who_speaks_for_no_unit_is_asked_for_which(standing_body):
-    answer = await standing_body.act("/nominations", {"award_id": LABOUR})
+    answer = await standing_body.post_act("/nominations", {"award_id": LABOUR})
     assert read_problem(answer) == (422, "unit_needed")
     assert answer.json()["concerns"] == ["unit_id"]
 
@@ -78,7 +78,7 @@ async def test_a_person_is_put_forward_by_name(anonymous_client):
     unit = await sign_in_client(anonymous_client, "so-giao-duc")
     printed = {"honorific": "mr", "post": "Bác sĩ", "address": "Bệnh viện tỉnh"}
     proposed = {"award_id": "advanced_worker", "subject_name": "Nguyễn Văn A", **printed}
-    sent = await unit.act("/nominations", proposed | {"dossier": await unit.dossier()})
+    sent = await unit.post_act("/nominations", proposed | {"dossier": await unit.upload_dossier()})
     assert sent.status_code == 201, sent.text
     case = (await anonymous_client.get(sent.headers["location"], headers=unit.headers)).json()
     assert (case["subject_kind"], case["subject_name"]) == ("individual", "Nguyễn Văn A")

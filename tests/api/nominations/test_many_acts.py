@@ -30,7 +30,7 @@ async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(anon
     fields = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
     cases = []
     for name in ("Lê Văn An", "Ma Thị Bình", "Vi Văn Cường"):
-        proposal = {**fields, "subject_name": name, "dossier": await unit.dossier()}
+        proposal = {**fields, "subject_name": name, "dossier": await unit.upload_dossier()}
         cases.append(await unit.open_case("/nominations", proposal))
     links = (await open_as(anonymous_client, "so-khoa-hoc", "/tasks")).links
     (together,) = [one for one in links if one.startswith("/many?act=record_unit_decision")]
@@ -71,7 +71,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(anon
     assert returned.reason == f"Cần bổ sung hoặc làm lại: Biên bản bình xét, {tax}."
     unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
     sent = {"dossier": [(await unit.upload("m.pdf", "selection_minutes", build_plain_pdf("mới"))).json()]}
-    answer = await unit.act(f"/nominations/{case}/resubmission", sent)
+    answer = await unit.post_act(f"/nominations/{case}/resubmission", sent)
     assert answer.json()["facts"]["missing"] == tax
     form = (await open_as(anonymous_client, "so-khoa-hoc", f"/nominations/{case}")).form("resubmit")
     files = {

@@ -56,43 +56,43 @@ def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database):
 
 async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_another(standing_body):
     founded = {"decision_number": "1"}
-    first = await standing_body.do("/units", founded | {"name": "Xã Đông Hoà"}, 201)
+    first = await standing_body.post_act_ok("/units", founded | {"name": "Xã Đông Hoà"}, 201)
     assert first["chain"] == "unit:xa-dong-hoa"
-    again = await standing_body.act("/units", founded | {"name": "XÃ ĐÔNG HÒA"})
+    again = await standing_body.post_act("/units", founded | {"name": "XÃ ĐÔNG HÒA"})
     assert read_problem(again) == (409, "name_taken")
-    await standing_body.do_twice("/units", founded | {"name": "Xã Đồng Hòa"}, 201)
-    await standing_body.do("/blocs", {"name": "Khối Văn hoá – Xã hội"}, 201)
-    again = await standing_body.act("/blocs", {"name": "Khối Văn hóa - Xã hội"})
+    await standing_body.post_act_ok_twice("/units", founded | {"name": "Xã Đồng Hòa"}, 201)
+    await standing_body.post_act_ok("/blocs", {"name": "Khối Văn hoá – Xã hội"}, 201)
+    again = await standing_body.post_act("/blocs", {"name": "Khối Văn hóa - Xã hội"})
     assert read_problem(again) == (409, "name_taken")
 
 
 async def test_a_units_kind_is_set_by_whoever_manages_units(client_without_temporal, standing_body):
     unit = await sign_in_client(client_without_temporal, "so-y-te")
     title = {"award_id": "exemplary_commune"}
-    refused = await unit.act("/nominations", title)
+    refused = await unit.post_act("/nominations", title)
     assert read_problem(refused) == (422, "award_for_others")
     assert refused.json()["facts"]["kind"] == "department"
-    assert read_problem(await unit.act("/units/so-y-te/kind", {"kind": "commune"}))[0] == 403
-    await standing_body.do("/units/so-y-te/kind", {"kind": "commune"})
+    assert read_problem(await unit.post_act("/units/so-y-te/kind", {"kind": "commune"}))[0] == 403
+    await standing_body.post_act_ok("/units/so-y-te/kind", {"kind": "commune"})
     assert (await standing_body.read("/units/so-y-te"))["kind"] == "commune"
-    assert read_problem(await unit.act("/nominations", title)) == (422, "dossier_incomplete")
+    assert read_problem(await unit.post_act("/nominations", title)) == (422, "dossier_incomplete")
 
 
 async def test_two_units_at_work_have_two_abbreviations(standing_body):
     school = {"name": "Trường Chuyên", "short_name": "sở y tế", "decision_number": "1"}
-    refused = await standing_body.act("/units", school)
+    refused = await standing_body.post_act("/units", school)
     assert read_problem(refused) == (409, "short_name_taken")
     assert refused.json()["concerns"] == ["short_name"]
-    await standing_body.do("/units", {**school, "short_name": "THPT C"}, 201)
+    await standing_body.post_act_ok("/units", {**school, "short_name": "THPT C"}, 201)
 
 
 async def test_a_unit_aims_at_what_its_kind_is_given(unit, sqlite_database):
-    step = samples.opened_round(2023)
+    step = samples.build_open_round_step(2023)
     rules, line = load_rule_packs().select_rulebook_for_year(2023), replace(step.state.scores[0], unit_id="ban-dan-toc")
     pack_fields = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}
     launched = replace(step.state, stage=RoundStage.LAUNCHED, scores=(line,), **pack_fields)
     sqlite_database.cases.record_round(replace(step, state=launched))
     aims = {"unit_id": "ban-dan-toc", "award_ids": ["exemplary_commune"], "targets": "Dẫn đầu"}
     where = f"/rounds/{launched.id}/registrations"
-    refused = await unit.act(where, aims)
+    refused = await unit.post_act(where, aims)
     assert read_problem(refused) == (422, "award_for_others"), refused.text

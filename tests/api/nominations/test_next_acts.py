@@ -38,7 +38,7 @@ class Program:
         acts = (await self.map_acts(login, case)).values()
         return tuple(" ".join(one["act"] for one in acts if one["is_due"] is is_due) for is_due in (True, False))
 
-    async def do(self, login, case, act, **fields):
+    async def post_act_ok(self, login, case, act, **fields):
         """Send exactly the fields that the link requires."""
         link = (await self.map_acts(login, case))[act]
         body = (link["body"] or {}) | fields
@@ -54,7 +54,7 @@ class Program:
         user = await sign_in_client(self._client, login)
         for (of, act), kind in REQUEST_CLASSES.items():
             if of == noun and act not in listed and "endpoint" in vars(kind) and not kind.endpoint.parameter:
-                assert (await user.act(case + kind.endpoint.path, dict(kind.example))).is_client_error, act
+                assert (await user.post_act(case + kind.endpoint.path, dict(kind.example))).is_client_error, act
 
 
 async def test_each_case_lists_what_is_due_and_then_what_else_is_accepted(anonymous_client):
@@ -63,22 +63,22 @@ async def test_each_case_lists_what_is_due_and_then_what_else_is_accepted(anonym
     case, round_ = f"/nominations/{found['id']}", f"/rounds/{found['round_id']}"
 
     assert await program.list_acts(UNIT, case) == ("submit_self_score", "withdraw")
-    await program.do(UNIT, round_, "submit_self_score", score=95)
+    await program.post_act_ok(UNIT, round_, "submit_self_score", score=95)
     assert await program.list_acts(UNIT, round_) == ("", "propose submit_self_score")
-    await program.do(LEADER, round_, "cross_check_score", score=95)
-    await program.do(LEADER, round_, "extend_scoring", until=format_days_ahead(3), reason="Chờ hai đơn vị")
-    await program.do(LEADER, round_, "take_back_round_act")
+    await program.post_act_ok(LEADER, round_, "cross_check_score", score=95)
+    await program.post_act_ok(LEADER, round_, "extend_scoring", until=format_days_ahead(3), reason="Chờ hai đơn vị")
+    await program.post_act_ok(LEADER, round_, "take_back_round_act")
     await program.check_other_acts_are_refused(LEADER, round_)
 
     await advance_nomination(client, found["id"], "in_ballot")
     assert "take_back_round_act" in await program.map_acts(LEADER, round_)
     ballot = (await program.map_acts(UNIT, round_))["cast"]["href"].removeprefix(API)
     for unit in BLOC_UNITS:
-        await (await sign_in_client(client, unit)).do(ballot, {"choices": {}, "rest": "yes"})
+        await (await sign_in_client(client, unit)).post_act_ok(ballot, {"choices": {}, "rest": "yes"})
         assert "take_back_round_act" not in await program.map_acts(LEADER, round_)
 
     await advance_nomination(client, found["id"], "in_appraisal")
-    await program.do(office, case, "pass_appraisal", remark="Đã đối chiếu hồ sơ")  # a condition is not proven
+    await program.post_act_ok(office, case, "pass_appraisal", remark="Đã đối chiếu hồ sơ")  # a condition is not proven
 
     found = await advance_nomination(client, found["id"], "in_council")
     sitting = f"/sittings/{found['sitting_id']}"
@@ -90,15 +90,17 @@ async def test_each_case_lists_what_is_due_and_then_what_else_is_accepted(anonym
     await program.check_other_acts_are_refused("thu-ky", sitting)
 
     await advance_nomination(client, found["id"], "awaiting_decision")
-    draft = await program.do(office, case, "place_on_decision", title="Tặng Bằng khen", signer_id="pho-chu-tich")
+    draft = await program.post_act_ok(
+        office, case, "place_on_decision", title="Tặng Bằng khen", signer_id="pho-chu-tich"
+    )
     decision = f"/decisions/{draft['id']}"
     assert await program.list_acts("pho-chu-tich", decision) == ("sign", "prepare send_back")
     assert await program.list_acts(office, decision) == ("", "prepare word_merit reassign take_back_draft")
-    await program.do("pho-chu-tich", decision, "sign", secret=SECRET)
+    await program.post_act_ok("pho-chu-tich", decision, "sign", secret=SECRET)
     assert await program.list_acts(UNIT, case) == ("", "")
     assert await program.list_acts("van-thu", decision) == ("issue", "number")
-    await program.do("van-thu", decision, "issue", secret=SECRET)
-    await program.do("van-thu", decision, "publish_decision")
+    await program.post_act_ok("van-thu", decision, "issue", secret=SECRET)
+    await program.post_act_ok("van-thu", decision, "publish_decision")
     assert await program.list_acts("van-thu", decision) == ("", "unpublish_decision")
     assert await program.list_acts("van-thu", case) == ("", "keep_dossier")
     assert await program.list_acts(office, decision) == ("", "correct cancel_award")

@@ -31,7 +31,7 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
         leader = await sign_in_client(client, "pho-khoi")
         opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(5)}
-        opened = await leader.act("/rounds", opening, key="open-2024")
+        opened = await leader.post_act("/rounds", opening, key="open-2024")
         assert opened.status_code == 201, opened.text
         assert opened.headers["location"] == f"/api/v1/rounds/{ROUND}"
         yield client
@@ -43,7 +43,7 @@ async def build_proposal(unit: ApiClient, unit_id: str, award: str = MERIT) -> J
         "unit_id": unit_id,
         "award_id": award,
         "summary": "Thành tích",
-        "dossier": await unit.dossier(),
+        "dossier": await unit.upload_dossier(),
     }
 
 
@@ -51,8 +51,8 @@ async def build_proposal(unit: ApiClient, unit_id: str, award: str = MERIT) -> J
 async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service):
     unit = await sign_in_client(client, "so-y-te")
     body, key = await build_proposal(unit, "so-y-te", FLAG), make_unique_key()
-    first = await unit.act("/nominations", body, key=key)
-    second = await unit.act("/nominations", body, key=key)
+    first = await unit.post_act("/nominations", body, key=key)
+    second = await unit.post_act("/nominations", body, key=key)
     assert (first.status_code, second.status_code) == (201, 201)
     assert first.json() == second.json()
     where = first.headers["location"].removeprefix("/api/v1")
@@ -61,7 +61,7 @@ async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service
     history = await unit.read_list(f"{where}/history")
     assert [one["entry"]["tag"] for one in history] == ["unit:nomination:proposed"]
     assert history[0]["hash"] == first.json()["hash"]
-    other_key = await unit.act("/nominations", body, language="vi")
+    other_key = await unit.post_act("/nominations", body, language="vi")
     assert read_problem(other_key) == (409, "already_proposed")
     problem = other_key.json()
     assert "(“Cờ thi đua cho Sở Y tế, năm 2024”)" in problem["detail"]
@@ -78,7 +78,7 @@ async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service
 async def test_a_refusal_names_what_there_is_in_words(client, given, refusal, words):
     unit = await sign_in_client(client, "so-y-te")
     body = await build_proposal(unit, "so-y-te", "provincial_certificate_of_merit") | given
-    answer = await unit.act("/nominations", body, language="vi")
+    answer = await unit.post_act("/nominations", body, language="vi")
     assert read_problem(answer) == (422, refusal)
     problem = answer.json()
     assert not [one for one in words if one not in problem["detail"]], problem["detail"]
@@ -91,9 +91,9 @@ async def test_a_key_used_for_another_act_on_the_case_is_refused(client):
     unit = await sign_in_client(client, "ban-dan-toc")
     key = make_unique_key()
     body = await build_proposal(unit, "ban-dan-toc")
-    assert (await unit.act("/nominations", body, key=key)).status_code == 201
+    assert (await unit.post_act("/nominations", body, key=key)).status_code == 201
     where = f"/nominations/{ROUND}.ban-dan-toc.{MERIT}"
-    reused = await unit.act(f"{where}/withdrawal", {"reason": "Nhầm"}, key=key)
+    reused = await unit.post_act(f"{where}/withdrawal", {"reason": "Nhầm"}, key=key)
     assert read_problem(reused) == (409, "idempotency_key_reused")
     assert (await unit.read(where))["stage"] == "in_bloc"
 
@@ -101,16 +101,16 @@ async def test_a_key_used_for_another_act_on_the_case_is_refused(client):
 async def test_a_reused_key_is_refused_with_other_content_and_returns_its_receipt_with_the_same(client):
     unit, key, withdrawing = await sign_in_client(client, "so-thong-tin"), make_unique_key(), make_unique_key()
     body = await build_proposal(unit, "so-thong-tin")
-    first = await unit.act("/nominations", body, key=key)
-    other = await unit.act("/nominations", body | {"summary": "Nội dung khác"}, key=key)
+    first = await unit.post_act("/nominations", body, key=key)
+    other = await unit.post_act("/nominations", body | {"summary": "Nội dung khác"}, key=key)
     assert read_problem(other) == (409, "idempotency_key_reused")
     where = f"/nominations/{ROUND}.so-thong-tin.{MERIT}/withdrawal"
-    gone = await unit.act(where, {"reason": "Thiếu hồ sơ"}, key=withdrawing)
+    gone = await unit.post_act(where, {"reason": "Thiếu hồ sơ"}, key=withdrawing)
     # The case has ended, but the audit log still has the hash of the request.
-    late = await unit.act(where, {"reason": "Lý do khác"}, key=withdrawing)
+    late = await unit.post_act(where, {"reason": "Lý do khác"}, key=withdrawing)
     assert read_problem(late) == (409, "idempotency_key_reused")
-    assert (await unit.act(where, {"reason": "Thiếu hồ sơ"}, key=withdrawing)).json() == gone.json()
-    assert (await unit.act("/nominations", body, key=key)).json() == first.json()
+    assert (await unit.post_act(where, {"reason": "Thiếu hồ sơ"}, key=withdrawing)).json() == gone.json()
+    assert (await unit.post_act("/nominations", body, key=key)).json() == first.json()
 
 
 async def test_an_act_without_a_key_is_not_done(client):
@@ -125,23 +125,23 @@ async def test_an_act_without_a_key_is_not_done(client):
 async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
     unit = await sign_in_client(client, "so-lao-dong")
     body, key = await build_proposal(unit, "so-lao-dong"), make_unique_key()
-    first = await unit.act("/nominations", body, key=key)
+    first = await unit.post_act("/nominations", body, key=key)
     where = f"/nominations/{ROUND}.so-lao-dong.{MERIT}"
     withdrawal, withdrawing = {"reason": "Thiếu hồ sơ"}, make_unique_key()
-    gone = await unit.act(f"{where}/withdrawal", withdrawal, key=withdrawing)
+    gone = await unit.post_act(f"{where}/withdrawal", withdrawal, key=withdrawing)
     assert (gone.status_code, gone.json()["stage"]) == (200, "withdrawn")
-    again = await unit.act(f"{where}/withdrawal", withdrawal, key=withdrawing)
+    again = await unit.post_act(f"{where}/withdrawal", withdrawal, key=withdrawing)
     assert again.json() == gone.json(), "the workflow has ended; the book has not"
-    assert read_problem(await unit.act(f"{where}/withdrawal", withdrawal)) == (409, "wrong_stage")
-    assert (await unit.act("/nominations", body, key=key)).json() == first.json()
-    proposed_again = await unit.act("/nominations", body | {"ground_id": "collective_contribution"})
+    assert read_problem(await unit.post_act(f"{where}/withdrawal", withdrawal)) == (409, "wrong_stage")
+    assert (await unit.post_act("/nominations", body, key=key)).json() == first.json()
+    proposed_again = await unit.post_act("/nominations", body | {"ground_id": "collective_contribution"})
     assert (proposed_again.status_code, proposed_again.json()["sequence"]) == (201, 3)
     # A late repetition of the first withdrawal must not withdraw the new proposal.
-    late = await unit.act(f"{where}/withdrawal", withdrawal, key=withdrawing)
+    late = await unit.post_act(f"{where}/withdrawal", withdrawal, key=withdrawing)
     assert late.json() == gone.json()
     now = await unit.read(where)
     assert (now["stage"], now["ground_id"]) == ("in_bloc", "collective_contribution")
-    second = await unit.act(f"{where}/withdrawal", withdrawal)
+    second = await unit.post_act(f"{where}/withdrawal", withdrawal)
     assert (second.status_code, second.json()["sequence"]) == (200, 4)
 
 
@@ -160,21 +160,21 @@ async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
 async def test_an_invalid_proposal_is_refused_with_its_own_error_code(client, login, changed, expected):
     unit = await sign_in_client(client, login)
     body = await build_proposal(unit, "so-van-hoa") | changed
-    assert read_problem(await unit.act("/nominations", body)) == expected
+    assert read_problem(await unit.post_act("/nominations", body)) == expected
 
 
 async def test_a_paper_that_was_never_handed_in_is_refused(client):
     unit = await sign_in_client(client, "so-van-hoa")
     body = await build_proposal(unit, "so-van-hoa")
     body["dossier"][0]["sha256"] = "0" * 64
-    assert read_problem(await unit.act("/nominations", body)) == (422, "document_missing")
+    assert read_problem(await unit.post_act("/nominations", body)) == (422, "document_missing")
 
 
 @pytest.mark.slow
 async def test_a_case_is_read_only_by_those_to_whom_it_is_visible(client):
     unit = await sign_in_client(client, "so-khoa-hoc")
     body = await build_proposal(unit, "so-khoa-hoc")
-    await unit.do("/nominations", body, 201)
+    await unit.post_act_ok("/nominations", body, 201)
     where = f"/nominations/{ROUND}.so-khoa-hoc.{MERIT}"
     for login in ("so-y-te", "kiem-toan", "so-noi-vu", "chu-tich"):
         assert (await (await sign_in_client(client, login)).get(where)).status_code == 200, login
@@ -218,8 +218,8 @@ async def test_scores_are_refused_by_name(client):
         ({"unit_id": "ban-dan-toc", "score": "NaN"}, (422, "request_invalid")),
         ({"unit_id": "ban-dan-toc", "score": "9", "sorce": 1}, (422, "request_invalid")),
     ):
-        assert read_problem(await unit.act(path, body)) == expected, body
-    await unit.do(path, {"unit_id": "ban-dan-toc", "score": "96.5"})
+        assert read_problem(await unit.post_act(path, body)) == expected, body
+    await unit.post_act_ok(path, {"unit_id": "ban-dan-toc", "score": "96.5"})
     lines = (await unit.read(f"/rounds/{ROUND}"))["scores"]
     assert {"96.5"} == {one["self_score"] for one in lines if one["unit_id"] == "ban-dan-toc"}
 
@@ -228,13 +228,13 @@ async def test_outside_a_bloc_the_year_must_have_begun(client):
     unit = await sign_in_client(client, "so-y-te")
     body = await build_proposal(unit, "so-y-te", "excellent_labour_collective")
     del body["round_id"]
-    ahead = await unit.act("/nominations", body | {"year": 8999})
+    ahead = await unit.post_act("/nominations", body | {"year": 8999})
     assert read_problem(ahead) == (422, "year_ahead")
 
 
 async def test_the_workflow_of_a_case_reports_where_it_stands(client):
     unit, outsider = await sign_in_client(client, "bao-hiem"), await sign_in_client(client, "so-tai-chinh")
-    sent = await unit.act("/nominations", await build_proposal(unit, "bao-hiem"))
+    sent = await unit.post_act("/nominations", await build_proposal(unit, "bao-hiem"))
     where = f"{sent.headers['location'].removeprefix(API)}/workflow"
     found = await unit.read(where)
     assert found["workflow_id"] == sent.json()["chain"]
@@ -249,7 +249,7 @@ async def test_the_workflow_of_a_case_reports_where_it_stands(client):
 
 async def test_the_database_reports_where_a_case_stands_if_its_workflow_cannot(client, monkeypatch):
     unit = await sign_in_client(client, "bao-hiem")
-    sent = await unit.act("/nominations", await build_proposal(unit, "bao-hiem", FLAG))
+    sent = await unit.post_act("/nominations", await build_proposal(unit, "bao-hiem", FLAG))
     paths = f"{sent.headers['location'].removeprefix(API)}/workflow", f"/rounds/{ROUND}/workflow"
     answers = [await unit.read(path) for path in paths]
     monkeypatch.setattr(WorkflowHandle, "query", AsyncMock(side_effect=WorkflowQueryFailedError("cannot replay")))

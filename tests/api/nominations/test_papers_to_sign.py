@@ -24,7 +24,7 @@ pytestmark = pytest.mark.slow
 PROPOSAL_BODY = {"award_id": MERIT, "unit_id": "so-khoa-hoc", "kind": "sudden", "achievement": "Chở đò"}
 
 
-def text_of(word: bytes) -> str:
+def read_docx_text(word: bytes) -> str:
     return "\n".join(one.text for one in docx.Document(io.BytesIO(word)).paragraphs)
 
 
@@ -37,13 +37,13 @@ async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(anonymo
     typed["subject_kind"] = "collective"
     (way,) = re.findall(r'formaction="(.+?report\.docx.+?)"', page)
     given = await anonymous_client.post(unescape(way), data={**typed, "review": "keep"}, follow_redirects=True)
-    assert "Đưa 40 người qua lũ" in text_of(given.content)
+    assert "Đưa 40 người qua lũ" in read_docx_text(given.content)
 
 
 async def test_an_api_client_gets_them_without_a_dossier(anonymous_client):
     unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
-    letter = await unit.act("/nominations/drafts/submission_letter", PROPOSAL_BODY)
-    assert "kính đề nghị" in text_of(letter.content)
+    letter = await unit.post_act("/nominations/drafts/submission_letter", PROPOSAL_BODY)
+    assert "kính đề nghị" in read_docx_text(letter.content)
 
 
 REPORT = "/nominations/drafts/achievement_report"
@@ -52,14 +52,14 @@ PERSON = {"subject_kind": "individual", "occupation": "worker", "subject_name": 
 
 async def test_somebody_without_a_record_gets_a_report(client_without_temporal):
     unit = await sign_in_client(client_without_temporal, "so-khoa-hoc")
-    assert "Lý Văn Năm" in text_of((await unit.act(REPORT, PROPOSAL_BODY | PERSON)).content)
+    assert "Lý Văn Năm" in read_docx_text((await unit.post_act(REPORT, PROPOSAL_BODY | PERSON)).content)
 
 
 async def test_a_draft_shows_no_record_of_another_unit(client_without_temporal, sqlite_database):
     store_nomination(sqlite_database, NominationStage.IN_APPRAISAL, "so-y-te", subject_id="nam")
     unit = await sign_in_client(client_without_temporal, "so-khoa-hoc")
     for subject_id in ("nam", "ban-dan-toc"):
-        refused = await unit.act(REPORT, PROPOSAL_BODY | PERSON | {"subject_id": subject_id})
+        refused = await unit.post_act(REPORT, PROPOSAL_BODY | PERSON | {"subject_id": subject_id})
         assert read_problem(refused) == (404, "unknown")
 
 
@@ -68,14 +68,14 @@ async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evide
         await sign_in_client(anonymous_client, "so-khoa-hoc"),
         await sign_in_client(anonymous_client, "so-noi-vu"),
     )
-    proposal = await unit.sudden_proposal("so-khoa-hoc", "Vớt người") | PERSON
+    proposal = await unit.build_sudden_proposal("so-khoa-hoc", "Vớt người") | PERSON
     case = await unit.open_case("/nominations", proposal)
     database, long_ago = service.database, datetime(2020, 1, 1, tzinfo=UTC)
     subject = database.case_queries.get_nomination(case).subject_id
     body = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
     body = replace(body, appointments=(replace(body.appointments[0], valid_from=long_ago),))
     measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
-    evidence = DocumentReference(**(await unit.dossier())[0])
+    evidence = DocumentReference(**(await unit.upload_dossier())[0])
     database.subject_records.declare(subject, "measure", measure, evidence, body, "d", long_ago)
     database.subject_records.confirm(subject, "measure", body, "c", long_ago)
     for reader in (unit, office):
@@ -107,7 +107,7 @@ async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(client_witho
     records.confirm(unit_id, "measure", body, "c", now)
     params = {"award_id": "provincial_certificate_of_merit", "year": 2025, "subject_id": unit_id}
     for login in (unit_id, "so-noi-vu"):
-        await (await sign_in_client(client_without_temporal, login)).do("/what-if", params)
+        await (await sign_in_client(client_without_temporal, login)).post_act_ok("/what-if", params)
     await sign_in(client_without_temporal, "kiem-toan")
     await open_page(client_without_temporal, "/what-if", params | {"judge": "yes"})
     readers = {who for _, who in sqlite_database.user_data.list_discipline_record_readers(unit_id)}

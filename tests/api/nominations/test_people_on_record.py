@@ -13,16 +13,16 @@ YEAR = datetime.now(HANOI).year
 PERSON = "hoang-thi-b"
 
 
-async def proposal(unit: ApiClient, unit_id: str) -> Json:
+async def build_proposal(unit: ApiClient, unit_id: str) -> Json:
     person = {"subject_kind": "individual", "subject_id": PERSON, "subject_name": "Hoàng Thị B"}
-    return await unit.sudden_proposal(unit_id, "Cứu người") | person
+    return await unit.build_sudden_proposal(unit_id, "Cứu người") | person
 
 
 async def test_a_person_put_forward_has_a_record_that_their_unit_manages(anonymous_client):
     unit, other = await sign_in_client(anonymous_client, "bao-hiem"), await sign_in_client(anonymous_client, "cao-dang")
     assert read_problem(await unit.get(f"/subjects/{PERSON}")) == (404, "unknown")
     before = {one["id"] for one in await unit.read_list("/subjects", unit_id="bao-hiem")}
-    proposed = await unit.act("/nominations", await proposal(unit, "bao-hiem"))
+    proposed = await unit.post_act("/nominations", await build_proposal(unit, "bao-hiem"))
     assert proposed.status_code == 201, proposed.text
     listed = await unit.read_list("/subjects", unit_id="bao-hiem")
     others = before - {"bao-hiem"}  # tests that share the service propose people too
@@ -36,10 +36,10 @@ async def test_a_person_put_forward_has_a_record_that_their_unit_manages(anonymo
             "recognised_on": f"{YEAR - 1}-06-01",
         },
     }
-    await unit.do(f"/subjects/{PERSON}/facts", initiative, 201)
+    await unit.post_act_ok(f"/subjects/{PERSON}/facts", initiative, 201)
     where = proposed.headers["location"].removeprefix("/api/v1")
     rules = {one["rule"] for one in (await unit.read(f"{where}/eligibility"))["findings"]}
     assert {"subject", "one_reward"} <= rules
-    refused = await other.act("/nominations", await proposal(other, "cao-dang"))
+    refused = await other.post_act("/nominations", await build_proposal(other, "cao-dang"))
     assert read_problem(refused) == (404, "unknown")
     assert read_problem(await other.get(f"/subjects/{PERSON}")) == (404, "unknown")

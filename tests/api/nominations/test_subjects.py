@@ -11,32 +11,32 @@ RATING: Json = {"kind": "rating", "content": {"year": 2022, "level": "excellent"
 async def test_a_unit_declares_and_the_standing_body_confirms_each_once(unit, standing_body):
     before = (await unit.read(UNIT))["facts"]
     key = make_unique_key()
-    declared = await unit.act(f"{UNIT}/facts", RATING, key=key)
-    again = await unit.act(f"{UNIT}/facts", RATING, key=key)
+    declared = await unit.post_act(f"{UNIT}/facts", RATING, key=key)
+    again = await unit.post_act(f"{UNIT}/facts", RATING, key=key)
     assert (declared.status_code, again.json()) == (201, declared.json())
     other = RATING | {"content": {"year": 2021, "level": "good"}}
-    refused = await unit.act(f"{UNIT}/facts", other, key=key)
+    refused = await unit.post_act(f"{UNIT}/facts", other, key=key)
     assert read_problem(refused) == (409, "idempotency_key_reused")
     facts = (await unit.read(UNIT))["facts"]
     (fact,) = [one for one in facts if one not in before]
     assert (fact["standing"], fact["content"]["level"]) == ("declared", "excellent")
     path = f"{UNIT}/facts/{fact['id']}"
-    assert read_problem(await unit.act(f"{path}/confirm", {})) == (403, "not_authorised")
-    confirmed = await standing_body.act(f"{path}/confirm", {})
+    assert read_problem(await unit.post_act(f"{path}/confirm", {})) == (403, "not_authorised")
+    confirmed = await standing_body.post_act(f"{path}/confirm", {})
     assert confirmed.json()["stage"] == "confirmed"
-    assert read_problem(await standing_body.act(f"{path}/confirm", {})) == (409, "wrong_stage")
-    assert read_problem(await standing_body.act(f"{path}/strike", {"reason": " "})) == (422, "reason_missing")
-    struck = await standing_body.act(f"{path}/strike", {"reason": "Nhầm năm"})
+    assert read_problem(await standing_body.post_act(f"{path}/confirm", {})) == (409, "wrong_stage")
+    assert read_problem(await standing_body.post_act(f"{path}/strike", {"reason": " "})) == (422, "reason_missing")
+    struck = await standing_body.post_act(f"{path}/strike", {"reason": "Nhầm năm"})
     assert struck.json()["stage"] == "struck"
 
 
 async def test_only_the_standing_body_closes_a_year_and_only_once(unit, standing_body):
     path = f"{UNIT}/years/2019/close"
-    assert read_problem(await unit.act(path, {})) == (403, "not_authorised")
-    assert (await standing_body.act(path, {})).json()["stage"] == "year_closed"
-    assert read_problem(await standing_body.act(path, {})) == (409, "wrong_stage")
-    assert read_problem(await standing_body.act(f"{UNIT}/years/1800/close", {})) == (422, "fact_invalid")
-    assert read_problem(await standing_body.act(f"{UNIT}/years/{10**25}/close", {})) == (422, "unrecordable")
+    assert read_problem(await unit.post_act(path, {})) == (403, "not_authorised")
+    assert (await standing_body.post_act(path, {})).json()["stage"] == "year_closed"
+    assert read_problem(await standing_body.post_act(path, {})) == (409, "wrong_stage")
+    assert read_problem(await standing_body.post_act(f"{UNIT}/years/1800/close", {})) == (422, "fact_invalid")
+    assert read_problem(await standing_body.post_act(f"{UNIT}/years/{10**25}/close", {})) == (422, "unrecordable")
 
 
 IMPOSSIBLE: dict[str, Json] = {
@@ -53,7 +53,7 @@ IMPOSSIBLE: dict[str, Json] = {
 
 @pytest.mark.parametrize("field", IMPOSSIBLE)
 async def test_an_invalid_fact_is_refused_by_its_field(unit, field):
-    refused = await unit.act(f"{UNIT}/facts", IMPOSSIBLE[field])
+    refused = await unit.post_act(f"{UNIT}/facts", IMPOSSIBLE[field])
     assert read_problem(refused) == (422, "fact_invalid")
     assert refused.json()["facts"]["field"] == field
 
@@ -61,17 +61,17 @@ async def test_an_invalid_fact_is_refused_by_its_field(unit, field):
 async def test_nobody_speaks_for_another_unit_or_reads_its_record(client_without_temporal):
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
         outsider = await sign_in_client(client_without_temporal, login)
-        assert read_problem(await outsider.act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login
+        assert read_problem(await outsider.post_act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login
         assert read_problem(await outsider.get(UNIT)) == (404, "unknown"), login
         assert read_problem(await outsider.get("/subjects", unit_id="ban-dan-toc")) == (404, "unknown")
 
 
 async def test_a_subject_a_fact_and_a_paper_must_be_there(standing_body):
     assert read_problem(await standing_body.get("/subjects/nobody")) == (404, "unknown")
-    assert read_problem(await standing_body.act("/subjects/nobody/facts", RATING)) == (404, "unknown")
-    assert read_problem(await standing_body.act(f"{UNIT}/facts/f-0/confirm", {})) == (404, "unknown")
+    assert read_problem(await standing_body.post_act("/subjects/nobody/facts", RATING)) == (404, "unknown")
+    assert read_problem(await standing_body.post_act(f"{UNIT}/facts/f-0/confirm", {})) == (404, "unknown")
     paper = {"sha256": "ab" * 32, "size": 1, "media_type": "application/pdf"}
-    missing = await standing_body.act(f"{UNIT}/facts", RATING | {"evidence": paper})
+    missing = await standing_body.post_act(f"{UNIT}/facts", RATING | {"evidence": paper})
     assert read_problem(missing) == (422, "document_missing")
 
 

@@ -28,30 +28,30 @@ JUST_BEGUN = "Năm 2027 vừa bắt đầu"
 
 @pytest.fixture
 async def january(sqlite_database, tmp_path):
-    office = PeopleOffice.open(sqlite_database)
+    people_office = PeopleOffice.open(sqlite_database)
     with time_machine.travel(datetime(2027, 1, 1, 0, 10, tzinfo=HANOI).timestamp()):
         async with open_http_client(await build_app(sqlite_database, tmp_path)) as client:
-            yield office, client
+            yield people_office, client
 
 
-def fill_defaults(office, own_rules=None, **fields):
+def fill_defaults(people_office, own_rules=None, **fields):
     rulebooks = SimpleNamespace(in_force=lambda _: load_rule_packs().apply_province_rules(own_rules or OwnRules()))
     candidature, omitted = Candidature(UNIT, year=0, **fields), ["year", "round_id", "subject_kind"]
     return proposal_defaults.fill_proposal_defaults(
-        office.database, rulebooks, office.actor(UNIT), candidature, omitted
+        people_office.database, rulebooks, people_office.actor(UNIT), candidature, omitted
     )
 
 
 @pytest.mark.slow
 async def test_a_proposal_without_a_year_is_for_the_open_year_unless_its_dates_say_otherwise(january):
-    office, _ = january
+    people_office, _ = january
     deed = {"award_id": MERIT, "kind": CommendationKind.SUDDEN, "achievement_name": "Cứu người"}
-    assert fill_defaults(office, **WORKER).year == 2026
-    assert fill_defaults(office, **WORKER, achieved_from=date(2027, 1, 1)).year == 2027
-    assert fill_defaults(office, **deed).year == 2026
-    assert fill_defaults(office, **deed, achieved_from=date(2027, 1, 1)).year == 2027
+    assert fill_defaults(people_office, **WORKER).year == 2026
+    assert fill_defaults(people_office, **WORKER, achieved_from=date(2027, 1, 1)).year == 2027
+    assert fill_defaults(people_office, **deed).year == 2026
+    assert fill_defaults(people_office, **deed, achieved_from=date(2027, 1, 1)).year == 2027
     limit = SetAllowance(
-        office.actor("quan-tri"),
+        people_office.actor("quan-tri"),
         "a",
         MERIT,
         "Quy chế",
@@ -61,25 +61,27 @@ async def test_a_proposal_without_a_year_is_for_the_open_year_unless_its_dates_s
         per=AllowanceScope.YEAR,
     )
     assert (
-        fill_defaults(office, limit.apply_to_own_rules(OwnRules()).state, **deed).year == 2027
+        fill_defaults(people_office, limit.apply_to_own_rules(OwnRules()).state, **deed).year == 2027
     )  # an earlier year's allowance needs a date
 
 
 @pytest.mark.slow
 async def test_of_two_open_rounds_a_proposal_and_a_list_take_that_of_the_open_year(january):
-    office, client = january
+    people_office, client = january
     for year in (2026, 2027):
-        office.database.organisation.save_bloc_year(BlocYear("vhxh", year, UNIT, "so-giao-duc", (UNIT, "so-giao-duc")))
-        office.round("vhxh", year, UNIT)
-    assert fill_defaults(office, award_id=MERIT).round_id == "2026.vhxh"
+        people_office.database.organisation.save_bloc_year(
+            BlocYear("vhxh", year, UNIT, "so-giao-duc", (UNIT, "so-giao-duc"))
+        )
+        people_office.open_round("vhxh", year, UNIT)
+    assert fill_defaults(people_office, award_id=MERIT).round_id == "2026.vhxh"
     unit = await sign_in_client(client, UNIT)
     body = {"pasted": "Danh sách đề nghị khen thưởng năm 2027\nHọ và tên\tHình thức\nLý Văn Giêng\tLao động tiên tiến"}
-    assert "will be sent for 2026" in str((await unit.do("/lists/proposals/preview", body))["warnings"])
+    assert "will be sent for 2026" in str((await unit.post_act_ok("/lists/proposals/preview", body))["warnings"])
 
 
 async def test_the_api_reads_the_open_year_by_default(january):
-    office, client = january
-    office.import_facts(*(Honour("grassroots_emulation_fighter", year) for year in (2024, 2025)))
+    people_office, client = january
+    people_office.import_facts(*(Honour("grassroots_emulation_fighter", year) for year in (2024, 2025)))
     unit = await sign_in_client(client, UNIT)
     assert [(await unit.read(path))["year"] for path in ("/awards", "/statistics")] == [2026, 2026]
     due = await unit.read_list("/prospects")
@@ -93,18 +95,18 @@ async def test_form_and_list_question_merit_of_the_year_that_has_just_begun(janu
     pasted = "Họ và tên\tHình thức\nLý Văn Giêng\tLao động tiên tiến"
     for year, is_questioned in ((2026, False), (2027, True)):
         form = await open_page(client, f"/proposals?year={year}&unit_id={UNIT}&award_id=advanced_worker&kind=merit")
-        preview = await unit.do("/lists/proposals/preview", {"pasted": pasted, "year": year})
+        preview = await unit.post_act_ok("/lists/proposals/preview", {"pasted": pasted, "year": year})
         assert [JUST_BEGUN in form.text, "2027 has just begun" in str(preview["warnings"])] == [is_questioned] * 2
 
 
 async def test_a_proposal_that_is_sent_again_after_its_year_has_closed_stays_one_act(anonymous_client, monkeypatch):
     unit, key = await sign_in_client(anonymous_client, "so-giao-duc"), make_unique_key()
-    body, receipts = WORKER | {"dossier": await unit.dossier()}, []
+    body, receipts = WORKER | {"dossier": await unit.upload_dossier()}, []
     for day in (date(2026, 3, 31), date(2026, 4, 1)):
         stopped = type(
             "Stopped", (datetime,), {"now": lambda _, day=day: datetime(2026, day.month, day.day, tzinfo=HANOI)}
         )
         monkeypatch.setattr(proposal_defaults, "datetime", stopped)
-        receipts.append(await unit.do("/nominations", body, 201, key=key))
+        receipts.append(await unit.post_act_ok("/nominations", body, 201, key=key))
     assert receipts[0] == receipts[1]
     assert receipts[0]["id"].startswith("2025.")

@@ -75,11 +75,14 @@ def test_a_citation_names_the_school_year(ground, ending):
 
 
 async def test_a_school_sees_its_year_and_last_day(admin, client_without_temporal, sqlite_database):
-    await admin.do("/units/so-y-te/kind", {"kind": "school"})
-    await admin.do(RULES, SOURCE | {"rule": "policy.school_year_units", "value": ["school"]})
-    await admin.do(RULES, SOURCE | {"rule": "unit_cut_off.school", "value": ["10/7"]})
-    await admin.do(RULES, SOURCE | {"rule": "bloc_score_maximum.vhxh", "value": ["1000"]})
-    assert read_problem(await admin.act(RULES, SOURCE | {"rule": "bloc_score_maximum.none", "value": ["9"]}))[0] == 404
+    await admin.post_act_ok("/units/so-y-te/kind", {"kind": "school"})
+    await admin.post_act_ok(RULES, SOURCE | {"rule": "policy.school_year_units", "value": ["school"]})
+    await admin.post_act_ok(RULES, SOURCE | {"rule": "unit_cut_off.school", "value": ["10/7"]})
+    await admin.post_act_ok(RULES, SOURCE | {"rule": "bloc_score_maximum.vhxh", "value": ["1000"]})
+    assert (
+        read_problem(await admin.post_act(RULES, SOURCE | {"rule": "bloc_score_maximum.none", "value": ["9"]}))[0]
+        == 404
+    )
     assert "Thang điểm của từng khối: Khối" in (await open_as(client_without_temporal, "quan-tri", "/rules")).words
     for rule in ("", "/policy.school_year_units", "/unit_cut_off.school", "/bloc_score_maximum.vhxh"):
         await open_page(client_without_temporal, f"/rules/own{rule}")
@@ -96,14 +99,16 @@ async def test_a_school_sees_its_year_and_last_day(admin, client_without_tempora
     assert f"năm học {stored.year - 1}-{stored.year}" in listed.words
 
     school = await sign_in_client(client_without_temporal, "so-y-te")
-    await school.do("/subjects/so-y-te/facts", {"kind": "rating", "content": {"year": 2021, "level": "good"}}, 201)
+    await school.post_act_ok(
+        "/subjects/so-y-te/facts", {"kind": "rating", "content": {"year": 2021, "level": "good"}}, 201
+    )
     assert "năm học 2020-2021" in (await open_page(client_without_temporal, "/subjects/so-y-te")).words
     claim = {"award_id": MERIT, "year": 2026, "subject_id": "so-y-te"}
-    assert "2026-07-10" in str((await school.do("/what-if", claim))["cut_off"])
+    assert "2026-07-10" in str((await school.post_act_ok("/what-if", claim))["cut_off"])
     assert "10/07/2026" in (await open_page(client_without_temporal, "/what-if", claim | {"judge": "yes"})).words
 
-    await admin.do(RULES, SOURCE | {"rule": "unit_cut_off.school", "value": ["11/7"]})  # a Saturday
-    assert "2026-07-13" in str((await school.do("/what-if", claim))["cut_off"])
+    await admin.post_act_ok(RULES, SOURCE | {"rule": "unit_cut_off.school", "value": ["11/7"]})  # a Saturday
+    assert "2026-07-13" in str((await school.post_act_ok("/what-if", claim))["cut_off"])
     assert "13/07/2026" in (await open_as(client_without_temporal, "so-y-te", url)).words
 
 
@@ -112,7 +117,7 @@ async def test_a_movements_last_day_is_a_date_or_precedes_its_conference(standin
     movement = "/movements/" + await standing_body.open_case("/movements", launch)
 
     async def set_last_day(**body):
-        answer = await standing_body.act(f"{movement}/last-day", body)
+        answer = await standing_body.post_act(f"{movement}/last-day", body)
         return (
             (await standing_body.read_list("/movements"))[0]["dossiers_due_on"]
             if answer.is_success
@@ -128,7 +133,7 @@ async def test_a_movements_last_day_is_a_date_or_precedes_its_conference(standin
     assert await set_last_day(dossiers_due_on="2025-03-31") == errors.LastDayOutside.code
     assert await set_last_day() is None
     admin = await sign_in_client(client_without_temporal, "quan-tri")
-    await admin.do(RULES, SOURCE | {"rule": "limit.movement_dossier_limit_days", "value": ["10"]})
+    await admin.post_act_ok(RULES, SOURCE | {"rule": "limit.movement_dossier_limit_days", "value": ["10"]})
     assert await set_last_day(conference_on="2026-04-20") == "2026-04-10"
     assert "set_last_day" in (await open_as(client_without_temporal, "so-noi-vu", movement)).acts
     url = f"/proposals?unit_id=so-y-te&award_id={MERIT}&kind=movement&achievement=Cao điểm"

@@ -28,29 +28,29 @@ class Bloc:
     @classmethod
     async def open_round(cls, province, days=1):
         year = get_this_year()
-        await province.office.do(f"/blocs/{BLOC}/years/{year}/leaders", LEADERS)
+        await province.office.post_act_ok(f"/blocs/{BLOC}/years/{year}/leaders", LEADERS)
         opening = {"bloc_id": BLOC, "year": year, "scores_due_at": format_days_ahead(days)}
         return cls(province, "/rounds/" + await (await province.sign_in(LEADER)).open_case("/rounds", opening))
 
     async def read(self):
         return await self.office.read(self.path)
 
-    async def do(self, act, body, *, by=LEADER, status=200):
+    async def post_act_ok(self, act, body, *, by=LEADER, status=200):
         return (await do_with_retries(await self.province.sign_in(by), f"{self.path}/{act}", body, status)).json()
 
     async def score(self, scores):
         for unit_id, score in scores.items():
-            await self.do("self-scores", {"unit_id": unit_id, "score": score}, by=unit_id)
+            await self.post_act_ok("self-scores", {"unit_id": unit_id, "score": score}, by=unit_id)
 
     async def adopt(self, scores, *, status=200, **more):
         finals = [{"unit_id": unit_id, "score": score} for unit_id, score in scores.items()]
-        return await self.do("adoption", {"finals": finals} | more, status=status)
+        return await self.post_act_ok("adoption", {"finals": finals} | more, status=status)
 
     async def propose(self, unit_id, award_id):
         return await self.province.propose(unit_id, award_id=award_id, round_id=get_id(self.path))
 
     async def open_ballot(self, by=LEADER):
-        await self.do("ballot", {"closes_at": format_days_ahead(1)}, by=by)
+        await self.post_act_ok("ballot", {"closes_at": format_days_ahead(1)}, by=by)
 
     async def cast(self, login, status=200):
         path = f"/ballots/{(await self.read())['ballot_id']}/papers"
@@ -65,7 +65,7 @@ class Bloc:
     async def end_unit(self, unit_id, successor_id=""):
         ending = {"decision_number": "9/QĐ-UBND", "ended_on": format_today()}
         act, more = ("merger", {"successor_id": successor_id}) if successor_id else ("dissolution", {})
-        await self.office.do(f"/units/{unit_id}/{act}", ending | more)
+        await self.office.post_act_ok(f"/units/{unit_id}/{act}", ending | more)
 
     async def list_exceptions(self, kind):
         auditor = await self.province.sign_in("kiem-toan")

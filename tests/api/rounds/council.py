@@ -17,7 +17,7 @@ class Council:
         self.province, self.office = province, province.office
 
     async def administer(self, path, body):
-        await (await self.province.sign_in("quan-tri")).do(path, body)
+        await (await self.province.sign_in("quan-tri")).post_act_ok(path, body)
 
     async def set_rule(self, rule, value, award_id=""):
         body = {"rule": rule, "value": [value], "award_id": award_id, "source": "Quy chế", "is_checked": True}
@@ -48,12 +48,12 @@ class Council:
         return [one["account_id"] for one in (await self.office.read(sitting))["seats"]]
 
     async def record_letter(self, sitting, member_id, account_id):
-        paper = await self.office.hand_in("stand_in_appointment")
+        paper = await self.office.upload_paper("stand_in_appointment")
         letter = {"member_id": member_id, "account_id": account_id, "number": "1/GUQ", "dated_on": format_today()}
-        return await self.office.act(f"{sitting}/stand-ins", letter | {"paper": paper})
+        return await self.office.post_act(f"{sitting}/stand-ins", letter | {"paper": paper})
 
     async def open_vote(self, sitting, present):
-        await self.province.act(f"{sitting}/presence", {"present": present, "closes_at": format_days_ahead(1)})
+        await self.province.post_act(f"{sitting}/presence", {"present": present, "closes_at": format_days_ahead(1)})
 
     async def vote(self, sitting, logins, choices=None, status=200):
         path = f"/ballots/{(await self.office.read(sitting))['ballot_id']}/papers"
@@ -69,8 +69,8 @@ class Council:
     async def enter_count(self, sitting, nomination_ids, held_at, present):
         body = {"held_at": held_at, "ballot_papers": len(present), "present": present}
         body["votes"] = [{"nomination_id": one, "yes": len(present)} for one in nomination_ids]
-        return await self.office.act(
-            f"{sitting}/paper-counts", body | {"minutes": await self.office.hand_in("ballot_minutes")}
+        return await self.office.post_act(
+            f"{sitting}/paper-counts", body | {"minutes": await self.office.upload_paper("ballot_minutes")}
         )
 
     async def confirm_count(self, sitting):

@@ -22,14 +22,14 @@ SILENT_COLUMN = {f"points:{UNIT}:A": "59", f"points:{UNIT}:B": "39", f"reason:{U
 
 async def send_sheet(bloc, unit_id, first="55.5"):
     lines = [{"code": "A", "points": first}, {"code": "B", "points": "40"}]
-    await bloc.do("self-sheets", {"unit_id": unit_id, "table_version": 1, "lines": lines}, by=unit_id)
+    await bloc.post_act_ok("self-sheets", {"unit_id": unit_id, "table_version": 1, "lines": lines}, by=unit_id)
 
 
 @pytest.fixture
 async def scored(own_province, request):
     """A round with a table, in which two units have 95.5 points and the third is silent."""
     bloc = await Bloc.open_round(own_province, days=getattr(request, "param", 1))
-    await bloc.do("score-table", {"criteria": CRITERIA})
+    await bloc.post_act_ok("score-table", {"criteria": CRITERIA})
     for unit_id in (LEADER, DEPUTY):
         await send_sheet(bloc, unit_id)
     return bloc
@@ -100,7 +100,7 @@ async def test_a_draft_comes_back_over_newer_sheets_and_ends_with_the_adoption(s
 async def test_after_an_undo_the_grid_has_what_the_adoption_had(scored):
     typed = SILENT_COLUMN | {f"points:{DEPUTY}:A": "57", f"reason:{DEPUTY}": "Cộng nhầm", "remark": "Nhất trí"}
     await submit_adoption_form(scored, await open_form(scored), typed)
-    await scored.do("taking-back", {})
+    await scored.post_act_ok("taking-back", {})
     page = await open_page(scored.province.client, f"{scored.path}/scores")
     assert MOVED not in page.words
     assert {name: page.form("adopt_scores").untouched[name][0] for name in typed} == typed
@@ -149,14 +149,14 @@ async def test_the_leaders_home_and_the_round_name_the_same_next_step(bloc, has_
         act, body = (
             ("sheet-checks", {"table_version": 1, "lines": lines}) if has_table else ("cross-checks", {"score": 95.5})
         )
-        await bloc.do(act, body | {"unit_id": unit_id, "by_unit_id": by}, by=by)
+        await bloc.post_act_ok(act, body | {"unit_id": unit_id, "by_unit_id": by}, by=by)
 
     async def assert_next(words):
         home, round_ = await read_main_buttons(bloc)
         assert (home, home.startswith(words), bool(home)) == (round_, True, bool(words))
 
     if has_table:
-        await bloc.do("score-table", {"criteria": CRITERIA})
+        await bloc.post_act_ok("score-table", {"criteria": CRITERIA})
     await assert_next("Tự chấm")
     await score(LEADER)
     await assert_next("")
@@ -164,7 +164,7 @@ async def test_the_leaders_home_and_the_round_name_the_same_next_step(bloc, has_
     await score(UNIT)
     await assert_next("Chốt điểm")
     pairs = {DEPUTY: LEADER, UNIT: DEPUTY, LEADER: UNIT}
-    await bloc.do("checks", {"checks": [{"unit_id": one, "by_unit_id": by} for one, by in pairs.items()]})
+    await bloc.post_act_ok("checks", {"checks": [{"unit_id": one, "by_unit_id": by} for one, by in pairs.items()]})
     await assert_next("Chốt điểm")
     await check(DEPUTY, LEADER)
     await assert_next("Chốt điểm")
@@ -176,7 +176,7 @@ async def test_the_leaders_home_and_the_round_name_the_same_next_step(bloc, has_
 
 async def test_the_leader_opens_overdue_scoring_before_registering(own_province):
     year = get_this_year() - 1
-    await own_province.office.do(f"/blocs/{BLOC}/years/{year}/leaders", LEADERS)
+    await own_province.office.post_act_ok(f"/blocs/{BLOC}/years/{year}/leaders", LEADERS)
     launch = {"bloc_id": BLOC, "year": year, "plan": "Chuyển đổi số."}
     round_id = await (await own_province.sign_in(LEADER)).open_case("/rounds/launches", launch)
     bloc = Bloc(own_province, f"/rounds/{round_id}")

@@ -20,13 +20,17 @@ async def test_a_dissolved_leader_has_no_task_or_vote_and_the_standing_body_name
     await bloc.end_unit(LEADER)
     dissolved = await own_province.sign_in(LEADER)
     assert await dissolved.read_list("/tasks") == []
-    await bloc.do("scoring-extension", {"until": format_days_ahead(2)} | WHY, status=403)
-    assert (await bloc.do("scoring-extension", {"until": format_days_ahead(2)} | WHY, by=DEPUTY))["stage"] == "scoring"
+    await bloc.post_act_ok("scoring-extension", {"until": format_days_ahead(2)} | WHY, status=403)
+    assert (await bloc.post_act_ok("scoring-extension", {"until": format_days_ahead(2)} | WHY, by=DEPUTY))[
+        "stage"
+    ] == "scoring"
 
-    await bloc.do("members", {"leader_unit_id": DEPUTY, "deputy_unit_id": UNIT, "reason": "Giải thể"}, by=STANDING_BODY)
+    await bloc.post_act_ok(
+        "members", {"leader_unit_id": DEPUTY, "deputy_unit_id": UNIT, "reason": "Giải thể"}, by=STANDING_BODY
+    )
     await bloc.score({DEPUTY: 90, UNIT: 89})
     finals = [{"unit_id": DEPUTY, "score": 90}, {"unit_id": UNIT, "score": 89}]
-    await bloc.do("adoption", {"finals": finals}, by=DEPUTY)
+    await bloc.post_act_ok("adoption", {"finals": finals}, by=DEPUTY)
     await bloc.open_ballot(by=UNIT)
     assert (await bloc.cast(LEADER, 403)).json()["code"] == "not_on_roll"
     assert (await bloc.vote_yes([DEPUTY, UNIT]))["tally"]["electorate"] == 2
@@ -40,18 +44,20 @@ async def test_a_dissolved_leader_has_no_task_or_vote_and_the_standing_body_name
 async def test_a_unit_founded_after_the_launch_joins_until_the_scores_are_adopted(bloc, own_province):
     new = await bloc.office.open_case("/units", {"name": "Sở Mới", "decision_number": "1/QĐ"})
     joined = LEADERS | {"member_unit_ids": [*BLOC_UNITS, new], "reason": "Mới thành lập"}
-    await bloc.do("members", joined, status=403)
-    await bloc.do("members", joined, by=STANDING_BODY)
+    await bloc.post_act_ok("members", joined, status=403)
+    await bloc.post_act_ok("members", joined, by=STANDING_BODY)
     assert [one["unit_name"] for one in (await bloc.read())["scores"]][-1] == "Sở Mới"
     assert (await list_notice_codes(await own_province.sign_in(UNIT), bloc.path))[0] == "members_changed"
 
     await bloc.propose(UNIT, MERIT)
     without = joined | {"member_unit_ids": [LEADER, DEPUTY, new]}
-    assert (await bloc.do("members", without, by=STANDING_BODY, status=409))["code"] == "member_has_nominations"
-    await bloc.do("members", joined | {"member_unit_ids": BLOC_UNITS}, by=STANDING_BODY)
+    assert (await bloc.post_act_ok("members", without, by=STANDING_BODY, status=409))[
+        "code"
+    ] == "member_has_nominations"
+    await bloc.post_act_ok("members", joined | {"member_unit_ids": BLOC_UNITS}, by=STANDING_BODY)
     await bloc.score(SCORES)
     await bloc.adopt(SCORES)
-    assert (await bloc.do("members", joined, by=STANDING_BODY, status=409))["code"] == "members_settled"
+    assert (await bloc.post_act_ok("members", joined, by=STANDING_BODY, status=409))["code"] == "members_settled"
 
 
 async def test_a_successor_does_not_also_cast_the_vote_of_a_unit_merged_while_the_ballot_is_open(bloc, own_province):
@@ -80,7 +86,7 @@ async def test_a_unit_gets_its_vote_back_when_its_merger_is_taken_back(bloc, own
     for voter in (DEPUTY, None):
         await bloc.end_unit(UNIT, successor_id=DEPUTY)
         await (bloc.cast(voter) if voter else MemberWatch(own_province.database).run_once())
-        await bloc.office.do(f"/units/{UNIT}/taking-back", WHY)
+        await bloc.office.post_act_ok(f"/units/{UNIT}/taking-back", WHY)
         assert await unit.read_list("/tasks") == tasks
     assert (await bloc.vote_yes([LEADER, UNIT]))["tally"]["cast"] == 3
 
@@ -104,15 +110,15 @@ async def test_after_an_upheld_complaint_the_flag_follows_the_corrected_scores(b
     await bloc.adopt(SCORES)
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
-    await bloc.do("report", {})
+    await bloc.post_act_ok("report", {})
     assert (await bloc.adopt({UNIT: 98}, status=409, **WHY))["code"] == "scores_settled"
 
-    await (await own_province.sign_in(UNIT)).do(f"{true_leader}/complaint", WHY)
-    await own_province.act(f"{true_leader}/complaint/answer", WHY | {"upheld": True})
+    await (await own_province.sign_in(UNIT)).post_act_ok(f"{true_leader}/complaint", WHY)
+    await own_province.post_act(f"{true_leader}/complaint/answer", WHY | {"upheld": True})
     await bloc.adopt({UNIT: 98}, **WHY)
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
-    await bloc.do("report", {})
+    await bloc.post_act_ok("report", {})
 
     async def is_ruled_out(case):
         await own_province.wait_until_past(case, "in_ballot", "acclaimed")
@@ -145,7 +151,7 @@ async def test_scores_corrected_during_the_ballot_give_the_new_leader_a_fresh_on
 
 async def test_a_score_raised_above_its_cross_check_needs_a_reason_on_the_page_and_is_an_exception(bloc, own_province):
     await bloc.score(SCORES)
-    await bloc.do("cross-checks", {"unit_id": LEADER, "by_unit_id": UNIT, "score": 90} | WHY, by=UNIT)
+    await bloc.post_act_ok("cross-checks", {"unit_id": LEADER, "by_unit_id": UNIT, "score": 90} | WHY, by=UNIT)
     await bloc.score({LEADER: 97})
     form = (await open_as(own_province.client, LEADER, f"{bloc.path}/scores")).form("adopt_scores")
     assert (await own_province.client.post(form.action, data=form.untouched)).status_code == 422
@@ -195,9 +201,9 @@ async def test_each_change_of_the_closing_time_reaches_the_voters_even_if_the_ti
     await bloc.adopt(SCORES)
     await bloc.open_ballot()
     extension = {"until": format_days_ahead(5)} | WHY
-    await bloc.do("ballot-extension", extension)
-    await bloc.do("taking-back", {})
-    await bloc.do("ballot-extension", extension)
+    await bloc.post_act_ok("ballot-extension", extension)
+    await bloc.post_act_ok("taking-back", {})
+    await bloc.post_act_ok("ballot-extension", extension)
     codes = await list_notice_codes(await own_province.sign_in(UNIT), bloc.path)
     assert (codes[0], codes.count("ballot_moved")) == ("ballot_moved", 3)
 
@@ -210,7 +216,7 @@ async def test_a_unit_under_another_wording_is_the_unit_itself_and_goes_to_its_b
 
 
 async def test_a_parent_cannot_nominate_the_unit_under_it_as_a_collective_of_its_own(own_province):
-    await own_province.office.do(f"/units/{UNIT}/parent", {"parent_id": "so-y-te"})
+    await own_province.office.post_act_ok(f"/units/{UNIT}/parent", {"parent_id": "so-y-te"})
     nominee = {"subject_kind": "collective", "subject_name": "Tập thể Sở Tư pháp"}
     answer = await own_province.send_proposal("so-y-te", award_id=MERIT, kind="merit", **nominee)
     assert answer.json()["code"] == "home_unit_must_propose"
@@ -228,6 +234,6 @@ async def test_the_successor_of_a_leader_from_another_bloc_does_not_lead(bloc):
     await bloc.end_unit(LEADER, successor_id="so-y-te")
     extension = {"until": format_days_ahead(2)} | WHY
     assert not (
-        await (await bloc.province.sign_in("so-y-te")).act(f"{bloc.path}/scoring-extension", extension)
+        await (await bloc.province.sign_in("so-y-te")).post_act(f"{bloc.path}/scoring-extension", extension)
     ).is_success
-    await bloc.do("scoring-extension", extension, by=DEPUTY)
+    await bloc.post_act_ok("scoring-extension", extension, by=DEPUTY)

@@ -28,8 +28,10 @@ async def convene(province, **fields):
 
 async def replace_member(province):
     administrator = await province.sign_in("quan-tri")
-    await administrator.do(f"/people/{SUCCESSOR}/offices", {"office": MEMBER_ROLE, "begins_on": format_today()})
-    await administrator.do(f"/people/{LEAVER}/relief", {"office": MEMBER_ROLE, "reason": "Chuyển công tác"})
+    await administrator.post_act_ok(
+        f"/people/{SUCCESSOR}/offices", {"office": MEMBER_ROLE, "begins_on": format_today()}
+    )
+    await administrator.post_act_ok(f"/people/{LEAVER}/relief", {"office": MEMBER_ROLE, "reason": "Chuyển công tác"})
 
 
 def list_violations(province, invariant):
@@ -51,8 +53,8 @@ async def test_the_seats_are_those_of_the_day_on_which_attendance_is_recorded(ow
     assert (SUCCESSOR in offered, LEAVER in offered) == (True, False)
 
     presence = {"present": [*offered, LEAVER], "closes_at": format_days_ahead(1)}
-    assert (await own_province.office.act(f"{sitting}/presence", presence)).json()["code"] == "not_a_seat"
-    await own_province.act(f"{sitting}/presence", presence | {"present": offered})
+    assert (await own_province.office.post_act(f"{sitting}/presence", presence)).json()["code"] == "not_a_seat"
+    await own_province.post_act(f"{sitting}/presence", presence | {"present": offered})
     ballot = f"/ballots/{(await own_province.office.read(sitting))['ballot_id']}/papers"
     for login in offered:
         await do_with_retries(await own_province.sign_in(login), ballot, {"choices": {}, "rest": "yes"})
@@ -65,15 +67,15 @@ async def test_the_seats_are_those_of_the_day_on_which_attendance_is_recorded(ow
 async def test_a_member_who_leaves_while_the_vote_is_open_has_no_task_and_no_written_opinion(own_province):
     _, sitting = await convene(own_province)
     present = [f"uy-vien-{number:02}" for number in range(1, 15)]
-    await own_province.act(f"{sitting}/presence", {"present": present, "closes_at": format_days_ahead(1)})
+    await own_province.post_act(f"{sitting}/presence", {"present": present, "closes_at": format_days_ahead(1)})
     await replace_member(own_province)
     opinion = {
         "member_id": LEAVER,
         "choices": {},
         "rest": "yes",
-        "paper": await own_province.office.hand_in("written_opinion"),
+        "paper": await own_province.office.upload_paper("written_opinion"),
     }
-    assert (await own_province.office.act(f"{sitting}/paper-opinions", opinion)).json()["code"] == "not_a_seat"
+    assert (await own_province.office.post_act(f"{sitting}/paper-opinions", opinion)).json()["code"] == "not_a_seat"
     leaver = own_province.database.accounts.get_actor(LEAVER)
     assert own_province.database.case_queries.list_user_tasks(leaver, datetime.now(UTC)) == ()
 
@@ -92,7 +94,7 @@ async def test_a_time_that_recurs_is_announced_again_and_a_lost_notice_is_found_
     _, sitting = await convene(own_province)
     twelfth, fourteenth = format_days_ahead(12), format_days_ahead(14)
     for meets_at in (twelfth, fourteenth, twelfth):
-        await own_province.act(f"{sitting}/postponement", {"meets_at": meets_at, "reason": "Trùng lịch"})
+        await own_province.post_act(f"{sitting}/postponement", {"meets_at": meets_at, "reason": "Trùng lịch"})
     assert (await list_notice_codes(await own_province.sign_in(LEAVER), sitting)).count("sitting_postponed") == 3
     assert list_violations(own_province, Invariant.NOTICES_TRUE) == []
 
@@ -122,7 +124,7 @@ async def test_the_next_signer_reads_why_a_draft_was_sent_back_and_that_the_nomi
 
 async def test_the_former_signer_is_told_of_a_reassignment(own_province):
     decision = "/decisions/" + (await create_nomination_at(own_province.client, "in_signing"))["decision_id"]
-    await own_province.act(f"{decision}/reassignment", {"signer_id": "chu-tich", "reason": "Đi công tác"})
+    await own_province.post_act(f"{decision}/reassignment", {"signer_id": "chu-tich", "reason": "Đi công tác"})
     assert (await list_notice_codes(await own_province.sign_in("pho-chu-tich"), decision))[0] == "no_longer_to_sign"
 
 
@@ -130,7 +132,7 @@ async def test_a_hold_between_signature_and_seal_is_told_that_the_draft_can_be_s
     case = await create_nomination_at(own_province.client, "in_signing")
     signer = await own_province.sign_in("pho-chu-tich")
     await do_with_retries(signer, f"/decisions/{case['decision_id']}/signature", {"secret": SECRET})
-    refusal = await own_province.office.act(
+    refusal = await own_province.office.post_act(
         f"/nominations/{case['id']}/holds", {"cause": "inspection", "reason": "Khởi tố"}
     )
     assert "send it back" in refusal.json()["detail"]
@@ -141,14 +143,14 @@ async def test_verify_reports_a_unit_that_an_earlier_release_recorded_as_a_colle
         own_province.client, "in_appraisal", subject_kind="collective", subject_name="Tập thể Sở Pháp chế"
     )
     assert list_violations(own_province, Invariant.ONE_SOURCE) == []
-    await own_province.office.do("/units/so-tu-phap/spelling", {"name": "Sở Pháp chế"})
+    await own_province.office.post_act_ok("/units/so-tu-phap/spelling", {"name": "Sở Pháp chế"})
     (violation,) = list_violations(own_province, Invariant.ONE_SOURCE)
     assert "that unit itself" in violation.detail
 
 
 async def test_verify_reports_a_merged_unit_that_its_successor_nominates_as_a_collective_of_its_own(own_province):
     merger = {"decision_number": "9/QĐ", "ended_on": format_today(), "successor_id": "so-tu-phap"}
-    await own_province.office.do("/units/so-y-te/merger", merger)
+    await own_province.office.post_act_ok("/units/so-y-te/merger", merger)
     await create_nomination_at(
         own_province.client, "in_appraisal", subject_kind="collective", subject_name="Tập thể Sở Y tế"
     )
@@ -158,12 +160,12 @@ async def test_verify_reports_a_merged_unit_that_its_successor_nominates_as_a_co
 
 async def test_verify_accepts_what_a_successor_did_before_the_merger_was_taken_back(own_province):
     case = await create_nomination_at(own_province.client, "in_appraisal", "so-y-te")
-    await own_province.office.do("/units/ban-dan-toc/parent", {"parent_id": "so-tu-phap"})
+    await own_province.office.post_act_ok("/units/ban-dan-toc/parent", {"parent_id": "so-tu-phap"})
     merger = {"decision_number": "9/QĐ", "ended_on": format_today(), "successor_id": "so-tu-phap"}
-    await own_province.office.do("/units/so-y-te/merger", merger)
+    await own_province.office.post_act_ok("/units/so-y-te/merger", merger)
     successor = await own_province.sign_in("so-tu-phap")
     await do_with_retries(successor, f"/nominations/{case['id']}/withdrawal", {"reason": "Không đề nghị nữa"})
-    await own_province.office.do("/units/so-y-te/taking-back", {"reason": "Ghi nhầm"})
+    await own_province.office.post_act_ok("/units/so-y-te/taking-back", {"reason": "Ghi nhầm"})
     assert (await successor.get(f"/nominations/{case['id']}")).status_code == 404
     assert list_violations(own_province, Invariant.VISIBILITY) == []
 
@@ -173,7 +175,7 @@ async def test_a_draft_cites_a_movement_by_its_corrected_name(own_province):
     movement = await own_province.office.open_case("/movements", period | {"name": "Chuyển đỏi số", "plan": "Có"})
     claim = {"kind": "movement", "achievement": "Chuyển đỏi số", "year": 2025}
     case = await create_nomination_at(own_province.client, "awaiting_decision", **claim)
-    await own_province.office.do(f"/movements/{movement}/correction", period | {"name": "Chuyển đổi số"})
+    await own_province.office.post_act_ok(f"/movements/{movement}/correction", period | {"name": "Chuyển đổi số"})
     case = await advance_nomination(own_province.client, case["id"], "in_signing")
     (recipient,) = (await own_province.office.read(f"/decisions/{case['decision_id']}"))["recipients"]
     assert "Chuyển đổi số" in recipient["merit"]
@@ -181,7 +183,7 @@ async def test_a_draft_cites_a_movement_by_its_corrected_name(own_province):
 
 async def test_the_signer_and_the_auditor_see_that_the_appraiser_is_of_the_nominating_unit(own_province):
     office = {"office": "unit_officer/so-y-te", "begins_on": format_today()}
-    await (await own_province.sign_in("quan-tri")).do("/people/so-noi-vu/offices", office)
+    await (await own_province.sign_in("quan-tri")).post_act_ok("/people/so-noi-vu/offices", office)
     case = await create_nomination_at(own_province.client, "in_signing", "so-y-te")
     card = await open_as(own_province.client, "pho-chu-tich", f"/decisions/{case['decision_id']}")
     assert "Người thẩm định là cán bộ của đơn vị đề nghị" in card.words
@@ -205,16 +207,16 @@ async def test_the_clerk_is_warned_of_a_signer_who_has_left_and_the_auditor_sees
 
 async def test_a_stand_in_has_no_seat_of_their_own_in_another_sitting(own_province):
     rule = {"rule": "policy.stand_ins", "value": ["allowed"], "source": "Quy chế", "is_checked": True}
-    await (await own_province.sign_in("quan-tri")).do("/provinces/bac-kan/rules", rule)
+    await (await own_province.sign_in("quan-tri")).post_act_ok("/provinces/bac-kan/rules", rule)
     _, first = await convene(own_province)
     appointment = {"office": MEMBER_ROLE, "begins_on": format_today()}
-    await (await own_province.sign_in("quan-tri")).do(f"/people/{SUCCESSOR}/offices", appointment)
+    await (await own_province.sign_in("quan-tri")).post_act_ok(f"/people/{SUCCESSOR}/offices", appointment)
     letter = {
         "number": "1/GUQ",
         "dated_on": format_today(),
-        "paper": await own_province.office.hand_in("stand_in_appointment"),
+        "paper": await own_province.office.upload_paper("stand_in_appointment"),
     }
-    await own_province.act(f"{first}/stand-ins", {"member_id": LEAVER, "account_id": SUCCESSOR} | letter)
+    await own_province.post_act(f"{first}/stand-ins", {"member_id": LEAVER, "account_id": SUCCESSOR} | letter)
     assert (await list_notice_codes(await own_province.sign_in(SUCCESSOR), first))[0] == "sitting_convened"
 
     _, second = await convene(own_province, unit_id="so-y-te")

@@ -25,7 +25,7 @@ SCORES = {LEADER: 95, DEPUTY: 90, UNIT: 89}
 
 async def correct_score(bloc, score, *, by=STANDING_BODY, status=200):
     body = {"finals": [{"unit_id": UNIT, "score": score}], "reason": "Cộng sai"}
-    return await bloc.do("adoption", body, by=by, status=status)
+    return await bloc.post_act_ok("adoption", body, by=by, status=status)
 
 
 async def report_first_leader(bloc):
@@ -34,7 +34,7 @@ async def report_first_leader(bloc):
     await bloc.adopt(SCORES)
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
-    await bloc.do("report", {})
+    await bloc.post_act_ok("report", {})
     await bloc.province.wait_until_past(flag, "in_ballot", "acclaimed")
     return flag
 
@@ -64,7 +64,7 @@ async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_
     assert [one["act"] for one in (await leader.read(bloc.path))["next_acts"] if one["is_due"]] == ["open_ballot"]
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
-    await bloc.do("report", {})
+    await bloc.post_act_ok("report", {})
     arrived = await own_province.wait_until_past(late, "in_ballot", "acclaimed")
     assert (arrived["stage"], arrived["lateness"]) == ("in_appraisal", None)
     minutes = " ".join((await own_province.read_paper(bloc.path, "bloc_minutes", "papers")).split())
@@ -118,7 +118,7 @@ async def test_the_runner_up_gets_the_flag_when_the_top_scorer_is_dissolved(bloc
     await bloc.end_unit(UNIT)
     await bloc.open_ballot()
     await bloc.vote_yes([LEADER, DEPUTY])
-    await bloc.do("report", {})
+    await bloc.post_act_ok("report", {})
     assert (await advance_nomination(own_province.client, get_id(runner_up), "awarded"))["stage"] == "awarded"
 
 
@@ -127,11 +127,11 @@ async def test_the_leader_hears_of_a_resent_dossier_and_opens_the_ballot_only_on
     await bloc.score(SCORES)
     await bloc.adopt(SCORES)
     leader = await own_province.sign_in(LEADER)
-    await leader.do(f"{resent}/return", {"reason": "Thiếu số liệu"})
-    await (await own_province.sign_in(UNIT)).do(f"{resent}/resubmission", {"remark": "Đã bổ sung"})
+    await leader.post_act_ok(f"{resent}/return", {"reason": "Thiếu số liệu"})
+    await (await own_province.sign_in(UNIT)).post_act_ok(f"{resent}/resubmission", {"remark": "Đã bổ sung"})
     assert await list_notice_codes(leader, resent) == ["dossier_back_in_bloc"]
     opening = {"closes_at": format_days_ahead(1), "candidate_ids": [get_id(seen)]}
-    assert (await bloc.do("ballot", opening, status=409))["code"] == "candidates_changed"
+    assert (await bloc.post_act_ok("ballot", opening, status=409))["code"] == "candidates_changed"
 
 
 async def test_the_page_opens_the_ballot_only_on_the_candidates_that_it_showed(bloc, own_province):
@@ -221,8 +221,8 @@ async def apply_change_of_units(bloc):
     assert "lead_changed" in await list_notice_codes(bloc.office, bloc.path)
     assert "đã làm thay đổi đơn vị dẫn đầu" in (await open_as(bloc.province.client, STANDING_BODY, bloc.path)).words
     unchanged = {"finals": [], "reason": "Đơn vị thay đổi"}
-    await bloc.do("adoption", unchanged, by=STANDING_BODY)
-    assert (await bloc.do("adoption", unchanged, by=STANDING_BODY, status=409))["code"] == "scores_unchanged"
+    await bloc.post_act_ok("adoption", unchanged, by=STANDING_BODY)
+    assert (await bloc.post_act_ok("adoption", unchanged, by=STANDING_BODY, status=409))["code"] == "scores_unchanged"
 
 
 async def test_the_lead_returns_to_a_unit_whose_dissolution_is_taken_back(bloc, own_province):
@@ -233,9 +233,9 @@ async def test_the_lead_returns_to_a_unit_whose_dissolution_is_taken_back(bloc, 
     await bloc.adopt(scores)
     await bloc.open_ballot()
     await bloc.vote_yes([LEADER, DEPUTY])
-    await bloc.do("report", {})
+    await bloc.post_act_ok("report", {})
     drafted = await advance_nomination(own_province.client, get_id(runner_up), "in_signing")
-    await bloc.office.do(f"/units/{UNIT}/taking-back", {"reason": "Ghi nhầm đơn vị"})
+    await bloc.office.post_act_ok(f"/units/{UNIT}/taking-back", {"reason": "Ghi nhầm đơn vị"})
     signer, signature = await own_province.sign_in("pho-chu-tich"), f"/decisions/{drafted['decision_id']}/signature"
     assert (await do_with_retries(signer, signature, {"secret": SECRET}, 409)).json()["code"] == "not_leading"
     await apply_change_of_units(bloc)
@@ -263,11 +263,11 @@ async def test_a_fresh_ballot_after_a_vote_on_paper_gets_minutes(bloc):
         "held_at": datetime.now(UTC).isoformat(),
         "ballot_papers": 3,
         "votes": [{"nomination_id": get_id(first), "yes": 3, "no": 0}],
-        "minutes": await (await bloc.province.sign_in(LEADER)).hand_in("ballot_minutes"),
+        "minutes": await (await bloc.province.sign_in(LEADER)).upload_paper("ballot_minutes"),
     }
-    await bloc.do("paper-counts", count)
+    await bloc.post_act_ok("paper-counts", count)
     (entered,) = (await bloc.read())["paper_counts"]
-    await bloc.do(f"paper-counts/{entered['ballot_id']}/confirmation", {}, by=STANDING_BODY)
+    await bloc.post_act_ok(f"paper-counts/{entered['ballot_id']}/confirmation", {}, by=STANDING_BODY)
     minutes = f"{bloc.path}/papers/bloc_minutes"
     assert (await bloc.office.get(minutes)).json()["code"] == "not_drawn"
     await correct_score(bloc, 98)
@@ -287,7 +287,7 @@ async def test_a_former_leader_is_not_submitted_to_the_chairman_and_hears_when_i
     assert name in " ".join((await own_province.read_paper(sitting, "submission_to_chairman", "papers")).split())
     await correct_score(bloc, 98)
     await read_hold(bloc, former)
-    await bloc.office.do(f"{former}/refusal", {"reason": "Không còn dẫn đầu"})
+    await bloc.office.post_act_ok(f"{former}/refusal", {"reason": "Không còn dẫn đầu"})
     assert name not in " ".join((await own_province.read_paper(sitting, "submission_to_chairman", "papers")).split())
     await correct_score(bloc, 89)
     for reader in (bloc.office, await own_province.sign_in(LEADER)):
@@ -301,5 +301,5 @@ async def test_a_fresh_ballot_that_had_to_wait_opens_with_the_same_key_after_the
     leader, body = await bloc.province.sign_in(LEADER), {"closes_at": format_days_ahead(1)}
     with monkeypatch.context() as meanwhile:
         meanwhile.setattr(consequences, "list_awaited_receivers", lambda *_: {"nomination:late"})
-        assert (await leader.do(f"{bloc.path}/ballot", body, 503, key="once"))["code"] == "unsettled"
-    await leader.do(f"{bloc.path}/ballot", body, key="once")
+        assert (await leader.post_act_ok(f"{bloc.path}/ballot", body, 503, key="once"))["code"] == "unsettled"
+    await leader.post_act_ok(f"{bloc.path}/ballot", body, key="once")

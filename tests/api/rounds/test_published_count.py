@@ -26,11 +26,11 @@ def client(ballot_app: OpenBallotApp) -> httpx.AsyncClient:
     return open_http_client(ballot_app.app)
 
 
-async def counted(ballot_app: OpenBallotApp, client: httpx.AsyncClient) -> None:
+async def vote_and_count(ballot_app: OpenBallotApp, client: httpx.AsyncClient) -> None:
     """Have three voters vote in three different ways, then count the box."""
     for voter, choice in zip(ballot_app.voters, Choice, strict=False):
         paper = {one.nomination_id: choice for one in ballot_app.ballot.slate}
-        await (await sign_in_client(client, voter)).do(f"{ballot_app.ballot_path}/papers", {"choices": paper})
+        await (await sign_in_client(client, voter)).post_act_ok(f"{ballot_app.ballot_path}/papers", {"choices": paper})
     ballot_app.close()
     box = ballot_app.database.ballot_box
     opened = box.papers(ballot_app.ballot.id)
@@ -41,7 +41,7 @@ async def counted(ballot_app: OpenBallotApp, client: httpx.AsyncClient) -> None:
 
 
 async def test_the_file_is_named_by_its_hash_which_is_in_the_audit_log_too(ballot_app, client):
-    await counted(ballot_app, client)
+    await vote_and_count(ballot_app, client)
     reader = await sign_in_client(client, ballot_app.voters[5])
     answer = await reader.get(f"{ballot_app.ballot_path}/count")
     assert answer.status_code == 200
@@ -59,7 +59,7 @@ async def test_the_file_is_named_by_its_hash_which_is_in_the_audit_log_too(ballo
 
 
 async def test_every_receipt_is_in_the_published_list_and_every_hash_is_a_receipt(ballot_app, client):
-    await counted(ballot_app, client)
+    await vote_and_count(ballot_app, client)
     held = []
     for voter in ballot_app.voters:
         caller = await sign_in_client(client, voter)
@@ -78,7 +78,7 @@ async def test_before_the_count_there_is_nothing_to_read(ballot_app, client):
 
 @pytest.mark.parametrize("login", ["so-cong-thuong", "quan-tri"])
 async def test_an_outsider_learns_not_even_that_there_is_such_a_ballot(ballot_app, client, login):
-    await counted(ballot_app, client)
+    await vote_and_count(ballot_app, client)
     outsider = await sign_in_client(client, login)
     assert read_problem(await outsider.get(f"{ballot_app.ballot_path}/count")) == (404, "unknown")
     assert read_problem(await outsider.get("/ballots/none/count")) == (404, "unknown")

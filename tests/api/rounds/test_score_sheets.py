@@ -10,7 +10,7 @@ from openpyxl import load_workbook
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import ApiClient, Json, format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.service import Service
-from tests.pages.files import saved
+from tests.pages.files import save_to_bytes
 from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
@@ -34,7 +34,7 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
         leader = await sign_in_client(client, LEADER)
         opening = {"bloc_id": "kinh-te", "year": 2023, "scores_due_at": format_days_ahead(5)}
-        opened = await leader.act("/rounds", opening, key="open-2023.kinh-te")
+        opened = await leader.post_act("/rounds", opening, key="open-2023.kinh-te")
         assert opened.status_code == 201, opened.text
         yield client
 
@@ -64,12 +64,12 @@ async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(cli
 
 async def the_table_is_adopted(leader: ApiClient, unit: ApiClient, proof: Json) -> None:
     own = {"unit_id": UNIT, "table_version": 1, "lines": sheet(proof)}
-    assert read_problem(await unit.act(f"{ROUND}/self-sheets", own)) == (409, "no_score_table")
+    assert read_problem(await unit.post_act(f"{ROUND}/self-sheets", own)) == (409, "no_score_table")
 
     short = {**TABLE, "criteria": CRITERIA[1:]}
-    assert read_problem(await leader.act(f"{ROUND}/score-table", short)) == (422, "table_sum_wrong")
-    assert read_problem(await unit.act(f"{ROUND}/score-table", TABLE)) == (403, "not_authorised")
-    await leader.do_twice(f"{ROUND}/score-table", TABLE)
+    assert read_problem(await leader.post_act(f"{ROUND}/score-table", short)) == (422, "table_sum_wrong")
+    assert read_problem(await unit.post_act(f"{ROUND}/score-table", TABLE)) == (403, "not_authorised")
+    await leader.post_act_ok_twice(f"{ROUND}/score-table", TABLE)
 
 
 async def the_unit_sends_a_file(unit: ApiClient, other: ApiClient, proof: Json) -> None:
@@ -82,7 +82,7 @@ async def the_unit_sends_a_file(unit: ApiClient, other: ApiClient, proof: Json) 
 
     async def send(person: ApiClient, language: str = "vi", key: str = "") -> httpx.Response:
         headers = {"Idempotency-Key": key or make_unique_key(), "Accept-Language": language}
-        files = {"file": ("phieu.xlsx", saved(workbook))}
+        files = {"file": ("phieu.xlsx", save_to_bytes(workbook))}
         return await unit.client.post(where, files=files, headers=person.headers | headers)
 
     faulty = await send(unit)
@@ -113,40 +113,40 @@ async def the_unit_sends_a_file(unit: ApiClient, other: ApiClient, proof: Json) 
 async def the_unit_scores_itself(unit: ApiClient, other: ApiClient, proof: Json) -> None:
     own = {"unit_id": UNIT, "table_version": 1, "lines": sheet(proof)}
     typed = {"unit_id": UNIT, "score": "99"}
-    assert read_problem(await unit.act(f"{ROUND}/self-scores", typed)) == (409, "scored_by_table")
+    assert read_problem(await unit.post_act(f"{ROUND}/self-scores", typed)) == (409, "scored_by_table")
     bare = {**own, "lines": sheet(None)}
-    assert read_problem(await unit.act(f"{ROUND}/self-sheets", bare)) == (422, "evidence_missing")
-    high = await unit.act(f"{ROUND}/self-sheets", {**own, "lines": sheet(proof, "60.5")})
+    assert read_problem(await unit.post_act(f"{ROUND}/self-sheets", bare)) == (422, "evidence_missing")
+    high = await unit.post_act(f"{ROUND}/self-sheets", {**own, "lines": sheet(proof, "60.5")})
     assert read_problem(high) == (422, "points_out_of_range")
     assert high.json()["facts"] == {"criterion": "I.1", "maximum": "60", "decimals": "1", "given": "60.5"}
-    assert read_problem(await other.act(f"{ROUND}/self-sheets", own)) == (403, "not_authorised")
+    assert read_problem(await other.post_act(f"{ROUND}/self-sheets", own)) == (403, "not_authorised")
     lost = {**proof, "sha256": "0" * 64}
-    gone = await unit.act(f"{ROUND}/self-sheets", {**own, "lines": sheet(lost)})
+    gone = await unit.post_act(f"{ROUND}/self-sheets", {**own, "lines": sheet(lost)})
     assert read_problem(gone) == (422, "document_missing")
-    await unit.do(f"{ROUND}/self-sheets", own)
+    await unit.post_act_ok(f"{ROUND}/self-sheets", own)
 
 
 async def another_unit_checks(other: ApiClient) -> None:
     check: Json = {"unit_id": UNIT, "by_unit_id": OTHER, "table_version": 1, "lines": sheet(None, "57")}
-    bare_check = await other.act(f"{ROUND}/sheet-checks", check)
+    bare_check = await other.post_act(f"{ROUND}/sheet-checks", check)
     assert read_problem(bare_check) == (422, "criterion_unexplained")
     assert "I.1" in bare_check.json()["detail"]
     check["lines"][0]["reason"] = "Một chỉ tiêu chậm"
     stale = {**check, "table_version": 2}
-    assert read_problem(await other.act(f"{ROUND}/sheet-checks", stale)) == (409, "other_table")
+    assert read_problem(await other.post_act(f"{ROUND}/sheet-checks", stale)) == (409, "other_table")
     own_check = {**check, "unit_id": OTHER}
-    assert read_problem(await other.act(f"{ROUND}/sheet-checks", own_check)) == (403, "own_score")
-    await other.do(f"{ROUND}/sheet-checks", check)
+    assert read_problem(await other.post_act(f"{ROUND}/sheet-checks", own_check)) == (403, "own_score")
+    await other.post_act_ok(f"{ROUND}/sheet-checks", check)
 
 
 async def the_conference_adopts(leader: ApiClient, other: ApiClient) -> None:
     finals: Json = {"table_version": 1, "finals": [{"unit_id": UNIT}]}
-    assert read_problem(await leader.act(f"{ROUND}/sheet-adoption", finals)) == (409, "score_missing")
-    assert read_problem(await other.act(f"{ROUND}/sheet-adoption", finals)) == (403, "not_authorised")
+    assert read_problem(await leader.post_act(f"{ROUND}/sheet-adoption", finals)) == (409, "score_missing")
+    assert read_problem(await other.post_act(f"{ROUND}/sheet-adoption", finals)) == (403, "not_authorised")
     whole = {"lines": sheet(None, "50"), "reason": "Khối chấm thay"}
     finals["finals"] += [{"unit_id": one, **whole} for one in (LEADER, DEPUTY, OTHER)]
-    await leader.do(f"{ROUND}/sheet-adoption", finals)
-    late = await leader.act(f"{ROUND}/score-table", {**TABLE, "reason": "Muộn"})
+    await leader.post_act_ok(f"{ROUND}/sheet-adoption", finals)
+    late = await leader.post_act(f"{ROUND}/score-table", {**TABLE, "reason": "Muộn"})
     assert read_problem(late) == (409, "wrong_stage")
 
 

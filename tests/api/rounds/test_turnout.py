@@ -50,30 +50,30 @@ class FakeTemporal:
         return False
 
 
-def relay(outbox: Outbox, temporal: FakeTemporal) -> TurnoutRelay:
+def build_relay(outbox: Outbox, temporal: FakeTemporal) -> TurnoutRelay:
     return TurnoutRelay(cast(TurnoutOutbox, outbox), cast(Client, temporal), temporal.restart_if_lost)
 
 
-def word(number: int, ballot: str, papers: int) -> TurnoutUpdate:
+def build_turnout_update(number: int, ballot: str, papers: int) -> TurnoutUpdate:
     return TurnoutUpdate(number, f"round:{ballot}", Turnout(ballot, papers, 10))
 
 
 async def test_each_ballots_workflow_receives_the_latest_count():
-    outbox = Outbox([word(1, "a", 1), word(2, "b", 1), word(3, "a", 2)])
+    outbox = Outbox([build_turnout_update(1, "a", 1), build_turnout_update(2, "b", 1), build_turnout_update(3, "a", 2)])
     temporal = FakeTemporal()
-    assert await relay(outbox, temporal).send_outbox_batch() == 3
+    assert await build_relay(outbox, temporal).send_outbox_batch() == 3
     assert sorted(temporal.told) == [("round:a", 2), ("round:b", 1)]
     assert outbox.words == []
 
 
 async def test_updates_stay_in_the_outbox_while_temporal_is_unavailable():
-    outbox = Outbox([word(1, "a", 1)])
+    outbox = Outbox([build_turnout_update(1, "a", 1)])
     temporal = FakeTemporal(RPCStatusCode.UNAVAILABLE)
     with pytest.raises(RPCError):
-        await relay(outbox, temporal).send_outbox_batch()
+        await build_relay(outbox, temporal).send_outbox_batch()
     assert len(outbox.words) == 1
     temporal.status = None
-    await relay(outbox, temporal).send_outbox_batch()
+    await build_relay(outbox, temporal).send_outbox_batch()
     assert (temporal.told, outbox.words) == ([("round:a", 1)], [])
 
 
@@ -106,7 +106,7 @@ async def test_a_sitting_is_signalled_once_who_has_left_and_who_is_back():
 
 
 async def test_a_workflow_that_has_gone_needs_no_update():
-    outbox = Outbox([word(1, "a", 1)])
+    outbox = Outbox([build_turnout_update(1, "a", 1)])
     temporal = FakeTemporal(RPCStatusCode.NOT_FOUND)
-    await relay(outbox, temporal).send_outbox_batch()
+    await build_relay(outbox, temporal).send_outbox_batch()
     assert (outbox.words, temporal.asked) == ([], ["round:a"])

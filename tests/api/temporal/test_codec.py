@@ -25,14 +25,14 @@ from tests.domain.cases import NOW
 from tests.domain.sitting_cases import SECRETARY
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import NO_SERVER, application, build_test_settings
+from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 from tests.support.in_process import open_http_client
 
 UI = "http://temporal.test"
 SECRET = "Thiếu chữ ký"
 
 
-def keys_in(folder: Path, name: str) -> PayloadKeys:
+def read_keys(folder: Path, name: str) -> PayloadKeys:
     create_key_file(folder / name)
     return PayloadKeys.read(folder / name)
 
@@ -46,52 +46,54 @@ async def encrypt_payloads(keys: PayloadKeys, held: object = SECRET) -> Json:
 
 @pytest.fixture
 def keys(tmp_path: Path) -> PayloadKeys:
-    return keys_in(tmp_path, "payload.keys")
+    return read_keys(tmp_path, "payload.keys")
 
 
 @pytest.fixture
-async def site(sqlite_database: Database, tmp_path: Path, keys: PayloadKeys) -> httpx.AsyncClient:
+async def codec_client(sqlite_database: Database, tmp_path: Path, keys: PayloadKeys) -> httpx.AsyncClient:
     """Run the service with encrypted payloads, configured for the Temporal Web UI."""
     set_up_province(sqlite_database)
     settings = build_test_settings(tmp_path, temporal_ui_url=UI)
-    app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True, keys=keys))
+    app = build_application(settings, sqlite_database, await connect(NO_SERVER, lazy=True, keys=keys))
     return open_http_client(app)
 
 
-def payload_json(payload: Json) -> Any:
+def decode_payload(payload: Json) -> Any:
     return json.loads(base64.b64decode(payload["data"]))
 
 
-async def test_an_auditor_reads_what_is_encrypted_and_what_has_lost_its_key_stays_unreadable(site, keys, tmp_path):
+async def test_an_auditor_reads_what_is_encrypted_and_what_has_lost_its_key_stays_unreadable(
+    codec_client, keys, tmp_path
+):
     (own,) = (await encrypt_payloads(keys))["payloads"]
-    (foreign,) = (await encrypt_payloads(keys_in(tmp_path, "lost.keys")))["payloads"]
-    headers = (await sign_in_client(site, "kiem-toan")).headers
+    (foreign,) = (await encrypt_payloads(read_keys(tmp_path, "lost.keys")))["payloads"]
+    headers = (await sign_in_client(codec_client, "kiem-toan")).headers
     body = {"payloads": [own, foreign]}
-    answer = await site.post("/codec/decode", json=body, headers=headers)
+    answer = await codec_client.post("/codec/decode", json=body, headers=headers)
     opened, still_closed = answer.json()["payloads"]
-    assert (payload_json(opened), still_closed) == (SECRET, foreign)
+    assert (decode_payload(opened), still_closed) == (SECRET, foreign)
 
 
-async def test_how_members_voted_in_writing_is_not_revealed(site, keys):
+async def test_how_members_voted_in_writing_is_not_revealed(codec_client, keys):
     sitting = {"id": "s-1", "opinions": [{"choices": {"n-1": "no"}, "remark": SECRET}]}
     opinion = {"request": {"choices": {"n-1": "no"}, "remark": SECRET}, "key": "k"}
-    headers = (await sign_in_client(site, "kiem-toan")).headers
+    headers = (await sign_in_client(codec_client, "kiem-toan")).headers
     for held in (sitting, opinion, {"ballot": "b-1", "opinions": [{"n-1": "no"}]}):
         body = await encrypt_payloads(keys, held)
-        answer = await site.post("/codec/decode", json=body, headers=headers)
+        answer = await codec_client.post("/codec/decode", json=body, headers=headers)
         (opened,) = answer.json()["payloads"]
-        assert set(payload_json(opened)) == set(held)
-        assert not {"no", SECRET} & set(re.findall(r'"([^"]*)"', json.dumps(payload_json(opened))))
+        assert set(decode_payload(opened)) == set(held)
+        assert not {"no", SECRET} & set(re.findall(r'"([^"]*)"', json.dumps(decode_payload(opened))))
 
 
-async def decode(site: httpx.AsyncClient, body: Json) -> Json:
-    headers = (await sign_in_client(site, "kiem-toan")).headers
-    answer = await site.post("/codec/decode", json=body, headers=headers)
+async def decode(codec_client: httpx.AsyncClient, body: Json) -> Json:
+    headers = (await sign_in_client(codec_client, "kiem-toan")).headers
+    answer = await codec_client.post("/codec/decode", json=body, headers=headers)
     assert answer.status_code == 200
     return answer.json()["payloads"][0]
 
 
-async def test_neither_the_rest_of_an_opinion_nor_its_scan_is_shown(site, keys):
+async def test_neither_the_rest_of_an_opinion_nor_its_scan_is_shown(codec_client, keys):
     scan = DocumentReference("5c" * 32, 9, "application/pdf", "y-kien.pdf", "written_opinion")
     for held in (
         GiveOpinion(SECRETARY, {}, SECRET, Choice.NO),
@@ -99,10 +101,12 @@ async def test_neither_the_rest_of_an_opinion_nor_its_scan_is_shown(site, keys):
         Opinion("uy-vien-14", "A", {"n-1": Choice.NO}, NOW, SECRET, scan),
     ):
         plain = json.loads(json.dumps({"first_opinions": [asdict(held)]}, default=str))
-        decoded = json.dumps(payload_json(await decode(site, await encrypt_payloads(keys, plain))), ensure_ascii=False)
+        decoded = json.dumps(
+            decode_payload(await decode(codec_client, await encrypt_payloads(keys, plain))), ensure_ascii=False
+        )
         assert [one for one in ('"no"', SECRET, scan.sha256, "{}") if one in decoded] == []
     appointment = {"member_id": "uy-vien-14", "paper": asdict(scan)}
-    assert payload_json(await decode(site, await encrypt_payloads(keys, appointment))) == appointment
+    assert decode_payload(await decode(codec_client, await encrypt_payloads(keys, appointment))) == appointment
 
 
 def test_every_field_of_a_request_that_holds_a_choice_is_marked():
@@ -112,39 +116,39 @@ def test_every_field_of_a_request_that_holds_a_choice_is_marked():
 
 
 @pytest.mark.parametrize("data", [b"", b"no", b"\xff", b'"\\ud800"', b"[" * 100_000], ids=lambda data: str(data[:9]))
-async def test_a_plain_payload_that_is_no_json_comes_back_as_it_was(site, data):
+async def test_a_plain_payload_that_is_no_json_comes_back_as_it_was(codec_client, data):
     body = MessageToDict(Payloads(payloads=[Payload(metadata={"encoding": b"json/plain"}, data=data)]))
-    assert await decode(site, body) == body["payloads"][0]
+    assert await decode(codec_client, body) == body["payloads"][0]
 
 
-async def test_nobody_else_reads_it(site, keys):
+async def test_nobody_else_reads_it(codec_client, keys):
     body = await encrypt_payloads(keys)
-    assert read_problem(await site.post("/codec/decode", json=body)) == (401, "not_signed_in")
+    assert read_problem(await codec_client.post("/codec/decode", json=body)) == (401, "not_signed_in")
     for login in ("ban-dan-toc", "so-noi-vu", "quan-tri"):
-        headers = (await sign_in_client(site, login)).headers
-        answer = await site.post("/codec/decode", json=body, headers=headers)
+        headers = (await sign_in_client(codec_client, login)).headers
+        answer = await codec_client.post("/codec/decode", json=body, headers=headers)
         assert read_problem(answer) == (404, "not_found")
 
 
-async def test_a_browser_lets_only_the_temporal_ui_call_and_only_this_route(site, keys):
+async def test_a_browser_lets_only_the_temporal_ui_call_and_only_this_route(codec_client, keys):
     credentials = {"login": "kiem-toan", "password": PASSWORD}
-    assert (await site.post("/api/v1/session", json=credentials)).status_code == 201
+    assert (await codec_client.post("/api/v1/session", json=credentials)).status_code == 201
     asking = {"Access-Control-Request-Method": "POST", "Access-Control-Request-Headers": "content-type,x-namespace"}
     for origin, path, may in (
         (UI, "/codec/decode", True),
         ("http://elsewhere.test", "/codec/decode", False),
         (UI, "/api/v1/me", False),
     ):
-        before = await site.options(path, headers={"Origin": origin, **asking})
+        before = await codec_client.options(path, headers={"Origin": origin, **asking})
         assert before.headers.get("access-control-allow-origin") == (origin if may else None)
-    answer = await site.post("/codec/decode", json=await encrypt_payloads(keys), headers={"Origin": UI})
-    assert payload_json(answer.json()["payloads"][0]) == SECRET
+    answer = await codec_client.post("/codec/decode", json=await encrypt_payloads(keys), headers={"Origin": UI})
+    assert decode_payload(answer.json()["payloads"][0]) == SECRET
     assert answer.headers["access-control-allow-origin"] == UI
     assert answer.headers["access-control-allow-credentials"] == "true"
 
 
-async def test_what_is_no_payload_is_refused(site):
-    headers = (await sign_in_client(site, "kiem-toan")).headers
+async def test_what_is_no_payload_is_refused(codec_client):
+    headers = (await sign_in_client(codec_client, "kiem-toan")).headers
     for body in (b"", b"[1]", b'{"payloads": "x"}', b"\xff"):
-        answer = await site.post("/codec/decode", content=body, headers=headers)
+        answer = await codec_client.post("/codec/decode", content=body, headers=headers)
         assert read_problem(answer) == (422, "request_invalid"), body

@@ -46,7 +46,7 @@ def build_vote(ballot_app: OpenBallotApp, choice: Choice = Choice.YES) -> Json:
     return {"choices": {one.nomination_id: choice for one in ballot_app.ballot.slate}}
 
 
-async def own(voter: ApiClient, ballot_app: OpenBallotApp) -> list[Json]:
+async def fetch_own_receipts(voter: ApiClient, ballot_app: OpenBallotApp) -> list[Json]:
     """The voter's receipts as they can fetch them at any time."""
     return await voter.read_list("/receipts", ballot_id=ballot_app.ballot.id)
 
@@ -54,33 +54,33 @@ async def own(voter: ApiClient, ballot_app: OpenBallotApp) -> list[Json]:
 async def test_a_paper_sent_again_is_the_same_paper(ballot_app, client):
     voter, key = await sign_in_client(client, VOTER), make_unique_key()
     where = f"{ballot_app.ballot_path}/papers"
-    first = await voter.act(where, build_vote(ballot_app), key=key)
+    first = await voter.post_act(where, build_vote(ballot_app), key=key)
     # Also with other choices on it: what is in is in, and the receipt tells nothing of it.
-    again = await voter.act(where, build_vote(ballot_app, Choice.NO), key=key)
+    again = await voter.post_act(where, build_vote(ballot_app, Choice.NO), key=key)
     assert (first.status_code, again.status_code) == (200, 200)
-    assert first.json() == again.json() == (await own(voter, ballot_app))[0]
-    assert ballot_app.check_agreement() == 1
+    assert first.json() == again.json() == (await fetch_own_receipts(voter, ballot_app))[0]
+    assert ballot_app.close_box_and_assert_records_agree() == 1
     (opened,) = ballot_app.database.ballot_box.papers(ballot_app.ballot.id).papers
     assert set(opened.choices.values()) == {Choice.YES}
 
 
 async def test_a_paper_sent_many_times_at_once_is_one_paper(ballot_app, client):
     voter, key = await sign_in_client(client, VOTER), make_unique_key()
-    sending = (voter.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key) for _ in range(8))
+    sending = (voter.post_act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key) for _ in range(8))
     answers = await asyncio.gather(*sending)
     assert {answer.status_code for answer in answers} == {200}
     assert len({answer.text for answer in answers}) == 1
-    assert ballot_app.check_agreement() == 1
+    assert ballot_app.close_box_and_assert_records_agree() == 1
 
 
 async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_first(ballot_app, client):
     voter = await sign_in_client(client, VOTER)
-    sending = (voter.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app)) for _ in range(6))
+    sending = (voter.post_act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app)) for _ in range(6))
     answers = await asyncio.gather(*sending)
     (taken,) = [answer for answer in answers if answer.status_code == 200]
     assert [read_problem(one) for one in answers if one is not taken] == [(409, "already_voted")] * 5
-    assert await own(voter, ballot_app) == [taken.json()]
-    assert ballot_app.check_agreement() == 1
+    assert await fetch_own_receipts(voter, ballot_app) == [taken.json()]
+    assert ballot_app.close_box_and_assert_records_agree() == 1
 
 
 async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_its_receipt(ballot_app, monkeypatch):
@@ -97,31 +97,31 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
     async with serve_app(ballot_app.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
         voter, key = await sign_in_client(line, VOTER), make_unique_key()
         monkeypatch.setattr(acts.votes, "cast_vote", answering_nobody)
-        request = _request(voter, f"{API}{ballot_app.ballot_path}/papers", build_vote(ballot_app), key)
+        request = _build_raw_request(voter, f"{API}{ballot_app.ballot_path}/papers", build_vote(ballot_app), key)
         await _hang_up(site, request, after=committed)
         hung_up.set()
         monkeypatch.undo()
-        (hashed,) = ballot_app.casts()
-        again = await voter.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key)
+        (hashed,) = ballot_app.list_cast_entries()
+        again = await voter.post_act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key)
         assert again.status_code == 200
         assert again.json()["paper"] == hashed.entry.facts["paper"]
         # And for whoever no longer knows the key: refused, and the receipt is there to fetch.
-        resent = await voter.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
+        resent = await voter.post_act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
         assert read_problem(resent) == (409, "already_voted")
-        assert await own(voter, ballot_app) == [again.json()]
-    assert ballot_app.check_agreement() == 1
+        assert await fetch_own_receipts(voter, ballot_app) == [again.json()]
+    assert ballot_app.close_box_and_assert_records_agree() == 1
 
 
 async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(ballot_app):
     async with serve_app(ballot_app.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
         voter, key = await sign_in_client(line, VOTER), make_unique_key()
-        request = _request(voter, f"{API}{ballot_app.ballot_path}/papers", build_vote(ballot_app), key)
+        request = _build_raw_request(voter, f"{API}{ballot_app.ballot_path}/papers", build_vote(ballot_app), key)
         sent = asyncio.Event()
         sent.set()
         await _hang_up(site, request[:-20], after=sent)
-        assert ballot_app.casts() == []
-        await voter.do(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key)
-    assert ballot_app.check_agreement() == 1
+        assert ballot_app.list_cast_entries() == []
+        await voter.post_act_ok(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key)
+    assert ballot_app.close_box_and_assert_records_agree() == 1
 
 
 async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_both(ballot_app, client):
@@ -130,7 +130,7 @@ async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_bot
     one_is_in = asyncio.Event()
 
     async def sending(voter: ApiClient) -> httpx.Response:
-        answer = await voter.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
+        answer = await voter.post_act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
         one_is_in.set()
         return answer
 
@@ -144,8 +144,8 @@ async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_bot
     assert taken
     refused = [read_problem(answer) for answer in answers if answer.status_code != 200]
     assert refused == [(409, "ballot_closed")] * (len(voters) - len(taken))
-    assert ballot_app.check_agreement() == await closed == len(taken)
-    held = [receipt for voter in voters for receipt in await own(voter, ballot_app)]
+    assert ballot_app.close_box_and_assert_records_agree() == await closed == len(taken)
+    held = [receipt for voter in voters for receipt in await fetch_own_receipts(voter, ballot_app)]
     assert sorted(one["paper"] for one in held) == sorted(one["paper"] for one in taken)
 
 
@@ -156,10 +156,10 @@ async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(ballot_app
     }.items():
         for login in logins:
             outsider = await sign_in_client(client, login)
-            answer = await outsider.act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
+            answer = await outsider.post_act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
             assert read_problem(answer) == expected, login
-            assert await own(outsider, ballot_app) == []
-    assert ballot_app.check_agreement() == 0
+            assert await fetch_own_receipts(outsider, ballot_app) == []
+    assert ballot_app.close_box_and_assert_records_agree() == 0
 
 
 async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_in_its_own_way(
@@ -175,18 +175,18 @@ async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_
         "unit_id": units[0],
         "award_id": FLAG,
         "summary": "Hoàn thành nhiệm vụ năm",
-        "dossier": await unit.dossier(),
+        "dossier": await unit.upload_dossier(),
     }
     queries = service.database.case_queries
     for path, body in (("/rounds", opening), ("/nominations", proposal)):
         key = make_unique_key()
-        receipt = await unit.do(path, body, 201, key=key)
+        receipt = await unit.post_act_ok(path, body, 201, key=key)
         written_meanwhile = Mock(wraps=queries.find_act_receipt, side_effect=[None, DEFAULT])
         with patch.object(queries, "find_act_receipt", written_meanwhile):
-            assert await unit.do(path, body, 201, key=key) == receipt
+            assert await unit.post_act_ok(path, body, 201, key=key) == receipt
 
 
-def _request(voter: ApiClient, path: str, body: Json, key: str) -> bytes:
+def _build_raw_request(voter: ApiClient, path: str, body: Json, key: str) -> bytes:
     content = json.dumps(body).encode()
     headers = voter.headers | {
         "Host": "hall.test",

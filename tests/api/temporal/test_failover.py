@@ -28,22 +28,22 @@ async def service(tmp_path):
 async def test_a_lost_proposal_is_refused_until_the_repair_and_then_stored(service, has_ended):
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
         unit = await sign_in_client(client, "so-tai-chinh")
-        proposal = await unit.sudden_proposal("so-tai-chinh", "Cứu người trong lũ")
+        proposal = await unit.build_sudden_proposal("so-tai-chinh", "Cứu người trong lũ")
         with closing(sqlite3.connect(":memory:")) as standby:
             get_sqlite_connection(service.database).backup(standby)
-            lost = await unit.do("/nominations", proposal, 201, key="propose")
+            lost = await unit.post_act_ok("/nominations", proposal, 201, key="propose")
             withdrawal = f"/nominations/{lost['id']}/withdrawal", {"reason": "Rút"}
             if has_ended:
-                await unit.do(*withdrawal)
+                await unit.post_act_ok(*withdrawal)
                 await service.client.get_workflow_handle(lost["chain"]).result()
             standby.backup(get_sqlite_connection(service.database))
 
-        answers = [await unit.act("/nominations", proposal, key="propose"), await unit.act(*withdrawal)]
-        answers += [] if has_ended else [await unit.act("/nominations", proposal, key="another")]
+        answers = [await unit.post_act("/nominations", proposal, key="propose"), await unit.post_act(*withdrawal)]
+        answers += [] if has_ended else [await unit.post_act("/nominations", proposal, key="another")]
         assert {(one.status_code, one.json()["code"]) for one in answers} == {(503, "stale_revision")}
         assert all("The database has lost some recent work" in one.json()["detail"] for one in answers)
         stranger = await sign_in_client(client, "so-y-te")
-        assert (await stranger.act(*withdrawal)).status_code == 404
+        assert (await stranger.post_act(*withdrawal)).status_code == 404
         await wait_until(lambda: client.get("/health/ready"), lambda answer: "acts_lost" in answer.text)
 
         await repair_all(service.database, service.app.state.container.repairs, trust_database=True)
@@ -52,18 +52,18 @@ async def test_a_lost_proposal_is_refused_until_the_repair_and_then_stored(servi
         assert [(one["facts"]["tag"], build_case_url(one["subject"])) for one in notices] == [
             (one, "") for one in to_repeat
         ]
-        stored = await unit.do("/nominations", proposal, 201, key="propose")
+        stored = await unit.post_act_ok("/nominations", proposal, 201, key="propose")
         [entry] = await unit.read_list(f"/nominations/{stored['id']}/history")
         assert stored["hash"] == entry["hash"] != lost["hash"]
 
 
 async def test_a_nominee_whose_award_is_lost_joins_no_other_decision_before_the_repair(service, anonymous_client):
     case = await create_nomination_at(anonymous_client, "awaiting_decision")
-    office = await sign_in_client(anonymous_client, "so-noi-vu")
+    standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
     with closing(sqlite3.connect(":memory:")) as standby:
         get_sqlite_connection(service.database).backup(standby)
         await advance_nomination(anonymous_client, case["id"], "awarded")
         standby.backup(get_sqlite_connection(service.database))
     await service.app.state.container.repairs.losses.record_case(f"nomination:{case['id']}")
     draft = {"award_id": case["award_id"], "nomination_ids": [case["id"]], "title": "Tặng", "signer_id": "pho-chu-tich"}
-    assert read_problem(await office.act("/decisions", draft)) == (503, "stale_revision")
+    assert read_problem(await standing_body.post_act("/decisions", draft)) == (503, "stale_revision")

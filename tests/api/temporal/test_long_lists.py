@@ -69,13 +69,13 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
         return await sent
 
     async def sign_and_issue(path):
-        await signer.do(f"{path}/signature", {"secret": SECRET})
+        await signer.post_act_ok(f"{path}/signature", {"secret": SECRET})
         key = make_unique_key()
-        receipt = await clerk.do(f"{path}/issue", {"secret": SECRET}, key=key)
-        assert await clerk.do(f"{path}/issue", {"secret": SECRET}, key=key) == receipt
+        receipt = await clerk.post_act_ok(f"{path}/issue", {"secret": SECRET}, key=key)
+        assert await clerk.post_act_ok(f"{path}/issue", {"secret": SECRET}, key=key) == receipt
 
     body = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(0.001), "nomination_ids": ids}
-    receipt = await secretary.do_twice("/sittings", body, 201)
+    receipt = await secretary.post_act_ok_twice("/sittings", body, 201)
     sitting = f"/sittings/{receipt['chain'].partition(':')[2]}"
     assert begun_waits == []
     await wait_until(lambda: office.read(f"{sitting}/placing"), lambda now: now["placed"] == BATCH)
@@ -84,11 +84,11 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
 
     seats = [one["account_id"] for one in (await secretary.read(sitting))["seats"]]
     presence = {"present": seats, "closes_at": format_days_ahead(1), "postpone_to": format_days_ahead(7)}
-    await send_while_held(sitting, A.PLACE_ON_AGENDA, secretary.do(f"{sitting}/presence", presence))
+    await send_while_held(sitting, A.PLACE_ON_AGENDA, secretary.post_act_ok(f"{sitting}/presence", presence))
     ballot = (await secretary.read(sitting))["ballot_id"]
     for seat in seats:
         member = await sign_in_client(anonymous_client, seat)
-        paper = await member.act(f"/ballots/{ballot}/papers", {"choices": dict.fromkeys(ids, "yes")})
+        paper = await member.post_act(f"/ballots/{ballot}/papers", {"choices": dict.fromkeys(ids, "yes")})
         assert paper.is_success, paper.text
     await wait_until(lambda: secretary.read(sitting), lambda now: now["stage"] == "concluded")
 
@@ -106,7 +106,7 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
 
     last = (await office.read(cancellation))["recipients"][-1]["nomination_id"]
     recovery = {"artefact_returned": True, "money_returned_vnd": 0, "reason": "Biên bản số 3"}
-    await send_while_held(cancellation, A.CANCEL, office.do(f"/nominations/{last}/recovery", recovery))
+    await send_while_held(cancellation, A.CANCEL, office.post_act_ok(f"/nominations/{last}/recovery", recovery))
     assert await office.read(f"{cancellation}/placing") == {"placed": NAMES, "total": NAMES}
 
 
@@ -133,11 +133,11 @@ async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(se
     secretary, administrator = [await sign_in_client(anonymous_client, one) for one in ("thu-ky", "quan-tri")]
 
     async def dismiss(_):
-        await administrator.do("/people/thu-ky/dismissal", {"reason": "Nghỉ việc"})
+        await administrator.post_act_ok("/people/thu-ky/dismissal", {"reason": "Nghỉ việc"})
         return True
 
     monkeypatch.setattr(type(service.database.messages), "count_awaited", lambda *_: 1)
     monkeypatch.setattr(sender, "wait_for_nomination_updates", dismiss)
     body = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(1), "nomination_ids": ids}
-    assert read_problem(await secretary.act("/sittings", body)) == (503, "unsettled")
+    assert read_problem(await secretary.post_act("/sittings", body)) == (503, "unsettled")
     assert service.database.case_queries.get_nomination(ids[0]).stage == "awaiting_council"

@@ -24,28 +24,28 @@ UNITS = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
 MORE_TIME = {"until": format_days_ahead(6), "reason": "Chờ hai đơn vị"}
 
 
-async def opened(service: Service, leader: ApiClient, year: int) -> str:
+async def open_own_round(service: Service, leader: ApiClient, year: int) -> str:
     """A bloc's year of this test's own."""
     service.database.organisation.save_bloc_year(BlocYear("kinh-te", year, UNITS[0], UNITS[1], UNITS))
     opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": format_days_ahead(5)}
-    await leader.do("/rounds", opening, 201)
+    await leader.post_act_ok("/rounds", opening, 201)
     return build_round_id("kinh-te", year)
 
 
 async def test_an_act_on_a_case_whose_workflow_was_ended_by_mistake_is_done(service, anonymous_client):
     leader = await sign_in_client(anonymous_client, UNITS[0])
-    name = await opened(service, leader, 2019)
+    name = await open_own_round(service, leader, 2019)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
-    await leader.do(f"/rounds/{name}/scoring-extension", MORE_TIME)
+    await leader.post_act_ok(f"/rounds/{name}/scoring-extension", MORE_TIME)
     assert service.database.case_queries.get_round(name).scores_due_at == datetime.fromisoformat(MORE_TIME["until"])
 
 
 async def test_many_who_meet_the_same_gap_start_one_workflow(service, anonymous_client):
     leader = await sign_in_client(anonymous_client, UNITS[0])
-    name = await opened(service, leader, 2018)
+    name = await open_own_round(service, leader, 2018)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
     path, key = f"/rounds/{name}/scoring-extension", make_unique_key()
-    answers = await asyncio.gather(*(leader.act(path, MORE_TIME, key=key) for _ in range(5)))
+    answers = await asyncio.gather(*(leader.post_act(path, MORE_TIME, key=key) for _ in range(5)))
     assert {one.status_code for one in answers} == {200}, [one.text for one in answers]
     runs = [run async for run in service.client.list_workflows(f"WorkflowId = 'round:{name}'")]
     assert len(runs) == 2  # the one that was ended, and the one that goes on
@@ -54,42 +54,50 @@ async def test_many_who_meet_the_same_gap_start_one_workflow(service, anonymous_
 
 async def test_a_refusal_is_not_repeated_to_its_key_once_another_case_has_removed_its_cause(service, anonymous_client):
     leader, unit = [await sign_in_client(anonymous_client, one) for one in (UNITS[0], UNITS[2])]
-    name = await opened(service, leader, 2021)
+    name = await open_own_round(service, leader, 2021)
     finals = [{"unit_id": one, "score": 90 + place} for place, one in enumerate(UNITS)]
     for score in finals:
-        await (await sign_in_client(anonymous_client, score["unit_id"])).do(f"/rounds/{name}/self-scores", score)
-    await leader.do(f"/rounds/{name}/adoption", {"finals": finals})
+        await (await sign_in_client(anonymous_client, score["unit_id"])).post_act_ok(
+            f"/rounds/{name}/self-scores", score
+        )
+    await leader.post_act_ok(f"/rounds/{name}/adoption", {"finals": finals})
     opening = f"/rounds/{name}/ballot", {"closes_at": format_days_ahead(1)}
-    assert read_problem(await leader.act(*opening, key="open")) == (409, "step_missing")
-    body = {"round_id": name, "unit_id": UNITS[2], "award_id": FLAG, "summary": "x", "dossier": await unit.dossier()}
-    await unit.do("/nominations", body, 201)
-    await leader.do(*opening, key="open")
+    assert read_problem(await leader.post_act(*opening, key="open")) == (409, "step_missing")
+    body = {
+        "round_id": name,
+        "unit_id": UNITS[2],
+        "award_id": FLAG,
+        "summary": "x",
+        "dossier": await unit.upload_dossier(),
+    }
+    await unit.post_act_ok("/nominations", body, 201)
+    await leader.post_act_ok(*opening, key="open")
 
 
 async def test_a_list_that_names_a_lost_case_must_be_retried_later(service, anonymous_client):
-    name = await opened(service, await sign_in_client(anonymous_client, UNITS[0]), 2017)
+    name = await open_own_round(service, await sign_in_client(anonymous_client, UNITS[0]), 2017)
     unit = await sign_in_client(anonymous_client, UNITS[2])
     body = {"round_id": name, "unit_id": UNITS[2], "award_id": FLAG, "summary": "x"}
-    await unit.do("/nominations", body | {"dossier": await unit.dossier()}, 201)
+    await unit.post_act_ok("/nominations", body | {"dossier": await unit.upload_dossier()}, 201)
     nomination = f"{name}.{UNITS[2]}.{FLAG}"
     await service.client.get_workflow_handle(f"nomination:{nomination}").terminate("by mistake")
     secretary = await sign_in_client(anonymous_client, "thu-ky")
     sitting = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(1), "nomination_ids": [nomination]}
-    lost = await secretary.act("/sittings", sitting)
+    lost = await secretary.post_act("/sittings", sitting)
     assert read_problem(lost) == (503, "unsettled")
     assert int(lost.headers["retry-after"]) > 0
-    assert read_problem(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
+    assert read_problem(await secretary.post_act("/sittings", sitting)) == (409, "nomination_not_ready")
 
 
 async def test_a_case_that_temporal_has_rolled_back_does_not_deny_what_it_has_forgotten(service, anonymous_client):
     leader = await sign_in_client(anonymous_client, UNITS[0])
-    path = f"/rounds/{await opened(service, leader, 2020)}"
+    path = f"/rounds/{await open_own_round(service, leader, 2020)}"
     for unit in UNITS:
         score = {"unit_id": unit, "score": "90"}
-        await (await sign_in_client(anonymous_client, unit)).do(f"{path}/self-scores", score)
+        await (await sign_in_client(anonymous_client, unit)).post_act_ok(f"{path}/self-scores", score)
     await put_back(service.client, f"round:{path.rpartition('/')[2]}")
     finals = {"finals": [{"unit_id": unit, "score": "90"} for unit in UNITS]}
-    await leader.do(f"{path}/adoption", finals)
+    await leader.post_act_ok(f"{path}/adoption", finals)
     round_ = await leader.read(path)
     assert round_["stage"] == "adopted"
     assert [(line["self_score"], line["final_score"]) for line in round_["scores"]] == [("90", "90")] * len(UNITS)
@@ -97,7 +105,7 @@ async def test_a_case_that_temporal_has_rolled_back_does_not_deny_what_it_has_fo
 
 async def test_a_refusal_based_on_a_stale_state_does_not_count(service, anonymous_client):
     """A case that Temporal rolled back refuses on its old state, and has caught up when read."""
-    name = await opened(service, await sign_in_client(anonymous_client, UNITS[0]), 2022)
+    name = await open_own_round(service, await sign_in_client(anonymous_client, UNITS[0]), 2022)
     queries = service.database.case_queries
     request = ExtendScoring(SYSTEM_ACTOR, datetime.now(UTC), "Chờ hai đơn vị")
     sender = ActSender(service.client, service.database, service.app.state.container.repairs)

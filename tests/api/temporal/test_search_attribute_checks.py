@@ -26,7 +26,7 @@ class Visibility:
             raise RPCError("refused", self.status, b"")
 
 
-async def attributes(starts):
+async def build_search_attributes(starts):
     case = NominationCase(NOMINATION, load_rule_packs().select_rulebook_for_year(2023))
     return (await starts.build_options(NOMINATION.chain, case))["search_attributes"]
 
@@ -35,18 +35,18 @@ async def test_missing_attributes_are_checked_once_a_minute(monkeypatch):
     monkeypatch.setattr("api.services.temporal.starts.monotonic", lambda: 1000)
     server = Visibility(RPCStatusCode.INVALID_ARGUMENT)
     starts = StartOptionsBuilder(server)
-    assert not any(await asyncio.gather(*(attributes(starts) for _ in range(16))))
+    assert not any(await asyncio.gather(*(build_search_attributes(starts) for _ in range(16))))
     server.status = None  # somebody adds them
-    assert not await attributes(starts)
+    assert not await build_search_attributes(starts)
     assert server.asked == len(ALL)
     monkeypatch.setattr("api.services.temporal.starts.monotonic", lambda: 1000 + RECHECK_SECONDS)
-    assert await attributes(starts)
+    assert await build_search_attributes(starts)
 
 
 async def test_a_case_starts_without_attributes_when_the_query_fails():
     server = Visibility(RPCStatusCode.RESOURCE_EXHAUSTED)
     starts = StartOptionsBuilder(server)
-    assert not any(await asyncio.gather(*(attributes(starts) for _ in range(16))))
+    assert not any(await asyncio.gather(*(build_search_attributes(starts) for _ in range(16))))
     assert server.asked == 1
     server.status = None
-    assert await attributes(starts)
+    assert await build_search_attributes(starts)

@@ -17,14 +17,14 @@ async def test_queries_are_answered_and_acts_must_be_retried_later(client_withou
     leader = await sign_in_client(client_without_temporal, "pho-khoi")
     for path in ("/me", "/units", "/blocs/vhxh", "/nominations", "/rounds", "/tasks", "/history"):
         assert (await leader.get(path)).status_code == 200, path
-    answer = await leader.act("/rounds", OPENING)
+    answer = await leader.post_act("/rounds", OPENING)
     assert read_problem(answer) == (503, "engine_away")
     assert int(answer.headers["retry-after"]) > 0
 
 
 async def test_a_refusal_is_given_even_while_temporal_is_unavailable(client_without_temporal):
     outsider = await sign_in_client(client_without_temporal, "ban-dan-toc")
-    assert read_problem(await outsider.act("/rounds", OPENING)) == (403, "not_authorised")
+    assert read_problem(await outsider.post_act("/rounds", OPENING)) == (403, "not_authorised")
 
 
 async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(service, anonymous_client, tmp_path):
@@ -33,11 +33,11 @@ async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(s
     key = make_unique_key()
     async with open_http_client(app) as client:
         leader = await sign_in_client(client, "so-tai-chinh")
-        assert read_problem(await leader.act("/rounds", opening, key=key)) == (503, "engine_away")
+        assert read_problem(await leader.post_act("/rounds", opening, key=key)) == (503, "engine_away")
         back = await sign_in_client(anonymous_client, "so-tai-chinh")
-        receipt = await back.do("/rounds", opening, 201, key=key)
+        receipt = await back.post_act_ok("/rounds", opening, 201, key=key)
         # The book alone is enough to answer an act that was done.
-        assert await leader.do("/rounds", opening, 201, key=key) == receipt
+        assert await leader.post_act_ok("/rounds", opening, 201, key=key) == receipt
     assert len(service.database.case_queries.list_chain_entries(f"round:{build_round_id('kinh-te', 2024)}")) == 1
 
 
@@ -50,13 +50,13 @@ async def test_the_latest_act_is_answered_from_the_audit_log_only_once_others_ha
     app = await build_app(service.database, tmp_path)
     async with open_http_client(app) as client:
         leader, back = await sign_in_client(client, units[0]), await sign_in_client(anonymous_client, units[0])
-        await back.do("/rounds", OPENING | {"bloc_id": "kinh-te", "year": YEAR}, 201)
+        await back.post_act_ok("/rounds", OPENING | {"bloc_id": "kinh-te", "year": YEAR}, 201)
         path = f"/rounds/{build_round_id('kinh-te', YEAR)}/scoring-extension"
         more_time, key = {"until": format_days_ahead(6), "reason": "Chờ hai đơn vị"}, make_unique_key()
-        receipt = await back.do(path, more_time, key=key)
+        receipt = await back.post_act_ok(path, more_time, key=key)
         # It stands in the book, and for all that is known here its workflow has forgotten it.
-        again = await leader.act(path, more_time, key=key)
+        again = await leader.post_act(path, more_time, key=key)
         assert read_problem(again) == (503, "entered_untold")
         assert int(again.headers["retry-after"]) > 0
-        await back.do(path, more_time | {"until": format_days_ahead(7)})
-        assert await leader.do(path, more_time, key=key) == receipt
+        await back.post_act_ok(path, more_time | {"until": format_days_ahead(7)})
+        assert await leader.post_act_ok(path, more_time, key=key) == receipt

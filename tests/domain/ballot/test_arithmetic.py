@@ -5,9 +5,9 @@ from dataclasses import replace
 from suyton.domain.ballot.ballot import LineResult, tally_ballot
 from suyton.domain.ballot.published import Arithmetic, LineSum, QuotaSum, explain_tally_arithmetic
 from suyton.domain.rules.terms import Ratio
-from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, candidate, tally_of
+from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, build_candidate, tally_of
 
-SLATE = (candidate("a", FLAG), *(candidate(name, MERIT) for name in "bcd"))
+SLATE = (build_candidate("a", FLAG), *(build_candidate(name, MERIT) for name in "bcd"))
 RULES = {
     FLAG: build_ballot_rule(Ratio(4, 5), Ratio(2, 3)),
     MERIT: build_ballot_rule(Ratio(1, 2, more_than=True), Ratio(1, 2), quota=2),
@@ -15,31 +15,31 @@ RULES = {
 BOX = build_ballot(SLATE, electorate=15, rules=RULES)
 
 
-def worked_out(cast: int, *votes: int) -> Arithmetic:
+def work_out_count(cast: int, *votes: int) -> Arithmetic:
     """Of so many papers, with this many yes-votes for each candidate."""
     return explain_tally_arithmetic(BOX, tally_of(BOX, cast, votes))
 
 
 def test_each_line_names_its_share_its_base_and_what_both_come_to():
-    worked = worked_out(12, 11, 8, 3, 3)
+    worked = work_out_count(12, 11, 8, 3, 3)
     flag, merit = SLATE[0], SLATE[1]
     assert worked.lines[0] == LineSum(flag.nomination_id, "Unit a", FLAG, "4/5", 15, 12, 11, LineResult.BELOW_THRESHOLD)
     assert worked.lines[1] == LineSum(merit.nomination_id, "Unit b", MERIT, ">1/2", 15, 8, 8, LineResult.CARRIED)
 
 
 def test_the_quorum_shown_is_the_strictest_on_the_slate():
-    assert worked_out(12, 0, 0, 0, 0).quorum_share == "2/3"
+    assert work_out_count(12, 0, 0, 0, 0).quorum_share == "2/3"
     empty = build_ballot((), electorate=15, rules=RULES)
     assert explain_tally_arithmetic(empty, tally_ballot(empty, [{}])).quorum_share == ""
 
 
 def test_a_quota_is_shown_where_more_passed_than_may_go_in():
-    passed = worked_out(12, 12, 10, 9, 8)
+    passed = work_out_count(12, 12, 10, 9, 8)
     assert passed.quotas == (QuotaSum(MERIT, 2, 3, 2),)
-    tied = worked_out(12, 12, 10, 9, 9)
+    tied = work_out_count(12, 12, 10, 9, 9)
     assert tied.quotas == (QuotaSum(MERIT, 2, 3, 1),)
-    assert worked_out(12, 12, 10, 9, 7).quotas == ()
-    assert worked_out(9, 9, 9, 9, 9).quotas == ()
+    assert work_out_count(12, 12, 10, 9, 7).quotas == ()
+    assert work_out_count(9, 9, 9, 9, 9).quotas == ()
 
 
 def test_the_base_is_the_counts_own_if_it_left_out_silent_members():

@@ -11,7 +11,7 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Candidate, Choice, Choices, LineResult, Ranking, Voter, tally_ballot
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Ratio
-from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, candidate, tally_of
+from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, build_candidate, tally_of
 from tests.domain.tied_cases import list_results
 
 SHARES = (Ratio(4, 5), Ratio(9, 10), Ratio(2, 3), Ratio(1, 2), Ratio(0, 1), Ratio(1, 1))
@@ -55,7 +55,7 @@ def test_a_share_outside_nought_to_one_is_no_ratio(above, below):
 
 
 def count_one_candidate(rule: BallotRule, *, yes: int, no: int, electorate: int) -> LineResult:
-    box = build_ballot((candidate(),), electorate=electorate, rules={FLAG: rule})
+    box = build_ballot((build_candidate(),), electorate=electorate, rules={FLAG: rule})
     return tally_of(box, yes + no, [yes]).lines[0].result
 
 
@@ -87,7 +87,7 @@ def test_a_missed_quorum_decides_nothing_however_the_papers_read():
 
 
 def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
-    slate = (candidate(),)
+    slate = (build_candidate(),)
     rules = {FLAG: build_ballot_rule(threshold=Ratio(1, 2), quorum=Ratio(4, 5))}
     present = tuple(Voter(f"m{n}", f"m{n}") for n in range(8))
     council = build_ballot(slate, electorate=10, rules=rules, voter_role=Role.COUNCIL_MEMBER, roll=present)
@@ -100,7 +100,7 @@ def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
 
 def test_the_quorum_is_that_of_the_awards_still_on_the_slate():
     strict, lenient = build_ballot_rule(quorum=Ratio(1, 1)), build_ballot_rule(quorum=Ratio(1, 2))
-    left = build_ballot((candidate(award_id=MERIT),), electorate=10, rules={FLAG: strict, MERIT: lenient})
+    left = build_ballot((build_candidate(award_id=MERIT),), electorate=10, rules={FLAG: strict, MERIT: lenient})
     tally = tally_of(left, 6, [6])
     assert (tally.quorum_needed, tally.quorum_met) == (5, True)
 
@@ -110,31 +110,31 @@ def test_an_empty_slate_counts_to_nothing():
     assert (tally.lines, tally.cast, tally.quorum_met) == ((), 2, True)
 
 
-def three(votes: tuple[int, int, int], quota: int, ranking: Ranking = ()) -> list[str]:
-    slate = tuple(candidate(name, MERIT) for name in ("a", "b", "c"))
+def count_three_candidates(votes: tuple[int, int, int], quota: int, ranking: Ranking = ()) -> list[str]:
+    slate = tuple(build_candidate(name, MERIT) for name in ("a", "b", "c"))
     rules = {MERIT: build_ballot_rule(threshold=Ratio(1, 2), quota=quota)}
     return list_results(tally_of(build_ballot(slate, electorate=10, rules=rules), 10, votes, ranking))
 
 
 def test_over_the_quota_the_highest_votes_go_forward():
-    assert three((7, 9, 8), quota=2) == ["over_quota", "carried", "carried"]
-    assert three((7, 9, 4), quota=2) == ["carried", "carried", "below_threshold"]
+    assert count_three_candidates((7, 9, 8), quota=2) == ["over_quota", "carried", "carried"]
+    assert count_three_candidates((7, 9, 4), quota=2) == ["carried", "carried", "below_threshold"]
 
 
 def test_a_tie_at_the_last_place_is_settled_by_the_adopted_scores():
     ranking = (["n.c.provincial_certificate_of_merit"], ["n.a.provincial_certificate_of_merit"])
-    assert three((8, 9, 8), quota=2, ranking=ranking) == ["over_quota", "carried", "carried"]
+    assert count_three_candidates((8, 9, 8), quota=2, ranking=ranking) == ["over_quota", "carried", "carried"]
 
 
 def test_equal_scores_do_not_settle_a_tie():
     ranking = (["n.c.provincial_certificate_of_merit", "n.a.provincial_certificate_of_merit"],)
-    assert three((8, 9, 8), quota=2, ranking=ranking) == ["tie_lost", "carried", "tie_lost"]
+    assert count_three_candidates((8, 9, 8), quota=2, ranking=ranking) == ["tie_lost", "carried", "tie_lost"]
 
 
 def test_a_tie_that_nothing_settles_carries_none_of_those_tied():
-    assert three((8, 9, 8), quota=2) == ["tie_lost", "carried", "tie_lost"]
-    assert three((8, 8, 8), quota=2) == ["tie_lost"] * 3
-    assert three((9, 8, 8), quota=3) == ["carried"] * 3
+    assert count_three_candidates((8, 9, 8), quota=2) == ["tie_lost", "carried", "tie_lost"]
+    assert count_three_candidates((8, 8, 8), quota=2) == ["tie_lost"] * 3
+    assert count_three_candidates((9, 8, 8), quota=3) == ["carried"] * 3
 
 
 # --- by property -------------------------------------------------------------------------------
@@ -146,7 +146,10 @@ choices = st.sampled_from(Choice)
 def elections(draw: st.DrawFn) -> tuple[Candidate, ...]:
     flags = draw(st.integers(0, 3))
     merits = draw(st.integers(0 if flags else 1, 3))
-    return tuple([candidate(f"f{n}", FLAG) for n in range(flags)] + [candidate(f"m{n}", MERIT) for n in range(merits)])
+    return tuple(
+        [build_candidate(f"f{n}", FLAG) for n in range(flags)]
+        + [build_candidate(f"m{n}", MERIT) for n in range(merits)]
+    )
 
 
 @st.composite

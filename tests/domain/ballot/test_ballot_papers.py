@@ -28,10 +28,10 @@ from tests.domain.cases import (
     build_actor,
     build_ballot,
     build_ballot_rule,
-    candidate,
+    build_candidate,
 )
 
-SLATE = (candidate("a"), candidate("b"))
+SLATE = (build_candidate("a"), build_candidate("b"))
 A, B = (item.nomination_id for item in SLATE)
 
 
@@ -88,7 +88,7 @@ def test_a_paper_answers_for_everyone_on_the_slate_and_for_nobody_else():
 
 # --- the form of a paper, by pack ------------------------------------------------------------------
 
-THREE = tuple(candidate(name, MERIT) for name in "abc")
+THREE = tuple(build_candidate(name, MERIT) for name in "abc")
 NAMES = [item.nomination_id for item in THREE]
 
 
@@ -141,7 +141,7 @@ def test_nobody_abstains_from_a_candidate_who_is_marked_or_not():
 
 
 def test_each_award_of_a_slate_has_its_own_form_and_limit():
-    slate = (candidate("a", FLAG), *THREE[:2])
+    slate = (build_candidate("a", FLAG), *THREE[:2])
     rules = [AwardBallotRule(FLAG, build_ballot_rule(quota=1)), AwardBallotRule(MERIT, CHOOSING_RULE)]
     with pytest.raises(PaperIncomplete):
         validate_ballot_paper(slate, rules, {NAMES[0]: YES})

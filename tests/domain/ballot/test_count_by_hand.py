@@ -29,7 +29,7 @@ from suyton.domain.ballot.published import (
 )
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm, Ratio, Recusal, TieRule
-from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, candidate
+from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, build_candidate
 from tests.domain.reference_count import HandRule, paper_error, results_of
 
 SHARES = [Ratio(0, 1), Ratio(1, 2), Ratio(1, 2, more_than=True), Ratio(2, 3), Ratio(4, 5)]
@@ -67,7 +67,7 @@ def elections(draw: st.DrawFn) -> Election:
     """Up to 12 units, of whom up to 5 stand, for two awards; some do not vote, or wrongly."""
     units = [f"u{n:02}" for n in range(draw(st.integers(1, 12)))]
     standing = draw(st.integers(1, min(5, len(units))))
-    slate = tuple(candidate(unit, draw(st.sampled_from([FLAG, MERIT]))) for unit in units[:standing])
+    slate = tuple(build_candidate(unit, draw(st.sampled_from([FLAG, MERIT]))) for unit in units[:standing])
     box = build_ballot(
         slate,
         electorate=len(units),
@@ -179,7 +179,7 @@ def test_what_is_published_counts_to_the_same_and_holds_no_paper_that_lacks_a_li
 def tied_elections(draw: st.DrawFn) -> Election:
     """All but the first on the slate have equal votes, and the first as many or more."""
     units = [f"u{n:02}" for n in range(draw(st.integers(3, 6)))]
-    slate = tuple(candidate(unit, MERIT) for unit in units[: draw(st.integers(2, 3))])
+    slate = tuple(build_candidate(unit, MERIT) for unit in units[: draw(st.integers(2, 3))])
     rule = replace(
         build_ballot_rule(Ratio(1, 3), draw(st.sampled_from(SHARES[:2]))),
         quota=draw(st.integers(1, len(slate) - 1)),

@@ -16,9 +16,9 @@ from suyton.domain.ballot.published import (
 )
 from suyton.domain.ballot.published import build_published_count as lay_open
 from suyton.domain.rules.terms import Recusal
-from tests.support.counts import CULTURE, FLAG, HEALTH, fake_paper_hash, published, with_votes
+from tests.support.counts import CULTURE, FLAG, HEALTH, build_published_count_from_letters, fake_paper_hash, with_votes
 
-TRUE = published()
+TRUE = build_published_count_from_letters()
 YES_ONCE = {HEALTH: Choice.YES, CULTURE: Choice.NO}
 
 
@@ -147,7 +147,7 @@ def test_a_receipt_is_found_as_it_is_pasted():
 @given(letters=st.lists(st.sampled_from("yna"), max_size=10), flipped=st.data())
 def test_one_vote_changed_on_any_paper_is_always_found(letters, flipped):
     marks = "".join(letters)
-    true = published(health=marks, culture=marks)
+    true = build_published_count_from_letters(health=marks, culture=marks)
     assert list_recount_faults(true) == set()
     if not marks:
         return

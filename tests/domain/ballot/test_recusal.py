@@ -25,10 +25,10 @@ from suyton.domain.ballot.published import (
 )
 from suyton.domain.errors import PaperIncomplete, VoteOnOwnNomination
 from suyton.domain.rules.terms import Ratio, Recusal
-from tests.domain.cases import MERIT, build_ballot, build_ballot_rule, candidate
+from tests.domain.cases import MERIT, build_ballot, build_ballot_rule, build_candidate
 
 UNITS = tuple(f"u{n}" for n in range(5))
-SLATE = tuple(candidate(unit, MERIT) for unit in UNITS[:2])
+SLATE = tuple(build_candidate(unit, MERIT) for unit in UNITS[:2])
 OWN, OTHER = (item.nomination_id for item in SLATE)
 ROLL = tuple(Voter(unit, f"Unit {unit}") for unit in UNITS)
 
@@ -38,7 +38,7 @@ def build_ballot_with_recusal(recusal: Recusal, threshold: Ratio = Ratio(4, 5)) 
     return build_ballot(SLATE, electorate=len(UNITS), rules={MERIT: rule}, roll=ROLL)
 
 
-def papers(ballot_box: Ballot, choice: Choice = Choice.YES) -> list[Choices]:
+def build_uniform_papers(ballot_box: Ballot, choice: Choice = Choice.YES) -> list[Choices]:
     """Return papers on which every unit makes the same choice for everyone it votes on."""
     return [
         {
@@ -77,7 +77,7 @@ def test_the_own_line_is_left_out_and_everyone_else_is_answered_for():
 )
 def test_the_pack_says_whether_n_is_without_the_unit_itself(recusal, base, needed, yes, result):
     ballot_box = build_ballot_with_recusal(recusal, Ratio(9, 10))
-    tally = tally_ballot(ballot_box, papers(ballot_box))
+    tally = tally_ballot(ballot_box, build_uniform_papers(ballot_box))
     line = tally.line(OWN)
     assert (line.needed, line.yes, line.result) == (needed, yes, result)
     assert explain_tally_arithmetic(ballot_box, tally).lines[0].base == base
@@ -102,7 +102,7 @@ def publish(ballot_box: Ballot, cast: list[Choices]) -> PublishedCount:
     return build_published_count(ballot_box, hashes, opened, (), ())
 
 
-def published_choices(ballot_box: Ballot, cast: list[Choices]) -> list[tuple[str, ...]]:
+def list_published_choices(ballot_box: Ballot, cast: list[Choices]) -> list[tuple[str, ...]]:
     published = publish(ballot_box, cast)
     assert verify_published_count(published).discrepancies == ()
     assert recount_published_votes(published) == published.tally == tally_ballot(ballot_box, cast)
@@ -112,8 +112,10 @@ def published_choices(ballot_box: Ballot, cast: list[Choices]) -> list[tuple[str
 def test_no_whole_paper_is_published_where_one_would_lack_its_voters_line():
     for recusal in (Recusal.STAYS, Recusal.DROPS):
         ballot_box = build_ballot_with_recusal(recusal)
-        assert published_choices(ballot_box, papers(ballot_box)) == []
-    whole = published_choices(build_ballot_with_recusal(Recusal.NONE), papers(build_ballot_with_recusal(Recusal.NONE)))
+        assert list_published_choices(ballot_box, build_uniform_papers(ballot_box)) == []
+    whole = list_published_choices(
+        build_ballot_with_recusal(Recusal.NONE), build_uniform_papers(build_ballot_with_recusal(Recusal.NONE))
+    )
     assert whole == [(OWN, OTHER)] * len(UNITS)
 
 
@@ -135,18 +137,18 @@ def test_the_marks_of_each_line_are_sorted_so_that_no_order_ties_them_together()
 
 def test_an_open_ballot_names_its_voters_and_is_published_whole():
     ballot_box = replace(build_ballot_with_recusal(Recusal.STAYS), secret=False)
-    assert len(published_choices(ballot_box, papers(ballot_box))) == len(UNITS)
+    assert len(list_published_choices(ballot_box, build_uniform_papers(ballot_box))) == len(UNITS)
 
 
 def test_with_those_withdrawn_whose_own_it_was_papers_are_whole_again():
     ballot_box = build_ballot_with_recusal(Recusal.STAYS)
     left = replace(ballot_box, slate=SLATE[1:], roll=ROLL[2:])
-    assert len(published_choices(left, [{OTHER: Choice.YES}] * 3)) == 3
+    assert len(list_published_choices(left, [{OTHER: Choice.YES}] * 3)) == 3
 
 
 def test_a_line_that_was_tampered_with_is_found():
     ballot_box = build_ballot_with_recusal(Recusal.STAYS)
-    published = publish(ballot_box, papers(ballot_box))
+    published = publish(ballot_box, build_uniform_papers(ballot_box))
     first, second = published.lines
     turned = replace(first, choices=(Choice.NO, *first.choices[1:]))
     turned = replace(turned, choices=tuple(sorted(turned.choices)))

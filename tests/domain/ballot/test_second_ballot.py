@@ -29,9 +29,9 @@ from tests.domain.cases import (
     build_actor,
     build_award_rule,
     build_ballot,
+    build_candidate,
     build_round,
     build_rulebook,
-    candidate,
     tally_of,
 )
 from tests.domain.tied_cases import (
@@ -41,10 +41,10 @@ from tests.domain.tied_cases import (
     B,
     C,
     D,
+    build_second_count,
     build_tie_rule,
     count_first_ballot,
     list_results,
-    second_count,
 )
 
 LEADER = build_actor(Role.BLOC_LEADER)
@@ -52,7 +52,7 @@ LEADER = build_actor(Role.BLOC_LEADER)
 
 def count_second_ballot(second: SecondBallot, votes: Sequence[int]) -> Tally:
     """The whole count once the second ballot is in."""
-    return ties.merge_second_ballot(second, second_count(second, "b2", votes))
+    return ties.merge_second_ballot(second, build_second_count(second, "b2", votes))
 
 
 def call_second_ballot(
@@ -136,7 +136,7 @@ def test_there_is_no_second_ballot_where_all_who_are_left_may_go_in():
 
 
 def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
-    slate = (candidate("x", FLAG), candidate("y", FLAG), *SLATE[1:3])
+    slate = (build_candidate("x", FLAG), build_candidate("y", FLAG), *SLATE[1:3])
     rules = {FLAG: replace(build_tie_rule(times=0), quota=1), MERIT: replace(build_tie_rule(times=1), quota=1)}
     box = build_ballot(slate, electorate=ELECTORATE, rules=rules)
     tied = tally_of(box, ELECTORATE, (6, 6, 7, 7))
@@ -183,7 +183,7 @@ def test_the_leader_chooses_only_once_the_second_ballot_was_held():
         apply_request(build_tied_round(), BreakTie(LEADER, (B,), "better"), RULEBOOK)
     assert due.value.facts == {"names": "Unit b, Unit c"}
     held = hold_second_ballot(build_tied_round())
-    counted = second_count(held.second, held.ballot_id, (6, 6))
+    counted = build_second_count(held.second, held.ballot_id, (6, 6))
     still = year.record_ballot_tally(held, counted, build_act(SYSTEM_ACTOR)).state
     assert still.stage is RoundStage.TIED
     assert [task.act for task in year.list_open_tasks(still)] == ["break_tie"]
@@ -202,7 +202,7 @@ def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ball
 
 def record_second_count(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]:
     """The round once the second ballot under way is counted."""
-    tally = second_count(round_.second, round_.ballot_id, votes, cast)
+    tally = build_second_count(round_.second, round_.ballot_id, votes, cast)
     return year.record_ballot_tally(round_, tally, build_act(SYSTEM_ACTOR, "too few"))
 
 

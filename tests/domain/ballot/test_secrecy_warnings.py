@@ -30,7 +30,7 @@ def certain(seen: Counter[Choice], known: dict[int, Choice], voters: int) -> dic
     }
 
 
-def learnt(votes: Votes, *watchers: int) -> set[int]:
+def infer_papers(votes: Votes, *watchers: int) -> set[int]:
     """Return whose papers these voters can infer from the count by sharing their own."""
     known = {place: votes[place] for place in watchers}
     return set(certain(Counter(votes), known, len(votes)))
@@ -38,12 +38,12 @@ def learnt(votes: Votes, *watchers: int) -> set[int]:
 
 def test_the_only_paper_is_known_to_all():
     assert assess_ballot_secrecy(1, [SECRET]).leaks == (Leak.ALL,)
-    assert all(learnt((choice,)) == {0} for choice in Choice)
+    assert all(infer_papers((choice,)) == {0} for choice in Choice)
 
 
 def test_each_of_two_learns_how_the_other_voted():
     assert assess_ballot_secrecy(2, [SECRET]).leaks == (Leak.EACH_OTHER,)
-    assert all(learnt(votes, 0) == {1} for votes in product(Choice, repeat=2))
+    assert all(infer_papers(votes, 0) == {1} for votes in product(Choice, repeat=2))
 
 
 @pytest.mark.parametrize("voters", [3, 4, 5])
@@ -51,12 +51,12 @@ def test_with_more_voters_each_warning_names_something_that_a_count_can_reveal(v
     assert assess_ballot_secrecy(voters, [SECRET]).leaks == (Leak.UNANIMOUS, Leak.ALL_BUT_ONE, Leak.TOGETHER)
     everyone = set(range(voters))
     alike = (Choice.YES,) * voters
-    assert learnt(alike) == everyone
+    assert infer_papers(alike) == everyone
     differs = (Choice.NO, *alike[1:])
-    assert learnt(differs, 0) == everyone - {0}
-    assert learnt(differs, 1) == set()
+    assert infer_papers(differs, 0) == everyone - {0}
+    assert infer_papers(differs, 1) == set()
     for votes in product(Choice, repeat=voters):
-        assert learnt(votes, *range(voters - 1)) == {voters - 1}
+        assert infer_papers(votes, *range(voters - 1)) == {voters - 1}
 
 
 def test_secrecy_is_promised_to_as_many_as_the_pack_states_and_by_default_to_all():

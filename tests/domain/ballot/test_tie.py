@@ -28,25 +28,25 @@ from tests.domain.cases import (
     build_award_rule,
     build_ballot,
     build_ballot_rule,
+    build_candidate,
     build_round,
     build_rulebook,
     build_sitting,
-    candidate,
     tally_of,
 )
 from tests.domain.tied_cases import ELECTORATE, list_results
 
 
-def counted(votes: Sequence[int], quota: int, rule: TieRule) -> Tally:
+def count_votes(votes: Sequence[int], quota: int, rule: TieRule) -> Tally:
     """What this many votes for each of a, b, c ... come to."""
-    slate = tuple(candidate(f"u{place}", MERIT) for place in range(len(votes)))
+    slate = tuple(build_candidate(f"u{place}", MERIT) for place in range(len(votes)))
     rules = {MERIT: build_ballot_rule(threshold=Ratio(1, 2), quota=quota, tie=rule)}
     box = build_ballot(slate, electorate=ELECTORATE, rules=rules)
     return tally_of(box, ELECTORATE, votes)
 
 
-def id_of(place: int) -> str:
-    return candidate(f"u{place}", MERIT).nomination_id
+def get_candidate_id(place: int) -> str:
+    return build_candidate(f"u{place}", MERIT).nomination_id
 
 
 @pytest.mark.parametrize(
@@ -65,7 +65,7 @@ def id_of(place: int) -> str:
     ],
 )
 def test_a_tie_at_the_last_place_ends_by_the_packs_rule(votes, quota, rule, expected):
-    assert list_results(counted(votes, quota, rule)) == expected.split()
+    assert list_results(count_votes(votes, quota, rule)) == expected.split()
 
 
 @given(
@@ -88,12 +88,12 @@ def test_the_count_agrees_with_one_by_one_comparison(votes, quota, rule):
             return "carried"
         return left if better < quota else "over_quota"
 
-    assert list_results(counted(votes, quota, rule)) == [wanted(yes) for yes in votes]
+    assert list_results(count_votes(votes, quota, rule)) == [wanted(yes) for yes in votes]
 
 
 @given(st.lists(st.integers(5, 8), min_size=2, max_size=7), st.integers(1, 6), st.data())
 def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie(votes, quota, data):
-    tally = counted(votes, quota, TieRule.CASTING)
+    tally = count_votes(votes, quota, TieRule.CASTING)
     chosen = data.draw(st.sets(st.sampled_from([line.nomination_id for line in tally.lines])))
     tied = {line.nomination_id for line in ties.list_open_ties(tally)}
     carried = list_results(tally).count("carried")
@@ -111,20 +111,22 @@ def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie
 
 
 def test_one_who_withdrew_since_the_count_takes_no_place_and_cannot_be_chosen():
-    tally = counted((9, 8, 8, 8), 3, TieRule.CASTING)
+    tally = count_votes((9, 8, 8, 8), 3, TieRule.CASTING)
     quotas: ties.Quotas = {MERIT: 3}
     assert ties.count_places_left(tally, quotas) == {MERIT: 2}
-    assert ties.count_places_left(tally, quotas, {id_of(0)}) == {MERIT: 3}, "a place has become free"
-    assert ties.count_places_left(tally, quotas, {id_of(1), id_of(2)}) == {MERIT: 1}
+    assert ties.count_places_left(tally, quotas, {get_candidate_id(0)}) == {MERIT: 3}, "a place has become free"
+    assert ties.count_places_left(tally, quotas, {get_candidate_id(1), get_candidate_id(2)}) == {MERIT: 1}
     with pytest.raises(TieBreakWrong):
-        ties.break_tie(tally, {id_of(1), id_of(2)}, quotas, withdrawn_ids={id_of(1)})
-    after = ties.break_tie(tally, {id_of(2), id_of(3)}, quotas, withdrawn_ids={id_of(1)})
+        ties.break_tie(tally, {get_candidate_id(1), get_candidate_id(2)}, quotas, withdrawn_ids={get_candidate_id(1)})
+    after = ties.break_tie(
+        tally, {get_candidate_id(2), get_candidate_id(3)}, quotas, withdrawn_ids={get_candidate_id(1)}
+    )
     assert list_results(after) == ["carried", "tie_lost", "carried", "carried"]
 
 
 # --- in a bloc and at the council ------------------------------------------------------------------
 
-TIED = counted((8, 8), 1, TieRule.CASTING)
+TIED = count_votes((8, 8), 1, TieRule.CASTING)
 ONE = build_ballot_rule(threshold=Ratio(1, 2), quota=1, tie=TieRule.CASTING)
 RULES = build_rulebook(build_award_rule(MERIT, bloc=ONE, council=ONE))
 LEADER = build_actor(Role.BLOC_LEADER)
@@ -135,15 +137,15 @@ def test_a_bloc_waits_for_its_leader_to_break_the_tie_and_may_report_afterwards(
     assert open_tie.stage is RoundStage.TIED
     (task,) = year.list_open_tasks(open_tie)
     assert (task.act, task.role) == ("break_tie", Role.BLOC_LEADER)
-    step = apply_request(open_tie, round_requests.BreakTie(LEADER, (id_of(1),), "Nổi trội hơn"), RULES)
+    step = apply_request(open_tie, round_requests.BreakTie(LEADER, (get_candidate_id(1),), "Nổi trội hơn"), RULES)
     assert step.state.stage is RoundStage.COUNTED
     assert step.state.tally is not None
     assert list_results(step.state.tally) == ["tie_lost", "carried"]
     assert (step.entry.tag, step.entry.reason) == ("bloc:ballot:tie_broken", "Nổi trội hơn")
-    assert step.entry.facts[id_of(1)].endswith("carried")
+    assert step.entry.facts[get_candidate_id(1)].endswith("carried")
 
 
-def chaired(present: Sequence[int]) -> Sitting:
+def build_tied_sitting(present: Sequence[int]) -> Sitting:
     """A sitting with a tie open; seats 1 to 3 are chair, vice-chair and member."""
     posts = ("chair", "vice_chair", "member")
     seats = tuple(Seat(f"uy-vien-{place:02}", f"Member {place}", post) for place, post in enumerate(posts, start=1))
@@ -154,13 +156,13 @@ def chaired(present: Sequence[int]) -> Sitting:
 
 @pytest.mark.parametrize(("present", "chairing"), [((1, 2, 3), (1,)), ((2, 3), (2,)), ((3,), (1,)), ((1, 3), (1,))])
 def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_absent(present, chairing):
-    open_tie = chaired(present)
+    open_tie = build_tied_sitting(present)
     assert open_tie.stage is SittingStage.TIED
     awaited = [task.account_id for task in council.list_open_tasks(open_tie)]
     assert awaited == [f"uy-vien-{place:02}" for place in chairing]
     for place in (1, 2, 3):
         member = build_actor(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{place:02}")
-        word = sitting_requests.BreakTie(member, (id_of(0),), "Nổi trội hơn")
+        word = sitting_requests.BreakTie(member, (get_candidate_id(0),), "Nổi trội hơn")
         if place in chairing:
             after = apply_request(open_tie, word, RULES).state
             assert after.stage is SittingStage.CONCLUDED

@@ -43,34 +43,34 @@ def build_unit_histories(*ends: UnitHistory) -> UnitHistories:
     return UnitHistories(every | {one.unit_id: one for one in ends})
 
 
-def officer(unit_id: str, until: datetime | None = None) -> Appointment:
+def build_officer_appointment(unit_id: str, until: datetime | None = None) -> Appointment:
     return Appointment(Role.UNIT_OFFICER, unit_id, LONG_AGO, until)
 
 
-def leader_of(unit_id: str) -> Actor:
-    held = (officer(unit_id),)
+def build_leader(unit_id: str) -> Actor:
+    held = (build_officer_appointment(unit_id),)
     return Actor("x", "X", (*held, *derive_bloc_roles(held, YEARS)))
 
 
 def test_an_officer_of_the_successor_acts_for_the_merged_unit_from_midnight_of_that_day():
     units = build_unit_histories(build_ended_unit("a", date(2024, 1, 1), "b"))
-    (follows,) = derive_merged_unit_roles([officer("b")], units)
+    (follows,) = derive_merged_unit_roles([build_officer_appointment("b")], units)
     midnight = datetime(2023, 12, 31, 17, tzinfo=UTC)
     assert follows == Appointment(Role.UNIT_OFFICER, "a", midnight)
-    assert derive_merged_unit_roles([officer("a")], units) == ()
+    assert derive_merged_unit_roles([build_officer_appointment("a")], units) == ()
 
 
 def test_a_chain_of_mergers_is_followed_from_its_last_day():
     units = build_unit_histories(
         build_ended_unit("a", date(2024, 1, 1), "b"), build_ended_unit("b", date(2025, 1, 1), "c")
     )
-    since = {one.scope_id: one.valid_from for one in derive_merged_unit_roles([officer("c")], units)}
+    since = {one.scope_id: one.valid_from for one in derive_merged_unit_roles([build_officer_appointment("c")], units)}
     assert since == dict.fromkeys(("a", "b"), datetime(2024, 12, 31, 17, tzinfo=UTC))
 
 
 def test_what_follows_ends_with_the_appointment_it_follows_from():
     units = build_unit_histories(build_ended_unit("a", date(2021, 1, 1), "b"), build_ended_unit("d", date(2021, 1, 1)))
-    (follows,) = derive_merged_unit_roles([officer("b", until=NOW)], units)
+    (follows,) = derive_merged_unit_roles([build_officer_appointment("b", until=NOW)], units)
     assert not follows.is_live(NOW)
     assert follows.is_live(NOW - timedelta(days=1))
 
@@ -79,20 +79,20 @@ def test_last_years_leader_leads_last_years_round_to_its_end_and_no_other():
     after_new_year = datetime(2024, 3, 1, tzinfo=UTC)
     last, this = cases.build_round(RoundStage.SCORING), cases.build_round(RoundStage.NEW)
     this = replace(this, year=2024)
-    AdoptScores(leader_of("a"), ()).require_permission(last, after_new_year)
+    AdoptScores(build_leader("a"), ()).require_permission(last, after_new_year)
     with pytest.raises(errors.NotAuthorised):
-        OpenRound(leader_of("a")).require_permission(this, after_new_year)
-    OpenRound(leader_of("b")).require_permission(this, after_new_year)
+        OpenRound(build_leader("a")).require_permission(this, after_new_year)
+    OpenRound(build_leader("b")).require_permission(this, after_new_year)
     with pytest.raises(errors.NotAuthorised):
-        OpenRound(leader_of("d")).require_permission(this, after_new_year)
+        OpenRound(build_leader("d")).require_permission(this, after_new_year)
 
 
 def test_a_dossier_is_returned_by_the_leaders_of_its_own_year():
     case = cases.build_nomination(NominationStage.IN_BLOC)
     for unit_id in ("a", "b"):
-        ReturnForSupplement(leader_of(unit_id), "why").require_permission(case, NOW)
+        ReturnForSupplement(build_leader(unit_id), "why").require_permission(case, NOW)
     with pytest.raises(errors.NotAuthorised):
-        ReturnForSupplement(leader_of("c"), "why").require_permission(case, NOW)
+        ReturnForSupplement(build_leader("c"), "why").require_permission(case, NOW)
 
 
 def test_whoever_is_appointed_to_the_whole_bloc_leads_it_in_every_year():

@@ -38,12 +38,12 @@ HIMSELF = build_rulebook(replace(build_award_rule(), signed_for_by=()))
 ISSUED = replace(build_decision(DecisionStage.ISSUED), number="7/QĐ-UBND")
 
 
-def awarded(name: str = "n1", stage: NominationStage = NominationStage.AWARDED) -> Nomination:
+def build_awarded_nomination(name: str = "n1", stage: NominationStage = NominationStage.AWARDED) -> Nomination:
     return replace(build_nomination(stage), id=name)
 
 
-def changing(kind: DecisionKind, *ids: str, names: dict[str, str] | None = None) -> Decision:
-    listed = [awarded(name) for name in ids]
+def build_change_decision(kind: DecisionKind, *ids: str, names: dict[str, str] | None = None) -> Decision:
+    listed = [build_awarded_nomination(name) for name in ids]
     ground = CancellationGround.LATER_FINDING if kind is DecisionKind.CANCEL else None
     return replace(
         build_decision(),
@@ -125,7 +125,7 @@ def test_a_draft_is_submitted_only_to_the_chairman_or_a_vice_chairman():
 
 
 def test_the_route_says_whether_an_award_is_granted_or_submitted():
-    here = awarded()
+    here = build_awarded_nomination()
     above = replace(here, route=(Station.APPRAISAL, Station.FORWARDING))
     assert drafting.choose_grant_or_forward([here]) is DecisionKind.GRANT
     assert drafting.choose_grant_or_forward([above]) is DecisionKind.FORWARD
@@ -135,31 +135,41 @@ def test_the_route_says_whether_an_award_is_granted_or_submitted():
     assert [one.abbreviation for one in kinds] == ["TTr", "QĐ", "QĐ"]
 
 
-CANCELLING = changing(DecisionKind.CANCEL, "n1")
-CORRECTING = changing(DecisionKind.CORRECT, "n1", names={"n1": "Ban Dân tộc và Tôn giáo"})
+CANCELLING = build_change_decision(DecisionKind.CANCEL, "n1")
+CORRECTING = build_change_decision(DecisionKind.CORRECT, "n1", names={"n1": "Ban Dân tộc và Tôn giáo"})
 
 
 @pytest.mark.parametrize("draft", [CANCELLING, CORRECTING], ids=["cancelled", "corrected"])
 def test_an_issued_grant_may_be_changed_for_those_it_names(draft):
-    drafting.check_correction_or_cancellation(draft, ISSUED, [awarded()])
+    drafting.check_correction_or_cancellation(draft, ISSUED, [build_awarded_nomination()])
     to_others = replace(ISSUED, recipients=tuple(one for one in ISSUED.recipients if one.nomination_id != "n1"))
     with pytest.raises(errors.NotARecipient):
-        drafting.check_correction_or_cancellation(draft, to_others, [awarded()])
+        drafting.check_correction_or_cancellation(draft, to_others, [build_awarded_nomination()])
 
 
 @pytest.mark.parametrize(
     ("draft", "referred", "listed", "refusal"),
     [
-        (CANCELLING, None, awarded(), errors.NotAGrant),
-        (CANCELLING, replace(ISSUED, stage=DecisionStage.SENT_BACK), awarded(), errors.NotAGrant),
-        (CANCELLING, replace(ISSUED, kind=DecisionKind.FORWARD), awarded(), errors.NotAGrant),
-        (changing(DecisionKind.CANCEL, "n9"), ISSUED, awarded("n9"), errors.NotARecipient),
-        (CANCELLING, ISSUED, awarded(stage=NominationStage.IN_RECOVERY), errors.AlreadyCancelled),
-        (CORRECTING, ISSUED, awarded(stage=NominationStage.CANCELLED), errors.AlreadyCancelled),
-        (CANCELLING, ISSUED, awarded(stage=NominationStage.IN_SIGNING), errors.NominationNotReady),
-        (replace(CANCELLING, ground=None), ISSUED, awarded(), errors.ReasonMissing),
-        (replace(CANCELLING, explanation=" "), ISSUED, awarded(), errors.ReasonMissing),
-        (changing(DecisionKind.CORRECT, "n1", names={"n1": "Ban Dân tộc"}), ISSUED, awarded(), errors.NameUnchanged),
+        (CANCELLING, None, build_awarded_nomination(), errors.NotAGrant),
+        (CANCELLING, replace(ISSUED, stage=DecisionStage.SENT_BACK), build_awarded_nomination(), errors.NotAGrant),
+        (CANCELLING, replace(ISSUED, kind=DecisionKind.FORWARD), build_awarded_nomination(), errors.NotAGrant),
+        (
+            build_change_decision(DecisionKind.CANCEL, "n9"),
+            ISSUED,
+            build_awarded_nomination("n9"),
+            errors.NotARecipient,
+        ),
+        (CANCELLING, ISSUED, build_awarded_nomination(stage=NominationStage.IN_RECOVERY), errors.AlreadyCancelled),
+        (CORRECTING, ISSUED, build_awarded_nomination(stage=NominationStage.CANCELLED), errors.AlreadyCancelled),
+        (CANCELLING, ISSUED, build_awarded_nomination(stage=NominationStage.IN_SIGNING), errors.NominationNotReady),
+        (replace(CANCELLING, ground=None), ISSUED, build_awarded_nomination(), errors.ReasonMissing),
+        (replace(CANCELLING, explanation=" "), ISSUED, build_awarded_nomination(), errors.ReasonMissing),
+        (
+            build_change_decision(DecisionKind.CORRECT, "n1", names={"n1": "Ban Dân tộc"}),
+            ISSUED,
+            build_awarded_nomination(),
+            errors.NameUnchanged,
+        ),
     ],
 )
 def test_what_may_not_be_changed_is_refused(draft, referred, listed, refusal):
@@ -171,11 +181,11 @@ def test_a_struck_name_was_granted_nothing_that_could_be_cancelled():
     struck = replace(ISSUED.recipients[0], struck="left out")
     issued = replace(ISSUED, recipients=(struck, *ISSUED.recipients[1:]))
     with pytest.raises(errors.NotARecipient):
-        drafting.check_correction_or_cancellation(CANCELLING, issued, [awarded()])
+        drafting.check_correction_or_cancellation(CANCELLING, issued, [build_awarded_nomination()])
 
 
 RECOVERY = Recovery("8/QĐ-UBND", CancellationGround.FALSE_DECLARATION, money_due_vnd=14_400_000)
-IN_RECOVERY = replace(awarded(stage=NominationStage.IN_RECOVERY), recovery=RECOVERY)
+IN_RECOVERY = replace(build_awarded_nomination(stage=NominationStage.IN_RECOVERY), recovery=RECOVERY)
 
 
 def test_a_case_is_in_recovery_until_all_is_back_or_nothing_more_can_be_had():

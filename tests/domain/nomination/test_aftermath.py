@@ -26,22 +26,22 @@ RULES = replace(
 )
 
 
-def awarded() -> Nomination:
+def build_awarded_nomination() -> Nomination:
     return replace(build_nomination(NominationStage.AWARDED), decision_number="12/QĐ-UBND")
 
 
-def changed(case: Nomination, what: NominationAct, number: str, facts: dict[str, str]) -> Step[Nomination]:
+def apply_later_decision(case: Nomination, what: NominationAct, number: str, facts: dict[str, str]) -> Step[Nomination]:
     """A later decision corrects or cancels the award."""
     list_act = ListAct(what, "decision:d-2", "k1", facts=facts, decision_number=number)
     return record_act_from_other_case(case, list_act, build_act(SYSTEM_ACTOR, "found out"), RULES)
 
 
-def corrected(case: Nomination, name: str) -> Step[Nomination]:
-    return changed(case, NominationAct.CORRECT, "15/QĐ-UBND", {"name": name})
+def apply_correction(case: Nomination, name: str) -> Step[Nomination]:
+    return apply_later_decision(case, NominationAct.CORRECT, "15/QĐ-UBND", {"name": name})
 
 
-def cancelled(case: Nomination, ground: CancellationGround) -> Step[Nomination]:
-    return changed(case, NominationAct.CANCEL, "20/QĐ-UBND", {"ground": ground.value})
+def apply_cancellation(case: Nomination, ground: CancellationGround) -> Step[Nomination]:
+    return apply_later_decision(case, NominationAct.CANCEL, "20/QĐ-UBND", {"ground": ground.value})
 
 
 @pytest.mark.parametrize("ground", list(RefusalGround))
@@ -83,7 +83,7 @@ def test_complaints_corrections_and_recoveries_have_days_and_not_working_days():
 
 
 def test_a_correction_changes_the_printed_name_and_nothing_else():
-    step = corrected(awarded(), "Ban Dân tộc tỉnh")
+    step = apply_correction(build_awarded_nomination(), "Ban Dân tộc tỉnh")
     assert (step.state.stage, step.state.honoured_name) == ("awarded", "Ban Dân tộc tỉnh")
     assert step.state.decision_number == "12/QĐ-UBND"
     assert step.entry.facts == {"before": "Ban Dân tộc", "after": "Ban Dân tộc tỉnh", "number": "15/QĐ-UBND"}
@@ -91,7 +91,7 @@ def test_a_correction_changes_the_printed_name_and_nothing_else():
 
 @pytest.mark.parametrize("ground", list(CancellationGround))
 def test_a_cancelled_award_is_recovered_and_then_over(ground):
-    after = cancelled(awarded(), ground).state
+    after = apply_cancellation(build_awarded_nomination(), ground).state
     assert (after.stage, after.outcome) == ("in_recovery", f"cancelled_{ground.value}")
     assert after.due_at is not None
     assert after.due_because == SOURCE.source
@@ -106,11 +106,11 @@ def test_a_cancelled_award_is_recovered_and_then_over(ground):
 def test_only_an_award_can_be_cancelled_or_corrected():
     case = build_nomination(NominationStage.REFUSED)
     with pytest.raises(WrongStage):
-        cancelled(case, CancellationGround.LATER_FINDING)
+        apply_cancellation(case, CancellationGround.LATER_FINDING)
     with pytest.raises(WrongStage):
-        corrected(case, "X")
+        apply_correction(case, "X")
     with pytest.raises(WrongStage):
-        apply_request(awarded(), RecordRecovery(OFFICE, True, 0, "why"))
+        apply_request(build_awarded_nomination(), RecordRecovery(OFFICE, True, 0, "why"))
 
 
 def test_a_unit_records_its_own_decision_with_its_number():
@@ -147,8 +147,8 @@ def entry_corrected(case, decision_id, number, before, **facts):
 
 def in_recovery(money):
     facts = {"ground": "later_finding", "money": money}
-    case = replace(awarded(), decision_id="d-1")
-    return changed(case, NominationAct.CANCEL, "20/QĐ-UBND", facts).state
+    case = replace(build_awarded_nomination(), decision_id="d-1")
+    return apply_later_decision(case, NominationAct.CANCEL, "20/QĐ-UBND", facts).state
 
 
 def test_a_corrected_entry_is_identified_by_its_id_and_not_by_a_number_that_another_took():

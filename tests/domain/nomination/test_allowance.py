@@ -23,7 +23,7 @@ from tests.domain.cases import MERIT, build_award_rule, build_ballot_rule
 BLOC, UNIT = AllowanceScope.BLOC, AllowanceScope.UNIT
 
 
-def allowance(**terms):
+def build_allowance(**terms):
     return Allowance(
         **{"id": "a", "award_id": MERIT, "source": "Plan", "per": UNIT, "if_exceeded": IfExceeded.REFUSE} | terms
     )
@@ -40,8 +40,8 @@ def allowance(**terms):
     ],
 )
 def test_a_share_is_rounded_as_its_rule_says(share, base, sizes):
-    assert tuple(allowance(share=share, rounding=one).compute_size(base) for one in Rounding) == sizes
-    assert allowance(share=share).compute_size(base) == sizes[0]
+    assert tuple(build_allowance(share=share, rounding=one).compute_size(base) for one in Rounding) == sizes
+    assert build_allowance(share=share).compute_size(base) == sizes[0]
 
 
 @pytest.mark.parametrize(
@@ -63,16 +63,16 @@ def test_a_share_is_rounded_as_its_rule_says(share, base, sizes):
 )
 def test_contradicting_terms_are_named(terms, fault):
     with pytest.raises(AllowanceInvalid) as refusal:
-        check_allowance(allowance(**terms))
+        check_allowance(build_allowance(**terms))
     assert refusal.value.facts == {"term": fault}
 
 
 def test_a_unit_gets_the_general_allowances_and_those_that_name_it_most_closely():
     rules = [
-        allowance(id="all"),
-        allowance(id="named", unit_ids=("police", "capital")),
-        allowance(id="communes", unit_kind=UnitKind.COMMUNE),
-        allowance(id="others", other_units=True),
+        build_allowance(id="all"),
+        build_allowance(id="named", unit_ids=("police", "capital")),
+        build_allowance(id="communes", unit_kind=UnitKind.COMMUNE),
+        build_allowance(id="others", other_units=True),
     ]
 
     def select(unit_id, kind):
@@ -84,7 +84,7 @@ def test_a_unit_gets_the_general_allowances_and_those_that_name_it_most_closely(
 
 
 def test_a_refusing_share_of_a_bloc_lowers_its_quota_and_one_that_needs_a_reason_does_not():
-    share = allowance(per=BLOC, share="30%", share_of=ShareBase.BLOC_MEMBERS, rounding=Rounding.UP)
+    share = build_allowance(per=BLOC, share="30%", share_of=ShareBase.BLOC_MEMBERS, rounding=Rounding.UP)
     rule = replace(build_award_rule(MERIT), bloc_ballot=build_ballot_rule(quota=5), allowances=(share,))
     assert [rule.build_bloc_ballot_rule("vhxh", members).quota for members in (5, 10, 20)] == [2, 3, 5]
     lenient = replace(rule, allowances=(replace(share, if_exceeded=IfExceeded.REASON),))

@@ -24,13 +24,13 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Measure, Unproven
 from tests.domain import cases
 from tests.domain.cases import NOW
-from tests.domain.eligibility_cases import build_badge_rule, build_condition, ground, rules
+from tests.domain.eligibility_cases import build_badge_rule, build_condition, build_ground, rules
 
 CASE = cases.build_nomination()
 GOOD = RatingLevel.GOOD.value
 GROUNDS = (
-    ground("by_rating", build_condition(Measure.RATING, GOOD)),
-    ground("by_initiative", build_condition(Measure.INITIATIVE, "provincial")),
+    build_ground("by_rating", build_condition(Measure.RATING, GOOD)),
+    build_ground("by_initiative", build_condition(Measure.INITIATIVE, "provincial")),
 )
 RULES = rules(replace(build_badge_rule(grounds=GROUNDS), id=CASE.award_id))
 EMPTY = SubjectRecord(CASE.honoured_id, CASE.subject_kind, CASE.honoured_name, CASE.unit_id)

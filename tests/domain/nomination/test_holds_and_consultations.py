@@ -45,13 +45,13 @@ def build_case_in_appraisal() -> Nomination:
     return replace(build_nomination(NominationStage.IN_APPRAISAL), due_at=due, due_because="Điều 1")
 
 
-def consulted_case() -> Nomination:
+def build_consulted_case() -> Nomination:
     return apply_request(
         build_case_in_appraisal(), of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")
     ).state
 
 
-def passes(case: Nomination, rules: Rulebook = RULES) -> bool:
+def can_pass_appraisal(case: Nomination, rules: Rulebook = RULES) -> bool:
     after = apply_request(case, of_nomination.PassAppraisal(OFFICE), rules).state
     return after.stage is not NominationStage.IN_APPRAISAL
 
@@ -110,7 +110,7 @@ def test_a_stopped_clock_never_gains_or_loses_a_working_day(left, pause):
 
 
 def test_an_agency_is_asked_once_and_answers_only_for_itself():
-    case = consulted_case()
+    case = build_consulted_case()
     with pytest.raises(errors.AlreadyConsulted):
         apply_request(case, of_nomination.Consult(OFFICE, AGENCY, "again?", "Công an tỉnh"))
     stranger = build_actor(Role.AGENCY_OFFICER, "elsewhere")
@@ -120,11 +120,13 @@ def test_an_agency_is_asked_once_and_answers_only_for_itself():
         apply_request(case, of_nomination.AnswerConsultation(AGENT, "c2", True))
     agreed = apply_request(case, of_nomination.AnswerConsultation(AGENT, "c1", True)).state
     assert agreed.consultations[0].answer is AgencyAnswer.POSITIVE
-    assert passes(agreed)
+    assert can_pass_appraisal(agreed)
 
 
 def test_an_objection_is_a_hold_until_it_is_concluded():
-    objected = apply_request(consulted_case(), of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt")).state
+    objected = apply_request(
+        build_consulted_case(), of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt")
+    ).state
     assert (objected.is_held, objected.holds[0].cause) == (True, HoldCause.CONSULTATION)
     assert (objected.due_at, objected.clock_left) == (None, 10)
 
@@ -138,7 +140,7 @@ def test_an_objection_is_a_hold_until_it_is_concluded():
 )
 def test_silence_is_consent_only_where_the_pack_says_so(policy, answer, outcome, open_still):
     rules = replace(RULES, silence=policy)
-    after = record_agency_silence(consulted_case(), "c1", rules, build_act(SYSTEM_ACTOR, "time over")).state
+    after = record_agency_silence(build_consulted_case(), "c1", rules, build_act(SYSTEM_ACTOR, "time over")).state
     assert (after.consultations[0].answer, after.consultations[0].is_open) == (answer, open_still)
     assert after.outcome == outcome
     if open_still:
@@ -146,13 +148,13 @@ def test_silence_is_consent_only_where_the_pack_says_so(policy, answer, outcome,
             (task.act, task.role) for task in list_open_tasks(after)
         }
         with pytest.raises(errors.ConsultationOpen):
-            passes(after)
-        assert passes(apply_request(after, of_nomination.AnswerConsultation(AGENT, "c1", True)).state)
+            can_pass_appraisal(after)
+        assert can_pass_appraisal(apply_request(after, of_nomination.AnswerConsultation(AGENT, "c1", True)).state)
         dispensed = apply_request(after, of_nomination.CloseConsultation(OFFICE, "c1", "not needed")).state
         assert dispensed.outcome == "agency_dispensed"
-        assert passes(dispensed)
+        assert can_pass_appraisal(dispensed)
     else:
-        assert passes(after)
+        assert can_pass_appraisal(after)
 
 
 def test_a_returned_dossier_is_sent_again_with_something_new():
@@ -175,11 +177,11 @@ def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
     case = record_dossier_arrival(build_case_in_appraisal(), rules, NOW)
     assert (case.outcome, case.received_at) == ("late", NOW)
     with pytest.raises(errors.LateUnwaived, match="role: chairman"):
-        passes(case, rules)
+        can_pass_appraisal(case, rules)
     with pytest.raises(errors.NotAuthorised):
         apply_request(case, of_nomination.WaiveLateness(OFFICE, "the post was late"), rules)
     waived = apply_request(case, of_nomination.WaiveLateness(CHAIRMAN, "the post was late"), rules).state
-    assert passes(waived, rules)
+    assert can_pass_appraisal(waived, rules)
     with pytest.raises(errors.StepNotNeeded):
         apply_request(waived, of_nomination.WaiveLateness(CHAIRMAN, "again"), rules)
     assert record_dossier_arrival(waived, rules, NOW + DAY) == waived

@@ -34,7 +34,7 @@ NEXT = {
 """What moves a case forward at each stage, and who does it."""
 
 
-def forward(case: Nomination) -> Nomination:
+def apply_next_act(case: Nomination) -> Nomination:
     """The next act of a case to which nothing happens."""
     if case.stage is S.IN_SIGNING:
         upward = case.route[-1] is Station.FORWARDING
@@ -50,7 +50,7 @@ def test_a_route_always_ends_with_what_its_last_station_gives(route):
     for _ in range(20):
         if case.stage in CLOSED_STAGES:
             break
-        case = forward(case)
+        case = apply_next_act(case)
     expected = S.FORWARDED if route[-1] is Station.FORWARDING else S.AWARDED
     assert case.stage is expected
 
@@ -61,19 +61,19 @@ def test_a_route_always_ends_with_what_its_last_station_gives(route):
 @given(route=routes(), at=st.integers(0, 9))
 @example(route=(Station.APPRAISAL, Station.DECISION), at=2)
 def test_a_hold_blocks_what_would_award_or_propose_further(route, at, cause):
-    case = forward(replace(build_nomination(), route=route))
+    case = apply_next_act(replace(build_nomination(), route=route))
     for _ in range(at):
-        case = case if case.stage in CLOSED_STAGES else forward(case)
+        case = case if case.stage in CLOSED_STAGES else apply_next_act(case)
     if case.stage in CLOSED_STAGES:
         return
     held = replace(case, holds=(Hold("h1", cause, NOW, "a matter"),))
     if cause is HoldCause.LEAD_LOST and case.stage is S.IN_SIGNING:
         # The decision's final check stops such a case. A paper that is already signed must still be recorded.
-        assert forward(held).stage in {S.AWARDED, S.FORWARDED}
+        assert apply_next_act(held).stage in {S.AWARDED, S.FORWARDED}
         return
     for _ in range(10):
         try:
-            held = forward(held)
+            held = apply_next_act(held)
         except CaseHeld:
             break
         assert held.stage not in {S.AWARDED, S.FORWARDED}
@@ -81,9 +81,9 @@ def test_a_hold_blocks_what_would_award_or_propose_further(route, at, cause):
         raise AssertionError("the hold stopped nothing")
     faulty = replace(held.holds[0], closed_at=NOW, conclusion=HoldConclusion.FAULT)
     with pytest.raises(CaseHeld):
-        forward(replace(held, holds=(faulty,)))
+        apply_next_act(replace(held, holds=(faulty,)))
     clean = replace(faulty, conclusion=HoldConclusion.NO_FAULT)
-    assert forward(replace(held, holds=(clean,))).stage is not held.stage
+    assert apply_next_act(replace(held, holds=(clean,))).stage is not held.stage
 
 
 @pytest.mark.parametrize("act", sorted(ACTS_BLOCKED_BY_HOLD))

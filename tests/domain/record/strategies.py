@@ -26,30 +26,30 @@ from tests.domain.eligibility_cases import (
     YEAR,
     build_badge_rule,
     build_condition,
-    ground,
+    build_ground,
 )
 
 AWARD = build_badge_rule(
     build_condition(Measure.NO_DISCIPLINE, "warning"),
     grounds=(
-        ground("titles", build_condition(Measure.HONOUR, TITLE, years=3)),
-        ground(
+        build_ground("titles", build_condition(Measure.HONOUR, TITLE, years=3)),
+        build_ground(
             "either",
             build_condition(Measure.RATING_OR_HONOUR, "excellent", TITLE, years=2),
             build_condition(Measure.INITIATIVE, "grassroots", "provincial", count=2, years=2),
         ),
-        ground(
+        build_ground(
             "rating",
             build_condition(Measure.RATING, "excellent", "good", years=2),
             build_condition(Measure.ATTESTED, "conduct", evidence=("confirmation",)),
         ),
-        ground(
+        build_ground(
             "collective",
             build_condition(Measure.SHARE, "advanced_worker", at_least=Ratio(7, 10)),
             build_condition(Measure.MEMBER_HONOUR, TITLE),
             subjects=(COLLECTIVE,),
         ),
-        ground(
+        build_ground(
             "movement",
             build_condition(Measure.MOVEMENT_YEARS, count=3),
             build_condition(Measure.LEADS_BLOC),

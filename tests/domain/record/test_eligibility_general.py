@@ -25,13 +25,13 @@ from tests.domain.eligibility_cases import (
     build_badge_rule,
     build_claim,
     build_condition,
+    build_ground,
     build_initiative,
     build_ratings,
     build_record,
+    build_titles,
     get_finding,
-    ground,
     judge_claim,
-    titles,
 )
 
 OPEN_TO_ALL = build_badge_rule()
@@ -75,7 +75,7 @@ def test_a_year_that_a_disciplinary_period_reaches_does_not_count(since, to, exp
 
 def test_a_disciplinary_period_breaks_a_chain_of_years():
     over = (Discipline("warning", date(2023, 2, 1), date(2023, 8, 1)),)
-    given = build_record(honours=titles(2023, 2024), disciplines=over)
+    given = build_record(honours=build_titles(2023, 2024), disciplines=over)
     found = judge_claim(TWO_TITLES, given)
     assert found.answer is NOT_ELIGIBLE
     assert get_finding(found, "discipline_period").answer is ELIGIBLE
@@ -209,7 +209,7 @@ def test_a_claim_that_names_no_achievement_says_so():
 
 
 def test_sudden_honours_do_not_carry_a_merit_award():
-    given = build_record(known=DECADE, honours=titles(2023) + titles(2024, kind=SUDDEN))
+    given = build_record(known=DECADE, honours=build_titles(2023) + build_titles(2024, kind=SUDDEN))
     found = judge_claim(TWO_TITLES, given)
     assert found.answer is NOT_ELIGIBLE
     finding = get_finding(found, "no_sudden_toward_merit")
@@ -220,7 +220,7 @@ def test_sudden_honours_do_not_carry_a_merit_award():
 
 
 def test_a_cancelled_honour_counts_for_nothing():
-    held, struck = titles(2023, 2024)
+    held, struck = build_titles(2023, 2024)
     given = build_record(known=DECADE, honours=(held, replace(struck, cancelled=True)))
     assert judge_claim(TWO_TITLES, given).answer is NOT_ELIGIBLE
 
@@ -290,10 +290,10 @@ def test_an_award_for_others_is_refused_and_nothing_filed_changes_that():
 
 GROUNDS = build_badge_rule(
     grounds=(
-        ground("by_titles", build_condition(Measure.HONOUR, TITLE, years=2)),
-        ground("by_rating", build_condition(Measure.RATING, "excellent")),
-        ground("sudden_act", build_condition(Measure.ATTESTED, "brave_act"), kinds=(SUDDEN,)),
-        ground("collective_only", subjects=(COLLECTIVE,)),
+        build_ground("by_titles", build_condition(Measure.HONOUR, TITLE, years=2)),
+        build_ground("by_rating", build_condition(Measure.RATING, "excellent")),
+        build_ground("sudden_act", build_condition(Measure.ATTESTED, "brave_act"), kinds=(SUDDEN,)),
+        build_ground("collective_only", subjects=(COLLECTIVE,)),
     )
 )
 
@@ -325,8 +325,10 @@ def test_the_claimed_ground_or_the_best_of_all_decides(given, asked, expected, g
 def test_a_ground_that_may_still_hold_comes_before_one_that_fails():
     award = build_badge_rule(
         grounds=(
-            ground("failing", build_condition(Measure.RATING, "excellent")),
-            ground("open", build_condition(Measure.HONOUR, TITLE), build_condition(Measure.INITIATIVE, "grassroots")),
+            build_ground("failing", build_condition(Measure.RATING, "excellent")),
+            build_ground(
+                "open", build_condition(Measure.HONOUR, TITLE), build_condition(Measure.INITIATIVE, "grassroots")
+            ),
         )
     )
     found = judge_claim(award, build_record(ratings=build_ratings(y2024=GOOD)))
@@ -336,14 +338,14 @@ def test_a_ground_that_may_still_hold_comes_before_one_that_fails():
 def test_among_grounds_that_fail_the_one_that_misses_least_is_named():
     rating = build_condition(Measure.RATING, "excellent")
     award = build_badge_rule(
-        grounds=(ground("far", build_condition(Measure.HONOUR, TITLE), rating), ground("near", rating))
+        grounds=(build_ground("far", build_condition(Measure.HONOUR, TITLE), rating), build_ground("near", rating))
     )
     found = judge_claim(award, build_record(known=DECADE))
     assert (found.answer, found.ground_id) == (NOT_ELIGIBLE, "near")
 
 
 def test_an_award_without_a_ground_of_the_kind_is_refused():
-    award = build_badge_rule(grounds=(ground("by_rating", build_condition(Measure.RATING, "excellent")),))
+    award = build_badge_rule(grounds=(build_ground("by_rating", build_condition(Measure.RATING, "excellent")),))
     found = judge_claim(award, build_record(ratings=build_ratings(y2024=EXCELLENT)), build_claim(kind=SUDDEN))
     assert (found.answer, found.findings[-1].code) == (NOT_ELIGIBLE, "ground_none.not_eligible")
 

@@ -55,7 +55,7 @@ WHOLE: tuple[Fact, ...] = (
 )
 
 
-def declared_fact(content: Fact = GOOD) -> RecordedFact:
+def build_declared_fact(content: Fact = GOOD) -> RecordedFact:
     return declare_fact(SUBJECT, "f1", content, None, build_act(UNIT)).state
 
 
@@ -66,7 +66,7 @@ def test_every_kind_of_fact_has_its_own_shape():
 
 @pytest.mark.parametrize("content", WHOLE, ids=lambda content: get_fact_kind(content).value)
 def test_a_fact_that_can_be_so_is_declared_and_counts_once_confirmed(content):
-    fact = declared_fact(content)
+    fact = build_declared_fact(content)
     assert fact.standing is FactStanding.DECLARED
     assert build_subject_record(SUBJECT, [fact], (), {}) == build_subject_record(SUBJECT, [], (), {})
     sure = confirm_fact(SUBJECT, fact, build_act(STANDING)).state
@@ -114,11 +114,11 @@ def test_the_standing_body_may_confirm_what_it_declared_and_a_unit_may_not():
     own = declare_fact(SUBJECT, "f1", GOOD, None, build_act(STANDING)).state
     assert confirm_fact(SUBJECT, own, build_act(STANDING)).state.standing is FactStanding.CONFIRMED
     with pytest.raises(NotAuthorised):
-        confirm_fact(SUBJECT, declared_fact(), build_act(UNIT))
+        confirm_fact(SUBJECT, build_declared_fact(), build_act(UNIT))
 
 
 def test_a_fact_is_struck_with_a_reason_and_then_counts_no_more():
-    sure = confirm_fact(SUBJECT, declared_fact(), build_act(STANDING)).state
+    sure = confirm_fact(SUBJECT, build_declared_fact(), build_act(STANDING)).state
     with pytest.raises(ReasonMissing):
         strike_fact(SUBJECT, sure, build_act(STANDING))
     gone = strike_fact(SUBJECT, sure, build_act(STANDING, "Nhầm năm")).state
@@ -149,6 +149,6 @@ def test_the_standing_body_is_awaited_while_something_is_declared():
 
 
 def test_an_initiative_says_which_case_uses_it():
-    sure = confirm_fact(SUBJECT, declared_fact(WHOLE[2]), build_act(STANDING)).state
+    sure = confirm_fact(SUBJECT, build_declared_fact(WHOLE[2]), build_act(STANDING)).state
     (initiative,) = build_subject_record(SUBJECT, [sure], (2022,), {"sk-1": "n-1"}).initiatives
     assert initiative.used_for == "n-1"

@@ -19,14 +19,14 @@ from tests.domain.eligibility_cases import (
     YEAR,
     build_badge_rule,
     build_condition,
+    build_ground,
     build_record,
-    ground,
     rules,
     source,
 )
 
 RATED = build_condition(Measure.RATING, RatingLevel.EXCELLENT, years=2)
-ON_SERVICE = ground("service", build_condition(Measure.ATTESTED, "service"))
+ON_SERVICE = build_ground("service", build_condition(Measure.ATTESTED, "service"))
 AWARD = replace(
     build_badge_rule(RATED, grounds=(replace(ON_SERVICE, evidence=("service_record",)),)),
     cut_off=CutOff(3, 31, 1, source("Art. of the last day"), (CommendationKind.MERIT,)),

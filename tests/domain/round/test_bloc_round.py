@@ -118,26 +118,26 @@ def test_a_checker_speaks_for_a_member_unit_of_their_own():
         cross_check_score(SCORED, "98.5", "elsewhere", build_actor(Role.UNIT_OFFICER, "elsewhere"))
 
 
-def assigned(*pairs: tuple[str, str], to: BlocRound = SCORING) -> BlocRound:
+def assign_checks(*pairs: tuple[str, str], to: BlocRound = SCORING) -> BlocRound:
     return apply_request(to, of_round.AssignChecks(LEADER, tuple(Check(*pair) for pair in pairs))).state
 
 
 def test_the_unit_that_the_leader_assigns_checks_and_no_other():
-    case = submit_self_score(assigned((UNIT, OTHER_UNIT)), "98.5")
+    case = submit_self_score(assign_checks((UNIT, OTHER_UNIT)), "98.5")
     with pytest.raises(errors.CheckedByAnother) as refusal:
         cross_check_score(case, "98.5", LEADER_UNIT, LEADER)
     assert refusal.value.facts == {"unit": f"Unit {UNIT}", "by": f"Unit {OTHER_UNIT}"}
     assert cross_check_score(case, "98.5", OTHER_UNIT, OTHER_OFFICER).state.line(UNIT).latest == Decimal("98.5")
-    anyone = assigned(to=case)
+    anyone = assign_checks(to=case)
     assert cross_check_score(anyone, "98.5", LEADER_UNIT, LEADER).state.line(UNIT).cross_checked_by
 
 
 def test_nobody_is_assigned_to_check_themselves_or_from_outside():
     with pytest.raises(errors.OwnScore):
-        assigned((UNIT, UNIT))
+        assign_checks((UNIT, UNIT))
     for pair in ((UNIT, "elsewhere"), ("elsewhere", UNIT)):
         with pytest.raises(errors.NotAMember):
-            assigned(pair)
+            assign_checks(pair)
 
 
 def test_at_first_each_unit_is_proposed_to_check_the_next():
@@ -145,7 +145,7 @@ def test_at_first_each_unit_is_proposed_to_check_the_next():
     assert [one.by_unit_id for one in first] == list(UNITS)
     assert {one.unit_id for one in first} == set(UNITS)
     assert all(one.unit_id != one.by_unit_id for one in first)
-    stands = of_round.suggest_cross_checkers(assigned((UNIT, OTHER_UNIT)))
+    stands = of_round.suggest_cross_checkers(assign_checks((UNIT, OTHER_UNIT)))
     assert [one for one in stands if one.by_unit_id] == [Check(UNIT, OTHER_UNIT)]
 
 
@@ -153,7 +153,7 @@ def test_an_assigned_unit_is_awaited_once_there_is_something_to_check():
     def awaited(case: BlocRound) -> list[str]:
         return [task.scope_id for task in year.list_open_tasks(case) if task.act == "cross_check_score"]
 
-    case = assigned((UNIT, OTHER_UNIT))
+    case = assign_checks((UNIT, OTHER_UNIT))
     scored = submit_self_score(case, "98.5")
     checked = cross_check_score(scored, "98.5", OTHER_UNIT, OTHER_OFFICER).state
     assert (awaited(case), awaited(scored), awaited(checked)) == ([], [OTHER_UNIT], [])
@@ -164,14 +164,14 @@ def test_there_is_nothing_to_check_before_a_unit_has_scored_itself():
         cross_check_score(SCORING, "90", OTHER_UNIT, OTHER_OFFICER, "they forgot")
 
 
-def finals(*scores: str) -> tuple[FinalScore, ...]:
+def build_final_scores(*scores: str) -> tuple[FinalScore, ...]:
     return tuple(
         FinalScore(unit, Decimal(score), "as the hall agreed") for unit, score in zip(UNITS, scores, strict=False)
     )
 
 
 def test_adoption_waits_for_every_unit_until_the_deadline():
-    adopt = of_round.AdoptScores(LEADER, finals("95", "94", "97"))
+    adopt = of_round.AdoptScores(LEADER, build_final_scores("95", "94", "97"))
     with pytest.raises(errors.ScoreMissing) as missing:
         apply_request(SCORING, adopt)
     assert missing.value.facts == {"units": f"Unit {OTHER_UNIT}", "unit_ids": OTHER_UNIT}
@@ -182,7 +182,7 @@ def test_adoption_waits_for_every_unit_until_the_deadline():
 
 def test_the_audit_log_records_each_adopted_score_and_the_reason_of_a_change():
     scores = ("95", "94", "97", "93")
-    facts = apply_request(SCORING, of_round.AdoptScores(LEADER, finals(*scores))).entry.facts
+    facts = apply_request(SCORING, of_round.AdoptScores(LEADER, build_final_scores(*scores))).entry.facts
     assert tuple(facts[unit] for unit in UNITS) == scores
     assert {facts[f"{unit}:reason"] for unit in UNITS} == {"as the hall agreed"}
 

@@ -26,12 +26,12 @@ from tests.domain.cases import (
     build_rulebook,
 )
 from tests.domain.score_tables import FULL, TABLE, build_sheet
-from tests.support.acting import act_of, adopting
+from tests.support.acting import act_of, build_adoption_request
 
 LEADER = build_actor(Role.BLOC_LEADER)
 OFFICER, OTHER = build_actor(Role.UNIT_OFFICER), build_actor(Role.UNIT_OFFICER, OTHER_UNIT)
 BARE = build_round(RoundStage.SCORING)
-WITH_TABLE = apply_request(BARE, adopting(LEADER, TABLE)).state
+WITH_TABLE = apply_request(BARE, build_adoption_request(LEADER, TABLE)).state
 LOWER = FULL | {"I.1": "58.5"}
 WHY = {"I.1": "Hai chỉ tiêu chưa đạt"}
 
@@ -41,7 +41,7 @@ def apply_sheet_request(round_: BlocRound, sheets: OnSheets, at: datetime = NOW)
     return sheets.validate_and_apply(round_, act_of(sheets, at), build_rulebook())
 
 
-def self_scored(round_: BlocRound = WITH_TABLE, points: dict[str, str] = FULL) -> ScoredStep:
+def submit_self_sheet(round_: BlocRound = WITH_TABLE, points: dict[str, str] = FULL) -> ScoredStep:
     return apply_sheet_request(round_, SubmitSelfSheet(OFFICER, UNIT, 1, build_sheet(points)))
 
 
@@ -50,12 +50,12 @@ def cross_check_sheet(round_: BlocRound, points: dict[str, str], why: dict[str, 
     return apply_sheet_request(round_, CrossCheckSheet(OTHER, UNIT, OTHER_UNIT, 1, lines, "Đã xem minh chứng"))
 
 
-SCORED = self_scored().state
+SCORED = submit_self_sheet().state
 CHECKED = cross_check_sheet(SCORED, LOWER, WHY).state
 
 
 def test_the_bloc_adopts_its_table_for_the_year_once_and_again():
-    first = apply_request(BARE, adopting(LEADER, replace(TABLE, version=7)))
+    first = apply_request(BARE, build_adoption_request(LEADER, replace(TABLE, version=7)))
     assert first.state.table == TABLE
     assert first.entry.tag == "bloc:score_table:adopted"
     assert first.entry.facts == {
@@ -64,20 +64,20 @@ def test_the_bloc_adopts_its_table_for_the_year_once_and_again():
         "table_sha256": TABLE.sha256,
         "scores_voided": "0",
     }
-    again = apply_request(first.state, adopting(LEADER, TABLE)).state
+    again = apply_request(first.state, build_adoption_request(LEADER, TABLE)).state
     assert again.table == replace(TABLE, version=2)
 
 
 def test_a_table_that_misses_the_packs_maximum_is_not_adopted():
     short = replace(TABLE, criteria=TABLE.criteria[1:])
     with pytest.raises(errors.TableSumWrong):
-        apply_request(BARE, adopting(LEADER, short))
+        apply_request(BARE, build_adoption_request(LEADER, short))
 
 
 def test_another_table_voids_the_scores_given_so_far_and_says_why():
     with pytest.raises(errors.ReasonMissing):
-        apply_request(SCORED, adopting(LEADER, TABLE, "  "))
-    again = apply_request(SCORED, adopting(LEADER, TABLE, "Bỏ một tiêu chí"))
+        apply_request(SCORED, build_adoption_request(LEADER, TABLE, "  "))
+    again = apply_request(SCORED, build_adoption_request(LEADER, TABLE, "Bỏ một tiêu chí"))
     assert [line.latest for line in again.state.scores] == [None] * 4
     assert again.entry.facts["scores_voided"] == "1"
     assert (again.entry.reason, again.state.table) == ("Bỏ một tiêu chí", replace(TABLE, version=2))
@@ -94,14 +94,14 @@ def test_one_score_in_all_is_refused_once_there_is_a_table():
 
 def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another():
     with pytest.raises(errors.NoScoreTable):
-        self_scored(BARE)
+        submit_self_sheet(BARE)
     with pytest.raises(errors.ScoreSheetOutdated) as other:
         apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 2, build_sheet()))
     assert other.value.facts == {"given": "2", "version": "1"}
 
 
 def test_a_unit_fills_its_own_sheet_and_the_total_is_computed():
-    step = self_scored(points=FULL | {"P.1": "1.5"})
+    step = submit_self_sheet(points=FULL | {"P.1": "1.5"})
     line = step.state.line(UNIT)
     assert line.self_score == Decimal("98.5")
     (stored,) = step.sheets
@@ -116,15 +116,15 @@ def test_a_unit_fills_its_own_sheet_and_the_total_is_computed():
 
 def test_a_self_sheet_needs_every_criterion_and_its_evidence():
     with pytest.raises(errors.CriterionMissing):
-        self_scored(points={"I.1": "60", "I.2": "20"})
+        submit_self_sheet(points={"I.1": "60", "I.2": "20"})
     bare = tuple(replace(line, evidence=()) for line in build_sheet())
     with pytest.raises(errors.EvidenceMissing):
         apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 1, bare))
 
 
 def test_another_self_sheet_voids_the_check_of_the_old_one():
-    assert self_scored(CHECKED).state.line(UNIT) == CHECKED.line(UNIT), "the same sheet changes nothing"
-    rescored = self_scored(CHECKED, LOWER).state.line(UNIT)
+    assert submit_self_sheet(CHECKED).state.line(UNIT) == CHECKED.line(UNIT), "the same sheet changes nothing"
+    rescored = submit_self_sheet(CHECKED, LOWER).state.line(UNIT)
     assert (rescored.self_score, rescored.cross_score, rescored.cross_sheet) == (Decimal("98.5"), None, None)
 
 
@@ -164,16 +164,16 @@ def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, forei
         apply_sheet_request(SCORED, CrossCheckSheet(actor, UNIT, foreign, 1, build_sheet()))
 
 
-def adopted(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY) -> ScoredStep:
+def adopt_sheets(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY) -> ScoredStep:
     """The conference adopts the sheets, once the time for scores is over."""
     return apply_sheet_request(round_, AdoptSheets(LEADER, 1, finals), at)
 
 
 def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
     with pytest.raises(errors.CriterionUnexplained):
-        adopted(CHECKED, FinalSheet(UNIT, build_sheet({"I.1": "59"})))
+        adopt_sheets(CHECKED, FinalSheet(UNIT, build_sheet({"I.1": "59"})))
     final = FinalSheet(UNIT, build_sheet({"I.1": "59"}, {"I.1": "Đã bổ sung minh chứng"}))
-    step = adopted(CHECKED, final)
+    step = adopt_sheets(CHECKED, final)
     line = step.state.line(UNIT)
     assert (line.self_score, line.cross_score, line.final_score) == (Decimal("100.0"), Decimal("98.5"), Decimal("99.0"))
     stored = {line.self_sheet, line.cross_sheet, line.final_sheet}
@@ -189,7 +189,7 @@ def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
 
 
 def test_sheets_are_adopted_as_they_stand_where_the_conference_changes_nothing():
-    line = adopted(CHECKED, FinalSheet(UNIT)).state.line(UNIT)
+    line = adopt_sheets(CHECKED, FinalSheet(UNIT)).state.line(UNIT)
     assert line.final_sheet is not None
     assert line.cross_sheet is not None
     assert line.final_sheet.points == line.cross_sheet.points
@@ -198,20 +198,20 @@ def test_sheets_are_adopted_as_they_stand_where_the_conference_changes_nothing()
 
 def test_units_without_a_sheet_are_waited_for_until_the_deadline():
     with pytest.raises(errors.ScoreMissing):
-        adopted(SCORED, FinalSheet(UNIT), at=NOW)
+        adopt_sheets(SCORED, FinalSheet(UNIT), at=NOW)
     with pytest.raises(errors.NotAMember):
-        adopted(SCORED, FinalSheet("elsewhere"))
-    left = adopted(SCORED, FinalSheet(UNIT)).state
+        adopt_sheets(SCORED, FinalSheet("elsewhere"))
+    left = adopt_sheets(SCORED, FinalSheet(UNIT)).state
     assert left.line(OTHER_UNIT).final_score is None
 
 
 def test_a_unit_that_never_filled_a_sheet_gets_one_only_whole_and_with_a_reason():
     whole = FinalSheet(OTHER_UNIT, build_sheet(LOWER))
     with pytest.raises(errors.DifferenceUnexplained):
-        adopted(WITH_TABLE, whole)
+        adopt_sheets(WITH_TABLE, whole)
     part = FinalSheet(OTHER_UNIT, build_sheet({"I.1": "5"}), "Khối chấm thay")
     with pytest.raises(errors.CriterionMissing):
-        adopted(WITH_TABLE, part)
+        adopt_sheets(WITH_TABLE, part)
     explained = replace(whole, reason="Khối chấm thay")
-    line = adopted(WITH_TABLE, explained).state.line(OTHER_UNIT)
+    line = adopt_sheets(WITH_TABLE, explained).state.line(OTHER_UNIT)
     assert (line.final_score, line.final_reason) == (Decimal("98.5"), "Khối chấm thay")

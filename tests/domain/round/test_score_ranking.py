@@ -32,18 +32,18 @@ BONUSED = {"I.1": "55", "I.2": "20", "II.1": "18", "T.1": "2"}
 LOWER = {"I.1": "50", "I.2": "20", "II.1": "19", "T.1": "3"}
 
 
-def scored(unit_id: str, points: Mapping[str, str]) -> ScoreLine:
+def build_score_line(unit_id: str, points: Mapping[str, str]) -> ScoreLine:
     lines = build_complete_sheet(points)
     stored = KeptSheet("0" * 64, tuple(line.points for line in lines))
     return ScoreLine(unit_id, unit_id, final_score=total_of(lines), final_sheet=stored)
 
 
-def placed(rules: Rulebook, *lines: ScoreLine) -> list[ScoreLine]:
+def assign_places(rules: Rulebook, *lines: ScoreLine) -> list[ScoreLine]:
     places = scores.rank_units_with_tie_break(lines, TABLE, rules)
     return [replace(line, place=places.get(line.unit_id, 0)) for line in lines]
 
 
-A, B, C = scored("a", PLAIN), scored("b", BONUSED), scored("c", LOWER)
+A, B, C = build_score_line("a", PLAIN), build_score_line("b", BONUSED), build_score_line("c", LOWER)
 UNSCORED = ScoreLine("d", "d")
 
 
@@ -64,14 +64,14 @@ def test_equal_totals_are_parted_as_the_pack_says(rules, places):
 
 
 def test_a_bonus_breaks_a_tie_only_as_far_as_it_counts():
-    one = scored("a", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "1"})
-    more = scored("b", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "3"})
+    one = build_score_line("a", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "1"})
+    more = build_score_line("b", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "3"})
     assert (one.final_score, more.final_score) == (Decimal("95.0"), Decimal("95.0"))
     assert scores.rank_units_with_tie_break((one, more), TABLE, BONUS) == {"a": 1, "b": 1}
 
 
 def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
-    shared, parted = placed(SHARED, A, B, C, UNSCORED), placed(BONUS, A, B, C, UNSCORED)
+    shared, parted = assign_places(SHARED, A, B, C, UNSCORED), assign_places(BONUS, A, B, C, UNSCORED)
     assert list_top_scoring_units(shared) == {"a", "b"}
     assert list_top_scoring_units(parted) == {"b"}
     assert group_units_by_rank(shared) == (("a", "b"), ("c",))
@@ -87,7 +87,7 @@ RULES = st.sampled_from([SHARED, BONUS, GROUP_II])
 @pytest.mark.slow
 @given(st.lists(points, min_size=1, max_size=8), RULES)
 def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(given_, rules):
-    lines = placed(rules, *(scored(f"u{n}", one) for n, one in enumerate(given_)))
+    lines = assign_places(rules, *(build_score_line(f"u{n}", one) for n, one in enumerate(given_)))
     assert sorted(line.place for line in lines)[0] == 1
     for one in lines:
         better = [other for other in lines if other.place < one.place]
@@ -104,7 +104,7 @@ def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(given_, ru
 @pytest.mark.slow
 @given(st.lists(points, min_size=2, max_size=8), RULES, st.randoms())
 def test_the_order_in_which_the_bloc_lists_its_units_decides_nothing(given_, rules, random):
-    lines = [scored(f"u{n}", one) for n, one in enumerate(given_)]
+    lines = [build_score_line(f"u{n}", one) for n, one in enumerate(given_)]
     before = scores.rank_units_with_tie_break(lines, TABLE, rules)
     random.shuffle(lines)  # type: ignore[attr-defined]
     assert scores.rank_units_with_tie_break(lines, TABLE, rules) == before

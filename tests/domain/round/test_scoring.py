@@ -17,28 +17,28 @@ from tests.domain.cases import build_score_line
 SCALE = scores.TotalScale(100)
 
 
-def reckon(kind: SheetKind, unit: ScoreLine, score: str, reason: str = "") -> Decimal:
+def score_total(kind: SheetKind, unit: ScoreLine, score: str, reason: str = "") -> Decimal:
     return SCALE.validate_and_score(kind, unit, "b", scores.build_total_only_sheet("a", Decimal(score), reason)).total
 
 
 @pytest.mark.parametrize("given_", ["-0.1", "100.01", "NaN", "Infinity", "-Infinity"])
 def test_a_score_outside_the_table_is_refused(given_):
     with pytest.raises(ScoreOutOfRange):
-        reckon(SheetKind.SELF, build_score_line("a"), given_)
+        score_total(SheetKind.SELF, build_score_line("a"), given_)
 
 
 @pytest.mark.parametrize("given_", ["0", "97.5", "100", "100.00"])
 def test_a_score_within_the_table_is_taken_as_it_is_written(given_):
-    assert str(reckon(SheetKind.SELF, build_score_line("a"), given_)) == given_
+    assert str(score_total(SheetKind.SELF, build_score_line("a"), given_)) == given_
 
 
 @pytest.mark.parametrize(("kind", "same"), [(SheetKind.CROSS, "98.50"), (SheetKind.FINAL, "97")])
 def test_a_score_that_agrees_needs_no_reason_and_one_that_differs_does(kind, same):
     checked = build_score_line("a", self_score="98.5", cross="97")
-    assert reckon(kind, checked, same) == Decimal(same)
+    assert score_total(kind, checked, same) == Decimal(same)
     with pytest.raises(DifferenceUnexplained):
-        reckon(kind, checked, "96", "  ")
-    assert reckon(kind, checked, "96", "late report") == 96
+        score_total(kind, checked, "96", "  ")
+    assert score_total(kind, checked, "96", "late report") == 96
 
 
 def test_another_self_score_voids_the_check_of_the_old_one():
@@ -53,7 +53,7 @@ def test_another_self_score_voids_the_check_of_the_old_one():
 
 def test_a_unit_that_never_scored_itself_gets_a_score_only_with_a_reason():
     with pytest.raises(DifferenceUnexplained):
-        reckon(SheetKind.FINAL, build_score_line("a"), "0")
+        score_total(SheetKind.FINAL, build_score_line("a"), "0")
 
 
 def test_units_that_share_the_highest_score_are_all_top_scorers():

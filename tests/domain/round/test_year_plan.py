@@ -19,7 +19,7 @@ LIMIT = Limit(10, Citation("Kế hoạch", confirmed=False))
 RULES = replace(build_rulebook(), limits={"registration_limit_working_days": LIMIT, "review_limit_working_days": LIMIT})
 
 
-def launched(at: datetime = FEBRUARY) -> BlocRound:
+def launch_year(at: datetime = FEBRUARY) -> BlocRound:
     return apply_request(build_round(), LaunchYear(LEADER, "Kế hoạch"), RULES, at).state
 
 
@@ -31,18 +31,22 @@ def test_a_province_may_want_a_plan_before_the_scores():
 
 def test_a_unit_registers_for_itself_what_the_province_gives():
     aims = Register(OFFICER, UNIT, (MERIT, MERIT), "100%")
-    registered = apply_request(launched(), aims, RULES, FEBRUARY).state.line(UNIT).registration
+    registered = apply_request(launch_year(), aims, RULES, FEBRUARY).state.line(UNIT).registration
     assert registered is not None
     assert registered.award_ids == (MERIT,)
     with pytest.raises(NotAuthorised):
-        apply_request(launched(), replace(aims, unit_id=OTHER_UNIT), RULES, FEBRUARY)
+        apply_request(launch_year(), replace(aims, unit_id=OTHER_UNIT), RULES, FEBRUARY)
     with pytest.raises(AwardUnknown):
-        apply_request(launched(), replace(aims, award_ids=("nobel_prize",)), RULES, FEBRUARY)
+        apply_request(launch_year(), replace(aims, award_ids=("nobel_prize",)), RULES, FEBRUARY)
 
 
 def test_the_leader_reviews_a_year_begun_early_and_then_has_it_scored():
     registering = [("register", unit) for unit in UNITS]
-    reviewed = apply_request(launched(), ReviewYear(LEADER, "Đúng tiến độ"), RULES, AUGUST).state
-    for case, leaders in ((launched(), "review_year"), (launched(AUGUST), "open_scoring"), (reviewed, "open_scoring")):
+    reviewed = apply_request(launch_year(), ReviewYear(LEADER, "Đúng tiến độ"), RULES, AUGUST).state
+    for case, leaders in (
+        (launch_year(), "review_year"),
+        (launch_year(AUGUST), "open_scoring"),
+        (reviewed, "open_scoring"),
+    ):
         awaited = [(task.act, task.scope_id) for task in list_open_tasks(case)]
         assert awaited == [*registering, (leaders, "vhxh/2023")]

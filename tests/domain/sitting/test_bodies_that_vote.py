@@ -29,13 +29,13 @@ from tests.domain.cases import (
     build_award_rule,
     build_ballot,
     build_ballot_rule,
+    build_candidate,
     build_nomination,
     build_nominations_in_bloc,
     build_round,
     build_rulebook,
     build_score_line,
     build_sitting,
-    candidate,
     tally_of,
 )
 
@@ -84,10 +84,10 @@ def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
 # --- a bloc's vote that comes to nothing -----------------------------------------------------------
 
 
-def voted(yes: int, cast: int) -> Tally:
+def vote_on_flag(yes: int, cast: int) -> Tally:
     """Four units vote on the flag of one candidate: quorum 3, threshold 4/5, so all four."""
     rules = {FLAG: build_ballot_rule(threshold=Ratio(4, 5), quorum=Ratio(2, 3), quota=1)}
-    return tally_of(build_ballot((candidate(UNIT, FLAG),), electorate=4, rules=rules), cast, [yes])
+    return tally_of(build_ballot((build_candidate(UNIT, FLAG),), electorate=4, rules=rules), cast, [yes])
 
 
 @pytest.mark.parametrize(
@@ -102,7 +102,7 @@ def voted(yes: int, cast: int) -> Tally:
 )
 def test_the_flags_ballot_by_table(yes, cast, quorum_met, result):
     """The top scorer alone stands, and may still lose: then the bloc puts nobody forward."""
-    tally = voted(yes, cast)
+    tally = vote_on_flag(yes, cast)
     assert (tally.quorum_met, tally.lines[0].result.value) == (quorum_met, result)
     after = year.record_ballot_tally(build_round(RoundStage.BALLOTING), tally, build_act(SYSTEM_ACTOR, "Đã kiểm")).state
     assert after.stage is (RoundStage.COUNTED if quorum_met else RoundStage.ADOPTED)
@@ -123,7 +123,7 @@ def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_w
         opening = OpenBallot(LEADER, NOW + DAY, nominations=build_nominations_in_bloc())
         round_ = apply_request(round_, opening).state
         assert round_.ballot_id.endswith(f".b{number}")
-        round_ = year.record_ballot_tally(round_, voted(2, 2), build_act(SYSTEM_ACTOR, "Không đủ")).state
+        round_ = year.record_ballot_tally(round_, vote_on_flag(2, 2), build_act(SYSTEM_ACTOR, "Không đủ")).state
         assert round_.stage is RoundStage.ADOPTED
     with pytest.raises(ReasonMissing) as refusal:
         apply_request(round_, ReportRound(LEADER))

@@ -37,7 +37,7 @@ CHOICES = st.sampled_from(list(Choice))
 SECRETARY = Seat("thu-ky", "Secretary", "secretary", votes=False)
 
 
-def held(present: int, opinions: list[Choice], papers: list[Choice]) -> Sitting:
+def build_counted_sitting(present: int, opinions: list[Choice], papers: list[Choice]) -> Sitting:
     """A counted sitting of 15: who came, what the absent wrote, what the papers in the box say."""
     case = build_sitting(SittingStage.VOTING)
     case = replace(
@@ -67,7 +67,7 @@ def held(present: int, opinions: list[Choice], papers: list[Choice]) -> Sitting:
 
 @given(st.integers(10, 15), st.lists(CHOICES, max_size=5), st.lists(CHOICES, max_size=15))
 def test_the_sums_always_agree(present, opinions, papers):
-    minutes = build_sitting_minutes(held(present, opinions, papers))
+    minutes = build_sitting_minutes(build_counted_sitting(present, opinions, papers))
     (line,) = minutes.lines
     assert line.issued == line.returned + line.not_returned == len(minutes.present) == present
     assert line.returned == line.valid + line.invalid == min(present, len(papers))
@@ -79,7 +79,7 @@ def test_the_sums_always_agree(present, opinions, papers):
 
 
 def test_a_sitting_of_twelve_with_three_absent_of_whom_one_did_not_answer():
-    minutes = build_sitting_minutes(held(12, [Choice.YES, Choice.NO], [Choice.YES] * 11))
+    minutes = build_sitting_minutes(build_counted_sitting(12, [Choice.YES, Choice.NO], [Choice.YES] * 11))
     (line,) = minutes.lines
     assert (line.issued, line.returned, line.not_returned, line.opinions) == (12, 11, 1, 2)
     assert (line.yes, line.no, line.abstain, line.needed) == (12, 1, 0, 8)
@@ -121,7 +121,7 @@ def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
 
 
 def test_an_opinion_that_never_came_lessens_n_only_where_the_pack_says_so():
-    case = held(12, [Choice.YES], [Choice.YES] * 12)
+    case = build_counted_sitting(12, [Choice.YES], [Choice.YES] * 12)
     assert count_electorate(case, build_rulebook()) == 15
     left_out = replace(build_rulebook(), unreturned_opinions=Unreturned.LEFT_OUT)
     assert count_electorate(case, left_out) == 13
@@ -156,14 +156,14 @@ def test_a_share_is_of_those_whom_the_count_went_by(recusal, share):
 
 
 def test_who_came_after_the_vote_on_an_item_was_given_no_paper_for_it():
-    case = held(13, [], [Choice.YES] * 12)
+    case = build_counted_sitting(13, [], [Choice.YES] * 12)
     vote = ItemVote(case.agenda[0].nomination_id, "s-1.i1", NOW, is_closed=True, roll=12)
     (line,) = build_sitting_minutes(replace(case, item_votes=(vote,))).lines
     assert (line.issued, line.returned, line.not_returned) == (12, 12, 0)
 
 
 def test_opinions_on_a_second_ballot_are_not_taken_for_those_on_the_first():
-    case = held(13, [Choice.YES, Choice.YES], [Choice.YES] * 13)
+    case = build_counted_sitting(13, [Choice.YES, Choice.YES], [Choice.YES] * 13)
     assert case.tally is not None
     (item,) = case.agenda
     second = SecondBallot(1, (item,), (), case.tally)

@@ -47,7 +47,7 @@ def build_opinion_entry(member_id: str, scan: str = "a") -> RecordOpinion:
     return RecordOpinion(SECRETARY, member_id, EVERY_YES, build_document("written_opinion", scan))
 
 
-def unanswered_by_member(case: Sitting) -> dict[str, list[str]]:
+def map_unanswered_by_member(case: Sitting) -> dict[str, list[str]]:
     return {
         task.account_id: [
             one.nomination_id
@@ -59,10 +59,10 @@ def unanswered_by_member(case: Sitting) -> dict[str, list[str]]:
 
 def test_who_leaves_answers_the_later_items_and_who_comes_late_the_earlier():
     case = correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(11), M13, M14)
-    assert unanswered_by_member(case) == {M12: [SECOND], M13: [FIRST], M14: [FIRST], M15: [FIRST, SECOND]}
+    assert map_unanswered_by_member(case) == {M12: [SECOND], M13: [FIRST], M14: [FIRST], M15: [FIRST, SECOND]}
     for number in (12, 13, 14, 15):
         case = give_written_opinion(case, number)
-    assert unanswered_by_member(case) == {}
+    assert map_unanswered_by_member(case) == {}
     assert vote_entitlement.list_accounts_with_opinion(case, FIRST) == (M13, M14, M15)
     assert vote_entitlement.list_accounts_with_opinion(case, SECOND) == (M12, M15)
     ballot = build_item_ballot(case, case.item_votes[0], build_rulebook())
@@ -71,7 +71,7 @@ def test_who_leaves_answers_the_later_items_and_who_comes_late_the_earlier():
 
 def test_who_voted_on_every_item_and_leaves_is_not_asked():
     case = correct_presence(vote_on(vote_on(BY_ITEM, FIRST), SECOND), *list_member_ids(11))
-    assert M12 not in unanswered_by_member(case)
+    assert M12 not in map_unanswered_by_member(case)
     with pytest.raises(errors.AlreadyVoted):
         give_written_opinion(case, 12)
     with pytest.raises(errors.AlreadyVoted):
@@ -81,16 +81,16 @@ def test_who_voted_on_every_item_and_leaves_is_not_asked():
 def test_who_left_before_casting_a_paper_is_asked_about_that_item():
     case = vote_on(BY_ITEM, FIRST)
     case = vote_entitlement.record_item_non_voters(case, Turnout(case.ballot_id, 11, 12, (Voter(M12, ""),)))
-    assert M12 not in unanswered_by_member(case)
-    assert unanswered_by_member(correct_presence(case, *list_member_ids(11)))[M12] == [FIRST, SECOND]
+    assert M12 not in map_unanswered_by_member(case)
+    assert map_unanswered_by_member(correct_presence(case, *list_member_ids(11)))[M12] == [FIRST, SECOND]
 
 
 def test_who_comes_late_answers_and_then_leaves_is_asked_about_the_rest():
     case = correct_presence(
         give_written_opinion(correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(13)), 13), *list_member_ids(12)
     )
-    assert unanswered_by_member(case)[M13] == [SECOND]
-    assert M13 not in unanswered_by_member(correct_presence(case, *list_member_ids(13)))
+    assert map_unanswered_by_member(case)[M13] == [SECOND]
+    assert M13 not in map_unanswered_by_member(correct_presence(case, *list_member_ids(13)))
     case = give_written_opinion(case, 13)
     assert [list(one.choices) for one in case.opinions] == [[FIRST], [SECOND]]
     with pytest.raises(errors.AlreadyVoted):
@@ -100,7 +100,7 @@ def test_who_comes_late_answers_and_then_leaves_is_asked_about_the_rest():
 def test_the_paper_of_a_stand_in_is_the_members_voice():
     sent = StandIn(M13, "deputy", "Deputy", "1/GUQ", NOW.date(), came=True)
     case = correct_presence(vote_on(replace(BY_ITEM, stand_ins=(sent,)), FIRST), *list_member_ids(12))
-    assert unanswered_by_member(case)[M13] == [SECOND]
+    assert map_unanswered_by_member(case)[M13] == [SECOND]
     assert vote_entitlement.list_accounts_with_opinion(give_written_opinion(case, 13), SECOND) == (M13, "deputy")
 
 
@@ -114,25 +114,25 @@ def test_who_has_a_paper_in_a_box_is_never_left_out_of_the_electorate():
 def test_a_vote_stored_without_its_roll_gets_it_before_the_attendance_changes():
     case = vote_on(BY_ITEM, FIRST)
     stored = replace(case, item_votes=(replace(case.item_votes[0], off_roll=None),))
-    assert unanswered_by_member(correct_presence(stored, *list_member_ids(11)))[M12] == [SECOND]
+    assert map_unanswered_by_member(correct_presence(stored, *list_member_ids(11)))[M12] == [SECOND]
 
 
 def test_a_sitting_corrected_by_an_earlier_release_awaits_the_same_members_and_counts_each_once():
     correction = CorrectPresence(SECRETARY, (*list_member_ids(11), M13), asks_absent_only=True)
     case = apply_request(vote_on(vote_on(BY_ITEM, FIRST), SECOND), correction).state
-    assert list(unanswered_by_member(case)) == [M12, M14, M15]
+    assert list(map_unanswered_by_member(case)) == [M12, M14, M15]
     case = give_written_opinion(case, 12)
-    assert list(unanswered_by_member(case)) == [M14, M15]
+    assert list(map_unanswered_by_member(case)) == [M14, M15]
     assert items.list_item_opinion_choices(case, FIRST) == ()
 
 
-def notified(before: Sitting, request) -> list[tuple[str, str]]:
+def list_notified(before: Sitting, request) -> list[tuple[str, str]]:
     return [(one.code, one.account_id) for one in announce_sitting(before, apply_request(before, request))]
 
 
 def test_a_members_own_answer_replaces_the_entered_one_and_is_final():
     entered = apply_request(VOTING, build_opinion_entry(M13)).state
-    assert notified(entered, GiveOpinion(build_council_member(13), EVERY_YES)) == []
+    assert list_notified(entered, GiveOpinion(build_council_member(13), EVERY_YES)) == []
     case = give_written_opinion(entered, 13, Choice.NO)
     assert [(one.paper, one.agreed) for one in case.opinions] == [(None, frozenset())]
     with pytest.raises(errors.AlreadyVoted):
@@ -142,19 +142,19 @@ def test_a_members_own_answer_replaces_the_entered_one_and_is_final():
 
 
 def test_any_entered_opinion_can_be_removed_and_its_member_is_notified_of_both():
-    assert notified(VOTING, build_opinion_entry(M13)) == [("opinion_entered", M13)]
+    assert list_notified(VOTING, build_opinion_entry(M13)) == [("opinion_entered", M13)]
     one = apply_request(VOTING, build_opinion_entry(M13)).state
     both = apply_request(one, build_opinion_entry(M14, "b")).state
     removal = RemoveOpinion(SECRETARY, M13, "wrong member")
-    assert notified(both, removal) == [("opinion_removed", M13)]
-    assert list(unanswered_by_member(apply_request(both, removal).state)) == [M13, M15]
-    assert notified(both, TakeBackSittingAct(SECRETARY, before=one)) == [("opinion_removed", M14)]
+    assert list_notified(both, removal) == [("opinion_removed", M13)]
+    assert list(map_unanswered_by_member(apply_request(both, removal).state)) == [M13, M15]
+    assert list_notified(both, TakeBackSittingAct(SECRETARY, before=one)) == [("opinion_removed", M14)]
 
 
 def test_a_member_who_comes_votes_in_place_of_the_entered_opinion():
     entered = apply_request(VOTING, build_opinion_entry(M13)).state
     assert correct_presence(entered, *list_member_ids(13)).opinions == ()
-    assert notified(entered, CorrectPresence(SECRETARY, list_member_ids(13))) == [("opinion_removed", M13)]
+    assert list_notified(entered, CorrectPresence(SECRETARY, list_member_ids(13))) == [("opinion_removed", M13)]
 
 
 def test_one_scan_does_not_serve_two_members():

@@ -33,10 +33,10 @@ from tests.domain.tied_cases import (
     A,
     B,
     C,
+    build_second_count,
     build_tie_rule,
     count_first_ballot,
     list_results,
-    second_count,
 )
 
 COUNCIL_BOOK = build_rulebook(build_award_rule(MERIT, council=build_tie_rule(1)))
@@ -108,7 +108,7 @@ def test_no_item_is_set_aside_once_those_tied_are_voted_on_again():
 
 def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before():
     held = hold_second_ballot(build_tied_sitting())
-    tally = second_count(held.second, held.ballot_id, (8, 6))
+    tally = build_second_count(held.second, held.ballot_id, (8, 6))
     over = council.record_sitting_tally(held, tally, build_act(SYSTEM_ACTOR)).state
     assert over.stage is SittingStage.CONCLUDED
     assert over.tally

@@ -213,7 +213,7 @@ def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     assert (reopened.ballot_id, reopened.opinions, reopened.tally) == ("s-1.b2", (), None)
 
 
-def waiting(name: str) -> Nomination:
+def build_waiting_nomination(name: str) -> Nomination:
     """One that awaits this council, for the flag."""
     case = replace(build_nomination(NominationStage.AWAITING_COUNCIL), id=name, unit_name=name)
     return replace(case, route=(Station.COUNCIL, Station.DECISION))
@@ -223,9 +223,13 @@ def test_what_is_added_comes_last_and_no_number_changes():
     convened = apply_request(build_sitting(), of_sitting.Convene(SECRETARY)).state
     first, second = (item.nomination_id for item in convened.agenda)
     aside = apply_request(convened, of_sitting.SetAsideItem(SECRETARY, first, Aside.PUT_OFF, "Nhầm")).state
-    added = apply_request(aside, of_sitting.AddItems(SECRETARY, ("late",), (waiting("late"),)), RULES).state
+    added = apply_request(
+        aside, of_sitting.AddItems(SECRETARY, ("late",), (build_waiting_nomination("late"),)), RULES
+    ).state
     assert [added.numbers[item.nomination_id] for item in added.agenda] == [2, 3]
-    back = apply_request(added, of_sitting.AddItems(SECRETARY, (first,), (waiting(first),)), RULES).state
+    back = apply_request(
+        added, of_sitting.AddItems(SECRETARY, (first,), (build_waiting_nomination(first),)), RULES
+    ).state
     assert [item.nomination_id for item in back.agenda] == [first, second, "late"]
     assert (list(back.numbers.values()), back.set_aside) == ([1, 2, 3], ())
     voting = record_presence(back, list_member_ids(12)).state

@@ -26,11 +26,11 @@ def set_item_aside(case: Sitting, nomination: str, way: Aside = Aside.PUT_OFF) -
     return apply_request(case, SetAsideItem(SECRETARY, nomination, way, "unclear")).state
 
 
-def opened(case: Sitting, nomination: str) -> Sitting:
+def open_item(case: Sitting, nomination: str) -> Sitting:
     return apply_request(case, OpenItem(SECRETARY, nomination)).state
 
 
-def ended(case: Sitting) -> Sitting:
+def close_item(case: Sitting) -> Sitting:
     return sitting_items.close_item_vote(case, case.ballot_id, build_act(SYSTEM_ACTOR)).state
 
 
@@ -57,7 +57,7 @@ def test_what_is_being_counted_can_no_longer_be_set_aside():
     with pytest.raises(errors.ItemCounted):
         apply_request(VOTING, SetAsideItem(SECRETARY, FIRST, Aside.PUT_OFF, "late", counting=True))
     with pytest.raises(errors.ItemCounted):
-        set_item_aside(ended(opened(BY_ITEM, FIRST)), FIRST)
+        set_item_aside(close_item(open_item(BY_ITEM, FIRST)), FIRST)
 
 
 def test_a_sitting_whose_items_were_all_set_aside_before_its_vote_concludes_without_one():
@@ -76,30 +76,30 @@ def test_a_list_all_of_which_was_withdrawn_is_not_taken_for_one_put_off():
 
 
 def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time():
-    case = opened(BY_ITEM, FIRST)
+    case = open_item(BY_ITEM, FIRST)
     assert case.ballot_id == "s-1.i1"
     with pytest.raises(errors.ItemOpen):
-        opened(case, SECOND)
-    case = ended(case)
+        open_item(case, SECOND)
+    case = close_item(case)
     assert sitting_items.find_open_item_vote(case) is None
     with pytest.raises(errors.ItemCounted):
-        opened(case, FIRST)
-    case = opened(case, SECOND)
+        open_item(case, FIRST)
+    case = open_item(case, SECOND)
     assert case.ballot_id == "s-1.i2"
     assert sitting_items.list_items_not_put_to_vote(case) == ()
 
 
 def test_an_item_put_off_in_its_vote_gives_its_ballots_number_to_no_other():
-    case = set_item_aside(opened(BY_ITEM, FIRST), FIRST)
+    case = set_item_aside(open_item(BY_ITEM, FIRST), FIRST)
     assert case.item_votes == ()
-    assert opened(case, SECOND).ballot_id == "s-1.i2"
+    assert open_item(case, SECOND).ballot_id == "s-1.i2"
 
 
 def test_only_a_sitting_that_votes_by_item_opens_one_and_only_in_time():
     with pytest.raises(errors.NotByItem):
-        opened(VOTING, FIRST)
+        open_item(VOTING, FIRST)
     with pytest.raises(errors.ItemUnknown):
-        opened(BY_ITEM, "not-listed")
+        open_item(BY_ITEM, "not-listed")
     with pytest.raises(errors.BallotClosed):
         apply_request(BY_ITEM, OpenItem(SECRETARY, FIRST), at=NOW + 2 * DAY)
     with pytest.raises(errors.ItemUnknown):
@@ -107,7 +107,7 @@ def test_only_a_sitting_that_votes_by_item_opens_one_and_only_in_time():
 
 
 def test_ending_a_vote_that_has_ended_says_so():
-    case = opened(BY_ITEM, FIRST)
+    case = open_item(BY_ITEM, FIRST)
     ended = replace(case, item_votes=(replace(case.item_votes[0], is_closed=True),))
     for ballot_id, message in (("s-1.i1", "has already ended"), ("s-1.i9", "is not open")):
         with pytest.raises(errors.ItemUnknown) as refusal:
@@ -116,7 +116,7 @@ def test_ending_a_vote_that_has_ended_says_so():
 
 
 def test_items_that_were_not_reached_are_put_off_together():
-    case = ended(opened(BY_ITEM, FIRST))
+    case = close_item(open_item(BY_ITEM, FIRST))
     step = sitting_items.postpone_unreached_items(case, build_act(SYSTEM_ACTOR, "out of time"))
     assert [one.item.nomination_id for one in step.state.set_aside] == [SECOND]
     assert [item.nomination_id for item in step.state.agenda] == [FIRST]

@@ -20,26 +20,26 @@ MERGED_ON = date(2025, 7, 1)
 INTO = UnitEnding(MERGED_ON, "1683/NQ-UBTVQH15", "thai-nguyen")
 
 
-def units(*histories: UnitHistory) -> UnitHistories:
+def build_histories(*histories: UnitHistory) -> UnitHistories:
     return UnitHistories({one.unit_id: one for one in histories})
 
 
-def lettered(letters: str) -> UnitHistories:
-    return units(*(UnitHistory(letter, letter) for letter in letters))
+def build_lettered_units(letters: str) -> UnitHistories:
+    return build_histories(*(UnitHistory(letter, letter) for letter in letters))
 
 
 BDT = UnitHistory("ban-dan-toc", "Ban Dân tộc", founding_short_name="BDT")
 TN = UnitHistory("thai-nguyen", "Sở Dân tộc Thái Nguyên")
-TWO = units(BDT, TN)
+TWO = build_histories(BDT, TN)
 
 
-def after(known: UnitHistories, changed: UnitHistory) -> UnitHistories:
+def apply_unit_change(known: UnitHistories, changed: UnitHistory) -> UnitHistories:
     return UnitHistories({**known.by_id, changed.unit_id: changed})
 
 
 def merge(known: UnitHistories, unit_id: str, into: str, day: date) -> UnitHistories:
     step = unit_changes.merge_unit(known, unit_id, UnitEnding(day, "1/QĐ", into), BODY, STANDING)
-    return after(known, step.state)
+    return apply_unit_change(known, step.state)
 
 
 def test_a_unit_bears_each_name_from_its_day_on():
@@ -59,7 +59,7 @@ def test_a_unit_bears_each_name_from_its_day_on():
 
 
 def test_a_merged_unit_is_printed_as_the_one_that_carries_on_and_keeps_its_own_name():
-    known = after(TWO, unit_changes.merge_unit(TWO, "ban-dan-toc", INTO, BODY, STANDING).state)
+    known = apply_unit_change(TWO, unit_changes.merge_unit(TWO, "ban-dan-toc", INTO, BODY, STANDING).state)
     before = MERGED_ON - timedelta(days=1)
     assert known.get_printed_name("ban-dan-toc", before) == "Ban Dân tộc"
     assert known.get_printed_name("ban-dan-toc", MERGED_ON) == "Sở Dân tộc Thái Nguyên"
@@ -73,7 +73,7 @@ def test_a_merged_unit_is_printed_as_the_one_that_carries_on_and_keeps_its_own_n
 def test_a_dissolved_unit_has_no_successor_and_keeps_its_last_name():
     ending = UnitEnding(MERGED_ON, "9/QĐ-UBND", "thai-nguyen")
     step = unit_changes.dissolve_unit(TWO, "ban-dan-toc", ending, BODY, STANDING)
-    known = after(TWO, step.state)
+    known = apply_unit_change(TWO, step.state)
     assert known.resolve_active_unit_id("ban-dan-toc", MERGED_ON) == ""
     assert known.get_printed_name("ban-dan-toc", MERGED_ON) == "Ban Dân tộc"
     with pytest.raises(errors.UnitDissolved):
@@ -81,7 +81,7 @@ def test_a_dissolved_unit_has_no_successor_and_keeps_its_last_name():
 
 
 def test_a_chain_of_mergers_is_followed_as_far_as_the_day():
-    known = units(*(UnitHistory(letter, letter.upper()) for letter in "abc"))
+    known = build_histories(*(UnitHistory(letter, letter.upper()) for letter in "abc"))
     known = merge(known, "a", "b", date(2024, 1, 1))
     known = merge(known, "b", "c", date(2025, 1, 1))
     days = (date(2023, 12, 31), date(2024, 1, 1), date(2024, 12, 31), date(2025, 1, 1))
@@ -89,7 +89,7 @@ def test_a_chain_of_mergers_is_followed_as_far_as_the_day():
 
 
 def test_mergers_make_no_ring():
-    known = lettered("abc")
+    known = build_lettered_units("abc")
     with pytest.raises(errors.MergerCycle):
         merge(known, "a", "a", MERGED_ON)
     known = merge(known, "a", "b", date(2026, 1, 1))
@@ -99,20 +99,20 @@ def test_mergers_make_no_ring():
 
 
 def test_nothing_merges_into_what_has_ended_by_then():
-    known = merge(lettered("abc"), "b", "c", date(2024, 1, 1))
+    known = merge(build_lettered_units("abc"), "b", "c", date(2024, 1, 1))
     with pytest.raises(errors.UnitMerged):
         merge(known, "a", "b", date(2024, 1, 1))
     assert merge(known, "a", "b", date(2023, 12, 31)).resolve_active_unit_id("a", MERGED_ON) == "c"
 
 
 def test_a_unit_does_not_end_before_another_joined_it():
-    known = merge(lettered("abc"), "a", "b", date(2024, 1, 1))
+    known = merge(build_lettered_units("abc"), "a", "b", date(2024, 1, 1))
     with pytest.raises(errors.ChangeTooEarly):
         merge(known, "b", "c", date(2024, 1, 1))
 
 
 def test_changes_come_one_after_another_and_none_after_the_end():
-    known = after(TWO, unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, STANDING).state)
+    known = apply_unit_change(TWO, unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, STANDING).state)
     for day in (RENAMED_ON, RENAMED_ON - timedelta(days=1)):
         with pytest.raises(errors.ChangeTooEarly):
             unit_changes.rename_unit(known, "ban-dan-toc", UnitName("X", day, "1/QĐ"), BODY, STANDING)
@@ -153,12 +153,12 @@ def done(known: UnitHistories, request: tuple[str, str, str, date]) -> UnitHisto
             step = unit_changes.dissolve_unit(known, unit_id, ending, BODY, STANDING)
     except errors.DomainError:
         return known
-    return after(known, step.state)
+    return apply_unit_change(known, step.state)
 
 
 @given(st.lists(ACTS, max_size=25), DAYS)
 def test_whatever_is_entered_every_unit_has_a_name_and_a_chain_that_ends(wanted, day):
-    known = lettered("abcde")
+    known = build_lettered_units("abcde")
     for one in wanted:
         known = done(known, one)
     for unit_id, unit in known.by_id.items():

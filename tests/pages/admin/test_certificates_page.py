@@ -5,9 +5,9 @@ import pytest
 
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
-from tests.support.papers.online_authority import online_authority
-from tests.support.papers.pki import Authority, pack
-from tests.support.papers.plain_papers import SECRET, bind_plain, signed_by
+from tests.support.papers.online_authority import serve_online_authority
+from tests.support.papers.pki import Authority, pack_certificates
+from tests.support.papers.plain_papers import SECRET, add_signature, bind_plain
 
 pytestmark = pytest.mark.slow
 
@@ -33,9 +33,9 @@ async def test_a_signers_certificate_is_bound_from_its_file_and_ended(visitor):
     assert "Phó Chủ tịch mới" in page.text
     assert "nơi cấp “CA thử nghiệm” chưa có trong hệ thống" in page.text
     assert "Chưa ký được" in page.text
-    await enters(visitor, "ca.cer", authority.own.der)
+    await upload_authority_file(visitor, "ca.cer", authority.own.der)
     assert "chưa có danh sách thu hồi hay" in (await open_page(visitor, "/certificates")).text
-    await enters(visitor, "ca.crl", authority.crl())
+    await upload_authority_file(visitor, "ca.crl", authority.build_crl())
     trusted = (await visitor.get(AUTHORITIES)).text
     assert "CA thử nghiệm" in trusted
     page = await open_page(visitor, "/certificates")
@@ -62,7 +62,7 @@ async def test_signing_is_tried_on_a_page_of_no_value(visitor, populated):
         refused = await visitor.post(outside.action, data=outside.fields, files=unsigned)
         assert "Tệp không có chữ ký hợp lệ" in refused.text
         if field == "Seal":
-            signed = signed_by(blank, field, outside.action.rpartition("/")[2])
+            signed = add_signature(blank, field, outside.action.rpartition("/")[2])
             done = await visitor.post(outside.action, data=outside.fields, files={"signed": ("a.pdf", signed)})
         else:
             done = await visitor.post(here.action, data=here.fields | {"secret": SECRET})
@@ -73,7 +73,7 @@ async def test_signing_is_tried_on_a_page_of_no_value(visitor, populated):
 AUTHORITIES = "/provinces/bac-kan/authorities"
 
 
-async def enters(visitor: httpx.AsyncClient, name: str, content: bytes) -> None:
+async def upload_authority_file(visitor: httpx.AsyncClient, name: str, content: bytes) -> None:
     """Hand in an authority's file; anything else is refused."""
     form = (await open_page(visitor, AUTHORITIES)).form("enter_authority")
     refused = await visitor.post(form.action, data=form.fields, files={"file": (name, b"x")})
@@ -85,7 +85,9 @@ async def enters(visitor: httpx.AsyncClient, name: str, content: bytes) -> None:
 async def test_a_p7b_file_adds_each_of_its_authorities(visitor):
     root = Authority.root("CA gốc quốc gia")
     await sign_in(visitor, "quan-tri")
-    await enters(visitor, "chuoi.p7b", pack("DER p7b", root.below("CA cấp dưới").own, root.own))
+    await upload_authority_file(
+        visitor, "chuoi.p7b", pack_certificates("DER p7b", root.create_sub_authority("CA cấp dưới").own, root.own)
+    )
     page = await open_page(visitor, AUTHORITIES)
     assert "CA gốc quốc gia - chuoi.p7b" in page.text
     assert "CA cấp dưới - chuoi.p7b" in page.text
@@ -94,7 +96,7 @@ async def test_a_p7b_file_adds_each_of_its_authorities(visitor):
 async def test_a_certificate_that_can_never_sign_is_refused_with_its_cause(visitor):
     authority = Authority.root("CA cũ", "md5")
     form = (await open_as(visitor, "quan-tri", "/certificates")).form("bind")
-    await enters(visitor, "ca.cer", authority.own.der)
+    await upload_authority_file(visitor, "ca.cer", authority.own.der)
     file = {"certificate": ("a.cer", authority.issue("Phó Chủ tịch mới").der)}
     refused = await visitor.post(form.action, data=form.fields | {"holder": "chu-tich"}, files=file)
     assert refused.status_code == 409
@@ -107,9 +109,9 @@ async def test_the_administrator_turns_online_revocation_on_and_sees_each_source
     form = page.form("fetch_revocations")
     done = await visitor.post(form.action, data=form.fields | {"is_fetching": "yes"})
     assert done.status_code == 303, done.text
-    with online_authority() as online:
+    with serve_online_authority() as online:
         online.replies["/crl"] = 404, b""
-        await enters(visitor, "ca.cer", online.authority.own.der)
+        await upload_authority_file(visitor, "ca.cer", online.authority.own.der)
         form = (await open_page(visitor, "/certificates")).form("bind")
         file = {"certificate": ("a.cer", online.issue("Phó Chủ tịch mới").der)}
         await visitor.post(form.action, data=form.fields | {"holder": "chu-tich"}, files=file)

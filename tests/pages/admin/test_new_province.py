@@ -15,8 +15,8 @@ from suyton.adapters.persistence.database import Database
 from tests.fixtures.browser import open_window
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.browser_user import Hand, format_days_ahead
-from tests.pages.files import saved
+from tests.pages.browser_user import BrowserUser, format_days_ahead
+from tests.pages.files import save_to_bytes
 from tests.support.not_run import needs_chromium
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]
@@ -27,17 +27,17 @@ BLOC = "Khối thi đua các sở"
 UNITS = ["Sở Y tế", "Sở Tài chính", "Sở Tư pháp", "Sở Xây dựng"]
 
 
-async def join(page: Page, url: str) -> Hand:
+async def join(page: Page, url: str) -> BrowserUser:
     """Somebody opens their link and chooses a password."""
     await page.goto(url)
     for name in ("password", "again"):
         await page.locator(f"[name={name}]").fill(PASSWORD)
     await page.locator("main button").click()
     await page.wait_for_url("**/tasks")
-    return Hand(page)
+    return BrowserUser(page)
 
 
-async def send_list(admin: Hand, what: str, rows: Callable[[list[str]], list[list[str]]], *seen: str) -> None:
+async def send_list(admin: BrowserUser, what: str, rows: Callable[[list[str]], list[list[str]]], *seen: str) -> None:
     """Download a list, fill it in, and upload it. ``rows`` are built from its last column.
 
     If it is valid, the preview must show ``seen`` before it is entered.
@@ -51,7 +51,7 @@ async def send_list(admin: Hand, what: str, rows: Callable[[list[str]], list[lis
             page.cell(at, column).value = value or None
     await admin.open(f"/lists/{what}")
     form = admin.page.locator(f"form#enter_{what}")
-    sent = {"name": f"{what}.xlsx", "mimeType": XLSX, "buffer": saved(workbook)}
+    sent = {"name": f"{what}.xlsx", "mimeType": XLSX, "buffer": save_to_bytes(workbook)}
     await form.locator("[type=file]").set_input_files(sent)  # type: ignore[arg-type]
     await form.locator("button").first.click()
     if seen:

@@ -4,7 +4,7 @@ import pytest
 
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server
-from tests.pages.browser_user import Hand, open_browser_as
+from tests.pages.browser_user import BrowserUser, open_browser_as
 from tests.pages.decisions.proposing import AWARD, propose
 from tests.support.not_run import needs_chromium
 
@@ -31,7 +31,7 @@ async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_on
                 await office.assert_sees(f"ít nhất {share} tổng số thành viên bỏ phiếu")
 
 
-async def set_quorum(keeper: Hand) -> None:
+async def set_quorum(keeper: BrowserUser) -> None:
     await keeper.open("/tasks")
     await keeper.follow("Quy định")
     await keeper.follow("Đặt quy định riêng")
@@ -49,12 +49,12 @@ async def set_quorum(keeper: Hand) -> None:
     await keeper.assert_sees("Đặt quy định riêng", SOURCE)
 
 
-async def compare(keeper: Hand) -> None:
+async def compare(keeper: BrowserUser) -> None:
     await keeper.page.locator("#changes ~ ul, ul").get_by_role("link", name="So sánh").click()
     await keeper.assert_sees("So sánh hai bộ quy định", "3 điểm khác nhau", "ít nhất 4/5", "ít nhất 3/4")
 
 
-async def open_rules_of(office: Hand, unit: str) -> None:
+async def open_rules_of(office: BrowserUser, unit: str) -> None:
     """Open the rules that judge this unit's nomination."""
     await office.open("/nominations")
     link = office.page.locator(f'main a[href*="{unit}"]').first

@@ -16,7 +16,7 @@ from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import open_http_client
-from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import build_plain_paperwork
 
 pytestmark = pytest.mark.slow
 
@@ -52,7 +52,7 @@ async def visitor(populated: Registrar, own: Path, tmp_path: Path) -> AsyncItera
     app = create_app(
         settings,
         database=populated.database,
-        paperwork=plain_paperwork(FolderStore(tmp_path, 1)),
+        paperwork=build_plain_paperwork(FolderStore(tmp_path, 1)),
         rulebooks=load_rule_packs(),
         client=await Client.connect(NO_SERVER, lazy=True),
     )

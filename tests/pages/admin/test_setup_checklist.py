@@ -37,5 +37,5 @@ async def test_the_chairman_is_told_when_no_vice_chairman_may_sign(visitor, regi
     note, accounts = "Chưa có Phó Chủ tịch nào được phân công ký", registrar.database.accounts
     assert note not in (await open_as(visitor, "chu-tich", "/tasks")).words
     for assignment in accounts.list_signing_assignments("bac-kan"):
-        accounts.revoke_assignment(assignment.id, registrar.act(registrar.actor("chu-tich"), "Thôi phụ trách"))
+        accounts.revoke_assignment(assignment.id, registrar.build_act(registrar.actor("chu-tich"), "Thôi phụ trách"))
     assert note in (await open_page(visitor, "/tasks")).words

@@ -44,7 +44,9 @@ async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, 
     await reason.fill("Thiếu biên bản")
 
     case = registrar.database.case_queries.get_nomination(CASE)
-    registrar.moved(case, NominationAct.PASS_APPRAISAL, registrar.act(registrar.actor("so-noi-vu")))
+    registrar.record_nomination_act(
+        case, NominationAct.PASS_APPRAISAL, registrar.build_act(registrar.actor("so-noi-vu"))
+    )
     alert = page.locator("live-case").get_by_role("alert")
     await alert.wait_for()
     assert "Thẩm định đạt" in await alert.inner_text()
@@ -70,13 +72,15 @@ async def test_a_score_sheet_warns_before_its_unsent_points_are_left(page):
 @needs_chromium
 async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, registrar):
     case = registrar.database.case_queries.get_nomination(CASE)
-    returned = registrar.moved(
-        case, NominationAct.RETURN, registrar.act(registrar.actor("so-noi-vu"), "Thiếu biên bản")
+    returned = registrar.record_nomination_act(
+        case, NominationAct.RETURN, registrar.build_act(registrar.actor("so-noi-vu"), "Thiếu biên bản")
     )
     await page.goto("/rules")
     waiting = page.locator("#menu").get_by_role("link", name="Việc của tôi")
     before = await waiting.inner_text()
-    registrar.moved(returned, NominationAct.RESUBMIT, registrar.act(registrar.actor("so-van-hoa")))
+    registrar.record_nomination_act(
+        returned, NominationAct.RESUBMIT, registrar.build_act(registrar.actor("so-van-hoa"))
+    )
     await expect(waiting).not_to_have_text(before)
 
 
@@ -109,7 +113,9 @@ async def test_nobody_is_notified_of_a_hidden_case(visitor):
 async def test_without_script_the_form_says_first_what_happened_meanwhile(registrar, recording_visitor, recorded):
     page = await open_as(recording_visitor, "so-noi-vu", f"/nominations/{CASE}")
     case = registrar.database.case_queries.get_nomination(CASE)
-    registrar.moved(case, NominationAct.PASS_APPRAISAL, registrar.act(registrar.actor("so-noi-vu")))
+    registrar.record_nomination_act(
+        case, NominationAct.PASS_APPRAISAL, registrar.build_act(registrar.actor("so-noi-vu"))
+    )
     typed = {"reason": "Thiếu biên bản"}
     answer = await submit_form(recording_visitor, page.form("return_for_supplement"), typed)
     assert (answer.status_code, recorded.keys) == (422, [])

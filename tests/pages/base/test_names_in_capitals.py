@@ -6,7 +6,7 @@ import pytest
 from openpyxl import load_workbook
 
 from tests.pages.admin.new_person import NEW
-from tests.pages.files import saved
+from tests.pages.files import save_to_bytes
 from tests.pages.page_reading import read_page, submit_form
 from tests.pages.signing_in import open_as
 
@@ -52,7 +52,7 @@ async def test_a_list_names_each_cell_if_capitals_are_not_converted(recording_vi
     workbook = load_workbook(BytesIO((await recording_visitor.get("/lists/people.xlsx")).content))
     page = workbook.worksheets[0]
     page["A4"], page["C4"] = "TRẦN THỊ BÌNH", page["C4"].value or "Cán bộ đơn vị, Ban Dân tộc"
-    sent = {"paper:people_list": ("people.xlsx", saved(workbook))}
+    sent = {"paper:people_list": ("people.xlsx", save_to_bytes(workbook))}
     answer = await submit_form(recording_visitor, form, {"fix_capitals.guess": "yes"}, sent)
     assert answer.status_code == 422
     assert "A4: Tên đang viết hoa toàn bộ" in read_page(answer.text).words

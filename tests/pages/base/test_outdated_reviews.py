@@ -52,7 +52,7 @@ async def test_a_rule_is_reviewed_again_if_a_colleague_has_set_it_meanwhile(visi
     url = "/rules/own/council_ballot.quorum"
     reviewed = await open_review_form(visitor, "quan-tri", url, "set_rule", value="3/4", is_checked="yes", **rule)
     keeper = await sign_in_client(visitor, "quan-tri")
-    await keeper.do("/provinces/bac-kan/rules", rule | {"value": ["9/10"], "is_checked": True})
+    await keeper.post_act_ok("/provinces/bac-kan/rules", rule | {"value": ["9/10"], "is_checked": True})
     assert "9/10" in await confirm_after_change(visitor, reviewed)
 
 
@@ -60,7 +60,7 @@ async def test_office_details_are_reviewed_again_if_a_colleague_has_changed_them
     url = "/provinces/bac-kan/office"
     reviewed = await open_review_form(visitor, "quan-tri", url, "enter_office", standing_name="Ban Thi đua")
     keeper = await sign_in_client(visitor, "quan-tri")
-    await keeper.do("/provinces/bac-kan/office", {"standing_name": "Phòng Thi đua"})
+    await keeper.post_act_ok("/provinces/bac-kan/office", {"standing_name": "Phòng Thi đua"})
     await confirm_after_change(visitor, reviewed)
     assert (await keeper.read(url))["own"]["standing_name"] == "Ban Thi đua"
 
@@ -70,7 +70,7 @@ async def test_a_merger_is_reviewed_again_if_its_successor_was_renamed(visitor, 
     ending = {"effective_on": str(today), "decision_number": "7/NQ", "successor_id": "so-y-te"}
     first_review = await open_review(visitor, form, ending)
     office, new_name = await sign_in_client(visitor, "so-noi-vu"), "Sở Y tế và Dân số"
-    await office.do("/units/so-y-te/spelling", {"name": new_name})
+    await office.post_act_ok("/units/so-y-te/spelling", {"name": new_name})
 
     second_review = await confirm_after_change(visitor, first_review.form("merge_unit"))
     assert new_name not in first_review.words
@@ -82,7 +82,7 @@ async def test_an_appointment_is_reviewed_again_if_the_office_has_a_new_holder(v
     reviewed = await open_review_form(visitor, "quan-tri", "/people/uy-vien-02", "appoint", review="", **given)
     keeper = await sign_in_client(visitor, "quan-tri")
     sooner = {"begins_on": str(today + timedelta(20)), "replaces": "chu-tich"}
-    await keeper.do("/people/so-van-hoa/offices", given | sooner)
+    await keeper.post_act_ok("/people/so-van-hoa/offices", given | sooner)
     assert populated.actor("so-van-hoa").name in await confirm_after_change(visitor, reviewed)
 
 
@@ -106,7 +106,7 @@ async def test_changes_to_a_decision_are_reviewed_again_if_a_name_was_corrected(
     forms = [("/decisions/d-0", "cancel_decision"), ("/decisions/d-0/corrections", "correct_decision")]
     await sign_in(recording_visitor, "so-noi-vu")
     reviewed = [await open_review_form(recording_visitor, "", *form, **typed) for form in forms]
-    populated.sealed(populated.database.case_queries.get_decision("d-8"))
+    populated.number_and_issue(populated.database.case_queries.get_decision("d-8"))
     for outdated in reviewed:
         assert "(đúng)" in await confirm_after_change(recording_visitor, outdated)
 
@@ -115,7 +115,7 @@ async def test_a_leaving_is_refused_if_the_account_got_another_role(visitor, pop
     form = (await open_as(visitor, "quan-tri", "/people/so-tu-phap/leaving")).form("dismiss_person")
     keeper = await sign_in_client(visitor, "quan-tri")
     given = {"office": "records_clerk/bac-kan", "begins_on": str(today)}
-    await keeper.do("/people/so-tu-phap/offices", given)
+    await keeper.post_act_ok("/people/so-tu-phap/offices", given)
     leaving = {"last_day": str(today + timedelta(9)), "reason": "Nghỉ hưu"}
     refused = await send(visitor, form, **leaving)
     assert refused.status_code == 409
@@ -158,14 +158,14 @@ async def test_the_api_takes_a_revision_of_cases_without_a_workflow(visitor, pop
         await sign_in_client(visitor, login),
         len(populated.database.case_queries.list_chain_entries(chain)),
     )
-    refused = await caller.act(f"{path}?expected_revision={revision + 1}", body)
+    refused = await caller.post_act(f"{path}?expected_revision={revision + 1}", body)
     assert read_problem(refused) == (409, "case_changed")
-    await caller.do_twice(f"{path}?expected_revision={revision}", body)
+    await caller.post_act_ok_twice(f"{path}?expected_revision={revision}", body)
 
 
 async def test_a_model_is_destroyed_at_the_revision_of_its_review(visitor, populated):
-    office = await sign_in_client(visitor, "so-noi-vu")
-    await office.act(f"/exemplars/{MODEL}/end", {"reason": "Bãi bỏ"})  # unless it has ended
+    standing_body = await sign_in_client(visitor, "so-noi-vu")
+    await standing_body.post_act(f"/exemplars/{MODEL}/end", {"reason": "Bãi bỏ"})  # unless it has ended
     reviewed = await open_review_form(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit", "forget_exemplar")
     assert (await send(visitor, reviewed, seen=int(reviewed.value("seen")) - 1)).is_client_error
     assert (await send(visitor, reviewed)).status_code == 303

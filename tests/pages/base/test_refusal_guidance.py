@@ -34,7 +34,7 @@ async def test_a_hidden_case_stays_unknown_when_its_officer_is_asked_for(visitor
 
 async def test_an_empty_signature_is_told_which_fields_to_send(visitor):
     signer = await sign_in_client(visitor, "pho-chu-tich")
-    problem = (await signer.act("/decisions/d-1/signature", {}, language="vi")).json()
+    problem = (await signer.post_act("/decisions/d-1/signature", {}, language="vi")).json()
     assert problem["detail"] == "Hãy gửi đúng một trong hai trường: “secret” hoặc “document”."
 
 

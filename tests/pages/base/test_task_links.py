@@ -15,7 +15,7 @@ from tests.pages.signing_in import sign_in
 pytestmark = pytest.mark.slow
 
 
-async def followed(visitor: httpx.AsyncClient, url: str) -> tuple[str, httpx.Response]:
+async def follow_redirects(visitor: httpx.AsyncClient, url: str) -> tuple[str, httpx.Response]:
     """Follow redirects as a browser does, keeping the URL's fragment."""
     answer = await visitor.get(url)
     while answer.is_redirect:
@@ -28,7 +28,7 @@ async def followed(visitor: httpx.AsyncClient, url: str) -> tuple[str, httpx.Res
 async def test_every_task_leads_to_its_form(visitor, populated, login):
     await sign_in(visitor, login)
     for task in populated.database.case_queries.list_user_tasks(populated.actor(login), populated.now):
-        url, answer = await followed(visitor, build_task_url(task))
+        url, answer = await follow_redirects(visitor, build_task_url(task))
         assert answer.status_code == 200, url
         place = urldefrag(url).fragment
         assert not place or re.search(f'<form[^>]* id="{place}"', answer.text), f"{url} for {task.act}"
@@ -36,7 +36,7 @@ async def test_every_task_leads_to_its_form(visitor, populated, login):
 
 async def test_once_the_bloc_has_a_table_a_unit_is_led_to_its_sheet(visitor):
     await sign_in(visitor, UNIT_WITHOUT_SHEET)
-    url, answer = await followed(visitor, f"/rounds/{ROUND_WITH_TABLE}/mine/submit_self_score")
+    url, answer = await follow_redirects(visitor, f"/rounds/{ROUND_WITH_TABLE}/mine/submit_self_score")
     assert url == f"/rounds/{ROUND_WITH_TABLE}/sheets/{UNIT_WITHOUT_SHEET}"
     assert "submit_self_sheet" in read_page(answer.text).acts
 

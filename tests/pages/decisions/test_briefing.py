@@ -147,9 +147,9 @@ def store_once_only_draft(registrar, decision_id, name):
 
 
 def import_earlier_award(registrar, name, unit_id):
-    office = PeopleOffice(registrar.database, registrar.rulebook, registrar.now)
-    office.act = registrar.act  # so that no idempotency key is used twice
-    office.import_facts(Honour(MERIT, 2019), name=name, unit_id=unit_id)
+    people_office = PeopleOffice(registrar.database, registrar.rulebook, registrar.now)
+    people_office.build_act = registrar.build_act  # so that no idempotency key is used twice
+    people_office.import_facts(Honour(MERIT, 2019), name=name, unit_id=unit_id)
 
 
 async def test_the_card_warns_of_a_once_only_award_on_a_namesakes_record(visitor, populated):
@@ -160,7 +160,7 @@ async def test_the_card_warns_of_a_once_only_award_on_a_namesakes_record(visitor
 
 
 async def test_after_the_signature_the_card_stays_only_if_a_condition_is_not_met(visitor, populated):
-    populated.signed(store_once_only_draft(populated, "d-36", "Hà Thị Yến"))
+    populated.sign_decision(store_once_only_draft(populated, "d-36", "Hà Thị Yến"))
     assert 'id="briefing"' not in (await open_as(visitor, "so-noi-vu", "/decisions/d-36")).text
     import_earlier_award(populated, "Hà Thị Yến", "so-y-te")
     assert "Điểm cần cân nhắc" in (await open_page(visitor, "/decisions/d-36")).words

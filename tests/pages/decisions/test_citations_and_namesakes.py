@@ -38,7 +38,7 @@ def draft(populated):
 
 @pytest.fixture(scope="module")
 def issued(populated):
-    return populated.issued(store_draft(populated, "d-21", PEOPLE))
+    return populated.sign_and_issue(store_draft(populated, "d-21", PEOPLE))
 
 
 async def open_citation(client, decision_id, nth):
@@ -128,11 +128,11 @@ def read_pdf(answer):
 
 @pytest.mark.parametrize("corrects", [True, False])
 async def test_the_changing_paper_and_the_public_check_say_which_namesake(app, visitor, populated, corrects):
-    granted = populated.issued(store_draft(populated, f"d-3{corrects:d}", PEOPLE))
+    granted = populated.sign_and_issue(store_draft(populated, f"d-3{corrects:d}", PEOPLE))
     named = f"{granted.id}-3"
     case = populated.database.case_queries.get_nomination(named)
-    in_signing = populated.process(case, NominationAct.PLACE_ON_DECISION, decision_id=granted.id)
-    populated.process(in_signing, NominationAct.AWARD, decision_number=granted.number)
+    in_signing = populated.record_system_acts(case, NominationAct.PLACE_ON_DECISION, decision_id=granted.id)
+    populated.record_system_acts(in_signing, NominationAct.AWARD, decision_number=granted.number)
     terms = "Sửa", "pho-chu-tich", granted.id, "Kết luận 12"
     expected = (
         Correction(*terms, corrections={named: CorrectedDetails(merit=HOUSING)})
@@ -147,7 +147,7 @@ async def test_the_changing_paper_and_the_public_check_say_which_namesake(app, v
     await sign_in(visitor, "so-noi-vu")
     paper = read_pdf(await visitor.get(f"/decisions/{change.id}/papers/drawn/draft", follow_redirects=True))
     assert "Điềudưỡng,SởYtế,cánhânthứ3trongdanhsách" in paper
-    change = populated.issued(change)
+    change = populated.sign_and_issue(change)
     visitor.cookies.clear()
     assert SECOND in (await open_page(visitor, f"/verify/{change.code}")).words
     original = (await open_page(visitor, f"/verify/{granted.code}")).words
@@ -181,14 +181,16 @@ def test_council_members_of_one_name_are_told_apart(registrar):
 async def test_a_draft_cites_no_years_that_the_appraisal_left_unknown(
     app, populated, ground, open_questions, is_stated
 ):
-    office = PeopleOffice.open(populated.database)
-    case = office.propose(make_unique_key(), kind=CommendationKind.MERIT, achievement_id="", ground_id=ground)
-    request = PassAppraisal(office.actor("so-noi-vu"))
+    people_office = PeopleOffice.open(populated.database)
+    case = people_office.propose(make_unique_key(), kind=CommendationKind.MERIT, achievement_id="", ground_id=ground)
+    request = PassAppraisal(people_office.actor("so-noi-vu"))
     case = replace(case, lateness=None)
-    step = request.validate_and_apply(case, replace(office.act(request.actor), key=make_unique_key()), office.rulebook)
+    step = request.validate_and_apply(
+        case, replace(people_office.build_act(request.actor), key=make_unique_key()), people_office.rulebook
+    )
     facts = {"verdict": "cannot_tell", "verdict_ground": ground, "open_questions": open_questions}
-    case = office.record_and_reload(Step(step.state, replace(step.entry, facts=facts)))
-    office.process(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s")
+    case = people_office.record_and_reload(Step(step.state, replace(step.entry, facts=facts)))
+    people_office.record_system_acts(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s")
     granting = Granting(title="Khen", award_id=MERIT, signer_id="chu-tich", nomination_ids=(case.id,))
     (recipient,) = app.state.container.acts.opener.preview_decision(request.actor, granting).recipients
     assert ("(2024, 2025)" in recipient.merit) is is_stated

@@ -20,7 +20,7 @@ UNITS = ("so-giao-duc", "ban-dan-toc")
 @pytest.mark.slow
 async def test_the_signer_leaves_out_one_of_several_names(recording_visitor, recorded, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
-    populated.correcting("d-9", "d-0", populated.database.cases.load_nominations(names))
+    populated.draft_correction("d-9", "d-0", populated.database.cases.load_nominations(names))
     page = await open_as(recording_visitor, "pho-chu-tich", "/decisions/d-9")
     struck = {"nomination_id": names[1], "reason": "Chờ xác minh"}
     answer = await submit_form(recording_visitor, page.form("strike_recipient"), struck)
@@ -40,7 +40,7 @@ async def test_a_draft_is_not_offered_to_the_signer_who_has_it(recording_visitor
 
 async def test_a_draft_that_names_nobody_any_more_can_still_be_read(recording_visitor, populated):
     draft = populated.database.case_queries.get_decision("d-1")
-    withdrawn = populated.act(SYSTEM_ACTOR, "Đơn vị rút")
+    withdrawn = populated.build_act(SYSTEM_ACTOR, "Đơn vị rút")
     lapsed = populated.record_and_reload(strike_nomination(draft, draft.recipients[0].nomination_id, withdrawn))
     assert lapsed.standing == ()
     await sign_in(recording_visitor, "so-noi-vu")
@@ -61,7 +61,7 @@ async def test_only_who_may_sign_today_is_offered_as_signer(recording_visitor, p
 
 async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_submitted_again(recording_visitor, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
-    populated.correcting("d-10", "d-0", populated.database.cases.load_nominations(names))
+    populated.draft_correction("d-10", "d-0", populated.database.cases.load_nominations(names))
     draft = populated.database.case_queries.get_decision("d-10")
     granting = replace(draft, kind=DecisionKind.GRANT, title="Tặng Bằng khen", proposal="Tờ trình 9")
     populated.record_request(granting, SendBack(populated.actor("pho-chu-tich"), "Sai tên đơn vị"))
@@ -98,5 +98,5 @@ async def test_a_nomination_is_not_offered_to_leave_a_signed_decision(registrar,
     url = f"/nominations/{draft.recipients[0].nomination_id}"
     async with open_http_client(await build_app(registrar.database, tmp_path / "store")) as visitor:
         assert act in (await open_as(visitor, login, url)).acts
-        registrar.signed(draft)
+        registrar.sign_decision(draft)
         assert act not in (await open_as(visitor, login, url)).acts

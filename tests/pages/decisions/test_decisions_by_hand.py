@@ -8,7 +8,7 @@ import pytest
 from playwright.async_api import Browser
 
 from suyton.demo.stories.council_story import KEY_PASSWORD
-from tests.pages.browser_user import Hand, open_browser_as
+from tests.pages.browser_user import BrowserUser, open_browser_as
 from tests.pages.decisions.proposing import AWARD, propose
 from tests.support.not_run import needs_chromium
 
@@ -94,7 +94,7 @@ async def cancel(browser: Browser, site: str, decision: str) -> None:
     await sign(browser, site, "Hủy bỏ")
 
 
-async def change(officer: Hand, act: str, typed: dict[str, str]) -> None:
+async def change(officer: BrowserUser, act: str, typed: dict[str, str]) -> None:
     """Draft a decision that changes an issued one, about the name that it granted."""
     form = officer.page.locator(f"form#{act}")
     corrected = form.locator('[name^="name:"]')

@@ -42,7 +42,7 @@ def _ballot(registrar: Registrar) -> Ballot:
     )
     voters = (Voter("so-nong-nghiep", "Sở Nông nghiệp"),)
     return replace(
-        registrar.ballot(BALLOT, "round:2024.kinh-te", slate, voters, Role.UNIT_OFFICER),
+        registrar.build_ballot(BALLOT, "round:2024.kinh-te", slate, voters, Role.UNIT_OFFICER),
         rules=(AwardBallotRule(FLAG, capped), AwardBallotRule(MERIT, chosen)),
     )
 
@@ -118,7 +118,7 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(r
     rivals = (Candidate(f"n-{one.unit_id}", one.unit_id, one.unit_name, MERIT) for one in round_.scores[-2:])
     round_ = replace(round_, slate=(*round_.slate, *rivals))  # three for two places
     again = _to_be_voted_on_again(round_.slate)
-    populated.record_and_reload(bloc_round.record_ballot_tally(round_, again, populated.act(SYSTEM_ACTOR)))
+    populated.record_and_reload(bloc_round.record_ballot_tally(round_, again, populated.build_act(SYSTEM_ACTOR)))
     page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "Chỉ bỏ phiếu lại những đề nghị có số phiếu bằng nhau" in page.text
     assert f"Chỉ có {len(round_.scores)} phiếu kín" in page.text
@@ -134,7 +134,7 @@ async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offer
 ):
     meeting = replace(populated.database.case_queries.get_sitting("s-2"), stage=SittingStage.VOTING, tally=None)
     again = _to_be_voted_on_again(meeting.agenda)
-    populated.record_and_reload(sitting.record_sitting_tally(meeting, again, populated.act(SYSTEM_ACTOR)))
+    populated.record_and_reload(sitting.record_sitting_tally(meeting, again, populated.build_act(SYSTEM_ACTOR)))
     for login, offered in (("uy-vien-06", False), ("uy-vien-01", True)):
         page = await open_as(recording_visitor, login, "/sittings/s-2")
         assert ("hold_second_ballot" in page.acts) is offered

@@ -223,20 +223,23 @@ async def test_the_template_in_use_is_there_to_begin_another_from(visitor):
 def test_what_a_sitting_recommends_is_submitted_to_the_chairman(sqlite_database):
     set_up_province(sqlite_database)
     there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
-    round_ = there.scored(there.round("vhxh", 2023, "truong-khoi"), "truong-khoi")
+    round_ = there.score_round(there.open_round("vhxh", 2023, "truong-khoi"), "truong-khoi")
     merit = "provincial_certificate_of_merit"
     ways = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
-    cases = [there.process(there.record_proposal(round_, unit, merit), *ways) for unit in ("ban-dan-toc", "so-y-te")]
+    cases = [
+        there.record_system_acts(there.record_proposal(round_, unit, merit), *ways)
+        for unit in ("ban-dan-toc", "so-y-te")
+    ]
     officer = there.actor("so-noi-vu")
-    passed = [there.moved(one, NominationAct.PASS_APPRAISAL, there.act(officer)) for one in cases]
-    meeting = there.voting(there.sitting("s-1", passed))
+    passed = [there.record_nomination_act(one, NominationAct.PASS_APPRAISAL, there.build_act(officer)) for one in cases]
+    meeting = there.start_sitting_vote(there.record_sitting("s-1", passed))
     results = (LineResult.CARRIED, LineResult.BELOW_THRESHOLD)
     lines = tuple(
         TallyLine(one.id, one.unit_name, merit, yes, 0, 0, 8, result)
         for one, yes, result in zip(passed, (14, 2), results, strict=True)
     )
     tally = Tally(meeting.ballot_id, meeting.members, 14, 8, True, lines)
-    there.record_and_reload(sitting.record_sitting_tally(meeting, tally, there.act(SYSTEM_ACTOR)))
+    there.record_and_reload(sitting.record_sitting_tally(meeting, tally, there.build_act(SYSTEM_ACTOR)))
     sources, everything = paper_sources(sqlite_database), Visibility(everything=True)
     for kind in SittingPaper:
         rendered = of_meetings.render_sitting_pdf(sources, "s-1", kind, everything)

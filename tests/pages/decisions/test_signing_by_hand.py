@@ -5,7 +5,7 @@ import pytest
 from suyton.demo.stories.council_story import KEY_PASSWORD
 from suyton.domain.decision.procedure import DecisionStage
 from tests.api.decisions.drafts import submit_drafts
-from tests.pages.browser_user import Hand, open_browser_as
+from tests.pages.browser_user import BrowserUser, open_browser_as
 from tests.support.not_run import needs_chromium
 
 pytestmark = pytest.mark.exhaustive
@@ -43,16 +43,16 @@ async def test_papers_are_ticked_signed_in_part_and_issued_on_one_confirmation_e
     assert {(one.stage, one.is_public) for one in issued} == {(DecisionStage.ISSUED, False)}
 
 
-async def review_all(person: Hand) -> None:
+async def review_all(person: BrowserUser) -> None:
     await press(person, 'button[formaction="/signing/all"]')
 
 
-async def confirm(person: Hand, secret: str) -> None:
+async def confirm(person: BrowserUser, secret: str) -> None:
     """Type the PIN and sign."""
     await person.page.locator('[name="secret"]').fill(secret)
     await press(person, "button.main")
 
 
-async def press(person: Hand, button: str) -> None:
+async def press(person: BrowserUser, button: str) -> None:
     async with person.page.expect_navigation():
         await person.page.locator(f"main {button}").click()

@@ -45,7 +45,7 @@ async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_
 @pytest.mark.slow
 async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(recording_visitor, populated):
     names = ["2023.vhxh.ban-dan-toc.provincial_emulation_flag"]
-    populated.correcting("d-7", "d-0", populated.database.cases.load_nominations(names))
+    populated.draft_correction("d-7", "d-0", populated.database.cases.load_nominations(names))
     page = await open_as(recording_visitor, "pho-chu-tich", "/signing")
     assert "Ký cả 2, xem lại trước 7.590.000 đ" in page.words
     form = (await open_page(recording_visitor, "/signing/all?act=sign")).form("sign")

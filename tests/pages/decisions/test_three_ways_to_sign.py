@@ -38,7 +38,7 @@ from tests.pages.page_reading import read_page
 from tests.support.not_run import needs_itext, needs_poppler
 from tests.support.papers.itext import OwnBox
 from tests.support.papers.paper_office import photograph
-from tests.support.papers.pki import Authority, Issued, government_chain, write_keys
+from tests.support.papers.pki import Authority, Issued, build_government_chain, write_keys
 from tests.support.papers.poppler import sign_with_poppler
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.longest, pytest.mark.timeout(300)]
@@ -81,12 +81,12 @@ class Province:
             self._programs[login] = await sign_in_client(self.api, login, PASSWORD)
         return self._programs[login]
 
-    async def act(self, login: str, path: str, body: Json) -> httpx.Response:
-        return await (await self.person(login)).act(path, body)
+    async def post_act(self, login: str, path: str, body: Json) -> httpx.Response:
+        return await (await self.person(login)).post_act(path, body)
 
-    async def do(self, login: str, path: str, body: Json) -> str:
+    async def post_act_ok(self, login: str, path: str, body: Json) -> str:
         """Do an act that must succeed, and return the id of what it was done to."""
-        answer = await self.act(login, path, body)
+        answer = await self.post_act(login, path, body)
         assert answer.is_success, answer.text
         return answer.json().get("chain", "").partition(":")[2]
 
@@ -147,7 +147,7 @@ async def set_up(province: Province) -> None:
     """Enter the province with its units, bloc, people, council and signing authority."""
 
     async def enter(path: str, **body: object) -> str:
-        return await province.do(ADMINISTRATOR, path, body)
+        return await province.post_act_ok(ADMINISTRATOR, path, body)
 
     await enter(
         "/provinces",
@@ -170,18 +170,18 @@ async def set_up(province: Province) -> None:
         await enter("/people", login=login, name=name, office=office, begins_on=str(today()))
         await province.join((await province.read(ADMINISTRATOR, f"/people/{login}/link"))["address"])
     await enter(f"/provinces/{PROVINCE}/council", founding_decision="12/QĐ-UBND", chair=MEMBERS[0])
-    await province.do(CHAIRMAN, "/assignments", {"signer_id": SIGNER})
+    await province.post_act_ok(CHAIRMAN, "/assignments", {"signer_id": SIGNER})
 
 
 async def enter_certificates(province: Province, root: Authority, issuer: Authority) -> dict[str, Issued]:
     """Trust a chain, and bind a certificate each to the signer and the seal; return them by field."""
     for number, one in enumerate((root, issuer)):
         await enter_authority_file(province, f"ca-{number}.cer", one.own.der)
-        await enter_authority_file(province, f"ca-{number}.crl", one.crl())
+        await enter_authority_file(province, f"ca-{number}.crl", one.build_crl())
     keys = {SIGNATURE: issuer.issue(PEOPLE[SIGNER][0], "rsa"), SEAL: issuer.issue("Ủy ban nhân dân tỉnh Sơn Hà", "rsa")}
     for holder, key in zip((SIGNER, seal_holder_id(PROVINCE)), keys.values(), strict=True):
         bound = {"holder": holder, "certificate": key.pem.decode()}
-        await province.do(ADMINISTRATOR, "/certificates", bound)
+        await province.post_act_ok(ADMINISTRATOR, "/certificates", bound)
     return keys
 
 
@@ -197,37 +197,37 @@ async def pass_bloc(province: Province, units: tuple[str, ...]) -> list[str]:
     """Have these units nominate themselves and the bloc endorse them; return the nominations."""
     leader, *others = UNITS
     opening = {"bloc_id": province.bloc, "year": get_this_year(), "scores_due_at": format_days_ahead(10)}
-    round_id = await province.do(leader, "/rounds", opening)
+    round_id = await province.post_act_ok(leader, "/rounds", opening)
     path, nominations = f"/rounds/{round_id}", []
     for unit in units:
         proposal = {"round_id": round_id, "award_id": MERIT, "summary": "Vượt mọi chỉ tiêu năm."}
-        dossier = await (await province.person(unit)).dossier()
-        nominations.append(await province.do(unit, "/nominations", proposal | {"dossier": dossier}))
+        dossier = await (await province.person(unit)).upload_dossier()
+        nominations.append(await province.post_act_ok(unit, "/nominations", proposal | {"dossier": dossier}))
     scores = [{"unit_id": unit, "score": str(98 - place)} for place, unit in enumerate(UNITS)]
     for score in scores:
-        await province.do(score["unit_id"], f"{path}/self-scores", score)
+        await province.post_act_ok(score["unit_id"], f"{path}/self-scores", score)
     for score, checker in zip(scores, [*others, leader], strict=True):
         check = score | {"by_unit_id": checker, "reason": "Đúng theo minh chứng."}
-        await province.do(checker, f"{path}/cross-checks", check)
-    await province.do(leader, f"{path}/adoption", {"finals": scores})
-    await province.do(leader, f"{path}/ballot", {"closes_at": format_days_ahead(1)})
+        await province.post_act_ok(checker, f"{path}/cross-checks", check)
+    await province.post_act_ok(leader, f"{path}/adoption", {"finals": scores})
+    await province.post_act_ok(leader, f"{path}/ballot", {"closes_at": format_days_ahead(1)})
     await vote_yes(province, tuple(UNITS), path, nominations)
     await province.wait_for("acclaimed", *nominations)
-    minutes = await (await province.person(leader)).hand_in("selection_minutes")
-    await province.do(leader, f"{path}/report", {"minutes": [minutes]})
+    minutes = await (await province.person(leader)).upload_paper("selection_minutes")
+    await province.post_act_ok(leader, f"{path}/report", {"minutes": [minutes]})
     await province.wait_for("in_appraisal", *nominations)
     return nominations
 
 
 async def pass_council(province: Province, nominations: list[str]) -> None:
     for one in nominations:
-        await province.do(OFFICER, f"/nominations/{one}/appraisal", {"remark": "Đủ điều kiện."})
+        await province.post_act_ok(OFFICER, f"/nominations/{one}/appraisal", {"remark": "Đủ điều kiện."})
     await province.wait_for("awaiting_council", *nominations)
     calling = {"council_id": COUNCIL, "meets_at": format_days_ahead(0.001), "nomination_ids": nominations}
-    path = f"/sittings/{await province.do(SECRETARY, '/sittings', calling)}"
+    path = f"/sittings/{await province.post_act_ok(SECRETARY, '/sittings', calling)}"
     await province.wait_for("in_council", *nominations)
     presence = {"present": MEMBERS, "closes_at": format_days_ahead(1), "postpone_to": format_days_ahead(7)}
-    await province.do(SECRETARY, f"{path}/presence", presence)
+    await province.post_act_ok(SECRETARY, f"{path}/presence", presence)
     await vote_yes(province, MEMBERS, path, nominations)
     await province.wait_for("awaiting_decision", *nominations)
 
@@ -236,7 +236,7 @@ async def vote_yes(province: Province, voters: tuple[str, ...], case: str, nomin
     ballot = (await province.read(voters[0], case))["ballot_id"]
     for voter in voters:
         choices = dict.fromkeys(nominations, "yes")
-        await province.do(voter, f"/ballots/{ballot}/papers", {"choices": choices})
+        await province.post_act_ok(voter, f"/ballots/{ballot}/papers", {"choices": choices})
 
 
 async def bring_to_signer(province: Province, units: tuple[str, ...] = ("so-y-te",)) -> str:
@@ -249,7 +249,7 @@ async def bring_to_signer(province: Province, units: tuple[str, ...] = ("so-y-te
         "nomination_ids": nominations,
         "signer_id": SIGNER,
     }
-    decision = await province.do(OFFICER, "/decisions", draft)
+    decision = await province.post_act_ok(OFFICER, "/decisions", draft)
     await province.wait_for("in_signing", *nominations)
     return f"/decisions/{decision}"
 
@@ -360,17 +360,17 @@ async def compare_all(province: Province, decision: str, paper: Paper) -> None:
 
 @needs_itext
 async def test_signed_and_sealed_with_itext_under_a_sha1_chain(province, itext):
-    keys = await enter_certificates(province, *government_chain())
+    keys = await enter_certificates(province, *build_government_chain())
     decision = await bring_to_signer(province)
 
-    await province.do(SIGNER, f"{decision}/preparation", {})
+    await province.post_act_ok(SIGNER, f"{decision}/preparation", {})
     prepared = await province.download(SIGNER, f"{decision}/papers/prepared")
     box = OwnBox.on_field(prepared, SIGNATURE)
 
     # The chain may use SHA-1, the document may not.
     weak = itext.sign(prepared, keys[SIGNATURE], box, certify=2, digest="SHA-1")
     document = await province.upload(SIGNER, "signed_paper", weak)
-    refusal = await province.act(SIGNER, f"{decision}/signature", {"document": document})
+    refusal = await province.post_act(SIGNER, f"{decision}/signature", {"document": document})
     assert read_problem(refusal) == (422, "weak_digest")
     page_text = words_of(await verify_file(province, "/verify", weak))
     assert "thuật toán không còn an toàn" in page_text
@@ -378,13 +378,13 @@ async def test_signed_and_sealed_with_itext_under_a_sha1_chain(province, itext):
 
     signed = itext.sign(prepared, keys[SIGNATURE], box, certify=2)
     document = await province.upload(SIGNER, "signed_paper", signed)
-    await province.do(SIGNER, f"{decision}/signature", {"document": document})
+    await province.post_act_ok(SIGNER, f"{decision}/signature", {"document": document})
 
-    await province.do(CLERK, f"{decision}/number", {})
+    await province.post_act_ok(CLERK, f"{decision}/number", {})
     numbered = await province.download(CLERK, f"{decision}/papers/numbered")
     sealed = itext.sign(numbered, keys[SEAL], OwnBox.on_field(numbered, SEAL))
     document = await province.upload(CLERK, "sealed_paper", sealed)
-    await province.do(CLERK, f"{decision}/issue", {"document": document, "publish": True})
+    await province.post_act_ok(CLERK, f"{decision}/issue", {"document": document, "publish": True})
 
     paper = read_sealed(sealed, keys)
     assert (paper.signer, paper.units) == (PEOPLE[SIGNER][0], ["Sở Y tế"])
@@ -393,18 +393,18 @@ async def test_signed_and_sealed_with_itext_under_a_sha1_chain(province, itext):
 
 @needs_poppler
 async def test_signed_and_sealed_with_poppler(province):
-    keys = await enter_certificates(province, *government_chain())
+    keys = await enter_certificates(province, *build_government_chain())
     decision = await bring_to_signer(province)
 
-    await province.do(SIGNER, f"{decision}/preparation", {})
+    await province.post_act_ok(SIGNER, f"{decision}/preparation", {})
     prepared = await province.download(SIGNER, f"{decision}/papers/prepared")
     document = await province.upload(SIGNER, "signed_paper", sign_with_poppler(prepared, keys[SIGNATURE]))
-    await province.do(SIGNER, f"{decision}/signature", {"document": document})
+    await province.post_act_ok(SIGNER, f"{decision}/signature", {"document": document})
 
-    await province.do(CLERK, f"{decision}/number", {})
+    await province.post_act_ok(CLERK, f"{decision}/number", {})
     sealed = sign_with_poppler(await province.download(CLERK, f"{decision}/papers/numbered"), keys[SEAL])
     document = await province.upload(CLERK, "sealed_paper", sealed)
-    await province.do(CLERK, f"{decision}/issue", {"document": document, "publish": True})
+    await province.post_act_ok(CLERK, f"{decision}/issue", {"document": document, "publish": True})
 
     await check_verification_matches_paper(province, decision, read_sealed(sealed, keys))
 
@@ -412,7 +412,7 @@ async def test_signed_and_sealed_with_poppler(province):
 async def keep_keys(province: Province) -> tuple[Authority, dict[str, Issued]]:
     """Give the service the keys of signer and seal; return their authority and them."""
     root = Authority.root("CA gốc thử nghiệm")
-    issuer = root.below("CA thử nghiệm")
+    issuer = root.create_sub_authority("CA thử nghiệm")
     keys = await enter_certificates(province, root, issuer)
     write_keys(province.keys_dir, {SIGNER: keys[SIGNATURE], seal_holder_id(PROVINCE): keys[SEAL]}, PIN)
     return issuer, keys
@@ -422,8 +422,8 @@ async def test_signed_and_sealed_with_keys_in_the_service(province):
     _, keys = await keep_keys(province)
     decision = await bring_to_signer(province)
 
-    await province.do(SIGNER, f"{decision}/signature", {"secret": PIN})
-    await province.do(CLERK, f"{decision}/issue", {"secret": PIN, "publish": True})
+    await province.post_act_ok(SIGNER, f"{decision}/signature", {"secret": PIN})
+    await province.post_act_ok(CLERK, f"{decision}/issue", {"secret": PIN, "publish": True})
 
     paper = read_sealed(await province.download(CLERK, f"{decision}/papers/issued"), keys)
     assert (paper.signer, paper.units) == (PEOPLE[SIGNER][0], ["Sở Y tế"])
@@ -442,13 +442,13 @@ async def test_signed_on_paper_with_a_withdrawal_between_print_and_entry(provinc
     assert read_print(first_print)[1] == ["Sở Y tế", "Sở Xây dựng"]
     recipients = (await province.read(CLERK, decision))["recipients"]
     (leaving,) = (one["nomination_id"] for one in recipients if one["unit_id"] == "so-xay-dung")
-    await province.do("so-xay-dung", f"/nominations/{leaving}/withdrawal", {"reason": "Xin rút."})
-    refusal = await province.act(CLERK, f"{decision}/paper-original", await sign_by_hand(first_print))
+    await province.post_act_ok("so-xay-dung", f"/nominations/{leaving}/withdrawal", {"reason": "Xin rút."})
+    refusal = await province.post_act(CLERK, f"{decision}/paper-original", await sign_by_hand(first_print))
     assert read_problem(refusal) == (409, "draft_changed")
     assert "Sở Xây dựng is no longer named" in refusal.text
 
     second_print = await province.download(CLERK, f"{decision}/drawn/printed_draft")
-    await province.do(CLERK, f"{decision}/paper-original", await sign_by_hand(second_print))
+    await province.post_act_ok(CLERK, f"{decision}/paper-original", await sign_by_hand(second_print))
 
     scan = await province.download(CLERK, f"{decision}/papers/issued")
     paper = Paper(scan, "41/QĐ-UBND", today(), *read_print(second_print))
@@ -459,16 +459,16 @@ async def test_signed_on_paper_with_a_withdrawal_between_print_and_entry(provinc
 async def test_a_signature_that_turns_out_revoked_gets_no_number_and_is_sent_back(province):
     issuer, keys = await keep_keys(province)
     decision = await bring_to_signer(province)
-    await province.do(SIGNER, f"{decision}/signature", {"secret": PIN})
+    await province.post_act_ok(SIGNER, f"{decision}/signature", {"secret": PIN})
     with patch("suyton.adapters.documents.signing.checker.SignedFile", side_effect=MemoryError):
-        assert read_problem(await province.act(CLERK, f"{decision}/number", {})) == (503, "checker_busy")
+        assert read_problem(await province.post_act(CLERK, f"{decision}/number", {})) == (503, "checker_busy")
 
     now = datetime.now(UTC)
     issuer.revoke(keys[SIGNATURE], now - timedelta(days=1))
-    await enter_authority_file(province, "newer.crl", issuer.crl(now))
+    await enter_authority_file(province, "newer.crl", issuer.build_crl(now))
 
     for act, body in ("number", {}), ("issue", {"secret": PIN}):
-        refusal = await province.act(CLERK, f"{decision}/{act}", body)
+        refusal = await province.post_act(CLERK, f"{decision}/{act}", body)
         assert read_problem(refusal) == (409, "earlier_signature_invalid")
-    await province.do(SIGNER, f"{decision}/sending-back", {"reason": "Chứng thư đã bị thu hồi."})
+    await province.post_act_ok(SIGNER, f"{decision}/sending-back", {"reason": "Chứng thư đã bị thu hồi."})
     assert not (await province.read(CLERK, decision))["number"]

@@ -22,7 +22,7 @@ AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 SIGNER = "Vi Thị Hoài An"
 
 
-async def causes(visitor: httpx.AsyncClient, login: str, case: str = AWARDED) -> dict[str, Json]:
+async def map_causes(visitor: httpx.AsyncClient, login: str, case: str = AWARDED) -> dict[str, Json]:
     """What the lines of a case's history follow from, by their tags."""
     reader = await sign_in_client(visitor, login)
     lines = await reader.read_list(f"/nominations/{case}/history")
@@ -30,7 +30,7 @@ async def causes(visitor: httpx.AsyncClient, login: str, case: str = AWARDED) ->
 
 
 async def test_the_api_reports_who_signed_for_whom_and_under_which_number(visitor):
-    found = await causes(visitor, "kiem-toan")
+    found = await map_causes(visitor, "kiem-toan")
     signed = found["decision:nomination:awarded"]
     assert signed["tag"] == "signer:decision:signed"
     assert (signed["name"], signed["capacity"]) == (SIGNER, "for_the_chairman")
@@ -51,12 +51,12 @@ async def test_the_audit_log_says_so_in_one_line(visitor, language, said):
 
 async def test_only_the_central_bodies_see_who_chaired_the_council(visitor):
     recommended = "council:nomination:recommended"
-    chaired = (await causes(visitor, "kiem-toan"))[recommended]
+    chaired = (await map_causes(visitor, "kiem-toan"))[recommended]
     assert (chaired["capacity"], bool(chaired["name"])) == ("chair", True)
-    assert (await causes(visitor, "ban-dan-toc"))[recommended] is None
+    assert (await map_causes(visitor, "ban-dan-toc"))[recommended] is None
     # An issued decision is public among the accounts, a draft is not.
-    assert (await causes(visitor, "ban-dan-toc"))["decision:nomination:awarded"]["name"] == SIGNER
-    drafted = await causes(visitor, "so-giao-duc", f"2023.vhxh.so-giao-duc.{MERIT}")
+    assert (await map_causes(visitor, "ban-dan-toc"))["decision:nomination:awarded"]["name"] == SIGNER
+    drafted = await map_causes(visitor, "so-giao-duc", f"2023.vhxh.so-giao-duc.{MERIT}")
     assert drafted["decision:nomination:listed"] is None
 
 

@@ -167,16 +167,16 @@ async def test_an_empty_result_is_not_stated_as_a_fact(visitor):
 
 
 async def test_who_got_the_most_counts_a_persons_records_together_and_each_award_once(visitor, populated):
-    office = PeopleOffice(populated.database, populated.rulebook, populated.now)
-    office.act = populated.act  # so that no idempotency key is used twice
-    office.import_facts(Honour(MERIT, 2018), Honour(MERIT, 2019))
-    office.import_facts(Honour(MERIT, 2019), Honour(MERIT, 2020), unit_id="ban-dan-toc")
-    office.import_facts(Honour(MERIT, 2017), Honour(MERIT, 2018), name="Vũ Văn Cường")
+    people_office = PeopleOffice(populated.database, populated.rulebook, populated.now)
+    people_office.build_act = populated.build_act  # so that no idempotency key is used twice
+    people_office.import_facts(Honour(MERIT, 2018), Honour(MERIT, 2019))
+    people_office.import_facts(Honour(MERIT, 2019), Honour(MERIT, 2020), unit_id="ban-dan-toc")
+    people_office.import_facts(Honour(MERIT, 2017), Honour(MERIT, 2018), name="Vũ Văn Cường")
     records = populated.database.subject_records
     first, second = (
         one.id for unit in ("so-y-te", "ban-dan-toc") for one in records.subjects_of(unit) if one.name == NAME
     )
-    office.join(first, second)
+    people_office.join(first, second)
     await sign_in(visitor, "kiem-toan")
     for question in ("Ai được khen thưởng nhiều nhất?", "Who got the most?"):
         _, page = await ask_history(visitor, question)

@@ -12,7 +12,7 @@ from suyton.domain.record.record import Attestation, Discipline
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
-from tests.support.tampering import unguarded
+from tests.support.tampering import open_without_audit_triggers
 
 pytestmark = pytest.mark.slow
 
@@ -32,7 +32,7 @@ async def test_the_signature_and_the_seal_are_two_steps(visitor, populated):
     at = {one.entry.tag: one.entry.at for one in chain}
     issued_at = at["clerk:decision:issued"]
     signed_at = issued_at - timedelta(minutes=8)
-    with unguarded(populated.database) as connection:
+    with open_without_audit_triggers(populated.database) as connection:
         connection.execute(update(EntryRow).filter_by(tag="signer:decision:signed").values(at=signed_at))
     for login in ("kiem-toan", "ban-dan-toc"):
         steps = await read_steps(visitor, login, AWARDED)

@@ -116,16 +116,16 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
 async def test_a_letter_on_a_past_day_does_not_show_the_answer_that_came_since(visitor, populated, then):
     office, queries = populated.actor("so-noi-vu"), populated.database.case_queries
     case = queries.list_nominations(NominationFilter(stages=(NominationStage.AWAITING_COUNCIL,))).items[0]
-    case = populated.process(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0")
+    case = populated.record_system_acts(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0")
     terms = {"kind": DecisionKind.FORWARD, "recipients": build_recipients((case,))}
     letter = populated.record_request(
         blank_decision("letter", case.award_id, "Tờ trình", populated.now, **terms), Draft(office)
     )
-    case = populated.process(case, NominationAct.PLACE_ON_DECISION, decision_id=letter.id)
-    populated.issued(letter)
-    case = populated.process(case, NominationAct.FORWARD)
+    case = populated.record_system_acts(case, NominationAct.PLACE_ON_DECISION, decision_id=letter.id)
+    populated.sign_and_issue(letter)
+    case = populated.record_system_acts(case, NominationAct.FORWARD)
     answer = Act("answer", office, populated.now)
-    populated.moved(
+    populated.record_nomination_act(
         case, NominationAct.RECORD_HIGHER_DECISION, answer, decision_number="77/QĐ-TTg", decided_at=answer.at
     )
 

@@ -30,12 +30,12 @@ LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)
 
 
 @pytest.fixture
-def province(sqlite_database):
+def province_registrar(sqlite_database):
     return Registrar.begin(sqlite_database)
 
 
 def set_parent(registrar, parent_id, actor=None):
-    act = registrar.act(actor or registrar.actor("quan-tri"))
+    act = registrar.build_act(actor or registrar.actor("quan-tri"))
     registrar.database.units.set_unit_parent(CHILD, parent_id, act.actor, act.key, act.at)
 
 
@@ -45,7 +45,7 @@ def as_in_1_1(registrar, login):
 
 
 def list_exceptions(registrar, kind):
-    now = registrar.act(None).at
+    now = registrar.build_act(None).at
     years = {now.astimezone(HANOI).year, (now - timedelta(days=1)).astimezone(HANOI).year}
     found = (find_procedure_departures(registrar.database, ExceptionFilter(year, now, EVERYTHING)) for year in years)
     return [one for year in found for one in year.load_page(None, limit=500).items if one.kind == kind]
@@ -56,29 +56,33 @@ def list_actor_violations(registrar):
     return [(one.invariant, one.subject) for one in found if one.invariant in {"two_accounts", "visibility"}]
 
 
-def test_a_unit_is_notified_when_its_parent_is_set_acts_for_it_and_is_removed(province):
-    round_ = province.round("vhxh", 2023, "truong-khoi")
-    set_parent(province, OUTSIDER)
-    province.record_request(round_, SubmitSelfScore(province.actor(OUTSIDER), CHILD, Decimal(90)))
-    set_parent(province, "")
-    notices = province.database.case_queries.list_notices(province.actor(CHILD), province.now).items
+def test_a_unit_is_notified_when_its_parent_is_set_acts_for_it_and_is_removed(province_registrar):
+    round_ = province_registrar.open_round("vhxh", 2023, "truong-khoi")
+    set_parent(province_registrar, OUTSIDER)
+    province_registrar.record_request(round_, SubmitSelfScore(province_registrar.actor(OUTSIDER), CHILD, Decimal(90)))
+    set_parent(province_registrar, "")
+    notices = province_registrar.database.case_queries.list_notices(
+        province_registrar.actor(CHILD), province_registrar.now
+    ).items
     assert [one.code for one in notices] == ["parent_removed", "parent_acted", "parent_set"]
-    (listed,) = list_exceptions(province, "by_parent")
+    (listed,) = list_exceptions(province_registrar, "by_parent")
     assert (listed.details, listed.entry.entry.facts["inherited_from"]) == ({"inherited_from": OUTSIDER}, OUTSIDER)
-    assert list_actor_violations(province) == []
+    assert list_actor_violations(province_registrar) == []
 
 
-def test_a_parent_or_substitute_who_reads_a_disciplinary_measure_is_logged(province):
-    set_parent(province, OUTSIDER)
-    province.database.accounts.add_appointment(MEMBER, Appointment(Role.UNIT_OFFICER, CHILD, LONG_AGO, None, CHILD))
-    readers = province.database.user_data
+def test_a_parent_or_substitute_who_reads_a_disciplinary_measure_is_logged(province_registrar):
+    set_parent(province_registrar, OUTSIDER)
+    province_registrar.database.accounts.add_appointment(
+        MEMBER, Appointment(Role.UNIT_OFFICER, CHILD, LONG_AGO, None, CHILD)
+    )
+    readers = province_registrar.database.user_data
     for login in (CHILD, MEMBER, OUTSIDER):
-        readers.log_discipline_read(CHILD, CHILD, province.actor(login), province.now)
+        readers.log_discipline_read(CHILD, CHILD, province_registrar.actor(login), province_registrar.now)
     assert {account_id for _, account_id in readers.list_discipline_record_readers(CHILD)} == {MEMBER, OUTSIDER}
 
 
 def check_tasks_and_acts_of_parents(registrar):
-    round_ = registrar.round("vhxh", 2023, "truong-khoi")
+    round_ = registrar.open_round("vhxh", 2023, "truong-khoi")
     case = registrar.record_proposal(round_, CHILD, FLAG)
     for parent_id, has_say in ((OUTSIDER, True), (MEMBER, False)):
         set_parent(registrar, parent_id)
@@ -97,12 +101,12 @@ def check_tasks_and_acts_of_parents(registrar):
 def forget_scores(registrar, round_):
     """Let the child's task to score recur."""
     request = SubmitSelfScore(registrar.actor(CHILD), CHILD, Decimal(1))
-    step = request.validate_and_apply(round_, registrar.act(request.actor), registrar.rulebook)
+    step = request.validate_and_apply(round_, registrar.build_act(request.actor), registrar.rulebook)
     return replace(step, state=replace(step.state, scores=tuple(line.unscored for line in round_.scores)))
 
 
-def test_in_a_shared_round_a_parent_has_no_task_and_its_earlier_acts_are_reported(province):
-    check_tasks_and_acts_of_parents(province)
+def test_in_a_shared_round_a_parent_has_no_task_and_its_earlier_acts_are_reported(province_registrar):
+    check_tasks_and_acts_of_parents(province_registrar)
 
 
 @needs_postgresql
@@ -111,27 +115,31 @@ def test_postgresql_finds_the_same(postgres_url, tmp_path):
         check_tasks_and_acts_of_parents(Registrar.begin(database))
 
 
-def test_an_act_of_a_former_parent_is_reported(province):
-    case = province.record_proposal(province.round("vhxh", 2023, "truong-khoi"), CHILD, FLAG)
-    set_parent(province, OUTSIDER)
-    act = province.act(province.actor("so-noi-vu"))
+def test_an_act_of_a_former_parent_is_reported(province_registrar):
+    case = province_registrar.record_proposal(province_registrar.open_round("vhxh", 2023, "truong-khoi"), CHILD, FLAG)
+    set_parent(province_registrar, OUTSIDER)
+    act = province_registrar.build_act(province_registrar.actor("so-noi-vu"))
     ending = UnitEnding(act.at.date() - timedelta(days=1), "1", MEMBER)
-    province.database.units.merge_or_dissolve(CHILD, ending, act.actor, act.key, act.at)
-    province.record_request(case, Withdraw(province.actor(MEMBER), "Rút"))
-    assert list_actor_violations(province) == []
-    withdrawn = province.database.case_queries.get_nomination(case.id)
-    province.moved(withdrawn, NominationAct.PROPOSE, province.act(as_in_1_1(province, OUTSIDER)))
-    assert list_actor_violations(province) == [("visibility", case.chain)]
+    province_registrar.database.units.merge_or_dissolve(CHILD, ending, act.actor, act.key, act.at)
+    province_registrar.record_request(case, Withdraw(province_registrar.actor(MEMBER), "Rút"))
+    assert list_actor_violations(province_registrar) == []
+    withdrawn = province_registrar.database.case_queries.get_nomination(case.id)
+    province_registrar.record_nomination_act(
+        withdrawn, NominationAct.PROPOSE, province_registrar.build_act(as_in_1_1(province_registrar, OUTSIDER))
+    )
+    assert list_actor_violations(province_registrar) == [("visibility", case.chain)]
 
 
-def test_a_role_gained_through_a_parent_is_reported_even_after_the_parent_is_removed(province):
-    admin = province.actor("quan-tri")
-    province.database.accounts.add_appointment(admin.account_id, Appointment(Role.UNIT_OFFICER, OUTSIDER, LONG_AGO))
-    set_parent(province, MEMBER, admin)
-    assert list_actor_violations(province) == []
-    set_parent(province, OUTSIDER, admin)
-    set_parent(province, "", admin)
-    assert list_actor_violations(province) == [("two_accounts", f"unit:{CHILD}")]
+def test_a_role_gained_through_a_parent_is_reported_even_after_the_parent_is_removed(province_registrar):
+    admin = province_registrar.actor("quan-tri")
+    province_registrar.database.accounts.add_appointment(
+        admin.account_id, Appointment(Role.UNIT_OFFICER, OUTSIDER, LONG_AGO)
+    )
+    set_parent(province_registrar, MEMBER, admin)
+    assert list_actor_violations(province_registrar) == []
+    set_parent(province_registrar, OUTSIDER, admin)
+    set_parent(province_registrar, "", admin)
+    assert list_actor_violations(province_registrar) == [("two_accounts", f"unit:{CHILD}")]
 
 
 def test_a_count_that_its_authors_substitute_confirmed_is_reported(registrar):

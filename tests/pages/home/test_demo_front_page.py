@@ -11,7 +11,7 @@ from api.pages.base.context import PageContext
 from suyton.cli.serve import describe_demonstration
 from suyton.demo import keys
 from suyton.demo.province import DEMO_PROVINCE_FILES
-from tests.architecture.source import PRODUCT, sources
+from tests.architecture.source import PRODUCT, list_sources
 from tests.factories.blanks import MERIT
 from tests.factories.populated import AWARDED
 from tests.fixtures.province import PASSWORD
@@ -44,7 +44,7 @@ async def test_another_installation_offers_no_front_page_and_prints_no_password(
 def test_only_suyton_serve_declares_a_demonstration_and_only_for_its_own_provinces(populated):
     declaring = {
         source.path
-        for source in sources(*PRODUCT)
+        for source in list_sources(*PRODUCT)
         for node in source.walk()
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "Demonstration"
     }
@@ -74,7 +74,7 @@ async def test_the_signer_is_told_the_pin(visitor):
 
 
 async def test_the_tour_offers_no_decision_but_its_own(visitor, populated, monkeypatch):
-    populated.correcting("d-9", "d-0", (populated.database.case_queries.get_nomination(AWARDED),))
+    populated.draft_correction("d-9", "d-0", (populated.database.case_queries.get_nomination(AWARDED),))
     url = "/signing?act=sign&decision_id=d-1"
     await sign_in(visitor, "pho-chu-tich")
     assert "decision_id=d-9" in (await visitor.get(url)).text

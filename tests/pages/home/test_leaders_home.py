@@ -16,7 +16,7 @@ UNITS = LEADER, DEPUTY, _ = "van-phong", "thanh-tra", "so-tu-phap"
 
 async def test_adopting_is_the_main_step_also_while_cross_checks_are_missing(populated, visitor):
     populated.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2021, LEADER, DEPUTY, UNITS))
-    round_ = populated.round("noi-chinh", 2021, LEADER)
+    round_ = populated.open_round("noi-chinh", 2021, LEADER)
     later = datetime.now(UTC) + timedelta(days=400)
     round_ = populated.record_request(round_, ExtendScoring(populated.actor(LEADER), later, "Chờ số liệu"))
     for unit in UNITS:

@@ -117,7 +117,7 @@ async def test_a_developer_signs_in_proposes_and_reads_the_summary_without_a_net
         reading = await open_operation(page, "nominations-summary")
         await reading.get_by_placeholder("nomination_id").fill(case_id)
         summary = await execute(reading)
-        await (await sign_in_client(anonymous_client, "so-xay-dung")).do(
+        await (await sign_in_client(anonymous_client, "so-xay-dung")).post_act_ok(
             f"/nominations/{case_id}/withdrawal", {"reason": "Thử"}
         )
         assert (summary["nominee"], summary["waiting_for"][0]["who"]) == ("Sở Xây dựng", ["Sở Nội vụ"])

@@ -41,7 +41,7 @@ async def test_a_withdrawal_after_the_blocs_vote_can_be_undone_until_the_bloc_re
     case = await create_nomination_at(anonymous_client, "in_bloc")
     unit, other = [await sign_in_client(anonymous_client, one) for one in (UNIT, DEPUTY)]
     proposal = {"award_id": case["award_id"], "round_id": case["round_id"]}
-    other_id = await other.open_case("/nominations", proposal | {"dossier": await other.dossier()})
+    other_id = await other.open_case("/nominations", proposal | {"dossier": await other.upload_dossier()})
     await advance_nomination(anonymous_client, case["id"], "acclaimed")
     path = f"/nominations/{case['id']}"
 
@@ -54,8 +54,8 @@ async def test_a_withdrawal_after_the_blocs_vote_can_be_undone_until_the_bloc_re
     await advance_nomination(anonymous_client, other_id, "in_appraisal")
     assert (await unit.read(path))["next_acts"] == []
     assert "take_back" not in (await open_page(visitor, path)).acts | (await open_page(visitor, "/recent")).acts
-    assert read_problem(await unit.act(f"{path}/taking-back", {})) == (409, "acted_on_since")
-    again = await unit.act("/nominations", proposal | {"dossier": await unit.dossier()})
+    assert read_problem(await unit.post_act(f"{path}/taking-back", {})) == (409, "acted_on_since")
+    again = await unit.post_act("/nominations", proposal | {"dossier": await unit.upload_dossier()})
     assert read_problem(again) == (409, "wrong_stage")
 
 
@@ -69,7 +69,7 @@ async def test_a_withdrawal_from_a_draft_says_that_it_is_final_and_offers_no_und
 async def test_the_office_ends_a_returned_dossier_on_its_page(anonymous_client, visitor):
     path = f"/nominations/{(await create_nomination_at(anonymous_client, 'in_appraisal'))['id']}"
     office = await sign_in_client(anonymous_client, STANDING_BODY)
-    assert (await office.act(f"{path}/return", {"reason": "Thiếu báo cáo"})).is_success
+    assert (await office.post_act(f"{path}/return", {"reason": "Thiếu báo cáo"})).is_success
     form = (await open_as(visitor, STANDING_BODY, path)).form("refuse")
     await submit_through_review(visitor, form, {"reason": "Không bổ sung", "ground": "dossier"})
     assert (await office.read(path))["stage"] == "refused"
@@ -81,14 +81,16 @@ async def test_each_new_draft_prints_the_citation_that_was_entered_last(anonymou
     path = f"/nominations/{case['id']}"
 
     async def send_back():
-        await signer.do(f"/decisions/{(await office.read(path))['decision_id']}/sending-back", {"reason": "Xem lại"})
+        await signer.post_act_ok(
+            f"/decisions/{(await office.read(path))['decision_id']}/sending-back", {"reason": "Xem lại"}
+        )
         await wait_until(lambda: office.read(path), lambda found: found["stage"] == "awaiting_decision")
 
     async def draft_again():
         draft_id = (await advance_nomination(anonymous_client, case["id"], "in_signing"))["decision_id"]
         return (await office.read(f"/decisions/{draft_id}"))["recipients"][0]["merit"]
 
-    await office.do(f"/decisions/{case['decision_id']}/merits", {"merit": "Đã cứu rừng"})
+    await office.post_act_ok(f"/decisions/{case['decision_id']}/merits", {"merit": "Đã cứu rừng"})
     await send_back()
     assert "Đã cứu rừng" in (await open_as(visitor, STANDING_BODY, path)).words
     assert await draft_again() == "Đã cứu rừng"
@@ -96,15 +98,15 @@ async def test_each_new_draft_prints_the_citation_that_was_entered_last(anonymou
     assert await draft_again() == "Đã cứu rừng"
 
     await send_back()
-    await office.do(f"{path}/return", {"reason": "Sửa thành tích"})
-    await unit.do(f"{path}/resubmission", {"merit": "Đã dập cháy"})
+    await office.post_act_ok(f"{path}/return", {"reason": "Sửa thành tích"})
+    await unit.post_act_ok(f"{path}/resubmission", {"merit": "Đã dập cháy"})
     assert await draft_again() == "Đã dập cháy"
 
 
 async def test_the_office_is_told_that_a_dossier_it_received_is_withdrawn_and_back(anonymous_client):
     case = await create_nomination_at(anonymous_client, "in_appraisal")
     office, unit = [await sign_in_client(anonymous_client, one) for one in (STANDING_BODY, UNIT)]
-    await unit.do(f"/nominations/{case['id']}/withdrawal", {"reason": "Nhầm"})
+    await unit.post_act_ok(f"/nominations/{case['id']}/withdrawal", {"reason": "Nhầm"})
     assert (await send_with_retries(unit, f"/nominations/{case['id']}/taking-back", {})).is_success
     notices = await office.read_list("/notices")
     assert [one["code"] for one in notices[:2]] == ["act_taken_back", "nomination_withdrawn"]

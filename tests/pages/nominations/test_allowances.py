@@ -49,12 +49,12 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
 
     officer = await sign_in_client(visitor, UNIT)
     rows = (f"{name}\tBác sĩ\tBằng khen\tTốt" for name in ("Kim Văn Một", "Kim Văn Hai"))
-    body = {"pasted": "\n".join((HEADINGS, *rows)), "year": YEAR, "dossier": await officer.dossier()}
-    preview = await officer.do("/lists/proposals/preview", body)
+    body = {"pasted": "\n".join((HEADINGS, *rows)), "year": YEAR, "dossier": await officer.upload_dossier()}
+    preview = await officer.post_act_ok("/lists/proposals/preview", body)
     assert not preview["is_ready"]
     assert "Kim Văn Hai is over the allowance: 1 of 1 used" in str(preview)
     assert "2 of 1 used" in str(preview["changes"])
-    await officer.do("/lists/proposals", body | {"allowance_reason": "Chống dịch"})
+    await officer.post_act_ok("/lists/proposals", body | {"allowance_reason": "Chống dịch"})
 
     cases = populated.database.case_queries.list_nominations(NominationFilter(text="kim van")).items
     draft = blank_decision("d-9", MERIT, "Tặng Bằng khen", populated.now, recipients=build_recipients(cases))
@@ -64,9 +64,9 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     assert ([(one.kind, one.text) for one in first.unusual], second.unusual) == ([("over_allowance", "Chống dịch")], ())
 
     third = {"award_id": MERIT, "year": YEAR, "subject_kind": "individual", "subject_name": "Kim Văn Ba"}
-    (status,) = (await officer.do("/allowances/preview", third))["items"]
+    (status,) = (await officer.post_act_ok("/allowances/preview", third))["items"]
     assert (status["used"], status["size"], status["needs_reason"]) == (2, 1, True)
-    assert read_problem(await officer.act("/nominations", third | {"dossier": body["dossier"]})) == (
+    assert read_problem(await officer.post_act("/nominations", third | {"dossier": body["dossier"]})) == (
         409,
         "allowance_reason_needed",
     )

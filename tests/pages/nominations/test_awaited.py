@@ -55,23 +55,23 @@ def _further(registrar: Registrar) -> list[Nomination]:
     units = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
     registrar.database.organisation.save_bloc_year(BlocYear("kinh-te", 2023, *units[:2], units))
     balloting, slated = registrar.put_to_vote("kinh-te", 2023, units[0], [(one, MERIT) for one in units])
-    registrar.voted(balloting, units)
-    registrar.counted(balloting)
-    acclaimed, another, third = (registrar.process(one, _A.ACCLAIM) for one in slated)
-    appraised = registrar.appraise(registrar.process(another, _A.REPORT))
-    recommended = registrar.process(appraised, _A.PLACE_ON_AGENDA, _A.RECOMMEND)
+    registrar.cast_bloc_votes(balloting, units)
+    registrar.count_bloc_ballot(balloting)
+    acclaimed, another, third = (registrar.record_system_acts(one, _A.ACCLAIM) for one in slated)
+    appraised = registrar.appraise(registrar.record_system_acts(another, _A.REPORT))
+    recommended = registrar.record_system_acts(appraised, _A.PLACE_ON_AGENDA, _A.RECOMMEND)
     awarded = replace(third, stage=_S.AWARDED)
     alone = replace(third, id="alone", route=(Station.UNIT_DECISION,), stage=_S.NEW, revision=0)
     lost = replace(third, id="lost", stage=_S.NOT_ACCLAIMED, revision=0)
     made = registrar.record_request(lost, Complain(registrar.actor(lost.unit_id), "Kiểm phiếu sai"))
     asked = replace(third, id="asked", route=(Station.COUNCIL, Station.OPINIONS), stage=_S.IN_COUNCIL, revision=0)
     return [
-        registrar.process(asked, _A.RECOMMEND),
+        registrar.record_system_acts(asked, _A.RECOMMEND),
         registrar.record_request(made, AnswerComplaint(registrar.actor("so-noi-vu"), upheld=True, reason="Đúng")),
         acclaimed,
         recommended,
-        registrar.process(awarded, _A.CANCEL),
-        registrar.moved(alone, _A.PROPOSE, registrar.act(registrar.actor(alone.unit_id))),
+        registrar.record_system_acts(awarded, _A.CANCEL),
+        registrar.record_nomination_act(alone, _A.PROPOSE, registrar.build_act(registrar.actor(alone.unit_id))),
     ]
 
 

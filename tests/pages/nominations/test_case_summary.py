@@ -27,7 +27,7 @@ from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import PAPER
 from tests.pages.decisions.stored_drafts import change_state
 from tests.pages.signing_in import open_as
-from tests.support.tampering import unguarded
+from tests.support.tampering import open_without_audit_triggers
 
 pytestmark = pytest.mark.slow
 
@@ -55,7 +55,7 @@ def read_cover_page(app, case):
 @pytest.fixture(scope="module", autouse=True)
 def passed_with_an_unclear_rating(populated):
     facts = {"verdict": "cannot_tell", "open_questions": "rating:2022"}
-    with unguarded(populated.database) as connection:
+    with open_without_audit_triggers(populated.database) as connection:
         chains = [f"nomination:{one}" for one in (TO_SIGN, ON_BALLOT)]
         passes = update(EntryRow).where(EntryRow.chain.in_(chains), EntryRow.tag.in_(APPRAISAL_TAGS))
         connection.execute(passes.values(facts=facts))
@@ -176,7 +176,7 @@ async def test_a_decisions_cover_page_sums_it_up(app, populated):
 
 
 async def test_a_signed_decision_is_not_said_to_await_its_signature(visitor, populated):
-    populated.signed(populated.database.case_queries.get_decision("d-1"))
+    populated.sign_decision(populated.database.case_queries.get_decision("d-1"))
     words = (await open_as(visitor, "kiem-toan", f"/nominations/{TO_SIGN}")).words.partition("Giấy tờ")[0]
     assert ("Chưa ban hành" in words, "Vi Thị Hoài An" in words, "Đang ký, ban hành" in words) == (True, True, False)
 
@@ -187,11 +187,13 @@ async def test_the_summary_follows_a_correction_and_a_cancellation(visitor, app,
     details = {AWARDED: CorrectedDetails(merit="Đã cứu ba người")}
     recipients = build_change_recipients(queries.get_decision("d-0"), (case,), {}, details)
     terms = {"explanation": "Sai", "published_at": None}
-    draft = populated.changing("d-21", "d-0", (case,), {}, kind=DecisionKind.CORRECT, recipients=recipients, **terms)
-    correction = populated.issued(draft)
+    draft = populated.draft_change(
+        "d-21", "d-0", (case,), {}, kind=DecisionKind.CORRECT, recipients=recipients, **terms
+    )
+    correction = populated.sign_and_issue(draft)
     ground = CancellationGround.FALSE_DECLARATION
-    cancellation = populated.issued(
-        populated.changing("d-22", "d-0", (case,), {}, kind=DecisionKind.CANCEL, ground=ground, **terms)
+    cancellation = populated.sign_and_issue(
+        populated.draft_change("d-22", "d-0", (case,), {}, kind=DecisionKind.CANCEL, ground=ground, **terms)
     )
     facts = (
         "Đã cứu ba người",
@@ -217,7 +219,7 @@ async def test_the_agenda_warns_of_what_the_ballot_does(visitor, populated):
 
 async def test_an_ended_sitting_marks_who_cast_no_vote_and_calls_its_time_planned(visitor, populated):
     sitting = populated.database.case_queries.get_sitting("s-0")
-    with unguarded(populated.database) as connection:
+    with open_without_audit_triggers(populated.database) as connection:
         roll = update(RollRow).where(RollRow.ballot_id == sitting.ballot_id, RollRow.voter_id != "uy-vien-03")
         connection.execute(roll.values(has_voted=True))
     words = (await open_as(visitor, "kiem-toan", "/sittings/s-0/people")).words

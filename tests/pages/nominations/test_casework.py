@@ -27,13 +27,13 @@ async def admin(client):
 
 
 @pytest.fixture
-async def office(client):
+async def standing_body(client):
     return await sign_in_client(client, "so-noi-vu")
 
 
 @pytest.fixture
 async def colleague(client, admin):
-    await admin.do(f"/people/{COLLEAGUE}/offices", ROLE)
+    await admin.post_act_ok(f"/people/{COLLEAGUE}/offices", ROLE)
     return await sign_in_client(client, COLLEAGUE)
 
 
@@ -48,58 +48,63 @@ def list_notice_codes(registrar, login):
     return [one.code for one in notices if one.code.startswith("dossier_")]
 
 
-async def test_a_dossier_is_given_taken_over_and_released(registrar, office, colleague):
-    before = await office.read(CASE), await office.read(f"{CASE}/history")
-    await office.do(f"{CASE}/officer", {"officer_id": COLLEAGUE})
-    assert (await list_ids(colleague, "mine"), await list_ids(office, "mine")) == ([ID], [])
-    assert ID not in await list_ids(office, "unassigned")
+async def test_a_dossier_is_given_taken_over_and_released(registrar, standing_body, colleague):
+    before = await standing_body.read(CASE), await standing_body.read(f"{CASE}/history")
+    await standing_body.post_act_ok(f"{CASE}/officer", {"officer_id": COLLEAGUE})
+    assert (await list_ids(colleague, "mine"), await list_ids(standing_body, "mine")) == ([ID], [])
+    assert ID not in await list_ids(standing_body, "unassigned")
 
-    assert read_problem(await office.act(f"{CASE}/officer", {})) == (409, "dossier_taken")
-    await office.do(f"{CASE}/officer", {"instead_of": COLLEAGUE})
+    assert read_problem(await standing_body.post_act(f"{CASE}/officer", {})) == (409, "dossier_taken")
+    await standing_body.post_act_ok(f"{CASE}/officer", {"instead_of": COLLEAGUE})
     assert list_notice_codes(registrar, COLLEAGUE) == ["dossier_taken_away", "dossier_given"]
     assert list_notice_codes(registrar, "so-noi-vu") == []
 
-    await office.do(f"{CASE}/officer-release", {})
-    assert ID in await list_ids(office, "unassigned")
-    history = await office.read_list(f"{CASE}/officer/history")
+    await standing_body.post_act_ok(f"{CASE}/officer-release", {})
+    assert ID in await list_ids(standing_body, "unassigned")
+    history = await standing_body.read_list(f"{CASE}/officer/history")
     assert [one["entry"]["facts"].get("officer") for one in history] == [COLLEAGUE, "so-noi-vu", None]
     # Stale forms and undo go by the case's own revision and entries.
-    assert (await office.read(CASE), await office.read(f"{CASE}/history")) == before
+    assert (await standing_body.read(CASE), await standing_body.read(f"{CASE}/history")) == before
     assert list(registrar.database.case_queries.find_broken_audit_links()) == []
 
 
-async def test_only_officers_give_and_get_open_dossiers(client, registrar, office):
+async def test_only_officers_give_and_get_open_dossiers(client, registrar, standing_body):
     for account in ("van-thu", "nobody"):
-        assert read_problem(await office.act(f"{CASE}/officer", {"officer_id": account})) == (422, "not_a_colleague")
+        assert read_problem(await standing_body.post_act(f"{CASE}/officer", {"officer_id": account})) == (
+            422,
+            "not_a_colleague",
+        )
     awarded = "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag/officer"
-    assert read_problem(await office.act(awarded, {})) == (409, "no_work_left")
+    assert read_problem(await standing_body.post_act(awarded, {})) == (409, "no_work_left")
     unit = await sign_in_client(client, "so-van-hoa")
-    assert read_problem(await unit.act(f"{CASE}/officer", {})) == (403, "not_authorised")
+    assert read_problem(await unit.post_act(f"{CASE}/officer", {})) == (403, "not_authorised")
 
-    await office.do(f"{CASE}/officer", {})
+    await standing_body.post_act_ok(f"{CASE}/officer", {})
     assert "casework" not in str(await unit.read_list("/history"))
     assert "Người thụ lý" not in (await open_as(client, "so-van-hoa", CASE)).words
 
 
-async def test_a_dossier_passes_to_a_substitute_and_back_to_the_office(client, registrar, office):
-    await office.do(f"{CASE}/officer", {})
+async def test_a_dossier_passes_to_a_substitute_and_back_to_the_office(client, registrar, standing_body):
+    await standing_body.post_act_ok(f"{CASE}/officer", {})
     today = registrar.now.astimezone(HANOI).date()
     days = {"begins_on": today.isoformat(), "ends_on": (today + timedelta(days=2)).isoformat()}
-    await office.do("/people/so-noi-vu/absences", {"substitute": "so-y-te", "reason": "Nghỉ phép"} | days)
+    await standing_body.post_act_ok(
+        "/people/so-noi-vu/absences", {"substitute": "so-y-te", "reason": "Nghỉ phép"} | days
+    )
     substitute = await sign_in_client(client, "so-y-te")
     assert await list_ids(substitute, "mine") == [ID]
 
-    await substitute.do(f"{CASE}/officer", {"instead_of": "so-noi-vu"})
-    await office.do("/people/so-noi-vu/absences/end", {})
-    assert ID in await list_ids(office, "unassigned")
-    await office.do(f"{CASE}/officer", {})
+    await substitute.post_act_ok(f"{CASE}/officer", {"instead_of": "so-noi-vu"})
+    await standing_body.post_act_ok("/people/so-noi-vu/absences/end", {})
+    assert ID in await list_ids(standing_body, "unassigned")
+    await standing_body.post_act_ok(f"{CASE}/officer", {})
 
 
-async def test_the_dossier_of_an_officer_who_leaves_is_unassigned(admin, office, colleague):
-    await colleague.do(f"{CASE}/officer", {})
-    await admin.do(f"/people/{COLLEAGUE}/dismissal", {"reason": "Chuyển công tác"})
-    assert (await office.read(f"{CASE}/officer"))["officer"] is None
-    assert ID in await list_ids(office, "unassigned")
+async def test_the_dossier_of_an_officer_who_leaves_is_unassigned(admin, standing_body, colleague):
+    await colleague.post_act_ok(f"{CASE}/officer", {})
+    await admin.post_act_ok(f"/people/{COLLEAGUE}/dismissal", {"reason": "Chuyển công tác"})
+    assert (await standing_body.read(f"{CASE}/officer"))["officer"] is None
+    assert ID in await list_ids(standing_body, "unassigned")
 
 
 async def test_an_office_of_one_is_not_asked(client):
@@ -118,7 +123,7 @@ async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, regi
     for url, is_listed in zip(lists, (True, True, False), strict=True):
         assert any(link.startswith(CASE) for link in (await open_page(client, url)).links) is is_listed, url
 
-    await colleague.do(f"{CASE}/officer", {"instead_of": "so-noi-vu"})
+    await colleague.post_act_ok(f"{CASE}/officer", {"instead_of": "so-noi-vu"})
     refused = await submit_form(client, page.form("assign_officer"), {"officer_id": "so-noi-vu"})
     assert refused.status_code == 409
     assert "đang thụ lý hồ sơ này" in refused.text
@@ -129,8 +134,8 @@ async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, regi
     assert "Sở Văn hóa" in (await open_as(client, "kiem-toan", f"/history?chain=casework:{ID}")).words
 
 
-async def test_a_dossier_of_a_colleague_is_not_said_to_be_with_the_reader(client, office, colleague):
-    await colleague.do(f"{CASE}/officer", {})
+async def test_a_dossier_of_a_colleague_is_not_said_to_be_with_the_reader(client, standing_body, colleague):
+    await colleague.post_act_ok(f"{CASE}/officer", {})
     assert "chờ tôi xử lý" not in (await open_as(client, "so-noi-vu", CASE)).words
     assert "chờ tôi xử lý" in (await open_as(client, COLLEAGUE, CASE)).words
 

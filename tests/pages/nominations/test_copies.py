@@ -25,10 +25,10 @@ def build_paper(kind, digit):
 
 
 def propose(registrar, unit, year, summary, *papers):
-    act = registrar.act(registrar.actor(unit), "", *papers)
+    act = registrar.build_act(registrar.actor(unit), "", *papers)
     blank = blank_nomination(f"{year}.vhxh", unit, MERIT, act.at, unit_name=unit, **pack_of(registrar.rulebook))
     case = replace(blank, id=f"{blank.id}.{act.key}", year=year, summary=summary)
-    return registrar.moved(case, NominationAct.PROPOSE, act)
+    return registrar.record_nomination_act(case, NominationAct.PROPOSE, act)
 
 
 def list_copies(registrar, case):
@@ -68,7 +68,7 @@ def test_the_search_scans_no_table(registrar):
 @pytest.fixture(scope="module")
 def copied_case(populated):
     propose(populated, "ban-dan-toc", 2023, SUMMARY)
-    return populated.process(propose(populated, "so-y-te", 2023, SUMMARY), *TO_REPORT)
+    return populated.record_system_acts(propose(populated, "so-y-te", 2023, SUMMARY), *TO_REPORT)
 
 
 @pytest.mark.parametrize("login", ["so-noi-vu", "so-y-te", "truong-khoi", "kiem-toan"])

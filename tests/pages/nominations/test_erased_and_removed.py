@@ -40,7 +40,7 @@ async def unit(anonymous_client):
 async def returned(anonymous_client, unit):
     """The path of a returned dossier that has two other documents."""
     others = [(await unit.upload(f"khac-{n}.pdf", "other", build_plain_pdf(f"khac {n}"))).json() for n in (1, 2)]
-    required = [await unit.hand_in(kind) for kind in DOSSIER]
+    required = [await unit.upload_paper(kind) for kind in DOSSIER]
     case = await nominate_person(anonymous_client, "in_appraisal", dossier=[*required, *others])
     return await return_dossier(anonymous_client, case)
 
@@ -64,7 +64,7 @@ async def test_fields_that_the_unit_empties_on_the_page_are_empty_on_the_case_an
 
 
 async def test_a_program_leaves_a_field_unchanged_by_an_empty_value_and_empties_it_by_erase(unit, returned):
-    await unit.do_twice(f"{returned}/resubmission", {"post": "", "merit": "", "erase": ["merit"]})
+    await unit.post_act_ok_twice(f"{returned}/resubmission", {"post": "", "merit": "", "erase": ["merit"]})
     case = await unit.read(returned)
     assert (case["particulars"]["post"], case["merit"]) == ("Bác sĩ", "")
 
@@ -86,11 +86,11 @@ async def test_a_third_other_document_joins_the_first_two_and_each_can_be_remove
 async def test_a_removed_file_is_an_earlier_version_until_the_removal_is_undone(anonymous_client, unit, returned):
     before = await unit.read(returned)
     wrong = identify(before, "other")
-    await unit.do_twice(f"{returned}/resubmission", {"remove": [wrong]})
+    await unit.post_act_ok_twice(f"{returned}/resubmission", {"remove": [wrong]})
     earlier = f"{returned}?paper={wrong.partition(':')[2][:12]}"
     assert earlier in (await open_as(anonymous_client, OFFICE, returned)).links
     await open_page(anonymous_client, earlier)
-    await unit.do(f"{returned}/taking-back", {})
+    await unit.post_act_ok(f"{returned}/taking-back", {})
     assert (await unit.read(returned))["dossier"] == before["dossier"]
 
 
@@ -99,12 +99,12 @@ async def test_the_last_current_file_of_a_required_paper_goes_only_for_a_new_one
         return (await unit.upload("bao-cao.pdf", "achievement_report", build_plain_pdf(text))).json()
 
     second, path = await upload_report("second"), f"{returned}/resubmission"
-    await unit.do(path, {"dossier": [second]})
+    await unit.post_act_ok(path, {"dossier": [second]})
     await return_dossier(anonymous_client, await unit.read(returned))
     removal = {"remove": [f"achievement_report:{second['sha256']}"]}
-    assert read_problem(await unit.act(path, removal)) == (422, "dossier_incomplete")
-    assert read_problem(await unit.act(path, {"remove": [f"other:{second['sha256']}"]})) == (404, "unknown")
-    await unit.do(path, removal | {"dossier": [await upload_report("third")]})
+    assert read_problem(await unit.post_act(path, removal)) == (422, "dossier_incomplete")
+    assert read_problem(await unit.post_act(path, {"remove": [f"other:{second['sha256']}"]})) == (404, "unknown")
+    await unit.post_act_ok(path, removal | {"dossier": [await upload_report("third")]})
 
 
 async def test_a_correction_removes_a_post_that_is_emptied_and_asks_for_an_emptied_name(anonymous_client):
@@ -133,7 +133,7 @@ async def test_a_unit_sees_its_headcount_in_a_movement_and_can_empty_it(anonymou
     }
     id_ = await do_act(await sign_in_client(anonymous_client, OFFICE), "/movements", launch)
     joining = {"unit_id": UNIT, "award_ids": [MERIT], "targets": "Đúng hạn", "headcount": 25}
-    await unit.do(f"/movements/{id_}/registrations", joining)
+    await unit.post_act_ok(f"/movements/{id_}/registrations", joining)
     form = (await open_as(anonymous_client, UNIT, f"/movements/{id_}")).form("join_movement")
     assert form.value("headcount") == "25"
     assert (await anonymous_client.post(form.action, data=form.untouched | {"headcount": ""})).status_code == 303

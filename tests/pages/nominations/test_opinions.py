@@ -19,7 +19,7 @@ async def test_the_pages_name_the_body_whose_opinion_is_awaited_and_offer_to_ent
     case, office = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
     rules = replace(populated.rulebook, awards=(replace(populated.rulebook.award(case.award_id), opinions=((BODY,),)),))
     case = replace(case, route=(Station.BLOC, Station.APPRAISAL, Station.OPINIONS, Station.DECISION))
-    populated.record_and_reload(PassAppraisal(office).validate_and_apply(case, populated.act(office), rules))
+    populated.record_and_reload(PassAppraisal(office).validate_and_apply(case, populated.build_act(office), rules))
     page = await open_as(visitor, "so-noi-vu", f"/nominations/{CASE}")
     assert BODY in page.text
     assert "answer_consultation" in page.acts

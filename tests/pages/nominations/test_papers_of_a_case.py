@@ -33,9 +33,9 @@ async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, po
     store, queries = app.state.container.store, populated.database.case_queries
     report = store.put(io.BytesIO(sentence.encode()), "text/plain", "bao-cao.txt", "achievement_report")
     returned = queries.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
-    sent = populated.act(populated.actor("so-y-te"), "", report)
+    sent = populated.build_act(populated.actor("so-y-te"), "", report)
     dossier = (*returned.dossier, report)
-    populated.moved(returned, NominationAct.RESUBMIT, sent, dossier=dossier)
+    populated.record_nomination_act(returned, NominationAct.RESUBMIT, sent, dossier=dossier)
     page = await open_as(visitor, "so-noi-vu", f"/nominations/{returned.id}")
     assert sentence in page.text
     opened = [one for one in page.links if "?paper=" in one]
@@ -48,9 +48,11 @@ async def test_the_photos_of_one_paper_are_numbered(visitor, app, populated):
         populated.database.case_queries.get_nomination(f"2023.vhxh.so-van-hoa.{MERIT}"),
     )
     pages = [store.put(io.BytesIO(text), "text/plain", "trang.txt", "submission_letter") for text in (b"mot", b"hai")]
-    returned = populated.moved(case, NominationAct.RETURN, populated.act(populated.actor("so-noi-vu"), "Thiếu"))
-    sent = populated.act(populated.actor("so-van-hoa"), "", *pages)
-    populated.moved(returned, NominationAct.RESUBMIT, sent, dossier=(*returned.dossier, *pages))
+    returned = populated.record_nomination_act(
+        case, NominationAct.RETURN, populated.build_act(populated.actor("so-noi-vu"), "Thiếu")
+    )
+    sent = populated.build_act(populated.actor("so-van-hoa"), "", *pages)
+    populated.record_nomination_act(returned, NominationAct.RESUBMIT, sent, dossier=(*returned.dossier, *pages))
     words = (await open_as(visitor, "so-noi-vu", f"/nominations/{case.id}")).words
     assert ("Tờ trình 1/2" in words, "Tờ trình 2/2" in words) == (True, True)
 
@@ -60,8 +62,8 @@ async def open_uploaded_report(registrar, folder, content, media_type):
     app = await build_app(registrar.database, folder)
     report = app.state.container.store.put(io.BytesIO(content), media_type, "bao-cao", "achievement_report")
     returned = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
-    sent = registrar.act(registrar.actor("so-y-te"), "", report)
-    registrar.moved(returned, NominationAct.RESUBMIT, sent, dossier=(*returned.dossier, report))
+    sent = registrar.build_act(registrar.actor("so-y-te"), "", report)
+    registrar.record_nomination_act(returned, NominationAct.RESUBMIT, sent, dossier=(*returned.dossier, report))
     async with open_http_client(app) as visitor:
         return await open_as(visitor, "so-noi-vu", f"/nominations/{returned.id}")
 

@@ -38,9 +38,9 @@ def proposed(populated, monkeypatch):
 
     async def store_once(_opener, sent_act, build_case):
         if sent_act.key not in cases:
-            act = replace(populated.act(sent_act.request.actor, "", PAPER), key=f"{UNIT}:{sent_act.key}")
+            act = replace(populated.build_act(sent_act.request.actor, "", PAPER), key=f"{UNIT}:{sent_act.key}")
             cases[sent_act.key] = draft = build_case().nomination
-            populated.moved(draft, NominationAct.PROPOSE, act)
+            populated.record_nomination_act(draft, NominationAct.PROPOSE, act)
         return example_receipt(cases[sent_act.key].chain, "unit:nomination:proposed", "in_appraisal")
 
     monkeypatch.setattr(CaseOpener, "_start_case_workflow", store_once)
@@ -137,9 +137,9 @@ async def test_each_nominee_has_a_draft_of_their_own(visitor, populated, propose
 @pytest.mark.slow
 async def test_the_api_takes_a_citation_and_a_resubmission_changes_it(visitor, populated, proposed):
     unit = await sign_in_client(visitor, UNIT)
-    body = await unit.sudden_proposal(UNIT, "Chở đò")
-    assert read_problem(await unit.act("/nominations", body | {"merit": "a" * 251})) == (422, "merit_too_long")
-    await unit.do("/nominations", body | {"merit": OWN_MERIT}, 201)
+    body = await unit.build_sudden_proposal(UNIT, "Chở đò")
+    assert read_problem(await unit.post_act("/nominations", body | {"merit": "a" * 251})) == (422, "merit_too_long")
+    await unit.post_act_ok("/nominations", body | {"merit": OWN_MERIT}, 201)
     (case,) = proposed.values()
     assert (await unit.read(f"/nominations/{case.id}"))["merit"] == OWN_MERIT
 

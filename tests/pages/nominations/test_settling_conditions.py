@@ -111,7 +111,9 @@ async def test_a_share_is_entered_in_the_pass_form(visitor, populated, passes):
     }
     stored = populated.database.case_queries.get_nomination(CASE.rpartition("/")[2])
     draft = replace(stored, round_id="", route=(Station.APPRAISAL, Station.DECISION), **collective)
-    populated.moved(draft, NominationAct.PROPOSE, populated.act(populated.actor("so-van-hoa"), "", PAPER))
+    populated.record_nomination_act(
+        draft, NominationAct.PROPOSE, populated.build_act(populated.actor("so-van-hoa"), "", PAPER)
+    )
     page, name = await open_as(visitor, "so-noi-vu", "/nominations/team-1"), "fact:share:task_completed:2023:value"
     form = next(one for one in page.forms if name in one.fields)
     assert (await visitor.post(form.action, data=form.untouched | {name: "most"})).status_code == 422

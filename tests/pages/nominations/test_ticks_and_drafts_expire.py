@@ -40,7 +40,9 @@ class Desk:
             stage=NominationStage.NEW,
             revision=0,
         )
-        registrar.moved(draft, NominationAct.PROPOSE, registrar.act(registrar.actor(UNIT), "", PAPER))
+        registrar.record_nomination_act(
+            draft, NominationAct.PROPOSE, registrar.build_act(registrar.actor(UNIT), "", PAPER)
+        )
 
     @property
     def case(self):
@@ -63,7 +65,7 @@ class Desk:
         self.do(Resubmit, UNIT, remark="Đã sửa")
 
     def go_to_council(self, result):
-        self.registrar.process(self.case, NominationAct.PLACE_ON_AGENDA, result, sitting_id="s-1")
+        self.registrar.record_system_acts(self.case, NominationAct.PLACE_ON_AGENDA, result, sitting_id="s-1")
 
     def declare(self):
         unit, fact = self.registrar.actor(UNIT), Attestation(2023, "solidarity", holds=True)
@@ -99,7 +101,9 @@ WAYS_BACK = {
     "council": lambda desk: desk.go_to_council(NominationAct.SEND_TO_APPRAISAL),
     "withdrawal": lambda desk: (
         desk.do(Withdraw, UNIT, "Nhầm"),
-        desk.registrar.moved(desk.case, NominationAct.PROPOSE, desk.registrar.act(desk.registrar.actor(UNIT))),
+        desk.registrar.record_nomination_act(
+            desk.case, NominationAct.PROPOSE, desk.registrar.build_act(desk.registrar.actor(UNIT))
+        ),
     ),
 }
 

@@ -73,7 +73,7 @@ async def test_anybody_checks_a_file(visitor):
 
 @pytest.mark.completes("/people/invitations/renewal")
 async def test_expired_invitations_are_renewed_together(visitor, populated, monkeypatch):
-    await (await sign_in_client(visitor, "quan-tri")).do("/people", NEW, 201)
+    await (await sign_in_client(visitor, "quan-tri")).post_act_ok("/people", NEW, 201)
     credentials = populated.database.credentials
     old = credentials.find_password_link(account_id := credentials.find_id_by_login(NEW["login"]))
     monkeypatch.setattr("suyton.adapters.persistence.accounts.credentials.PASSWORD_LINK_LIFETIME", timedelta())
@@ -85,7 +85,7 @@ async def test_expired_invitations_are_renewed_together(visitor, populated, monk
 @pytest.mark.completes("/nominations/{nomination_id}/officer")
 async def test_a_dossier_is_given_to_a_colleague(visitor, populated):
     office = {"office": "standing_officer/so-noi-vu", "begins_on": NEW["begins_on"]}
-    await (await sign_in_client(visitor, "quan-tri")).do("/people/so-xay-dung/offices", office)
+    await (await sign_in_client(visitor, "quan-tri")).post_act_ok("/people/so-xay-dung/offices", office)
     await sign_in(visitor, "so-noi-vu")
     await complete_and_find_stored(visitor, populated.database, IN_APPRAISAL, "assign_officer")
 

@@ -28,7 +28,7 @@ WORDING = Wording.load()
 each_kind = pytest.mark.parametrize("kind", FactKind, ids=lambda kind: kind.value)
 
 
-def reader(language: Language) -> PageContext:
+def build_reader(language: Language) -> PageContext:
     """Someone who reads; only the words matter here."""
     return cast(
         PageContext,
@@ -79,7 +79,7 @@ def test_what_is_typed_into_a_form_becomes_its_fact(kind):
     fact = parse_fact(kind, build_fact_content(kind, TYPED[kind] | {"decision_number": ""}, UNIT))
     assert get_fact_kind(fact) is kind
     for language in LANGUAGES:
-        assert format_fact(reader(language), kind, fact)
+        assert format_fact(build_reader(language), kind, fact)
 
 
 def test_two_units_may_give_their_initiatives_one_name():
@@ -106,9 +106,9 @@ SAID: list[tuple[Fact, str]] = [
 
 @pytest.mark.parametrize(("fact", "words"), SAID)
 def test_a_fact_is_described_with_what_matters_in_it(fact, words):
-    assert words in format_fact(reader("vi"), get_fact_kind(fact), fact)
+    assert words in format_fact(build_reader("vi"), get_fact_kind(fact), fact)
 
 
 def test_a_rating_is_described_by_its_name_without_its_year():
     fact = parse_fact(FactKind.RATING, {"year": 2022, "level": RatingLevel.EXCELLENT})
-    assert format_fact(reader("en"), FactKind.RATING, fact) == "Level: excellent performance"
+    assert format_fact(build_reader("en"), FactKind.RATING, fact) == "Level: excellent performance"

@@ -46,37 +46,44 @@ def people(populated):
 
 
 @pytest.fixture
-async def office(visitor):
+async def standing_body(visitor):
     return await sign_in_client(visitor, "so-noi-vu")
 
 
-async def read_pages(office, path, **params):
-    pages = [await office.read(path, unit_id=UNIT, **params)]
+async def read_pages(standing_body, path, **params):
+    pages = [await standing_body.read(path, unit_id=UNIT, **params)]
     while cursor := pages[-1]["next_cursor"]:
-        pages.append(await office.read(path, unit_id=UNIT, cursor=cursor, **params))
+        pages.append(await standing_body.read(path, unit_id=UNIT, cursor=cursor, **params))
     return [page["items"] for page in pages]
 
 
 @pytest.mark.parametrize("path", ["/prospects", "/honours"])
-async def test_the_pages_add_up_to_the_whole_list_that_released_clients_get(office, path):
-    (whole,), pages = await read_pages(office, path, limit=5), await read_pages(office, path, page_size=25)
+async def test_the_pages_add_up_to_the_whole_list_that_released_clients_get(standing_body, path):
+    (whole,), pages = (
+        await read_pages(standing_body, path, limit=5),
+        await read_pages(standing_body, path, page_size=25),
+    )
     assert len(whole) > 100
     assert {len(page) for page in pages[:-1]} == {25}
     assert [item for page in pages for item in page] == whole
 
 
-async def test_a_page_of_suggestions_ends_early_rather_than_judge_a_whole_unit(office, monkeypatch):
+async def test_a_page_of_suggestions_ends_early_rather_than_judge_a_whole_unit(standing_body, monkeypatch):
     monkeypatch.setattr(prospects, "RECORDS_PER_QUERY", 25)
     monkeypatch.setattr(prospects, "MAX_RECORDS_PER_PAGE", 50)
-    (whole,), pages = await read_pages(office, "/prospects"), await read_pages(office, "/prospects", page_size=1000)
+    (whole,), pages = (
+        await read_pages(standing_body, "/prospects"),
+        await read_pages(standing_body, "/prospects", page_size=1000),
+    )
     assert len(pages) == 4
     assert [item for page in pages for item in page] == whole
 
 
 @pytest.mark.parametrize("award_id", ["", TITLE])
-async def test_the_order_follows_joined_records_cancellations_and_awards_kept_by_name(office, award_id):
+async def test_the_order_follows_joined_records_cancellations_and_awards_kept_by_name(standing_body, award_id):
     last = {
-        one["subject_id"]: one["last"] for one in await office.read_list("/honours", unit_id=UNIT, award_id=award_id)
+        one["subject_id"]: one["last"]
+        for one in await standing_body.read_list("/honours", unit_id=UNIT, award_id=award_id)
     }
     assert [*last.values()] == sorted(last.values())
     assert [last.get(id_) for id_ in ("p000", "p002", "p003", "p006")] == [None, YEAR - 1, YEAR - 2, YEAR - 1]
@@ -84,14 +91,16 @@ async def test_the_order_follows_joined_records_cancellations_and_awards_kept_by
 
 @pytest.mark.parametrize("path", ["/prospects", "/honours"])
 @pytest.mark.parametrize("cursor", ["p001", "0:nobody", "-1:p001", "²:p001"])
-async def test_a_cursor_that_was_not_given_out_is_refused(office, path, cursor):
-    answer = await office.client.get(API + path, params={"unit_id": UNIT, "cursor": cursor}, headers=office.headers)
+async def test_a_cursor_that_was_not_given_out_is_refused(standing_body, path, cursor):
+    answer = await standing_body.client.get(
+        API + path, params={"unit_id": UNIT, "cursor": cursor}, headers=standing_body.headers
+    )
     assert read_problem(answer) == (400, "cursor_invalid")
 
 
 @pytest.mark.parametrize("path", ["/prospects", "/honours"])
-async def test_a_page_shows_a_hundred_rows_and_leads_to_the_rest(visitor, office, path):
-    listed = [f"/subjects/{one['subject_id']}" for one in await office.read_list(path, unit_id=UNIT)]
+async def test_a_page_shows_a_hundred_rows_and_leads_to_the_rest(visitor, standing_body, path):
+    listed = [f"/subjects/{one['subject_id']}" for one in await standing_body.read_list(path, unit_id=UNIT)]
     await sign_in(visitor, "so-noi-vu")
     first = await open_page(visitor, f"{path}?unit_id={UNIT}")
     (further,) = (link for link in first.links if "cursor=" in link)
@@ -100,7 +109,7 @@ async def test_a_page_shows_a_hundred_rows_and_leads_to_the_rest(visitor, office
 
 
 @pytest.mark.parametrize("path", ["/prospects", "/honours"])
-async def test_no_statement_has_a_parameter_for_each_record(populated, office, monkeypatch, path):
+async def test_no_statement_has_a_parameter_for_each_record(populated, standing_body, monkeypatch, path):
     monkeypatch.setattr(record_links, "_IDS_PER_QUERY", 10)
     counts, engine = [], populated.database.engine
 
@@ -108,7 +117,7 @@ async def test_no_statement_has_a_parameter_for_each_record(populated, office, m
         counts.append(len(parameters) if "facts" in statement or "subjects" in statement else 0)
 
     event.listen(engine, "before_cursor_execute", count_parameters)
-    await office.read_list(path, unit_id=UNIT)
+    await standing_body.read_list(path, unit_id=UNIT)
     event.remove(engine, "before_cursor_execute", count_parameters)
     assert 0 < max(counts) < PEOPLE // 3
 

@@ -16,7 +16,7 @@ from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.own_rule_requests import SetAward
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.registrar import PAPER
-from tests.pages.features.history_import.importing import Site, build_pasted_table
+from tests.pages.features.history_import.importing import HistoryImporter, build_pasted_table
 from tests.pages.offered.snapshots import complete_and_find_stored
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import open_http_client
@@ -35,7 +35,7 @@ def person():
     return {"subject_kind": "individual", "subject_name": next(NAMES)}
 
 
-class Office:
+class RecordKeepers:
     """The clients of two units and of the standing body."""
 
     def __init__(self, registrar, health, culture, standing):
@@ -43,8 +43,8 @@ class Office:
         self.health, self.culture, self.standing = health, culture, standing
 
     async def send(self, client, deed="Cứu người", **fields):
-        body = await client.sudden_proposal("so-y-te" if client is self.health else "so-van-hoa", deed)
-        return await client.act("/nominations", body | fields)
+        body = await client.build_sudden_proposal("so-y-te" if client is self.health else "so-van-hoa", deed)
+        return await client.post_act("/nominations", body | fields)
 
     async def propose(self, client, deed="Cứu người", **fields):
         answer = await self.send(client, deed, **fields)
@@ -53,108 +53,128 @@ class Office:
 
     async def confirm_rating(self, subject_id, year):
         url = f"/subjects/{subject_id}"
-        await self.standing.do(f"{url}/facts", {"kind": "rating", "content": {"year": year, "level": "good"}}, 201)
+        await self.standing.post_act_ok(
+            f"{url}/facts", {"kind": "rating", "content": {"year": year, "level": "good"}}, 201
+        )
         fact = next(one for one in (await self.standing.read(url))["facts"] if one["year"] == year)
-        await self.standing.do(f"{url}/facts/{fact['id']}/confirm", {})
+        await self.standing.post_act_ok(f"{url}/facts/{fact['id']}/confirm", {})
 
     def list_judged_years(self, case):
         return [one.year for one in self.database.subject_records.evidence(build_evidence_query(case)).record.ratings]
 
 
 @pytest.fixture
-async def office(app, populated, monkeypatch):
+async def record_keepers(app, populated, monkeypatch):
     async def store_as_its_workflow_would(_opener, sent_act, build_case):
         draft, request = build_case().nomination, sent_act.request
-        populated.moved(draft, NominationAct.PROPOSE, populated.act(request.actor, "", PAPER))
+        populated.record_nomination_act(draft, NominationAct.PROPOSE, populated.build_act(request.actor, "", PAPER))
         return example_receipt(draft.chain, "unit:nomination:proposed", "in_appraisal")
 
     monkeypatch.setattr(CaseOpener, "_start_case_workflow", store_as_its_workflow_would)
     async with open_http_client(app) as client:
-        yield Office(populated, *[await sign_in_client(client, one) for one in ("so-y-te", "so-van-hoa", "so-noi-vu")])
+        yield RecordKeepers(
+            populated, *[await sign_in_client(client, one) for one in ("so-y-te", "so-van-hoa", "so-noi-vu")]
+        )
 
 
-async def test_a_possible_namesake_is_asked_about_or_for_an_older_client_kept_apart(office, person):
-    first = await office.propose(office.health, **person, address="Trạm Một", birth="1985")
-    assert (await office.propose(office.health, "Hai", **person)).subject_id == first.subject_id
+async def test_a_possible_namesake_is_asked_about_or_for_an_older_client_kept_apart(record_keepers, person):
+    first = await record_keepers.propose(record_keepers.health, **person, address="Trạm Một", birth="1985")
+    assert (await record_keepers.propose(record_keepers.health, "Hai", **person)).subject_id == first.subject_id
 
-    asked = await office.send(office.health, "Ba", **person, address="Trạm Hai", ask_about_namesakes=True)
+    asked = await record_keepers.send(
+        record_keepers.health, "Ba", **person, address="Trạm Hai", ask_about_namesakes=True
+    )
     assert read_problem(asked) == (409, "possible_namesake")
     assert first.subject_id in asked.text
-    other = await office.propose(office.health, "Ba", **person, address="Trạm Hai")
+    other = await record_keepers.propose(record_keepers.health, "Ba", **person, address="Trạm Hai")
     assert other.subject_id != first.subject_id
     assert other.subject_id in asked.text
     assert other.name_on_paper == f"{person['subject_name']}, Trạm Hai"
-    assert read_problem(await office.send(office.health, "Bốn", **person)) == (409, "possible_namesake")
+    assert read_problem(await record_keepers.send(record_keepers.health, "Bốn", **person)) == (409, "possible_namesake")
 
 
-async def test_personal_details_are_checked_corrected_and_hidden_from_other_units(office, person):
-    assert read_problem(await office.send(office.health, **person, birth="2999")) == (422, "birth_invalid")
-    assert read_problem(await office.send(office.health, subject_name="Tổ Một", birth="1985")) == (
+async def test_personal_details_are_checked_corrected_and_hidden_from_other_units(record_keepers, person):
+    assert read_problem(await record_keepers.send(record_keepers.health, **person, birth="2999")) == (
+        422,
+        "birth_invalid",
+    )
+    assert read_problem(await record_keepers.send(record_keepers.health, subject_name="Tổ Một", birth="1985")) == (
         422,
         "particular_unfit",
     )
-    case = await office.propose(office.health, **person, birth="1985-03-08", staff_number="VC-77")
+    case = await record_keepers.propose(record_keepers.health, **person, birth="1985-03-08", staff_number="VC-77")
     assert "1985" not in repr(redact_for_other_units(case)) + repr(build_recipients([case]))
 
     url, details = f"/subjects/{case.subject_id}", {"workplace": "Trạm Một", "birth": "1958", "staff_number": ""}
-    assert (await office.culture.act(f"{url}/details", details)).status_code == 404
-    await office.health.do_twice(f"{url}/details", details)
-    assert details.items() <= (await office.health.read(url))["subject"].items()
+    assert (await record_keepers.culture.post_act(f"{url}/details", details)).status_code == 404
+    await record_keepers.health.post_act_ok_twice(f"{url}/details", details)
+    assert details.items() <= (await record_keepers.health.read(url))["subject"].items()
 
 
-async def test_a_person_of_another_unit_is_proposed_on_their_own_record_which_stays_unread(office, person):
-    own = await office.propose(office.health, **person, address="Trạm Một")
-    await office.confirm_rating(own.subject_id, 2022)
+async def test_a_person_of_another_unit_is_proposed_on_their_own_record_which_stays_unread(record_keepers, person):
+    own = await record_keepers.propose(record_keepers.health, **person, address="Trạm Một")
+    await record_keepers.confirm_rating(own.subject_id, 2022)
     discipline = {"kind": "discipline", "content": {"level": "warning", "since": "2023-01-01"}}
-    await office.standing.do(f"/subjects/{own.subject_id}/facts", discipline, 201)
-    for fact in (await office.standing.read(f"/subjects/{own.subject_id}"))["facts"][:1]:
-        await office.standing.do(f"/subjects/{own.subject_id}/facts/{fact['id']}/confirm", {})
+    await record_keepers.standing.post_act_ok(f"/subjects/{own.subject_id}/facts", discipline, 201)
+    for fact in (await record_keepers.standing.read(f"/subjects/{own.subject_id}"))["facts"][:1]:
+        await record_keepers.standing.post_act_ok(f"/subjects/{own.subject_id}/facts/{fact['id']}/confirm", {})
 
-    case = await office.propose(office.culture, "Hội diễn", **person, address="Trạm Một, Sở Y tế")
+    case = await record_keepers.propose(record_keepers.culture, "Hội diễn", **person, address="Trạm Một, Sở Y tế")
     assert (case.unit_id, case.home_unit_id, case.subject_id) == ("so-van-hoa", "so-y-te", own.subject_id)
-    assert office.list_judged_years(case) == [2022]
-    notices = await office.health.read_list("/notices")
+    assert record_keepers.list_judged_years(case) == [2022]
+    notices = await record_keepers.health.read_list("/notices")
     assert [one["subject"] for one in notices if one["code"] == "proposed_by_other_unit"] == [
         f"subject:{own.subject_id}"
     ]
 
-    assert (await office.culture.get(f"/subjects/{own.subject_id}")).status_code == 404
+    assert (await record_keepers.culture.get(f"/subjects/{own.subject_id}")).status_code == 404
     url = f"/nominations/{case.id}/eligibility"
-    answers = [(await client.read(url))["answer"] for client in (office.standing, office.culture)]
+    answers = [(await client.read(url))["answer"] for client in (record_keepers.standing, record_keepers.culture)]
     assert answers == ["not_eligible", "cannot_tell"]
-    [finding] = (await office.culture.read(url))["findings"]
+    [finding] = (await record_keepers.culture.read(url))["findings"]
     assert "chỉ cơ quan thường trực" in finding["sentence"].lower()
     by_id = {"subject_id": own.subject_id, "home_unit_id": "so-y-te", "subject_kind": "individual"}
-    assert read_problem(await office.send(office.culture, "Khác", **by_id)) == (404, "unknown")
+    assert read_problem(await record_keepers.send(record_keepers.culture, "Khác", **by_id)) == (404, "unknown")
 
 
-async def test_another_unit_is_proposed_as_itself_but_not_for_what_its_bloc_or_head_decides(office):
-    case = await office.propose(office.culture, subject_name="sở y tế")
+async def test_another_unit_is_proposed_as_itself_but_not_for_what_its_bloc_or_head_decides(record_keepers):
+    case = await record_keepers.propose(record_keepers.culture, subject_name="sở y tế")
     assert (case.honoured_id, case.name_on_paper, build_recipients([case])[0].details) == ("so-y-te", "Sở Y tế", "")
     for award in ("provincial_emulation_flag", "advanced_labour_collective"):
-        body = {"award_id": award, "home_unit_id": "so-y-te", "dossier": await office.culture.dossier()}
-        assert read_problem(await office.culture.act("/nominations", body)) == (422, "home_unit_must_propose")
+        body = {"award_id": award, "home_unit_id": "so-y-te", "dossier": await record_keepers.culture.upload_dossier()}
+        assert read_problem(await record_keepers.culture.post_act("/nominations", body)) == (
+            422,
+            "home_unit_must_propose",
+        )
 
 
-async def test_two_records_are_joined_and_parted(office, person):
-    kept = await office.propose(office.health, **person, address="Trạm Một")
-    duplicate = await office.propose(office.health, "Hai", **person, address="Trạm Hai")
-    group = await office.propose(office.health, subject_name="Tổ Một")
-    await office.confirm_rating(kept.subject_id, 2022)
-    await office.confirm_rating(duplicate.subject_id, 2021)
+async def test_two_records_are_joined_and_parted(record_keepers, person):
+    kept = await record_keepers.propose(record_keepers.health, **person, address="Trạm Một")
+    duplicate = await record_keepers.propose(record_keepers.health, "Hai", **person, address="Trạm Hai")
+    group = await record_keepers.propose(record_keepers.health, subject_name="Tổ Một")
+    await record_keepers.confirm_rating(kept.subject_id, 2022)
+    await record_keepers.confirm_rating(duplicate.subject_id, 2021)
 
     def build_joining(case, other):
         return f"/subjects/{case.subject_id}/joining", {"earlier_id": other.subject_id, "reason": "Một người"}
 
-    assert read_problem(await office.health.act(*build_joining(kept, duplicate))) == (403, "not_authorised")
-    await office.standing.do_twice(*build_joining(kept, duplicate))
+    assert read_problem(await record_keepers.health.post_act(*build_joining(kept, duplicate))) == (
+        403,
+        "not_authorised",
+    )
+    await record_keepers.standing.post_act_ok_twice(*build_joining(kept, duplicate))
     for pair in ((duplicate, kept), (group, kept), (group, group)):
-        assert read_problem(await office.standing.act(*build_joining(*pair))) == (422, "records_not_joinable")
-    assert office.list_judged_years(kept) == office.list_judged_years(duplicate) == [2022, 2021]
-    assert (await office.propose(office.health, "Ba", **person, address="Trạm Hai")).subject_id == kept.subject_id
+        assert read_problem(await record_keepers.standing.post_act(*build_joining(*pair))) == (
+            422,
+            "records_not_joinable",
+        )
+    assert record_keepers.list_judged_years(kept) == record_keepers.list_judged_years(duplicate) == [2022, 2021]
+    assert (
+        await record_keepers.propose(record_keepers.health, "Ba", **person, address="Trạm Hai")
+    ).subject_id == kept.subject_id
 
-    await office.standing.do(f"/subjects/{kept.subject_id}/parting", {"reason": "Hai người"})
-    assert (office.list_judged_years(kept), office.list_judged_years(duplicate)) == ([2022], [2021])
+    await record_keepers.standing.post_act_ok(f"/subjects/{kept.subject_id}/parting", {"reason": "Hai người"})
+    assert (record_keepers.list_judged_years(kept), record_keepers.list_judged_years(duplicate)) == ([2022], [2021])
 
 
 @pytest.mark.completes(
@@ -163,135 +183,152 @@ async def test_two_records_are_joined_and_parted(office, person):
     "/subjects/{subject_id}/parting",
     "/subjects/{subject_id}/unit",
 )
-async def test_a_record_is_corrected_joined_parted_and_moved_on_its_page(office, person, visitor):
-    kept, _ = [await office.propose(office.health, one, **person, address=one) for one in ("Trạm Một", "Trạm Hai")]
+async def test_a_record_is_corrected_joined_parted_and_moved_on_its_page(record_keepers, person, visitor):
+    kept, _ = [
+        await record_keepers.propose(record_keepers.health, one, **person, address=one)
+        for one in ("Trạm Một", "Trạm Hai")
+    ]
     await sign_in(visitor, "so-noi-vu")
     for form in ("correct_record_details", "join_records", "part_records", "carry_record"):
-        await complete_and_find_stored(visitor, office.database, f"/subjects/{kept.subject_id}", form)
+        await complete_and_find_stored(visitor, record_keepers.database, f"/subjects/{kept.subject_id}", form)
 
 
-async def test_one_achievement_is_rewarded_once_across_joined_records(office, person):
+async def test_one_achievement_is_rewarded_once_across_joined_records(record_keepers, person):
     kept, duplicate = [
-        await office.propose(office.health, **person, address=place) for place in ("Trạm Một", "Trạm Hai")
+        await record_keepers.propose(record_keepers.health, **person, address=place)
+        for place in ("Trạm Một", "Trạm Hai")
     ]
     joining = {"earlier_id": duplicate.subject_id, "reason": "Một người"}
-    await office.standing.do(f"/subjects/{kept.subject_id}/joining", joining)
-    act = office.registrar.act(office.database.accounts.get_actor("so-noi-vu"))
-    office.registrar.moved(kept, NominationAct.PASS_APPRAISAL, act)
+    await record_keepers.standing.post_act_ok(f"/subjects/{kept.subject_id}/joining", joining)
+    act = record_keepers.registrar.build_act(record_keepers.database.accounts.get_actor("so-noi-vu"))
+    record_keepers.registrar.record_nomination_act(kept, NominationAct.PASS_APPRAISAL, act)
     with pytest.raises(AchievementRewarded):
-        office.registrar.moved(duplicate, NominationAct.PASS_APPRAISAL, act)
+        record_keepers.registrar.record_nomination_act(duplicate, NominationAct.PASS_APPRAISAL, act)
 
 
-async def test_a_case_on_a_record_of_another_kind_violates_an_invariant(office, person):
-    case = await office.propose(office.health, **person)
+async def test_a_case_on_a_record_of_another_kind_violates_an_invariant(record_keepers, person):
+    case = await record_keepers.propose(record_keepers.health, **person)
     assert not [*verify_nominee_kind_on_record(case, SubjectKind.INDIVIDUAL)]
     assert [*verify_nominee_kind_on_record(case, SubjectKind.COLLECTIVE)]
 
 
-async def test_a_second_proposal_with_details_that_the_record_lacks_is_asked_who_is_meant(office):
+async def test_a_second_proposal_with_details_that_the_record_lacks_is_asked_who_is_meant(record_keepers):
     person = {"subject_kind": "individual", "subject_name": "Nông Thị Hoa"}
-    first = await office.propose(office.health, **person)
-    assert read_problem(await office.send(office.health, **person)) == (409, "already_proposed")
+    first = await record_keepers.propose(record_keepers.health, **person)
+    assert read_problem(await record_keepers.send(record_keepers.health, **person)) == (409, "already_proposed")
 
     person |= {"birth": "1990-03-08", "staff_number": "VH-2"}
-    asked = await office.send(office.health, **person)
+    asked = await record_keepers.send(record_keepers.health, **person)
     assert read_problem(asked) == (409, "possible_namesake")
     assert asked.json()["lists"]["subject_ids"] == [first.subject_id]
-    assert read_problem(await office.send(office.health, **person, subject_id=first.subject_id)) == (
+    assert read_problem(await record_keepers.send(record_keepers.health, **person, subject_id=first.subject_id)) == (
         409,
         "already_proposed",
     )
-    other = await office.propose(office.health, **person, subject_id=asked.json()["facts"]["new_id"])
+    other = await record_keepers.propose(record_keepers.health, **person, subject_id=asked.json()["facts"]["new_id"])
     assert other.subject_id != first.subject_id
-    assert read_problem(await office.send(office.health, **person)) == (409, "already_proposed")
+    assert read_problem(await record_keepers.send(record_keepers.health, **person)) == (409, "already_proposed")
 
 
-async def test_records_of_different_births_are_not_joined(office, person):
-    older, younger = [await office.propose(office.health, **person, birth=birth) for birth in ("1980", "1990")]
+async def test_records_of_different_births_are_not_joined(record_keepers, person):
+    older, younger = [
+        await record_keepers.propose(record_keepers.health, **person, birth=birth) for birth in ("1980", "1990")
+    ]
     joining = f"/subjects/{older.subject_id}/joining", {"earlier_id": younger.subject_id, "reason": "Một người"}
-    assert read_problem(await office.standing.act(*joining)) == (422, "births_differ")
+    assert read_problem(await record_keepers.standing.post_act(*joining)) == (422, "births_differ")
     details = {"workplace": "", "birth": "1980-03-08", "staff_number": ""}
-    await office.standing.do(f"/subjects/{younger.subject_id}/details", details)
-    await office.standing.do(*joining)
+    await record_keepers.standing.post_act_ok(f"/subjects/{younger.subject_id}/details", details)
+    await record_keepers.standing.post_act_ok(*joining)
 
 
-async def test_the_appraiser_alone_is_told_of_namesakes_at_the_home_unit(office, person, visitor):
-    born = [await office.propose(office.health, **person, birth=birth) for birth in ("1980", "1990")]
-    await office.propose(office.culture, "Trước", **person, home_unit_id="so-y-te")
-    case = await office.propose(office.culture, **person, home_unit_id="so-y-te")
+async def test_the_appraiser_alone_is_told_of_namesakes_at_the_home_unit(record_keepers, person, visitor):
+    born = [await record_keepers.propose(record_keepers.health, **person, birth=birth) for birth in ("1980", "1990")]
+    await record_keepers.propose(record_keepers.culture, "Trước", **person, home_unit_id="so-y-te")
+    case = await record_keepers.propose(record_keepers.culture, **person, home_unit_id="so-y-te")
     url = f"/nominations/{case.id}"
-    told = (await office.standing.read(f"{url}/eligibility"))["possible_duplicates"]
+    told = (await record_keepers.standing.read(f"{url}/eligibility"))["possible_duplicates"]
     assert {one["id"] for one in told} == {one.subject_id for one in born}
-    assert (await office.culture.read(f"{url}/eligibility"))["possible_duplicates"] == []
+    assert (await record_keepers.culture.read(f"{url}/eligibility"))["possible_duplicates"] == []
     assert f"{person['subject_name']}, 1990" in (await open_as(visitor, "so-noi-vu", url)).words
 
 
-async def test_the_appraiser_alone_is_told_that_another_unit_proposes_one_name_for_one_deed(office, visitor):
+async def test_the_appraiser_alone_is_told_that_another_unit_proposes_one_name_for_one_deed(record_keepers, visitor):
     person = {"subject_kind": "individual", "subject_name": "Triệu Văn Đức"}
-    first = await office.propose(office.health, **person)
-    second = await office.propose(office.culture, **person | {"subject_name": "Trieu Van Duc"})
+    first = await record_keepers.propose(record_keepers.health, **person)
+    second = await record_keepers.propose(record_keepers.culture, **person | {"subject_name": "Trieu Van Duc"})
     url = f"/nominations/{second.id}"
     assert f"trùng tên ({first.unit_name}) cũng đang được đề nghị" in (await open_as(visitor, "so-noi-vu", url)).words
     assert "trùng tên" not in (await open_as(visitor, "so-van-hoa", url)).words
     asked = {"subject_kind": "individual", "subject_name": "Trieu Van Duc", "ask_about_namesakes": True}
-    assert read_problem(await office.send(office.health, "Chữa cháy", **asked))[1] == "possible_namesake"
+    assert (
+        read_problem(await record_keepers.send(record_keepers.health, "Chữa cháy", **asked))[1] == "possible_namesake"
+    )
 
 
-async def test_a_proposal_with_a_new_records_id_gets_its_own_refusal(office):
+async def test_a_proposal_with_a_new_records_id_gets_its_own_refusal(record_keepers):
     person = {"subject_kind": "individual", "subject_name": "Vàng A Dế", "subject_id": "vang-a-de"}
-    assert read_problem(await office.send(office.health, **person, dossier=[]))[1] == "dossier_incomplete"
+    assert (
+        read_problem(await record_keepers.send(record_keepers.health, **person, dossier=[]))[1] == "dossier_incomplete"
+    )
 
 
-async def test_a_proposer_does_not_read_the_verdict_on_another_units_record_in_the_audit_log(office, person):
+async def test_a_proposer_does_not_read_the_verdict_on_another_units_record_in_the_audit_log(record_keepers, person):
     noted = {"verdict": "cannot_tell", "open_questions": "rating:2022"}
     for home_unit_id, is_told in (("so-van-hoa", True), ("so-y-te", False)):
-        case = await office.propose(office.culture, **person, home_unit_id=home_unit_id)
-        act = office.registrar.act(office.database.accounts.get_actor("so-noi-vu"))
+        case = await record_keepers.propose(record_keepers.culture, **person, home_unit_id=home_unit_id)
+        act = record_keepers.registrar.build_act(record_keepers.database.accounts.get_actor("so-noi-vu"))
         step = apply_nomination_act(case, NominationAct.PASS_APPRAISAL, act, apply_effects=lambda to: Change(to, noted))
-        office.registrar.record_and_reload(step)
-        texts = [(await one.get("/history", chain=case.chain)).text for one in (office.standing, office.culture)]
+        record_keepers.registrar.record_and_reload(step)
+        texts = [
+            (await one.get("/history", chain=case.chain)).text
+            for one in (record_keepers.standing, record_keepers.culture)
+        ]
         assert ["rating:2022" in text for text in texts] == [True, is_told]
 
 
 async def test_an_award_imported_before_it_was_created_counts_for_its_holder_and_warns_of_namesakes(
-    office, person, app, visitor
+    record_keepers, person, app, visitor
 ):
-    site = Site(visitor, office.standing, office.database, app.state.container.store)
+    site = HistoryImporter(visitor, record_keepers.standing, record_keepers.database, app.state.container.store)
     name, title = person["subject_name"], "Công dân ưu tú"
     rows = f"{name}|1960|Sở Y tế|2020|{title}||||", f"{name}|1965|UBND huyện Ba Bể cũ|2021|{title}||||"
     status = await site.send(*rows)
     award = {"name_vi": title, "category": "emulation_title", "subjects": ["individual"], "kinds": ["sudden"]}
     award |= {"advised_by": "council", "dossier": ["submission_letter"], "conditions": ["never_held"]}
     creation = "/provinces/bac-kan/awards", award | {"source": "Điều 3", "is_checked": True}
-    await (await sign_in_client(visitor, "quan-tri")).do(*creation)
+    await (await sign_in_client(visitor, "quan-tri")).post_act_ok(*creation)
     nominee = person | {"award_id": "own_cong_dan_uu_tu"}
 
     async def judge(client, case):
         return await client.read(f"/nominations/{case.id}/eligibility")
 
-    assert (await office.send(office.health, **nominee, birth="1960")).json()["code"] == "award_repeated"
-    holder = await office.propose(office.health, **person, birth="1960")
-    honoured = await office.standing.read_list("/honours", unit_id="so-y-te", award_id=nominee["award_id"])
+    assert (await record_keepers.send(record_keepers.health, **nominee, birth="1960")).json()[
+        "code"
+    ] == "award_repeated"
+    holder = await record_keepers.propose(record_keepers.health, **person, birth="1960")
+    honoured = await record_keepers.standing.read_list("/honours", unit_id="so-y-te", award_id=nominee["award_id"])
     assert honoured[-1]["subject_id"] == holder.subject_id
     assert "Thêm" not in str(
-        (await office.standing.do("/history-imports/preview", {"pasted": build_pasted_table(*rows)}))["changes"]
+        (await record_keepers.standing.post_act_ok("/history-imports/preview", {"pasted": build_pasted_table(*rows)}))[
+            "changes"
+        ]
     )
 
-    moved = await office.propose(office.health, **nominee, birth="1965")
-    for_office, for_unit = await judge(office.standing, moved), await judge(office.health, moved)
+    moved = await record_keepers.propose(record_keepers.health, **nominee, birth="1965")
+    for_office, for_unit = await judge(record_keepers.standing, moved), await judge(record_keepers.health, moved)
     assert (for_office["answer"], for_unit["answer"], for_unit["possible_duplicates"]) == (
         "cannot_tell",
         "eligible",
         [],
     )
-    [unplaced] = await office.standing.read_list(f"/history-imports/{status['id']}/records-to-review")
+    [unplaced] = await record_keepers.standing.read_list(f"/history-imports/{status['id']}/records-to-review")
     assert (unplaced["namesake"]["id"], [unplaced["subject"]]) == (moved.subject_id, for_office["possible_duplicates"])
     assert "UBND huyện Ba Bể cũ" in (await open_as(visitor, "so-noi-vu", f"/nominations/{moved.id}")).words
     details = {"workplace": "", "birth": "1966", "staff_number": ""}
-    await office.standing.do(f"/subjects/{moved.subject_id}/details", details)
-    assert (await judge(office.standing, moved))["answer"] == "eligible"
+    await record_keepers.standing.post_act_ok(f"/subjects/{moved.subject_id}/details", details)
+    assert (await judge(record_keepers.standing, moved))["answer"] == "eligible"
 
 
-async def test_only_the_administrator_creates_an_award(office):
-    answer = await office.standing.act("/provinces/bac-kan/awards", SetAward.example)
+async def test_only_the_administrator_creates_an_award(record_keepers):
+    answer = await record_keepers.standing.post_act("/provinces/bac-kan/awards", SetAward.example)
     assert read_problem(answer) == (403, "not_authorised")

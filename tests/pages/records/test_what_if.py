@@ -110,7 +110,7 @@ async def test_nobody_who_is_not_signed_in_may_ask(visitor):
     assert (await visitor.get("/what-if")).status_code == 303
 
 
-def answered(page: httpx.Response) -> str:
+def read_verdict(page: httpx.Response) -> str:
     """The verdict as its heading says it."""
     heading = page.text.partition('<h2 id="answer">')[2].partition("</h2>")[0]
     language: Language = "en" if '<html lang="en">' in page.text else "vi"
@@ -128,13 +128,13 @@ async def test_the_page_asks_for_what_the_rules_ask_and_gives_the_verdict(visito
     assert 'name="rating:2023"' in asking.text
     good = await visitor.get("/what-if", params=GOOD)
     check_page_is_whole(read_page(good.text), "/what-if")
-    assert answered(good) == "eligible"
+    assert read_verdict(good) == "eligible"
     partly = await visitor.get("/what-if", params={**GOOD, "rating:2024": ""})
-    assert answered(partly) == "cannot_tell"
+    assert read_verdict(partly) == "cannot_tell"
     whole = await visitor.get("/what-if", params={**GOOD, "rating:2024": "", "complete": "yes"})
-    assert answered(whole) == "not_eligible"
+    assert read_verdict(whole) == "not_eligible"
     held = await visitor.get("/what-if", params={**GOOD, "hold": "press"})
-    assert answered(held) == "not_eligible"
+    assert read_verdict(held) == "not_eligible"
 
 
 async def test_every_award_may_be_tried_on_the_page(visitor):
@@ -174,7 +174,7 @@ async def test_what_is_on_record_need_not_be_typed_again(visitor):
     await sign_in(visitor, "ban-dan-toc")
     typed = {name: value for name, value in GOOD.items() if name != "rating:2023"}
     page = await visitor.get("/what-if", params={**typed, "subject_id": "ban-dan-toc"})
-    assert answered(page) == "eligible"
+    assert read_verdict(page) == "eligible"
     check_page_is_whole(read_page(page.text), "/what-if")
 
 

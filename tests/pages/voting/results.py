@@ -10,7 +10,7 @@ def pass_on_results(registrar, acts):
     for nomination_id, list_act in acts:
         case, act = (
             registrar.database.case_queries.get_nomination(nomination_id),
-            registrar.act(SYSTEM_ACTOR, list_act.reason),
+            registrar.build_act(SYSTEM_ACTOR, list_act.reason),
         )
         registrar.record_and_reload(
             record_act_from_other_case(case, list_act, replace(act, key=list_act.key), registrar.rulebook)

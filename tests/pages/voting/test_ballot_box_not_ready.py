@@ -36,4 +36,4 @@ async def test_a_ballot_without_its_box_is_awaited_and_not_unknown(visitor, popu
         caller = await sign_in_client(visitor, login)
         assert read_problem(await caller.get(f"/ballots/{ballot_id}")) == answer
         paper = {"choices": {}, "rest": "yes"}
-        assert read_problem(await caller.act(f"/ballots/{ballot_id}/papers", paper)) == answer
+        assert read_problem(await caller.post_act(f"/ballots/{ballot_id}/papers", paper)) == answer

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.slow
 async def test_a_round_without_nominations_says_so_and_offers_no_ballot(visitor, populated):
     members = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
     populated.database.organisation.save_bloc_year(BlocYear("kinh-te", 2023, *members[:2], members))
-    populated.scored(populated.round("kinh-te", 2023, "so-tai-chinh"), "so-tai-chinh")
+    populated.score_round(populated.open_round("kinh-te", 2023, "so-tai-chinh"), "so-tai-chinh")
     page = await open_as(visitor, "so-tai-chinh", "/rounds/2023.kinh-te")
     assert "Chưa có đề nghị nào để bỏ phiếu" in page.words
     assert page.acts & {"open_ballot", "report_round"} == {"report_round"}
@@ -26,10 +26,10 @@ async def test_a_round_without_nominations_says_so_and_offers_no_ballot(visitor,
 @pytest.mark.parametrize("leaves_one_out", [False, True])
 async def test_an_opening_that_left_a_nomination_out_is_final(registrar, tmp_path, leaves_one_out):
     queries = registrar.database.case_queries
-    round_ = registrar.scored(queries.get_round("2024.vhxh"), "pho-khoi")
+    round_ = registrar.score_round(queries.get_round("2024.vhxh"), "pho-khoi")
     flag = queries.get_nomination("2024.vhxh.ban-dan-toc.provincial_emulation_flag")
     merit = registrar.record_proposal(round_, "so-y-te", MERIT)
-    registrar.ballot_opened(round_, "pho-khoi", [merit] if leaves_one_out else [merit, flag])
+    registrar.open_bloc_ballot(round_, "pho-khoi", [merit] if leaves_one_out else [merit, flag])
 
     async with open_http_client(await build_app(registrar.database, tmp_path / "store")) as leader:
         page = await open_as(leader, "pho-khoi", "/rounds/2024.vhxh")

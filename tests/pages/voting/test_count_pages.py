@@ -18,7 +18,7 @@ BALLOT = "2023.vhxh.b1"
 COUNT = f"/ballots/{BALLOT}/count"
 
 
-def casts(populated: Registrar, ballot_id: str) -> list[SealedEntry]:
+def list_cast_entries(populated: Registrar, ballot_id: str) -> list[SealedEntry]:
     entries = populated.database.case_queries.list_chain_entries(f"ballot:{ballot_id}")
     return [hashed for hashed in entries if hashed.entry.tag == CAST_TAG]
 
@@ -44,7 +44,7 @@ async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(vis
 
 async def test_a_voter_finds_the_paper_of_their_receipt_and_no_other(visitor, populated):
     await sign_in(visitor, "ban-dan-toc")
-    paper = build_ballot_receipt(casts(populated, BALLOT)[0]).paper
+    paper = build_ballot_receipt(list_cast_entries(populated, BALLOT)[0]).paper
     page = await open_page(visitor, f"{COUNT}?paper={paper}")
     assert f"Phiếu có mã {paper} nằm trong hòm." in page.words
     missing = await visitor.get(COUNT, params={"paper": "<b>ab</b>"})
@@ -67,7 +67,7 @@ async def test_an_open_ballot_has_no_count_yet(visitor):
 
 
 async def test_each_sees_their_own_receipts_and_nobody_elses(visitor, populated):
-    papers = {one.entry.facts["voter"]: build_ballot_receipt(one) for one in casts(populated, BALLOT)}
+    papers = {one.entry.facts["voter"]: build_ballot_receipt(one) for one in list_cast_entries(populated, BALLOT)}
     mine = papers.pop("ban-dan-toc")
     await sign_in(visitor, "ban-dan-toc")
     for url in ("/receipts", f"/ballots/{BALLOT}"):
@@ -82,7 +82,7 @@ async def test_each_sees_their_own_receipts_and_nobody_elses(visitor, populated)
 
 
 def test_a_voter_is_given_all_receipts_however_many(populated):
-    (own,) = (one for one in casts(populated, BALLOT) if one.entry.facts["voter"] == "ban-dan-toc")
+    (own,) = (one for one in list_cast_entries(populated, BALLOT) if one.entry.facts["voter"] == "ban-dan-toc")
     every = tuple(replace(own, hash=f"{number:064}") for number in range(600))
 
     def history(wanted, cursor="", limit=50):

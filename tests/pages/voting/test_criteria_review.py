@@ -27,7 +27,7 @@ def lines(points, reason=""):
 def adopted(populated):
     there, (first, second, _) = populated, POINTS
     there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2022, first, second, (*POINTS,)))
-    leader, round_ = there.actor(first), there.round("noi-chinh", 2022, first)
+    leader, round_ = there.actor(first), there.open_round("noi-chinh", 2022, first)
     criteria = tuple(Criterion(one.code, one.code, "", one.points) for one in lines((60, 30, 10)))
     for act in (
         AdoptScoreTable(leader, criteria, 0, Decimal(0)),

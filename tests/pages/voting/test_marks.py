@@ -41,7 +41,7 @@ async def test_a_paper_with_a_blank_line_cannot_be_sent_until_the_voter_marks_it
 
     await tab.get_by_role("link", name="Sửa phiếu").click()
     await tab.locator("button.rest").dblclick(delay=120)
-    assert (await read_marks(tab), ballot_app.casts()) == (["no", "yes", "yes"], [])
+    assert (await read_marks(tab), ballot_app.list_cast_entries()) == (["no", "yes", "yes"], [])
 
 
 async def test_marks_survive_a_dossier_and_a_reload_but_stay_in_their_tab(ballot_app, tab):
@@ -64,7 +64,7 @@ async def test_marks_pass_to_no_other_account(ballot_app, tab):
     await sign_in_browser(await tab.context.new_page(), "so-van-hoa")
     await tab.locator("button.sent").click()
     await tab.get_by_role("alert").wait_for()
-    assert (await read_marks(tab), ballot_app.casts()) == ([], [])
+    assert (await read_marks(tab), ballot_app.list_cast_entries()) == ([], [])
 
 
 async def test_marks_survive_a_paper_that_did_not_reach_the_server(ballot_app, tab):
@@ -84,4 +84,4 @@ async def test_a_vote_that_was_cast_leaves_nothing_in_the_browser(ballot_app, ta
     await tab.get_by_role("status").wait_for()
     await tab.wait_for_load_state()
     assert await tab.evaluate("sessionStorage.length") == 0
-    assert ballot_app.check_agreement() == 1
+    assert ballot_app.close_box_and_assert_records_agree() == 1

@@ -39,7 +39,7 @@ async def app(registrar, tmp_path):
 
 @pytest.fixture
 def round_(registrar):
-    return registrar.scored(registrar.round("vhxh", 2023, LEADER), LEADER)
+    return registrar.score_round(registrar.open_round("vhxh", 2023, LEADER), LEADER)
 
 
 @pytest.fixture
@@ -72,9 +72,9 @@ async def test_the_dossiers_page_and_task_say_so_too(cases, visitor):
 async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(
     registrar, round_, cases, recording_visitor, recorded
 ):
-    voting = registrar.ballot_opened(round_, LEADER, cases[:1])
-    registrar.voted(voting, [line.unit_id for line in round_.scores])
-    registrar.counted(voting)
+    voting = registrar.open_bloc_ballot(round_, LEADER, cases[:1])
+    registrar.cast_bloc_votes(voting, [line.unit_id for line in round_.scores])
+    registrar.count_bloc_ballot(voting)
     await sign_in(recording_visitor, LEADER)
     assert 'name="review" value="first"' in (await recording_visitor.get(f"/rounds/{round_.id}")).text
     form = (await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}")).form("report_round")
@@ -131,7 +131,7 @@ async def test_the_unit_is_no_longer_shown_a_deadline_that_the_vote_has_overtake
     urls = ("/tasks", f"/nominations/{cases[1].id}")
     for url in urls:
         assert due in (await open_as(visitor, "so-van-hoa", url)).words
-    registrar.ballot_opened(round_, LEADER, cases[:1])
+    registrar.open_bloc_ballot(round_, LEADER, cases[:1])
     for url in urls:
         words = (await open_as(visitor, "so-van-hoa", url)).words
         assert (due in words.lower(), "Không có trên phiếu của khối" in words) == (False, True)
@@ -147,7 +147,7 @@ async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(
     await submit_form(recording_visitor, page.form("enter_paper_count"), count | {"reason": "Đã họp"})
 
     entry = replace(recorded.last[1], nominations=cases, minutes=MINUTES)
-    step = entry.validate_and_apply(round_, registrar.act(entry.actor, entry.reason_given), registrar.rulebook)
+    step = entry.validate_and_apply(round_, registrar.build_act(entry.actor, entry.reason_given), registrar.rulebook)
     assert (step.entry.facts["open_dossiers"], step.entry.reason) == (cases[1].id, "Đã họp")
     assert "ballot_missed" in {one.code for one in RoundNotices(round_, registrar.now).list_for_act(entry, step.state)}
 

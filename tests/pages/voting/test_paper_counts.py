@@ -58,7 +58,7 @@ async def test_the_secretary_enters_the_count_and_the_standing_body_confirms_it(
     sitting = populated.record_request(sitting, recorded.last[1])
     (count,) = sitting.paper_counts
     tally = tally_paper_count(build_paper_ballot(sitting, count, populated.rulebook), count)
-    sitting = populated.record_and_reload(record_sitting_tally(sitting, tally, populated.act(SYSTEM_ACTOR)))
+    sitting = populated.record_and_reload(record_sitting_tally(sitting, tally, populated.build_act(SYSTEM_ACTOR)))
     votes = f"/nominations/{sitting.agenda[0].nomination_id}/votes"
     for page in (url, f"{url}/minutes", f"{url}/wall", f"{url}/history", votes):
         assert MARK in (await open_page(recording_visitor, page)).text, page
@@ -69,7 +69,7 @@ async def test_the_secretary_enters_the_count_and_the_standing_body_confirms_it(
 @pytest.mark.slow
 async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visitor, populated):
     leader, url = populated.actor("pho-khoi"), "/rounds/2024.vhxh"
-    round_ = populated.scored(populated.database.case_queries.get_round("2024.vhxh"), "pho-khoi")
+    round_ = populated.score_round(populated.database.case_queries.get_round("2024.vhxh"), "pho-khoi")
     case, units = populated.record_proposal(round_, "so-van-hoa", MERIT), len(round_.scores)
     assert "enter_paper_count" in (await open_as(visitor, "pho-khoi", f"{url}/paper-count")).acts
     votes = (PaperVotes(case.id, units),)
@@ -79,13 +79,13 @@ async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visit
     confirmation = ConfirmPaperCount(populated.actor("so-noi-vu"), round_.paper_counts[0].ballot_id, (case,))
     round_ = populated.record_request(round_, confirmation)
     tally = tally_bloc_paper_count(round_, round_.paper_counts[0], (case,), populated.rulebook)
-    round_ = populated.record_and_reload(record_ballot_tally(round_, tally, populated.act(SYSTEM_ACTOR)))
+    round_ = populated.record_and_reload(record_ballot_tally(round_, tally, populated.build_act(SYSTEM_ACTOR)))
     for page in (url, f"{url}/ballots", f"{url}/papers", f"/nominations/{case.id}/votes"):
         assert MARK in (await open_page(visitor, page)).text, page
 
     assert f"{units} phiếu đồng ý" in (await open_page(visitor, url)).words
 
-    populated.process(case, NominationAct.PLACE_ON_SLATE)
+    populated.record_system_acts(case, NominationAct.PLACE_ON_SLATE)
     pass_on_results(populated, round_outcomes.list_acts_on_count(round_, tally))
     annul(populated, case.id)
     for page in (f"{url}/ballots", f"/nominations/{case.id}/votes"):

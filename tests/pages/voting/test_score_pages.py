@@ -11,8 +11,8 @@ from suyton.domain.round.score_table import SheetLine
 from tests.adapters.persistence import samples
 from tests.factories.populated import LEADER, UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET
 from tests.factories.populated import ROUND_WITH_TABLE as ROUND
-from tests.factories.sheets import TABLE, lines, own
-from tests.pages.files import saved
+from tests.factories.sheets import TABLE, build_self_score, build_sheet_lines
+from tests.pages.files import save_to_bytes
 from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
 
@@ -91,7 +91,7 @@ async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(re
     workbook.worksheets[0]["E5"] = 19.5
     form = (await open_page(recording_visitor, here)).form("read_sheet")
     data = {name: values[0] for name, values in form.fields.items() if name != "file"}
-    files = {"file": ("phieu.xlsx", saved(workbook))}
+    files = {"file": ("phieu.xlsx", save_to_bytes(workbook))}
     answer = await recording_visitor.post(form.action, data=data, files=files)
     assert answer.status_code == 200
     filled = read_page(answer.text).form("submit_self_sheet")
@@ -101,7 +101,7 @@ async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(re
     assert (await submit_form(recording_visitor, filled, {})).status_code == 303
     request = recorded.last[1]
     assert request.table_version == 1
-    expected = lines(own(0) | {"I.2": "19.5", "P.1": "0"})
+    expected = build_sheet_lines(build_self_score(0) | {"I.2": "19.5", "P.1": "0"})
     bare = [replace(line, evidence=()) for line in request.lines]
     assert bare == [replace(line, evidence=()) for line in _in_order(expected)]
     assert [paper.kind for paper in request.lines[0].evidence] == ["evidence:I.1"]
@@ -120,7 +120,9 @@ async def test_an_unreadable_missing_or_forged_upload_is_refused_and_fills_nothi
     answer = await recording_visitor.post(form.action, data=data, files=files)
     assert answer.status_code == 422
     assert "Tệp không phải bảng tính đọc được" in answer.text
-    assert read_page(answer.text).form("submit_self_sheet").value("points:I.1") == own(0)["I.1"], "as saved before"
+    assert read_page(answer.text).form("submit_self_sheet").value("points:I.1") == build_self_score(0)["I.1"], (
+        "as saved before"
+    )
     none = await recording_visitor.post(form.action, data=data)
     assert (none.status_code, "Hãy chọn một tệp" in none.text) == (422, True)
     forged = await recording_visitor.post(form.action, data=data | {"csrf": "x"}, files=files)

@@ -8,8 +8,8 @@ from openpyxl import load_workbook
 from playwright.async_api import Browser
 
 from suyton.domain.units.organisation import BlocYear
-from tests.pages.browser_user import Hand, format_days_ahead, open_browser_as
-from tests.pages.files import saved
+from tests.pages.browser_user import BrowserUser, format_days_ahead, open_browser_as
+from tests.pages.files import save_to_bytes
 from tests.support.not_run import needs_chromium
 
 pytestmark = pytest.mark.exhaustive
@@ -77,7 +77,7 @@ async def fill_from_a_file(browser: Browser, site: str, folder: Path) -> None:
         await unit.assert_sees("Tổng 100", "minh-chung.pdf")
 
 
-async def choose(unit: Hand, content: bytes) -> None:
+async def choose(unit: BrowserUser, content: bytes) -> None:
     """Unfold the form that reads a file, and give it one."""
     folded = unit.page.locator("details", has=unit.page.locator("form#read_sheet"))
     if await folded.get_attribute("open") is None:
@@ -93,7 +93,7 @@ def fill_workbook(taken: Path, cells: Mapping[str, object]) -> bytes:
     workbook = load_workbook(taken)
     for place, value in cells.items():
         workbook.worksheets[0][place] = value
-    return saved(workbook)
+    return save_to_bytes(workbook)
 
 
 async def cross_check(browser: Browser, site: str) -> None:

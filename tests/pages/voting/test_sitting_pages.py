@@ -97,7 +97,7 @@ async def test_the_wall_display_reloads_until_all_is_counted(visitor):
 async def test_a_sitting_says_what_its_count_waits_for(visitor, populated):
     meeting, waits = populated.database.case_queries.get_sitting("s-1"), "Phiếu được kiểm khi nhận thêm 1 ý kiến"
     assert waits not in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
-    populated.cast(meeting.ballot_id, meeting.agenda, meeting.present)
+    populated.cast_yes_votes(meeting.ballot_id, meeting.agenda, meeting.present)
     assert waits in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
 
 
@@ -134,11 +134,11 @@ async def test_the_wall_display_shows_the_votes_of_each_nomination(visitor, popu
 
 @pytest.mark.slow
 async def test_the_opening_of_a_vote_can_be_undone_only_until_somebody_votes(registrar, tmp_path):
-    meeting = registrar.attended(registrar.database.case_queries.get_sitting("s-3"))
-    registrar.box_opened(meeting)
+    meeting = registrar.record_attendance(registrar.database.case_queries.get_sitting("s-3"))
+    registrar.open_sitting_ballot(meeting)
     async with open_http_client(await build_app(registrar.database, tmp_path)) as visitor:
         before = (await open_as(visitor, "thu-ky", "/sittings/s-3")).acts
-        registrar.cast(meeting.ballot_id, meeting.agenda, meeting.present[:1])
+        registrar.cast_yes_votes(meeting.ballot_id, meeting.agenda, meeting.present[:1])
         after = (await open_as(visitor, "thu-ky", "/sittings/s-3")).acts
     assert before - after == {get_request_name(TakeBackSittingAct)}
 

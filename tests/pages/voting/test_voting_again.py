@@ -26,11 +26,11 @@ pytestmark = pytest.mark.slow
 REPORTED = "/rounds/2023.vhxh"
 
 
-def voided(registrar: Registrar, round_: BlocRound) -> BlocRound:
+def void_ballot(registrar: Registrar, round_: BlocRound) -> BlocRound:
     """One unit alone has voted."""
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
     tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}])
-    act = registrar.act(SYSTEM_ACTOR, incidents.format_quorum_missed_reason(tally))
+    act = registrar.build_act(SYSTEM_ACTOR, incidents.format_quorum_missed_reason(tally))
     return registrar.record_and_reload(bloc_round.record_ballot_tally(round_, tally, act))
 
 
@@ -48,15 +48,17 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
     round_ = replace(
         round_, slate=(*round_.slate, decision.build_ballot_candidate(also)), quotas=(bloc_round.Quota(MERIT, 1),)
     )
-    round_ = registrar.record_and_reload(bloc_round.record_ballot_tally(round_, tied, registrar.act(SYSTEM_ACTOR)))
+    round_ = registrar.record_and_reload(
+        bloc_round.record_ballot_tally(round_, tied, registrar.build_act(SYSTEM_ACTOR))
+    )
     page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "report_round" not in page.acts
     quota = replace(registrar.rulebook.award(MERIT).bloc_ballot, quota=1, second_ballots=1)
     award = replace(registrar.rulebook.award(MERIT), bloc_ballot=quota)
     rules = replace(registrar.rulebook, awards=(award,))
     hold = of_round.HoldSecondBallot(leader, registrar.now)
-    held = registrar.record_and_reload(hold.validate_and_apply(round_, registrar.act(leader), rules))
-    voided(registrar, held)
+    held = registrar.record_and_reload(hold.validate_and_apply(round_, registrar.build_act(leader), rules))
+    void_ballot(registrar, held)
     page = await open_page(recording_visitor, "/rounds/2024.kinh-te")
     assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text
     assert "report_round" in page.acts
@@ -70,7 +72,7 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(rec
     assert "open_ballot" not in (await open_as(recording_visitor, "so-giao-duc", REPORTED)).acts
     round_ = registrar.database.case_queries.get_round("2023.vhxh")
     lost = registrar.record_proposal(round_, "so-khoa-hoc", FLAG)
-    lost = registrar.process(lost, NominationAct.NOT_ACCLAIM)
+    lost = registrar.record_system_acts(lost, NominationAct.NOT_ACCLAIM)
     made = registrar.record_request(lost, Complain(registrar.actor("so-khoa-hoc"), "Kiểm phiếu sai"))
     office = registrar.actor("so-noi-vu")
     back = registrar.record_request(made, AnswerComplaint(office, upheld=True, reason="Đúng là sai"))
@@ -85,10 +87,12 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(rec
     case_id, request = recorded.last
     assert (case_id, type(request)) == ("2023.vhxh", of_round.OpenBallot)
     asked = replace(of_round.OpenBallot(leader, SOON_UTC), nominations=(back,))
-    opened = registrar.record_and_reload(asked.validate_and_apply(round_, registrar.act(leader), registrar.rulebook))
+    opened = registrar.record_and_reload(
+        asked.validate_and_apply(round_, registrar.build_act(leader), registrar.rulebook)
+    )
     for suffix in ("", "/ballots", "/papers", "/history"):
         assert (await recording_visitor.get(f"{REPORTED}{suffix}")).status_code == 200
-    void = voided(registrar, opened)
+    void = void_ballot(registrar, opened)
     assert (void.stage, void.tally) == (RoundStage.COUNTED, round_.tally)
     page = await open_page(recording_visitor, REPORTED)
     assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text

@@ -78,12 +78,12 @@ class OnlineAuthority:
         if path in self.replies:
             return self.replies[path]
         if path == "/crl":
-            return 200, self.authority.crl(datetime.now(UTC))
+            return 200, self.authority.build_crl(datetime.now(UTC))
         return 200, self.answer(self.issued[ocsp.load_der_ocsp_request(request).serial_number])
 
 
 @contextmanager
-def online_authority(authority: Authority | None = None) -> Iterator[OnlineAuthority]:
+def serve_online_authority(authority: Authority | None = None) -> Iterator[OnlineAuthority]:
     """Serve until the end of the block."""
     online = OnlineAuthority(authority or Authority.root("CA trực tuyến"))
     closing = threading.Event()

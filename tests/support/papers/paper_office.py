@@ -40,7 +40,7 @@ def photograph(printed: bytes, *, shows_footer=True) -> list[bytes]:
 async def send_with_retries(person: ApiClient, path: str, body: Json) -> httpx.Response:
     """Send an act again for as long as the service asks for that."""
     key = make_unique_key()
-    return await wait_until(lambda: person.act(path, body, key=key), lambda answer: answer.status_code != 503)
+    return await wait_until(lambda: person.post_act(path, body, key=key), lambda answer: answer.status_code != 503)
 
 
 async def do_act(person: ApiClient, path: str, body: Json) -> str:
@@ -66,7 +66,7 @@ class PaperOffice:
 
     async def draft(self, *names, signer_id="pho-chu-tich"):
         """Bring one deed for each name into a draft; return its path and the nominations."""
-        dossier = [await self.unit.hand_in(kind) for kind in DOSSIER]
+        dossier = [await self.unit.upload_paper(kind) for kind in DOSSIER]
         cases = []
         for name in names:
             proposal = {
@@ -81,10 +81,10 @@ class PaperOffice:
             await do_act(self.standing, f"/nominations/{cases[-1]}/appraisal", {"remark": "Đủ"})
         body = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": signer_id}
         draft = await do_act(self.standing, "/decisions", body | {"nomination_ids": cases})
-        await self.reach("in_signing", *cases)
+        await self.wait_for_stage("in_signing", *cases)
         return f"/decisions/{draft}", cases
 
-    async def reach(self, stage, *cases):
+    async def wait_for_stage(self, stage, *cases):
         for case in cases:
             path = f"/nominations/{case}"
             await wait_until(lambda path=path: self.standing.read(path), lambda c: c["stage"] == stage)

@@ -34,7 +34,7 @@ VALID_TO = datetime(2040, 1, 1, tzinfo=UTC)
 Key = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
 
 
-def new_key(kind: str = "p256") -> Key:
+def generate_key(kind: str = "p256") -> Key:
     """``p256`` or ``rsa``."""
     if kind == "rsa":
         return rsa.generate_private_key(public_exponent=65537, key_size=2048)
@@ -97,11 +97,11 @@ class Authority:
 
     @classmethod
     def root(cls, name: str, digest: str = "sha256") -> "Authority":
-        key = new_key("p256" if digest == "sha256" else "rsa")
+        key = generate_key("p256" if digest == "sha256" else "rsa")
         certificate = _certificate(_named(name), _named(name), key, key, is_ca=True, digest=digest)
         return cls(Issued(certificate, key), digest=digest)
 
-    def below(self, name: str) -> "Authority":
+    def create_sub_authority(self, name: str) -> "Authority":
         """An authority that this one certifies."""
         kind = "p256" if self.digest == "sha256" else "rsa"
         return Authority(self.issue(name, kind, is_ca=True), digest=self.digest)
@@ -118,7 +118,7 @@ class Authority:
         host: str = "",
         extensions: Sequence[x509.ExtensionType] = (),
     ) -> Issued:
-        key = new_key(kind)
+        key = generate_key(kind)
         certificate = _certificate(
             _named(name),
             self.own.certificate.subject,
@@ -139,7 +139,9 @@ class Authority:
         self.revoked[serial] = at
         self.reasons[serial] = x509.ReasonFlags[reason] if reason else None
 
-    def crl(self, made_at: datetime = VALID_FROM, until: datetime = VALID_TO, *extensions: x509.ExtensionType) -> bytes:
+    def build_crl(
+        self, made_at: datetime = VALID_FROM, until: datetime = VALID_TO, *extensions: x509.ExtensionType
+    ) -> bytes:
         """The list of revocations, DER."""
         entries = []
         for serial, at in self.revoked.items():
@@ -153,11 +155,11 @@ class Authority:
         der = builder.sign(self.own.key, hashes.SHA256()).public_bytes(Encoding.DER)
         return _sign_again(asn1_crl.CertificateList.load(der), self.own.key, self.digest)
 
-    def delta_crl(self, made_at: datetime, base_number: int = 1) -> bytes:
-        return self.crl(made_at, VALID_TO, x509.DeltaCRLIndicator(base_number))
+    def build_delta_crl(self, made_at: datetime, base_number: int = 1) -> bytes:
+        return self.build_crl(made_at, VALID_TO, x509.DeltaCRLIndicator(base_number))
 
 
-def pack(form: str, *issued: Issued) -> bytes:
+def pack_certificates(form: str, *issued: Issued) -> bytes:
     """Put certificates in one file: a ``PEM bundle``, a ``PEM p7b`` or a ``DER p7b``."""
     if form == "PEM bundle":
         return b"".join(one.pem for one in issued)
@@ -168,10 +170,10 @@ def name_points(url: str) -> list[x509.DistributionPoint]:
     return [x509.DistributionPoint([x509.UniformResourceIdentifier(url)], None, None, None)]
 
 
-def government_chain() -> tuple[Authority, Authority]:
+def build_government_chain() -> tuple[Authority, Authority]:
     """Make a root and an authority below it that sign with RSA and SHA-1, as the government's do."""
     root = Authority.root("Co quan chung thuc so thu nghiem (RootCA)", "sha1")
-    return root, root.below("Co quan chung thuc so thu nghiem")
+    return root, root.create_sub_authority("Co quan chung thuc so thu nghiem")
 
 
 def write_trust(folder: Path, *authorities: Authority) -> Path:
@@ -183,7 +185,7 @@ def write_trust(folder: Path, *authorities: Authority) -> Path:
         certificate = authority.own.certificate
         part = subfolders["roots" if certificate.issuer == certificate.subject else "intermediates"]
         (part / f"{number}.pem").write_bytes(certificate.public_bytes(Encoding.PEM))
-        (subfolders["crls"] / f"{number}.crl").write_bytes(authority.crl())
+        (subfolders["crls"] / f"{number}.crl").write_bytes(authority.build_crl())
     return folder
 
 
@@ -246,7 +248,7 @@ def _certificate(
     return x509.load_der_x509_certificate(_sign_again(asn1_x509.Certificate.load(der), signing_key, digest))
 
 
-def altered(issued: Issued, signer: Authority | None = None, **fields) -> Issued:
+def alter_certificate(issued: Issued, signer: Authority | None = None, **fields) -> Issued:
     """Change fields of a certificate. Without a ``signer`` its signature no longer matches."""
     found = asn1_x509.Certificate.load(issued.der)
     for name, value in fields.items():

@@ -45,7 +45,7 @@ def build_plain_pdf(said: str = "", *, size: int = 0) -> bytes:
     return start + comment.ljust(size - len(start) - len(end), b"x") + end
 
 
-def certificate_of(holder: str) -> Certificate:
+def build_certificate_for(holder: str) -> Certificate:
     """The certificate that belongs to a holder."""
     fingerprint = hashlib.sha256(holder.encode()).hexdigest()
     return Certificate(fingerprint, f"CN={holder}", "CN=plain", "1", LONG_AGO, LONG_AGO + timedelta(days=40_000))
@@ -53,7 +53,7 @@ def certificate_of(holder: str) -> Certificate:
 
 def bound_to(holder: str) -> BoundCertificate:
     """Bound in Bắc Kạn since long ago."""
-    return BoundCertificate(holder, "bac-kan", certificate_of(holder), LONG_AGO)
+    return BoundCertificate(holder, "bac-kan", build_certificate_for(holder), LONG_AGO)
 
 
 class PlainPapers:
@@ -79,11 +79,11 @@ class PlainSigner:
             raise KeyMissing(holder=holder)
         if secret != SECRET:
             raise WrongSecret(holder=holder)
-        return certificate_of(holder)
+        return build_certificate_for(holder)
 
     def sign(self, pdf: bytes, spec: SignatureSpec, secret: str) -> bytes:
         own = self.ready(spec.holder, secret, spec.at)
-        return signed_by(pdf, spec.field_name, own.fingerprint)
+        return add_signature(pdf, spec.field_name, own.fingerprint)
 
 
 @dataclass
@@ -101,18 +101,18 @@ class PlainChecker:
         words = line.split()
         if not after.startswith(before) or len(words) != 3 or words[:2] != ["Signed:", field_name]:
             raise DocumentAltered()
-        subject = next((holder for holder in HOLDERS if certificate_of(holder).fingerprint == words[2]), "?")
+        subject = next((holder for holder in HOLDERS if build_certificate_for(holder).fingerprint == words[2]), "?")
         if words[2] not in fingerprints:
             raise WrongCertificate(subject=subject)
         if trouble := self.troubles.get(words[2]):
-            raise _trouble(trouble, certificate_of(subject))
+            raise _trouble(trouble, build_certificate_for(subject))
         return SignatureFacts(field_name, subject, words[2], True, True, True, True, None, False, "B-B")
 
     def examine(self, pdf: bytes) -> Examination:
         return Examination(hashlib.sha256(pdf).hexdigest(), readable=True)
 
 
-def signed_by(pdf: bytes, field_name: str, fingerprint: str) -> bytes:
+def add_signature(pdf: bytes, field_name: str, fingerprint: str) -> bytes:
     """The paper with one more signature."""
     return pdf + f"Signed: {field_name} {fingerprint}\n".encode()
 
@@ -130,7 +130,7 @@ def _trouble(kind: type[Exception], certificate: Certificate) -> Exception:
     )
 
 
-def plain_paperwork(store: DocumentStore | None = None) -> Paperwork:
+def build_plain_paperwork(store: DocumentStore | None = None) -> Paperwork:
     """All of it, over a store of its own unless one is given."""
     return Paperwork(PlainPapers(), PlainSigner(), PlainChecker(), store or HeldFiles())
 

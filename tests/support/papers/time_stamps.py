@@ -11,7 +11,7 @@ from pyhanko.sign.timestamps import DummyTimeStamper
 from pyhanko_certvalidator.registry import SimpleCertificateStore
 
 from tests.support.papers.pki import Issued
-from tests.support.servers.small_servers import answering
+from tests.support.servers.small_servers import serve_in_thread
 
 
 class TimeStamps(ThreadingHTTPServer):
@@ -25,10 +25,10 @@ class TimeStamps(ThreadingHTTPServer):
 
 
 @contextmanager
-def time_stamps(authority: Issued, at: datetime) -> Iterator[TimeStamps]:
+def serve_time_stamps(authority: Issued, at: datetime) -> Iterator[TimeStamps]:
     """The authority answers while the block lasts. Its key must be an RSA key."""
     server = TimeStamps(authority, at)
-    with answering(server):
+    with serve_in_thread(server):
         yield server
 
 

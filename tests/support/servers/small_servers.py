@@ -11,7 +11,7 @@ STOPS_WITHIN_SECONDS = 0.02
 
 
 @contextmanager
-def answering(server: BaseServer) -> Iterator[None]:
+def serve_in_thread(server: BaseServer) -> Iterator[None]:
     """It answers from a thread while the block lasts, and is closed afterwards."""
     with server:
         Thread(target=server.serve_forever, args=(STOPS_WITHIN_SECONDS,), daemon=True).start()
@@ -31,7 +31,7 @@ def serving_text(text: str) -> Iterator[str]:
             self.end_headers()
             self.wfile.write(text.encode())
 
-    with answering(server := HTTPServer(("127.0.0.1", 0), Handler)):
+    with serve_in_thread(server := HTTPServer(("127.0.0.1", 0), Handler)):
         yield f"127.0.0.1:{server.server_port}"
 
 

@@ -51,7 +51,7 @@ def sender(office, repairs):
 
 
 @asynccontextmanager
-async def lost_in_failover(office):
+async def lose_writes_in_failover(office):
     """Put the database back to its state before the block, while Temporal and the worker keep running."""
     with closing(sqlite3.connect(":memory:")) as standby:
         get_sqlite_connection(office.database).backup(standby)
@@ -98,7 +98,7 @@ def read_numbers(office, decision_id):
 
 async def test_a_lost_act_that_is_sent_again_gets_a_receipt_only_once_it_is_stored(office, repairs, sender, tmp_path):
     act = build_consultation(office, await office.create_nomination_at("in_appraisal"))
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         lost = await sender.send_act(act)
     await expect_refusal_for_loss(sender.send_act(act))
     assert await list_troubles(office, tmp_path) == {"acts_lost", "workflows_stuck"}
@@ -111,7 +111,7 @@ async def test_a_lost_act_that_is_sent_again_gets_a_receipt_only_once_it_is_stor
 
 async def test_a_refusal_that_rests_on_a_lost_act_says_so_and_sets_the_mark(office, sender, tmp_path):
     nomination = await office.create_nomination_at("in_appraisal")
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await office.open_hold(nomination)
     await expect_refusal_for_loss(sender.send_act(SentAct(nomination, PassAppraisal(office.standing, "Đủ"), "pass")))
     assert "acts_lost" in await list_troubles(office, tmp_path)
@@ -119,7 +119,7 @@ async def test_a_refusal_that_rests_on_a_lost_act_says_so_and_sets_the_mark(offi
 
 async def test_an_act_on_a_case_whose_end_was_lost_is_not_told_that_temporal_is_down(office, sender):
     nomination = await office.create_nomination_at("in_appraisal")
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await office.withdraw(nomination)
         await office.wait_for_workflow_end(nomination)
     await expect_refusal_for_loss(sender.send_act(build_consultation(office, nomination)))
@@ -132,7 +132,7 @@ async def test_the_service_finds_a_loss_within_a_stage_although_nobody_acts(offi
         LossWatch(repairs.losses),
     )
     await wait_until_listed(office, f'WorkflowId = "{act.chain}"')
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await sender.send_act(act)
         await watch.run_once()
         await watch.run_once()
@@ -142,7 +142,7 @@ async def test_the_service_finds_a_loss_within_a_stage_although_nobody_acts(offi
 
 async def test_the_reconciler_sets_the_mark(office, repairs):
     nomination = await office.create_nomination_at("in_appraisal")
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await office.pass_appraisal(nomination)
     await Reconciler(office.database, office.client, repairs)._reconcile_case(f"nomination:{nomination}")
     assert [one.chain for one in office.database.lost_acts.list_unaccepted()] == [f"nomination:{nomination}"]
@@ -151,7 +151,7 @@ async def test_the_reconciler_sets_the_mark(office, repairs):
 async def test_a_lost_number_is_given_to_no_other_decision_before_or_after_the_repair(office, repairs, sender):
     first, second = await create_signed_decisions(office, 2)
     await rebuild_workflow(office, f"decision:{first}")  # with the search attributes, as the API starts it
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await office.assign_number(first)
         await office.seal_and_issue(first)
         lost_numbers = read_numbers(office, first)
@@ -170,7 +170,7 @@ async def test_a_lost_number_is_given_to_no_other_decision_before_or_after_the_r
 
 async def test_a_decision_that_was_lost_whole_gets_its_numbers_back_when_it_is_drafted_again(office, repairs):
     ours, other = await office.create_nominations_at(2, "awaiting_decision")
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         lost = await office.put_in_draft(ours)
         await office.sign_and_issue(lost)
         await office.wait_for_workflow_end(ours)
@@ -201,7 +201,7 @@ async def test_two_lost_corrections_of_one_award_each_keep_their_number(office, 
         await wait_until_listed(office, f'WorkflowId = "decision:{correction}" AND ExecutionStatus = "Completed"')
         return read_numbers(office, correction)[0]
 
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         assert [await correct("Sở A"), await correct("Sở B")] == ["02", "03"]
     await repair_all(office.database, repairs, trust_database=True)
     await office.sign_and_issue(unrelated := await office.put_in_draft(other))
@@ -213,7 +213,7 @@ async def test_a_decision_is_not_sealed_before_a_lost_change_of_its_number_is_re
     [decision] = await create_signed_decisions(office, 1)
     await office.assign_number(decision)
     change = ReleaseNumber(office.clerk, "Nhầm số") if is_released else Renumber(office.clerk, 90, "Nhầm số")
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await office.send_update(f"decision:{decision}", change)
     await repair_all(office.database, repairs, trust_database=True)
     with pytest.raises(StepMissing) as refusal:
@@ -229,7 +229,7 @@ async def test_a_decision_is_not_sealed_before_a_lost_change_of_its_number_is_re
 
 async def test_a_decision_gets_no_number_while_its_signers_lost_sending_back_is_not_repeated(office, repairs):
     [decision] = await create_signed_decisions(office, 1)
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await office.send_update(f"decision:{decision}", SendBack(office.signer, "Sai tên"))
     await repair_all(office.database, repairs, trust_database=True)
     with pytest.raises(StepMissing) as refusal:
@@ -239,7 +239,7 @@ async def test_a_decision_gets_no_number_while_its_signers_lost_sending_back_is_
 
 async def test_the_series_goes_on_above_the_lost_numbers_also_after_they_are_given_back(office, repairs):
     first, second = await create_signed_decisions(office, 2)
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await office.send_update(f"decision:{first}", Number(office.clerk, 500, 70))
     await repair_all(office.database, repairs, trust_database=True)
     for one in (second, first):
@@ -264,7 +264,7 @@ async def test_nobody_is_told_to_recall_a_decision_whose_issue_is_stored(office,
 async def test_the_repair_lists_each_lost_act_and_open_ballot_and_notifies_who_must_act_again(office, repairs):
     _, withdrawn = await office.create_nominations_at(2, "in_ballot")
     author, voter = office.officer(office.get_nomination(withdrawn).unit_id), office.officers[-1]
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await office.act_on_nomination(withdrawn, Withdraw(author, "Rút"))
         await office.wait_for_workflow_end(withdrawn)
 
@@ -287,7 +287,7 @@ async def test_a_failover_that_loses_only_a_vote_is_found_by_the_process_that_to
     await office.create_nominations_at(2, "in_ballot")
     voter, votes = office.officers[0], VoteActs(office.database, lambda: None, repairs.losses)
     watch = LossWatch(repairs.losses)
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await votes.cast_vote(voter, "vote", office.round.ballot_id, {}, Choice.YES)
         await watch.run_once()
         assert await list_troubles(office, tmp_path) == set()
@@ -301,7 +301,7 @@ async def test_a_failover_that_loses_only_a_vote_is_found_by_the_process_that_to
 
 async def test_a_ballot_whose_count_is_lost_is_not_also_listed_as_open(office, repairs):
     nominations, chain = await office.create_nominations_at(2, "in_ballot"), office.round_chain
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await office.cast_votes(office.officers, nominations)
         await office.wait_for_stage(nominations, "acclaimed")
     await repairs.losses.record_case(chain)
@@ -317,7 +317,7 @@ async def test_a_ballot_whose_count_is_lost_is_not_also_listed_as_open(office, r
 
 async def test_events_after_a_loss_never_reuse_the_position_of_a_lost_one(office, repairs):
     nomination, order = await office.create_nomination_at("in_appraisal"), office.database.audit_order
-    async with lost_in_failover(office):
+    async with lose_writes_in_failover(office):
         await office.open_hold(nomination)
         seen = order.get_last_public_position()
     await repair_all(office.database, repairs, trust_database=True)

@@ -124,7 +124,7 @@ async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_resu
 
 async def test_a_winner_that_an_earlier_version_ended_is_reported(office):
     name = await office.create_nomination_at("acclaimed")
-    stored_as(office.database, replace(office.get_nomination(name), stage=NominationStage.NOT_ACCLAIMED))
+    read_stored_nomination(office.database, replace(office.get_nomination(name), stage=NominationStage.NOT_ACCLAIMED))
     found = office.database.consistency.find_violations(timedelta())
     assert [one.subject for one in found if "won the ballot" in one.detail] == [f"nomination:{name}"]
 
@@ -286,7 +286,7 @@ async def test_an_act_that_came_too_early_is_accepted_when_it_is_sent_again(dev_
         assert (receipt.tag, receipt.key) == ("signer:decision:prepared", signing.id)
 
 
-def stored_as(database: Database, nomination: Nomination) -> None:
+def read_stored_nomination(database: Database, nomination: Nomination) -> None:
     """Return what the database has of a nomination, whatever its workflow knows."""
     with Session(database.engine) as session, session.begin():
         session.merge(NominationRow(state=nomination))

@@ -11,6 +11,6 @@ from suyton.adapters.payloads.keys import PayloadKeys
 ENCRYPTING = with_payload_encryption(DATA_CONVERTER, PayloadKeys({"k1": b"1" * 32}))
 
 
-def speaking(server: WorkflowEnvironment, converter: DataConverter) -> WorkflowEnvironment:
+def build_environment_with_converter(server: WorkflowEnvironment, converter: DataConverter) -> WorkflowEnvironment:
     config = server.client.config() | {"data_converter": converter}
     return WorkflowEnvironment.from_client(Client(**config))

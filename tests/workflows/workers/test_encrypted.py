@@ -7,7 +7,7 @@ from suyton.domain.nomination.requests import Propose
 from tests.fixtures.offices import run_office
 from tests.support.case_driver import FIRST_UNIT
 from tests.support.office import Office
-from tests.workflows.workers.converters import ENCRYPTING, speaking
+from tests.workflows.workers.converters import ENCRYPTING, build_environment_with_converter
 
 pytestmark = pytest.mark.slow
 
@@ -26,7 +26,7 @@ async def stored_history(office: Office, nomination: str) -> bytes:
 
 @pytest.mark.parametrize("is_sealed", [True, False])
 async def test_a_history_shows_its_content_only_where_there_is_no_key(dev_server, database, is_sealed):
-    environment = speaking(dev_server, ENCRYPTING) if is_sealed else dev_server
+    environment = build_environment_with_converter(dev_server, ENCRYPTING) if is_sealed else dev_server
     async with run_office(environment, database) as office:
         nomination = await office.create_nomination_at("in_appraisal")
         case = await office.open_hold(nomination)

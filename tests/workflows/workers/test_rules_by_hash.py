@@ -16,7 +16,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from tests.fixtures.offices import build_office, run_office, running_worker, terminate_workflows
 from tests.fixtures.province import load_rule_packs
 from tests.support.case_driver import UNITS
-from tests.workflows.workers.converters import ENCRYPTING, speaking
+from tests.workflows.workers.converters import ENCRYPTING, build_environment_with_converter
 from worker import WORKFLOWS
 from workflows.messages import NominationCase
 
@@ -69,7 +69,7 @@ async def test_a_restored_database_is_given_the_rules_again(sqlite_database):
 
 async def test_a_history_that_names_its_rules_replays_in_another_process(dev_server, sqlite_database):
     naming = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks)
-    async with run_office(speaking(dev_server, naming), sqlite_database) as office:
+    async with run_office(build_environment_with_converter(dev_server, naming), sqlite_database) as office:
         nomination = await office.create_nomination_at("in_appraisal")
         handle = office.client.get_workflow_handle(f"nomination:{nomination}")
         history = await handle.fetch_history()
@@ -87,7 +87,7 @@ async def test_a_case_that_began_with_its_rules_inside_goes_on(dev_server, sqlit
     before = build_office(dev_server, sqlite_database)
     async with running_worker(before):
         nomination = await before.create_nomination_at("in_appraisal")
-    naming = speaking(dev_server, with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks))
+    naming = build_environment_with_converter(dev_server, with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks))
     after = replace(before, client=naming.client)
     async with running_worker(after):
         await after.pass_appraisal(nomination)

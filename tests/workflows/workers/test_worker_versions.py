@@ -15,7 +15,7 @@ from suyton.adapters.temporal.connection import list_temporal_workers
 from suyton.version import VERSION
 from tests.fixtures.offices import build_office
 from tests.fixtures.temporal import running_dev_server
-from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.support.waiting import wait_until
 from worker import build_worker
 from workflows.base.ids import DEPLOYMENT, TASK_QUEUE
@@ -28,7 +28,7 @@ async def worker_of(server: WorkflowEnvironment, database: Database, version: st
     client = await Client.connect(
         server.client.service_client.config.target_host, data_converter=server.client.data_converter, identity=version
     )
-    return build_worker(client, database, plain_paperwork(), version=version)
+    return build_worker(client, database, build_plain_paperwork(), version=version)
 
 
 async def make_current(client: Client, version: str) -> None:

@@ -60,7 +60,7 @@ class SigningKit:
 
     def __post_init__(self) -> None:
         self.root = Authority.root("CA gốc thử nghiệm")
-        self.authority = self.root.below("CA thử nghiệm")
+        self.authority = self.root.create_sub_authority("CA thử nghiệm")
         self.chairman = self.authority.issue("Nông Văn A")
         self.office = self.authority.issue("Ủy ban nhân dân tỉnh Bắc Kạn", "rsa")
         self.trust = TrustFolder(write_trust(self.folder / "trust", self.root, self.authority))
@@ -73,11 +73,11 @@ class SigningKit:
     def save_key(self, holder: str, issued: Issued) -> None:
         write_keys(self.folder / "keys", {holder: issued}, SECRET)
 
-    def signed_by(self, holder: str, pdf: bytes, at: datetime = SIGNED_AT) -> bytes:
+    def sign_as(self, holder: str, pdf: bytes, at: datetime = SIGNED_AT) -> bytes:
         field = SEAL if holder == SEAL_HOLDER else SIGNATURE
         return self.signer.sign(pdf, SignatureSpec(holder, field, at), SECRET)
 
-    def signed_by_wish(self, holder: str, pdf: bytes, secret: str) -> bytes:
+    def sign_as_any_holder(self, holder: str, pdf: bytes, secret: str) -> bytes:
         """By any holder in the person's place."""
         return self.signer.sign(pdf, SignatureSpec(holder, SIGNATURE, SIGNED_AT), secret)
 
@@ -97,7 +97,7 @@ class SigningKit:
 
     @cached_property
     def signed(self) -> bytes:
-        return self.signed_by(CHAIRMAN, self.paper)
+        return self.sign_as(CHAIRMAN, self.paper)
 
     @cached_property
     def numbered(self) -> bytes:
@@ -105,4 +105,4 @@ class SigningKit:
 
     @cached_property
     def sealed(self) -> bytes:
-        return self.signed_by(SEAL_HOLDER, self.numbered)
+        return self.sign_as(SEAL_HOLDER, self.numbered)

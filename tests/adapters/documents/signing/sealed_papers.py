@@ -28,7 +28,7 @@ def build_signer(desk: SigningKit, authority: TimeStamps, level: PadesLevel) -> 
     return PadesSigner(desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper)
 
 
-def sealed_at(desk: SigningKit, level: PadesLevel) -> bytes:
+def sign_and_seal_at(desk: SigningKit, level: PadesLevel) -> bytes:
     """Sign with a P-256 key and then with an RSA key."""
     stamping = desk.authority.issue("TSA", "rsa", stamps_time=True)
     at = SIGNED_AT + timedelta(seconds=5)
@@ -41,7 +41,7 @@ def sealed_at(desk: SigningKit, level: PadesLevel) -> bytes:
 GOOD = "Signature is Valid."
 
 
-def pdfsig(pdf: bytes, folder: Path) -> dict[str, str]:
+def run_pdfsig(pdf: bytes, folder: Path) -> dict[str, str]:
     """Return Poppler's report on the signature in each field."""
     file = folder / "paper.pdf"
     file.write_bytes(pdf)

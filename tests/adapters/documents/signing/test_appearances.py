@@ -40,7 +40,7 @@ def render_area(pdf: bytes, place: FieldPosition) -> Image.Image:
     return page_image.crop((int(left), int(top), int(right), int(bottom)))
 
 
-def pixels(picture: Image.Image) -> list[tuple[int, int, int]]:
+def read_pixels(picture: Image.Image) -> list[tuple[int, int, int]]:
     raw = picture.tobytes()
     return list(zip(raw[0::3], raw[1::3], raw[2::3], strict=True))
 
@@ -55,7 +55,7 @@ def is_blue(pixel: tuple[int, int, int]) -> bool:
 
 def share(picture: Image.Image, colour: Callable[[tuple[int, int, int]], bool]) -> float:
     """How much of the picture has clearly that colour."""
-    every = pixels(picture)
+    every = read_pixels(picture)
     return sum(map(colour, every)) / len(every)
 
 
@@ -82,14 +82,16 @@ def test_the_seal_is_rendered_at_its_real_size(with_pictures):
     assert (place.width, place.height) == (36, 36)
     image = render_area(with_pictures.sealed, place)
     reds = [
-        (number % image.width, number // image.width) for number, pixel in enumerate(pixels(image)) if is_red(pixel)
+        (number % image.width, number // image.width)
+        for number, pixel in enumerate(read_pixels(image))
+        if is_red(pixel)
     ]
     across = max(x for x, _ in reds) - min(x for x, _ in reds)
     assert across / DOTS_PER_MM == pytest.approx(36 * 0.98, abs=0.7)
 
 
 def test_without_pictures_name_and_hanoi_time_are_written(kit):
-    text = written(kit.sealed)
+    text = read_visible_text(kit.sealed)
     assert "Nông Văn A" in text
     assert "09:30 05/01/2024" in text
     assert "tỉnh Bắc Kạn" in text
@@ -97,7 +99,7 @@ def test_without_pictures_name_and_hanoi_time_are_written(kit):
 
 
 def test_the_picture_of_a_signature_stands_alone(with_pictures):
-    assert "09:30" not in written(with_pictures.signed)
+    assert "09:30" not in read_visible_text(with_pictures.signed)
 
 
 @pytest.mark.parametrize("number", ["09/QĐ-UBND", "1000/QĐ-UBND", "3127/QĐ-UBND", "113127/QĐ-UBND"])
@@ -108,7 +110,7 @@ def test_a_number_never_breaks(number):
     assert page.get_textpage().get_text_range() == number
 
 
-def written(pdf: bytes) -> str:
+def read_visible_text(pdf: bytes) -> str:
     """The text that a reader finds, fields included."""
     document = pypdfium2.PdfDocument(pdf)
     document.init_forms()
@@ -130,10 +132,10 @@ def test_demonstration_pictures_are_transparent_and_always_the_same():
 
 
 def test_fonts_are_embedded_for_every_appearance(with_pictures):
-    assert fonts_not_embedded(with_pictures.sealed) == set()
+    assert list_unembedded_fonts(with_pictures.sealed) == set()
 
 
-def fonts_not_embedded(pdf: bytes) -> set[str]:
+def list_unembedded_fonts(pdf: bytes) -> set[str]:
     lacking: set[str] = set()
     for thing in PdfReader(BytesIO(pdf)).pages:
         for widget in thing.get("/Annots", ()):

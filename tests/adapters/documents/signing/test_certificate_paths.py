@@ -10,7 +10,14 @@ from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import CertificateUntrusted
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.signing.kit import CHAIRMAN, SECRET, SIGNED_AT, catch_refusal_code
-from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, altered, government_chain, write_trust
+from tests.support.papers.pki import (
+    VALID_FROM,
+    VALID_TO,
+    Authority,
+    alter_certificate,
+    build_government_chain,
+    write_trust,
+)
 
 pytestmark = pytest.mark.slow
 
@@ -38,13 +45,13 @@ def root():
 
 @pytest.fixture
 def authority(root, tmp_path):
-    below = root.below("CA")
+    below = root.create_sub_authority("CA")
     write_trust(tmp_path, root, below)
     return below
 
 
 def test_an_entered_authority_is_trusted_although_its_chain_and_lists_use_sha1(tmp_path):
-    root, authority = government_chain()
+    root, authority = build_government_chain()
     signer, dismissed = authority.issue("Nông Văn A", "rsa"), authority.issue("Hà Văn B", "rsa")
     authority.revoke(dismissed, VALID_FROM)
     write_trust(tmp_path, root, authority)
@@ -80,11 +87,11 @@ def test_a_missing_file_is_named(authority, tmp_path, missing, cause):
 
 
 def test_an_authority_of_the_same_name_with_another_key_is_named(root, authority, tmp_path):
-    assert find_cause(root.below("CA").issue("A"), tmp_path) == ("other_key", "CA")
+    assert find_cause(root.create_sub_authority("CA").issue("A"), tmp_path) == ("other_key", "CA")
 
 
 def test_an_altered_certificate_is_named(authority, tmp_path):
-    forged = altered(authority.issue("A"), serial_number=7)
+    forged = alter_certificate(authority.issue("A"), serial_number=7)
     assert find_cause(forged, tmp_path) == ("bad_signature", "CA")
 
 
@@ -106,16 +113,16 @@ def test_a_signer_cannot_act_as_an_authority(root, tmp_path):
 
 def test_an_expired_or_foreign_list_is_named(root, authority, tmp_path):
     issued, file = authority.issue("A"), tmp_path / "crls" / "1.crl"
-    file.write_bytes(authority.crl(until=YESTERDAY))
+    file.write_bytes(authority.build_crl(until=YESTERDAY))
     assert find_cause(issued, tmp_path) == ("list_expired", "CA")
-    file.write_bytes(root.below("CA").crl())
+    file.write_bytes(root.create_sub_authority("CA").build_crl())
     assert find_cause(issued, tmp_path) == ("list_invalid", "CA")
 
 
 def test_a_list_from_which_an_entry_was_removed_is_not_believed(authority, tmp_path):
     issued, other = authority.issue("A"), authority.issue("B")
     authority.revoke(issued, VALID_FROM)
-    forged = crl.CertificateList.load(authority.crl())
+    forged = crl.CertificateList.load(authority.build_crl())
     (entry,) = forged["tbs_cert_list"]["revoked_certificates"]
     entry["user_certificate"] = other.certificate.serial_number
     (tmp_path / "crls" / "1.crl").write_bytes(forged.dump(force=True))
@@ -123,9 +130,9 @@ def test_a_list_from_which_an_entry_was_removed_is_not_believed(authority, tmp_p
 
 
 def test_a_list_in_a_signed_file_cannot_borrow_the_signature_of_an_expired_one(authority, tmp_path):
-    expired = authority.crl(VALID_FROM + timedelta(days=1), YESTERDAY)
+    expired = authority.build_crl(VALID_FROM + timedelta(days=1), YESTERDAY)
     (tmp_path / "crls" / "1.crl").write_bytes(expired)
-    forged = crl.CertificateList.load(authority.crl(until=VALID_TO))
+    forged = crl.CertificateList.load(authority.build_crl(until=VALID_TO))
     forged["signature"] = crl.CertificateList.load(expired).signature
     assert find_cause(authority.issue("A"), tmp_path, [forged])[1] == "CA"
 

@@ -42,7 +42,7 @@ def find_signature_span(pdf: bytes) -> tuple[int, int]:
     return start, pdf.index(b">", start)
 
 
-def changed(pdf: bytes, position: int, chance: random.Random) -> bytes:
+def change_byte(pdf: bytes, position: int, chance: random.Random) -> bytes:
     """Another byte in that place; within the signature another digit of its hexadecimal form."""
     start, end = find_signature_span(pdf)
     choices = b"0123456789ABCDEF" if start <= position < end else bytes(range(256))
@@ -70,7 +70,7 @@ def test_a_byte_changed_outside_the_signature_is_always_found(kit):
     outside = [position for position in positions if not start <= position < end]
     assert len(outside) > 350
     good = kit.checker.examine(pdf)
-    assert [at for at in outside if goes_unnoticed(kit, good, changed(pdf, at, chance))] == []
+    assert [at for at in outside if goes_unnoticed(kit, good, change_byte(pdf, at, chance))] == []
 
 
 def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(kit):
@@ -80,14 +80,16 @@ def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(kit):
     positions = chance.sample(range(start, end), 300)
     good = kit.checker.examine(pdf)
     unnoticed = {
-        (position - start) // 2 for position in positions if goes_unnoticed(kit, good, changed(pdf, position, chance))
+        (position - start) // 2
+        for position in positions
+        if goes_unnoticed(kit, good, change_byte(pdf, position, chance))
     }
-    assert unnoticed <= meaningless(kit, contents)
+    assert unnoticed <= locate_meaningless_bytes(kit, contents)
     # The authorities' certificates take up about a third of the place.
     assert len(unnoticed) < 120
 
 
-def meaningless(desk: SigningKit, contents: bytes) -> set[int]:
+def locate_meaningless_bytes(desk: SigningKit, contents: bytes) -> set[int]:
     """Locate the authorities' certificates and the bytes before the first certificate."""
     others = [one.public_bytes(Encoding.DER) for one in desk.chairman.chain]
     places = [contents.index(der) for der in others]

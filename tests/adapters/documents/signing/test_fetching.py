@@ -17,16 +17,23 @@ from suyton.ports.documents import SIGNATURE, SignatureSpec
 from tests.adapters.documents.signing.fetching_service import HOUR, Service
 from tests.adapters.documents.signing.kit import CHAIRMAN, SECRET, SIGNED_AT
 from tests.adapters.documents.signing.sealed_papers import build_signer
-from tests.support.papers.online_authority import online_authority
-from tests.support.papers.pki import VALID_FROM, Authority, Issued, altered, government_chain, write_trust
-from tests.support.papers.time_stamps import time_stamps
+from tests.support.papers.online_authority import serve_online_authority
+from tests.support.papers.pki import (
+    VALID_FROM,
+    Authority,
+    Issued,
+    alter_certificate,
+    build_government_chain,
+    write_trust,
+)
+from tests.support.papers.time_stamps import serve_time_stamps
 
 pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture
 def online():
-    with online_authority() as serving:
+    with serve_online_authority() as serving:
         yield serving
 
 
@@ -57,9 +64,9 @@ def test_one_working_source_is_enough(online, database, tmp_path, issued, broken
 
 @pytest.mark.parametrize("broken", ["/crl", "/ocsp"])
 def test_each_level_of_a_sha1_chain_is_checked_for_revocation(sqlite_database, tmp_path, broken):
-    with online_authority(government_chain()[0]) as root:
+    with serve_online_authority(build_government_chain()[0]) as root:
         below = Authority(root.issue("CA", kind="rsa", is_ca=True), digest="sha1")
-        with online_authority(below) as online:
+        with serve_online_authority(below) as online:
             root.replies[broken] = online.replies[broken] = 404, b""
             online.delegate()
             issued = online.issue("Nông Văn A")
@@ -96,7 +103,7 @@ def test_a_revocation_outlasts_its_answer_and_an_older_list(online, service, iss
 
 
 def test_while_the_server_is_down_the_last_answer_counts_until_it_expires(sqlite_database, tmp_path):
-    with online_authority() as online:
+    with serve_online_authority() as online:
         issued = online.issue("Nông Văn A")
         service = Service(tmp_path / "entered", sqlite_database, online.authority)
         online.replies["/crl"] = 404, b""
@@ -129,9 +136,9 @@ def test_a_bad_reply_is_recorded_and_not_used(online, service, issued, monkeypat
 
 def test_what_the_authority_did_not_sign_is_not_used(online, service, issued):
     namesake = Authority.root("CA trực tuyến")
-    online.replies["/crl"] = 200, namesake.crl()
+    online.replies["/crl"] = 200, namesake.build_crl()
     its_key = x509.Certificate.load(namesake.own.der).public_key
-    copy = altered(online.authority.own, subject_public_key_info=its_key)
+    copy = alter_certificate(online.authority.own, subject_public_key_info=its_key)
     for responder in (namesake.own, issued, Issued(copy.certificate, namesake.own.key)):
         online.responder = responder
         assert service.fetch(issued) == {"crl": "not_signed", "ocsp": "not_signed"}
@@ -139,7 +146,7 @@ def test_what_the_authority_did_not_sign_is_not_used(online, service, issued):
 
 
 def test_an_answer_must_be_current_and_know_this_certificate(online, service, issued):
-    online.replies["/crl"] = 200, online.authority.crl(until=SIGNED_AT)
+    online.replies["/crl"] = 200, online.authority.build_crl(until=SIGNED_AT)
     for answer, failure in {
         online.answer(issued, 2 * HOUR): "outdated",
         online.answer(issued, known=False): "no_status",
@@ -150,7 +157,7 @@ def test_an_answer_must_be_current_and_know_this_certificate(online, service, is
 
 
 def test_an_older_answer_does_not_undo_a_revocation(online, service, issued):
-    old = {"/crl": (200, online.authority.crl()), "/ocsp": (200, online.answer(issued, HOUR / 2))}
+    old = {"/crl": (200, online.authority.build_crl()), "/ocsp": (200, online.answer(issued, HOUR / 2))}
     online.authority.revoke(issued, VALID_FROM)
     service.fetch(issued)
     online.replies |= old
@@ -171,7 +178,7 @@ def test_a_source_is_fetched_again_only_when_it_is_due(online, service, issued):
 
 def test_nobody_is_asked_to_upload_a_list_that_is_being_fetched(online, service, issued):
     now = datetime.now(UTC)
-    daily = online.authority.crl(now - 20 * HOUR, now + 4 * HOUR)
+    daily = online.authority.build_crl(now - 20 * HOUR, now + 4 * HOUR)
     online.replies |= {"/crl": (200, daily), "/ocsp": (404, b"")}
     service.fetch(issued)
     (authority,) = iter_authorities(service.trust)
@@ -182,13 +189,13 @@ def test_nobody_is_asked_to_upload_a_list_that_is_being_fetched(online, service,
 
 
 def test_urls_in_a_certificate_of_an_unknown_authority_are_never_contacted(service):
-    with online_authority() as namesake:
+    with serve_online_authority() as namesake:
         assert service.fetch(namesake.issue("Người lạ")) == {}
     assert namesake.asked == []
 
 
 def test_a_paper_is_signed_and_checked_by_stored_answers_alone(own_kit, sqlite_database, tmp_path):
-    with online_authority(own_kit.authority) as online:
+    with serve_online_authority(own_kit.authority) as online:
         online.replies["/crl"] = 404, b""
         online.delegate()
         issued = online.issue("Nông Văn A")
@@ -199,7 +206,7 @@ def test_a_paper_is_signed_and_checked_by_stored_answers_alone(own_kit, sqlite_d
         service.fetch(issued, stamping)
         online.asked.clear()
 
-        with time_stamps(stamping, SIGNED_AT) as stamps:
+        with serve_time_stamps(stamping, SIGNED_AT) as stamps:
             signer = build_signer(own_kit, stamps, PadesLevel.LONG_TERM)
             signed = signer.sign(own_kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT), SECRET)
         assert PdfFileReader(BytesIO(signed)).root["/DSS"]["/OCSPs"]

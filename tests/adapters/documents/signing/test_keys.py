@@ -20,7 +20,7 @@ from tests.adapters.documents.signing.kit import (
     catch_refusal_code,
 )
 from tests.support.not_run import needs_softhsm
-from tests.support.papers.pki import new_key
+from tests.support.papers.pki import generate_key
 from tests.support.papers.softhsm import PIN
 
 
@@ -72,7 +72,7 @@ def test_a_certificate_out_of_its_time_signs_nothing(own_kit):
     from_, to = datetime(2023, 1, 1, tzinfo=UTC), datetime(2023, 12, 31, tzinfo=UTC)
     own_kit.save_key(CHAIRMAN, own_kit.authority.issue("Cũ", "p256", from_, to))
     assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, SIGNED_AT)) == "certificate_expired"
-    assert catch_refusal_code(lambda: own_kit.signed_by(CHAIRMAN, own_kit.paper)) == "certificate_expired"
+    assert catch_refusal_code(lambda: own_kit.sign_as(CHAIRMAN, own_kit.paper)) == "certificate_expired"
     early = datetime(2022, 12, 31, tzinfo=UTC)
     assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, early)) == "certificate_expired"
 
@@ -81,7 +81,7 @@ def test_a_revoked_certificate_signs_nothing_once_the_list_is_here(own_kit):
     own_kit.signer.ready(CHAIRMAN, SECRET, SIGNED_AT)
     own_kit.revoke(own_kit.chairman, datetime(2024, 1, 4, tzinfo=UTC))
     assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, SIGNED_AT)) == "certificate_revoked"
-    assert catch_refusal_code(lambda: own_kit.signed_by(CHAIRMAN, own_kit.paper)) == "certificate_revoked"
+    assert catch_refusal_code(lambda: own_kit.sign_as(CHAIRMAN, own_kit.paper)) == "certificate_revoked"
 
 
 def test_an_untrusted_certificate_signs_nothing(own_kit, tmp_path):
@@ -94,7 +94,7 @@ def test_an_untrusted_certificate_signs_nothing(own_kit, tmp_path):
 @pytest.mark.parametrize("on_token", ["p256", "rsa"], indirect=True)
 def test_a_key_on_a_token_signs_as_one_in_a_file_does(kit, on_token):
     certificate = kit.signer.ready(on_token, PIN, SIGNED_AT)
-    signed = kit.signed_by_wish(on_token, kit.paper, PIN)
+    signed = kit.sign_as_any_holder(on_token, kit.paper, PIN)
     facts = kit.checker.check_added(kit.paper, signed, "Signature", (certificate.fingerprint,))
     assert facts.intact
     assert facts.valid
@@ -129,7 +129,7 @@ def test_a_module_that_is_not_there_is_an_absent_token(own_kit):
 @pytest.mark.parametrize("on_token", ["mixed-up"], indirect=True)
 def test_a_key_with_the_wrong_certificate_is_found_before_a_number_is_given(kit, tokens, on_token):
     tokens.plug_in("mixed-up")
-    mixed_up = replace(kit.authority.issue("Nhầm"), key=new_key())
+    mixed_up = replace(kit.authority.issue("Nhầm"), key=generate_key())
     tokens.put("mixed-up", mixed_up)
     assert catch_refusal_code(lambda: kit.signer.ready(on_token, PIN, SIGNED_AT)) == "key_missing"
 

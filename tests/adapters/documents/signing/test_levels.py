@@ -24,7 +24,7 @@ from tests.adapters.documents.signing.kit import (
 )
 from tests.adapters.documents.signing.sealed_papers import build_signer
 from tests.support.papers.pki import write_trust
-from tests.support.papers.time_stamps import TimeStamps, time_stamps
+from tests.support.papers.time_stamps import TimeStamps, serve_time_stamps
 
 pytestmark = pytest.mark.slow
 
@@ -35,14 +35,14 @@ WITH_TIME = [PadesLevel.TIME, PadesLevel.LONG_TERM, PadesLevel.ARCHIVE]
 @pytest.fixture(scope="session")
 def authority(kit: SigningKit) -> Iterator[TimeStamps]:
     issued = kit.authority.issue("TSA thử nghiệm", "rsa", stamps_time=True)
-    with time_stamps(issued, STAMPED_AT) as answering:
+    with serve_time_stamps(issued, STAMPED_AT) as answering:
         yield answering
 
 
-def signed_for_long(desk: SigningKit) -> bytes:
+def sign_for_long_term(desk: SigningKit) -> bytes:
     """Sign with a timestamp and with validation data for the certificates."""
     stamping = desk.authority.issue("TSA", "rsa", stamps_time=True)
-    with time_stamps(stamping, STAMPED_AT) as answering:
+    with serve_time_stamps(stamping, STAMPED_AT) as answering:
         signer = build_signer(desk, answering, PadesLevel.LONG_TERM)
         return signer.sign(desk.paper, SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT), SECRET)
 
@@ -83,7 +83,7 @@ def test_a_failing_timestamp_authority_stops_signing_and_is_checked_before_numbe
 
 def test_an_untrusted_timestamp_attests_nothing(kit, own_kit):
     untrusted = own_kit.authority.issue("TSA lạ", "rsa", stamps_time=True)
-    with time_stamps(untrusted, STAMPED_AT) as answering:
+    with serve_time_stamps(untrusted, STAMPED_AT) as answering:
         signer = build_signer(kit, answering, PadesLevel.TIME)
         signed = signer.sign(kit.paper, SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT), SECRET)
     (facts,) = kit.checker.examine(signed).signatures
@@ -92,13 +92,13 @@ def test_an_untrusted_timestamp_attests_nothing(kit, own_kit):
 
 
 def test_a_certificate_revoked_after_the_attested_time_still_counts(own_kit):
-    signed = signed_for_long(own_kit)
+    signed = sign_for_long_term(own_kit)
     own_kit.revoke(own_kit.chairman, STAMPED_AT + timedelta(days=1))
     assert own_kit.check(signed).trusted
 
 
 def test_one_revoked_before_it_does_not(own_kit):
-    signed = signed_for_long(own_kit)
+    signed = sign_for_long_term(own_kit)
     own_kit.revoke(own_kit.chairman, SIGNED_AT - timedelta(days=1))
     (facts,) = own_kit.checker.examine(signed).signatures
     assert (facts.trusted, facts.fault) == (False, "certificate_revoked")
@@ -129,7 +129,7 @@ def test_a_revocation_list_is_required(own_kit):
 
 
 def test_what_proves_the_certificates_in_the_file_serves_where_the_list_is_gone(own_kit):
-    signed = signed_for_long(own_kit)
+    signed = sign_for_long_term(own_kit)
     for file in (own_kit.folder / "trust" / "crls").iterdir():
         file.unlink()
     (facts,) = own_kit.checker.examine(signed).signatures
@@ -151,7 +151,7 @@ def test_a_file_that_is_no_certificate_is_named(own_kit):
 def test_a_revoked_time_stamp_authority_attests_nothing(own_kit):
     stamping = own_kit.authority.issue("TSA", "rsa", stamps_time=True)
     spec = SignatureSpec(CHAIRMAN, SIGNATURE, SIGNED_AT)
-    with time_stamps(stamping, STAMPED_AT) as answering:
+    with serve_time_stamps(stamping, STAMPED_AT) as answering:
         signer = build_signer(own_kit, answering, PadesLevel.LONG_TERM)
         signed = signer.sign(own_kit.paper, spec, SECRET)
         own_kit.revoke(stamping, SIGNED_AT - timedelta(days=1))

@@ -80,7 +80,7 @@ def test_number_and_date_are_read_on_the_page(kit):
 
 def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(kit):
     proof = "c2sp.org/tlog-proof@v1\nindex 0\n\nthidua.example.vn/log\n1\n\n— thidua.example.vn/log x\n"
-    sealed = kit.signed_by(SEAL_HOLDER, FIELDS.fill_number_and_date(kit.signed, NUMBER_GIVEN, DATE_LINE, proof))
+    sealed = kit.sign_as(SEAL_HOLDER, FIELDS.fill_number_and_date(kit.signed, NUMBER_GIVEN, DATE_LINE, proof))
     found = kit.checker.examine(sealed)
     assert found.proof == proof
     assert found.whole
@@ -95,11 +95,11 @@ def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(kit):
     with_annex = render_decision()
     second = {"AnnexNumber": FieldPosition(1, 30, 230, 31, 6), "AnnexDate": FieldPosition(1, 70, 230, 53, 6)}
     paper = FIELDS.add_empty_fields(replace(with_annex, places={**with_annex.places, **second}))
-    numbered = FIELDS.fill_number_and_date(kit.signed_by(CHAIRMAN, paper), NUMBER_GIVEN, DATE_LINE)
+    numbered = FIELDS.fill_number_and_date(kit.sign_as(CHAIRMAN, paper), NUMBER_GIVEN, DATE_LINE)
     fields = PdfReader(BytesIO(numbered)).get_fields() or {}
     assert fields["AnnexNumber"]["/V"] == NUMBER_GIVEN
     assert fields["AnnexDate"]["/V"] == "ngày 05 tháng 01 năm 2024"
-    found = kit.checker.examine(kit.signed_by(SEAL_HOLDER, numbered))
+    found = kit.checker.examine(kit.sign_as(SEAL_HOLDER, numbered))
     assert [one.fault for one in found.signatures] == ["", ""]
 
 
@@ -128,12 +128,12 @@ def test_a_number_filled_in_again_after_the_seal_is_found(kit):
 
 
 def test_a_field_is_signed_once(kit):
-    assert catch_refusal_code(lambda: kit.signed_by(CHAIRMAN, kit.signed)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.sign_as(CHAIRMAN, kit.signed)) == "document_altered"
 
 
 def test_what_is_no_prepared_paper_is_not_signed(kit):
-    assert catch_refusal_code(lambda: kit.signed_by(CHAIRMAN, b"no PDF")) == "document_altered"
-    assert catch_refusal_code(lambda: kit.signed_by(CHAIRMAN, render_decision().pdf)) == "document_altered"
+    assert catch_refusal_code(lambda: kit.sign_as(CHAIRMAN, b"no PDF")) == "document_altered"
+    assert catch_refusal_code(lambda: kit.sign_as(CHAIRMAN, render_decision().pdf)) == "document_altered"
 
 
 def _text(pdf: bytes) -> str:

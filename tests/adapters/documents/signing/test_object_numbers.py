@@ -6,7 +6,7 @@ import pytest
 from pypdf import PdfReader
 
 from suyton.adapters.documents.signing.signer import PadesLevel
-from tests.adapters.documents.signing.sealed_papers import sealed_at
+from tests.adapters.documents.signing.sealed_papers import sign_and_seal_at
 
 
 def find_unused_numbers(pdf):
@@ -21,4 +21,4 @@ def test_no_stage_of_a_paper_skips_an_object_number(kit, stage):
 
 @pytest.mark.slow
 def test_validation_data_and_archive_time_stamps_skip_no_object_number(kit):
-    assert find_unused_numbers(sealed_at(kit, PadesLevel.ARCHIVE)) == set()
+    assert find_unused_numbers(sign_and_seal_at(kit, PadesLevel.ARCHIVE)) == set()

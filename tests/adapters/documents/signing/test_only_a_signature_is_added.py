@@ -42,7 +42,7 @@ def test_a_signature_made_with_other_software_is_as_good(kit, subfilter):
     signed = sign_with_other_software(kit, kit.paper, SIGNATURE, subfilter=subfilter)
     assert kit.check(signed).trusted
     numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
-    sealed = kit.signed_by(SEAL_HOLDER, numbered)
+    sealed = kit.sign_as(SEAL_HOLDER, numbered)
     assert [one.fault for one in kit.checker.examine(sealed).signatures] == ["", ""]
 
 
@@ -84,7 +84,7 @@ def test_a_signature_that_lets_no_number_follow_is_refused(kit):
 
 
 def test_the_office_does_not_sign_in_the_persons_place_nor_the_person_in_the_offices(kit):
-    sealed_first = kit.signed_by(SEAL_HOLDER, kit.paper)
+    sealed_first = kit.sign_as(SEAL_HOLDER, kit.paper)
     assert catch_refusal_code(lambda: kit.check(sealed_first, kit.office)) == "not_signed"
     mine, checked = (kit.chairman.fingerprint,), kit.checker.check_added
     assert catch_refusal_code(lambda: checked(kit.paper, kit.signed, SEAL, mine)) == "not_signed"
@@ -122,7 +122,7 @@ def test_another_prepared_paper_is_altered(kit):
 
 
 def test_a_number_filled_in_before_signing_is_altered(kit):
-    signed = kit.signed_by(CHAIRMAN, FIELDS.fill_number_and_date(kit.paper, NUMBER_GIVEN, DATE_LINE))
+    signed = kit.sign_as(CHAIRMAN, FIELDS.fill_number_and_date(kit.paper, NUMBER_GIVEN, DATE_LINE))
     assert catch_refusal_code(lambda: kit.check(signed)) == "document_altered"
 
 
@@ -131,11 +131,11 @@ def test_a_number_filled_in_after_signing_is_altered_too(kit):
 
 
 def test_two_signatures_at_once_are_refused(kit):
-    assert catch_refusal_code(lambda: kit.check(kit.signed_by(SEAL_HOLDER, kit.signed))) == "document_altered"
+    assert catch_refusal_code(lambda: kit.check(kit.sign_as(SEAL_HOLDER, kit.signed))) == "document_altered"
 
 
 def test_a_note_on_the_page_is_found_whether_made_before_or_after_signing(kit):
-    before = kit.signed_by(CHAIRMAN, with_a_note(kit.paper))
+    before = kit.sign_as(CHAIRMAN, with_a_note(kit.paper))
     assert catch_refusal_code(lambda: kit.check(before)) == "document_altered"
     after = with_a_note(kit.signed)
     assert catch_refusal_code(lambda: kit.check(after)) == "document_altered"

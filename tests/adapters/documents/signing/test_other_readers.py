@@ -13,7 +13,7 @@ from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
     SIGNED_AT,
 )
-from tests.adapters.documents.signing.sealed_papers import GOOD, pdfsig, sealed_at
+from tests.adapters.documents.signing.sealed_papers import GOOD, run_pdfsig, sign_and_seal_at
 from tests.support.not_run import needs_pdfsig, needs_softhsm
 from tests.support.papers.softhsm import PIN
 
@@ -21,11 +21,11 @@ from tests.support.papers.softhsm import PIN
 @needs_pdfsig
 @pytest.mark.parametrize("level", list(PadesLevel))
 def test_all_readers_agree_at_every_level(kit, level, tmp_path):
-    sealed = sealed_at(kit, level)
+    sealed = sign_and_seal_at(kit, level)
     ours = kit.checker.examine(sealed)
     assert [(one.fault, one.level) for one in ours.signatures] == [("", level.upper())] * 2
     # An archive's proofs of time are in fields of their own, and beyond pdfsig.
-    poppler = pdfsig(sealed, tmp_path)
+    poppler = run_pdfsig(sealed, tmp_path)
     assert (poppler[SIGNATURE], poppler[SEAL]) == (GOOD, GOOD)
     for signature in PdfFileReader(BytesIO(sealed)).embedded_regular_signatures:
         context = kit.trust.load_snapshot().build_path_context(SIGNED_AT, signature.other_embedded_certs)
@@ -41,13 +41,13 @@ def test_all_readers_agree_at_every_level(kit, level, tmp_path):
 @needs_softhsm
 @pytest.mark.parametrize("on_token", ["p256", "rsa"], indirect=True)
 def test_all_readers_agree_on_a_key_on_a_token(kit, tokens, on_token, tmp_path):
-    signed = kit.signed_by_wish(str(on_token), kit.paper, PIN)
-    assert pdfsig(signed, tmp_path) == {SIGNATURE: GOOD}
+    signed = kit.sign_as_any_holder(str(on_token), kit.paper, PIN)
+    assert run_pdfsig(signed, tmp_path) == {SIGNATURE: GOOD}
     assert [one.fault for one in kit.checker.examine(signed).signatures] == [""]
 
 
 @needs_pdfsig
 def test_all_readers_agree_on_an_altered_file(kit, tmp_path):
     altered = kit.sealed.replace(b"/MediaBox", b"/MediaBoX", 1)
-    assert GOOD not in pdfsig(altered, tmp_path).values()
+    assert GOOD not in run_pdfsig(altered, tmp_path).values()
     assert not any(one.intact for one in kit.checker.examine(altered).signatures)

@@ -48,7 +48,7 @@ def test_checks_neither_parse_nor_walk_a_list_again(own_kit, signed, parsed, mon
     for number in range(3):
         (facts,) = own_kit.checker.examine(signed).signatures
         assert facts.fault == "certificate_revoked"
-        (own_kit.folder / "trust" / "crls" / f"root{number}.crl").write_bytes(own_kit.root.crl())
+        (own_kit.folder / "trust" / "crls" / f"root{number}.crl").write_bytes(own_kit.root.build_crl())
     TrustFolder(own_kit.folder / "trust").load_snapshot()
     own_kit.signer.ready(SEAL_HOLDER, SECRET, SIGNED_AT)  # not on the list
     assert (parsed.count(2001), max(walked)) == (1, 0)

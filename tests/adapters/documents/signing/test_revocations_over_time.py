@@ -12,8 +12,8 @@ from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExamine
 from suyton.adapters.documents.signing.trust import TrustFolder
 from tests.adapters.documents.signing.fetching_service import HOUR, Service
 from tests.adapters.documents.signing.kit import SIGNED_AT
-from tests.support.papers.online_authority import online_authority
-from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack, write_trust
+from tests.support.papers.online_authority import serve_online_authority
+from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack_certificates, write_trust
 
 FIRST, SECOND, THIRD = (SIGNED_AT + timedelta(days=days) for days in (1, 2, 3))
 HOLD, REVOKED = "certificate_hold", "certificate_revoked"
@@ -21,7 +21,7 @@ HOLD, REVOKED = "certificate_hold", "certificate_revoked"
 
 @pytest.fixture
 def online():
-    with online_authority() as serving:
+    with serve_online_authority() as serving:
         yield serving
 
 
@@ -44,14 +44,14 @@ def install_revocation_lists(service, **lists):
 def test_a_delta_list_is_fetched_and_applied_wherever_it_is_named(online, authority, service, named_in):
     freshest = [x509.FreshestCRL(name_points(f"{online.url}/delta"))]
     in_certificate, in_list = (freshest, []) if named_in == "certificate" else ([], freshest)
-    base = authority.crl(FIRST, VALID_TO, *in_list)
+    base = authority.build_crl(FIRST, VALID_TO, *in_list)
     if named_in == "uploaded base list":
         install_revocation_lists(service, base=base)
     else:
         in_certificate.append(x509.CRLDistributionPoints(name_points(f"{online.url}/crl")))
     good, revoked = (authority.issue(name, extensions=in_certificate) for name in "AB")
     authority.revoke(revoked, SIGNED_AT)
-    online.replies |= {"/crl": (200, base), "/delta": (200, authority.delta_crl(SECOND))}
+    online.replies |= {"/crl": (200, base), "/delta": (200, authority.build_delta_crl(SECOND))}
     assert service.fetch(good, revoked) == {"crl": None}
     assert online.asked.count("/delta") == 1
     assert (service.judge(good), service.judge(revoked)) == ("good", REVOKED)
@@ -59,16 +59,16 @@ def test_a_delta_list_is_fetched_and_applied_wherever_it_is_named(online, author
 
 def test_an_address_in_a_list_that_the_authority_did_not_sign_is_never_contacted(online, authority, service):
     freshest = x509.FreshestCRL(name_points(f"{online.url}/delta"))
-    install_revocation_lists(service, forged=Authority.root("CA trực tuyến").crl(FIRST, VALID_TO, freshest))
+    install_revocation_lists(service, forged=Authority.root("CA trực tuyến").build_crl(FIRST, VALID_TO, freshest))
     service.fetch(authority.issue("A"))
     assert online.asked == []
 
 
 def test_the_missing_half_of_a_base_and_delta_list_is_named(online, authority, service):
     issued, freshest = authority.issue("A"), x509.FreshestCRL(name_points(f"{online.url}/delta"))
-    install_revocation_lists(service, only=authority.delta_crl(SECOND))
+    install_revocation_lists(service, only=authority.build_delta_crl(SECOND))
     assert service.judge(issued) == "list_missing"
-    install_revocation_lists(service, only=authority.crl(FIRST, VALID_TO, freshest))
+    install_revocation_lists(service, only=authority.build_crl(FIRST, VALID_TO, freshest))
     assert service.judge(issued) == "delta_missing"
 
 
@@ -77,19 +77,19 @@ def test_a_named_delta_list_must_be_current_and_fit_the_base_list(online, author
     freshest = [x509.FreshestCRL(name_points(f"{online.url}/delta"))]
     in_certificate, in_list = (freshest, []) if named_in == "certificate" else ([], freshest)
     issued = authority.issue("A", extensions=in_certificate)
-    install_revocation_lists(service, base=authority.crl(FIRST, VALID_TO, *in_list))
+    install_revocation_lists(service, base=authority.build_crl(FIRST, VALID_TO, *in_list))
     assert service.judge(issued) == "delta_missing"
-    for unusable in authority.crl(SECOND, THIRD, x509.DeltaCRLIndicator(1)), authority.delta_crl(SECOND, 9):
+    for unusable in authority.build_crl(SECOND, THIRD, x509.DeltaCRLIndicator(1)), authority.build_delta_crl(SECOND, 9):
         install_revocation_lists(service, delta=unusable)
         assert service.judge(issued) == "delta_missing"
-    install_revocation_lists(service, delta=authority.delta_crl(SECOND))
+    install_revocation_lists(service, delta=authority.build_delta_crl(SECOND))
     assert service.judge(issued) == "good"
 
 
 def test_a_hold_yields_to_a_later_list_but_not_to_an_earlier_one(authority, service):
-    issued, earlier, later = authority.issue("A"), authority.crl(FIRST), authority.crl(THIRD)
+    issued, earlier, later = authority.issue("A"), authority.build_crl(FIRST), authority.build_crl(THIRD)
     authority.revoke(issued, SIGNED_AT, HOLD)
-    install_revocation_lists(service, earlier=earlier, holding=authority.crl(SECOND))
+    install_revocation_lists(service, earlier=earlier, holding=authority.build_crl(SECOND))
     assert service.judge(issued) == REVOKED
     install_revocation_lists(service, later=later)
     assert service.judge(issued) == "good"
@@ -97,31 +97,36 @@ def test_a_hold_yields_to_a_later_list_but_not_to_an_earlier_one(authority, serv
 
 def test_only_the_right_delta_list_lifts_a_hold(authority, service):
     issued, namesake = authority.issue("A"), Authority.root("CA trực tuyến")
-    silent = authority.delta_crl(THIRD)
+    silent = authority.build_delta_crl(THIRD)
     authority.revoke(issued, SECOND, HOLD)
-    install_revocation_lists(service, base=authority.crl(SECOND))
+    install_revocation_lists(service, base=authority.build_crl(SECOND))
     for one in authority, namesake:
         one.revoke(issued, SECOND, "remove_from_crl")
-    for delta in silent, authority.delta_crl(FIRST), authority.delta_crl(THIRD, 9), namesake.delta_crl(THIRD):
+    for delta in (
+        silent,
+        authority.build_delta_crl(FIRST),
+        authority.build_delta_crl(THIRD, 9),
+        namesake.build_delta_crl(THIRD),
+    ):
         install_revocation_lists(service, delta=delta)
         assert service.judge(issued) == REVOKED
-    install_revocation_lists(service, delta=authority.delta_crl(THIRD))
+    install_revocation_lists(service, delta=authority.build_delta_crl(THIRD))
     assert service.judge(issued) == "good"
 
 
 def test_a_list_of_the_authoritys_next_key_lifts_no_hold(sqlite_database, tmp_path):
     root = Authority.root("Gốc")
-    old, new = root.below("CA"), root.below("CA")
+    old, new = root.create_sub_authority("CA"), root.create_sub_authority("CA")
     service, issued = Service(tmp_path / "entered", sqlite_database, root, old, new), old.issue("A")
     old.revoke(issued, SIGNED_AT, HOLD)
-    install_revocation_lists(service, old=old.crl(FIRST), new=new.crl(SECOND))
+    install_revocation_lists(service, old=old.build_crl(FIRST), new=new.build_crl(SECOND))
     assert service.judge(issued) == REVOKED
 
 
 def test_a_lifted_hold_does_not_return_when_the_lists_expire(authority, service):
-    issued, lifting = authority.issue("A"), authority.crl(SECOND, THIRD)
+    issued, lifting = authority.issue("A"), authority.build_crl(SECOND, THIRD)
     authority.revoke(issued, SIGNED_AT, HOLD)
-    install_revocation_lists(service, holding=authority.crl(FIRST, SECOND), lifting=lifting)
+    install_revocation_lists(service, holding=authority.build_crl(FIRST, SECOND), lifting=lifting)
     assert service.judge(issued) == "list_expired"
 
 
@@ -131,7 +136,7 @@ def test_a_fetched_revocation_outlasts_its_entry_unless_it_was_a_hold(online, se
     issued, authority = online.issue("A"), online.authority
     online.replies |= {"/crl": (404, b""), "/ocsp": (404, b"")}
     authority.revoke(issued, SIGNED_AT, reason)
-    made = {"/crl": authority.crl(datetime.now(UTC) - HOUR), "/ocsp": online.answer(issued, HOUR / 2)}
+    made = {"/crl": authority.build_crl(datetime.now(UTC) - HOUR), "/ocsp": online.answer(issued, HOUR / 2)}
     online.replies[source] = 200, made[source]
     service.fetch(issued)
     assert service.judge(issued) == REVOKED
@@ -146,7 +151,7 @@ def test_an_expired_list_still_revokes(online, authority, service):
     issued = online.issue("A")
     service.fetch(issued)
     authority.revoke(issued, SIGNED_AT)
-    install_revocation_lists(service, expired=authority.crl(FIRST, SECOND))
+    install_revocation_lists(service, expired=authority.build_crl(FIRST, SECOND))
     assert service.judge(issued) == REVOKED
 
 
@@ -165,7 +170,7 @@ def test_the_public_check_remembers_a_revocation_too(own_kit, sqlite_database, t
 
 
 def test_an_indirect_list_revokes_only_for_the_issuer_that_it_names(authority, service):
-    below = authority.below("CA")
+    below = authority.create_sub_authority("CA")
     write_trust(service.folder, authority, below)
     issuer = [x509.DirectoryName(below.own.certificate.subject)]
     point = x509.CRLDistributionPoints([x509.DistributionPoint(None, None, None, issuer)])
@@ -185,19 +190,19 @@ def test_an_indirect_list_revokes_only_for_the_issuer_that_it_names(authority, s
 
 @pytest.mark.parametrize("form", ["DER p7b", "PEM bundle"])
 def test_a_bundle_in_the_folder_of_roots_makes_no_root_of_an_intermediate(authority, service, form):
-    below = authority.below("CA")
-    (service.folder / "roots" / "0.pem").write_bytes(pack(form, below.own, authority.own))
+    below = authority.create_sub_authority("CA")
+    (service.folder / "roots" / "0.pem").write_bytes(pack_certificates(form, below.own, authority.own))
     authority.revoke(below.own, SIGNED_AT)
-    install_revocation_lists(service, root=authority.crl(), below=below.crl())
+    install_revocation_lists(service, root=authority.build_crl(), below=below.build_crl())
     assert service.judge(below.issue("A")) == REVOKED
 
 
 def test_a_list_that_is_dated_ahead_clears_nothing_and_is_not_fetched(online, authority, service):
-    issued, ahead = online.issue("A"), authority.crl(datetime.now(UTC) + 2 * HOUR)
+    issued, ahead = online.issue("A"), authority.build_crl(datetime.now(UTC) + 2 * HOUR)
     online.replies |= {"/crl": (200, ahead), "/ocsp": (404, b"")}
     assert service.fetch(issued)["crl"] == "outdated"
     install_revocation_lists(service, ahead=ahead)
     assert service.judge(issued) == "list_missing"
     authority.revoke(issued, SIGNED_AT, HOLD)
-    install_revocation_lists(service, holding=authority.crl(FIRST))
+    install_revocation_lists(service, holding=authority.build_crl(FIRST))
     assert service.judge(issued) == REVOKED

@@ -77,7 +77,7 @@ def test_a_second_box_that_nobody_signed_may_not_lie_on_the_text_either(kit):
     revision = Revision(kit.numbered)
     box = convert_to_pdf_rect(revision, OVER_THE_TEXT)
     append_signature_field(revision, SigFieldSpec("Cover", 0, box))  # type: ignore[arg-type]
-    sealed = kit.signed_by(SEAL_HOLDER, revision.serialize_pdf())
+    sealed = kit.sign_as(SEAL_HOLDER, revision.serialize_pdf())
     assert catch_refusal_code(lambda: check_seal(kit, kit.numbered, sealed)) == "signature_covers"
 
 
@@ -97,7 +97,7 @@ def test_a_certified_paper_is_numbered_and_sealed(kit, field, level):
     signed = sign_with_other_software(kit, kit.paper, field, certify=level)
     assert kit.check(signed).field == field
     numbered = number(signed)
-    for sealed in kit.signed_by(SEAL_HOLDER, numbered), sign_in_added_field(kit, numbered, FREE, "Dau"):
+    for sealed in kit.sign_as(SEAL_HOLDER, numbered), sign_in_added_field(kit, numbered, FREE, "Dau"):
         check_seal(kit, numbered, sealed)
         assert signature_errors(kit, sealed) == ["", ""]
 
@@ -163,12 +163,12 @@ def test_no_seal_is_accepted_over_a_signature_that_is_no_longer_valid(own_kit):
 
 def test_a_paper_with_the_lock_of_the_released_version_is_sealed_in_the_prepared_field(kit):
     paper = add_fields_as_released()
-    signed = kit.signed_by(CHAIRMAN, paper)
+    signed = kit.sign_as(CHAIRMAN, paper)
     kit.checker.check_added(paper, signed, SIGNATURE, (kit.chairman.fingerprint,))
     numbered = number(signed)
 
     in_a_box = sign_in_added_field(kit, numbered, FREE)
     assert catch_refusal_code(lambda: check_seal(kit, numbered, in_a_box)) == "seal_field_required"
-    for sealed in kit.signed_by(SEAL_HOLDER, numbered), sign_with_other_software(kit, numbered, SEAL):
+    for sealed in kit.sign_as(SEAL_HOLDER, numbered), sign_with_other_software(kit, numbered, SEAL):
         check_seal(kit, numbered, sealed)
         assert signature_errors(kit, sealed) == ["", ""]

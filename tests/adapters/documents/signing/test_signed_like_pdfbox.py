@@ -43,7 +43,7 @@ def certify_with_indirect_references(kit, monkeypatch, *, overwrites_text=False)
 def test_a_certification_with_indirect_references_is_accepted_numbered_and_sealed(kit, monkeypatch):
     signed = certify_with_indirect_references(kit, monkeypatch)
     assert kit.check(signed).trusted
-    sealed = kit.signed_by(SEAL_HOLDER, FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE))
+    sealed = kit.sign_as(SEAL_HOLDER, FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE))
     assert [one.fault for one in kit.checker.examine(sealed).signatures] == ["", ""]
 
 

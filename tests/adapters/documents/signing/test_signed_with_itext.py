@@ -17,10 +17,10 @@ from tests.adapters.documents.signing.kit import (
     add_fields_as_released,
     catch_refusal_code,
 )
-from tests.adapters.documents.signing.sealed_papers import GOOD, pdfsig
+from tests.adapters.documents.signing.sealed_papers import GOOD, run_pdfsig
 from tests.support.not_run import needs_itext, needs_pdfsig
 from tests.support.papers.itext import IText, OwnBox
-from tests.support.papers.pki import government_chain, write_trust
+from tests.support.papers.pki import build_government_chain, write_trust
 
 pytestmark = [needs_itext, pytest.mark.exhaustive]
 
@@ -38,12 +38,12 @@ FREE = {SIGNATURE: OwnBox(2, 330, 400, 480, 470), SEAL: OwnBox(2, 200, 380, 300,
 
 
 @dataclass
-class Office:
+class ITextSigner:
     desk: SigningKit
     itext: IText
 
     def __post_init__(self):
-        root, authority = government_chain()
+        root, authority = build_government_chain()
         write_trust(self.desk.folder / "trust", self.desk.root, self.desk.authority, root, authority)
         self.keys = {
             SIGNATURE: authority.issue("Nông Văn A", "rsa"),
@@ -56,7 +56,7 @@ class Office:
     def sign(self, pdf, field, way, **options):
         if way == KEY:
             holder = SEAL_HOLDER if field == SEAL else CHAIRMAN
-            return self.desk.signed_by(holder, pdf, datetime.now(UTC))
+            return self.desk.sign_as(holder, pdf, datetime.now(UTC))
         place = {FIELD: field, ON_PLACE: OwnBox.on_field(pdf, field), ELSEWHERE: FREE[field]}
         return self.itext.sign(pdf, self.keys[field], place.get(way), **options)
 
@@ -79,67 +79,71 @@ class Office:
 
 
 @pytest.fixture(scope="module")
-def office(itext, tmp_path_factory):
-    return Office(SigningKit(tmp_path_factory.mktemp("itext")), itext)
+def itext_signer(itext, tmp_path_factory):
+    return ITextSigner(SigningKit(tmp_path_factory.mktemp("itext")), itext)
 
 
 @pytest.mark.parametrize("seal", WAYS)
 @pytest.mark.parametrize(("signature", "certify"), SIGNATURES)
-def test_every_mix_is_accepted_and_publicly_valid(office, signature, certify, seal):
-    numbered = office.numbered(office.desk.paper, signature, certify)
-    office.assert_valid(office.hand_in(numbered, SEAL, seal))
+def test_every_mix_is_accepted_and_publicly_valid(itext_signer, signature, certify, seal):
+    numbered = itext_signer.numbered(itext_signer.desk.paper, signature, certify)
+    itext_signer.assert_valid(itext_signer.hand_in(numbered, SEAL, seal))
 
 
 @needs_pdfsig
-def test_poppler_agrees_on_the_usual_way(office, tmp_path):
-    sealed = office.hand_in(office.numbered(office.desk.paper, ON_PLACE, 2), SEAL, ON_PLACE)
-    assert list(pdfsig(sealed, tmp_path).values()) == [GOOD, GOOD]
+def test_poppler_agrees_on_the_usual_way(itext_signer, tmp_path):
+    sealed = itext_signer.hand_in(itext_signer.numbered(itext_signer.desk.paper, ON_PLACE, 2), SEAL, ON_PLACE)
+    assert list(run_pdfsig(sealed, tmp_path).values()) == [GOOD, GOOD]
 
 
 @pytest.mark.parametrize("digest", ["SHA-256", "SHA-512"])
-def test_cades_is_accepted_too(office, digest):
+def test_cades_is_accepted_too(itext_signer, digest):
     options = {"standard": "CADES", "digest": digest}
-    signed = office.hand_in(office.desk.paper, SIGNATURE, ON_PLACE, certify=2, **options)
+    signed = itext_signer.hand_in(itext_signer.desk.paper, SIGNATURE, ON_PLACE, certify=2, **options)
     numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
-    office.assert_valid(office.hand_in(numbered, SEAL, ON_PLACE, **options))
+    itext_signer.assert_valid(itext_signer.hand_in(numbered, SEAL, ON_PLACE, **options))
 
 
 @pytest.mark.parametrize("way", [FIELD, ON_PLACE])
-def test_certifying_at_level_1_is_refused(office, way):
-    paper = office.desk.paper
-    assert catch_refusal_code(lambda: office.hand_in(paper, SIGNATURE, way, certify=1)) == "signature_locks"
+def test_certifying_at_level_1_is_refused(itext_signer, way):
+    paper = itext_signer.desk.paper
+    assert catch_refusal_code(lambda: itext_signer.hand_in(paper, SIGNATURE, way, certify=1)) == "signature_locks"
 
 
 @pytest.mark.parametrize("certify", [0, 2])
-def test_a_seal_may_not_certify_a_signed_file(office, certify):
-    numbered = office.numbered(office.desk.paper, ON_PLACE, certify)
-    refusal = catch_refusal_code(lambda: office.hand_in(numbered, SEAL, ON_PLACE, certify=2))
+def test_a_seal_may_not_certify_a_signed_file(itext_signer, certify):
+    numbered = itext_signer.numbered(itext_signer.desk.paper, ON_PLACE, certify)
+    refusal = catch_refusal_code(lambda: itext_signer.hand_in(numbered, SEAL, ON_PLACE, certify=2))
     assert refusal == "certified_too_late"
 
 
-def test_a_seal_may_certify_the_test_page_where_it_is_the_first_signature(office):
-    sealed = office.hand_in(office.desk.paper, SEAL, ON_PLACE, certify=2)
-    assert [one.fault for one in office.desk.checker.examine(sealed).signatures] == [""]
+def test_a_seal_may_certify_the_test_page_where_it_is_the_first_signature(itext_signer):
+    sealed = itext_signer.hand_in(itext_signer.desk.paper, SEAL, ON_PLACE, certify=2)
+    assert [one.fault for one in itext_signer.desk.checker.examine(sealed).signatures] == [""]
 
 
 @pytest.mark.parametrize("field", [SIGNATURE, SEAL])
-def test_sha1_as_the_digest_of_the_document_is_refused(office, field):
-    paper = office.desk.paper if field == SIGNATURE else office.numbered(office.desk.paper, KEY, 0)
-    assert catch_refusal_code(lambda: office.hand_in(paper, field, ON_PLACE, digest="SHA-1")) == "weak_digest"
-    weak = office.desk.checker.examine(office.sign(paper, field, ON_PLACE, digest="SHA-1"))
+def test_sha1_as_the_digest_of_the_document_is_refused(itext_signer, field):
+    paper = itext_signer.desk.paper if field == SIGNATURE else itext_signer.numbered(itext_signer.desk.paper, KEY, 0)
+    assert catch_refusal_code(lambda: itext_signer.hand_in(paper, field, ON_PLACE, digest="SHA-1")) == "weak_digest"
+    weak = itext_signer.desk.checker.examine(itext_signer.sign(paper, field, ON_PLACE, digest="SHA-1"))
     assert (weak.signatures[-1].fault, weak.signatures[-1].intact) == ("weak_digest", True)
 
 
-def test_a_box_on_the_text_is_refused(office):
-    signed = office.itext.sign(office.desk.paper, office.keys[SIGNATURE], OwnBox(1, 100, 300, 300, 400), certify=2)
-    assert catch_refusal_code(lambda: office.desk.check(signed, office.keys[SIGNATURE])) == "signature_covers"
+def test_a_box_on_the_text_is_refused(itext_signer):
+    signed = itext_signer.itext.sign(
+        itext_signer.desk.paper, itext_signer.keys[SIGNATURE], OwnBox(1, 100, 300, 300, 400), certify=2
+    )
+    assert (
+        catch_refusal_code(lambda: itext_signer.desk.check(signed, itext_signer.keys[SIGNATURE])) == "signature_covers"
+    )
 
 
 @pytest.mark.parametrize("seal", WAYS)
 @pytest.mark.parametrize(("signature", "certify"), [(KEY, 0), (FIELD, 2), (ON_PLACE, 2)])
-def test_a_paper_of_the_released_version_goes_on(office, signature, certify, seal):
-    numbered = office.numbered(add_fields_as_released(), signature, certify)
+def test_a_paper_of_the_released_version_goes_on(itext_signer, signature, certify, seal):
+    numbered = itext_signer.numbered(add_fields_as_released(), signature, certify)
     if signature in {KEY, FIELD} and seal not in {KEY, FIELD}:
-        assert catch_refusal_code(lambda: office.hand_in(numbered, SEAL, seal)) == "seal_field_required"
+        assert catch_refusal_code(lambda: itext_signer.hand_in(numbered, SEAL, seal)) == "seal_field_required"
     else:
-        office.assert_valid(office.hand_in(numbered, SEAL, seal))
+        itext_signer.assert_valid(itext_signer.hand_in(numbered, SEAL, seal))

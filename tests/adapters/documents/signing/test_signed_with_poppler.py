@@ -25,7 +25,7 @@ pytestmark = needs_poppler
 @pytest.mark.parametrize("by_poppler", [SIGNATURE, SEAL])
 def test_poppler_and_a_key_in_the_service_sign_one_paper(kit, by_poppler):
     def hand_in(pdf, field, holder, key):
-        signed = sign_with_poppler(pdf, key) if field == by_poppler else kit.signed_by(holder, pdf, datetime.now(UTC))
+        signed = sign_with_poppler(pdf, key) if field == by_poppler else kit.sign_as(holder, pdf, datetime.now(UTC))
         kit.checker.check_added(pdf, signed, field, (key.fingerprint,))
         return signed
 

@@ -13,6 +13,6 @@ def test_a_stored_picture_that_cannot_be_rendered_is_named(own_kit):
         for name in ("chu-tich.png", "seal_bac-kan.png"):
             (keys / name).write_bytes(content)
         assert catch_refusal_code(lambda: own_kit.signer.ready(SEAL_HOLDER, SECRET, SIGNED_AT)) == refusal
-        assert catch_refusal_code(lambda: own_kit.signed_by(CHAIRMAN, own_kit.paper)) == refusal
+        assert catch_refusal_code(lambda: own_kit.sign_as(CHAIRMAN, own_kit.paper)) == refusal
     (keys / "chu-tich.png").write_bytes(GOOD_PICTURE)
     own_kit.check(own_kit.signed)

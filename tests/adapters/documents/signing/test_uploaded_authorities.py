@@ -36,7 +36,7 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
     papers = DecisionRenderer(RENDERER, FIELDS, IssuingOffices(None), "https://thidua.example.vn")
     assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, SIGNED_AT)) == "certificate_untrusted"
 
-    own = kit.authority.own.der, kit.authority.crl()
+    own = kit.authority.own.der, kit.authority.build_crl()
     for number, content in enumerate((*own, kit.root.own.der)):
         lacking = {one.name: one.certified_by for one in iter_authorities(trust)}
         assert lacking == ({"CA thử nghiệm": "CA gốc thử nghiệm"} if number else {})

@@ -22,7 +22,7 @@ def read_sample(ending: str) -> bytes:
     return (SAMPLES_DIR / f"bao-cao.{ending}").read_bytes()
 
 
-def workbook() -> bytes:
+def build_workbook() -> bytes:
     book, written = Workbook(), io.BytesIO()
     book.active["A1"] = "Điểm"  # type: ignore[index]
     book.save(written)
@@ -38,18 +38,18 @@ def build_zip(parts: Mapping[str, bytes]) -> bytes:
     return written.getvalue()
 
 
-def unpacked(package: bytes) -> dict[str, bytes]:
+def unzip_parts(package: bytes) -> dict[str, bytes]:
     with zipfile.ZipFile(io.BytesIO(package)) as opened:
         return {name: opened.read(name) for name in opened.namelist()}
 
 
-def changed(package: bytes, **parts: bytes) -> bytes:
+def replace_parts(package: bytes, **parts: bytes) -> bytes:
     """The package with parts put in or replaced; ``__`` in a name stands for a slash."""
     new = {name.replace("__", "/"): part for name, part in parts.items()}
-    return build_zip(unpacked(package) | new)
+    return build_zip(unzip_parts(package) | new)
 
 
-def renamed_inside(compound: bytes, old: str, new: str) -> bytes:
+def rename_inner_entry(compound: bytes, old: str, new: str) -> bytes:
     """A compound file with one entry of its directory under another name."""
     here, there = (name.encode("utf-16-le").ljust(64, b"\0") for name in (old, new))
     before = here + (2 * len(old) + 2).to_bytes(2, "little")
@@ -65,9 +65,9 @@ VALID_FILES = {
     "docx": read_sample("docx"),
     "odt": read_sample("odt"),
     "pdf": build_plain_pdf(),
-    "xls": renamed_inside(read_sample("doc"), "WordDocument", "Workbook"),
-    "xlsx": workbook(),
-    "ods": changed(read_sample("odt"), mimetype=b"application/vnd.oasis.opendocument.spreadsheet"),
+    "xls": rename_inner_entry(read_sample("doc"), "WordDocument", "Workbook"),
+    "xlsx": build_workbook(),
+    "ods": replace_parts(read_sample("odt"), mimetype=b"application/vnd.oasis.opendocument.spreadsheet"),
     "png": b"\x89PNG\r\n\x1a\n\x00\x00\x00\x0dIHDR",
     "jpg": b"\xff\xd8\xff\xe0\x00\x10JFIF",
 }
@@ -83,16 +83,16 @@ ILL = {
     "xml": b'<?xml version="1.0"?><a/>',
     "picture": b"GIF89a\x01\x00\x01\x00\x00",
     "archive": build_zip({"a.txt": b"x"}),
-    "encrypted": renamed_inside(read_sample("doc"), "WordDocument", "EncryptedPackage"),
+    "encrypted": rename_inner_entry(read_sample("doc"), "WordDocument", "EncryptedPackage"),
     "unknown": b"\x00\x01\x02\x03",
 }
 """One file of each kind that nobody may hand in, by what it is taken for."""
 
 MACROS = {
-    "docm": changed(read_sample("docx"), word__vbaProject_bin=b"x").replace(b"_bin", b".bin"),
-    "xlsm": changed(workbook(), xl__macrosheets__sheet1=b"<x/>"),
-    "odt": changed(read_sample("odt"), Basic__Standard__Module1=b"Sub Main"),
-    "doc": renamed_inside(read_sample("doc"), "WordDocument", "Macros"),
+    "docm": replace_parts(read_sample("docx"), word__vbaProject_bin=b"x").replace(b"_bin", b".bin"),
+    "xlsm": replace_parts(build_workbook(), xl__macrosheets__sheet1=b"<x/>"),
+    "odt": replace_parts(read_sample("odt"), Basic__Standard__Module1=b"Sub Main"),
+    "doc": rename_inner_entry(read_sample("doc"), "WordDocument", "Macros"),
 }
 """Documents that can run code."""
 

@@ -15,9 +15,9 @@ from tests.adapters.documents.uploads.files import (
     TEXT,
     VALID_FILES,
     build_zip,
-    changed,
     read_sample,
-    unpacked,
+    replace_parts,
+    unzip_parts,
 )
 
 
@@ -69,7 +69,7 @@ def test_a_page_hidden_in_utf_16_is_a_page():
 
 def test_a_word_document_that_only_calls_itself_macro_free_is_detected():
     types = b'<Types><Override ContentType="application/vnd.ms-word.document.macroEnabled"/></Types>'
-    assert detect_kind(changed(read_sample("docx"), **{"[Content_Types].xml": types})) == "macros"
+    assert detect_kind(replace_parts(read_sample("docx"), **{"[Content_Types].xml": types})) == "macros"
 
 
 def test_a_document_of_word_online_is_one():
@@ -77,7 +77,7 @@ def test_a_document_of_word_online_is_one():
     for ending, part in (("docx", "word/document"), ("xlsx", "xl/workbook")):
         moved = {
             name.replace(part, f"{part}2"): content.replace(part.encode(), f"{part}2".encode())
-            for name, content in unpacked(VALID_FILES[ending]).items()
+            for name, content in unzip_parts(VALID_FILES[ending]).items()
         }
         assert detect_kind(build_zip(moved)) == ending
 
@@ -89,7 +89,7 @@ def test_a_pdf_may_have_something_before_it(before):
 
 def test_an_empty_library_of_macros_is_none():
     empty = {"Basic__script-lc.xml": b"<x/>", "Basic__Standard__script-lb.xml": b"<x/>"}
-    assert detect_kind(changed(read_sample("odt"), **empty)) == "odt"
+    assert detect_kind(replace_parts(read_sample("odt"), **empty)) == "odt"
 
 
 def test_a_package_of_another_program_is_an_archive():

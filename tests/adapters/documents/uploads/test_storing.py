@@ -49,7 +49,7 @@ def test_macros_are_refused_under_any_name(uploads, ending):
         uploads.validate_and_store(io.BytesIO(MACROS[ending]), f"a.{ending.replace('m', 'x')}", "other")
 
 
-def locked(user: str, owner: str) -> bytes:
+def build_locked_pdf(user: str, owner: str) -> bytes:
     """A PDF with passwords: to open it, and to print it."""
     written, writer = io.BytesIO(), PdfWriter()
     writer.add_blank_page(595, 842)
@@ -63,7 +63,7 @@ def locked(user: str, owner: str) -> bytes:
     [
         (b"%PDF-1.7\n", "damaged"),
         (REPORT.read_bytes()[:15_000], "damaged"),
-        (locked("mật khẩu", "khác"), "encrypted"),
+        (build_locked_pdf("mật khẩu", "khác"), "encrypted"),
         (b"%PDF-1.7\n%%EOF\n", "damaged"),
         (VALID_FILES["pdf"].replace(b"[3 0 R]/Count 1", b"[]/Count 0"), "damaged"),
     ],
@@ -82,7 +82,7 @@ def test_a_pdf_with_a_visible_page_is_taken_without_a_subprocess(uploads, monkey
 
 
 def test_a_pdf_that_only_forbids_printing_is_taken(uploads):
-    assert uploads.validate_and_store(io.BytesIO(locked("", "khác")), "a.pdf", "other").name == "a.pdf"
+    assert uploads.validate_and_store(io.BytesIO(build_locked_pdf("", "khác")), "a.pdf", "other").name == "a.pdf"
 
 
 @pytest.mark.parametrize(

@@ -17,7 +17,7 @@ from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.virus_scan import ClamdScanner
 from suyton.domain.documents import UploadRule
 from suyton.domain.errors import FileInfected, ScannerUnavailable
-from tests.support.servers.small_servers import answering
+from tests.support.servers.small_servers import serve_in_thread
 
 EICAR = rb"X5O!P%@AP[4\PZX54(P^)7CC)7}$" + rb"EICAR-STANDARD-ANTIVIRUS-TEST-FILE!$H+H*"
 """The harmless string that every scanner calls a virus (eicar.org)."""
@@ -63,10 +63,10 @@ class _Limited(_Clamd):
 
 
 @contextmanager
-def clamd(kind: type[_Clamd] = _Clamd) -> Iterator[str]:
+def serve_fake_clamd(kind: type[_Clamd] = _Clamd) -> Iterator[str]:
     """A daemon on a free port; yields its address."""
     server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), kind)
-    with answering(server):
+    with serve_in_thread(server):
         yield f"127.0.0.1:{server.server_address[1]}"
 
 
@@ -77,7 +77,7 @@ def upload(folder: Path, address: str, content: bytes) -> str:
 
 
 def test_a_clean_file_is_stored_whole(tmp_path):
-    with clamd() as address:
+    with serve_fake_clamd() as address:
         sha256 = upload(tmp_path, address, b"clean " * 100_000)
     with FolderStore(tmp_path, 5).open(sha256) as stored:
         assert stored.read() == b"clean " * 100_000
@@ -85,7 +85,7 @@ def test_a_clean_file_is_stored_whole(tmp_path):
 
 @pytest.mark.parametrize("before", [0, 600_000])
 def test_an_infected_file_is_refused_by_the_name_of_what_it_has(tmp_path, before):
-    with clamd() as address, pytest.raises(FileInfected) as refusal:
+    with serve_fake_clamd() as address, pytest.raises(FileInfected) as refusal:
         upload(tmp_path / "kept", address, b"a" * before + EICAR)
     assert refusal.value.facts == {"name": "a.txt", "found": "Eicar-Test-Signature"}
     assert not (tmp_path / "kept").exists()
@@ -93,19 +93,19 @@ def test_an_infected_file_is_refused_by_the_name_of_what_it_has(tmp_path, before
 
 @pytest.mark.parametrize("kind", [_Silent, _Torn, _Limited])
 def test_a_scanner_that_gives_no_whole_answer_lets_nothing_in(tmp_path, kind):
-    with clamd(kind) as address, pytest.raises(ScannerUnavailable):
+    with serve_fake_clamd(kind) as address, pytest.raises(ScannerUnavailable):
         upload(tmp_path / "kept", address, b"clean")
     assert not (tmp_path / "kept").exists()
 
 
 def test_a_file_longer_than_the_scanner_takes_is_not_let_in_unseen(tmp_path):
-    with clamd() as address, pytest.raises(ScannerUnavailable):
+    with serve_fake_clamd() as address, pytest.raises(ScannerUnavailable):
         upload(tmp_path / "kept", address, b"a" * (4 * STREAM_MAX_BYTES))
     assert not (tmp_path / "kept").exists()
 
 
 def test_an_unavailable_scanner_lets_nothing_in(tmp_path):
-    with clamd() as address:
+    with serve_fake_clamd() as address:
         pass
     for nobody in (address, f"unix:{tmp_path / 'nobody'}"):
         with pytest.raises(ScannerUnavailable):
@@ -118,5 +118,5 @@ def test_a_scanner_on_a_local_socket_works_too(tmp_path):
     with tempfile.TemporaryDirectory(prefix="clamd-") as short:
         path = os.path.join(short, "s")
         server = socketserver.ThreadingUnixStreamServer(path, _Clamd)
-        with answering(server), pytest.raises(FileInfected):
+        with serve_in_thread(server), pytest.raises(FileInfected):
             upload(tmp_path, f"unix:{path}", EICAR)

@@ -46,7 +46,7 @@ def case_file(sqlite_url: str, tmp_path: Path) -> Iterator[Path]:
         yield file
 
 
-def altered(file: Path, change: Callable[[str, bytes], bytes | None]) -> Path:
+def alter_files(file: Path, change: Callable[[str, bytes], bytes | None]) -> Path:
     """The same with what ``change`` makes of each file in it; None leaves it out."""
     other = file.with_name("altered.zip")
     with ZipFile(file) as whole, ZipFile(other, "w") as written:
@@ -85,7 +85,7 @@ def test_a_case_file_that_was_unpacked_and_packed_with_its_folder_holds(case_fil
 
 @pytest.mark.parametrize("fault", FORGED)
 def test_whatever_was_changed_is_named(case_file, fault):
-    with altered(case_file, FORGED[fault]).open("rb") as file:
+    with alter_files(case_file, FORGED[fault]).open("rb") as file:
         found = verify_case_file(file, [KEY.public_key])
     assert fault in {one.code for one in found.faults}
 
@@ -109,4 +109,6 @@ def test_a_verifier_in_another_language_agrees(case_file):
         packed_again.mkdir("lines")
         packed_again.mkdir("files")
     assert says(case_file) == 0
-    assert {error: says(altered(case_file, change)) for error, change in FORGED.items()} == (dict.fromkeys(FORGED, 1))
+    assert {error: says(alter_files(case_file, change)) for error, change in FORGED.items()} == (
+        dict.fromkeys(FORGED, 1)
+    )

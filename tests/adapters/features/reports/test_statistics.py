@@ -13,7 +13,7 @@ from tests.adapters.persistence.samples import NOW, add_to_now, build_act
 
 def test_honours_are_counted_by_sort_and_year(database):
     for unit, year in (("u1", 2023), ("u2", 2023), ("u1", 2022)):
-        awarded = samples.altered(samples.build_proposal_step(unit, year), stage=NominationStage.AWARDED)
+        awarded = samples.alter_step(samples.build_proposal_step(unit, year), stage=NominationStage.AWARDED)
         database.cases.record_nomination(awarded)
     database.cases.record_nomination(samples.build_proposal_step("u3"))
     samples.store_nomination(database, NominationStage.FORWARDED, "u4")
@@ -55,7 +55,7 @@ def test_the_days_at_each_stage_come_from_the_audit_log(database):
     returned = samples.send_back(database, samples.propose(database), add_to_now(days=4))
     last = build_act("again", samples.build_officer("ban-dan-toc"), add_to_now(days=5))
     again = nomination.apply_nomination_act(returned, NominationAct.RESUBMIT, last)
-    database.cases.record_nomination(samples.altered(again, stage=NominationStage.AWARDED))
+    database.cases.record_nomination(samples.alter_step(again, stage=NominationStage.AWARDED))
     pace = database.case_queries.compute_statistics(NominationFilter(), datetime.now(UTC)).pace
     assert pace.cases == 1
     assert pace.days == {NominationStage.IN_BLOC: 4, NominationStage.RETURNED: 1}
@@ -66,9 +66,9 @@ def test_what_a_province_has_on_hand_is_counted(database):
     for recorded in (samples.build_proposal_step("u2"), samples.build_proposal_step("u3", 2022)):
         database.cases.record_nomination(recorded)
     samples.store_nomination(database, NominationStage.AWARDED, "u4")
-    database.cases.record_round(samples.opened_round())
+    database.cases.record_round(samples.build_open_round_step())
     awaiting_council = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL, "u5")
-    database.cases.record_sitting(samples.convened((awaiting_council,)))
+    database.cases.record_sitting(samples.build_convene_step((awaiting_council,)))
     found = database.case_queries.collect_metrics(add_to_now(days=6))
     assert found.cases == {
         ("nomination", "in_bloc"): 2,

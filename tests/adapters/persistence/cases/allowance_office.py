@@ -27,11 +27,11 @@ PER_UNIT = {"per": AllowanceScope.UNIT, "if_exceeded": IfExceeded.REFUSE}
 YEAR = 2026
 
 
-class Office(Registrar):
-    def act(self, *args):
+class AllowanceOffice(Registrar):
+    def build_act(self, *args):
         """Check the stored excesses after the last act, and refresh them. So every test tries them too."""
         self.refresh_excesses()
-        return super().act(*args)
+        return super().build_act(*args)
 
     def refresh_excesses(self):
         with Transactions(self.database.engine).open_read_session() as session:
@@ -51,17 +51,17 @@ class Office(Registrar):
         """Set the fighters' allowance as the rules page does."""
         admin, queries = self.actor("quan-tri"), self.database.case_queries
         request = SetAllowance(admin, "a", FIGHTER, "Quy chế", True, number=number, **PER_UNIT | terms)
-        own, act = self.database.rulebooks.get_province_rules("bac-kan"), self.act(admin)
+        own, act = self.database.rulebooks.get_province_rules("bac-kan"), self.build_act(admin)
         council = queries.get_council("hoi-dong-tdkt")
         centre = ProvinceSettings(queries.get_province("bac-kan"), council, ProvinceStage.STANDING, act.at, rules=own)
         self.database.province_settings.apply_request(centre, request, act.key, act.at, self.rulebook)
         self.use_rules(FIGHTER, number=number, **PER_UNIT | terms)
 
     def award(self, case, number):
-        grant = self.decision(f"d{number}", (case,))
-        case = self.process(case, A.PLACE_ON_DECISION, decision_id=grant.id)
+        grant = self.draft_decision(f"d{number}", (case,))
+        case = self.record_system_acts(case, A.PLACE_ON_DECISION, decision_id=grant.id)
         self.issue_on_paper(grant, number)
-        return self.process(case, A.AWARD)
+        return self.record_system_acts(case, A.AWARD)
 
     def build_proposal(self, name, award_id=FIGHTER, unit_id=UNIT, reason="", **fields):
         kind, rule = fields.get("kind", CommendationKind.MERIT), self.rulebook.award(award_id)
@@ -73,26 +73,29 @@ class Office(Registrar):
         draft = self.database.cases.nomination(draft.id) or draft
         dossier = tuple(replace(PAPER, kind=one) for one in rule.papers(kind, draft.ground_id))
         request = Propose(self.actor(unit_id), "Thành tích", dossier, allowance_reason=reason)
-        return request.validate_and_apply(draft, self.act(request.actor), self.rulebook)
+        return request.validate_and_apply(draft, self.build_act(request.actor), self.rulebook)
 
     def propose(self, *args, **fields) -> Nomination:
         return self.record_and_reload(self.build_proposal(*args, **fields))
 
-    def by_office(self, case, request_class, *args):
+    def request_as_standing_body(self, case, request_class, *args):
         return self.record_request(case, request_class(self.actor("so-noi-vu"), *args))
 
-    def by_unit(self, case, request_class, *args):
+    def request_as_unit(self, case, request_class, *args):
         return self.record_request(case, request_class(self.actor(case.unit_id), *args))
 
     def undo(self, case):
-        return self.by_office(case, TakeBack, "", self.database.cases.nomination_before(case))
+        return self.request_as_standing_body(case, TakeBack, "", self.database.cases.nomination_before(case))
 
     def recommend(self, case, sitting_id):
-        return self.process(self.appraise(case), A.PLACE_ON_AGENDA, A.RECOMMEND, sitting_id=sitting_id)
+        return self.record_system_acts(self.appraise(case), A.PLACE_ON_AGENDA, A.RECOMMEND, sitting_id=sitting_id)
 
     def issue_on_paper(self, draft, number):
         assignment = self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now)
-        today, scan = self.act(self.actor("van-thu")).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
+        today, scan = (
+            self.build_act(self.actor("van-thu")).at.astimezone(HANOI).date(),
+            replace(FILE, sha256=f"{number:064}"),
+        )
         return self.record_request(
             draft, IssueOnPaper(self.actor("van-thu"), number, today, "", scan, None, assignment)
         )

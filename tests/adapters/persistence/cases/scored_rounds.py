@@ -8,26 +8,26 @@ from suyton.domain.round.sheets import ScoredStep, SubmitSelfSheet
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import LEADER, NOW, apply_request
 from tests.domain.cases import build_rulebook
-from tests.factories.sheets import TABLE, lines, own
-from tests.support.acting import act_of, adopting
+from tests.factories.sheets import TABLE, build_self_score, build_sheet_lines
+from tests.support.acting import act_of, build_adoption_request
 from tests.support.people import build_person
 
 OFFICER = build_person("u0", (Role.UNIT_OFFICER, "u0"))
 
 
 def record_table(database: Database, before: BlocRound, table: ScoreTable, key: str) -> BlocRound:
-    step = apply_request(before, adopting(LEADER, table, "Sửa"), key)
+    step = apply_request(before, build_adoption_request(LEADER, table, "Sửa"), key)
     database.cases.record_round(step)
     return step.state
 
 
 def open_round_with_table(database: Database) -> BlocRound:
-    opened = samples.opened_round()
+    opened = samples.build_open_round_step()
     database.cases.record_round(opened)
     return record_table(database, opened.state, TABLE, "table")
 
 
 def submit_self_sheet(round_: BlocRound, place: int = 0, key: str = "self") -> ScoredStep:
     """The unit fills its sheet as the one at this place does."""
-    sheet = SubmitSelfSheet(OFFICER, "u0", 1, lines(own(place)))
+    sheet = SubmitSelfSheet(OFFICER, "u0", 1, build_sheet_lines(build_self_score(place)))
     return sheet.validate_and_apply(round_, act_of(sheet, NOW, key), build_rulebook())

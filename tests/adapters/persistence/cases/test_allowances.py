@@ -34,101 +34,111 @@ from tests.adapters.persistence.cases.allowance_office import (
     WORKER,
     YEAR,
     A,
-    Office,
+    AllowanceOffice,
 )
 
 MERIT, FLAG = "provincial_certificate_of_merit", "provincial_emulation_flag"
 
 
 @pytest.fixture
-def office(sqlite_database):
-    return Office.begin(sqlite_database)
+def allowance_office(sqlite_database):
+    return AllowanceOffice.begin(sqlite_database)
 
 
 @pytest.mark.slow
-def test_an_ended_case_frees_its_place_and_cannot_come_back_to_a_full_allowance(office):
-    office.use_rules(FIGHTER, number=1, **PER_UNIT)
-    first = office.propose("an")
+def test_an_ended_case_frees_its_place_and_cannot_come_back_to_a_full_allowance(allowance_office):
+    allowance_office.use_rules(FIGHTER, number=1, **PER_UNIT)
+    first = allowance_office.propose("an")
     with pytest.raises(AllowanceUsedUp, match="used: 1, size: 1"):
-        office.propose("binh", reason="No reason helps")
-    office.propose("of-another-unit", unit_id=OTHER)
-    office.propose("of-another-year", year=YEAR - 1)
+        allowance_office.propose("binh", reason="No reason helps")
+    allowance_office.propose("of-another-unit", unit_id=OTHER)
+    allowance_office.propose("of-another-year", year=YEAR - 1)
 
-    office.by_unit(first, Withdraw, "Rút")
-    second = office.propose("binh")
+    allowance_office.request_as_unit(first, Withdraw, "Rút")
+    second = allowance_office.propose("binh")
     with pytest.raises(AllowanceUsedUp):
-        office.propose("an")
+        allowance_office.propose("an")
 
-    refused = office.by_office(second, Refuse, "Chưa đạt")
-    third = office.propose("chi")
+    refused = allowance_office.request_as_standing_body(second, Refuse, "Chưa đạt")
+    third = allowance_office.propose("chi")
     with pytest.raises(AllowanceUsedUp):
-        office.undo(refused)
-    office.by_unit(third, Withdraw, "Rút")
-    assert office.list_used_and_allowed(office.undo(refused)) == [(1, 1)]
+        allowance_office.undo(refused)
+    allowance_office.request_as_unit(third, Withdraw, "Rút")
+    assert allowance_office.list_used_and_allowed(allowance_office.undo(refused)) == [(1, 1)]
 
 
 @pytest.mark.slow
-def test_a_complaint_is_upheld_although_the_place_is_gone_and_the_appraisal_needs_one(office):
-    office.set_allowance(1)
-    refused = office.by_office(office.propose("an"), Refuse, "Chưa đạt")
-    second = office.propose("binh")
-    upheld = office.by_office(office.by_unit(refused, Complain, "Khiếu nại"), AnswerComplaint, True, "Đúng")
-    assert (upheld.stage, office.list_excesses()) == ("in_appraisal", [(upheld.id, None)])
+def test_a_complaint_is_upheld_although_the_place_is_gone_and_the_appraisal_needs_one(allowance_office):
+    allowance_office.set_allowance(1)
+    refused = allowance_office.request_as_standing_body(allowance_office.propose("an"), Refuse, "Chưa đạt")
+    second = allowance_office.propose("binh")
+    upheld = allowance_office.request_as_standing_body(
+        allowance_office.request_as_unit(refused, Complain, "Khiếu nại"), AnswerComplaint, True, "Đúng"
+    )
+    assert (upheld.stage, allowance_office.list_excesses()) == ("in_appraisal", [(upheld.id, None)])
     with pytest.raises(AllowanceUsedUp):
-        office.appraise(upheld)
-    office.appraise(second)
-    office.set_allowance(2)
-    office.appraise(upheld)
+        allowance_office.appraise(upheld)
+    allowance_office.appraise(second)
+    allowance_office.set_allowance(2)
+    allowance_office.appraise(upheld)
 
 
 @pytest.mark.slow
-def test_a_raised_allowance_serves_an_earlier_case_also_when_it_is_lowered_after_the_award(office):
-    office.set_allowance(1, per=AllowanceScope.YEAR)
-    earlier = office.propose("an")
-    office.set_allowance(2, per=AllowanceScope.YEAR)
-    office.award(office.recommend(office.propose("binh"), "s1"), 76)
-    assert office.database.allowances.count_places_for_council([earlier]) == {FIGHTER: 1}
-    office.award(office.recommend(earlier, "s2"), 77)
-    office.set_allowance(1, per=AllowanceScope.YEAR)
-    assert (office.list_excesses(), office.list_violations()) == ([], [])
+def test_a_raised_allowance_serves_an_earlier_case_also_when_it_is_lowered_after_the_award(allowance_office):
+    allowance_office.set_allowance(1, per=AllowanceScope.YEAR)
+    earlier = allowance_office.propose("an")
+    allowance_office.set_allowance(2, per=AllowanceScope.YEAR)
+    allowance_office.award(allowance_office.recommend(allowance_office.propose("binh"), "s1"), 76)
+    assert allowance_office.database.allowances.count_places_for_council([earlier]) == {FIGHTER: 1}
+    allowance_office.award(allowance_office.recommend(earlier, "s2"), 77)
+    allowance_office.set_allowance(1, per=AllowanceScope.YEAR)
+    assert (allowance_office.list_excesses(), allowance_office.list_violations()) == ([], [])
 
 
-def test_an_allowance_that_no_longer_refuses_serves_an_earlier_case(office):
-    office.set_allowance(1)
-    refused = office.by_office(office.propose("an"), Refuse, "Chưa đạt")
-    office.propose("binh")
-    upheld = office.by_office(office.by_unit(refused, Complain, "Khiếu nại"), AnswerComplaint, True, "Đúng")
-    office.set_allowance(1, if_exceeded=IfExceeded.WARN)
-    assert office.appraise(upheld).stage == "awaiting_council"
+def test_an_allowance_that_no_longer_refuses_serves_an_earlier_case(allowance_office):
+    allowance_office.set_allowance(1)
+    refused = allowance_office.request_as_standing_body(allowance_office.propose("an"), Refuse, "Chưa đạt")
+    allowance_office.propose("binh")
+    upheld = allowance_office.request_as_standing_body(
+        allowance_office.request_as_unit(refused, Complain, "Khiếu nại"), AnswerComplaint, True, "Đúng"
+    )
+    allowance_office.set_allowance(1, if_exceeded=IfExceeded.WARN)
+    assert allowance_office.appraise(upheld).stage == "awaiting_council"
 
 
 @pytest.mark.slow
-def test_a_later_allowance_neither_lowers_an_open_cases_nor_hides_an_awards_excess(office):
-    office.set_allowance(0, if_exceeded=IfExceeded.REASON)
-    over = office.award(office.recommend(office.propose("an", reason="Chống dịch"), "s1"), 76)
-    office.set_allowance(2)
-    case = office.propose("binh")
-    assert office.list_excesses() == [(over.id, "Chống dịch")]
+def test_a_later_allowance_neither_lowers_an_open_cases_nor_hides_an_awards_excess(allowance_office):
+    allowance_office.set_allowance(0, if_exceeded=IfExceeded.REASON)
+    over = allowance_office.award(
+        allowance_office.recommend(allowance_office.propose("an", reason="Chống dịch"), "s1"), 76
+    )
+    allowance_office.set_allowance(2)
+    case = allowance_office.propose("binh")
+    assert allowance_office.list_excesses() == [(over.id, "Chống dịch")]
     for number, terms, size in ((20, {}, 20), (1, {}, 2), (9, {"per": AllowanceScope.YEAR}, 2)):
-        office.set_allowance(number, **terms)
-        assert office.list_used_and_allowed(case) == [(2, size)]
+        allowance_office.set_allowance(number, **terms)
+        assert allowance_office.list_used_and_allowed(case) == [(2, size)]
 
 
-def test_an_allowance_that_is_raised_in_the_rules_file_serves_an_earlier_case(office):
-    office.use_rules(FIGHTER, number=1, **PER_UNIT)
-    case = office.propose("an")
-    office.use_rules(FIGHTER, number=2, **PER_UNIT)
-    assert office.list_used_and_allowed(case) == [(1, 1)]  # another province's page may have made that edition
-    of_file = replace(office.rulebook, pack_id=office.rulebook.pack_id.partition("+")[0] + "+bac-kan.2")
-    office.database.rulebooks.save_rulebooks([of_file], datetime.now(UTC))
-    assert office.list_used_and_allowed(case) == [(1, 2)]
+def test_an_allowance_that_is_raised_in_the_rules_file_serves_an_earlier_case(allowance_office):
+    allowance_office.use_rules(FIGHTER, number=1, **PER_UNIT)
+    case = allowance_office.propose("an")
+    allowance_office.use_rules(FIGHTER, number=2, **PER_UNIT)
+    assert allowance_office.list_used_and_allowed(case) == [
+        (1, 1)
+    ]  # another province's page may have made that edition
+    of_file = replace(
+        allowance_office.rulebook, pack_id=allowance_office.rulebook.pack_id.partition("+")[0] + "+bac-kan.2"
+    )
+    allowance_office.database.rulebooks.save_rulebooks([of_file], datetime.now(UTC))
+    assert allowance_office.list_used_and_allowed(case) == [(1, 2)]
 
 
 @pytest.mark.slow
 def test_of_two_proposals_at_once_only_one_takes_the_last_place(database):
-    office = Office.begin(database)
-    office.use_rules(FIGHTER, number=1, **PER_UNIT)
-    steps, start = [office.build_proposal(f"nguoi-{number}") for number in range(4)], Barrier(4)
+    allowance_office = AllowanceOffice.begin(database)
+    allowance_office.use_rules(FIGHTER, number=1, **PER_UNIT)
+    steps, start = [allowance_office.build_proposal(f"nguoi-{number}") for number in range(4)], Barrier(4)
 
     def record(step):
         start.wait()
@@ -142,109 +152,131 @@ def test_of_two_proposals_at_once_only_one_takes_the_last_place(database):
 
 
 @pytest.mark.slow
-def test_a_years_allowance_holds_across_sittings(office):
-    office.use_rules(FIGHTER, number=2, per=AllowanceScope.YEAR, if_exceeded=IfExceeded.REFUSE)
-    first, second, third = map(office.propose, ("c", "b", "a"))
-    first = office.recommend(first, "s1")
-    assert office.database.allowances.count_places_for_council([second, third]) == {FIGHTER: 1}
+def test_a_years_allowance_holds_across_sittings(allowance_office):
+    allowance_office.use_rules(FIGHTER, number=2, per=AllowanceScope.YEAR, if_exceeded=IfExceeded.REFUSE)
+    first, second, third = map(allowance_office.propose, ("c", "b", "a"))
+    first = allowance_office.recommend(first, "s1")
+    assert allowance_office.database.allowances.count_places_for_council([second, third]) == {FIGHTER: 1}
 
     # Two sittings that vote at the same time each fill the last place.
-    second, third = office.recommend(second, "s2"), office.recommend(third, "s3")
-    assert office.list_excesses() == [(third.id, None)]
+    second, third = allowance_office.recommend(second, "s2"), allowance_office.recommend(third, "s3")
+    assert allowance_office.list_excesses() == [(third.id, None)]
     with pytest.raises(AllowanceUsedUp):
-        office.decision("d1", (first, office.by_office(third, JustifyExcess, "No reason helps")))
-    office.by_office(second, Refuse, "Hết suất")
-    office.decision("d2", (first, third))
+        allowance_office.draft_decision(
+            "d1", (first, allowance_office.request_as_standing_body(third, JustifyExcess, "No reason helps"))
+        )
+    allowance_office.request_as_standing_body(second, Refuse, "Hết suất")
+    allowance_office.draft_decision("d2", (first, third))
 
 
 @pytest.mark.slow
-def test_a_second_flag_after_a_fresh_ballot_goes_on_and_is_shown_as_over_the_allowance(office):
-    office.use_rules()
-    round_ = office.round("vhxh", 2023, "truong-khoi")
+def test_a_second_flag_after_a_fresh_ballot_goes_on_and_is_shown_as_over_the_allowance(allowance_office):
+    allowance_office.use_rules()
+    round_ = allowance_office.open_round("vhxh", 2023, "truong-khoi")
     loser, winner = (
-        office.process(office.record_proposal(round_, unit_id, FLAG), A.PLACE_ON_SLATE) for unit_id in (OTHER, UNIT)
+        allowance_office.record_system_acts(allowance_office.record_proposal(round_, unit_id, FLAG), A.PLACE_ON_SLATE)
+        for unit_id in (OTHER, UNIT)
     )
-    winner = office.process(winner, A.ACCLAIM, A.REPORT)
-    loser = office.by_unit(office.process(loser, A.NOT_ACCLAIM), Complain, "Kiểm phiếu sai")
-    loser = office.by_office(loser, AnswerComplaint, True, "Đúng")
-    loser = office.process(loser, A.PLACE_ON_FRESH_BALLOT, A.ACCLAIM, A.REPORT)
+    winner = allowance_office.record_system_acts(winner, A.ACCLAIM, A.REPORT)
+    loser = allowance_office.request_as_unit(
+        allowance_office.record_system_acts(loser, A.NOT_ACCLAIM), Complain, "Kiểm phiếu sai"
+    )
+    loser = allowance_office.request_as_standing_body(loser, AnswerComplaint, True, "Đúng")
+    loser = allowance_office.record_system_acts(loser, A.PLACE_ON_FRESH_BALLOT, A.ACCLAIM, A.REPORT)
 
-    assert office.list_used_and_allowed(loser) == [(2, 1)]
-    office.appraise(winner)
-    office.by_office(office.appraise(loser), JustifyExcess, "Bỏ phiếu lại")
-    (excess,) = office.database.excesses.list_cases_over_allowance(2023)
+    assert allowance_office.list_used_and_allowed(loser) == [(2, 1)]
+    allowance_office.appraise(winner)
+    allowance_office.request_as_standing_body(allowance_office.appraise(loser), JustifyExcess, "Bỏ phiếu lại")
+    (excess,) = allowance_office.database.excesses.list_cases_over_allowance(2023)
     assert (excess.case.id, excess.case.allowance_reason.text) == (loser.id, "Bỏ phiếu lại")
 
 
 @pytest.mark.slow
-def test_the_decrees_cap_is_a_tenth_of_the_advanced_workers_without_those_rated_excellent(office):
-    office.use_rules()
+def test_the_decrees_cap_is_a_tenth_of_the_advanced_workers_without_those_rated_excellent(allowance_office):
+    allowance_office.use_rules()
     for number in range(10):
-        office.propose(f"nguoi-{number}", WORKER)
+        allowance_office.propose(f"nguoi-{number}", WORKER)
     on_initiative = {"award_id": GRASSROOTS, "ground_id": "recognised_initiative"}
-    first = office.propose("nguoi-0", **on_initiative)
-    assert office.list_used_and_allowed(first) == [(1, 1)]
-    second = office.propose("nguoi-1", reason="Sáng kiến cấp tỉnh", **on_initiative)
-    assert office.list_excesses() == [(second.id, "Sáng kiến cấp tỉnh")]
+    first = allowance_office.propose("nguoi-0", **on_initiative)
+    assert allowance_office.list_used_and_allowed(first) == [(1, 1)]
+    second = allowance_office.propose("nguoi-1", reason="Sáng kiến cấp tỉnh", **on_initiative)
+    assert allowance_office.list_excesses() == [(second.id, "Sáng kiến cấp tỉnh")]
 
-    assert office.list_used_and_allowed(office.propose("nguoi-2", GRASSROOTS, ground_id="excellent_year")) == []
-    assert office.list_used_and_allowed(first) == [(2, 0)]
+    assert (
+        allowance_office.list_used_and_allowed(
+            allowance_office.propose("nguoi-2", GRASSROOTS, ground_id="excellent_year")
+        )
+        == []
+    )
+    assert allowance_office.list_used_and_allowed(first) == [(2, 0)]
 
 
 @pytest.mark.parametrize("ground_id", ["", "recognised_initiative"])
-def test_the_decrees_cap_refuses_nothing_that_a_client_without_allowances_sends(office, ground_id):
-    office.use_rules()
-    case = office.propose("an", GRASSROOTS, ground_id=ground_id)
-    case = office.by_unit(case, RecordUnitDecision, "1/QĐ", date(YEAR, 12, 1))
-    assert (case.stage, office.list_excesses(), office.list_violations()) == ("awarded", [(case.id, None)], [])
-    office.by_office(case, JustifyExcess, "Đã họp xét")
-    assert office.list_excesses() == [(case.id, "Đã họp xét")]
+def test_the_decrees_cap_refuses_nothing_that_a_client_without_allowances_sends(allowance_office, ground_id):
+    allowance_office.use_rules()
+    case = allowance_office.propose("an", GRASSROOTS, ground_id=ground_id)
+    case = allowance_office.request_as_unit(case, RecordUnitDecision, "1/QĐ", date(YEAR, 12, 1))
+    assert (case.stage, allowance_office.list_excesses(), allowance_office.list_violations()) == (
+        "awarded",
+        [(case.id, None)],
+        [],
+    )
+    allowance_office.request_as_standing_body(case, JustifyExcess, "Đã họp xét")
+    assert allowance_office.list_excesses() == [(case.id, "Đã họp xét")]
 
 
 @pytest.mark.slow
-def test_titles_on_record_without_a_case_are_in_the_base_until_they_are_struck(office):
-    office.use_rules()
-    records, unit, standing = office.database.subject_records, office.actor(UNIT), office.actor("so-noi-vu")
+def test_titles_on_record_without_a_case_are_in_the_base_until_they_are_struck(allowance_office):
+    allowance_office.use_rules()
+    records, unit, standing = (
+        allowance_office.database.subject_records,
+        allowance_office.actor(UNIT),
+        allowance_office.actor("so-noi-vu"),
+    )
     names = [f"nguoi-{number}" for number in range(10)]
     for name in names:
-        office.propose(name, WORKER, year=YEAR - 1)  # creates the record
-        records.declare(name, f"f-{name}", Honour(WORKER, YEAR), None, unit, "declare", office.now)
-        records.confirm(name, f"f-{name}", standing, "confirm", office.now)
-    case = office.propose(names[0], GRASSROOTS, ground_id="recognised_initiative")
-    assert office.list_used_and_allowed(case) == [(1, 1)]
-    records.strike(names[1], f"f-{names[1]}", "Ghi nhầm", standing, "strike", office.now)
-    assert office.list_used_and_allowed(case) == [(1, 0)]
+        allowance_office.propose(name, WORKER, year=YEAR - 1)  # creates the record
+        records.declare(name, f"f-{name}", Honour(WORKER, YEAR), None, unit, "declare", allowance_office.now)
+        records.confirm(name, f"f-{name}", standing, "confirm", allowance_office.now)
+    case = allowance_office.propose(names[0], GRASSROOTS, ground_id="recognised_initiative")
+    assert allowance_office.list_used_and_allowed(case) == [(1, 1)]
+    records.strike(names[1], f"f-{names[1]}", "Ghi nhầm", standing, "strike", allowance_office.now)
+    assert allowance_office.list_used_and_allowed(case) == [(1, 0)]
 
 
-def test_an_award_that_was_imported_by_name_takes_a_place(office):
-    office.use_rules(FIGHTER, number=2, **PER_UNIT)
-    records, unit, standing = office.database.subject_records, office.actor(UNIT), office.actor("so-noi-vu")
-    office.propose("binh", WORKER, year=YEAR - 1)  # creates the record
-    case = office.propose("an")
-    [(used, size)] = office.list_used_and_allowed(case)
-    records.declare("binh", "f", Honour("Chiến sỹ thi đua cấp tỉnh", YEAR), None, unit, "declare", office.now)
-    records.confirm("binh", "f", standing, "confirm", office.now)
-    assert office.list_used_and_allowed(case) == [(used + 1, size)]
+def test_an_award_that_was_imported_by_name_takes_a_place(allowance_office):
+    allowance_office.use_rules(FIGHTER, number=2, **PER_UNIT)
+    records, unit, standing = (
+        allowance_office.database.subject_records,
+        allowance_office.actor(UNIT),
+        allowance_office.actor("so-noi-vu"),
+    )
+    allowance_office.propose("binh", WORKER, year=YEAR - 1)  # creates the record
+    case = allowance_office.propose("an")
+    [(used, size)] = allowance_office.list_used_and_allowed(case)
+    records.declare("binh", "f", Honour("Chiến sỹ thi đua cấp tỉnh", YEAR), None, unit, "declare", allowance_office.now)
+    records.confirm("binh", "f", standing, "confirm", allowance_office.now)
+    assert allowance_office.list_used_and_allowed(case) == [(used + 1, size)]
 
 
 @pytest.mark.slow
-def test_a_cancellation_cannot_be_annulled_once_another_case_has_the_place(office):
-    office.use_rules(FIGHTER, number=1, **PER_UNIT)
-    first = office.recommend(office.propose("an"), "s1")
-    grant = office.decision("d1", (first,))
-    first = office.process(first, A.PLACE_ON_DECISION, decision_id="d1")
-    office.issue_on_paper(grant, 76)
-    first = office.process(first, A.AWARD)
+def test_a_cancellation_cannot_be_annulled_once_another_case_has_the_place(allowance_office):
+    allowance_office.use_rules(FIGHTER, number=1, **PER_UNIT)
+    first = allowance_office.recommend(allowance_office.propose("an"), "s1")
+    grant = allowance_office.draft_decision("d1", (first,))
+    first = allowance_office.record_system_acts(first, A.PLACE_ON_DECISION, decision_id="d1")
+    allowance_office.issue_on_paper(grant, 76)
+    first = allowance_office.record_system_acts(first, A.AWARD)
     terms = {"kind": DecisionKind.CANCEL, "ground": CancellationGround.LATER_FINDING, "explanation": "Khai sai"}
-    draft = office.changing("d2", "d1", (first,), {}, **terms)
-    entered = office.issue_on_paper(draft, 77)
-    office.process(first, A.CANCEL)
+    draft = allowance_office.draft_change("d2", "d1", (first,), {}, **terms)
+    entered = allowance_office.issue_on_paper(draft, 77)
+    allowance_office.record_system_acts(first, A.CANCEL)
 
-    second, annulment = office.propose("binh"), AnnulEntry(office.actor("chu-tich"), "Ghi nhầm")
+    second, annulment = allowance_office.propose("binh"), AnnulEntry(allowance_office.actor("chu-tich"), "Ghi nhầm")
     with pytest.raises(AllowanceUsedUp):
-        office.record_request(entered, annulment)
-    office.by_unit(second, Withdraw, "Rút")
-    assert office.record_request(entered, annulment).stage == "in_signing"
+        allowance_office.record_request(entered, annulment)
+    allowance_office.request_as_unit(second, Withdraw, "Rút")
+    assert allowance_office.record_request(entered, annulment).stage == "in_signing"
 
 
 def test_no_allowance_of_a_pack_can_refuse_an_act():
@@ -252,38 +284,42 @@ def test_no_allowance_of_a_pack_can_refuse_an_act():
     assert {one.if_exceeded for award in rules for one in award.list_allowances()} == {IfExceeded.WARN}
 
 
-def test_a_units_reason_does_not_stand_for_the_offices(office):
-    office.use_rules(MERIT, number=0, per=AllowanceScope.YEAR, if_exceeded=IfExceeded.REASON)
-    case = office.propose("an", MERIT, reason="Của đơn vị", kind=CommendationKind.SUDDEN, achievement_id="x")
+def test_a_units_reason_does_not_stand_for_the_offices(allowance_office):
+    allowance_office.use_rules(MERIT, number=0, per=AllowanceScope.YEAR, if_exceeded=IfExceeded.REASON)
+    case = allowance_office.propose("an", MERIT, reason="Của đơn vị", kind=CommendationKind.SUDDEN, achievement_id="x")
     with pytest.raises(AllowanceReasonNeeded):
-        office.appraise(case)
-    office.appraise(office.by_office(case, JustifyExcess, "Của cơ quan thường trực"))
+        allowance_office.appraise(case)
+    allowance_office.appraise(allowance_office.request_as_standing_body(case, JustifyExcess, "Của cơ quan thường trực"))
 
 
-def test_an_award_over_its_allowance_is_a_violation_until_a_reason_is_given_for_good(office, monkeypatch):
-    office.use_rules(WORKER, number=0, **PER_UNIT | {"if_exceeded": IfExceeded.REASON})
+def test_an_award_over_its_allowance_is_a_violation_until_a_reason_is_given_for_good(allowance_office, monkeypatch):
+    allowance_office.use_rules(WORKER, number=0, **PER_UNIT | {"if_exceeded": IfExceeded.REASON})
     with monkeypatch.context() as unguarded:
         unguarded.setattr(allowance_use, "list_pools_to_check", lambda *_: ())
-        case = office.by_unit(office.propose("an", WORKER), RecordUnitDecision, "1/QĐ", date(YEAR, 12, 1))
-    assert office.list_violations() == [case.chain]
-    justified = office.by_office(case, JustifyExcess, "Đã rà soát")
-    assert office.list_violations() == []
+        case = allowance_office.request_as_unit(
+            allowance_office.propose("an", WORKER), RecordUnitDecision, "1/QĐ", date(YEAR, 12, 1)
+        )
+    assert allowance_office.list_violations() == [case.chain]
+    justified = allowance_office.request_as_standing_body(case, JustifyExcess, "Đã rà soát")
+    assert allowance_office.list_violations() == []
     with pytest.raises(AllowanceReasonNeeded):
-        office.undo(justified)
+        allowance_office.undo(justified)
 
 
 @pytest.mark.slow
-def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_its_people(office):
-    office.use_rules()
-    standing, now = office.actor("so-noi-vu"), datetime.now(UTC)
+def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_its_people(allowance_office):
+    allowance_office.use_rules()
+    standing, now = allowance_office.actor("so-noi-vu"), datetime.now(UTC)
     launch = LaunchMovement(standing, "Bầu cử", date(YEAR, 1, 1), date(YEAR, 3, 31), "Kế hoạch")
     movement = launch.build_new_movement("bac-kan", "so-noi-vu", now)
 
     def apply(request):
-        office.database.movements.apply_request(movement, request, office.act(standing).key, now, office.rulebook)
+        allowance_office.database.movements.apply_request(
+            movement, request, allowance_office.build_act(standing).key, now, allowance_office.rulebook
+        )
 
     def propose(name, unit_id=UNIT, **fields):
-        return office.propose(
+        return allowance_office.propose(
             name, MERIT, unit_id, kind=CommendationKind.MOVEMENT, achievement_id=movement.id, **fields
         )
 
@@ -293,7 +329,7 @@ def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_
     apply(SetMovementAllowance(standing, "Khác", MERIT, other_units=True, number=1, **PER_UNIT))
     share = {"share": "5%", "share_of": ShareBase.MOVEMENT_PEOPLE}
     apply(SetMovementAllowance(standing, "Cá nhân", MERIT, per=AllowanceScope.MOVEMENT, **share, **people))
-    apply(JoinMovement(office.actor(UNIT), UNIT, (), "Chỉ tiêu", 39))
+    apply(JoinMovement(allowance_office.actor(UNIT), UNIT, (), "Chỉ tiêu", 39))
 
     first, second = propose("an"), propose("binh", year=YEAR - 1)
     with pytest.raises(AllowanceUsedUp):
@@ -303,12 +339,14 @@ def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_
     with pytest.raises(AllowanceUsedUp):
         propose("phong", OTHER, subject_kind=SubjectKind.COLLECTIVE)
 
-    first = office.appraise(first)
+    first = allowance_office.appraise(first)
     with pytest.raises(AllowanceUsedUp, match="per: movement"):
-        office.appraise(second)
-    apply(JoinMovement(office.actor(OTHER), OTHER, (), "Chỉ tiêu", 1))
-    office.appraise(second)
+        allowance_office.appraise(second)
+    apply(JoinMovement(allowance_office.actor(OTHER), OTHER, (), "Chỉ tiêu", 1))
+    allowance_office.appraise(second)
 
-    office.process(first, A.PLACE_ON_AGENDA, A.RECOMMEND, A.PLACE_ON_DECISION, sitting_id="s1", decision_id="d1")
+    allowance_office.record_system_acts(
+        first, A.PLACE_ON_AGENDA, A.RECOMMEND, A.PLACE_ON_DECISION, sitting_id="s1", decision_id="d1"
+    )
     with pytest.raises(AllowanceBelowUse):
-        apply(JoinMovement(office.actor(UNIT), UNIT, (), "Chỉ tiêu", 3))
+        apply(JoinMovement(allowance_office.actor(UNIT), UNIT, (), "Chỉ tiêu", 3))

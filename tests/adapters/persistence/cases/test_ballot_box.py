@@ -36,7 +36,7 @@ NO: Choices = dict.fromkeys(YES, Choice.NO)
 
 @pytest.fixture
 def opened(database: Database) -> Database:
-    database.cases.record_round(samples.opened_round())
+    database.cases.record_round(samples.build_open_round_step())
     database.ballot_box.open(BALLOT, "open", NOW)
     return database
 
@@ -245,7 +245,7 @@ CHOSEN = replace(BALLOT, rules=(replace(BALLOT.rules[0], rule=MARKED),))
 
 @pytest.fixture
 def marking(database: Database) -> Database:
-    database.cases.record_round(samples.opened_round())
+    database.cases.record_round(samples.build_open_round_step())
     database.ballot_box.open(CHOSEN, "open", NOW)
     return database
 
@@ -271,7 +271,7 @@ def test_a_unit_is_not_asked_about_itself_where_the_rules_say_so(database):
     rule = replace(BALLOT.rules[0], rule=replace(RULE, recusal=Recusal.DROPS))
     first, second = BALLOT.slate
     itself = replace(BALLOT, rules=(rule,), slate=(replace(first, unit_id="u1"), second))
-    database.cases.record_round(samples.opened_round())
+    database.cases.record_round(samples.build_open_round_step())
     database.ballot_box.open(itself, "open", NOW)
     assert database.case_queries.get_ballot_view(BALLOT.id).ballot == itself
     with pytest.raises(VoteOnOwnNomination):

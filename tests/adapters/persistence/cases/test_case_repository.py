@@ -18,7 +18,7 @@ from tests.adapters.persistence.samples import LEADER, NOW, add_to_now, apply_re
 
 def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database):
     step = samples.build_proposal_step()
-    full = samples.altered(
+    full = samples.alter_step(
         step,
         reason="Lý do",
         returned_from=NominationStage.IN_APPRAISAL,
@@ -62,17 +62,17 @@ def test_papers_that_leave_a_dossier_leave_the_table(database):
     case = samples.propose(database)
     back = nomination.apply_nomination_act(case, NominationAct.RETURN, build_act("k2", LEADER, reason="Thiếu"))
     other_paper = replace(samples.PAPER, sha256="ef" * 32)
-    after = samples.altered(back, dossier=(other_paper,))
+    after = samples.alter_step(back, dossier=(other_paper,))
     database.cases.record_nomination(after)
     stored = database.cases.nomination(case.id)
     assert stored == after.state
 
 
 def test_a_round_is_stored_with_scores_slate_and_tally(database):
-    step = samples.opened_round()
+    step = samples.build_open_round_step()
     database.cases.record_round(step)
-    next_step = samples.scored(step.state, "u1", "98.50", "score")
-    full = samples.altered(
+    next_step = samples.build_scoring_step(step.state, "u1", "98.50", "score")
+    full = samples.alter_step(
         next_step,
         slate=samples.unit_ballot().slate,
         tally=samples.tally(),
@@ -90,22 +90,22 @@ def test_a_round_is_stored_with_scores_slate_and_tally(database):
 
 
 def test_a_second_ballot_replaces_the_slate_of_the_first(database):
-    step = samples.opened_round()
+    step = samples.build_open_round_step()
     database.cases.record_round(step)
     both = samples.unit_ballot().slate
-    first = samples.scored(step.state, "u1", "90", "one")
-    first = samples.altered(first, slate=both)
+    first = samples.build_scoring_step(step.state, "u1", "90", "one")
+    first = samples.alter_step(first, slate=both)
     database.cases.record_round(first)
     again = apply_request(first.state, ExtendScoring(LEADER, add_to_now(days=40), "Bầu lại"), "two")
-    again = samples.altered(again, slate=both[1:], tally=None)
+    again = samples.alter_step(again, slate=both[1:], tally=None)
     database.cases.record_round(again)
     assert database.case_queries.get_round(step.state.id).slate == both[1:]
 
 
 def test_a_score_is_found_in_the_history_of_its_unit(database):
-    opened = samples.opened_round()
+    opened = samples.build_open_round_step()
     database.cases.record_round(opened)
-    scored = samples.scored(opened.state, "u1", "98.5", "score")
+    scored = samples.build_scoring_step(opened.state, "u1", "98.5", "score")
     named = replace(scored, entry=replace(scored.entry, facts={"unit": "u1", "score": "98.5"}))
     database.cases.record_round(named)
     found = database.case_queries.list_audit_entries(HistoryFilter(unit_id="u1")).items

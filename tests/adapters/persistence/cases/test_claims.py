@@ -41,44 +41,44 @@ def _list_waiting_acts(database: Database, case: Nomination) -> list[tuple[str, 
 def test_an_agenda_lists_only_nominations_that_await_the_council(database):
     early = samples.store_nomination(database, NominationStage.IN_APPRAISAL)
     with pytest.raises(NominationNotReady):
-        database.cases.record_sitting(samples.convened((early,)))
+        database.cases.record_sitting(samples.build_convene_step((early,)))
     with pytest.raises(Unknown):
-        database.cases.record_sitting(samples.convened((samples.new_nomination("x"),)))
+        database.cases.record_sitting(samples.build_convene_step((samples.new_nomination("x"),)))
     assert database.case_queries.list_chain_entries("sitting:s-1") == ()
 
 
 def test_a_second_agenda_cannot_list_what_the_first_has(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
-    receipt = database.cases.record_sitting(samples.convened((item,)))
+    receipt = database.cases.record_sitting(samples.build_convene_step((item,)))
     with pytest.raises(NominationNotReady):
-        database.cases.record_sitting(samples.convened((item,), "s-2"))
-    assert database.cases.record_sitting(samples.convened((item,))) == receipt
+        database.cases.record_sitting(samples.build_convene_step((item,), "s-2"))
+    assert database.cases.record_sitting(samples.build_convene_step((item,))) == receipt
 
 
 def test_a_cancelled_sitting_frees_a_nomination_once_it_is_signalled(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
-    step = samples.convened((item,))
+    step = samples.build_convene_step((item,))
     database.cases.record_sitting(step)
     called_off = apply_request(step.state, Cancel(STANDING_OFFICER, "Bận"), "cancel")
     database.cases.record_sitting(called_off)
     with pytest.raises(NominationNotReady):
-        database.cases.record_sitting(samples.convened((item,), "s-2"))
+        database.cases.record_sitting(samples.build_convene_step((item,), "s-2"))
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
     free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA)
-    database.cases.record_sitting(samples.convened((free,), "s-3"))
+    database.cases.record_sitting(samples.build_convene_step((free,), "s-3"))
 
 
 def test_a_sitting_that_ends_releases_the_nominations_that_got_its_signal(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
-    step = samples.convened((item,))
+    step = samples.build_convene_step((item,))
     database.cases.record_sitting(step)
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
     called_off = apply_request(step.state, Cancel(STANDING_OFFICER, "Bận"), "cancel")
     database.cases.record_sitting(called_off)
     with pytest.raises(NominationNotReady, match="in_council"):
-        database.cases.record_sitting(samples.convened((listed,), "s-2"))
+        database.cases.record_sitting(samples.build_convene_step((listed,), "s-2"))
     free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA)
-    database.cases.record_sitting(samples.convened((free,), "s-3"))
+    database.cases.record_sitting(samples.build_convene_step((free,), "s-3"))
 
 
 def test_a_draft_sent_back_frees_its_nominations(database):
@@ -96,20 +96,20 @@ def test_a_draft_sent_back_frees_its_nominations(database):
 
 def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
-    database.cases.record_sitting(samples.convened((item,)))
+    database.cases.record_sitting(samples.build_convene_step((item,)))
     unit, listed = samples.build_officer(item.unit_id), _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
     gone = samples.move(database, listed, NominationAct.WITHDRAW, build_act("out", unit, reason="Xin rút"))
     back = nomination.apply_nomination_act(gone, NominationAct.PROPOSE, build_act("in", unit))
-    ready = samples.altered(back, stage=NominationStage.AWAITING_COUNCIL)
+    ready = samples.alter_step(back, stage=NominationStage.AWAITING_COUNCIL)
     database.cases.record_nomination(ready)
-    database.cases.record_sitting(samples.convened((ready.state,), "s-2"))
+    database.cases.record_sitting(samples.build_convene_step((ready.state,), "s-2"))
     assert _list_waiting_acts(database, item) == [("sitting:s-2", NominationAct.PLACE_ON_AGENDA)]
 
 
 NO_FAULT = CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm")
 
 
-def _after(database: Database, case: Nomination, *requests: OnNomination) -> Nomination:
+def _apply_acts(database: Database, case: Nomination, *requests: OnNomination) -> Nomination:
     """The nomination once people have done this to it."""
     for request in requests:
         step = apply_request(case, request, f"{case.revision + 1}")
@@ -120,10 +120,10 @@ def _after(database: Database, case: Nomination, *requests: OnNomination) -> Nom
 
 def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
-    held = _after(database, item, OpenHold(STANDING_OFFICER, HoldCause.PRESS, "Báo nêu"))
+    held = _apply_acts(database, item, OpenHold(STANDING_OFFICER, HoldCause.PRESS, "Báo nêu"))
     with pytest.raises(CaseHeld):
-        database.cases.record_sitting(samples.convened((held,)))
-    database.cases.record_sitting(samples.convened((_after(database, held, NO_FAULT),)))
+        database.cases.record_sitting(samples.build_convene_step((held,)))
+    database.cases.record_sitting(samples.build_convene_step((_apply_acts(database, held, NO_FAULT),)))
 
 
 def test_a_case_held_before_a_drafts_signal_arrives_is_free_for_another(database):
@@ -131,25 +131,25 @@ def test_a_case_held_before_a_drafts_signal_arrives_is_free_for_another(database
     item = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
     database.cases.record_decision(samples.build_draft_step((item,)))
     drop_messages(database)
-    free = _after(database, item, OpenHold(STANDING_OFFICER, HoldCause.PRESS, "Báo nêu"), NO_FAULT)
+    free = _apply_acts(database, item, OpenHold(STANDING_OFFICER, HoldCause.PRESS, "Báo nêu"), NO_FAULT)
     database.cases.record_decision(samples.build_draft_step((free,), "d-2"))
     assert _list_waiting_acts(database, item) == [("decision:d-2", NominationAct.PLACE_ON_DECISION)]
 
 
 def test_a_case_returned_before_an_agendas_signal_arrives_is_free_for_another(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
-    database.cases.record_sitting(samples.convened((item,)))
+    database.cases.record_sitting(samples.build_convene_step((item,)))
     drop_messages(database)
     unit = samples.build_officer(item.unit_id)
     again = ReturnForSupplement(STANDING_OFFICER, "Thiếu báo cáo"), Resubmit(unit), PassAppraisal(STANDING_OFFICER)
-    ready = _after(database, item, *again)
-    database.cases.record_sitting(samples.convened((ready,), "s-2"))
+    ready = _apply_acts(database, item, *again)
+    database.cases.record_sitting(samples.build_convene_step((ready,), "s-2"))
     assert _list_waiting_acts(database, item) == [("sitting:s-2", NominationAct.PLACE_ON_AGENDA)]
 
 
 def test_an_appraisal_cannot_be_undone_once_a_list_has_taken_the_nomination(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
-    database.cases.record_sitting(samples.convened((item,)))
+    database.cases.record_sitting(samples.build_convene_step((item,)))
     passed = LastAct("pass_appraisal", Role.STANDING_OFFICER, item.standing_body_id)
     before = replace(item, stage=NominationStage.IN_APPRAISAL, revision=item.revision - 1)
     undo = apply_request(replace(item, last_act=passed), TakeBack(STANDING_OFFICER, before=before), "undo")

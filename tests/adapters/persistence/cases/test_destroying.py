@@ -35,7 +35,7 @@ NAME = "Hoàng Thị Xuyến"
 
 
 def test_a_dossier_whose_time_is_over_is_destroyed(database):
-    first = samples.at_stage(NominationStage.REFUSED)
+    first = samples.build_step_to_stage(NominationStage.REFUSED)
     database.cases.record_nomination(first)
     destroying = apply_request(first.state, DestroyDossier(CLERK, WHY, date.min), "destroy")
     receipt = database.cases.record_nomination(destroying)
@@ -52,7 +52,7 @@ def test_a_dossier_whose_time_is_over_is_destroyed(database):
 
 
 def test_it_is_retained_while_the_rules_or_somebody_needs_it():
-    case = samples.at_stage(NominationStage.AWARDED).state
+    case = samples.build_step_to_stage(NominationStage.AWARDED).state
     with pytest.raises(KeptForGood):
         apply_request(case, DestroyDossier(CLERK, WHY), "k")
     with pytest.raises(StillKept):
@@ -64,7 +64,7 @@ def test_it_is_retained_while_the_rules_or_somebody_needs_it():
 
 
 def test_it_is_retained_until_a_complaint_is_answered_and_the_award_corrected():
-    case = replace(samples.at_stage(NominationStage.AWARDED).state, decision_id="qd")
+    case = replace(samples.build_step_to_stage(NominationStage.AWARDED).state, decision_id="qd")
     contested = apply_request(case, Complain(samples.build_officer(case.unit_id), "Sai họ tên"), "complain").state
     chair = build_person("chu-tich", (Role.CHAIRMAN, case.province_id))
     upheld, dismissed = (
@@ -77,14 +77,16 @@ def test_it_is_retained_until_a_complaint_is_answered_and_the_award_corrected():
 
 
 def test_only_what_was_granted_above_the_province_is_retained_for_ever():
-    granted, refused = (samples.at_stage(one).state for one in (NominationStage.FORWARDED, NominationStage.REFUSED))
+    granted, refused = (
+        samples.build_step_to_stage(one).state for one in (NominationStage.FORWARDED, NominationStage.REFUSED)
+    )
     assert load_retention_periods().compute_last_retention_day(granted, "president") is None
     assert load_retention_periods().compute_last_retention_day(refused, "president") == date(2043, 12, 31)
     assert load_retention_periods().compute_handover_deadline(2023) == date(2029, 12, 31)
 
 
 def test_a_mistyped_date_of_a_decision_does_not_shorten_retention():
-    case = samples.at_stage(NominationStage.AWARDED).state
+    case = samples.build_step_to_stage(NominationStage.AWARDED).state
     mistyped = replace(case, decided_at=NOW.replace(year=2003))
     assert load_retention_periods().compute_last_retention_day(mistyped, "unit_head") == date(2033, 12, 31)
 
@@ -104,14 +106,14 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     sqlite_database.uploads.record_upload(paper, officer.account_id, paper.name, NOW)
     proposing = Act("k1", officer, NOW, attachments=(paper,))
     step = nomination.apply_nomination_act(case, NominationAct.PROPOSE, proposing)
-    refused = samples.altered(step, stage=NominationStage.REFUSED)
+    refused = samples.alter_step(step, stage=NominationStage.REFUSED)
     repository.record_nomination(refused)
     measure = Discipline("warning", date(2022, 3, 4))
     proof = replace(paper, sha256="ef" * 32)
     records.declare(case.subject_id, "f1", measure, proof, officer, "declare", NOW)
-    assert len({table for table, _ in named(sqlite_database)}) > 3
+    assert len({table for table, _ in find_rows_with_name(sqlite_database)}) > 3
     repository.record_nomination(apply_request(refused.state, DestroyDossier(CLERK, WHY, date.min), "destroy"))
-    assert named(sqlite_database) == []
+    assert find_rows_with_name(sqlite_database) == []
     assert repository.documents_of(case.chain) == (paper.sha256, proof.sha256)
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
@@ -123,7 +125,7 @@ def store_refused(database, subject_id, unit_id="ban-dan-toc", year=2023):
     )
 
 
-def destroy(database, case):
+def destroy_dossier(database, case):
     database.cases.record_nomination(apply_request(case, DestroyDossier(CLERK, WHY, date.min), "destroy"))
 
 
@@ -150,17 +152,17 @@ def list_records(database):
 def test_all_records_of_a_person_stay_until_the_last_dossier_goes(sqlite_database, order):
     first, last = store_joined_cases(sqlite_database)[::order]
     add_fact(sqlite_database, "earlier", FactKind.RATING, FactStanding.CONFIRMED, 2023)
-    destroy(sqlite_database, first)
+    destroy_dossier(sqlite_database, first)
     assert list_records(sqlite_database) == [("earlier", ""), ("later", "earlier")]
-    destroy(sqlite_database, last)
-    assert (list_records(sqlite_database), named(sqlite_database)) == ([], [])
+    destroy_dossier(sqlite_database, last)
+    assert (list_records(sqlite_database), find_rows_with_name(sqlite_database)) == ([], [])
 
 
 def test_an_award_on_one_record_keeps_all_records_and_their_link(database):
     cases = store_joined_cases(database)
     add_fact(database, "earlier", FactKind.HONOUR, FactStanding.DECIDED)
     for case in cases:
-        destroy(database, case)
+        destroy_dossier(database, case)
     assert list_records(database) == [("earlier", ""), ("later", "earlier")]
 
 
@@ -179,7 +181,7 @@ def test_an_import_keeps_a_record_only_while_it_stands(database, stage, kind, st
             HistoryImportRow(state=HistoryImport("i", "bac-kan", "so-noi-vu", samples.PAPER, (), "a", NOW, stage))
         )
         session.add(ImportedRecordRow(import_id="i", batch=0, subject_id="p", is_new=False, namesake_id=""))
-    destroy(database, case)
+    destroy_dossier(database, case)
     assert list_records(database) == left
 
 
@@ -190,7 +192,7 @@ def test_a_destroyed_dossiers_name_leaves_the_list_that_proposed_it(database):
         {case.id: BulkActResult("already_proposed", {"name": NAME})},
     )
     database.user_data.begin_bulk_act(BulkAct("b", "a", "propose", tuple(names), "/", NOW, results, names=names))
-    destroy(database, case)
+    destroy_dossier(database, case)
     left = database.user_data.get_bulk_act("a", "b")
     assert (left.names, left.results, left.case_ids) == ({"n-p2": "Lý Văn Khác"}, {}, ("n-p2",))
 
@@ -206,7 +208,7 @@ def test_what_came_of_many_acts_is_forgotten_after_two_months(database):
     assert database.user_data.get_bulk_act("a", "next").names == {"x": NAME}
 
 
-def named(database: Database) -> list[tuple[str, str]]:
+def find_rows_with_name(database: Database) -> list[tuple[str, str]]:
     """Wherever the name stands in the whole database: table and row."""
     escaped = json.dumps(NAME).strip('"')
     with database.engine.connect() as connection:

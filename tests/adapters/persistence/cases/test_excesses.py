@@ -9,23 +9,23 @@ from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, V
 from suyton.domain.departures import ExceptionKind
 from suyton.domain.nomination.requests import JustifyExcess, Withdraw
 from suyton.domain.rules.allowance import AllowanceScope, IfExceeded
-from tests.adapters.persistence.cases.allowance_office import FIGHTER, OTHER, UNIT, YEAR, Office
+from tests.adapters.persistence.cases.allowance_office import FIGHTER, OTHER, UNIT, YEAR, AllowanceOffice
 from tests.adapters.persistence.plain_sql import read_column, run_sql
 
 OVER = ExceptionKind.OVER_ALLOWANCE
 
 
 @pytest.fixture
-def office(database):
-    office = Office.begin(database)
-    office.use_rules(FIGHTER, number=1, per=AllowanceScope.UNIT, if_exceeded=IfExceeded.WARN)
-    return office
+def allowance_office(database):
+    allowance_office = AllowanceOffice.begin(database)
+    allowance_office.use_rules(FIGHTER, number=1, per=AllowanceScope.UNIT, if_exceeded=IfExceeded.WARN)
+    return allowance_office
 
 
-def list_excesses(office, reader=EVERYTHING, unit_id=""):
+def list_excesses(allowance_office, reader=EVERYTHING, unit_id=""):
     """Read the exceptions one to a page, as pairs of nominee and reason."""
     filters = ExceptionFilter(YEAR, datetime.now(UTC), reader, unit_id)
-    found = office.database.exceptions.find_procedure_departures(filters, [OVER])
+    found = allowance_office.database.exceptions.find_procedure_departures(filters, [OVER])
     pages = [found.load_page(None, limit=1)]
     while pages[-1].next_cursor:
         pages.append(found.load_page(None, pages[-1].next_cursor, 1))
@@ -34,38 +34,40 @@ def list_excesses(office, reader=EVERYTHING, unit_id=""):
     return rows
 
 
-def list_stored(office):
-    return read_column(office.database, "SELECT nomination_id FROM excesses ORDER BY nomination_id")
+def list_stored(allowance_office):
+    return read_column(allowance_office.database, "SELECT nomination_id FROM excesses ORDER BY nomination_id")
 
 
 @pytest.mark.slow
-def test_an_act_shows_at_once_and_the_same_after_the_next_refresh(office):
-    first, second, _ = map(office.propose, ("an", "binh", "chi"))
-    *_, last = (office.propose(name, unit_id=OTHER) for name in ("dung", "em"))
-    office.by_unit(first, Withdraw, "Rút")
-    assert second.id in list_stored(office)
-    assert list_excesses(office) == [("em", ""), ("chi", "")]
-    office.refresh_excesses()
-    assert second.id not in list_stored(office)
-    assert list_excesses(office) == [("em", ""), ("chi", "")]
+def test_an_act_shows_at_once_and_the_same_after_the_next_refresh(allowance_office):
+    first, second, _ = map(allowance_office.propose, ("an", "binh", "chi"))
+    *_, last = (allowance_office.propose(name, unit_id=OTHER) for name in ("dung", "em"))
+    allowance_office.request_as_unit(first, Withdraw, "Rút")
+    assert second.id in list_stored(allowance_office)
+    assert list_excesses(allowance_office) == [("em", ""), ("chi", "")]
+    allowance_office.refresh_excesses()
+    assert second.id not in list_stored(allowance_office)
+    assert list_excesses(allowance_office) == [("em", ""), ("chi", "")]
 
-    office.by_office(last, JustifyExcess, "Chống dịch")
+    allowance_office.request_as_standing_body(last, JustifyExcess, "Chống dịch")
     for _ in ("fresh", "stored"):
-        assert list_excesses(office) == [("em", "Chống dịch"), ("chi", "")]
-        assert list_excesses(office, unit_id=UNIT) == [("chi", "")]
-        assert list_excesses(office, unit_id=OTHER) == [("em", "Chống dịch")]
-        assert list_excesses(office, Visibility(everything=False, province_ids=("son-ha",))) == []
-        assert len(list_excesses(office, Visibility(everything=False, province_ids=("bac-kan",)))) == 2
-        office.refresh_excesses()
+        assert list_excesses(allowance_office) == [("em", "Chống dịch"), ("chi", "")]
+        assert list_excesses(allowance_office, unit_id=UNIT) == [("chi", "")]
+        assert list_excesses(allowance_office, unit_id=OTHER) == [("em", "Chống dịch")]
+        assert list_excesses(allowance_office, Visibility(everything=False, province_ids=("son-ha",))) == []
+        assert len(list_excesses(allowance_office, Visibility(everything=False, province_ids=("bac-kan",)))) == 2
+        allowance_office.refresh_excesses()
 
 
-def test_verify_finds_a_wrong_row_and_the_repair_mends_it(office):
-    _, over = map(office.propose, ("an", "binh"))
-    office.refresh_excesses()
-    run_sql(office.database, "DELETE FROM excesses")
-    assert list_excesses(office) == []
-    (violation,) = (one for one in office.database.consistency.find_violations() if "stored excesses" in one.detail)
-    office.database.data_repairs.repair_violation(violation, datetime.now(UTC))
-    assert list_excesses(office) == [("binh", "")]
-    office.refresh_excesses()
-    assert list_stored(office) == [over.id]
+def test_verify_finds_a_wrong_row_and_the_repair_mends_it(allowance_office):
+    _, over = map(allowance_office.propose, ("an", "binh"))
+    allowance_office.refresh_excesses()
+    run_sql(allowance_office.database, "DELETE FROM excesses")
+    assert list_excesses(allowance_office) == []
+    (violation,) = (
+        one for one in allowance_office.database.consistency.find_violations() if "stored excesses" in one.detail
+    )
+    allowance_office.database.data_repairs.repair_violation(violation, datetime.now(UTC))
+    assert list_excesses(allowance_office) == [("binh", "")]
+    allowance_office.refresh_excesses()
+    assert list_stored(allowance_office) == [over.id]

@@ -36,18 +36,18 @@ from tests.adapters.persistence.samples import (
 from tests.adapters.persistence.signing_walk import to_be_signed
 
 
-def _ready(database: Database, stage: NominationStage, *unit_ids: str) -> tuple[Nomination, ...]:
+def _store_nominations(database: Database, stage: NominationStage, *unit_ids: str) -> tuple[Nomination, ...]:
     return tuple(samples.store_nomination(database, stage, unit_id) for unit_id in unit_ids)
 
 
 def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
-    items = _ready(database, NominationStage.AWAITING_COUNCIL, "a", "b")
-    step = samples.convened(items)
+    items = _store_nominations(database, NominationStage.AWAITING_COUNCIL, "a", "b")
+    step = samples.build_convene_step(items)
     first = database.cases.record_sitting(step)
     assert database.cases.record_sitting(step) == first
     moved = apply_request(step.state, Postpone(STANDING_OFFICER, add_to_now(days=9), "Bão"), "move")
     opinion = Opinion("uv-4", "Ủy viên 4", {items[0].id: Choice.YES}, add_to_now(hours=1), "Đồng ý")
-    full = samples.altered(
+    full = samples.alter_step(
         moved,
         present=("uv-3", "uv-0"),
         opinions=(opinion,),
@@ -63,8 +63,8 @@ def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
 
 
 def test_all_that_a_sitting_holds_besides_its_members_is_stored(database):
-    items = _ready(database, NominationStage.AWAITING_COUNCIL, "a", "b")
-    step = samples.convened(items)
+    items = _store_nominations(database, NominationStage.AWAITING_COUNCIL, "a", "b")
+    step = samples.build_convene_step(items)
     held = step.state.agenda[1]
     seats = (*step.state.seats, Seat("thu-ky", "Thư ký", "secretary", votes=False))
     full = replace(
@@ -89,7 +89,7 @@ def test_all_that_a_sitting_holds_besides_its_members_is_stored(database):
 
 
 def test_a_decision_is_stored_with_its_recipients(database):
-    items = _ready(database, NominationStage.AWAITING_DECISION, "a", "b")
+    items = _store_nominations(database, NominationStage.AWAITING_DECISION, "a", "b")
     step = samples.build_draft_step(items)
     recorded = database.cases.record_decision(step)
     assert database.cases.record_decision(step) == recorded
@@ -100,26 +100,26 @@ def test_a_decision_is_stored_with_its_recipients(database):
     assert database.case_queries.get_decision("d-1") == back.state
 
 
-def _signing(database: Database, number: int, at: datetime = NOW) -> Step[Decision]:
-    (item,) = _ready(database, NominationStage.AWAITING_DECISION, f"unit-{number}")
+def _bring_to_signing(database: Database, number: int, at: datetime = NOW) -> Step[Decision]:
+    (item,) = _store_nominations(database, NominationStage.AWAITING_DECISION, f"unit-{number}")
     draft = samples.build_draft_step((item,), f"d-{number}")
     return to_be_signed(database, draft, at)
 
 
-def _numbering(database: Database, number: int, at: datetime = NOW) -> Step[Decision]:
-    signed = database.cases.record_decision(_signing(database, number, at)).decision
-    return samples.numbered(signed, at)
+def _build_numbering_step(database: Database, number: int, at: datetime = NOW) -> Step[Decision]:
+    signed = database.cases.record_decision(_bring_to_signing(database, number, at)).decision
+    return samples.build_number_step(signed, at)
 
 
 def test_the_clerk_gives_the_number_in_the_decision_and_in_the_book(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
-    step = _numbering(database, 1)
+    step = _build_numbering_step(database, 1)
     recorded = database.cases.record_decision(step)
     assert recorded.decision.number == "01/QĐ-UBND"
     assert database.case_queries.get_decision("d-1") == recorded.decision
     assert database.case_queries.list_chain_entries("decision:d-1")[-1].entry.facts["number"] == "01/QĐ-UBND"
     assert database.cases.record_decision(step) == recorded
-    second = database.cases.record_decision(_numbering(database, 2))
+    second = database.cases.record_decision(_build_numbering_step(database, 2))
     assert second.decision.number == "02/QĐ-UBND"
 
 
@@ -127,7 +127,7 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
 
     def give(place: int, number: int | None = None, golden: int | None = None) -> Decision:
-        signed = database.cases.record_decision(_signing(database, place)).decision
+        signed = database.cases.record_decision(_bring_to_signing(database, place)).decision
         step = apply_request(signed, Number(samples.CLERK, number, golden), f"{signed.id}:number")
         return database.cases.record_decision(step).decision
 
@@ -151,7 +151,7 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
 def test_a_mistyped_number_is_put_right_and_free_again(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     record = database.cases.record_decision
-    first = record(_numbering(database, 1)).decision
+    first = record(_build_numbering_step(database, 1)).decision
 
     def put_right(number: int) -> Step[Decision]:
         case = database.case_queries.get_decision(first.id)
@@ -162,7 +162,7 @@ def test_a_mistyped_number_is_put_right_and_free_again(database):
     assert record(put_right(3128)).decision.number == "3128/QĐ-UBND"
     facts = database.case_queries.list_chain_entries("decision:d-1")[-1].entry.facts
     assert (facts["number_before"], facts["number"]) == ("3100/QĐ-UBND", "3128/QĐ-UBND")
-    assert record(_numbering(database, 2)).decision.number == "3129/QĐ-UBND"
+    assert record(_build_numbering_step(database, 2)).decision.number == "3129/QĐ-UBND"
     with pytest.raises(NumberTaken):
         record(put_right(3129))
     assert database.case_queries.get_decision(first.id).number == "3128/QĐ-UBND"
@@ -173,9 +173,9 @@ def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(data
     with Session(database.engine) as session, session.begin():
         shared = OwnPapers(is_register_shared=True)
         session.add(OwnPapersRow(province_id="bac-kan", settings=shared))
-    signed = database.cases.record_decision(_signing(database, 1, NOW)).decision
+    signed = database.cases.record_decision(_bring_to_signing(database, 1, NOW)).decision
     with pytest.raises(NumberMissing):
-        database.cases.record_decision(samples.numbered(signed))
+        database.cases.record_decision(samples.build_number_step(signed))
     typed = samples.apply_request(signed, Number(samples.CLERK, 3128), "d-1:number", NOW)
     assert database.cases.record_decision(typed).decision.number == "3128/QĐ-UBND"
 
@@ -186,7 +186,7 @@ def test_numbers_begin_again_with_the_calendar_year_of_the_province(database):
     new_year = datetime(2023, 12, 31, 18, 0, tzinfo=UTC)
     moments = (NOW, new_year.replace(hour=16), new_year)
     numbers = [
-        database.cases.record_decision(_numbering(database, place, at)).decision.number
+        database.cases.record_decision(_build_numbering_step(database, place, at)).decision.number
         for place, at in enumerate(moments)
     ]
     assert numbers == ["01/QĐ-UBND", "02/QĐ-UBND", "01/QĐ-UBND"]
@@ -194,13 +194,13 @@ def test_numbers_begin_again_with_the_calendar_year_of_the_province(database):
 
 def test_a_signature_under_a_revoked_assignment_is_not_recorded(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
-    step = _signing(database, 1)
+    step = _bring_to_signing(database, 1)
     database.accounts.revoke_assignment(ASSIGNMENT.id, Act("revoke", CHAIRMAN, add_to_now(hours=-1), "Đi học"))
     with pytest.raises(NoLiveAssignment):
         database.cases.record_decision(step)
     assert database.case_queries.get_decision("d-1").stage is DecisionStage.IN_SIGNING
     database.accounts.record_signing_assignment(replace(ASSIGNMENT, id="a2"), CHAIRMAN, "again", NOW)
-    signed = samples.altered(step, assignment_id="a2")
+    signed = samples.alter_step(step, assignment_id="a2")
     assert database.cases.record_decision(signed).decision.stage is DecisionStage.SIGNED
 
 
@@ -208,7 +208,7 @@ def test_an_assignment_to_somebody_else_does_not_cover_the_signer(database):
     other = replace(ASSIGNMENT, signer_id="pho-chu-tich-2")
     database.accounts.record_signing_assignment(other, CHAIRMAN, "assign", LONG_AGO)
     with pytest.raises(NoLiveAssignment):
-        database.cases.record_decision(_signing(database, 1))
+        database.cases.record_decision(_bring_to_signing(database, 1))
 
 
 def test_the_live_assignment_of_a_signer_is_found(database):

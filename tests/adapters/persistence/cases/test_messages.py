@@ -31,7 +31,7 @@ class Bloc:
         there.rulebook = replace(there.rulebook, awards=tuple(awards))
         self.records, self.messages = database.case_queries, database.messages
         self.leader = self.records.get_bloc_year("vhxh", 2023).leader_unit_id
-        self.adopted = there.scored(there.round("vhxh", 2023, self.leader), self.leader)
+        self.adopted = there.score_round(there.open_round("vhxh", 2023, self.leader), self.leader)
         self.units = [line.unit_id for line in self.adopted.scores]
         self.ids = [there.record_proposal(self.adopted, unit, MERIT).id for unit in self.units[:3]]
 
@@ -40,7 +40,7 @@ class Bloc:
         return [self.records.get_nomination(one) for one in self.ids]
 
     def open_ballot(self):
-        return self.there.ballot_opened(self.records.get_round(self.adopted.id), self.leader, self.cases)
+        return self.there.open_bloc_ballot(self.records.get_round(self.adopted.id), self.leader, self.cases)
 
     def take(self, message):
         act = Act(message.key, SYSTEM_ACTOR, self.there.now, "x")
@@ -61,8 +61,8 @@ class Bloc:
 
     def bring_to_council(self):
         self.take_all(round_ := self.open_ballot())
-        self.there.voted(round_, self.units)
-        self.take_all(round_ := self.there.counted(round_))
+        self.there.cast_bloc_votes(round_, self.units)
+        self.take_all(round_ := self.there.count_bloc_ballot(round_))
         self.take_all(self.there.record_request(round_, ReportRound(self.there.actor(self.leader), (MINUTES,))))
         return [self.there.appraise(one) for one in self.cases]
 
@@ -79,7 +79,7 @@ def bloc(database):
 
 def test_the_progress_of_a_list_is_the_number_of_its_messages_that_were_taken(bloc):
     there, cases = bloc.there, bloc.bring_to_council()
-    sitting, secretary = there.sitting("s-1", cases[:1]), there.actor("thu-ky")
+    sitting, secretary = there.record_sitting("s-1", cases[:1]), there.actor("thu-ky")
     assert bloc.take_all(sitting) == [(0, 1), (1, 1)]
     before = there.record_request(sitting, Postpone(secretary, there.now + timedelta(days=2), "Bận"))
     assert bloc.take_all(before) == [(0, 1), (1, 1)]
@@ -146,12 +146,12 @@ def test_a_box_is_closed_only_on_the_stored_state_with_no_withdrawal_waiting(blo
 def test_a_withdrawal_takes_the_place_of_the_release_from_its_draft(bloc):
     cases = bloc.bring_to_council()
     there = bloc.there
-    bloc.take_all(sitting := there.sitting("s-1", cases))
-    sitting = there.attended(sitting)
-    there.box_opened(sitting)
-    there.cast(sitting.ballot_id, sitting.agenda, [one.id for one in sitting.roll])
-    bloc.take_all(there.conclude(sitting, there.tally(sitting.ballot_id)))
-    bloc.take_all(draft := there.decision("d-1", tuple(bloc.cases)))
+    bloc.take_all(sitting := there.record_sitting("s-1", cases))
+    sitting = there.record_attendance(sitting)
+    there.open_sitting_ballot(sitting)
+    there.cast_yes_votes(sitting.ballot_id, sitting.agenda, [one.id for one in sitting.roll])
+    bloc.take_all(there.conclude(sitting, there.close_and_tally(sitting.ballot_id)))
+    bloc.take_all(draft := there.draft_decision("d-1", tuple(bloc.cases)))
     for key, name in zip(("withdrawal", "lost"), bloc.ids, strict=False):
         draft = there.record_and_reload(
             strike_nomination(draft, name, Act(build_strike_key(key), SYSTEM_ACTOR, there.now, "Rút"))

@@ -59,7 +59,7 @@ def close(database: Database) -> None:
     database.ballot_box.close(BALLOT.id, "close", NOW)
 
 
-def requests() -> list[Sent]:
+def build_requests() -> list[Sent]:
     """A thousand: every voter once, a hundred of them again, a hundred with a second paper."""
     by_lot = random.Random(4)
     first = [Sent(voter.id, f"{voter.id}:1", by_lot.choice(PAPERS)) for voter in BALLOT.roll]
@@ -85,7 +85,7 @@ def services(database_url: str, ballot_keys: FolderKeys) -> Iterator[tuple[Datab
 def raced(services: tuple[Database, Database]) -> Race:
     services[0].box.open(BALLOT, "open", NOW)
     outcomes = Race()
-    sending = [partial(outcomes.send, services[place % 2], sent) for place, sent in enumerate(requests())]
+    sending = [partial(outcomes.send, services[place % 2], sent) for place, sent in enumerate(build_requests())]
     # Both databases serve those who wait about in the order they came: the closing comes amid.
     middle = len(sending) // 2
     sending.insert(middle, partial(close, services[0]))
@@ -96,11 +96,11 @@ def raced(services: tuple[Database, Database]) -> Race:
 
 def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal(services, raced):
     database, _ = services
-    everyone_got_one_answer(raced)
+    assert_everyone_got_one_answer(raced)
     refusals = [one for answers in raced.refused.values() for one in answers]
     assert any(isinstance(one, BallotClosed) for one in refusals)  # the closing came in between
     in_box = database.ballot_box.papers(BALLOT.id).sealed
-    published = counted(database)
+    published = count_ballot(database)
     receipts = {receipt.paper: receipt for given in raced.given.values() for receipt in given}
     marked = database.ballot_box.turnout(BALLOT.id)
     casts = [
@@ -120,11 +120,11 @@ def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal
     holds_what_was_acknowledged(published, [sent.choices for sent in raced.given])
 
 
-def everyone_got_one_answer(raced: Race) -> None:
+def assert_everyone_got_one_answer(raced: Race) -> None:
     """A receipt or a refusal for each request, never two papers for a voter, never neither."""
     answers = Counter({sent: len(got) for sent, got in raced.given.items()})
     answers.update({sent: len(got) for sent, got in raced.refused.items()})
-    assert answers == Counter(requests())
+    assert answers == Counter(build_requests())
     assert all(len(set(got)) == 1 for got in raced.given.values())
     voters = [sent.voter_id for sent in raced.given]
     assert len(voters) == len(set(voters))
@@ -134,7 +134,7 @@ def everyone_got_one_answer(raced: Race) -> None:
             assert isinstance(refusal, BallotClosed) or sent.voter_id in voters
 
 
-def counted(database: Database) -> PublishedCount:
+def count_ballot(database: Database) -> PublishedCount:
     """Count as the workflow does, with the activity delivered twice."""
     count_input = BallotCount(BALLOT, (), (), "count", NOW)
     hands = BallotActivities(database.ballot_box)

@@ -97,7 +97,7 @@ def test_the_last_update_in_the_outbox_has_the_whole_turnout(database):
 def test_of_two_lists_that_take_up_one_nomination_one_wins(database, noun):
     repository = database.cases
     request, listing, record = {
-        "sitting": (NominationStage.AWAITING_COUNCIL, samples.convened, repository.record_sitting),
+        "sitting": (NominationStage.AWAITING_COUNCIL, samples.build_convene_step, repository.record_sitting),
         "decision": (NominationStage.AWAITING_DECISION, samples.build_draft_step, repository.record_decision),
     }[noun]
     items = tuple(samples.store_nomination(database, request, unit_id) for unit_id in ("a", "b", "c"))
@@ -120,7 +120,7 @@ def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database):
     numberings = [_signed(database, place) for place in range(48)]
     # Every sixth cannot be recorded: its number, if it got one, must go to the next.
     for place in range(5, 48, 6):
-        numberings[place] = samples.altered(numberings[place], revision=99)
+        numberings[place] = samples.alter_step(numberings[place], revision=99)
 
     def number_some(thread: int) -> list[str]:
         numbers = []

@@ -54,7 +54,7 @@ def _as_text(value: object) -> object:
     return bytes(value).decode("latin-1") if isinstance(value, bytes | memoryview) else value
 
 
-def _choices_in(database: Database, *, without: tuple[str, ...] = ()) -> list[str]:
+def _find_rows_with_choices(database: Database, *, without: tuple[str, ...] = ()) -> list[str]:
     """Rows that hold what a paper says; the words as names of a tally's totals are another thing."""
     rows = _rows(database, without)
     return [row for row in rows if re.search(r'"(yes|no|abstain)\\*"(?! *:)', row)]
@@ -67,13 +67,13 @@ def test_a_paper_has_no_column_for_voter_time_or_choice(database):
 
 def test_a_dump_of_the_open_ballot_holds_no_choice(database):
     _cast_all(database)
-    assert _choices_in(database) == []
+    assert _find_rows_with_choices(database) == []
 
 
 def test_the_dump_would_show_a_choice_that_was_not_encrypted(database):
     _cast_all(database)
     _count(database)
-    assert len(_choices_in(database)) == 1  # what is published of the count
+    assert len(_find_rows_with_choices(database)) == 1  # what is published of the count
 
 
 def test_the_file_of_an_open_ballot_holds_no_choice(sqlite_database, sqlite_url):
@@ -145,14 +145,14 @@ def test_after_the_count_nothing_ties_a_choice_to_a_voter(database):
     published = database.ballot_box.published(BALLOT.id)
     assert {(paper.voter_id, paper.voter_name) for paper in published.papers} == {("", "")}
     assert list(published.sealed) == sorted(receipt.paper for receipt in receipts)
-    assert _choices_in(database, without=("ballot_counts",)) == []
+    assert _find_rows_with_choices(database, without=("ballot_counts",)) == []
 
 
 def test_an_open_ballot_hides_its_votes_until_the_count_and_names_them_then(database):
     roll = tuple(Voter(f"u{n}", f"Đơn vị {'ừ' * n}") for n in range(4))
     by_name = replace(BALLOT, secret=False, roll=roll, electorate=4)
     _cast_all(database, by_name)
-    assert _choices_in(database) == []
+    assert _find_rows_with_choices(database) == []
     assert len({len(encrypted) for encrypted in _read_encrypted_papers(database).values()}) == 1
     _count(database, by_name)
     published = database.ballot_box.published(by_name.id)

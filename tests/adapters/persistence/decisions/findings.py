@@ -5,10 +5,12 @@ from suyton.domain.audit import UNMET_CONDITIONS_FACT
 PRAISE, FIGHTER, OTHER_NAME = "letter_of_praise", "provincial_emulation_fighter", "Vũ Văn Cường"
 
 
-def read_unmet(office, case):
-    return office.database.case_queries.list_chain_entries(case.chain)[-1].entry.facts.get(UNMET_CONDITIONS_FACT, "")
+def read_unmet_conditions(people_office, case):
+    return people_office.database.case_queries.list_chain_entries(case.chain)[-1].entry.facts.get(
+        UNMET_CONDITIONS_FACT, ""
+    )
 
 
-def list_codes(office, case):
+def list_final_check_codes(people_office, case):
     """List the codes of what the final check finds about this case."""
-    return [one.code for one in office.database.final_checks.map_findings([case], office.now)[case.id]]
+    return [one.code for one in people_office.database.final_checks.map_findings([case], people_office.now)[case.id]]

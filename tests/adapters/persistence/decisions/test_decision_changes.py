@@ -19,7 +19,7 @@ from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, STANDING_OF
 from tests.adapters.persistence.signing_walk import to_be_numbered
 
 
-def _signed(database: Database, place: int, kind: DecisionKind) -> Step[Decision]:
+def _prepare_signed_decision(database: Database, place: int, kind: DecisionKind) -> Step[Decision]:
     """A decision of this kind, signed, and the step that gives it its number."""
     item = samples.store_nomination(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
     name = f"d-{place}"
@@ -31,7 +31,7 @@ def _signed(database: Database, place: int, kind: DecisionKind) -> Step[Decision
 def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     kinds = (DecisionKind.GRANT, DecisionKind.FORWARD, DecisionKind.GRANT)
-    numberings = [_signed(database, place, kinds[place % 3]) for place in range(24)]
+    numberings = [_prepare_signed_decision(database, place, kinds[place % 3]) for place in range(24)]
 
     def number_some(thread: int) -> list[str]:
         return [database.cases.record_decision(step).decision.number for step in numberings[thread::4]]
@@ -44,8 +44,8 @@ def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
         assert series == list(range(1, count + 1))
 
 
-def _cancelling(database: Database, name: str, kind: DecisionKind, grant_id: str = "d-old") -> Step[Decision]:
-    item = samples.at_stage(NominationStage.AWARDED)
+def _prepare_cancellation(database: Database, name: str, kind: DecisionKind, grant_id: str = "d-old") -> Step[Decision]:
+    item = samples.build_step_to_stage(NominationStage.AWARDED)
     draft = replace(
         samples.new_decision((item.state,), name),
         kind=kind,
@@ -59,9 +59,9 @@ def _cancelling(database: Database, name: str, kind: DecisionKind, grant_id: str
 
 def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
-    numberings = [_cancelling(database, f"c-{place}", DecisionKind.CANCEL) for place in range(4)]
-    late = _cancelling(database, "e-1", DecisionKind.CORRECT)
+    database.cases.record_nomination(samples.build_step_to_stage(NominationStage.AWARDED))
+    numberings = [_prepare_cancellation(database, f"c-{place}", DecisionKind.CANCEL) for place in range(4)]
+    late = _prepare_cancellation(database, "e-1", DecisionKind.CORRECT)
 
     def number(step: Step[Decision]) -> str:
         try:
@@ -78,10 +78,10 @@ def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
 
 def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
-    late = _cancelling(database, "c-2", DecisionKind.CANCEL)
-    state = database.cases.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL)).decision
-    for step in (samples.record_numbered_paper, samples.issued):
+    database.cases.record_nomination(samples.build_step_to_stage(NominationStage.AWARDED))
+    late = _prepare_cancellation(database, "c-2", DecisionKind.CANCEL)
+    state = database.cases.record_decision(_prepare_cancellation(database, "c-1", DecisionKind.CANCEL)).decision
+    for step in (samples.record_numbered_paper, samples.build_issue_step):
         state = database.cases.record_decision(step(state)).decision
     assert (state.stage, state.number) == (DecisionStage.ISSUED, "01/QĐ-UBND")
     with pytest.raises(AlreadyCancelled):
@@ -91,10 +91,10 @@ def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
 
 def test_a_signed_change_that_another_has_overtaken_awaits_its_signer_and_not_the_clerk(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
-    late = _cancelling(database, "c-2", DecisionKind.CANCEL).state
+    database.cases.record_nomination(samples.build_step_to_stage(NominationStage.AWARDED))
+    late = _prepare_cancellation(database, "c-2", DecisionKind.CANCEL).state
     assert [task.act for task in database.case_queries.list_case_tasks(late.chain)] == ["issue"]
-    database.cases.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
+    database.cases.record_decision(_prepare_cancellation(database, "c-1", DecisionKind.CANCEL))
     (task,) = database.case_queries.list_case_tasks(late.chain)
     assert (task.act, task.account_id) == ("send_back", late.signer_id)
     assert [task.act for task in database.case_queries.list_case_tasks("decision:c-1")] == ["issue"]
@@ -102,9 +102,9 @@ def test_a_signed_change_that_another_has_overtaken_awaits_its_signer_and_not_th
 
 def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_number(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    database.cases.record_nomination(samples.build_step_to_stage(NominationStage.AWARDED))
     record = database.cases.record_decision
-    numbering = _cancelling(database, "c-1", DecisionKind.CANCEL)
+    numbering = _prepare_cancellation(database, "c-1", DecisionKind.CANCEL)
     blank = replace(numbering.state, id="c-2", stage=DecisionStage.NEW, revision=0, number="")
     late = record(apply_request(replace(blank, code="", paper=None), Draft(STANDING_OFFICER), "late")).decision
 
@@ -121,7 +121,7 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
 
 def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    step = _cancelling(database, "c-1", DecisionKind.CANCEL)
+    step = _prepare_cancellation(database, "c-1", DecisionKind.CANCEL)
     (found,) = database.case_queries.list_decision_changes("d-old")
     assert (found.id, found.kind, found.ground) == ("c-1", step.state.kind, step.state.ground)
     assert found.explanation == "Kết luận"
@@ -130,17 +130,17 @@ def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
 
 def test_an_award_granted_again_is_cancelled_by_its_new_grant_only(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    database.cases.record_nomination(samples.at_stage(NominationStage.AWARDED))
-    database.cases.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
+    database.cases.record_nomination(samples.build_step_to_stage(NominationStage.AWARDED))
+    database.cases.record_decision(_prepare_cancellation(database, "c-1", DecisionKind.CANCEL))
     with pytest.raises(AlreadyCancelled):
-        _cancelling(database, "c-2", DecisionKind.CANCEL)
+        _prepare_cancellation(database, "c-2", DecisionKind.CANCEL)
     with pytest.raises(Unknown):
         database.case_queries.get_decision("c-2")
-    of_new_grant = _cancelling(database, "c-3", DecisionKind.CANCEL, "d-new")
+    of_new_grant = _prepare_cancellation(database, "c-3", DecisionKind.CANCEL, "d-new")
     assert database.cases.record_decision(of_new_grant).decision.number == "02/QĐ-UBND"
 
 
 def test_no_change_is_drafted_that_a_destroyed_dossier_could_not_record(database):
     samples.store_nomination(database, NominationStage.AWARDED, destroyed_at=samples.NOW)
     with pytest.raises(DossierDestroyed):
-        _cancelling(database, "c-1", DecisionKind.CANCEL)
+        _prepare_cancellation(database, "c-1", DecisionKind.CANCEL)

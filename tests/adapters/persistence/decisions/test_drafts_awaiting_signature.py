@@ -14,11 +14,11 @@ from tests.support.papers.plain_papers import bind_plain, bound_to
 from tests.support.people import ADMINISTRATOR
 
 
-def waits_for(database: Database) -> list[tuple[str, Role]]:
+def list_awaited_acts(database: Database) -> list[tuple[str, Role]]:
     return [(one.act, one.role) for one in database.case_queries.list_case_tasks("decision:d-1")]
 
 
-def lay_draft(database: Database) -> None:
+def record_draft(database: Database) -> None:
     database.accounts.save_account(Account(SIGNER.account_id, "pho-chu-tich", SIGNER.name), "x")
     (office,) = SIGNER.appointments
     database.accounts.add_appointment(SIGNER.account_id, office)
@@ -29,40 +29,40 @@ def lay_draft(database: Database) -> None:
 
 def test_a_draft_goes_back_while_its_signer_cannot_sign(database):
     bind_plain(database)
-    lay_draft(database)
+    record_draft(database)
     sign, reassign = ("sign", Role.VICE_CHAIRMAN), ("reassign", Role.STANDING_OFFICER)
     database.unsigned_drafts.refresh_draft_tasks(NOW)
-    assert waits_for(database) == [sign]
+    assert list_awaited_acts(database) == [sign]
 
     ended = Act("end", CHAIRMAN, add_to_now(hours=1), "Đi học dài hạn")
     database.accounts.revoke_assignment(ASSIGNMENT.id, ended)
     for _ in range(2):
         database.unsigned_drafts.refresh_draft_tasks(add_to_now(hours=2))
-    assert sorted(waits_for(database)) == [reassign, sign]
+    assert sorted(list_awaited_acts(database)) == [reassign, sign]
     (notice,) = database.case_queries.list_notices(STANDING_OFFICER, add_to_now(hours=3)).items
     assert (notice.code, notice.subject) == ("signer_unable", "decision:d-1")
 
     again = replace(ASSIGNMENT, id="a2", valid_from=add_to_now(hours=3))
     database.accounts.record_signing_assignment(again, CHAIRMAN, "again", add_to_now(hours=3))
     database.unsigned_drafts.refresh_draft_tasks(add_to_now(hours=4))
-    assert waits_for(database) == [sign]
+    assert list_awaited_acts(database) == [sign]
 
     (office,) = SIGNER.appointments
     database.accounts.add_appointment(SIGNER.account_id, replace(office, valid_to=add_to_now(hours=5)))
     database.unsigned_drafts.refresh_draft_tasks(add_to_now(hours=6))
-    assert waits_for(database) == [reassign]
+    assert list_awaited_acts(database) == [reassign]
 
 
 def test_the_clerk_prints_a_draft_while_its_signer_or_the_seal_has_no_certificate(database):
-    lay_draft(database)
+    record_draft(database)
     sign, enter = ("sign", Role.VICE_CHAIRMAN), ("issue_on_paper", Role.RECORDS_CLERK)
     for holder in (SIGNER.account_id, seal_holder_id("bac-kan")):
         database.unsigned_drafts.refresh_draft_tasks(NOW)
-        assert sorted(waits_for(database)) == [enter, sign]
+        assert sorted(list_awaited_acts(database)) == [enter, sign]
         bound = bound_to(holder)
         expiring = replace(bound, certificate=replace(bound.certificate, valid_to=add_to_now(hours=1)))
         database.certificates.bind(expiring, ADMINISTRATOR, holder, NOW)
     database.unsigned_drafts.refresh_draft_tasks(NOW)
-    assert waits_for(database) == [sign]
+    assert list_awaited_acts(database) == [sign]
     database.unsigned_drafts.refresh_draft_tasks(add_to_now(hours=2))
-    assert sorted(waits_for(database)) == [enter, sign]
+    assert sorted(list_awaited_acts(database)) == [enter, sign]

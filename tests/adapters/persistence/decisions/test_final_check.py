@@ -31,7 +31,13 @@ from suyton.domain.record.record import Discipline, Honour
 from suyton.domain.rules.allowance import AllowanceScope
 from suyton.domain.rules.terms import CommendationKind, Station
 from suyton.wording import Wording
-from tests.adapters.persistence.decisions.findings import FIGHTER, OTHER_NAME, PRAISE, list_codes, read_unmet
+from tests.adapters.persistence.decisions.findings import (
+    FIGHTER,
+    OTHER_NAME,
+    PRAISE,
+    list_final_check_codes,
+    read_unmet_conditions,
+)
 from tests.adapters.persistence.racing import run_concurrently
 from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.blanks import MERIT
@@ -41,290 +47,322 @@ from tests.support.not_run import needs_postgresql
 
 
 @pytest.fixture
-def office(sqlite_database):
+def people_office(sqlite_database):
     return PeopleOffice.open(sqlite_database)
 
 
-def test_a_granted_deed_is_not_proposed_again_but_an_open_case_stops_no_proposal(office):
-    first = office.passed("a", "flood")
-    office.propose("b", "other")
-    office.join("b", "a")
-    second = office.propose("b", "flood")
+def test_a_granted_deed_is_not_proposed_again_but_an_open_case_stops_no_proposal(people_office):
+    first = people_office.propose_and_appraise("a", "flood")
+    people_office.propose("b", "other")
+    people_office.join("b", "a")
+    second = people_office.propose("b", "flood")
     with pytest.raises(AchievementRewarded):
-        office.appraise(second)
-    office.awarded(first, 1)
+        people_office.appraise(second)
+    people_office.grant_award(first, 1)
     with pytest.raises(AwardRepeated, match="achievement_granted"):
-        office.propose("b", "flood", award_id=PRAISE)
+        people_office.propose("b", "flood", award_id=PRAISE)
 
 
-def test_a_refused_proposal_tells_a_unit_nothing_of_a_later_record(office):
-    office.propose("a")
-    office.confirmed(office.move("a", "ban-dan-toc"), Honour(MERIT, 2019))
-    case = office.propose("a", "flood", is_once_only=True)
+def test_a_refused_proposal_tells_a_unit_nothing_of_a_later_record(people_office):
+    people_office.propose("a")
+    people_office.declare_and_confirm(people_office.move("a", "ban-dan-toc"), Honour(MERIT, 2019))
+    case = people_office.propose("a", "flood", is_once_only=True)
     with pytest.raises(AwardRepeated, match="award_granted"):
-        office.appraise(case)
+        people_office.appraise(case)
 
 
-def test_a_join_names_two_cases_for_one_deed_and_only_one_is_drafted(office):
-    cases = office.passed("a", "flood"), office.passed("b", "flood")
-    office.join("a", "b")
-    records = office.database.subject_records
+def test_a_join_names_two_cases_for_one_deed_and_only_one_is_drafted(people_office):
+    cases = people_office.propose_and_appraise("a", "flood"), people_office.propose_and_appraise("b", "flood")
+    people_office.join("a", "b")
+    records = people_office.database.subject_records
     conflicts = records.list_case_conflicts(records.file("a").linked)
     assert [(case.id, one.code) for case, one in conflicts] == [(one.id, "repeat.achievement_pending") for one in cases]
-    notices = office.database.case_queries.list_notices(office.actor("so-noi-vu"), office.now).items
+    notices = people_office.database.case_queries.list_notices(
+        people_office.actor("so-noi-vu"), people_office.now
+    ).items
     assert [one.facts["count"] for one in notices if one.code == "cases_conflict"] == ["2"]
     with pytest.raises(AwardRepeated):
-        office.drafted(*cases)
-    office.drafted(cases[1])
+        people_office.draft_decision_for(*cases)
+    people_office.draft_decision_for(cases[1])
     with pytest.raises(AwardRepeated):
-        office.drafted(cases[0])
+        people_office.draft_decision_for(cases[0])
 
 
-def test_one_decision_does_not_name_a_person_twice(office):
+def test_one_decision_does_not_name_a_person_twice(people_office):
     with pytest.raises(AwardRepeated, match="same_decision"):
-        office.drafted(office.passed("a", "flood"), office.passed("a", "fire"))
+        people_office.draft_decision_for(
+            people_office.propose_and_appraise("a", "flood"), people_office.propose_and_appraise("a", "fire")
+        )
 
 
-def test_of_two_drafts_for_one_person_the_first_to_be_signed_goes_on(office):
-    first, second = (office.drafted(office.passed(one, is_once_only=True)) for one in "ab")
-    office.join("a", "b")
-    numbered = office.numbered(second)
+def test_of_two_drafts_for_one_person_the_first_to_be_signed_goes_on(people_office):
+    first, second = (
+        people_office.draft_decision_for(people_office.propose_and_appraise(one, is_once_only=True)) for one in "ab"
+    )
+    people_office.join("a", "b")
+    numbered = people_office.sign_and_number(second)
     with pytest.raises(AwardAlreadyHeld):
-        office.signed(first)
-    assert office.record_and_reload(office.build_issue(numbered)).stage is DecisionStage.ISSUED
+        people_office.sign_decision(first)
+    assert people_office.record_and_reload(people_office.build_issue(numbered)).stage is DecisionStage.ISSUED
 
 
-def test_an_import_after_the_number_stops_the_issue(office):
-    numbered = office.numbered(office.drafted(office.passed("a", is_once_only=True)))
-    office.import_facts(Honour(MERIT, 2019))
+def test_an_import_after_the_number_stops_the_issue(people_office):
+    numbered = people_office.sign_and_number(
+        people_office.draft_decision_for(people_office.propose_and_appraise("a", is_once_only=True))
+    )
+    people_office.import_facts(Honour(MERIT, 2019))
     with pytest.raises(AwardAlreadyHeld):
-        office.record_and_reload(office.build_issue(numbered))
+        people_office.record_and_reload(people_office.build_issue(numbered))
 
 
-def test_a_cancellation_is_not_annulled_if_that_would_restore_a_second_award(office):
-    first, second = (office.passed(one, is_once_only=True) for one in "ab")
-    office.join("a", "b")
-    cancellation = office.cancel(office.awarded(first, 1), 2)
-    office.awarded(second, 3)
+def test_a_cancellation_is_not_annulled_if_that_would_restore_a_second_award(people_office):
+    first, second = (people_office.propose_and_appraise(one, is_once_only=True) for one in "ab")
+    people_office.join("a", "b")
+    cancellation = people_office.cancel(people_office.grant_award(first, 1), 2)
+    people_office.grant_award(second, 3)
     with pytest.raises(AwardHeldOnce):
-        office.record_request(cancellation, AnnulEntry(office.actor("pho-chu-tich"), "Nhập nhầm"))
+        people_office.record_request(cancellation, AnnulEntry(people_office.actor("pho-chu-tich"), "Nhập nhầm"))
 
 
-def test_a_paper_that_was_signed_is_entered_and_says_what_spoke_against_it(office):
-    first, second = (office.drafted(office.passed(one, "flood")) for one in "ab")
-    office.join("a", "b")
-    (usual,) = office.signal_award(office.entered(first, 1))
-    (repeated,) = office.signal_award(office.entered(second, 2))
-    assert read_unmet(office, usual) == ""
-    assert "repeat.achievement_granted" in read_unmet(office, repeated)
-    assert office.list_violations(Invariant.ONCE_ONLY) == [repeated.chain]
+def test_a_paper_that_was_signed_is_entered_and_says_what_spoke_against_it(people_office):
+    first, second = (people_office.draft_decision_for(people_office.propose_and_appraise(one, "flood")) for one in "ab")
+    people_office.join("a", "b")
+    (usual,) = people_office.signal_award(people_office.issue_on_paper(first, 1))
+    (repeated,) = people_office.signal_award(people_office.issue_on_paper(second, 2))
+    assert read_unmet_conditions(people_office, usual) == ""
+    assert "repeat.achievement_granted" in read_unmet_conditions(people_office, repeated)
+    assert people_office.list_violations(Invariant.ONCE_ONLY) == [repeated.chain]
 
 
-def test_a_units_award_to_somebody_under_discipline_is_noted(office):
-    case = office.propose("a", award_id=PRAISE)
-    office.confirmed("a", Discipline("warning", date(YEAR, 1, 1)))
-    case = office.record_request(case, RecordUnitDecision(office.actor(case.unit_id), "7/QĐ-SYT", date(YEAR, 12, 1)))
-    assert "discipline_period.not_eligible" in read_unmet(office, case)
+def test_a_units_award_to_somebody_under_discipline_is_noted(people_office):
+    case = people_office.propose("a", award_id=PRAISE)
+    people_office.declare_and_confirm("a", Discipline("warning", date(YEAR, 1, 1)))
+    case = people_office.record_request(
+        case, RecordUnitDecision(people_office.actor(case.unit_id), "7/QĐ-SYT", date(YEAR, 12, 1))
+    )
+    assert "discipline_period.not_eligible" in read_unmet_conditions(people_office, case)
 
 
-def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(office):
+def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(people_office):
     movement = {"kind": CommendationKind.MOVEMENT, "route": (Station.APPRAISAL, Station.DECISION)}
-    office.awarded(office.passed("a", "cuu-nguoi", **movement), 1)
-    assert list_codes(office, office.passed("a", "cuu-tai-san", **movement)) == []
-    reworded = office.passed("a", "dung-cam-cuu-nguoi", **movement)
-    assert list_codes(office, reworded) == ["repeat.similar"]
-    assert "repeat.similar" in read_unmet(office, office.awarded(reworded, 2))
+    people_office.grant_award(people_office.propose_and_appraise("a", "cuu-nguoi", **movement), 1)
+    assert (
+        list_final_check_codes(people_office, people_office.propose_and_appraise("a", "cuu-tai-san", **movement)) == []
+    )
+    reworded = people_office.propose_and_appraise("a", "dung-cam-cuu-nguoi", **movement)
+    assert list_final_check_codes(people_office, reworded) == ["repeat.similar"]
+    assert "repeat.similar" in read_unmet_conditions(people_office, people_office.grant_award(reworded, 2))
 
 
 @pytest.mark.parametrize(("day", "codes"), [(date(YEAR, 1, 1), ["year.just_begun"]), (date(YEAR, 4, 1), [])])
-def test_merit_of_a_year_that_has_just_begun_is_questioned(office, day, codes):
-    case = replace(office.propose("a"), kind=CommendationKind.MERIT, achieved_to=date(YEAR, 12, 31))
-    found = office.database.final_checks.map_findings([case], datetime.combine(day, time(0, 10), HANOI))[case.id]
+def test_merit_of_a_year_that_has_just_begun_is_questioned(people_office, day, codes):
+    case = replace(people_office.propose("a"), kind=CommendationKind.MERIT, achieved_to=date(YEAR, 12, 31))
+    found = people_office.database.final_checks.map_findings([case], datetime.combine(day, time(0, 10), HANOI))[case.id]
     assert [one.code for one in found if one.rule_id == "year"] == codes
 
 
-def test_a_measure_that_the_cases_rules_do_not_judge_is_shown(office):
-    office.rulebook = RulePacks.load().select_rulebook_for_year(2022)
-    office.database.rulebooks.save_rulebooks([office.rulebook], office.now)
-    case = office.propose("a")
-    office.confirmed("a", Discipline("warning", date(YEAR, 1, 1)))
-    assert "discipline_period.not_judged" in list_codes(office, case)
+def test_a_measure_that_the_cases_rules_do_not_judge_is_shown(people_office):
+    people_office.rulebook = RulePacks.load().select_rulebook_for_year(2022)
+    people_office.database.rulebooks.save_rulebooks([people_office.rulebook], people_office.now)
+    case = people_office.propose("a")
+    people_office.declare_and_confirm("a", Discipline("warning", date(YEAR, 1, 1)))
+    assert "discipline_period.not_judged" in list_final_check_codes(people_office, case)
 
 
-def test_an_award_over_an_agencys_objection_is_noted(office):
-    case = office.passed("a")
-    objection = Consultation("c1", "cong-an", "Công an tỉnh", "Hỏi", office.now, office.now, AgencyAnswer.NEGATIVE)
-    Awards(office.database).rewrite(case.chain, consultations=(objection,))
-    assert "Công an tỉnh" in read_unmet(office, office.awarded(office.database.case_queries.get_nomination(case.id), 1))
+def test_an_award_over_an_agencys_objection_is_noted(people_office):
+    case = people_office.propose_and_appraise("a")
+    objection = Consultation(
+        "c1", "cong-an", "Công an tỉnh", "Hỏi", people_office.now, people_office.now, AgencyAnswer.NEGATIVE
+    )
+    Awards(people_office.database).rewrite(case.chain, consultations=(objection,))
+    assert "Công an tỉnh" in read_unmet_conditions(
+        people_office, people_office.grant_award(people_office.database.case_queries.get_nomination(case.id), 1)
+    )
 
 
-def test_a_namesake_who_was_rewarded_for_the_deed_leaves_the_verdict_open(office):
-    office.awarded(office.passed("a", "flood", birth="1980-05-01"), 1)
+def test_a_namesake_who_was_rewarded_for_the_deed_leaves_the_verdict_open(people_office):
+    people_office.grant_award(people_office.propose_and_appraise("a", "flood", birth="1980-05-01"), 1)
 
     def judge(record_id, birth):
-        case = office.propose(record_id, "flood", unit_id="ban-dan-toc", birth=birth)
-        evidence = office.database.subject_records.evidence(build_evidence_query(case))
+        case = people_office.propose(record_id, "flood", unit_id="ban-dan-toc", birth=birth)
+        evidence = people_office.database.subject_records.evidence(build_evidence_query(case))
         return {
             one.code
-            for one in judge_nomination_eligibility(case, evidence, office.rulebook, office.now).verdict.findings
+            for one in judge_nomination_eligibility(
+                case, evidence, people_office.rulebook, people_office.now
+            ).verdict.findings
         }
 
     assert "one_reward.namesake" in judge("b", "1980-05-01") - judge("c", "1991")
 
 
-def draft_title(office, record_id, prize_vnd=5):
+def draft_title(people_office, record_id, prize_vnd=5):
     """Draft a title with its prize, as the workflow would have calculated it."""
-    draft = office.drafted(office.passed(record_id))
+    draft = people_office.draft_decision_for(people_office.propose_and_appraise(record_id))
     return with_recipients(replace(draft, is_title=True), [replace(draft.recipients[0], prize_vnd=prize_vnd)])
 
 
-def test_titles_of_one_day_pay_a_person_once_whenever_the_records_are_joined(office):
-    first, second = (office.numbered(draft_title(office, one)) for one in "ab")
-    third = draft_title(office, "c")
-    office.join("a", "b")
-    office.join("c", "a")
-    assert [one.prize_vnd for one in office.database.cases.recipients_on(third, first.signed_at)] == [0]
-    office.record_and_reload(office.build_issue(first))
+def test_titles_of_one_day_pay_a_person_once_whenever_the_records_are_joined(people_office):
+    first, second = (people_office.sign_and_number(draft_title(people_office, one)) for one in "ab")
+    third = draft_title(people_office, "c")
+    people_office.join("a", "b")
+    people_office.join("c", "a")
+    assert [one.prize_vnd for one in people_office.database.cases.recipients_on(third, first.signed_at)] == [0]
+    people_office.record_and_reload(people_office.build_issue(first))
     with pytest.raises(PrizeAlreadyPaid):
-        office.record_and_reload(office.build_issue(second))
+        people_office.record_and_reload(people_office.build_issue(second))
 
 
-def test_a_reduced_prize_is_issued_only_after_the_title_that_pays_it(office):
-    higher, lower = office.signed(draft_title(office, "a")), draft_title(office, "b")
-    office.join("a", "b")
-    lower = office.signed(deduct_other_title_prizes(lower, {lower.recipients[0].nomination_id: 5}))
+def test_a_reduced_prize_is_issued_only_after_the_title_that_pays_it(people_office):
+    higher, lower = people_office.sign_decision(draft_title(people_office, "a")), draft_title(people_office, "b")
+    people_office.join("a", "b")
+    lower = people_office.sign_decision(deduct_other_title_prizes(lower, {lower.recipients[0].nomination_id: 5}))
     with pytest.raises(NotNow, match="other_title_not_issued"):
-        office.record_request(lower, Number(office.actor("van-thu")))
-    numbered = office.record_request(higher, Number(office.actor("van-thu")))
-    numbered = office.record_and_reload(record_numbered_paper(numbered, FILE, office.act(SYSTEM_ACTOR)))
-    office.record_and_reload(office.build_issue(numbered))
-    assert office.record_request(lower, Number(office.actor("van-thu"))).stage is DecisionStage.NUMBERED
+        people_office.record_request(lower, Number(people_office.actor("van-thu")))
+    numbered = people_office.record_request(higher, Number(people_office.actor("van-thu")))
+    numbered = people_office.record_and_reload(
+        record_numbered_paper(numbered, FILE, people_office.build_act(SYSTEM_ACTOR))
+    )
+    people_office.record_and_reload(people_office.build_issue(numbered))
+    assert people_office.record_request(lower, Number(people_office.actor("van-thu"))).stage is DecisionStage.NUMBERED
 
 
-def test_two_titles_are_not_each_reduced_for_the_other(office):
-    higher, lower = draft_title(office, "a", 8), draft_title(office, "b")
-    office.join("a", "b")
-    lower = office.signed(lower)
-    higher = office.signed(deduct_other_title_prizes(higher, {higher.recipients[0].nomination_id: 5}))
-    assert [one.prize_vnd for one in office.database.cases.recipients_on(lower, higher.signed_at)] == [5]
+def test_two_titles_are_not_each_reduced_for_the_other(people_office):
+    higher, lower = draft_title(people_office, "a", 8), draft_title(people_office, "b")
+    people_office.join("a", "b")
+    lower = people_office.sign_decision(lower)
+    higher = people_office.sign_decision(deduct_other_title_prizes(higher, {higher.recipients[0].nomination_id: 5}))
+    assert [one.prize_vnd for one in people_office.database.cases.recipients_on(lower, higher.signed_at)] == [5]
 
 
-def test_a_signed_title_shows_that_its_prize_is_no_longer_right(office):
+def test_a_signed_title_shows_that_its_prize_is_no_longer_right(people_office):
     def list_codes_of(decision):
-        case = office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
-        found = office.database.final_checks.map_findings([case], office.now, [decision])[case.id]
+        case = people_office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
+        found = people_office.database.final_checks.map_findings([case], people_office.now, [decision])[case.id]
         return [one.code for one in found if "prize" in one.code]
 
-    first, second = (office.signed(draft_title(office, one)) for one in "ab")
-    reduced = draft_title(office, "c")
-    office.join("c", "a")
-    reduced = office.signed(deduct_other_title_prizes(reduced, {reduced.recipients[0].nomination_id: 5}))
+    first, second = (people_office.sign_decision(draft_title(people_office, one)) for one in "ab")
+    reduced = draft_title(people_office, "c")
+    people_office.join("c", "a")
+    reduced = people_office.sign_decision(deduct_other_title_prizes(reduced, {reduced.recipients[0].nomination_id: 5}))
     assert list_codes_of(first) == list_codes_of(reduced) == []
-    office.database.subject_records.part("c", "Hai người", *office.stamp)
+    people_office.database.subject_records.part("c", "Hai người", *people_office.stamp)
     assert list_codes_of(reduced) == ["repeat.prize_unpaid"]
-    office.join("a", "b")
+    people_office.join("a", "b")
     assert list_codes_of(second) == ["repeat.prize"]
 
 
-def test_a_title_is_given_once_for_a_year_on_all_records(office):
-    office.propose("a")
-    office.import_facts(Honour(FIGHTER, YEAR, decision_number="705/QĐ-UBND"))
+def test_a_title_is_given_once_for_a_year_on_all_records(people_office):
+    people_office.propose("a")
+    people_office.import_facts(Honour(FIGHTER, YEAR, decision_number="705/QĐ-UBND"))
     annual = {"award_id": FIGHTER, "kind": CommendationKind.MERIT, "achievement_id": "", "unit_id": "ban-dan-toc"}
-    moved_id = office.move("a", "ban-dan-toc")
+    moved_id = people_office.move("a", "ban-dan-toc")
     with pytest.raises(AwardRepeated, match=r"repeat\.annual"):
-        office.propose(moved_id, **annual)
-    assert office.propose(moved_id, **annual, year=YEAR + 1).year == YEAR + 1
+        people_office.propose(moved_id, **annual)
+    assert people_office.propose(moved_id, **annual, year=YEAR + 1).year == YEAR + 1
 
 
-def test_the_signer_learns_what_speaks_against_the_award_on_a_namesakes_record(office):
-    office.awarded(office.passed("a", "flood", birth="1980-05-01"), 1)
-    office.confirmed("a", Discipline("warning", date(YEAR, 1, 1)))
+def test_the_signer_learns_what_speaks_against_the_award_on_a_namesakes_record(people_office):
+    people_office.grant_award(people_office.propose_and_appraise("a", "flood", birth="1980-05-01"), 1)
+    people_office.declare_and_confirm("a", Discipline("warning", date(YEAR, 1, 1)))
     same, other = (
-        office.propose(id_, "flood", unit_id="ban-dan-toc", birth=birth)
+        people_office.propose(id_, "flood", unit_id="ban-dan-toc", birth=birth)
         for id_, birth in (("b", "1980-05-01"), ("c", "1991"))
     )
-    assert list_codes(office, same) == ["namesake.achievement_granted", "namesake.disciplined"]
-    assert list_codes(office, other) == []
-    unborn = office.propose("d", "", unit_id="so-van-hoa", kind=CommendationKind.MERIT, achievement_id="")
-    assert "namesake.disciplined" in list_codes(office, unborn)
+    assert list_final_check_codes(people_office, same) == ["namesake.achievement_granted", "namesake.disciplined"]
+    assert list_final_check_codes(people_office, other) == []
+    unborn = people_office.propose("d", "", unit_id="so-van-hoa", kind=CommendationKind.MERIT, achievement_id="")
+    assert "namesake.disciplined" in list_final_check_codes(people_office, unborn)
 
 
-def test_a_sheet_that_was_signed_with_the_full_prize_is_entered_and_noted(office):
-    first, second = (draft_title(office, one) for one in "ab")
-    office.database.paper_entries.record_print(second, office.now, shows_version=True)
-    office.signal_award(office.entered(first, 1))
-    office.join("a", "b")
-    entered = office.entered(deduct_other_title_prizes(second, {second.recipients[0].nomination_id: 5}), 2)
+def test_a_sheet_that_was_signed_with_the_full_prize_is_entered_and_noted(people_office):
+    first, second = (draft_title(people_office, one) for one in "ab")
+    people_office.database.paper_entries.record_print(second, people_office.now, shows_version=True)
+    people_office.signal_award(people_office.issue_on_paper(first, 1))
+    people_office.join("a", "b")
+    entered = people_office.issue_on_paper(
+        deduct_other_title_prizes(second, {second.recipients[0].nomination_id: 5}), 2
+    )
     assert entered.total_vnd == 5
-    assert "repeat.prize" in read_unmet(office, office.signal_award(entered)[0])
+    assert "repeat.prize" in read_unmet_conditions(people_office, people_office.signal_award(entered)[0])
 
 
-def test_a_forbidden_draft_is_not_printed_for_signing(office):
-    draft = office.drafted(office.passed("a", is_once_only=True))
-    office.import_facts(Honour(MERIT, 2019))
+def test_a_forbidden_draft_is_not_printed_for_signing(people_office):
+    draft = people_office.draft_decision_for(people_office.propose_and_appraise("a", is_once_only=True))
+    people_office.import_facts(Honour(MERIT, 2019))
     with pytest.raises(AwardAlreadyHeld):
-        office.database.paper_entries.record_print(draft, office.now, shows_version=True)
+        people_office.database.paper_entries.record_print(draft, people_office.now, shows_version=True)
 
 
-def test_two_prizes_that_turn_out_to_be_one_persons_are_reported(office):
-    issued = [office.record_and_reload(office.build_issue(office.numbered(draft_title(office, one)))) for one in "ab"]
-    assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
-    office.join("a", "b")
-    assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == [issued[1].chain]
+def test_two_prizes_that_turn_out_to_be_one_persons_are_reported(people_office):
+    issued = [
+        people_office.record_and_reload(
+            people_office.build_issue(people_office.sign_and_number(draft_title(people_office, one)))
+        )
+        for one in "ab"
+    ]
+    assert people_office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
+    people_office.join("a", "b")
+    assert people_office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == [issued[1].chain]
 
 
-def test_a_wrong_deduction_is_reported_until_its_award_is_cancelled(office):
-    first, second = (draft_title(office, one) for one in "ab")
-    office.join("a", "b")
-    office.signal_award(office.entered(first, 1))
-    reduced = office.entered(deduct_other_title_prizes(second, {second.recipients[0].nomination_id: 5}), 2)
-    (case,) = office.signal_award(reduced)
-    assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
-    office.database.subject_records.part("a", "Hai người", *office.stamp)
-    assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == [reduced.chain]
-    office.cancel(case, 3)
-    assert office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
+def test_a_wrong_deduction_is_reported_until_its_award_is_cancelled(people_office):
+    first, second = (draft_title(people_office, one) for one in "ab")
+    people_office.join("a", "b")
+    people_office.signal_award(people_office.issue_on_paper(first, 1))
+    reduced = people_office.issue_on_paper(
+        deduct_other_title_prizes(second, {second.recipients[0].nomination_id: 5}), 2
+    )
+    (case,) = people_office.signal_award(reduced)
+    assert people_office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
+    people_office.database.subject_records.part("a", "Hai người", *people_office.stamp)
+    assert people_office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == [reduced.chain]
+    people_office.cancel(case, 3)
+    assert people_office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
 
 
-def test_an_import_that_takes_the_last_place_stops_signature_and_number(office):
-    office.limit(MERIT, per=AllowanceScope.YEAR, number=2)
-    draft, signed = office.drafted(office.passed("a")), office.signed(office.drafted(office.passed("b")))
+def test_an_import_that_takes_the_last_place_stops_signature_and_number(people_office):
+    people_office.set_allowance_rule(MERIT, per=AllowanceScope.YEAR, number=2)
+    draft, signed = (
+        people_office.draft_decision_for(people_office.propose_and_appraise("a")),
+        people_office.sign_decision(people_office.draft_decision_for(people_office.propose_and_appraise("b"))),
+    )
     for name in (OTHER_NAME, "Hà Văn Dũng"):
-        office.import_facts(Honour(MERIT, YEAR), name=name)
+        people_office.import_facts(Honour(MERIT, YEAR), name=name)
     with pytest.raises(AllowanceUsedUp):
-        office.signed(draft)
+        people_office.sign_decision(draft)
     with pytest.raises(AllowanceUsedUp):
-        office.record_request(signed, Number(office.actor("van-thu")))
+        people_office.record_request(signed, Number(people_office.actor("van-thu")))
 
 
-def test_a_granted_award_keeps_its_place_although_a_draft_took_one_before_it(office):
-    office.limit(MERIT, per=AllowanceScope.YEAR, number=2)
-    draft = office.drafted(office.passed("a"))
-    office.awarded(office.passed("b"), 1)
-    office.import_facts(Honour(MERIT, YEAR), name=OTHER_NAME)
+def test_a_granted_award_keeps_its_place_although_a_draft_took_one_before_it(people_office):
+    people_office.set_allowance_rule(MERIT, per=AllowanceScope.YEAR, number=2)
+    draft = people_office.draft_decision_for(people_office.propose_and_appraise("a"))
+    people_office.grant_award(people_office.propose_and_appraise("b"), 1)
+    people_office.import_facts(Honour(MERIT, YEAR), name=OTHER_NAME)
     with pytest.raises(AllowanceUsedUp):
-        office.signed(draft)
-    assert office.list_violations(Invariant.WITHIN_ALLOWANCE) == []
+        people_office.sign_decision(draft)
+    assert people_office.list_violations(Invariant.WITHIN_ALLOWANCE) == []
 
 
-def test_an_award_that_went_over_a_place_which_an_earlier_award_had_is_reported(office):
-    office.limit(MERIT, per=AllowanceScope.YEAR, number=1)
-    draft = office.drafted(office.passed("a"))
-    office.propose("b", subject_name=OTHER_NAME)
-    office.confirmed("b", Honour(MERIT, YEAR))
-    (case,) = office.signal_award(office.entered(draft, 1))
-    assert office.list_violations(Invariant.WITHIN_ALLOWANCE) == [case.chain]
+def test_an_award_that_went_over_a_place_which_an_earlier_award_had_is_reported(people_office):
+    people_office.set_allowance_rule(MERIT, per=AllowanceScope.YEAR, number=1)
+    draft = people_office.draft_decision_for(people_office.propose_and_appraise("a"))
+    people_office.propose("b", subject_name=OTHER_NAME)
+    people_office.declare_and_confirm("b", Honour(MERIT, YEAR))
+    (case,) = people_office.signal_award(people_office.issue_on_paper(draft, 1))
+    assert people_office.list_violations(Invariant.WITHIN_ALLOWANCE) == [case.chain]
 
 
 @pytest.mark.parametrize(
     ("body", "used"),
     [("", 2), ("Giám đốc Sở Y tế", 2), ("Giám đốc", 2), ("Công đoàn Sở Y tế", 1), ("Chủ tịch UBND phường Sông Cầu", 1)],
 )
-def test_only_a_units_own_awards_use_its_allowance(office, body, used):
-    office.limit(PRAISE, per=AllowanceScope.UNIT, number=2)
-    office.import_facts(Honour(PRAISE, YEAR, decided_by=body), name=OTHER_NAME)
-    case = office.propose("a", award_id=PRAISE)
-    assert [one.used for one in office.database.allowances.list_uses([case])[case.id]] == [used]
+def test_only_a_units_own_awards_use_its_allowance(people_office, body, used):
+    people_office.set_allowance_rule(PRAISE, per=AllowanceScope.UNIT, number=2)
+    people_office.import_facts(Honour(PRAISE, YEAR, decided_by=body), name=OTHER_NAME)
+    case = people_office.propose("a", award_id=PRAISE)
+    assert [one.used for one in people_office.database.allowances.list_uses([case])[case.id]] == [used]
 
 
 @pytest.fixture
@@ -333,40 +371,51 @@ def postgres_office(postgres_url):
         yield PeopleOffice.open(database)
 
 
-def race_to_issue(office, numbered):
-    record = office.database.cases.record_decision
-    issued, refusals = run_concurrently([partial(record, office.build_issue(one)) for one in numbered])
+def race_to_issue(people_office, numbered):
+    record = people_office.database.cases.record_decision
+    issued, refusals = run_concurrently([partial(record, people_office.build_issue(one)) for one in numbered])
     return len(issued), [type(one) for one in refusals]
 
 
 @needs_postgresql
 def test_of_several_issues_for_one_person_at_once_one_succeeds(postgres_office):
-    office = postgres_office
-    numbered = [office.numbered(office.drafted(office.passed(one, is_once_only=True))) for one in "abcd"]
+    people_office = postgres_office
+    numbered = [
+        people_office.sign_and_number(
+            people_office.draft_decision_for(people_office.propose_and_appraise(one, is_once_only=True))
+        )
+        for one in "abcd"
+    ]
     for duplicate_id in "bcd":
-        office.join("a", duplicate_id)
-    assert race_to_issue(office, numbered) == (1, [AwardAlreadyHeld] * 3)
+        people_office.join("a", duplicate_id)
+    assert race_to_issue(people_office, numbered) == (1, [AwardAlreadyHeld] * 3)
 
 
 @needs_postgresql
 def test_of_several_issues_for_the_last_place_at_once_one_succeeds(postgres_office):
-    office = postgres_office
-    office.limit(MERIT, per=AllowanceScope.YEAR, number=3)
-    numbered = [office.numbered(office.drafted(office.passed(one))) for one in "abc"]
+    people_office = postgres_office
+    people_office.set_allowance_rule(MERIT, per=AllowanceScope.YEAR, number=3)
+    numbered = [
+        people_office.sign_and_number(people_office.draft_decision_for(people_office.propose_and_appraise(one)))
+        for one in "abc"
+    ]
     for name in (OTHER_NAME, "Hà Văn Dũng"):
-        office.import_facts(Honour(MERIT, YEAR), name=name)
-    assert race_to_issue(office, numbered) == (1, [AllowanceUsedUp] * 2)
+        people_office.import_facts(Honour(MERIT, YEAR), name=name)
+    assert race_to_issue(people_office, numbered) == (1, [AllowanceUsedUp] * 2)
 
 
 @needs_postgresql
 def test_of_several_appraisals_of_one_deed_on_linked_records_at_once_one_succeeds(postgres_office):
-    office = postgres_office
-    cases = [office.propose(one, "flood") for one in "abcd"]
+    people_office = postgres_office
+    cases = [people_office.propose(one, "flood") for one in "abcd"]
     for duplicate_id in "bcd":
-        office.join("a", duplicate_id)
-    acts = [office.act(office.actor("so-noi-vu")) for _ in cases]
+        people_office.join("a", duplicate_id)
+    acts = [people_office.build_act(people_office.actor("so-noi-vu")) for _ in cases]
     passed, refusals = run_concurrently(
-        [partial(office.moved, *pair) for pair in zip(cases, [NominationAct.PASS_APPRAISAL] * 4, acts, strict=True)]
+        [
+            partial(people_office.record_nomination_act, *pair)
+            for pair in zip(cases, [NominationAct.PASS_APPRAISAL] * 4, acts, strict=True)
+        ]
     )
     assert (len(passed), [type(one) for one in refusals]) == (1, [AchievementRewarded] * 3)
 
@@ -375,23 +424,25 @@ def describe(refusal):
     return Wording.load().format_message("en", f"error.{refusal.value.code}", **refusal.value.facts)
 
 
-def test_a_prize_that_was_reduced_on_an_earlier_day_is_refused_for_its_date(office):
-    higher, lower = office.numbered(draft_title(office, "a")), draft_title(office, "b")
-    office.join("a", "b")
-    lower = office.signed(deduct_other_title_prizes(lower, {lower.recipients[0].nomination_id: 5}))
-    office.record_and_reload(office.build_issue(higher))
-    office.now += timedelta(days=3)
+def test_a_prize_that_was_reduced_on_an_earlier_day_is_refused_for_its_date(people_office):
+    higher, lower = people_office.sign_and_number(draft_title(people_office, "a")), draft_title(people_office, "b")
+    people_office.join("a", "b")
+    lower = people_office.sign_decision(deduct_other_title_prizes(lower, {lower.recipients[0].nomination_id: 5}))
+    people_office.record_and_reload(people_office.build_issue(higher))
+    people_office.now += timedelta(days=3)
     with pytest.raises(NotNow, match="other_title_not_issued") as refusal:
-        office.record_request(lower, Number(office.actor("van-thu")))
+        people_office.record_request(lower, Number(people_office.actor("van-thu")))
     assert "has another date" in describe(refusal)
 
 
-def test_a_signed_award_is_issued_once_the_unit_undoes_its_own_for_that_deed(office):
-    letter, unit = office.propose("a", "flood", award_id=PRAISE), office.actor("so-y-te")
-    signed = office.signed(office.drafted(office.passed("a", "flood")))
-    letter = office.record_request(letter, RecordUnitDecision(unit, "7/QĐ-SYT", date(YEAR, 12, 1)))
+def test_a_signed_award_is_issued_once_the_unit_undoes_its_own_for_that_deed(people_office):
+    letter, unit = people_office.propose("a", "flood", award_id=PRAISE), people_office.actor("so-y-te")
+    signed = people_office.sign_decision(
+        people_office.draft_decision_for(people_office.propose_and_appraise("a", "flood"))
+    )
+    letter = people_office.record_request(letter, RecordUnitDecision(unit, "7/QĐ-SYT", date(YEAR, 12, 1)))
     with pytest.raises(AwardRepeated) as refusal:
-        office.record_request(signed, Number(office.actor("van-thu")))
+        people_office.record_request(signed, Number(people_office.actor("van-thu")))
     assert "undo its entry" in describe(refusal)
-    office.record_request(letter, TakeBack(unit, "", office.database.cases.nomination_before(letter)))
-    assert office.record_request(signed, Number(office.actor("van-thu"))).stage is DecisionStage.NUMBERED
+    people_office.record_request(letter, TakeBack(unit, "", people_office.database.cases.nomination_before(letter)))
+    assert people_office.record_request(signed, Number(people_office.actor("van-thu"))).stage is DecisionStage.NUMBERED

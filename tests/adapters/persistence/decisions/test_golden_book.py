@@ -36,7 +36,7 @@ def draft(database, name, names):
     return samples.build_draft_step(cases, name)
 
 
-def numbering(database, name, names, typed=None):
+def build_numbering_step(database, name, names, typed=None):
     signed = record_decision(database, to_be_signed(database, draft(database, name, names)))
     return apply_request(signed, Number(CLERK, golden_number=typed), f"{name}:number")
 
@@ -45,7 +45,7 @@ def record_decision(database, step):
     return database.cases.record_decision(step).decision
 
 
-def next_step(database, decision, **changes):
+def build_next_step(database, decision, **changes):
     """Make a step that changes a stored decision, as an act of the clerk would."""
     entry = database.case_queries.list_chain_entries(decision.chain)[0].entry
     after = replace(decision, revision=decision.revision + 1, **changes)
@@ -53,7 +53,7 @@ def next_step(database, decision, **changes):
 
 
 def enter_on_paper(database, decision, number, typed=None, on=TODAY):
-    step = next_step(
+    step = build_next_step(
         database,
         with_first_golden_number(decision, typed),
         stage=DecisionStage.ISSUED,
@@ -72,30 +72,30 @@ def on_paper(database, name, names, number, typed=None, on=TODAY):
 def annul(database, issued):
     recipients = tuple(replace(one, golden_number=0) for one in issued.recipients)
     back = {"stage": DecisionStage.IN_SIGNING, "number": "", "dated_on": None, "is_on_paper": False}
-    return record_decision(database, next_step(database, issued, recipients=recipients, **back))
+    return record_decision(database, build_next_step(database, issued, recipients=recipients, **back))
 
 
 def list_golden_numbers(decision):
     return [one.golden_number for one in apply_later_decisions(decision, ()).standing]
 
 
-def next_golden_book_number(database):
+def peek_golden_book_number(database):
     return database.province_settings.peek_next_numbers("bac-kan", TODAY.year, [GOLDEN_BOOK_SERIES])[GOLDEN_BOOK_SERIES]
 
 
 def test_numbers_go_on_from_the_last_one_in_both_ways(database):
-    step = numbering(database, "a", 2)
+    step = build_numbering_step(database, "a", 2)
     assert list_golden_numbers(record_decision(database, step)) == [1, 2]
     assert list_golden_numbers(record_decision(database, step)) == [1, 2], "the same act sent twice"
     assert list_golden_numbers(on_paper(database, "b", 3, 50)) == [3, 4, 5]
-    assert list_golden_numbers(record_decision(database, numbering(database, "c", 1))) == [6]
+    assert list_golden_numbers(record_decision(database, build_numbering_step(database, "c", 1))) == [6]
     assert database.case_queries.list_chain_entries("decision:b")[-1].entry.facts["golden_number"] == "3 - 5"
-    assert next_golden_book_number(database) == 7
+    assert peek_golden_book_number(database) == 7
     assert list_golden_numbers(on_paper(database, "d", 1, 9, on=LAST_YEAR)) == [1]
 
 
 def test_decisions_numbered_at_once_share_no_number(database):
-    steps = [numbering(database, f"d{nth}", 3) for nth in range(4)]
+    steps = [build_numbering_step(database, f"d{nth}", 3) for nth in range(4)]
     numbered, errors = run_concurrently([partial(record_decision, database, step) for step in steps])
     assert errors == []
     assert sorted(map(list_golden_numbers, numbered)) == [[1, 2, 3], [4, 5, 6], [7, 8, 9], [10, 11, 12]]
@@ -104,19 +104,19 @@ def test_decisions_numbered_at_once_share_no_number(database):
 def test_certificates_of_an_earlier_version_keep_their_numbers(database, monkeypatch):
     with monkeypatch.context() as earlier:
         earlier.setattr(case_repository, "assign_or_free_golden_numbers", lambda session, step, before: step)
-        old = [record_decision(database, numbering(database, name, n)) for name, n in (("a", 3), ("b", 2))]
-    assert next_golden_book_number(database) == 4
-    assert list_golden_numbers(record_decision(database, numbering(database, "c", 2))) == [4, 5]
+        old = [record_decision(database, build_numbering_step(database, name, n)) for name, n in (("a", 3), ("b", 2))]
+    assert peek_golden_book_number(database) == 4
+    assert list_golden_numbers(record_decision(database, build_numbering_step(database, "c", 2))) == [4, 5]
     assert [list_golden_numbers(database.case_queries.get_decision(one.id)) for one in old] == [[1, 2, 3], [1, 2]]
 
 
 def test_a_typed_number_is_used_unless_a_certificate_has_it(database):
-    assert list_golden_numbers(record_decision(database, numbering(database, "a", 2, 340))) == [340, 341]
+    assert list_golden_numbers(record_decision(database, build_numbering_step(database, "a", 2, 340))) == [340, 341]
     with pytest.raises(NumberTaken) as refusal:
-        record_decision(database, numbering(database, "b", 1, 341))
+        record_decision(database, build_numbering_step(database, "b", 1, 341))
     assert refusal.value.concerns == ("golden_number",)
     assert list_golden_numbers(on_paper(database, "c", 2, 50, typed=300)) == [300, 301]
-    assert next_golden_book_number(database) == 342, "a paper that is entered late moves nothing back"
+    assert peek_golden_book_number(database) == 342, "a paper that is entered late moves nothing back"
 
 
 def test_an_annulled_entry_frees_its_numbers(database):
@@ -125,13 +125,13 @@ def test_an_annulled_entry_frees_its_numbers(database):
     assert list_golden_numbers(on_paper(database, "c", 1, 3)) == [3]
     assert list_golden_numbers(enter_on_paper(database, annulled, 4)) == [4, 5]
     annulled = annul(database, first)
-    assert next_golden_book_number(database) == 6
+    assert peek_golden_book_number(database) == 6
     assert list_golden_numbers(enter_on_paper(database, annulled, 5, typed=1)) == [1, 2]
 
 
 def test_a_day_corrected_into_another_year_takes_numbers_of_that_year(database):
     on_paper(database, "a", 2, 1)
     clashing = on_paper(database, "b", 2, 2, on=LAST_YEAR)
-    assert list_golden_numbers(record_decision(database, next_step(database, clashing, dated_on=TODAY))) == [3, 4]
+    assert list_golden_numbers(record_decision(database, build_next_step(database, clashing, dated_on=TODAY))) == [3, 4]
     free = on_paper(database, "c", 1, 3, typed=70, on=LAST_YEAR)
-    assert list_golden_numbers(record_decision(database, next_step(database, free, dated_on=TODAY))) == [70]
+    assert list_golden_numbers(record_decision(database, build_next_step(database, free, dated_on=TODAY))) == [70]

@@ -47,7 +47,7 @@ def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(databa
     both = samples.build_actor(SIGNER.account_id, (Role.STANDING_OFFICER, "so-noi-vu"))
     listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
     submitted = record(samples.apply_request(samples.new_decision((listed,)), Draft(both), "draft")).decision
-    ready = record(samples.prepared(submitted)).decision
+    ready = record(samples.build_prepare_step(submitted)).decision
 
     def refused(step):
         with pytest.raises(DomainError) as refusal:
@@ -57,7 +57,7 @@ def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(databa
     on_paper = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", SCAN, None, ASSIGNMENT)
     for request in (HandInSigned(CLERK, PAPER, ASSIGNMENT, is_looked_up=True), on_paper):
         assert refused(samples.apply_request(ready, request, "enter")) == "drafter_cannot_sign"
-    assert refused(samples.signed(ready)) == "drafter_cannot_sign"
+    assert refused(samples.build_sign_step(ready)) == "drafter_cannot_sign"
 
     reassignment = Reassign(both, CHAIRMAN.account_id, "Người soạn", CHAIRMAN.name, Role.CHAIRMAN)
     moved = record(samples.apply_request(ready, reassignment, "away")).decision

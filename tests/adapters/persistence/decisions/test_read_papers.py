@@ -11,7 +11,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
 
 SIGNER = "pho-chu-tich"
-LISTED = [samples.at_stage(NominationStage.AWAITING_DECISION, unit).state for unit in ("u1", "u2")]
+LISTED = [samples.build_step_to_stage(NominationStage.AWAITING_DECISION, unit).state for unit in ("u1", "u2")]
 DRAFT = samples.build_draft_step(tuple(LISTED)).state
 # The SHA-256 of three different renderings of the draft.
 FIRST_HASH, SECOND_HASH, THIRD_HASH = "a" * 64, "b" * 64, "c" * 64

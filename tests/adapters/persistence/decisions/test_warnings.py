@@ -16,7 +16,7 @@ from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, Refusa
 from suyton.domain.nomination.requests import CloseHold, OpenHold, Refuse, Withdraw
 from suyton.domain.record.record import Discipline, Honour, RecordedHold
 from suyton.domain.rules.terms import CommendationKind, Unproven
-from tests.adapters.persistence.decisions.findings import FIGHTER, PRAISE, list_codes, read_unmet
+from tests.adapters.persistence.decisions.findings import FIGHTER, PRAISE, list_final_check_codes, read_unmet_conditions
 from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import NAME, YEAR, PeopleOffice
@@ -25,7 +25,7 @@ OTHER_UNIT, PLAIN_NAME = "ban-dan-toc", "Le Thi Hanh"
 
 
 @pytest.fixture
-def office(sqlite_database):
+def people_office(sqlite_database):
     return PeopleOffice.open(sqlite_database)
 
 
@@ -45,13 +45,13 @@ def as_released(monkeypatch):
     return without_doubts
 
 
-def judge(office, case):
-    evidence = office.database.subject_records.evidence(appraisal.build_evidence_query(case))
-    return appraisal.judge_nomination_eligibility(case, evidence, office.rulebook, office.now).verdict
+def judge(people_office, case):
+    evidence = people_office.database.subject_records.evidence(appraisal.build_evidence_query(case))
+    return appraisal.judge_nomination_eligibility(case, evidence, people_office.rulebook, people_office.now).verdict
 
 
-def needs_remark_on_namesake(office, case):
-    return any(one.code == "one_reward.namesake" for one in judge(office, case).findings)
+def needs_remark_on_namesake(people_office, case):
+    return any(one.code == "one_reward.namesake" for one in judge(people_office, case).findings)
 
 
 def achieved_on(month, day):
@@ -59,23 +59,26 @@ def achieved_on(month, day):
 
 
 @pytest.mark.parametrize("name", [NAME, PLAIN_NAME, "Lê Thi Hạnh", "Đồng chí Lê Thị Hạnh"])
-def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(office, name):
-    first, second = office.propose("a", "flood"), office.propose("b", "flood", unit_id=OTHER_UNIT, subject_name=name)
-    assert needs_remark_on_namesake(office, first)
-    assert needs_remark_on_namesake(office, second)
-    cases = office.appraise(first), office.appraise(second)
-    assert [list_codes(office, one) for one in cases] == [["namesake.achievement_pending"]] * 2
-    awarded = office.signal_award(office.entered(office.drafted(*cases), 1))
-    assert "namesake.achievement_pending" in read_unmet(office, awarded[0])
-    assert "namesake.achievement_granted" in read_unmet(office, awarded[1])
-    assert office.list_violations(Invariant.NOTHING_UNSEEN) == []
+def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(people_office, name):
+    first, second = (
+        people_office.propose("a", "flood"),
+        people_office.propose("b", "flood", unit_id=OTHER_UNIT, subject_name=name),
+    )
+    assert needs_remark_on_namesake(people_office, first)
+    assert needs_remark_on_namesake(people_office, second)
+    cases = people_office.appraise(first), people_office.appraise(second)
+    assert [list_final_check_codes(people_office, one) for one in cases] == [["namesake.achievement_pending"]] * 2
+    awarded = people_office.signal_award(people_office.issue_on_paper(people_office.draft_decision_for(*cases), 1))
+    assert "namesake.achievement_pending" in read_unmet_conditions(people_office, awarded[0])
+    assert "namesake.achievement_granted" in read_unmet_conditions(people_office, awarded[1])
+    assert people_office.list_violations(Invariant.NOTHING_UNSEEN) == []
 
 
-def test_a_namesake_needs_a_remark_but_refuses_nothing_under_the_strictest_rules(office):
-    office.propose("a", "flood")
-    verdict = judge(office, office.propose("b", "flood", unit_id=OTHER_UNIT))
+def test_a_namesake_needs_a_remark_but_refuses_nothing_under_the_strictest_rules(people_office):
+    people_office.propose("a", "flood")
+    verdict = judge(people_office, people_office.propose("b", "flood", unit_id=OTHER_UNIT))
     verdict = replace(verdict, findings=tuple(one for one in verdict.findings if not one.ground_id))
-    strict = replace(office.rulebook, unproven=Unproven.REFUSE)
+    strict = replace(people_office.rulebook, unproven=Unproven.REFUSE)
     with pytest.raises(PassUnexplained, match=r"one_reward\.namesake"):
         appraisal.check_eligible_to_pass_appraisal(verdict, strict, "")
     appraisal.check_eligible_to_pass_appraisal(verdict, strict, "Hai người khác nhau")
@@ -91,96 +94,114 @@ def test_a_namesake_needs_a_remark_but_refuses_nothing_under_the_strictest_rules
         ({"kind": CommendationKind.MERIT, "achievement_id": ""},) * 2,
     ],
 )
-def test_namesakes_who_are_clearly_two_people_raise_no_doubt(office, first, second):
-    office.passed("a", **{"deed": "flood"} | first)
-    case = office.propose("b", "flood", unit_id=OTHER_UNIT, **second)
-    assert not needs_remark_on_namesake(office, case)
-    assert [code for code in list_codes(office, case) if code.startswith("namesake")] == []
+def test_namesakes_who_are_clearly_two_people_raise_no_doubt(people_office, first, second):
+    people_office.propose_and_appraise("a", **{"deed": "flood"} | first)
+    case = people_office.propose("b", "flood", unit_id=OTHER_UNIT, **second)
+    assert not needs_remark_on_namesake(people_office, case)
+    assert [code for code in list_final_check_codes(people_office, case) if code.startswith("namesake")] == []
 
 
-def test_a_withdrawn_case_of_a_namesake_raises_no_doubt(office):
-    first, second = office.propose("a", "flood"), office.propose("b", "flood", unit_id=OTHER_UNIT)
-    office.record_request(first, Withdraw(office.actor(first.unit_id), "Trùng"))
-    assert not needs_remark_on_namesake(office, second)
+def test_a_withdrawn_case_of_a_namesake_raises_no_doubt(people_office):
+    first, second = people_office.propose("a", "flood"), people_office.propose("b", "flood", unit_id=OTHER_UNIT)
+    people_office.record_request(first, Withdraw(people_office.actor(first.unit_id), "Trùng"))
+    assert not needs_remark_on_namesake(people_office, second)
 
 
-def test_a_once_only_award_that_was_imported_without_diacritics_is_seen(office):
-    office.import_facts(Honour(MERIT, 2019), name=PLAIN_NAME)
-    case = office.passed("a", is_once_only=True)
-    assert office.database.subject_records.evidence(appraisal.build_evidence_query(case)).namesake_awards == (MERIT,)
-    assert "namesake.award_granted" in read_unmet(office, office.awarded(case, 1))
+def test_a_once_only_award_that_was_imported_without_diacritics_is_seen(people_office):
+    people_office.import_facts(Honour(MERIT, 2019), name=PLAIN_NAME)
+    case = people_office.propose_and_appraise("a", is_once_only=True)
+    assert people_office.database.subject_records.evidence(appraisal.build_evidence_query(case)).namesake_awards == (
+        MERIT,
+    )
+    assert "namesake.award_granted" in read_unmet_conditions(people_office, people_office.grant_award(case, 1))
 
 
 @pytest.mark.parametrize("dates", [achieved_on(8, 2), {}])
-def test_a_namesakes_deed_in_other_words_is_shown_without_asking_why(office, dates):
-    office.propose("a", "cuu-nguoi", **achieved_on(8, 1))
-    case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **dates)
-    assert (needs_remark_on_namesake(office, case), list_codes(office, case)) == (False, ["namesake.similar"])
+def test_a_namesakes_deed_in_other_words_is_shown_without_asking_why(people_office, dates):
+    people_office.propose("a", "cuu-nguoi", **achieved_on(8, 1))
+    case = people_office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **dates)
+    assert (needs_remark_on_namesake(people_office, case), list_final_check_codes(people_office, case)) == (
+        False,
+        ["namesake.similar"],
+    )
 
 
-def test_a_namesake_with_the_same_birth_date_is_shown_even_if_the_deeds_are_months_apart(office):
-    office.propose("a", "cuu-nguoi", birth="1980-05-01", **achieved_on(6, 4))
-    case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, birth="1980-05-01", **achieved_on(9, 20))
-    assert list_codes(office, case) == ["namesake.similar"]
+def test_a_namesake_with_the_same_birth_date_is_shown_even_if_the_deeds_are_months_apart(people_office):
+    people_office.propose("a", "cuu-nguoi", birth="1980-05-01", **achieved_on(6, 4))
+    case = people_office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, birth="1980-05-01", **achieved_on(9, 20))
+    assert list_final_check_codes(people_office, case) == ["namesake.similar"]
 
 
-def test_a_rewarded_deed_that_a_years_summary_tells_again_is_shown(office):
-    office.awarded(office.passed("a", "hien-dat-xay-tram-y-te"), 1)
-    case = office.propose("a", kind=CommendationKind.MERIT, achievement_id="")
-    assert "repeat.similar" not in list_codes(office, case)
-    assert "repeat.similar" in list_codes(office, replace(case, summary="Đã hiến đất xây trạm y tế."))
+def test_a_rewarded_deed_that_a_years_summary_tells_again_is_shown(people_office):
+    people_office.grant_award(people_office.propose_and_appraise("a", "hien-dat-xay-tram-y-te"), 1)
+    case = people_office.propose("a", kind=CommendationKind.MERIT, achievement_id="")
+    assert "repeat.similar" not in list_final_check_codes(people_office, case)
+    assert "repeat.similar" in list_final_check_codes(
+        people_office, replace(case, summary="Đã hiến đất xây trạm y tế.")
+    )
 
 
-def test_a_namesakes_imported_award_of_the_year_is_shown_beside_a_deed(office):
-    office.import_facts(Honour(MERIT, YEAR), unit_id=OTHER_UNIT)
-    assert list_codes(office, office.propose("a")) == ["namesake.unnamed"]
+def test_a_namesakes_imported_award_of_the_year_is_shown_beside_a_deed(people_office):
+    people_office.import_facts(Honour(MERIT, YEAR), unit_id=OTHER_UNIT)
+    assert list_final_check_codes(people_office, people_office.propose("a")) == ["namesake.unnamed"]
 
 
-def test_an_imported_award_with_part_of_a_once_only_awards_name_is_shown(office):
-    case = office.propose("a", is_once_only=True)
-    office.import_facts(Honour(office.rulebook.award(MERIT).name_vi.removesuffix(" tỉnh"), 2019))
-    assert list_codes(office, case) == ["repeat.similar_award"]
+def test_an_imported_award_with_part_of_a_once_only_awards_name_is_shown(people_office):
+    case = people_office.propose("a", is_once_only=True)
+    people_office.import_facts(Honour(people_office.rulebook.award(MERIT).name_vi.removesuffix(" tỉnh"), 2019))
+    assert list_final_check_codes(people_office, case) == ["repeat.similar_award"]
 
 
-def test_a_refusal_for_a_violation_is_shown_on_the_persons_next_case(office):
-    refused = office.propose("a", "flood")
-    office.record_request(refused, Refuse(office.actor("so-noi-vu"), "Có vi phạm", RefusalGround.VIOLATION))
-    assert list_codes(office, office.propose("a", "fire")) == ["repeat.refused"]
+def test_a_refusal_for_a_violation_is_shown_on_the_persons_next_case(people_office):
+    refused = people_office.propose("a", "flood")
+    people_office.record_request(
+        refused, Refuse(people_office.actor("so-noi-vu"), "Có vi phạm", RefusalGround.VIOLATION)
+    )
+    assert list_final_check_codes(people_office, people_office.propose("a", "fire")) == ["repeat.refused"]
 
 
-def test_one_years_title_for_two_records_with_one_birthday_is_shown(office):
+def test_one_years_title_for_two_records_with_one_birthday_is_shown(people_office):
     title = {"award_id": FIGHTER, "kind": CommendationKind.MERIT, "achievement_id": "", "birth": "1980-05-01"}
-    office.propose("a", **title)
-    assert "namesake.year_pending" in list_codes(office, office.propose("b", subject_name=PLAIN_NAME, **title))
+    people_office.propose("a", **title)
+    assert "namesake.year_pending" in list_final_check_codes(
+        people_office, people_office.propose("b", subject_name=PLAIN_NAME, **title)
+    )
 
 
-def test_a_hold_on_one_case_is_shown_on_the_persons_others(office):
-    held, case = office.propose("a", "flood", kind=CommendationKind.MOVEMENT), office.passed("b", "fire")
-    office.join("a", "b")
-    officer = office.actor("so-noi-vu")
-    held = office.record_request(held, OpenHold(officer, HoldCause.INVESTIGATION, "Đang điều tra"))
-    assert list_codes(office, case) == ["hold.other_case"]
-    held = office.record_request(held, CloseHold(officer, held.holds[0].id, HoldConclusion.NO_FAULT, "Không vi phạm"))
-    assert list_codes(office, case) == []
-    held = office.record_request(held, OpenHold(officer, HoldCause.DISCIPLINE, "Đang xem xét"))
-    held = office.record_request(held, CloseHold(officer, held.holds[1].id, HoldConclusion.FAULT, "Có vi phạm"))
-    office.record_request(held, Withdraw(office.actor(held.unit_id), "Rút"))
-    assert list_codes(office, replace(case, year=office.now.year + 2)) == []
-    assert "hold.fault" in read_unmet(office, office.awarded(case, 1))
+def test_a_hold_on_one_case_is_shown_on_the_persons_others(people_office):
+    held, case = (
+        people_office.propose("a", "flood", kind=CommendationKind.MOVEMENT),
+        people_office.propose_and_appraise("b", "fire"),
+    )
+    people_office.join("a", "b")
+    officer = people_office.actor("so-noi-vu")
+    held = people_office.record_request(held, OpenHold(officer, HoldCause.INVESTIGATION, "Đang điều tra"))
+    assert list_final_check_codes(people_office, case) == ["hold.other_case"]
+    held = people_office.record_request(
+        held, CloseHold(officer, held.holds[0].id, HoldConclusion.NO_FAULT, "Không vi phạm")
+    )
+    assert list_final_check_codes(people_office, case) == []
+    held = people_office.record_request(held, OpenHold(officer, HoldCause.DISCIPLINE, "Đang xem xét"))
+    held = people_office.record_request(held, CloseHold(officer, held.holds[1].id, HoldConclusion.FAULT, "Có vi phạm"))
+    people_office.record_request(held, Withdraw(people_office.actor(held.unit_id), "Rút"))
+    assert list_final_check_codes(people_office, replace(case, year=people_office.now.year + 2)) == []
+    assert "hold.fault" in read_unmet_conditions(people_office, people_office.grant_award(case, 1))
 
 
-def test_a_hold_whose_case_was_withdrawn_is_not_called_open(office):
-    held = office.propose("a", "flood", kind=CommendationKind.MOVEMENT)
-    held = office.record_request(held, OpenHold(office.actor("so-noi-vu"), HoldCause.PRESS, "Báo nêu"))
-    office.record_request(held, Withdraw(office.actor(held.unit_id), "Rút"))
-    assert list_codes(office, office.propose("a", "fire")) == ["hold.ended"]
+def test_a_hold_whose_case_was_withdrawn_is_not_called_open(people_office):
+    held = people_office.propose("a", "flood", kind=CommendationKind.MOVEMENT)
+    held = people_office.record_request(held, OpenHold(people_office.actor("so-noi-vu"), HoldCause.PRESS, "Báo nêu"))
+    people_office.record_request(held, Withdraw(people_office.actor(held.unit_id), "Rút"))
+    assert list_final_check_codes(people_office, people_office.propose("a", "fire")) == ["hold.ended"]
 
 
-def test_discipline_that_began_after_the_awards_year_is_shown_while_it_lasts(office):
-    today, case = to_local_date(office.now), office.passed("a")
-    office.confirmed("a", Discipline("dismissal", today - timedelta(days=6), today))
-    assert list_codes(office, case) == ["discipline_period.lasting"]
-    assert office.database.final_checks.map_findings([case], office.now + timedelta(days=2))[case.id] == ()
+def test_discipline_that_began_after_the_awards_year_is_shown_while_it_lasts(people_office):
+    today, case = to_local_date(people_office.now), people_office.propose_and_appraise("a")
+    people_office.declare_and_confirm("a", Discipline("dismissal", today - timedelta(days=6), today))
+    assert list_final_check_codes(people_office, case) == ["discipline_period.lasting"]
+    assert (
+        people_office.database.final_checks.map_findings([case], people_office.now + timedelta(days=2))[case.id] == ()
+    )
 
 
 @pytest.mark.parametrize(
@@ -191,80 +212,92 @@ def test_discipline_that_began_after_the_awards_year_is_shown_while_it_lasts(off
         (RecordedHold("inspection", date(YEAR, 1, 1)), "hold.declared"),
     ],
 )
-def test_an_unconfirmed_measure_is_shown_until_it_is_struck(office, fact, code):
-    case = office.propose("a")
-    fact_id = office.declare("a", fact)
-    assert [one.code for one in office.database.final_checks.list_doubts(case, office.now)] == [code]
-    office.database.subject_records.strike("a", fact_id, "Khai nhầm", *office.stamp)
-    assert list_codes(office, case) == []
+def test_an_unconfirmed_measure_is_shown_until_it_is_struck(people_office, fact, code):
+    case = people_office.propose("a")
+    fact_id = people_office.declare("a", fact)
+    assert [one.code for one in people_office.database.final_checks.list_doubts(case, people_office.now)] == [code]
+    people_office.database.subject_records.strike("a", fact_id, "Khai nhầm", *people_office.stamp)
+    assert list_final_check_codes(people_office, case) == []
 
 
-def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_entered(office):
+def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_entered(people_office):
     def draft_title(deed):
-        case = office.passed("a", deed)
-        Awards(office.database).rewrite(case.chain, award_id=FIGHTER)
-        return office.drafted(office.database.case_queries.get_nomination(case.id))
+        case = people_office.propose_and_appraise("a", deed)
+        Awards(people_office.database).rewrite(case.chain, award_id=FIGHTER)
+        return people_office.draft_decision_for(people_office.database.case_queries.get_nomination(case.id))
 
     first, second = draft_title("a"), draft_title("b")
-    certificate = office.drafted(office.passed("a", "c"))
+    certificate = people_office.draft_decision_for(people_office.propose_and_appraise("a", "c"))
 
     def is_warned(decision):
-        case = office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
-        found = office.database.final_checks.map_findings([case], office.now, [decision])[case.id]
+        case = people_office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
+        found = people_office.database.final_checks.map_findings([case], people_office.now, [decision])[case.id]
         return "repeat.prize_printed" in [one.code for one in found]
 
-    office.database.paper_entries.record_print(certificate, office.now, shows_version=True)
+    people_office.database.paper_entries.record_print(certificate, people_office.now, shows_version=True)
     assert not is_warned(second)
-    office.database.paper_entries.record_print(first, office.now, shows_version=True)
+    people_office.database.paper_entries.record_print(first, people_office.now, shows_version=True)
     assert [is_warned(one) for one in (first, second, certificate)] == [False, True, False]
-    office.entered(first, 1)
+    people_office.issue_on_paper(first, 1)
     assert not is_warned(second)
 
 
 @pytest.mark.parametrize("is_issued", [False, True])
-def test_another_deed_of_the_year_stays_in_sight_when_the_records_are_joined(office, is_issued):
-    first = office.passed("a", "cuu-nguoi", **achieved_on(6, 10))
-    case = office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **achieved_on(6, 11))
+def test_another_deed_of_the_year_stays_in_sight_when_the_records_are_joined(people_office, is_issued):
+    first = people_office.propose_and_appraise("a", "cuu-nguoi", **achieved_on(6, 10))
+    case = people_office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **achieved_on(6, 11))
     if is_issued:
-        office.awarded(first, 1)
-    office.join("a", "b")
-    assert list_codes(office, case) == ["repeat.similar"]
+        people_office.grant_award(first, 1)
+    people_office.join("a", "b")
+    assert list_final_check_codes(people_office, case) == ["repeat.similar"]
 
 
-def test_a_cancelled_award_for_the_deed_is_shown_on_the_persons_and_a_namesakes_case(office):
-    awarded = office.awarded(office.passed("a", "flood"), 1)
-    office.cancel(awarded, 2)
-    Awards(office.database).rewrite(awarded.chain, outcome="cancelled_false_declaration")
-    assert list_codes(office, office.propose("a", "flood", award_id=PRAISE))[0] == "repeat.cancelled"
-    assert "namesake.cancelled" in list_codes(office, office.propose("b", "flood", unit_id=OTHER_UNIT))
+def test_a_cancelled_award_for_the_deed_is_shown_on_the_persons_and_a_namesakes_case(people_office):
+    awarded = people_office.grant_award(people_office.propose_and_appraise("a", "flood"), 1)
+    people_office.cancel(awarded, 2)
+    Awards(people_office.database).rewrite(awarded.chain, outcome="cancelled_false_declaration")
+    assert (
+        list_final_check_codes(people_office, people_office.propose("a", "flood", award_id=PRAISE))[0]
+        == "repeat.cancelled"
+    )
+    assert "namesake.cancelled" in list_final_check_codes(
+        people_office, people_office.propose("b", "flood", unit_id=OTHER_UNIT)
+    )
 
 
 @pytest.mark.parametrize(("decided_on", "codes"), [(date(YEAR, 6, 20), ["repeat.unnamed"]), (date(YEAR, 6, 1), [])])
-def test_an_imported_award_is_shown_unless_it_predates_the_deed(office, decided_on, codes):
-    case = office.passed("a", achieved_from=date(YEAR, 6, 10), achieved_to=date(YEAR, 6, 10))
-    office.import_facts(Honour(MERIT, YEAR, decided_on=decided_on))
-    assert list_codes(office, case) == codes
+def test_an_imported_award_is_shown_unless_it_predates_the_deed(people_office, decided_on, codes):
+    case = people_office.propose_and_appraise("a", achieved_from=date(YEAR, 6, 10), achieved_to=date(YEAR, 6, 10))
+    people_office.import_facts(Honour(MERIT, YEAR, decided_on=decided_on))
+    assert list_final_check_codes(people_office, case) == codes
 
 
-def test_a_correction_that_reveals_a_namesakes_award_for_the_deed_says_so(office):
-    office.awarded(office.passed("b", "flood", unit_id=OTHER_UNIT), 1)
-    case = office.awarded(office.passed("a", "flood", subject_name="Lê Thị Hạn"), 2)
-    doubts = office.database.final_checks.map_renaming_doubts({case.id: NAME})[case.id]
+def test_a_correction_that_reveals_a_namesakes_award_for_the_deed_says_so(people_office):
+    people_office.grant_award(people_office.propose_and_appraise("b", "flood", unit_id=OTHER_UNIT), 1)
+    case = people_office.grant_award(people_office.propose_and_appraise("a", "flood", subject_name="Lê Thị Hạn"), 2)
+    doubts = people_office.database.final_checks.map_renaming_doubts({case.id: NAME})[case.id]
     assert [one.code for one in doubts] == ["namesake.achievement_granted"]
 
 
 @pytest.mark.slow
-def test_verify_reports_the_awards_that_a_release_made_without_these_warnings(office, as_released):
-    twice = office.passed("a", "flood"), office.passed("b", "flood", unit_id=OTHER_UNIT)
-    held, beside_hold = (office.passed("c", deed, subject_name="Vũ Văn Cường") for deed in ("fire", "storm"))
-    disciplined, later = (office.passed(one, subject_name=f"Hà Văn {one.upper()}") for one in "de")
-    office.record_request(held, OpenHold(office.actor("so-noi-vu"), HoldCause.INVESTIGATION, "Đang điều tra"))
-    office.declare("d", Discipline("warning", date(YEAR, 1, 1)))
+def test_verify_reports_the_awards_that_a_release_made_without_these_warnings(people_office, as_released):
+    twice = (
+        people_office.propose_and_appraise("a", "flood"),
+        people_office.propose_and_appraise("b", "flood", unit_id=OTHER_UNIT),
+    )
+    held, beside_hold = (
+        people_office.propose_and_appraise("c", deed, subject_name="Vũ Văn Cường") for deed in ("fire", "storm")
+    )
+    disciplined, later = (people_office.propose_and_appraise(one, subject_name=f"Hà Văn {one.upper()}") for one in "de")
+    people_office.record_request(
+        held, OpenHold(people_office.actor("so-noi-vu"), HoldCause.INVESTIGATION, "Đang điều tra")
+    )
+    people_office.declare("d", Discipline("warning", date(YEAR, 1, 1)))
     with as_released():
         for number, case in enumerate((*twice, beside_hold, disciplined, later), 1):
-            office.awarded(case, number)
-    office.declare("e", Discipline("warning", date(YEAR, 1, 1)))
-    assert set(office.list_violations(Invariant.NOTHING_UNSEEN)) == {
+            people_office.grant_award(case, number)
+    people_office.declare("e", Discipline("warning", date(YEAR, 1, 1)))
+    assert set(people_office.list_violations(Invariant.NOTHING_UNSEEN)) == {
         twice[1].chain,
         beside_hold.chain,
         disciplined.chain,

@@ -15,12 +15,12 @@ from tests.adapters.persistence.racing import run_concurrently
 UNITS = [f"u{n}" for n in range(6)]
 
 
-def _proposed_and_returned(database: Database, unit_id: str) -> None:
+def _propose_and_return(database: Database, unit_id: str) -> None:
     samples.send_back(database, samples.propose(database, unit_id))
 
 
 def test_positions_have_no_gap_under_concurrent_writes_and_reads(database):
-    writing: list[Callable[[], object]] = [partial(_proposed_and_returned, database, unit) for unit in UNITS]
+    writing: list[Callable[[], object]] = [partial(_propose_and_return, database, unit) for unit in UNITS]
     reading: list[Callable[[], object]] = [database.audit_order.assign_and_get_last_position] * 3
     _, errors = run_concurrently([*writing, *reading])
     assert errors == []
@@ -34,10 +34,10 @@ def test_positions_have_no_gap_under_concurrent_writes_and_reads(database):
 
 
 def test_who_reads_on_finds_what_came_since(database):
-    _proposed_and_returned(database, UNITS[0])
+    _propose_and_return(database, UNITS[0])
     seen = database.audit_order.assign_and_get_last_position()
     assert database.audit_order.list_entries_after(seen, 10) == ()
-    _proposed_and_returned(database, UNITS[1])
+    _propose_and_return(database, UNITS[1])
     assert database.audit_order.assign_and_get_last_position() == seen + 2
     (first,) = database.audit_order.list_entries_after(seen, 1)
     assert (first.place, first.sealed.entry.tag) == (seen + 1, "unit:nomination:proposed")
@@ -45,7 +45,7 @@ def test_who_reads_on_finds_what_came_since(database):
 
 @pytest.mark.parametrize("change", ["UPDATE audit_places SET place = 9", "DELETE FROM audit_places"])
 def test_a_place_is_given_once(database, change):
-    _proposed_and_returned(database, UNITS[0])
+    _propose_and_return(database, UNITS[0])
     database.audit_order.assign_and_get_last_position()
     with pytest.raises(DatabaseError, match="given once"):
         run_sql(database, change)

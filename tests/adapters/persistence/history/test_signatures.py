@@ -24,7 +24,7 @@ OTHER = {"signer": "Trần Văn Sơn", "capacity": "chairman"}
 @pytest.fixture
 def write(database):
     """Append entries by the clerk to the chain of a decision whose signer is the vice-chairman."""
-    case = samples.at_stage(NominationStage.AWAITING_DECISION)
+    case = samples.build_step_to_stage(NominationStage.AWAITING_DECISION)
     database.cases.record_nomination(case)
     drafted = samples.build_draft_step((case.state,))
     database.cases.record_decision(drafted)

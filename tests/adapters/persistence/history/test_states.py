@@ -46,20 +46,20 @@ BESIDE = {
 """What a row knows that is not in its state by the same name."""
 
 
-def full(kind: Any) -> Any:
+def build_full_value(kind: Any) -> Any:
     """A value of a type with nothing left out, down to the last field."""
     parts = [part for part in get_args(kind) if part not in {NoneType, Ellipsis}]
     if get_origin(kind) is tuple:
-        return tuple(full(part) for part in parts)
+        return tuple(build_full_value(part) for part in parts)
     if get_origin(kind) in {dict, Mapping}:
-        return {"b": full(parts[1]), "a": full(parts[1])}
+        return {"b": build_full_value(parts[1]), "a": build_full_value(parts[1])}
     if get_origin(kind) is Literal:
         return parts[0]
     if parts:  # a union
-        return full(parts[0])
+        return build_full_value(parts[0])
     if is_dataclass(kind) and isinstance(kind, type):
         hints = get_type_hints(kind)
-        return kind(**{field.name: full(hints[field.name]) for field in fields(kind)})
+        return kind(**{field.name: build_full_value(hints[field.name]) for field in fields(kind)})
     return list(kind)[-1] if issubclass(kind, Enum) else SAMPLES[kind]
 
 
@@ -69,11 +69,11 @@ def test_every_field_of_a_value_comes_back_as_it_was(name, database):
     table = Table("sample", MetaData(), Column("value", Structured(kind)), prefixes=["TEMPORARY"])
     with database.engine.begin() as connection:
         table.create(connection)
-        connection.execute(insert(table).values(value=full(kind)))
+        connection.execute(insert(table).values(value=build_full_value(kind)))
         back = connection.scalars(select(table.c.value)).one()
-    assert back == full(kind)
+    assert back == build_full_value(kind)
     written = get_type_adapter(kind).dump_json
-    assert sorted(written(back)) == sorted(written(full(kind)))  # 98.50 is not 98.5
+    assert sorted(written(back)) == sorted(written(build_full_value(kind)))  # 98.50 is not 98.5
 
 
 STATES = sorted(
@@ -85,7 +85,7 @@ STATES = sorted(
 @pytest.mark.parametrize("row_kind", STATES, ids=lambda kind: kind.__name__)
 def test_the_columns_that_are_queried_follow_from_the_state(row_kind):
     columns = row_kind.__table__.columns
-    state = full(columns["state"].type.kind)
+    state = build_full_value(columns["state"].type.kind)
     derived = {column.name for column in columns} - {"state"} - BESIDE.get(row_kind.__tablename__, set())
     row = row_kind(state=state)
     assert {name: getattr(row, name) for name in derived} == {name: getattr(state, name) for name in derived}

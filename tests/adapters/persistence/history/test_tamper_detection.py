@@ -24,7 +24,7 @@ NOMINATION = samples.new_nomination().chain
 
 
 @pytest.fixture
-def populated(database: Database) -> Database:
+def filled_database(database: Database) -> Database:
     fill(database)
     assert list_broken_chains(database) == []
     return database
@@ -74,61 +74,61 @@ CHANGED = {
 
 
 @pytest.mark.parametrize("statement", CHANGED)
-def test_a_row_that_was_changed_without_an_audit_entry_is_found(populated, statement):
-    tamper_with_database(populated, statement)
-    assert list_broken_chains(populated) == [CHANGED[statement]]
+def test_a_row_that_was_changed_without_an_audit_entry_is_found(filled_database, statement):
+    tamper_with_database(filled_database, statement)
+    assert list_broken_chains(filled_database) == [CHANGED[statement]]
 
 
-def test_the_state_saved_for_an_undo_is_verified_against_the_audit_log(populated):
-    samples.send_back(populated, samples.build_proposal_step().state)
-    assert list_broken_chains(populated) == []
-    tamper_with_database(populated, rewritten("states_before", "in_bloc", "awarded"))
-    assert list_broken_chains(populated) == [NOMINATION]
+def test_the_state_saved_for_an_undo_is_verified_against_the_audit_log(filled_database):
+    samples.send_back(filled_database, samples.build_proposal_step().state)
+    assert list_broken_chains(filled_database) == []
+    tamper_with_database(filled_database, rewritten("states_before", "in_bloc", "awarded"))
+    assert list_broken_chains(filled_database) == [NOMINATION]
 
 
-def test_what_has_no_chain_any_more_is_known_by_its_subject(populated):
-    chains = {hashed.entry.chain for hashed in populated.case_queries.list_audit_entries(HistoryFilter()).items}
-    tamper_with_database(populated, "DELETE FROM audit_entries", "DELETE FROM audit_chains")
-    assert set(list_broken_chains(populated)) == chains - {"bloc:vhxh", "account:lan"}
+def test_what_has_no_chain_any_more_is_known_by_its_subject(filled_database):
+    chains = {hashed.entry.chain for hashed in filled_database.case_queries.list_audit_entries(HistoryFilter()).items}
+    tamper_with_database(filled_database, "DELETE FROM audit_entries", "DELETE FROM audit_chains")
+    assert set(list_broken_chains(filled_database)) == chains - {"bloc:vhxh", "account:lan"}
 
 
-def test_a_chain_cut_short_with_its_head_and_revision_set_back_is_found(populated):
-    samples.send_back(populated, samples.build_proposal_step().state)
+def test_a_chain_cut_short_with_its_head_and_revision_set_back_is_found(filled_database):
+    samples.send_back(filled_database, samples.build_proposal_step().state)
     tamper_with_database(
-        populated,
+        filled_database,
         "DELETE FROM audit_entries WHERE chain = :chain AND sequence = 2",
         "UPDATE audit_chains SET length = 1, hash = (SELECT hash FROM audit_entries "
         "WHERE chain = :chain) WHERE chain = :chain",
         f"UPDATE nominations SET revision = 1, drawn_revision = 1{ONE}",
         chain=NOMINATION,
     )
-    assert list_broken_chains(populated) == [NOMINATION]
+    assert list_broken_chains(filled_database) == [NOMINATION]
 
 
-def test_a_case_set_back_with_all_that_belongs_to_it_is_known_by_the_last_check(populated):
-    before = copy_of(populated)
-    samples.send_back(populated, samples.build_proposal_step().state)
-    populated.marks.record_verified_chain_heads()
-    put_back(populated, before, but="audit_marks")
-    assert list_broken_chains(populated) == [NOMINATION]
+def test_a_case_set_back_with_all_that_belongs_to_it_is_known_by_the_last_check(filled_database):
+    before = copy_of(filled_database)
+    samples.send_back(filled_database, samples.build_proposal_step().state)
+    filled_database.marks.record_verified_chain_heads()
+    put_back(filled_database, before, but="audit_marks")
+    assert list_broken_chains(filled_database) == [NOMINATION]
 
 
-def test_an_old_copy_of_everything_is_detected_by_a_hash_stored_elsewhere(populated):
-    first, old = populated.marks.record_verified_chain_heads(), copy_of(populated)
-    samples.send_back(populated, samples.build_proposal_step().state)
-    second = populated.marks.record_verified_chain_heads()
-    assert populated.marks.record_verified_chain_heads() == second
-    assert populated.marks.old_chain_heads_match_hash(first)
-    assert populated.marks.old_chain_heads_match_hash(second)
-    put_back(populated, old)
-    assert list_broken_chains(populated) == []
-    assert populated.marks.old_chain_heads_match_hash(first)
-    assert not populated.marks.old_chain_heads_match_hash(second)
+def test_an_old_copy_of_everything_is_detected_by_a_hash_stored_elsewhere(filled_database):
+    first, old = filled_database.marks.record_verified_chain_heads(), copy_of(filled_database)
+    samples.send_back(filled_database, samples.build_proposal_step().state)
+    second = filled_database.marks.record_verified_chain_heads()
+    assert filled_database.marks.record_verified_chain_heads() == second
+    assert filled_database.marks.old_chain_heads_match_hash(first)
+    assert filled_database.marks.old_chain_heads_match_hash(second)
+    put_back(filled_database, old)
+    assert list_broken_chains(filled_database) == []
+    assert filled_database.marks.old_chain_heads_match_hash(first)
+    assert not filled_database.marks.old_chain_heads_match_hash(second)
 
 
-def test_a_check_does_not_vouch_for_a_chain_that_does_not_hold(populated):
-    populated.marks.record_verified_chain_heads(failed_chains=[NOMINATION])
-    marked = read_column(populated, "SELECT chain FROM audit_marks")
+def test_a_check_does_not_vouch_for_a_chain_that_does_not_hold(filled_database):
+    filled_database.marks.record_verified_chain_heads(failed_chains=[NOMINATION])
+    marked = read_column(filled_database, "SELECT chain FROM audit_marks")
     assert NOMINATION not in marked
     assert "bloc:vhxh" in marked
 
@@ -156,10 +156,10 @@ def test_a_document_that_is_gone_or_altered_is_found(database, tmp_path, monkeyp
     assert faults() == [f"its document {paper.sha256} is missing; 1 more are missing or altered"]
 
 
-def test_entries_from_before_there_were_hashes_still_verify(populated, monkeypatch):
+def test_entries_from_before_there_were_hashes_still_verify(filled_database, monkeypatch):
     monkeypatch.setattr(case_writer, "hash_case_state", lambda *_: "")
-    case = samples.propose(populated, "so-tu-phap")
-    assert list_broken_chains(populated) == []
+    case = samples.propose(filled_database, "so-tu-phap")
+    assert list_broken_chains(filled_database) == []
     monkeypatch.undo()
-    samples.send_back(populated, case)
-    assert list_broken_chains(populated) == []
+    samples.send_back(filled_database, case)
+    assert list_broken_chains(filled_database) == []

@@ -30,7 +30,7 @@ def logged(database: Database) -> Database:
     return database
 
 
-def signed(database: Database) -> Checkpoint:
+def sign_checkpoint(database: Database) -> Checkpoint:
     found = database.transparency_log.sign_checkpoint_if_log_grew()
     assert found is not None
     return found
@@ -45,7 +45,7 @@ def test_an_entry_is_proved_by_the_logs_public_key_alone(logged):
     proof = logged.transparency_log.proof(DECISION, PAPER.sha256)
     assert proof is not None
     propose(logged, "x", "y")
-    signed(logged)
+    sign_checkpoint(logged)
     assert logged.transparency_log.proof(DECISION, PAPER.sha256) == proof  # whenever one asks
     read = Proof.parse_unverified(str(proof))
     found = read.verify_inclusion([KEY.public_key])
@@ -60,13 +60,13 @@ def test_an_entry_is_proved_by_the_logs_public_key_alone(logged):
 
 
 def test_a_checkpoint_is_made_when_there_is_something_new(logged):
-    first = signed(logged)
-    assert signed(logged) == first
+    first = sign_checkpoint(logged)
+    assert sign_checkpoint(logged) == first
     propose(logged, "x")
     assert (
         logged.transparency_log.get_recent_or_sign_checkpoint() == first
     )  # strangers cannot have one made for each request
-    later = signed(logged)
+    later = sign_checkpoint(logged)
     path = logged.transparency_log.build_tree(later.size).build_consistency_proof(first.size)
     check_consistency_proof(first.size, first.root, later.size, later.root, path)
 
@@ -81,9 +81,9 @@ def test_a_log_without_a_key_signs_nothing(sqlite_url):
 
 @pytest.mark.slow
 def test_full_tiles_are_stored_and_match_the_audit_log(logged):
-    signed(logged)
+    sign_checkpoint(logged)
     propose(logged, *(f"u{number}" for number in range(HASHES_PER_TILE)))
-    later = signed(logged)
+    later = sign_checkpoint(logged)
     assert later.size > HASHES_PER_TILE
     assert list(logged.transparency_log.verify_against_checkpoints([later])) == []
     # What was computed once is not read again: an entry that is changed now is no part of the root.
@@ -116,7 +116,7 @@ def witness(tmp_path: Path) -> WitnessState:
 
 def submit_to_witness(database: Database, witness: WitnessState) -> int:
     """Return the status with which the witness answers the newest checkpoint."""
-    checkpoint, last = signed(database), witness.find_last_checkpoint(KEY.name)
+    checkpoint, last = sign_checkpoint(database), witness.find_last_checkpoint(KEY.name)
     since = last.size if last else 0
     if since > checkpoint.size:
         return witness.handle_cosign_request(f"old 0\n\n{checkpoint}").status
@@ -126,10 +126,10 @@ def submit_to_witness(database: Database, witness: WitnessState) -> int:
 
 @pytest.mark.parametrize("how", REWRITTEN)
 def test_an_audit_log_rewritten_and_rehashed_with_the_services_own_keys_is_found(logged, witness, how):
-    saved = signed(logged)
+    saved = sign_checkpoint(logged)
     assert submit_to_witness(logged, witness) == 200
     propose(logged, "x")
-    later = signed(logged)
+    later = sign_checkpoint(logged)
     assert submit_to_witness(logged, witness) == 200
     assert list(logged.transparency_log.verify_against_checkpoints([saved, later])) == []
     tamper_with_database(logged, *REWRITTEN[how])
@@ -142,9 +142,9 @@ def test_an_audit_log_rewritten_and_rehashed_with_the_services_own_keys_is_found
 
 
 def test_what_was_rewritten_later_is_found_from_there_on(logged):
-    saved = signed(logged)
+    saved = sign_checkpoint(logged)
     propose(logged, "x")
-    later = signed(logged)
+    later = sign_checkpoint(logged)
     last = f"SELECT entry_id FROM audit_places WHERE place = {later.size}"
     tamper_with_database(logged, f"UPDATE audit_entries SET reason = 'x' WHERE id = ({last})")
     rehash_audit_log(logged)
@@ -154,10 +154,10 @@ def test_what_was_rewritten_later_is_found_from_there_on(logged):
 
 
 def test_an_old_copy_put_back_is_found(logged, witness):
-    signed(logged)
+    sign_checkpoint(logged)
     copy = copy_of(logged)
     propose(logged, "x", "y")
-    saved = signed(logged)
+    saved = sign_checkpoint(logged)
     assert submit_to_witness(logged, witness) == 200
     put_back(logged, copy)
     assert [link.sequence for link in logged.transparency_log.verify_against_checkpoints([saved])] == [saved.size]
@@ -168,10 +168,10 @@ def test_an_old_copy_put_back_is_found(logged, witness):
 
 
 def test_a_log_signs_nothing_that_does_not_follow_from_what_it_signed(logged):
-    last = signed(logged)
+    last = sign_checkpoint(logged)
     tamper_with_database(logged, f"UPDATE audit_entries SET hash = previous_hash WHERE id = {SECOND}")
     propose(logged, "x")
-    assert signed(logged) == last
+    assert sign_checkpoint(logged) == last
 
 
 def test_an_entry_taken_out_of_the_order_is_found(logged):

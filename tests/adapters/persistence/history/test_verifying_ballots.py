@@ -29,21 +29,21 @@ def counted(voted: Database) -> Database:
     return voted
 
 
-def verification_errors(database: Database) -> list[str]:
+def list_verification_errors(database: Database) -> list[str]:
     return [link.fault for link in database.case_queries.find_broken_audit_links()]
 
 
 def test_an_honest_ballot_holds_while_open_when_closed_and_when_counted(voted):
-    assert verification_errors(voted) == []
+    assert list_verification_errors(voted) == []
     voted.ballot_box.close(BALLOT.id, "close", NOW)
-    assert verification_errors(voted) == []
+    assert list_verification_errors(voted) == []
     BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
-    assert verification_errors(voted) == []
+    assert list_verification_errors(voted) == []
 
 
 def test_a_paper_taken_out_of_the_box_is_missed(voted):
     run_sql(voted, "DELETE FROM ballot_papers WHERE id = (SELECT min(id) FROM ballot_papers)")
-    assert verification_errors(voted) == ["the paper cast here is not in the box"]
+    assert list_verification_errors(voted) == ["the paper cast here is not in the box"]
 
 
 def test_a_paper_stuffed_into_the_box_is_found(voted):
@@ -55,34 +55,34 @@ def test_a_paper_stuffed_into_the_box_is_found(voted):
         ballot=BALLOT.id,
         sealed=encrypted,
     )
-    assert verification_errors(voted) == ["1 papers in the box were never cast"]
+    assert list_verification_errors(voted) == ["1 papers in the box were never cast"]
 
 
 def test_a_paper_exchanged_under_its_hash_is_found(voted):
     other = encrypt_ballot_paper(voted.ballot_keys.make(BALLOT.id), b"another")
     first = "(SELECT min(id) FROM ballot_papers)"
     run_sql(voted, f"UPDATE ballot_papers SET sealed = :sealed WHERE id = {first}", sealed=other)
-    (error,) = verification_errors(voted)
+    (error,) = list_verification_errors(voted)
     assert error.endswith("was changed in the box")
 
 
 def test_a_voter_marked_without_a_paper_is_found(voted):
     yes = {"sqlite": "1", "postgresql": "true"}[voted.engine.dialect.name]
     run_sql(voted, f"UPDATE ballot_roll SET has_voted = {yes} WHERE voter_id = 'u2'")
-    assert verification_errors(voted) == ["1 marked on the roll cast no paper"]
+    assert list_verification_errors(voted) == ["1 marked on the roll cast no paper"]
 
 
 def test_a_voter_whose_mark_was_taken_away_is_found(voted):
     no = {"sqlite": "0", "postgresql": "false"}[voted.engine.dialect.name]
     run_sql(voted, f"UPDATE ballot_roll SET has_voted = {no} WHERE voter_id = 'u1'")
-    assert verification_errors(voted) == ["the voter is not marked on the roll"]
+    assert list_verification_errors(voted) == ["the voter is not marked on the roll"]
 
 
 def test_a_published_count_that_was_changed_or_taken_away_is_found(counted):
     run_sql(counted, "UPDATE ballot_counts SET published = replace(published, '\"yes\"', '\"no\"')")
-    assert verification_errors(counted) == ["the published count was changed"]
+    assert list_verification_errors(counted) == ["the published count was changed"]
     run_sql(counted, "DELETE FROM ballot_counts")
-    assert verification_errors(counted) == ["the published count is gone"]
+    assert list_verification_errors(counted) == ["the published count is gone"]
 
 
 def test_a_tally_other_than_the_published_one_is_found(counted):
@@ -92,7 +92,7 @@ def test_a_tally_other_than_the_published_one_is_found(counted):
         tally='{"ballot_id": "2023.vhxh.b1", "electorate": 3, "cast": 3, "quorum_needed": 2, '
         '"quorum_met": true, "lines": []}',
     )
-    assert verification_errors(counted) == ["the tally kept is not the one published"]
+    assert list_verification_errors(counted) == ["the tally kept is not the one published"]
 
 
 def test_a_count_recorded_without_the_papers_that_were_cast_is_found(voted):
@@ -100,4 +100,4 @@ def test_a_count_recorded_without_the_papers_that_were_cast_is_found(voted):
     voted.ballot_box.close(BALLOT.id, "close", NOW)
     run_sql(voted, "DELETE FROM ballot_papers WHERE id = (SELECT min(id) FROM ballot_papers)")
     BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
-    assert verification_errors(voted) == ["the paper cast here is not in the published list"]
+    assert list_verification_errors(voted) == ["the paper cast here is not in the published list"]

@@ -65,7 +65,7 @@ def execute_statement(awards, statement):
         connection.execute(statement)
 
 
-def honour(awards):
+def read_stored_honour(awards):
     (fact,) = awards.database.subject_records.file(PERSON).facts
     return fact
 
@@ -104,21 +104,21 @@ def test_a_grant_its_correction_and_its_cancellation_violate_nothing(awards):
 )
 def test_an_honour_gets_the_standing_number_and_day_of_its_case(awards, standing, content):
     awards.grant()
-    right = honour(awards)
+    right = read_stored_honour(awards)
     set_honour(awards, standing, **content)
     assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, CASE, remedies.REPAIR_DATA)]
     repair_all_violations(awards)
-    assert honour(awards) == right
+    assert read_stored_honour(awards) == right
     tags = [one.entry.tag for one in awards.database.case_queries.list_chain_entries(RECORD)]
     assert tags.count("process:record:repaired") == 1
 
 
 def test_a_missing_honour_is_written(awards):
     awards.grant()
-    right = honour(awards)
+    right = read_stored_honour(awards)
     awards.write(RECORD, lambda session: session.execute(delete(FactRow)))
     repair_all_violations(awards)
-    assert honour(awards) == right
+    assert read_stored_honour(awards) == right
 
 
 def test_an_honour_that_no_decision_cancelled_is_struck_and_a_cancelled_one_stays(awards):
@@ -127,7 +127,7 @@ def test_an_honour_that_no_decision_cancelled_is_struck_and_a_cancelled_one_stay
     awards.announce(awards.case(case.id))
     set_honour(awards, FactStanding.ANNULLED, cancelled=True)
     repair_all_violations(awards)
-    assert (honour(awards).standing, honour(awards).content.cancelled) == ("struck", False)
+    assert (read_stored_honour(awards).standing, read_stored_honour(awards).content.cancelled) == ("struck", False)
 
     awards.cancel(awards.grant("n2"))
     awards.rewrite("nomination:n2", stage=NominationStage.AWAITING_DECISION, decision_id="")
@@ -175,7 +175,7 @@ def test_a_case_gets_the_numbers_of_its_grant_and_cancellation(awards):
     repair_all_violations(awards)
     case = awards.case("n1")
     assert (case.decision_number, case.recovery.cancelled_by) == ("07/QĐ-UBND", "09/QĐ-UBND")
-    assert honour(awards).content.decision_number == "07/QĐ-UBND"
+    assert read_stored_honour(awards).content.decision_number == "07/QĐ-UBND"
 
 
 def test_a_case_that_missed_a_signal_names_the_decision_to_send_it_again(awards):
@@ -328,7 +328,7 @@ def test_a_role_given_to_oneself_is_listed(awards):
 
 
 def convene(awards):
-    step = samples.convened((awards.propose(stage=NominationStage.AWAITING_COUNCIL),))
+    step = samples.build_convene_step((awards.propose(stage=NominationStage.AWAITING_COUNCIL),))
     awards.database.cases.record_sitting(step)
     return step.state
 
@@ -338,7 +338,7 @@ def test_a_count_above_the_electorate_is_listed(awards, yes, is_listed):
     sitting, tally = convene(awards), samples.tally()
     tally = replace(tally, lines=(replace(tally.lines[0], yes=yes, no=1),))
     awards.rewrite(sitting.chain, tally=tally)
-    round_ = samples.altered(samples.opened_round(), scores=samples.new_round(5).scores, tally=tally)
+    round_ = samples.alter_step(samples.build_open_round_step(), scores=samples.new_round(5).scores, tally=tally)
     awards.database.cases.record_round(round_)
     listed = [(Invariant.ONE_VOICE, one, remedies.REVIEW) for one in (round_.state.chain, sitting.chain)]
     assert summarise_violations(awards) == (listed if is_listed else [])
@@ -372,7 +372,7 @@ def test_a_case_that_waits_for_a_sitting_which_dropped_it_is_listed(awards):
 
 def test_lost_tasks_are_written_again(awards):
     convene(awards)
-    awards.database.cases.record_round(samples.opened_round())
+    awards.database.cases.record_round(samples.build_open_round_step())
     awards.database.cases.record_decision(samples.build_draft_step((awards.propose("n2"),)))
     execute_statement(awards, delete(TaskRow))
     case_types = [subject.partition(":")[0] for _, subject, _ in summarise_violations(awards)]

@@ -156,14 +156,14 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
 @pytest.mark.slow
 def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkeypatch):
     monkeypatch.setattr(CaseWriter, "save_state_for_undo", lambda *_: None)  # its table came later
-    opened = samples.opened_round()
-    scored = samples.scored(opened.state, "u1", "95.5", "score")
+    opened = samples.build_open_round_step()
+    scored = samples.build_scoring_step(opened.state, "u1", "95.5", "score")
     with Database.connect(blank_url) as old:
         migrate_schema(old.engine, "0024")
         run_sql(old, "ALTER TABLE rounds ADD COLUMN derived_by TEXT")  # today's writer needs it
         MessageRow.__table__.create(old.engine)  # and this
         old.cases.record_round(opened)
-        old.cases.record_round(samples.dated(scored, samples.add_to_now(days=1)))
+        old.cases.record_round(samples.redate_step(scored, samples.add_to_now(days=1)))
         run_sql(old, "ALTER TABLE rounds DROP COLUMN derived_by")
         MessageRow.__table__.drop(old.engine)
         old.migrate()

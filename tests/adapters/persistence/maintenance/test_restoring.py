@@ -34,11 +34,11 @@ def stores(postgres_server: str) -> Iterator[Stores]:
         owners = owner_url.render_as_string(hide_password=False)
         with Database.connect(owners) as database:
             database.migrate()
-            database.cases.record_round(samples.opened_round(2024))
+            database.cases.record_round(samples.build_open_round_step(2024))
         yield Stores({"register": owners}, None)
 
 
-def taken_in(stores: Stores, folder: Path) -> Path:
+def take_backup_in(stores: Stores, folder: Path) -> Path:
     assert create_backup(stores, folder) == 0
     [taken] = folder.glob("2*")
     return taken
@@ -46,13 +46,13 @@ def taken_in(stores: Stores, folder: Path) -> Path:
 
 def enter_more(stores: Stores) -> str:
     with Database.connect(stores.databases["register"]) as database:
-        database.cases.record_round(samples.opened_round(2025))
+        database.cases.record_round(samples.build_open_round_step(2025))
     return describe_act_count_and_last_time(stores.databases["register"])
 
 
 def test_the_replaced_data_is_saved_and_can_be_restored(stores, tmp_path, capsys):
     url, before = stores.databases["register"], describe_act_count_and_last_time(stores.databases["register"])
-    taken = taken_in(stores, tmp_path)
+    taken = take_backup_in(stores, tmp_path)
     after = enter_more(stores)
     assert restore_backup(stores, taken) == 0
     assert describe_act_count_and_last_time(url) == before
@@ -67,7 +67,7 @@ def test_new_entries_after_a_restore_get_positions_beyond_the_lost_ones(stores, 
         with Database.connect(stores.databases["register"]) as database:
             return database.audit_order.get_last_public_position()
 
-    taken = taken_in(stores, tmp_path)
+    taken = take_backup_in(stores, tmp_path)
     enter_more(stores)
     lost = last_told()
     assert restore_backup(stores, taken) == 0
@@ -76,7 +76,7 @@ def test_new_entries_after_a_restore_get_positions_beyond_the_lost_ones(stores, 
 
 
 def test_a_backup_that_was_cut_off_changes_nothing(stores, tmp_path):
-    dump = taken_in(stores, tmp_path) / "register"
+    dump = take_backup_in(stores, tmp_path) / "register"
     dump.write_bytes(dump.read_bytes()[:60_000])
     after = enter_more(stores)
     with pytest.raises(CannotStart, match="end of file"):
@@ -85,14 +85,14 @@ def test_a_backup_that_was_cut_off_changes_nothing(stores, tmp_path):
 
 
 def test_nothing_is_put_back_under_a_service_in_a_role_of_its_own(stores, postgres_server, tmp_path):
-    taken = taken_in(stores, tmp_path)
+    taken = take_backup_in(stores, tmp_path)
     name = make_url(stores.databases["register"]).database
     with psycopg.connect(f"{postgres_server}/{name}"), pytest.raises(CannotStart, match="1 connections still use"):
         restore_backup(stores, taken)
 
 
 def test_a_backup_is_proved_in_an_empty_database(stores, tmp_path, capsys):
-    taken_in(stores, tmp_path)
+    take_backup_in(stores, tmp_path)
     enter_more(stores)
     assert verify_newest_backup(stores, tmp_path) == 0
     assert "✓ All" in capsys.readouterr().out
@@ -104,7 +104,7 @@ def run_as_superuser(server: str, database: str, statement: str) -> None:
 
 
 def test_a_lost_database_is_created_or_the_operator_is_told_how(stores, postgres_server, tmp_path, capsys):
-    url, taken = make_url(stores.databases["register"]), taken_in(stores, tmp_path)
+    url, taken = make_url(stores.databases["register"]), take_backup_in(stores, tmp_path)
     before = describe_act_count_and_last_time(stores.databases["register"])
     run_as_superuser(postgres_server, "postgres", f"DROP DATABASE {url.database} WITH (FORCE)")
     run_as_superuser(postgres_server, "postgres", f"ALTER ROLE {url.username} NOCREATEDB")
@@ -123,7 +123,7 @@ def put_program_first(folder: Path, name: str, script: str, monkeypatch: pytest.
 
 
 def test_a_database_that_cannot_be_dumped_is_replaced_only_on_request(stores, tmp_path, monkeypatch, capsys):
-    url, taken = stores.databases["register"], taken_in(stores, tmp_path)
+    url, taken = stores.databases["register"], take_backup_in(stores, tmp_path)
     before, after = describe_act_count_and_last_time(url), enter_more(stores)
     put_program_first(tmp_path, "pg_dump", "echo invalid page in block 1 >&2; exit 1", monkeypatch)
     with pytest.raises(CannotStart, match="--no-save"):
@@ -138,4 +138,4 @@ def test_programs_newer_than_the_server_can_restore(stores, tmp_path, monkeypatc
     """pg_restore 17 begins with a setting that servers 15 and 16 do not know."""
     newer = f'echo "SET transaction_timeout = 0;"; exec {shutil.which("pg_restore")} "$@"'
     put_program_first(tmp_path, "pg_restore", newer, monkeypatch)
-    assert restore_backup(stores, taken_in(stores, tmp_path)) == 0
+    assert restore_backup(stores, take_backup_in(stores, tmp_path)) == 0

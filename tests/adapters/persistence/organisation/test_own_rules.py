@@ -20,11 +20,11 @@ from tests.factories.blanks import MERIT, pack_of
 from tests.fixtures.province import load_rule_packs
 
 
-def quorum(rulebook: Rulebook) -> Ratio:
+def get_quorum(rulebook: Rulebook) -> Ratio:
     return rulebook.award(MERIT).council_ballot.quorum
 
 
-def opened(database: Database, rulebooks: ArchivedRulebooks, unit: str) -> Nomination:
+def open_case_now(database: Database, rulebooks: ArchivedRulebooks, unit: str) -> Nomination:
     """A case that is opened now."""
     rulebook = rulebooks.in_force(PROVINCE.id).select_rulebook_for_year(2025)
     return store_nomination(database, NominationStage.IN_BLOC, unit, **pack_of(rulebook))
@@ -38,21 +38,21 @@ def rulebooks(database: Database) -> ArchivedRulebooks:
 @pytest.mark.slow
 def test_the_next_case_goes_by_a_new_rule_in_every_process_and_an_older_one_does_not(database, rulebooks):
     elsewhere = archive_rulebooks(load_rule_packs(), database.rulebooks)
-    older = opened(database, elsewhere, "so-y-te")
+    older = open_case_now(database, elsewhere, "so-y-te")
     set_by(database, QUORUM, "k1")
-    newer = opened(database, elsewhere, "so-tu-phap")
+    newer = open_case_now(database, elsewhere, "so-tu-phap")
     for process in (rulebooks, elsewhere, archive_rulebooks(load_rule_packs(), database.rulebooks)):
-        assert [quorum(process.of(case)) for case in (older, newer)] == [Ratio(4, 5), Ratio(3, 4)]
-    assert quorum(rulebooks.in_force("cao-bang").packs()[-1]) == Ratio(4, 5), "its neighbour's own"
+        assert [get_quorum(process.of(case)) for case in (older, newer)] == [Ratio(4, 5), Ratio(3, 4)]
+    assert get_quorum(rulebooks.in_force("cao-bang").packs()[-1]) == Ratio(4, 5), "its neighbour's own"
 
 
 @pytest.mark.slow
 def test_every_edition_can_be_read_when_others_have_followed(database, rulebooks):
     set_by(database, QUORUM, "k1")
-    first = opened(database, rulebooks, "so-y-te")
+    first = open_case_now(database, rulebooks, "so-y-te")
     set_by(database, TakeBackRule(ADMINISTRATOR, QUORUM.rule), "k2")
     edition, rulebook = rulebooks.read(PROVINCE.id, first.pack_id)
-    assert (edition.id, edition.sha256, quorum(rulebook)) == (first.pack_id, first.pack_sha256, Ratio(3, 4))
+    assert (edition.id, edition.sha256, get_quorum(rulebook)) == (first.pack_id, first.pack_sha256, Ratio(3, 4))
     assert rulebooks.in_force(PROVINCE.id).list_editions() == load_rule_packs().list_editions()
     with pytest.raises(RulesMissing):
         rulebooks.of(replace(first, pack_sha256="00" * 32))

@@ -20,7 +20,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Ratio
 from suyton.process import CannotStart
-from tests.adapters.persistence.samples import FLAG, NOW, opened_round, store_nomination
+from tests.adapters.persistence.samples import FLAG, NOW, build_open_round_step, store_nomination
 from tests.factories.blanks import pack_of
 from tests.fixtures.province import load_rule_packs
 
@@ -71,7 +71,7 @@ def test_the_rulebooks_in_use_are_those_of_cases_and_of_rounds(database):
     rulebook = load_rule_packs().select_rulebook_for_year(2023)
     store_case_under(database, rulebook)
     assert database.rulebooks.list_rulebooks_in_use() == {(rulebook.pack_id, rulebook.pack_sha256)}
-    held = opened_round()
+    held = build_open_round_step()
     database.cases.record_round(held)
     assert (held.state.pack_id, held.state.pack_sha256) in database.rulebooks.list_rulebooks_in_use()
 

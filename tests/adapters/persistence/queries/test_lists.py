@@ -128,7 +128,7 @@ def test_names_are_sorted_as_in_a_vietnamese_dictionary():
 
 
 def test_a_persons_tasks_are_counted_by_what_they_are_on(database_with_returns):
-    database_with_returns.cases.record_round(samples.opened_round())
+    database_with_returns.cases.record_round(samples.build_open_round_step())
     counts = database_with_returns.case_queries.count_tasks_by_case_type(
         build_officer("u2"), NOW + timedelta(days=1, hours=1)
     )

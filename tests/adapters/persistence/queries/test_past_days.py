@@ -140,15 +140,15 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     case = samples.store_nomination(database, Stage.AWAITING_DECISION)
     to_review = samples.store_nomination(database, Stage.AWAITING_COUNCIL, "so-y-te")
-    repository.record_round(step := samples.opened_round())
-    repository.record_sitting(called := samples.convened((to_review,)))
+    repository.record_round(step := samples.build_open_round_step())
+    repository.record_sitting(called := samples.build_convene_step((to_review,)))
     snapshots = [_read_cases(queries)]
 
-    scored = samples.scored(step.state, "u1", "95.5", "score")
-    repository.record_round(samples.dated(scored, add_to_now(days=1)))
+    scored = samples.build_scoring_step(step.state, "u1", "95.5", "score")
+    repository.record_round(samples.redate_step(scored, add_to_now(days=1)))
     submitted = samples.build_draft_step((case,)).state
-    for drafted in (samples.build_draft_step((case,)), samples.prepared(submitted)):
-        submitted = repository.record_decision(samples.dated(drafted, add_to_now(days=1))).decision
+    for drafted in (samples.build_draft_step((case,)), samples.build_prepare_step(submitted)):
+        submitted = repository.record_decision(samples.redate_step(drafted, add_to_now(days=1))).decision
     box.open(BALLOT, "open", add_to_now(days=1))
     yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
     box.cast(BALLOT.id, build_officer("u1"), yes, "cast-1", add_to_now(days=1))
@@ -156,7 +156,7 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
 
     box.extend(BALLOT.id, add_to_now(days=9), "longer", add_to_now(days=2))
     box.cast(BALLOT.id, build_officer("u2"), yes, "cast-2", add_to_now(days=2))
-    for act in (samples.signed, samples.numbered):
+    for act in (samples.build_sign_step, samples.build_number_step):
         submitted = repository.record_decision(act(submitted, add_to_now(days=2))).decision
     cancelling = Cancel(STANDING_OFFICER, "Thiếu hồ sơ")
     repository.record_sitting(samples.apply_request(called.state, cancelling, "cancel", add_to_now(days=2)))

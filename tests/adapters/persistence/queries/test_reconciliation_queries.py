@@ -11,19 +11,26 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import ItemVote
-from tests.adapters.persistence.samples import NOW, add_to_now, convened, opened_round, store_nomination, unit_ballot
+from tests.adapters.persistence.samples import (
+    NOW,
+    add_to_now,
+    build_convene_step,
+    build_open_round_step,
+    store_nomination,
+    unit_ballot,
+)
 
 
 def on(database: Database, changed: BlocRound) -> BlocRound:
     """The round moves on to this."""
     after = replace(changed, revision=changed.revision + 1)
-    entry = replace(opened_round().entry, key=f"to-{after.revision}")
+    entry = replace(build_open_round_step().entry, key=f"to-{after.revision}")
     database.cases.record_round(Step(after, entry))
     return after
 
 
 def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(database):
-    opened, ballot = opened_round(), unit_ballot()
+    opened, ballot = build_open_round_step(), unit_ballot()
     database.cases.record_round(opened)
     voting = replace(opened.state, stage=RoundStage.BALLOTING, ballot_id=ballot.id)
     voting = on(database, voting)
@@ -37,7 +44,7 @@ def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(d
 
 def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itself(database):
     listed = tuple(store_nomination(database, NominationStage.AWAITING_COUNCIL, one) for one in ("u1", "u2"))
-    step = convened(listed)
+    step = build_convene_step(listed)
     database.cases.record_sitting(step)
     ballot = replace(unit_ballot(ballot_id="s-1.i1"), owner=step.state.chain)
     database.ballot_box.open(ballot, "open", NOW)

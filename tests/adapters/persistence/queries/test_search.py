@@ -26,12 +26,12 @@ def sample_database(database: Database) -> Database:
     with Transactions(database.engine).open_write_session() as session:
         session.add(to_row(name, UnitNameRow, unit_id="ban-dan-toc"))
     database.accounts.save_account(Account("hanh", "hanh", "Nguyễn Thị Hạnh"), None)
-    database.cases.record_round(samples.opened_round())
+    database.cases.record_round(samples.build_open_round_step())
     council = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     signing = samples.store_nomination(database, NominationStage.AWAITING_DECISION, "so-y-te")
-    database.cases.record_sitting(samples.convened((council,)))
+    database.cases.record_sitting(samples.build_convene_step((council,)))
     draft = samples.build_draft_step((signing,))
-    database.cases.record_decision(samples.altered(draft, number="02/QĐ-UBND"))
+    database.cases.record_decision(samples.alter_step(draft, number="02/QĐ-UBND"))
     return database
 
 

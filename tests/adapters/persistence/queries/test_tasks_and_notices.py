@@ -25,10 +25,12 @@ def test_tasks_come_and_go_with_the_state(database):
 
 
 def test_a_task_that_stays_open_keeps_its_start_and_takes_the_new_deadline(database):
-    opened = samples.opened_round()  # at NOW, for the units u0, u1 and u2
+    opened = samples.build_open_round_step()  # at NOW, for the units u0, u1 and u2
     database.cases.record_round(opened)
     # This also extends the time for scoring.
-    scored = samples.altered(samples.scored(opened.state, "u1", "90", "k2"), stage_since=add_to_now(days=1))
+    scored = samples.alter_step(
+        samples.build_scoring_step(opened.state, "u1", "90", "k2"), stage_since=add_to_now(days=1)
+    )
     database.cases.record_round(scored)
     tasks = [one for one in database.case_queries.list_case_tasks(opened.state.chain) if one.act == "submit_self_score"]
     assert [(task.scope_id, task.since) for task in tasks] == [("u0", NOW), ("u2", NOW)]
@@ -52,7 +54,7 @@ def test_two_tasks_of_one_office_to_do_one_act_are_one_task_with_the_earlier_dea
 
 
 def test_a_person_sees_the_tasks_of_their_current_appointments(database):
-    database.cases.record_round(samples.opened_round())
+    database.cases.record_round(samples.build_open_round_step())
 
     def acts(*held: Appointment, at=NOW) -> list[str]:
         actor = replace(build_actor("x"), appointments=held)
@@ -70,7 +72,7 @@ def test_a_person_sees_the_tasks_of_their_current_appointments(database):
 
 
 def test_tasks_for_the_same_acts_as_a_cases_own_are_found_in_other_cases_too(database):
-    opened = samples.opened_round()
+    opened = samples.build_open_round_step()
     database.cases.record_round(opened)
     returned = []
     for year in (2023, 2024):
@@ -88,7 +90,7 @@ def test_tasks_for_the_same_acts_as_a_cases_own_are_found_in_other_cases_too(dat
     assert list_cases_with_same_acts("nomination:of-nobody") == []
 
 
-def _notice(key: str, account_id: str = "") -> Notice:
+def _build_notice(key: str, account_id: str = "") -> Notice:
     return Notice(
         key=key,
         role=Role.UNIT_OFFICER,
@@ -102,13 +104,13 @@ def _notice(key: str, account_id: str = "") -> Notice:
 
 
 def test_a_notice_is_sent_once(database):
-    database.cases.notify(_notice("n1"))
-    database.cases.notify(_notice("n1"))
-    assert database.case_queries.list_notices(build_officer("u1"), NOW).items == (_notice("n1"),)
+    database.cases.notify(_build_notice("n1"))
+    database.cases.notify(_build_notice("n1"))
+    assert database.case_queries.list_notices(build_officer("u1"), NOW).items == (_build_notice("n1"),)
 
 
 def test_a_notice_to_one_person_is_not_shown_to_another_officer(database):
-    database.cases.notify(_notice("n1", account_id="other"))
+    database.cases.notify(_build_notice("n1", account_id="other"))
     assert database.case_queries.list_notices(build_officer("u1"), NOW).items == ()
     assert len(database.case_queries.list_notices(build_actor("other"), NOW).items) == 1
     assert database.case_queries.list_notices(build_officer("u2"), NOW).items == ()
@@ -116,7 +118,7 @@ def test_a_notice_to_one_person_is_not_shown_to_another_officer(database):
 
 def test_notices_are_paged_from_the_latest(database):
     for number in range(5):
-        database.cases.notify(_notice(f"n{number}"))
+        database.cases.notify(_build_notice(f"n{number}"))
     first = database.case_queries.list_notices(build_officer("u1"), NOW, limit=3)
     rest = database.case_queries.list_notices(build_officer("u1"), NOW, first.next_cursor, 3)
     assert [notice.key for notice in (*first.items, *rest.items)] == ["n4", "n3", "n2", "n1", "n0"]

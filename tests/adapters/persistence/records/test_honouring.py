@@ -49,7 +49,7 @@ from tests.fixtures.province import load_rule_packs
 CHAIN = f"subject:{UNIT}"
 
 
-def passed(case: Nomination) -> Step[Nomination]:
+def pass_appraisal(case: Nomination) -> Step[Nomination]:
     return nomination.apply_nomination_act(
         case, NominationAct.PASS_APPRAISAL, build_act(f"pass-{case.id}", STANDING_OFFICER)
     )
@@ -60,22 +60,22 @@ def store_in_appraisal(database: Database, id_: str, **claimed: Any) -> Nominati
 
 
 def record_passed_appraisal(database: Database, case: Nomination) -> Nomination:
-    step = passed(case)
+    step = pass_appraisal(case)
     database.cases.record_nomination(step)
     return step.state
 
 
-def awarded(case: Nomination) -> Step[Nomination]:
+def apply_award(case: Nomination) -> Step[Nomination]:
     chain = f"decision:{case.decision_id}"
     return apply_signal(case, ListAct(NominationAct.AWARD, chain, "w1", decision_number="2051/QĐ-UBND"))
 
 
-def cancelled(case: Nomination) -> Step[Nomination]:
+def apply_cancellation(case: Nomination) -> Step[Nomination]:
     facts = {"ground": CancellationGround.FALSE_DECLARATION.value}
-    return apply_signal(case, of_later(NominationAct.CANCEL, "99/QĐ-UBND", facts))
+    return apply_signal(case, build_later_decision_act(NominationAct.CANCEL, "99/QĐ-UBND", facts))
 
 
-def of_later(what: NominationAct, number: str, facts: dict[str, str]) -> ListAct:
+def build_later_decision_act(what: NominationAct, number: str, facts: dict[str, str]) -> ListAct:
     """A later decision changes the award."""
     return ListAct(what, "decision:later", "w2", "Sai", facts=facts, decision_number=number)
 
@@ -86,7 +86,7 @@ def apply_signal(case: Nomination, list_act: ListAct) -> Step[Nomination]:
 
 
 def test_an_award_leaves_one_honour_however_often_it_is_written(database):
-    step = awarded(store_nomination(database, NominationStage.IN_SIGNING, initiatives=("sk-1",)))
+    step = apply_award(store_nomination(database, NominationStage.IN_SIGNING, initiatives=("sk-1",)))
     first = database.cases.record_nomination(step)
     assert database.cases.record_nomination(step) == first
     (honour,) = database.subject_records.record(UNIT).honours
@@ -110,12 +110,12 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
             database, store_nomination(database, NominationStage.IN_APPRAISAL, "so-y-te", id="own", **own)
         )
 
-    step = awarded(store_nomination(database, NominationStage.IN_SIGNING, **nominee | {"achievement_id": "bao"}))
+    step = apply_award(store_nomination(database, NominationStage.IN_SIGNING, **nominee | {"achievement_id": "bao"}))
     database.cases.record_nomination(step)
     subjects = database.subject_records.list_distinct_subjects([UNIT, case.home_unit_id], with_people=True)
     records = database.subject_records.read_records(subjects)
     assert [(one.unit_id, one.subject_id) for one in records if one.honours] == [("so-y-te", subject_id)]
-    database.cases.record_nomination(cancelled(step.state))
+    database.cases.record_nomination(apply_cancellation(step.state))
     codes = {one.code for one in database.case_queries.list_notices(samples.build_officer("so-y-te"), NOW).items}
     assert {"awarded_through_other_unit", "award_through_other_unit_ended"} <= codes
 
@@ -130,9 +130,9 @@ def test_a_units_own_decision_leaves_an_honour_of_the_day_it_says(database):
 
 def test_a_cancelled_award_stays_on_record_and_counts_for_nothing(database):
     case = store_nomination(database, NominationStage.IN_SIGNING, achievement_id="lu-2023")
-    step = awarded(case)
+    step = apply_award(case)
     database.cases.record_nomination(step)
-    off = cancelled(step.state)
+    off = apply_cancellation(step.state)
     first = database.cases.record_nomination(off)
     assert database.cases.record_nomination(off) == first
     (honour,) = database.subject_records.record(UNIT).honours
@@ -146,7 +146,7 @@ def test_a_cancelled_award_stays_on_record_and_counts_for_nothing(database):
 def test_the_cancellation_of_an_award_from_before_records_is_written_all_the_same(database):
     case = store_nomination(database, NominationStage.AWARDED)
     run_sql(database, "DELETE FROM facts")
-    database.cases.record_nomination(cancelled(case))
+    database.cases.record_nomination(apply_cancellation(case))
     assert database.case_queries.get_nomination(case.id).stage is NominationStage.IN_RECOVERY
     assert database.subject_records.record(UNIT).honours == ()
 
@@ -165,14 +165,14 @@ def test_a_person_has_a_record_from_the_first_proposal_on(database):
 
 def test_a_decision_that_corrects_a_name_corrects_it_on_the_record(database):
     case = store_nomination(database, NominationStage.AWARDED, subject_id="nguyen-van-a", subject_name="Nguyễn Văn Á")
-    list_act = of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"})
+    list_act = build_later_decision_act(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"})
     database.cases.record_nomination(apply_signal(case, list_act))
     assert database.subject_records.subject("nguyen-van-a").name == "Nguyễn Văn A"
 
 
 def test_a_name_printed_for_a_unit_does_not_rename_its_record(database):
     case = store_nomination(database, NominationStage.IN_SIGNING, subject_name="Ban Dân tộc tỉnh")
-    database.cases.record_nomination(awarded(case))
+    database.cases.record_nomination(apply_award(case))
     assert database.subject_records.subject(UNIT).name == "Ban Dân tộc"
 
 
@@ -201,7 +201,7 @@ def test_what_a_live_case_uses_is_refused_to_another_by_name(database, use):
     claimed, refusal = USES[use]
     first = store_in_appraisal(database, "n-1", **claimed)
     second = store_in_appraisal(database, "n-2", **claimed)
-    step = passed(first)
+    step = pass_appraisal(first)
     assert database.cases.record_nomination(step) == database.cases.record_nomination(step)
     with pytest.raises(refusal, match="n-1"):
         record_passed_appraisal(database, second)
@@ -220,7 +220,7 @@ def test_an_initiative_serves_several_titles_and_never_a_form_besides(database, 
         return store_in_appraisal(database, name, award_id=award_id, **claimed)
 
     first = record_passed_appraisal(database, case("n-1", had))
-    second = passed(case("n-2", asked))
+    second = pass_appraisal(case("n-2", asked))
     if FORM in (had, asked):
         with pytest.raises(InitiativeUsed, match="n-1"):
             database.cases.record_nomination(second)
@@ -228,7 +228,7 @@ def test_an_initiative_serves_several_titles_and_never_a_form_besides(database, 
     database.cases.record_nomination(second)
 
 
-def refused(case: Nomination) -> Step[Nomination]:
+def apply_refusal(case: Nomination) -> Step[Nomination]:
     return apply_request(case, Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn"), "no")
 
 
@@ -238,7 +238,7 @@ def withdrawn(case: Nomination) -> Step[Nomination]:
 
 
 @each_use
-@pytest.mark.parametrize("end", [refused, withdrawn])
+@pytest.mark.parametrize("end", [apply_refusal, withdrawn])
 def test_a_case_that_ends_without_an_award_lets_go(database, use, end):
     claimed, _ = USES[use]
     first = record_passed_appraisal(database, store_in_appraisal(database, "n-1", **claimed))
@@ -260,7 +260,7 @@ def test_a_returned_case_keeps_what_it_uses_and_passes_again(database):
 def test_an_awarded_case_is_named_with_its_decision(database):
     case = record_passed_appraisal(database, store_in_appraisal(database, "n-1", initiatives=("sk-1",)))
     ready = replace(case, stage=NominationStage.IN_SIGNING)
-    database.cases.record_nomination(awarded(ready))
+    database.cases.record_nomination(apply_award(ready))
     other = store_in_appraisal(database, "n-2", year=2024, initiatives=("sk-1",))
     with pytest.raises(InitiativeUsed, match="2051/QĐ-UBND"):
         record_passed_appraisal(database, other)
@@ -280,7 +280,9 @@ def test_of_two_cases_appraised_at_once_with_one_initiative_one_passes(database)
         store_nomination(database, NominationStage.IN_APPRAISAL, unit, initiatives=(f"sk-{unit}", "sk-1", "sk-2"))
         for unit in ("so-y-te", UNIT, "so-giao-duc")
     ]
-    through, errors = run_concurrently([partial(database.cases.record_nomination, passed(case)) for case in cases])
+    through, errors = run_concurrently(
+        [partial(database.cases.record_nomination, pass_appraisal(case)) for case in cases]
+    )
     assert len(through) == 1
     assert [type(error) for error in errors] == [InitiativeUsed, InitiativeUsed]
     stages = [database.case_queries.get_nomination(case.id).stage for case in cases]
@@ -335,7 +337,9 @@ def test_only_a_corrected_name_renames_the_record(database):
     first, other = (
         store_nomination(database, NominationStage.AWARDED, id=id_, year=2020 + int(id_), **PERSON) for id_ in "12"
     )
-    record_signal(database, first, of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"}))
+    record_signal(
+        database, first, build_later_decision_act(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"})
+    )
     for request in (
         KeepDossier(STANDING_OFFICER, date(2020, 1, 1), "Tòa yêu cầu"),
         DestroyDossier(samples.CLERK, "Hết hạn", date.min),
@@ -367,12 +371,12 @@ def test_an_honour_that_an_undo_restores_keeps_its_day(database):
 
 
 def test_a_cancelled_honour_follows_the_corrected_number_of_its_grant(database):
-    step = awarded(store_nomination(database, NominationStage.IN_SIGNING, decision_id="d-1"))
+    step = apply_award(store_nomination(database, NominationStage.IN_SIGNING, decision_id="d-1"))
     database.cases.record_nomination(step)
-    step = cancelled(step.state)
+    step = apply_cancellation(step.state)
     database.cases.record_nomination(step)
     facts = {"numbers_before": "2051/QĐ-UBND", "decided_on": "2023-11-01"}
-    list_act = of_later(NominationAct.NOTE_NUMBER, "2052/QĐ-UBND", facts)
+    list_act = build_later_decision_act(NominationAct.NOTE_NUMBER, "2052/QĐ-UBND", facts)
     record_signal(database, step.state, replace(list_act, source="decision:d-1", key="w3"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("2052/QĐ-UBND", date(2023, 11, 1))
@@ -383,7 +387,7 @@ def test_a_cancelled_honour_follows_the_corrected_number_of_its_grant(database):
 def test_an_undo_does_not_bring_back_a_number_that_was_corrected_since(database):
     letter = samples.build_draft_step((store_nomination(database, NominationStage.AWAITING_DECISION, id="other"),))
     corrected = {"number": "2/TTr", "numbers_before": ("1/TTr",), "dated_on": date(2023, 11, 2)}
-    database.cases.record_decision(samples.altered(letter, **corrected))
+    database.cases.record_decision(samples.alter_step(letter, **corrected))
     sent = {"decision_id": letter.state.id, "decided_at": NOW}
     upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING_OFFICER, True, "Đúng")
     stale, current = (

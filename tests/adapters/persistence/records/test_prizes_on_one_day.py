@@ -15,44 +15,44 @@ from tests.adapters.persistence.samples import CHAIRMAN, LONG_AGO, NOW
 from tests.adapters.persistence.signing_walk import to_be_numbered, to_be_signed
 
 
-def title(database: Database, name: str, prize: int, year: int = 2023) -> Step[Decision]:
+def draft_title_with_prize(database: Database, name: str, prize: int, year: int = 2023) -> Step[Decision]:
     """The draft that gives one unit a title with so much money."""
     case = samples.store_nomination(database, NominationStage.AWAITING_DECISION, id=name, year=year)
     draft = samples.build_draft_step((case,), name)
     (one,) = draft.state.recipients
     names = (replace(one, prize_vnd=prize),)
-    return samples.altered(draft, is_title=True, recipients=names)
+    return samples.alter_step(draft, is_title=True, recipients=names)
 
 
 @pytest.mark.parametrize(("year", "later", "left"), [(2023, 0, 0), (2022, 0, 5), (2023, 1, 5)], ids=str)
 def test_the_second_title_brings_only_what_it_brings_more(database, year, later, left):
     """The flag brings 8; the other title 5, alike, for another year, or on another day."""
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
-    other = database.cases.record_decision(title(database, "other", 5, year)).decision
-    database.cases.record_decision(to_be_signed(database, title(database, "flag", 8)))
+    other = database.cases.record_decision(draft_title_with_prize(database, "other", 5, year)).decision
+    database.cases.record_decision(to_be_signed(database, draft_title_with_prize(database, "flag", 8)))
     found = database.cases.recipients_on(other, NOW + timedelta(days=later))
     assert [one.prize_vnd for one in found] == [left]
 
 
 def test_a_paper_that_pays_twice_is_not_signed(database):
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
-    signing = to_be_signed(database, title(database, "other", 5))
-    database.cases.record_decision(to_be_signed(database, title(database, "flag", 8)))
+    signing = to_be_signed(database, draft_title_with_prize(database, "other", 5))
+    database.cases.record_decision(to_be_signed(database, draft_title_with_prize(database, "flag", 8)))
     with pytest.raises(DocumentNotPrepared):
         database.cases.record_decision(signing)
 
 
 def issue(database, draft):
     decision = database.cases.record_decision(to_be_numbered(database, draft)).decision
-    for step in (samples.record_numbered_paper, samples.issued):
+    for step in (samples.record_numbered_paper, samples.build_issue_step):
         decision = database.cases.record_decision(step(decision)).decision
     return decision
 
 
 def test_a_cancelled_title_takes_nothing_off_another(database):
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
-    flag = issue(database, title(database, "flag", 8))
-    cancelling = samples.altered(
+    flag = issue(database, draft_title_with_prize(database, "flag", 8))
+    cancelling = samples.alter_step(
         samples.build_draft_step((database.case_queries.get_nomination("flag"),), "c-1"),
         recipients=flag.recipients,
         kind=DecisionKind.CANCEL,
@@ -60,5 +60,5 @@ def test_a_cancelled_title_takes_nothing_off_another(database):
         refers_to_number=flag.number,
     )
     issue(database, cancelling)
-    again = database.cases.record_decision(title(database, "again", 8)).decision
+    again = database.cases.record_decision(draft_title_with_prize(database, "again", 8)).decision
     assert [one.prize_vnd for one in database.cases.recipients_on(again, NOW)] == [8]

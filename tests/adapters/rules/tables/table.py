@@ -152,7 +152,7 @@ def words(text: str) -> Words:
     return tuple(text.split())
 
 
-def changed(facts: Iterable[str], row: str) -> Words:
+def apply_row_changes(facts: Iterable[str], row: str) -> Words:
     """Return the facts with a row's changes applied."""
     remaining = list(facts)
     for word in words(row):
@@ -173,7 +173,7 @@ def _about(word: str) -> str:
     return fact.partition("=")[0]
 
 
-def claim_of(row: Row, kind: str, facts: Words, *, naming_ground: bool) -> Claim:
+def build_claim(row: Row, kind: str, facts: Words, *, naming_ground: bool) -> Claim:
     """The claim that the facts go with."""
     given = {one.partition("=")[0]: one.partition("=")[2] for one in facts}
     movement = given.get("movement")

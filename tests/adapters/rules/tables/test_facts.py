@@ -13,9 +13,9 @@ from tests.adapters.rules.tables.table import (
     REQUIRES,
     Row,
     Words,
+    apply_row_changes,
     awards,
-    changed,
-    claim_of,
+    build_claim,
     get_rulebook,
     record_of,
     rows,
@@ -37,7 +37,7 @@ def judge_row(
     known: frozenset[int] = ALL_KNOWN,
     naming_ground: bool = True,
 ) -> Verdict:
-    claim = claim_of(row, kind or row.kinds[0], facts, naming_ground=naming_ground)
+    claim = build_claim(row, kind or row.kinds[0], facts, naming_ground=naming_ground)
     record = record_of(subject or row.subjects[0], facts, known)
     return judge_eligibility(record, claim, get_rulebook(row.pack_id))
 
@@ -54,13 +54,13 @@ def test_the_facts_of_a_ground_suffice_for_each_kind_and_subject(row):
 @every_row
 def test_other_facts_that_suffice(row):
     for other in row.also:
-        assert judge_row(row, changed(row.facts, other)).answer is Answer.ELIGIBLE, other
+        assert judge_row(row, apply_row_changes(row.facts, other)).answer is Answer.ELIGIBLE, other
 
 
 @every_row
 def test_facts_that_stand_against_it(row):
     for other in row.against:
-        assert judge_row(row, changed(row.facts, other)).answer is Answer.NOT_ELIGIBLE, other
+        assert judge_row(row, apply_row_changes(row.facts, other)).answer is Answer.NOT_ELIGIBLE, other
 
 
 @every_row
@@ -131,11 +131,11 @@ def _missed(row: Row, condition_id: str) -> bool:
     rulebook = get_rulebook(row.pack_id)
     award = _without(rulebook.award(row.award_id), row.ground_id, condition_id)
     lacking = [tuple(one for one in row.facts if one != fact) for fact in row.facts]
-    lacking += [changed(row.facts, other) for other in row.against]
+    lacking += [apply_row_changes(row.facts, other) for other in row.against]
     return any(
         judge_eligibility(
             record_of(row.subjects[0], facts),
-            claim_of(row, row.kinds[0], facts, naming_ground=True),
+            build_claim(row, row.kinds[0], facts, naming_ground=True),
             replace(rulebook, awards=(award,)),
         ).answer
         is Answer.ELIGIBLE

@@ -63,7 +63,7 @@ def build_csv(text):
     return out.getvalue().encode()
 
 
-def check_list(database, content, answers=None, tables=(), wanted=None, setting=SETTING):
+def preview_import(database, content, answers=None, tables=(), wanted=None, setting=SETTING):
     """Preview the import of a list, given as a text for `build_book`, a workbook or a file."""
     content = build_book(content) if isinstance(content, str) else content
     worksheets = read_worksheets_to_compressed_json(

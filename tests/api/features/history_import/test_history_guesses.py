@@ -11,12 +11,12 @@ from suyton.adapters.spreadsheets.read_process import read_worksheets_to_compres
 from tests.api.features.history_import.history_lists import (
     SETTING,
     build_csv,
-    check_list,
     list_awards,
     list_changes,
     list_guesses,
     list_open_questions,
     list_records,
+    preview_import,
 )
 
 TITLE = "DANH SÁCH CÁ NHÂN ĐƯỢC TẶNG BẰNG KHEN CỦA UBND TỈNH NĂM 2022"
@@ -50,7 +50,7 @@ def check_with(database, text, setting=SETTING, complete_years=range(0)):
     ],
 )
 def test_grounds_replace_neither_the_award_nor_the_decision_of_the_title(sqlite_database, headings, cells):
-    checked = check_list(sqlite_database, build_table(headings, cells, TITLE, DECISION))
+    checked = preview_import(sqlite_database, build_table(headings, cells, TITLE, DECISION))
     assert list_awards(checked) == [f"An BK 2022 {DECIDED}"]
     assert cells.split("|")[0][:15] in checked.preview.warnings[0]
     assert checked.corrections == SavedMapping()
@@ -58,14 +58,14 @@ def test_grounds_replace_neither_the_award_nor_the_decision_of_the_title(sqlite_
 
 def test_grounds_do_not_replace_the_award_of_a_group_row(sqlite_database):
     text = "STT|Họ và tên|Tóm tắt thành tích\nI|Giấy khen năm 2022\n1|Lê Văn An|LĐTT năm 2021"
-    assert list_awards(check_list(sqlite_database, text)) == ["An GK 2022"]
+    assert list_awards(preview_import(sqlite_database, text)) == ["An GK 2022"]
 
 
 def test_the_user_can_have_a_column_of_grounds_read(sqlite_database):
     text = build_table("Thành tích", "LĐTT năm 2021", TITLE)
-    assert list_awards(check_list(sqlite_database, text)) == ["An BK 2022"]
+    assert list_awards(preview_import(sqlite_database, text)) == ["An BK 2022"]
     chosen = (TableMapping(columns={"C": "award"}),)
-    assert list_awards(check_list(sqlite_database, text, tables=chosen)) == ["An LĐTT 2021"]
+    assert list_awards(preview_import(sqlite_database, text, tables=chosen)) == ["An LĐTT 2021"]
 
 
 @pytest.mark.parametrize(
@@ -85,7 +85,7 @@ def test_the_user_can_have_a_column_of_grounds_read(sqlite_database):
     ],
 )
 def test_columns_that_hold_the_lists_own_awards_are_read(sqlite_database, headings, cells, title, awards):
-    checked = check_list(sqlite_database, build_table(headings, cells, title))
+    checked = preview_import(sqlite_database, build_table(headings, cells, title))
     assert list_awards(checked) == [f"An {one}" for one in awards]
 
 
@@ -111,7 +111,7 @@ def test_a_further_column_does_not_take_a_field_from_a_better_one(sqlite_databas
         f"{cells}|Bằng khen|31/QĐ-UBND|UBND tỉnh|HTTNV",
         "Năm 2022",
     )
-    checked = check_list(sqlite_database, text)
+    checked = preview_import(sqlite_database, text)
     assert (list_awards(checked), list_guesses(checked)) == (["An BK 2022 31/QĐ-UBND"], [])
     assert [one.level for one in list_changes(checked)[0].ratings] == ["good"]
 
@@ -145,7 +145,7 @@ def test_a_short_name_inside_a_post_is_no_unit(sqlite_database, post, unit):
     ],
 )
 def test_a_stated_year_beats_the_date_of_the_decision(sqlite_database, title, grounds, year):
-    checked = check_list(sqlite_database, build_table("Danh hiệu|Thành tích", f"Giấy khen|{grounds}", title))
+    checked = preview_import(sqlite_database, build_table("Danh hiệu|Thành tích", f"Giấy khen|{grounds}", title))
     assert list_awards(checked) == [f"An GK {year} {DECIDED}"]
 
 
@@ -160,14 +160,14 @@ def test_a_stated_year_beats_the_date_of_the_decision(sqlite_database, title, gr
 )
 def test_a_tick_under_a_rating_means_that_rating(sqlite_database, headings):
     text = build_table(headings, "X", "Năm 2022") + "\n2|Lê Văn Ba|-|✓\n3|Lê Văn Tư|||x"
-    changes = list_changes(check_list(sqlite_database, text, {"rating": {"X": "good"}}))
+    changes = list_changes(preview_import(sqlite_database, text, {"rating": {"X": "good"}}))
     assert [one.level for change in changes for one in change.ratings] == ["excellent", "good", "not_completed"]
 
 
 @pytest.mark.parametrize("cell", ["x", "Có", "02", "01 sáng kiến cấp cơ sở", "Không có sáng kiến", "Không yêu cầu"])
 def test_a_tick_a_count_or_a_denial_is_not_the_name_of_an_initiative(sqlite_database, cell):
     text = build_table("Danh hiệu|Sáng kiến|Phạm vi", f"LĐTT|{cell}", "Năm 2022")
-    checked = check_list(sqlite_database, f"{text}\n2|Lê Văn Ba||Không gian đọc xanh|Cơ sở")
+    checked = preview_import(sqlite_database, f"{text}\n2|Lê Văn Ba||Không gian đọc xanh|Cơ sở")
     assert [one.name for change in list_changes(checked) for one in change.initiatives] == ["Không gian đọc xanh"]
     assert checked.preview.tables[0].rows[2].left_out == [cell]
 
@@ -192,7 +192,7 @@ def test_the_award_in_a_column_of_results_is_guessed_to_be_the_rows(sqlite_datab
     text = build_table(f"{heading}|Kết quả", f"{cell}|{result}", f"Danh sách {title} năm 2022")
     text += f"\n2|Lê Văn Ba|{cell}|Đạt\n3|Lê Văn Tư|{cell}|Không đạt\n4|Lê Văn Sáu|{cell}|{proposed}"
     text += f"\n5|Lê Văn Bảy|{cell}|{proposed}"
-    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", "Không đạt")]
-    checked = check_list(sqlite_database, text, {"remark": {"Không đạt": "-"}})
+    assert list_open_questions(preview_import(sqlite_database, text)) == [("remark", "Không đạt")]
+    checked = preview_import(sqlite_database, text, {"remark": {"Không đạt": "-"}})
     assert list_awards(checked) == ["An CSTĐCS 2022", "Ba CSTĐT 2022", "Sáu CSTĐT 2022", "Bảy CSTĐT 2022"]
     assert [text for field, text in list_guesses(checked) if field == "award"] == ["Chiến sĩ thi đua cơ sở"]

@@ -9,12 +9,12 @@ from suyton.adapters.spreadsheets.mapping import TableMapping
 from tests.adapters.spreadsheets.edited_files import save_document
 from tests.api.features.history_import.history_lists import (
     build_book,
-    check_list,
     list_awards,
     list_changes,
     list_guesses,
     list_open_questions,
     list_records,
+    preview_import,
 )
 
 THREE_YEARS = ["Huệ LĐTT 2021", "Huệ CSTĐCS 2022", "Huệ CSTĐCS 2023"]
@@ -86,7 +86,7 @@ LAYOUTS_OF_THREE_YEARS = {
 
 @pytest.mark.parametrize("layout", LAYOUTS_OF_THREE_YEARS)
 def test_every_layout_gives_the_same_facts(sqlite_database, layout):
-    assert list_awards(check_list(sqlite_database, LAYOUTS_OF_THREE_YEARS[layout])) == THREE_YEARS
+    assert list_awards(preview_import(sqlite_database, LAYOUTS_OF_THREE_YEARS[layout])) == THREE_YEARS
 
 
 def test_a_sheets_name_gives_the_year(sqlite_database):
@@ -94,21 +94,21 @@ def test_a_sheets_name_gives_the_year(sqlite_database):
     book.active.title = "2022"
     for title in ("Năm 2023", "NH 2023-2024", "KT 2025"):
         book.copy_worksheet(book.active).title = title
-    assert list_awards(check_list(sqlite_database, book)) == [f"Huệ CSTĐCS {year}" for year in range(2022, 2026)]
+    assert list_awards(preview_import(sqlite_database, book)) == [f"Huệ CSTĐCS {year}" for year in range(2022, 2026)]
     book.copy_worksheet(book.active).title = "Bổ sung"
-    assert not check_list(sqlite_database, book).preview.is_ready
+    assert not preview_import(sqlite_database, book).preview.is_ready
 
 
 def test_an_award_merged_over_years_and_people_is_each_ones(sqlite_database):
     book = build_book("STT|Họ và tên|2022|2023\n1|Nông Thị Huệ|LĐTT\n2|Ma Văn Khải", "C2:D3")
     expected = [f"{name} LĐTT {year}" for name in ("Huệ", "Khải") for year in (2022, 2023)]
-    assert list_awards(check_list(sqlite_database, book)) == expected
+    assert list_awards(preview_import(sqlite_database, book)) == expected
 
 
 def test_a_hidden_column_is_named_and_not_read(sqlite_database):
     book = build_book("Họ và tên|Năm|Danh hiệu|Hình thức khen thưởng\nNông Thị Huệ|2021|CSTĐ cấp tỉnh|LĐTT")
     book.active.column_dimensions["C"].hidden = True
-    checked = check_list(sqlite_database, book)
+    checked = preview_import(sqlite_database, book)
     assert list_awards(checked) == ["Huệ LĐTT 2021"]
     assert "hidden columns are not read: C “Danh hiệu”" in checked.preview.warnings[0]
 
@@ -116,17 +116,19 @@ def test_a_hidden_column_is_named_and_not_read(sqlite_database):
 @pytest.mark.parametrize(("answer", "years"), [("2021, 2022, 2023", [2021, 2022, 2023]), ("2023", [2023])])
 def test_a_period_of_over_two_years_is_asked_about(sqlite_database, answer, years):
     text = "Họ và tên|Năm|Danh hiệu\nMa Văn Khải|2021-2023|CSTĐCS"
-    [question] = [one for one in check_list(sqlite_database, text).preview.questions if one.field == "year"]
+    [question] = [one for one in preview_import(sqlite_database, text).preview.questions if one.field == "year"]
     assert (question.guess, [one.value for one in question.options]) == ("", ["2023", "2021, 2022, 2023", "-"])
-    checked = check_list(sqlite_database, text, {"year": {"2021-2023": answer}})
+    checked = preview_import(sqlite_database, text, {"year": {"2021-2023": answer}})
     assert list_awards(checked) == [f"Khải CSTĐCS {year}" for year in years]
 
 
 def test_the_day_of_signing_gives_a_guess_of_the_year_except_early_in_a_year(sqlite_database):
     text = "Họ và tên|Hình thức khen thưởng|Ngày ký\nNông Thị Huệ|Giấy khen|05/06/2019"
-    checked = check_list(sqlite_database, text)
+    checked = preview_import(sqlite_database, text)
     assert (list_awards(checked), list_guesses(checked)) == (["Huệ GK 2019 2019-06-05"], [("year", "05/06/2019")])
-    assert list_open_questions(check_list(sqlite_database, text.replace("/06/", "/01/"))) == [("year", "05/01/2019")]
+    assert list_open_questions(preview_import(sqlite_database, text.replace("/06/", "/01/"))) == [
+        ("year", "05/01/2019")
+    ]
 
 
 DECISION_LAYOUTS = {
@@ -155,7 +157,9 @@ DECISION_LAYOUTS = {
 
 @pytest.mark.parametrize("layout", DECISION_LAYOUTS)
 def test_a_decision_is_read_wherever_it_stands(sqlite_database, layout):
-    assert list_awards(check_list(sqlite_database, DECISION_LAYOUTS[layout])) == ["Huệ BK 2019 123/QĐ-UBND 2020-01-05"]
+    assert list_awards(preview_import(sqlite_database, DECISION_LAYOUTS[layout])) == [
+        "Huệ BK 2019 123/QĐ-UBND 2020-01-05"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -169,7 +173,7 @@ def test_a_decision_is_read_wherever_it_stands(sqlite_database, layout):
 )
 def test_each_award_of_a_row_has_its_own_decision(sqlite_database, text):
     expected = ["Huệ CSTĐCS 2021 301/QĐ-SYT 2021-12-20", "Huệ BK 2021 45/QĐ-UBND 2022-02-15"]
-    assert list_awards(check_list(sqlite_database, text)) == expected
+    assert list_awards(preview_import(sqlite_database, text)) == expected
 
 
 def test_a_decision_does_not_pass_to_the_next_group_or_line(sqlite_database):
@@ -181,7 +185,7 @@ def test_a_decision_does_not_pass_to_the_next_group_or_line(sqlite_database):
         1|Nông Thị Huệ|LĐTT|7/QĐ-SYT
         ||CSTĐCS"""
     expected = ["Huệ LĐTT 2021 310/QĐ-SYT 2021-12-19", "Huệ LĐTT 2022 7/QĐ-SYT", "Huệ CSTĐCS 2022"]
-    assert list_awards(check_list(sqlite_database, text)) == expected
+    assert list_awards(preview_import(sqlite_database, text)) == expected
 
 
 def test_two_decisions_of_one_year_are_two_awards(sqlite_database):
@@ -191,7 +195,7 @@ def test_two_decisions_of_one_year_are_two_awards(sqlite_database):
         Nông Thị Huệ|2021|Giấy khen|15/QĐ-UBND|20/11/2021|UBND huyện Chợ Đồn
         Ma Văn Khải|2021|Bằng khen||05/03/2021|UBND tỉnh
         Ma Văn Khải|2021|Bằng khen||20/11/2021|UBND tỉnh"""
-    assert len(list_awards(check_list(sqlite_database, text))) == 4
+    assert len(list_awards(preview_import(sqlite_database, text))) == 4
 
 
 @pytest.mark.parametrize(
@@ -209,7 +213,7 @@ def test_two_decisions_of_one_year_are_two_awards(sqlite_database):
     ],
 )
 def test_the_body_decides_which_award_it_is(sqlite_database, award, body, number, stored):
-    checked = check_list(
+    checked = preview_import(
         sqlite_database, f"Họ tên|Năm|Danh hiệu|Cấp khen|Số QĐ\nLê Văn An|2021|{award}|{body}|{number}"
     )
     assert (list_awards(checked), list_guesses(checked)) == ([f"An {stored} 2021 {number}".strip()], [])
@@ -229,7 +233,7 @@ def test_the_body_decides_which_award_it_is(sqlite_database, award, body, number
     ],
 )
 def test_the_award_of_a_body_that_is_plainly_not_the_province_is_guessed_to_keep_its_name(sqlite_database, text, name):
-    checked = check_list(sqlite_database, text)
+    checked = preview_import(sqlite_database, text)
     guesses = [one for one in list_guesses(checked) if one[0] != "remark"]
     assert (list_changes(checked)[0].honours[0].award_id, guesses) == (name, [("award", name)])
 
@@ -247,19 +251,19 @@ def test_the_award_of_a_body_that_is_plainly_not_the_province_is_guessed_to_keep
     ],
 )
 def test_another_bodys_award_is_asked_about_and_can_keep_its_name(sqlite_database, text, asked):
-    assert list_open_questions(check_list(sqlite_database, text)) == [("award", asked)]
-    [change] = list_changes(check_list(sqlite_database, text, {"award": {asked: asked}}))
+    assert list_open_questions(preview_import(sqlite_database, text)) == [("award", asked)]
+    [change] = list_changes(preview_import(sqlite_database, text, {"award": {asked: asked}}))
     assert change.honours[0].award_id == asked
 
 
 def test_a_certificate_without_a_body_is_only_guessed_to_be_the_provinces(sqlite_database):
-    checked = check_list(sqlite_database, "Họ tên|Năm|Danh hiệu|Số QĐ\nLê Văn An|2021|Bằng khen|5/QĐ-UBND")
+    checked = preview_import(sqlite_database, "Họ tên|Năm|Danh hiệu|Số QĐ\nLê Văn An|2021|Bằng khen|5/QĐ-UBND")
     assert (list_guesses(checked), checked.preview.tables[0].rows[1].state) == ([("award", "Bằng khen")], "guessed")
 
 
 def test_an_award_that_the_rules_lack_has_the_name_that_the_title_quotes(sqlite_database):
     text = "DANH SÁCH CÁ NHÂN ĐƯỢC TẶNG DANH HIỆU “NGHỆ SĨ ƯU TÚ” NĂM 2015\nSTT|Họ và tên\n1|Lê Văn An (Anh Thư)¶Nhạc công, Nhà hát Then"
-    checked = check_list(sqlite_database, text)
+    checked = preview_import(sqlite_database, text)
     assert list_awards(checked)[0].casefold() == "an nghệ sĩ ưu tú 2015"
     assert list_records(checked) == ["Lê Văn An||Nhà hát Then|bac-kan"]
 
@@ -276,40 +280,40 @@ def test_revoked_awards_and_remarks_are_skipped_and_named(sqlite_database):
         Triệu Thị Mến|2021||Giấy khen|Thu hồi đất đúng hạn""")
     book.active["D7"].font = Font(strike=True)
     answers = {"remark": {"Thu hồi đất đúng hạn": "take"}}
-    checked = check_list(sqlite_database, book, answers)
+    checked = preview_import(sqlite_database, book, answers)
     assert list_awards(checked) == ["Mến GK 2021"]
     rows = checked.preview.tables[0].rows[1:]
     assert [row.reason for row in rows] == ["revoked", "revoked", "no_award", "", "no_award", "revoked", ""]
     assert rows[3].left_out == ["Nghỉ thai sản"]
     assert "Ghi chú" in checked.preview.warnings[0]
-    ticked = check_list(sqlite_database, book, answers, tables=(TableMapping(rows={3: True}),))
+    ticked = preview_import(sqlite_database, book, answers, tables=(TableMapping(rows={3: True}),))
     assert list_awards(ticked) == ["Khải BK 2021", "Mến GK 2021"]
     assert ticked.preview.tables[0].rows[2].reason == "revoked"  # or else the page's next request drops the tick
 
 
 def test_a_revocation_beside_several_awards_asks_which(sqlite_database):
     text = "Họ và tên|2021|2022|Ghi chú\nNông Thị Huệ|LĐTT|LĐTT|Năm 2022 đã thu hồi"
-    (_, first), (_, second) = list_open_questions(check_list(sqlite_database, text))
-    checked = check_list(sqlite_database, text, {"award": {first: "advanced_worker", second: "-"}})
+    (_, first), (_, second) = list_open_questions(preview_import(sqlite_database, text))
+    checked = preview_import(sqlite_database, text, {"award": {first: "advanced_worker", second: "-"}})
     assert list_awards(checked) == ["Huệ LĐTT 2021"]
 
 
 def test_a_rating_that_is_not_understood_stops_its_rows_until_one_answer(sqlite_database):
     unclear = "Hoàn thành nhiệm vụ nhưng còn hạn chế về năng lực"
     text = f"Họ và tên|Năm|Xếp loại\nNông Thị Huệ|2018|{unclear}\nMa Văn Khải|2018|{unclear}"
-    assert check_list(sqlite_database, text).preview.row_counts["needs_choice"] == 2
-    changes = list_changes(check_list(sqlite_database, text, {"rating": {unclear: "completed"}}))
+    assert preview_import(sqlite_database, text).preview.row_counts["needs_choice"] == 2
+    changes = list_changes(preview_import(sqlite_database, text, {"rating": {unclear: "completed"}}))
     assert [change.ratings[0].level for change in changes] == ["completed"] * 2
 
 
 @pytest.mark.parametrize("table", ["Xếp loại\n1|Lê Văn An|HTTNV", "Danh hiệu\n1|Lê Văn An"])
 def test_the_titles_award_is_that_of_rows_which_name_none(sqlite_database, table):
     text = f"Danh sách Lao động tiên tiến năm 2021\nSTT|Họ tên|{table}"
-    assert list_awards(check_list(sqlite_database, text)) == ["An LĐTT 2021"]
+    assert list_awards(preview_import(sqlite_database, text)) == ["An LĐTT 2021"]
 
 
 def test_a_second_line_without_name_and_year_is_guessed_to_have_those_of_the_first(sqlite_database):
-    checked = check_list(sqlite_database, "STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\n|||Giấy khen")
+    checked = preview_import(sqlite_database, "STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\n|||Giấy khen")
     assert list_awards(checked) == ["An LĐTT 2021", "An GK 2021"]
     assert list_guesses(checked) == [("no_name", "Name of the person or collective"), ("year", "2021")]
 
@@ -333,26 +337,28 @@ def test_a_word_files_title_applies_to_its_tables_until_another_title(sqlite_dat
         for cell, text in zip(cells, ("STT", "Họ và tên", "1", f"Lê Văn {name}"), strict=True):
             cell.text = text
     expected = ["An LĐTT 2023 11/QĐ-SYT 2023-06-20", "Ba CSTĐCS 2023 11/QĐ-SYT 2023-06-20", "Tư GK 2024"]
-    assert list_awards(check_list(sqlite_database, save_document(document))) == expected
+    assert list_awards(preview_import(sqlite_database, save_document(document))) == expected
 
 
 def test_a_title_gives_initiatives_their_scope_and_decision(sqlite_database):
     title = "DANH SÁCH SÁNG KIẾN CẤP CƠ SỞ NĂM 2023\n(Kèm theo Quyết định số 630/QĐ-SYT ngày 05/11/2023)"
-    [change] = list_changes(check_list(sqlite_database, f"{title}\nSTT|Họ tên|Tên sáng kiến\n1|Lê Văn An|Sổ điện tử"))
+    [change] = list_changes(
+        preview_import(sqlite_database, f"{title}\nSTT|Họ tên|Tên sáng kiến\n1|Lê Văn An|Sổ điện tử")
+    )
     [initiative] = change.initiatives
     assert (initiative.scope, str(initiative.recognised_on)) == ("grassroots", "2023-11-05")
 
 
 def test_a_row_whose_award_is_left_out_counts_as_skipped(sqlite_database):
     text = "Họ tên|Năm|Danh hiệu\nLê Văn An|2021|Loại A\nLê Văn Ba|2021|LĐTT"
-    preview = check_list(sqlite_database, text, {"award": {"Loại A": "-"}}).preview
+    preview = preview_import(sqlite_database, text, {"award": {"Loại A": "-"}}).preview
     assert (preview.recipients, preview.row_counts["skipped"]) == ({"people": 1}, 1)
 
 
 def test_the_first_page_has_a_row_for_every_open_question(sqlite_database):
     more_than_a_page = ["Lê Văn An|2021|Loại A"] * (ROWS_PER_PAGE + 20)
     lines = ["Họ tên|Năm|Danh hiệu", *more_than_a_page, "Lê Văn Ba|2021|Loại B"]
-    checked = check_list(sqlite_database, "\n".join(lines))
+    checked = preview_import(sqlite_database, "\n".join(lines))
     assert list_open_questions(checked) == [("award", "Loại A"), ("award", "Loại B")]
     shown = [row.number for row in checked.preview.tables[0].rows]
     assert len(shown) < len(lines)
@@ -365,12 +371,12 @@ def test_the_first_page_has_a_row_for_every_open_question(sqlite_database):
 )
 def test_a_remark_that_puts_a_row_in_doubt_is_asked_about(sqlite_database, remark):
     text = f"Họ tên|Năm|Danh hiệu|Kết quả\nLê Văn An|2021|LĐTT|{remark}\nLê Văn Ba|2021|LĐTT|Đã nghỉ hưu"
-    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", remark)]
-    answered = (check_list(sqlite_database, text, {"remark": {remark: one}}) for one in ("-", "take"))
+    assert list_open_questions(preview_import(sqlite_database, text)) == [("remark", remark)]
+    answered = (preview_import(sqlite_database, text, {"remark": {remark: one}}) for one in ("-", "take"))
     assert [len(list_awards(one)) for one in answered] == [1, 2]
 
 
 def test_each_year_that_a_title_lists_can_be_chosen(sqlite_database):
     text = "Danh sách Lao động tiên tiến năm 2021, 2022 và 2023\nSTT|Họ tên\n1|Lê Văn An"
-    [question] = [one for one in check_list(sqlite_database, text).preview.questions if one.field == "year"]
+    [question] = [one for one in preview_import(sqlite_database, text).preview.questions if one.field == "year"]
     assert [one.value for one in question.options] == ["2021", "2022", "2023", "-"]

@@ -8,12 +8,12 @@ from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.api.features.history_import.history_lists import (
     build_book,
     build_csv,
-    check_list,
     list_awards,
     list_changes,
     list_guesses,
     list_open_questions,
     list_records,
+    preview_import,
 )
 
 
@@ -28,13 +28,13 @@ def list_births(checked):
 def test_namesakes_are_told_apart_by_a_birth_in_any_spelling(sqlite_database, births):
     rows = (["Hoàng Thị Lan", birth, "Sở Y tế", 2023, "CSTĐCS"] for birth in births)
     content = build_xlsx(["Họ và tên", "Ngày sinh", "Đơn vị công tác", "Năm", "Danh hiệu"], *rows)
-    assert list_births(check_list(sqlite_database, content)) == ["1975-04-16", "1990-08-15"]
+    assert list_births(preview_import(sqlite_database, content)) == ["1975-04-16", "1990-08-15"]
 
 
 def test_a_birth_that_is_not_understood_stops_its_row_until_it_is_typed_or_left_out(sqlite_database):
     text = "Họ và tên|Ngày sinh|Năm|Danh hiệu\nHoàng Thị Lan|31/02/75|2023|LĐTT"
-    assert list_open_questions(check_list(sqlite_database, text)) == [("birth", "31/02/75")]
-    answered = [check_list(sqlite_database, text, {"birth": {"31/02/75": one}}) for one in ("28/2/1975", "-", "?x")]
+    assert list_open_questions(preview_import(sqlite_database, text)) == [("birth", "31/02/75")]
+    answered = [preview_import(sqlite_database, text, {"birth": {"31/02/75": one}}) for one in ("28/2/1975", "-", "?x")]
     assert [list_births(one) for one in answered[:2]] == [["1975-02-28"], [""]]
     assert not answered[2].preview.is_ready
 
@@ -44,18 +44,18 @@ def test_the_order_of_day_and_month_is_decided_for_the_whole_column(sqlite_datab
         Họ và tên|Ngày sinh|Năm|Danh hiệu|Ngày quyết định
         Nông Thị Huệ|4/16/1975|2019|CSTĐCS|1/5/2020
         Ma Văn Khải|8/3/1990|2020|LĐTT|28-Dec-20"""
-    checked = check_list(sqlite_database, build_csv(text))
+    checked = preview_import(sqlite_database, build_csv(text))
     assert list_births(checked) == ["1975-04-16", "1990-08-03"]
     assert list_awards(checked) == ["Huệ CSTĐCS 2019 2020-01-05", "Khải LĐTT 2020 2020-12-28"]
     assert ("birth", "8/3/1990 (m/d)") in list_guesses(checked)
-    mixed = check_list(sqlite_database, build_csv(f"{text}\nLê Văn An|25/11/1982|2020|LĐTT|15/12/2020"))
+    mixed = preview_import(sqlite_database, build_csv(f"{text}\nLê Văn An|25/11/1982|2020|LĐTT|15/12/2020"))
     assert list_open_questions(mixed) == [("day_order", "Ngày sinh: 8/3/1990")]
 
 
 def test_a_stored_date_keeps_its_day_beside_dates_typed_with_the_month_first(sqlite_database):
     rows = ["Lê Văn An", "4/16/1975", 2020, "LĐTT"], ["Lê Văn Ba", date(1990, 8, 3), 2020, "LĐTT"]
     content = build_xlsx(["Họ tên", "Ngày sinh", "Năm", "Danh hiệu"], *rows)
-    assert list_births(check_list(sqlite_database, content)) == ["1975-04-16", "1990-08-03"]
+    assert list_births(preview_import(sqlite_database, content)) == ["1975-04-16", "1990-08-03"]
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_a_stored_date_keeps_its_day_beside_dates_typed_with_the_month_first(sql
 )
 @pytest.mark.parametrize("second", ["1980|", "|1980"])
 def test_births_under_male_and_female_are_not_years_of_awards(sqlite_database, headings, second):
-    checked = check_list(
+    checked = preview_import(
         sqlite_database, f"{headings}\n1|Hoàng Minh Anh|1975||2023|LĐTT\n2|Hoàng Minh Anh|{second}|2024|LĐTT"
     )
     assert (list_births(checked), list_awards(checked)) == (["1975", "1980"], ["Anh LĐTT 2023", "Anh LĐTT 2024"])
@@ -71,7 +71,7 @@ def test_births_under_male_and_female_are_not_years_of_awards(sqlite_database, h
 
 def test_a_birth_may_have_three_columns(sqlite_database):
     text = "STT|Họ và tên|Ngày tháng năm sinh|||Năm|Danh hiệu\n||Ngày|Tháng|Năm\n1|Lê Văn An|16|4|1975|2023|LĐTT"
-    checked = check_list(sqlite_database, build_book(text, "C1:E1"))
+    checked = preview_import(sqlite_database, build_book(text, "C1:E1"))
     assert (list_births(checked), list_awards(checked)) == (["1975-04-16"], ["An LĐTT 2023"])
 
 
@@ -93,17 +93,17 @@ def test_a_birth_may_have_three_columns(sqlite_database):
 )
 def test_the_workplace_is_found_beside_a_name_or_a_post_and_in_group_rows(sqlite_database, text):
     expected = ["Lục Thị Ngần|||y-te", "Lục Thị Ngần||Phòng Ngân sách|tai-chinh"]
-    assert list_records(check_list(sqlite_database, text)) == expected
+    assert list_records(preview_import(sqlite_database, text)) == expected
 
 
 def test_a_unit_is_the_same_with_and_without_its_parent(sqlite_database):
     rows = "Lê Văn An|Bệnh viện Đa khoa tỉnh|2022|LĐTT\nLê Văn An|Bệnh viện Đa khoa tỉnh, Sở Y tế|2023|LĐTT"
-    assert list_records(check_list(sqlite_database, f"Họ tên|Đơn vị|Năm|Danh hiệu\n{rows}")) == ["Lê Văn An|||bv"]
+    assert list_records(preview_import(sqlite_database, f"Họ tên|Đơn vị|Năm|Danh hiệu\n{rows}")) == ["Lê Văn An|||bv"]
 
 
 @pytest.mark.parametrize(("workplace", "unit"), [("So Y te", "y-te"), ("Sở Y tệ", "bac-kan")])
 def test_a_unit_is_guessed_without_its_accents_but_not_with_other_accents(sqlite_database, workplace, unit):
-    checked = check_list(sqlite_database, f"Họ tên|Đơn vị|Năm|Danh hiệu\nLê Văn An|{workplace}|2022|LĐTT")
+    checked = preview_import(sqlite_database, f"Họ tên|Đơn vị|Năm|Danh hiệu\nLê Văn An|{workplace}|2022|LĐTT")
     assert (list_changes(checked)[0].subject.unit_id, list_guesses(checked)) == (unit, [("unit", workplace)])
 
 
@@ -117,8 +117,8 @@ def test_a_unit_is_guessed_without_its_accents_but_not_with_other_accents(sqlite
 )
 def test_namesakes_whose_rows_contradict_each_other_are_asked_about(sqlite_database, heading, first, second):
     text = f"Họ tên|Đơn vị|{heading}|Năm|Danh hiệu\nLê Minh Anh|Sở Y tế|{first}|LĐTT\nLê Minh Anh|Sở Y tế|{second}|GK"
-    [(field, asked)] = list_open_questions(check_list(sqlite_database, text))
-    answered = (check_list(sqlite_database, text, {field: {asked: one}}) for one in ("same", "different"))
+    [(field, asked)] = list_open_questions(preview_import(sqlite_database, text))
+    answered = (preview_import(sqlite_database, text, {field: {asked: one}}) for one in ("same", "different"))
     assert [len(list_records(one)) for one in answered] == [1, 2]
 
 
@@ -127,7 +127,7 @@ def test_namesakes_whose_rows_contradict_each_other_are_asked_about(sqlite_datab
 )
 def test_rows_that_differ_otherwise_are_marked_as_one_person(sqlite_database, heading, first, second):
     text = f"Họ tên|Đơn vị|{heading}|Năm|Danh hiệu\nLê Văn An|Sở Y tế|{first}|2022|LĐTT\nLê Văn An|Sở Y tế|{second}|2023|LĐTT"
-    checked = check_list(sqlite_database, text)
+    checked = preview_import(sqlite_database, text)
     assert (len(list_records(checked)), checked.preview.row_counts["guessed"]) == (1, 2)
 
 
@@ -135,16 +135,16 @@ def test_rows_that_differ_otherwise_are_marked_as_one_person(sqlite_database, he
 def test_an_enterprise_is_no_person(sqlite_database, heading):
     names = "Xí nghiệp Chè Nà Pài", "Nhà máy Giấy Khuổi Lừa", "Nhà hát Then Bản Mới", "Lâm trường Nà Pài"
     text = "\n".join((f"{heading}|Năm|Danh hiệu", *(f"{name}|2024|Tập thể lao động xuất sắc" for name in names)))
-    assert [change.subject.kind != "individual" for change in list_changes(check_list(sqlite_database, text))] == [
+    assert [change.subject.kind != "individual" for change in list_changes(preview_import(sqlite_database, text))] == [
         True
     ] * 4
 
 
 def test_a_name_that_may_be_a_persons_or_a_collectives_is_asked_about(sqlite_database):
     text = "Tên tập thể, cá nhân|Năm|Danh hiệu\nVườn quốc gia Ba Bể|2024|Giấy khen"
-    assert list_open_questions(check_list(sqlite_database, text)) == [("subject_kind", "Vườn quốc gia Ba Bể")]
-    answered = check_list(sqlite_database, text, {"subject_kind": {"Vườn quốc gia Ba Bể": "collective"}})
-    by_heading = check_list(sqlite_database, text.replace(", cá nhân", ""))
+    assert list_open_questions(preview_import(sqlite_database, text)) == [("subject_kind", "Vườn quốc gia Ba Bể")]
+    answered = preview_import(sqlite_database, text, {"subject_kind": {"Vườn quốc gia Ba Bể": "collective"}})
+    by_heading = preview_import(sqlite_database, text.replace(", cá nhân", ""))
     assert [list_changes(one)[0].subject.kind for one in (answered, by_heading)] == ["collective"] * 2
 
 
@@ -153,8 +153,8 @@ def test_a_name_that_may_be_a_persons_or_a_collectives_is_asked_about(sqlite_dat
 )
 def test_a_second_person_in_a_cell_is_no_post(sqlite_database, cell):
     text = f"Họ tên|Năm|Danh hiệu\n{cell}|2021|LĐTT"
-    [(field, asked)] = list_open_questions(check_list(sqlite_database, text))
-    assert len(list_records(check_list(sqlite_database, text, {field: {asked: "Lê Văn Ba; Hà Thị Tư"}}))) == 2
+    [(field, asked)] = list_open_questions(preview_import(sqlite_database, text))
+    assert len(list_records(preview_import(sqlite_database, text, {field: {asked: "Lê Văn Ba; Hà Thị Tư"}}))) == 2
 
 
 def test_a_post_that_names_an_office_is_not_read_as_another_workplace(sqlite_database):
@@ -165,11 +165,11 @@ def test_a_post_that_names_an_office_is_not_read_as_another_workplace(sqlite_dat
         "1|Lê Văn An|Chánh Văn phòng|2022|LĐTT",
         "1|Lê Văn An|Chánh Thanh tra|2023|LĐTT",
     )
-    [person] = [change.subject for change in list_changes(check_list(sqlite_database, "\n".join(lines)))]
+    [person] = [change.subject for change in list_changes(preview_import(sqlite_database, "\n".join(lines)))]
     assert (person.name, person.birth, person.workplace, person.unit_id) == ("Lê Văn An", "", "", "y-te")
 
 
 def test_male_beside_female_is_no_year_even_without_a_heading_above_them(sqlite_database):
     text = "Danh sách Lao động tiên tiến năm 2023\nSTT|Họ và tên|Nam|Nữ\n1|Hoàng Minh Anh|1975"
-    checked = check_list(sqlite_database, text)
+    checked = preview_import(sqlite_database, text)
     assert (list_births(checked), list_awards(checked)) == (["1975"], ["Anh LĐTT 2023"])

@@ -4,12 +4,12 @@ import pytest
 
 from suyton.domain.text.phrases import trim
 from tests.api.features.history_import.history_lists import (
-    check_list,
     list_awards,
     list_changes,
     list_guesses,
     list_open_questions,
     list_records,
+    preview_import,
 )
 
 COURT = "Tòa án nhân dân tối cao"
@@ -40,8 +40,8 @@ def list_skipped_texts(checked):
 )
 def test_what_stands_beside_a_decisions_number_and_date_is_its_body(sqlite_database, text):
     asked = f"Bằng khen – {COURT}"
-    assert list_open_questions(check_list(sqlite_database, text)) == [("award", asked)]
-    [change] = list_changes(check_list(sqlite_database, text, {"award": {asked: asked}}))
+    assert list_open_questions(preview_import(sqlite_database, text)) == [("award", asked)]
+    [change] = list_changes(preview_import(sqlite_database, text, {"award": {asked: asked}}))
     assert [(one.award_id, one.decided_by) for one in change.honours] == [(asked, COURT)]
     assert change.honours[0].decision_number in {"", "12", "12/QĐ-KT"}
 
@@ -63,20 +63,20 @@ def test_what_stands_beside_a_decisions_number_and_date_is_its_body(sqlite_datab
     ],
 )
 def test_an_unknown_body_is_never_taken_for_the_province(sqlite_database, text):
-    [(field, asked)] = list_open_questions(check_list(sqlite_database, text))
+    [(field, asked)] = list_open_questions(preview_import(sqlite_database, text))
     assert (field, COURT in asked) == ("award", True)
 
 
 @pytest.mark.parametrize(("motto", "is_own"), [("sức khỏe nhân dân", False), ("sự phát triển tỉnh Bắc Kạn", True)])
 def test_a_medal_is_guessed_to_be_the_provinces_only_if_its_motto_says_so(sqlite_database, motto, is_own):
     name = f"Kỷ niệm chương Vì {motto}"
-    [change] = list_changes(check_list(sqlite_database, ROW.format("Ghi chú", name)))
+    [change] = list_changes(preview_import(sqlite_database, ROW.format("Ghi chú", name)))
     assert change.honours[0].award_id == ("commemorative_medal" if is_own else name)
 
 
 @pytest.mark.parametrize("cells", [f"Giấy khen {COURT}", f"Giấy khen|QĐ 12 của {COURT}", f"CSTĐCS|QĐ 12 ({COURT})"])
 def test_an_award_that_any_body_gives_keeps_an_unknown_one(sqlite_database, cells):
-    [change] = list_changes(check_list(sqlite_database, ROW.format("Quyết định", cells)))
+    [change] = list_changes(preview_import(sqlite_database, ROW.format("Quyết định", cells)))
     assert change.honours[0].decided_by == COURT
 
 
@@ -93,14 +93,14 @@ def test_an_award_that_any_body_gives_keeps_an_unknown_one(sqlite_database, cell
     ],
 )
 def test_words_that_are_not_used_are_named_in_their_row_and_above_the_button(sqlite_database, headings, cells, skipped):
-    checked = check_list(sqlite_database, ROW.format(headings, cells))
+    checked = preview_import(sqlite_database, ROW.format(headings, cells))
     assert list_skipped_texts(checked) == [skipped]
     assert f"“{skipped}” (row 2)" in checked.preview.warnings[0]
 
 
 @pytest.mark.parametrize("name", ["Vi Thị Nhàn (Thu Nhàn, Hồng Nhàn)", "Vi Thị Nhàn (Trường Giang)", "Đoàn Thị Nhàn"])
 def test_a_persons_cell_with_stage_names_or_the_family_name_doan_needs_no_answer(sqlite_database, name):
-    checked = check_list(sqlite_database, f"{PEOPLE}Bà {name}, Kế toán, Sở Y tế|2023|LĐTT")
+    checked = preview_import(sqlite_database, f"{PEOPLE}Bà {name}, Kế toán, Sở Y tế|2023|LĐTT")
     assert list_records(checked) == [f"{name.partition(' (')[0]}|||y-te"]
 
 
@@ -116,13 +116,13 @@ def test_a_persons_cell_with_stage_names_or_the_family_name_doan_needs_no_answer
 def test_a_typed_name_replaces_only_the_name(sqlite_database, written, typed, unit):
     cell = f"Bà {written}, Kế toán, Sở Y tế"
     text = f"Đơn vị: Thanh tra tỉnh\n{PEOPLE}{cell}|2023|LĐTT"
-    assert list_open_questions(check_list(sqlite_database, text)) == [("name", cell)]
-    assert list_records(check_list(sqlite_database, text, {"name": {cell: typed}})) == [f"Vi Thị Nhàn|||{unit}"]
+    assert list_open_questions(preview_import(sqlite_database, text)) == [("name", cell)]
+    assert list_records(preview_import(sqlite_database, text, {"name": {cell: typed}})) == [f"Vi Thị Nhàn|||{unit}"]
 
 
 def test_each_of_several_typed_names_keeps_its_own_workplace(sqlite_database):
     cell = "Ông Lê Văn Ba, Bác sĩ, Sở Y tế; Bà Hà Thị Tư, Kế toán, Sở Tài chính"
-    checked = check_list(sqlite_database, f"{PEOPLE}{cell}|2023|LĐTT", {"name": {cell: "Lê Văn Ba; Hà Thị Tư"}})
+    checked = preview_import(sqlite_database, f"{PEOPLE}{cell}|2023|LĐTT", {"name": {cell: "Lê Văn Ba; Hà Thị Tư"}})
     assert list_records(checked) == ["Lê Văn Ba|||y-te", "Hà Thị Tư|||tai-chinh"]
 
 
@@ -138,8 +138,8 @@ def test_each_of_several_typed_names_keeps_its_own_workplace(sqlite_database):
 def test_rows_whose_name_cells_differ_are_not_merged_without_asking(sqlite_database, cells, typed):
     text = "Tên tập thể, cá nhân|Năm|Danh hiệu\n" + "\n".join(f"{cell}|2023|Giấy khen" for cell in cells)
     names = {"name": {cell: typed for cell in cells if "(" in cell}}
-    [(field, asked)] = list_open_questions(check_list(sqlite_database, text, names))
-    answered = (check_list(sqlite_database, text, names | {field: {asked: one}}) for one in ("same", "different"))
+    [(field, asked)] = list_open_questions(preview_import(sqlite_database, text, names))
+    answered = (preview_import(sqlite_database, text, names | {field: {asked: one}}) for one in ("same", "different"))
     assert [len(list_records(one)) for one in answered] == [1, 2]
 
 
@@ -148,7 +148,7 @@ def test_a_workplace_after_the_post_is_kept_though_no_word_list_knows_it(sqlite_
     text = PEOPLE + "\n".join(
         f"Bà Vi Thị {name}, {cell}|2023|LĐTT" for name, cell in zip(("Na", "Mơ"), cells, strict=True)
     )
-    assert list_records(check_list(sqlite_database, text)) == [
+    assert list_records(preview_import(sqlite_database, text)) == [
         "Vi Thị Na||Hãng phim Nà Pài|bac-kan",
         "Vi Thị Mơ|||bac-kan",
     ]
@@ -156,16 +156,16 @@ def test_a_workplace_after_the_post_is_kept_though_no_word_list_knows_it(sqlite_
 
 def test_a_period_with_one_decision_is_guessed_to_be_one_award_of_its_last_year(sqlite_database):
     text = "Họ tên|Năm|Danh hiệu|Quyết định\nLê Văn An|1996 – 2006|Giấy khen|12/QĐ-SYT"
-    checked = check_list(sqlite_database, text)
+    checked = preview_import(sqlite_database, text)
     assert (list_awards(checked), list_guesses(checked)) == (["An GK 2006 12/QĐ-SYT"], [("year", "1996 – 2006 (1 QĐ)")])
-    assert list_open_questions(check_list(sqlite_database, f"{text}; 34/QĐ-SYT")) == [("year", "1996 – 2006")]
+    assert list_open_questions(preview_import(sqlite_database, f"{text}; 34/QĐ-SYT")) == [("year", "1996 – 2006")]
 
 
 @pytest.mark.parametrize(("remark", "numbers"), [("đã thu hồi theo", []), ("đính chính tại", ["22/QĐ-UBND"])])
 def test_a_decision_that_revokes_or_corrects_an_award_is_no_second_award(sqlite_database, remark, numbers):
     cell = f"22/QĐ-UBND ngày 10/01/2012 ({remark} QĐ 300/QĐ-UBND)"
     text = ROW.format("Số, ngày quyết định", f"Bằng khen|{cell}") + "\nLê Văn Ba|2011|Bằng khen|7/QĐ-UBND"
-    checked = check_list(sqlite_database, text)
+    checked = preview_import(sqlite_database, text)
     honours = [one for change in list_changes(checked) if change.subject.name == "Lê Văn An" for one in change.honours]
     assert [one.decision_number for one in honours] == numbers
     assert any("300" in one for one in list_skipped_texts(checked))

@@ -16,9 +16,9 @@ from tests.api.features.history_import.history_lists import (
     SHORT_NAMES,
     build_book,
     build_csv,
-    check_list,
     list_changes,
     list_guesses,
+    preview_import,
 )
 
 TEXT = Path(__file__).with_name("ordinary_sheets.txt").read_text(encoding="utf-8")
@@ -47,7 +47,7 @@ def test_every_sheet_of_the_file_is_tried():
 @in_both_languages
 @pytest.mark.parametrize(("sheet", "values", "guesses"), list(list_sheets("awards")))
 def test_a_sheet_of_earlier_awards(sqlite_database, language, sheet, values, guesses):
-    checked = check_list(sqlite_database, build_csv(sheet), setting=replace(SETTING, language=language))
+    checked = preview_import(sqlite_database, build_csv(sheet), setting=replace(SETTING, language=language))
     assert sorted(fact for change in list_changes(checked) for fact in describe_facts(change)) == values
     assert checked.preview.is_ready
     assert len(list_guesses(checked)) == guesses, list_guesses(checked)

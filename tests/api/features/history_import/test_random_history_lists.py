@@ -9,7 +9,7 @@ import pytest
 
 from suyton.domain.names import fold_for_search
 from tests.adapters.spreadsheets.file_builders import build_workbook
-from tests.api.features.history_import.history_lists import UNITS, check_list, list_changes, list_open_questions
+from tests.api.features.history_import.history_lists import UNITS, list_changes, list_open_questions, preview_import
 
 SEEDS = range(150)
 SPELLINGS = {
@@ -189,10 +189,12 @@ def name_kind(award, unknown_body):
 def test_a_random_list_is_read_exactly_and_asks_only_about_unknown_bodies(sqlite_database):
     for seed in SEEDS:
         facts, rows, body = write_random_list(Random(seed))
-        checked = check_list(sqlite_database, build_workbook(*rows))
+        checked = preview_import(sqlite_database, build_workbook(*rows))
         if asked := list_open_questions(checked):
             assert all(field == "award" and body in fold_for_search(text) for field, text in asked), (seed, rows)
-            checked = check_list(sqlite_database, build_workbook(*rows), {"award": {text: text for _, text in asked}})
+            checked = preview_import(
+                sqlite_database, build_workbook(*rows), {"award": {text: text for _, text in asked}}
+            )
         assert bool(asked) == any(fact.award == UNKNOWN for fact in facts), (seed, rows)
         stored = (replace(fact, award=name_kind(fact.award, body)) for fact in list_stored_facts(checked))
         assert sorted(stored) == facts, (seed, rows)
@@ -207,7 +209,7 @@ def test_a_stray_word_in_any_cell_is_shown(sqlite_database):
         number = random.choice([number for number, row in enumerate(rows) if number and row[0] != "I"])
         column = random.choice([column for column, cell in enumerate(rows[number]) if column and isinstance(cell, str)])
         rows[number][column] = random.choice(STRAY_WORDS).format(rows[number][column])
-        preview = check_list(sqlite_database, build_workbook(*rows)).preview
+        preview = preview_import(sqlite_database, build_workbook(*rows)).preview
         [row] = [one for table in preview.tables for one in table.rows if one.number == number + 1]
         asked = [preview.questions[position].text for positions in row.questions for position in positions]
         shown = (row.entries or row.text, row.left_out, asked, preview.warnings)

@@ -8,12 +8,12 @@ from suyton.adapters.spreadsheets.mapping import TableMapping
 from tests.adapters.spreadsheets.edited_files import save_document
 from tests.api.features.history_import.history_lists import (
     build_book,
-    check_list,
     list_awards,
     list_changes,
     list_guesses,
     list_open_questions,
     list_records,
+    preview_import,
     split_table,
 )
 
@@ -25,15 +25,15 @@ UNDER_A_TITLE = "{}\nSTT|Họ và tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐT
 
 
 def test_each_heading_that_is_no_grant_is_asked_about_once(sqlite_database):
-    asked = list_open_questions(check_list(sqlite_database, THREE_COLUMNS))
+    asked = list_open_questions(preview_import(sqlite_database, THREE_COLUMNS))
     assert asked == [("remark", "Danh hiệu đăng ký"), ("remark", "Danh hiệu đề nghị")]
-    checked = check_list(sqlite_database, THREE_COLUMNS, {"remark": {text: "-" for _, text in asked}})
+    checked = preview_import(sqlite_database, THREE_COLUMNS, {"remark": {text: "-" for _, text in asked}})
     assert list_awards(checked) == ["An LĐTT 2021", "Ba LĐTT 2021"]
 
 
 def test_a_column_whose_field_the_user_has_chosen_is_not_asked_about(sqlite_database):
     chosen = TableMapping(columns={"C": "-", "D": "award", "E": "-"})
-    assert list_awards(check_list(sqlite_database, THREE_COLUMNS, tables=(chosen,))) == [
+    assert list_awards(preview_import(sqlite_database, THREE_COLUMNS, tables=(chosen,))) == [
         "An CSTĐCS 2021",
         "Ba LĐTT 2021",
     ]
@@ -52,8 +52,8 @@ def test_a_column_whose_field_the_user_has_chosen_is_not_asked_about(sqlite_data
 )
 def test_a_title_that_is_no_grant_is_asked_about(sqlite_database, title):
     text = UNDER_A_TITLE.format(title)
-    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", title)]
-    assert list_awards(check_list(sqlite_database, text, {"remark": {title: "take"}})) == ["An LĐTT 2021"]
+    assert list_open_questions(preview_import(sqlite_database, text)) == [("remark", title)]
+    assert list_awards(preview_import(sqlite_database, text, {"remark": {title: "take"}})) == ["An LĐTT 2021"]
 
 
 @pytest.mark.parametrize(
@@ -72,7 +72,7 @@ def test_a_title_that_is_no_grant_is_asked_about(sqlite_database, title):
     ],
 )
 def test_a_letterhead_and_the_title_of_a_grant_need_no_answer(sqlite_database, title):
-    assert list_open_questions(check_list(sqlite_database, UNDER_A_TITLE.format(title))) == []
+    assert list_open_questions(preview_import(sqlite_database, UNDER_A_TITLE.format(title))) == []
 
 
 @pytest.mark.parametrize(
@@ -83,7 +83,7 @@ def test_a_letterhead_and_the_title_of_a_grant_need_no_answer(sqlite_database, t
     ],
 )
 def test_an_award_that_is_plainly_not_granted_is_asked_about(sqlite_database, cell):
-    checked = check_list(sqlite_database, f"Họ tên|Năm|Danh hiệu\nLê Văn An|2021|{cell}")
+    checked = preview_import(sqlite_database, f"Họ tên|Năm|Danh hiệu\nLê Văn An|2021|{cell}")
     assert list_open_questions(checked) == [("award", cell)]
 
 
@@ -93,10 +93,10 @@ def test_an_award_that_is_plainly_not_granted_is_asked_about(sqlite_database, ce
 )
 def test_other_words_beside_an_award_are_shown_and_can_be_answered(sqlite_database, cell):
     text = f"Họ tên|Năm|Danh hiệu\nLê Văn An|2021|{cell}\nLê Văn Ba|2021|LĐTT"
-    preview = check_list(sqlite_database, text).preview
+    preview = preview_import(sqlite_database, text).preview
     shown = [*(one.text for one in preview.questions), *preview.warnings]
     assert (preview.is_ready, any(cell.split()[-2].strip("(") in one for one in shown)) == (True, True)
-    assert list_awards(check_list(sqlite_database, text, {"award": {cell: "-"}})) == ["Ba LĐTT 2021"]
+    assert list_awards(preview_import(sqlite_database, text, {"award": {cell: "-"}})) == ["Ba LĐTT 2021"]
 
 
 @pytest.mark.parametrize(
@@ -122,13 +122,15 @@ def test_other_words_beside_an_award_are_shown_and_can_be_answered(sqlite_databa
     ],
 )
 def test_any_cell_of_a_row_can_put_its_award_in_doubt(sqlite_database, headings, cells, asked):
-    assert asked in list_open_questions(check_list(sqlite_database, f"Họ tên|Năm|{headings}\nLê Văn An|2021|{cells}"))
+    assert asked in list_open_questions(
+        preview_import(sqlite_database, f"Họ tên|Năm|{headings}\nLê Văn An|2021|{cells}")
+    )
 
 
 def test_each_remark_is_listed_once_however_many_there_are(sqlite_database):
     rows = [f"Lê Văn An|{1995 + number % 25}|LĐTT|Cặp số {number % 60}" for number in range(120)]
     text = "\n".join(["Họ tên|Năm|Danh hiệu|Ghi chú", *rows, "Lê Văn Ba|2021|LĐTT|Để lại năm sau"])
-    checked = check_list(sqlite_database, text)
+    checked = preview_import(sqlite_database, text)
     assert list_open_questions(checked) == [("remark", "Để lại năm sau")]
     assert {text for field, text in list_guesses(checked) if field == "remark"} == {f"Cặp số {n}" for n in range(60)}
 
@@ -145,20 +147,20 @@ def test_each_remark_is_listed_once_however_many_there_are(sqlite_database):
 )
 def test_a_text_that_does_not_stop_the_list_can_still_leave_its_rows_out(sqlite_database, lines, text):
     sheet = f"STT|Họ tên|Năm|Danh hiệu|{lines}"
-    assert len(list_changes(check_list(sqlite_database, sheet))) == 2
-    assert len(list_changes(check_list(sqlite_database, sheet, {"remark": {text: "-"}}))) == 1
+    assert len(list_changes(preview_import(sqlite_database, sheet))) == 2
+    assert len(list_changes(preview_import(sqlite_database, sheet, {"remark": {text: "-"}}))) == 1
 
 
 def test_a_group_row_that_postpones_its_rows_stops_them(sqlite_database):
     group = "Các trường hợp để lại năm sau"
     text = f"STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\nII|{group}\n1|Lê Văn Ba|2021|LĐTT"
-    assert list_open_questions(check_list(sqlite_database, text)) == [("remark", group)]
+    assert list_open_questions(preview_import(sqlite_database, text)) == [("remark", group)]
 
 
 def test_the_preview_lists_what_each_title_gives_and_takes_corrections(sqlite_database):
     title, annex = "DANH SÁCH TẶNG GIẤY KHEN NĂM 2021", "(Kèm theo Quyết định số 5/QĐ-SYT ngày 20/12/2021)"
     text = f"SỞ Y TẾ||Độc lập - Tự do - Hạnh phúc\n{title}\n{annex}\nSTT|Họ tên\n1|Lê Văn An\nII|Đợt sau\n1|Lê Văn Ba"
-    titles = check_list(sqlite_database, text).preview.titles
+    titles = preview_import(sqlite_database, text).preview.titles
     assert [(one.text, one.rows, sorted(one.values)) for one in titles] == [
         ("SỞ Y TẾ", 2, ["title_section"]),
         (title, 2, ["title_award", "title_year"]),
@@ -171,25 +173,25 @@ def test_the_preview_lists_what_each_title_gives_and_takes_corrections(sqlite_da
         "title_year": {"Đợt sau": "2022"},
         "title_decision_number": {annex: "-", "Đợt sau": "9/QĐ-STC ngày 15/12/2022"},
     }
-    corrected = check_list(sqlite_database, text, answers)
+    corrected = preview_import(sqlite_database, text, answers)
     assert list_awards(corrected) == ["An LĐTT 2021", "Ba LĐTT 2022 9/QĐ-STC 2022-12-15"]
     assert list_records(corrected) == ["Lê Văn An|||tai-chinh", "Lê Văn Ba|||tai-chinh"]
 
 
 def test_an_award_can_be_given_to_a_title_that_names_none(sqlite_database):
     text = "BẢNG VÀNG THI ĐUA 2021\nSTT|Họ tên|Đơn vị\n1|Lê Văn An|Sở Y tế"
-    (title,) = check_list(sqlite_database, text).preview.titles
-    assert list_awards(check_list(sqlite_database, text, {"title_award": {title.text: "LĐTT"}})) == ["An LĐTT 2021"]
+    (title,) = preview_import(sqlite_database, text).preview.titles
+    assert list_awards(preview_import(sqlite_database, text, {"title_award": {title.text: "LĐTT"}})) == ["An LĐTT 2021"]
 
 
 def test_the_achievement_under_a_title_gives_the_year(sqlite_database):
     titles = "DANH SÁCH TẶNG GIẤY KHEN\nĐã có thành tích xuất sắc trong thực hiện nhiệm vụ năm 2023"
-    assert list_awards(check_list(sqlite_database, f"{titles}\nSTT|Họ tên\n1|Lê Văn An")) == ["An GK 2023"]
+    assert list_awards(preview_import(sqlite_database, f"{titles}\nSTT|Họ tên\n1|Lê Văn An")) == ["An GK 2023"]
 
 
 def test_an_empty_outcome_is_asked_about_if_another_row_has_passed(sqlite_database):
     text = "Họ tên|Năm|Danh hiệu|Kết quả\nLê Văn An|2021|LĐTT|Đạt\nLê Văn Ba|2021|LĐTT"
-    assert list_awards(check_list(sqlite_database, text, {"remark": {"Kết quả: –": "-"}})) == ["An LĐTT 2021"]
+    assert list_awards(preview_import(sqlite_database, text, {"remark": {"Kết quả: –": "-"}})) == ["An LĐTT 2021"]
 
 
 @pytest.mark.parametrize(
@@ -198,7 +200,7 @@ def test_an_empty_outcome_is_asked_about_if_another_row_has_passed(sqlite_databa
 )
 def test_a_group_row_puts_only_its_own_rows_in_doubt(sqlite_database, granted, pending, text):
     lines = "STT|Họ tên|Năm|Danh hiệu", granted, "1|Lê Văn An|2021|LĐTT", pending, "1|Lê Văn Ba|2021|LĐTT"
-    checked = check_list(sqlite_database, "\n".join(filter(None, lines)), {"remark": {text: "-"}})
+    checked = preview_import(sqlite_database, "\n".join(filter(None, lines)), {"remark": {text: "-"}})
     assert list_awards(checked) == ["An LĐTT 2021"]
 
 
@@ -206,11 +208,11 @@ def test_a_sheets_name_and_a_note_below_the_table_can_put_it_in_doubt(sqlite_dat
     table = "STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT"
     book = build_book(table)
     book.active.title = "Đăng ký"
-    assert list_open_questions(check_list(sqlite_database, book)) == [("remark", "Đăng ký")]
+    assert list_open_questions(preview_import(sqlite_database, book)) == [("remark", "Đăng ký")]
     note = "Ghi chú: đây là danh sách dự kiến"
-    assert list_open_questions(check_list(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
+    assert list_open_questions(preview_import(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
     note = "Ghi chú: các danh hiệu năm 2021 chưa có quyết định"
-    assert list_guesses(check_list(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
+    assert list_guesses(preview_import(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
 
 
 def build_word_file(table, below):
@@ -238,8 +240,8 @@ def build_word_file(table, below):
 def test_a_footnote_puts_only_the_rows_with_its_mark_in_doubt(sqlite_database, build, row, note):
     file = build(f"STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\n2|{row}", note)
     text = note.removeprefix("Ghi chú: ")
-    assert list_open_questions(check_list(sqlite_database, file)) == [("remark", text)]
-    assert list_awards(check_list(sqlite_database, file, {"remark": {text: "-"}})) == ["An LĐTT 2021"]
+    assert list_open_questions(preview_import(sqlite_database, file)) == [("remark", text)]
+    assert list_awards(preview_import(sqlite_database, file, {"remark": {text: "-"}})) == ["An LĐTT 2021"]
 
 
 @pytest.mark.parametrize(
@@ -254,41 +256,41 @@ def test_a_footnote_puts_only_the_rows_with_its_mark_in_doubt(sqlite_database, b
 )
 def test_the_text_below_a_word_table_can_put_it_in_doubt(sqlite_database, below, is_asked):
     file = build_word_file("STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT", below)
-    assert list_open_questions(check_list(sqlite_database, file)) == [("remark", below)] * is_asked
+    assert list_open_questions(preview_import(sqlite_database, file)) == [("remark", below)] * is_asked
 
 
 def test_another_award_in_a_rows_remark_is_shown(sqlite_database):
     rows = (f"Lê Văn An|{year}|CSTĐ cấp tỉnh|{remark}" for year, remark in ((2020, ""), (2021, "CSTĐ cơ sở")))
-    checked = check_list(sqlite_database, "\n".join(["Họ tên|Năm|Danh hiệu|Ghi chú", *rows]))
+    checked = preview_import(sqlite_database, "\n".join(["Họ tên|Năm|Danh hiệu|Ghi chú", *rows]))
     assert list_guesses(checked) == [("remark", "CSTĐ cơ sở")]
 
 
 def test_a_row_without_a_tick_in_a_column_of_approvals_is_a_guess(sqlite_database):
     text = "Họ tên|Năm|Danh hiệu|UBND tỉnh tặng\nLê Văn An|2021|LĐTT|x\nLê Văn Ba|2021|LĐTT"
-    assert list_guesses(check_list(sqlite_database, text)) == [("remark", "UBND tỉnh tặng: –")]
+    assert list_guesses(preview_import(sqlite_database, text)) == [("remark", "UBND tỉnh tặng: –")]
 
 
 def test_the_header_of_the_printed_page_can_put_the_table_in_doubt(sqlite_database):
     book = build_book("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|LĐTT")
     book.active.oddHeader.center.text, book.active.oddHeader.center.size = "DỰ THẢO", 14
-    assert list_open_questions(check_list(sqlite_database, book)) == [("remark", "DỰ THẢO")]
+    assert list_open_questions(preview_import(sqlite_database, book)) == [("remark", "DỰ THẢO")]
 
 
 def test_a_comment_on_a_cell_puts_its_row_in_doubt(sqlite_database):
     book = build_book("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|LĐTT\nLê Văn Ba|2021|LĐTT")
     book.active["C3"].comment = Comment("Không được duyệt", "Hà")
-    assert list_awards(check_list(sqlite_database, book, {"remark": {"Không được duyệt": "-"}})) == ["An LĐTT 2021"]
+    assert list_awards(preview_import(sqlite_database, book, {"remark": {"Không được duyệt": "-"}})) == ["An LĐTT 2021"]
 
 
 def test_the_punctuation_of_a_list_does_not_split_a_record(sqlite_database):
     cells = "Trường Hoa Sen;|Sở Y tế.", "- Trường Hoa Sen.|Sở Y tế;", "Trường Hoa Sen|Sở Y tế"
     lines = (f"{one}|{year}|Tập thể lao động xuất sắc" for year, one in enumerate(cells, 2021))
-    checked = check_list(sqlite_database, "\n".join(["Tên tập thể|Đơn vị|Năm|Danh hiệu", *lines]))
+    checked = preview_import(sqlite_database, "\n".join(["Tên tập thể|Đơn vị|Năm|Danh hiệu", *lines]))
     assert list_records(checked) == ["Trường Hoa Sen|||y-te"]
 
 
 def test_a_workplace_that_is_carried_down_is_a_guess(sqlite_database):
-    checked = check_list(
+    checked = preview_import(
         sqlite_database, "Đơn vị|Họ tên|Năm|Danh hiệu\nSở Y tế|Lê Văn An|2021|LĐTT\n|Lê Văn Ba|2021|LĐTT"
     )
     assert list_guesses(checked) == [("unit", "Sở Y tế")]

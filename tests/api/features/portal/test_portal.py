@@ -40,7 +40,7 @@ provincial_certificate_of_merit = "1.000898"
 """
 
 
-def access(folder: Path, url: str) -> PortalConfig:
+def load_portal_config(folder: Path, url: str) -> PortalConfig:
     password, file = folder / "password", folder / "portal.toml"
     password.write_text("secret\n", "utf-8")
     file.write_text(FILE.format(address=url, password=password), "utf-8")
@@ -63,18 +63,18 @@ async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ou
         "source": "dichvucong.gov.vn",
         "id": NUMBER,
         "type": "unit:nomination:proposed",
-        "data": await unit.sudden_proposal(UNIT, "Chữa cháy chợ"),
+        "data": await unit.build_sudden_proposal(UNIT, "Chữa cháy chợ"),
     }
     taken = await anonymous_client.post(f"{API}/inbox", json=filed, headers=unit.headers)
     assert taken.status_code == 200, taken.text
-    await unit.do("/nominations", await unit.sudden_proposal(UNIT, "Cứu đập"), 201)
+    await unit.post_act_ok("/nominations", await unit.build_sudden_proposal(UNIT, "Cứu đập"), 201)
     case = taken.json()["chain"].removeprefix("nomination:")
     where = f"/nominations/{case}"
     held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}
-    await office.do(f"{where}/holds", held)
+    await office.post_act_ok(f"{where}/holds", held)
     small = SmallPortal()
     async with serve_app(small.app) as url:
-        portal = PublicServicePortal(service.database, access(tmp_path, url))
+        portal = PublicServicePortal(service.database, load_portal_config(tmp_path, url))
         monkeypatch.setattr("suyton.adapters.features.portal.progress_reporter.RETRY_DELAY", timedelta())
         small.stumbles_over = NUMBER
         place = await report_all(portal)
@@ -93,7 +93,7 @@ async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ou
         ours = [one for one in small.dossiers.values() if one["ChuHoSo"] == "Sở Công Thương"]
         assert len(ours) == 2
         back = {"reason": "Thiếu số liệu về thiệt hại."}
-        await office.do(f"{where}/return", back)
+        await office.post_act_ok(f"{where}/return", back)
         await report_all(portal, place)
         assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "5"
     received = [one for one in small.progress if one["MaHoSo"] == NUMBER]
@@ -120,10 +120,10 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
     small.file("H03-6", "G22.1")
     small.dossiers["H03-6"]["TaiLieuNop"] = "?"
     async with serve_app(small.app) as url:
-        portal = PublicServicePortal(service.database, access(tmp_path, url))
+        portal = PublicServicePortal(service.database, load_portal_config(tmp_path, url))
         # As the service has put it together, but for where the portal is.
         intake = copy(next(one for one in container.background_tasks if isinstance(one, PortalIntake)))
-        intake._access = access(tmp_path, url)
+        intake._access = load_portal_config(tmp_path, url)
         place = service.database.audit_order.assign_and_get_last_position()
         for _ in range(2):
             await intake.run_once()
@@ -143,7 +143,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         assert intake.waiting == waits
 
         case = entry.chain.removeprefix("nomination:")
-        await office.do(f"/nominations/{case}/return", {"reason": "Thiếu số liệu."})
+        await office.post_act_ok(f"/nominations/{case}/return", {"reason": "Thiếu số liệu."})
         place = await report_all(portal, place)
         small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa", content=build_plain_pdf("more"))
         for _ in range(2):
@@ -154,7 +154,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
 
 
 def test_an_error_in_the_file_is_reported_with_its_key(tmp_path):
-    access(tmp_path, "https://lgsp.example.vn")
+    load_portal_config(tmp_path, "https://lgsp.example.vn")
     file = tmp_path / "portal.toml"
     file.write_text(file.read_text("utf-8").replace("since = 2020-01-01", "since = 2020"), "utf-8")
     with pytest.raises(DataFileFault, match="since"):

@@ -76,7 +76,7 @@ async def visitor(issuer: str, sqlite_database: Database, tmp_path: Path) -> Asy
         yield browser
 
 
-def known(issuer: str, subject: str, **claims: object) -> None:
+def register_at_provider(issuer: str, subject: str, **claims: object) -> None:
     httpx.put(f"{issuer}/users/{subject}", json=claims).raise_for_status()
 
 
@@ -91,7 +91,7 @@ async def sign_in_at_provider(visitor: httpx.AsyncClient, subject: str, through:
 
 
 async def test_the_provinces_own_people_sign_in_and_hold_what_their_directory_says(visitor, issuer, sqlite_database):
-    known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
+    register_at_provider(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     answer = await visitor.get(await sign_in_at_provider(visitor, "u1", next="/decisions"))
     assert answer.headers["location"] == "/decisions", answer.text
     held = {one.role for one in sqlite_database.accounts.get_actor("so-y-te").appointments}
@@ -99,7 +99,7 @@ async def test_the_provinces_own_people_sign_in_and_hold_what_their_directory_sa
     home = await visitor.get("/decisions")
     assert "Lý Thị Hồng Hạnh" in home.text
 
-    known(issuer, "u1", preferred_username="so-y-te", groups=[])
+    register_at_provider(issuer, "u1", preferred_username="so-y-te", groups=[])
     visitor.cookies.clear()
     await visitor.get(await sign_in_at_provider(visitor, "u1"))
     left = sqlite_database.people.get_person("so-y-te").offices
@@ -125,7 +125,7 @@ def short_tokens(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.usefixtures("short_tokens")
 async def test_claims_that_the_token_omits_are_fetched(visitor, issuer, sqlite_database):
-    known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
+    register_at_provider(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     answer = await visitor.get(await sign_in_at_provider(visitor, "u1"))
     assert answer.status_code == 303, answer.text
     held = {one.role for one in sqlite_database.accounts.get_actor("so-y-te").appointments}
@@ -153,9 +153,9 @@ async def test_an_absent_claim_ends_the_role_unless_it_was_withheld(
 
     if not userinfo_answers:
         monkeypatch.setattr(openid, "_fetch_json", ask_without_userinfo)
-    known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
+    register_at_provider(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     await visitor.get(await sign_in_at_provider(visitor, "u1"))
-    known(issuer, "u1", preferred_username="so-y-te", **claims)
+    register_at_provider(issuer, "u1", preferred_username="so-y-te", **claims)
     visitor.cookies.clear()
     await visitor.get(await sign_in_at_provider(visitor, "u1"))
     offices = sqlite_database.people.get_person("so-y-te").offices
@@ -172,18 +172,18 @@ async def test_a_key_that_nobody_here_can_read_refuses_nobody(visitor, issuer, m
         return {"keys": [newer, *found["keys"]]} if "keys" in found else found
 
     monkeypatch.setattr(openid, "_fetch_json", with_another)
-    known(issuer, "u1", preferred_username="so-y-te")
+    register_at_provider(issuer, "u1", preferred_username="so-y-te")
     answer = await visitor.get(await sign_in_at_provider(visitor, "u1"))
     assert answer.status_code == 303, answer.text
 
 
 async def test_whoever_may_choose_their_name_there_is_nobody_here_until_they_tie_it(visitor, issuer):
-    known(issuer, "citizen", preferred_username="chu-tich", name="Ai đó")
+    register_at_provider(issuer, "citizen", preferred_username="chu-tich", name="Ai đó")
     refused = await visitor.get(await sign_in_at_provider(visitor, "citizen", "vneid"))
     assert refused.status_code == 401
     assert "chưa liên kết với ai" in refused.text
 
-    known(issuer, "lan", preferred_username="van-thu")
+    register_at_provider(issuer, "lan", preferred_username="van-thu")
     await visitor.get(await sign_in_at_provider(visitor, "lan"))
     page = (await visitor.get("/account")).text
     ties = page.partition("ties=")[2].partition('"')[0]
@@ -194,7 +194,7 @@ async def test_whoever_may_choose_their_name_there_is_nobody_here_until_they_tie
 
 
 async def test_an_answer_for_another_sign_in_admits_nobody(visitor, issuer):
-    known(issuer, "u1", preferred_username="so-y-te")
+    register_at_provider(issuer, "u1", preferred_username="so-y-te")
     sent = await sign_in_at_provider(visitor, "u1")
     mine = dict(visitor.cookies)
 

@@ -29,7 +29,7 @@ async def staff(client: httpx.AsyncClient) -> ApiClient:
 
 
 @pytest.fixture(scope="module")
-async def office(client: httpx.AsyncClient) -> ApiClient:
+async def standing_system(client: httpx.AsyncClient) -> ApiClient:
     """A system of the standing body."""
     return await joined(client, "phan-mem-so-noi-vu", "standing_officer/so-noi-vu")
 
@@ -78,7 +78,7 @@ async def test_what_refuses_the_act_refuses_the_event(staff, type_, data, refuse
 
 async def test_a_token_for_the_inbox_opens_nothing_else(staff):
     assert read_problem(await staff.get("/nominations")) == (403, "token_narrow")
-    assert read_problem(await staff.act(f"/subjects/{UNIT}/facts", RATING)) == (403, "token_narrow")
+    assert read_problem(await staff.post_act(f"/subjects/{UNIT}/facts", RATING)) == (403, "token_narrow")
 
 
 async def test_nobody_signs_in_to_a_service_account(client, staff):
@@ -88,21 +88,21 @@ async def test_nobody_signs_in_to_a_service_account(client, staff):
     assert read_problem(await keeper.get("/people/phan-mem-can-bo/link")) == (404, "unknown")
 
 
-async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_reported(client, office):
+async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_reported(client, standing_system):
     unit = await sign_in_client(client, UNIT)
-    proposal = await unit.sudden_proposal(UNIT, "Bắt cướp")
+    proposal = await unit.build_sudden_proposal(UNIT, "Bắt cướp")
     case = {"nomination_id": await unit.open_case("/nominations", proposal)}
     held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}
-    opened = await send_event(office, "standing:hold:opened", "kl-1", case | held)
+    opened = await send_event(standing_system, "standing:hold:opened", "kl-1", case | held)
     assert opened.status_code == 200, opened.text
     (hold,) = (await unit.read(f"/nominations/{case['nomination_id']}"))["holds"]
     ended = {"hold_id": hold["id"], "conclusion": "no_fault", "reason": "Không có vi phạm."}
-    closed = await send_event(office, "standing:hold:closed", "kl-2", case | ended)
+    closed = await send_event(standing_system, "standing:hold:closed", "kl-2", case | ended)
     assert closed.status_code == 200, closed.text
     measure = {"level": "warning", "since": "2024-03-01"}
     fact = {"subject_id": UNIT, "kind": "discipline", "content": measure}
-    assert (await send_event(office, "unit:fact:declared", "kl-3", fact)).status_code == 200
+    assert (await send_event(standing_system, "unit:fact:declared", "kl-3", fact)).status_code == 200
     struck = {"subject_id": UNIT, "fact_id": "kl-3", "reason": "Đã hết thời hạn kỷ luật."}
-    assert (await send_event(office, "standing:fact:struck", "kl-4", struck)).status_code == 200
-    facts = (await office.read(f"/subjects/{UNIT}"))["facts"]
+    assert (await send_event(standing_system, "standing:fact:struck", "kl-4", struck)).status_code == 200
+    facts = (await standing_system.read(f"/subjects/{UNIT}"))["facts"]
     assert [one["standing"] for one in facts if one["kind"] == "discipline"] == ["struck"]

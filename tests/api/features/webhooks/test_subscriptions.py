@@ -18,18 +18,18 @@ def fail_every_attempt(store, subscription_id: str, event: OrderedEntry) -> None
 
 
 async def test_administrators_alone_manage_subscriptions(client_without_temporal, auditor, admin, sqlite_database):
-    assert read_problem(await auditor.act("/subscriptions", WANTED)) == (403, "not_authorised")
+    assert read_problem(await auditor.post_act("/subscriptions", WANTED)) == (403, "not_authorised")
     for address in ("vanthu.example.vn", "ftp://vanthu.example.vn", "https://a:b@vanthu.example.vn"):
-        refused = await admin.act("/subscriptions", {**WANTED, "address": address})
+        refused = await admin.post_act("/subscriptions", {**WANTED, "address": address})
         assert read_problem(refused) == (422, "address_unfit")
 
-    refused = await admin.act("/subscriptions", {**WANTED, "types": ["unit:nomination:proposd"]})
+    refused = await admin.post_act("/subscriptions", {**WANTED, "types": ["unit:nomination:proposd"]})
     assert read_problem(refused) == (422, "event_type_unknown"), "it would never hear anything"
 
     key = make_unique_key()
-    begun = await admin.act("/subscriptions", WANTED, key=key)
+    begun = await admin.post_act("/subscriptions", WANTED, key=key)
     assert begun.status_code == 201, begun.text
-    assert (await admin.act("/subscriptions", WANTED, key=key)).json() == begun.json()
+    assert (await admin.post_act("/subscriptions", WANTED, key=key)).json() == begun.json()
     here = begun.headers["location"].removeprefix("/api/v1")
     (listed,) = await admin.read_list("/subscriptions")
     assert await admin.read(here) == listed
@@ -44,18 +44,18 @@ async def test_administrators_alone_manage_subscriptions(client_without_temporal
     client_without_temporal.cookies.clear()
     for path in (here, f"{here}/unsent", f"{here}/secrets"):
         assert read_problem(await auditor.get(path)) == (404, "unknown")
-    assert read_problem(await auditor.act(f"{here}/key", {})) == (404, "unknown")
+    assert read_problem(await auditor.post_act(f"{here}/key", {})) == (404, "unknown")
 
-    await admin.do(f"{here}/key", {})
+    await admin.post_act_ok(f"{here}/key", {})
     assert (await admin.read(here))["keys"][1:] == listed["keys"]
-    ended = await admin.act(f"{here}/end", {"reason": "Ngừng dùng"})
+    ended = await admin.post_act(f"{here}/end", {"reason": "Ngừng dùng"})
     assert ended.json()["stage"] == "ended"
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_what_has_not_arrived_is_searched_and_sent_again(admin, sqlite_database):
     now = datetime.now(UTC)
-    begun = (await admin.act("/subscriptions", WANTED)).json()
+    begun = (await admin.post_act("/subscriptions", WANTED)).json()
     id_ = begun["chain"].partition(":")[2]
     here, subscription_store = f"/subscriptions/{id_}", sqlite_database.subscriptions
     lost = OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x")
@@ -70,7 +70,7 @@ async def test_what_has_not_arrived_is_searched_and_sent_again(admin, sqlite_dat
     (task,) = await admin.read_list("/tasks")
     assert (task["act"], task["subject"]) == ("send_again", begun["chain"])
 
-    await admin.do(f"{here}/unsent/retry", {})
+    await admin.post_act_ok(f"{here}/unsent/retry", {})
     (again,) = await admin.read_list(f"{here}/unsent", tag="unit:nomination:proposed")
     assert again["due_at"] is not None
     assert await admin.read_list("/tasks") == []
@@ -82,7 +82,7 @@ async def test_the_task_to_resend_lasts_as_long_as_an_event_waits_for_it(admin, 
     id_, store, now = await admin.open_case("/subscriptions", WANTED), sqlite_database.subscriptions, datetime.now(UTC)
     fail_every_attempt(store, id_, OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x"))
     (task,) = await admin.read_list("/tasks")
-    await admin.do(f"/subscriptions/{id_}/key", {})
+    await admin.post_act_ok(f"/subscriptions/{id_}/key", {})
     assert await admin.read_list("/tasks") == [task]
 
 

@@ -39,7 +39,7 @@ async def app(registrar, tmp_path):
 
 
 @pytest.fixture
-async def office(visitor):
+async def standing_body(visitor):
     return await sign_in_client(visitor, "so-noi-vu")
 
 
@@ -53,22 +53,22 @@ async def taker(visitor):
     return await sign_in_client(visitor, UNIT_WITHOUT_SHEET)
 
 
-async def publish(office, here=HERE, **more):
-    revision = (await office.read(here))["revision"]
-    return await office.act(f"{here}/publication", {"revision": revision, **more})
+async def publish(standing_body, here=HERE, **more):
+    revision = (await standing_body.read(here))["revision"]
+    return await standing_body.post_act(f"{here}/publication", {"revision": revision, **more})
 
 
 def list_open_tasks(registrar, chain=f"exemplar:{MODEL}"):
     return {(one.act, one.scope_id) for one in registrar.database.case_queries.list_case_tasks(chain)}
 
 
-def awarded(registrar, **fields):
+def store_awarded_nomination(registrar, **fields):
     """Another case of the flag's unit, which the unit decides itself."""
     flag, unit = registrar.database.case_queries.get_nomination(AWARDED), registrar.actor("ban-dan-toc")
     blank = replace(flag, id="2026.other", year=2026, award_id=MERIT, round_id="", decision_id="")
     new = replace(blank, stage=NominationStage.NEW, revision=0, route=(Station.UNIT_DECISION,), **fields)
-    case = registrar.moved(new, NominationAct.PROPOSE, registrar.act(unit))
-    return registrar.moved(case, NominationAct.RECORD_UNIT_DECISION, registrar.act(unit))
+    case = registrar.record_nomination_act(new, NominationAct.PROPOSE, registrar.build_act(unit))
+    return registrar.record_nomination_act(case, NominationAct.RECORD_UNIT_DECISION, registrar.build_act(unit))
 
 
 @pytest.mark.parametrize(
@@ -82,30 +82,30 @@ async def test_anybody_finds_a_model_by_field_year_unit_and_words(visitor, asked
     assert len(listed) == is_found
 
 
-async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visitor, registrar, office, unit):
-    await unit.do(f"{HERE}/consents/end", {"person": "hà thị na"})
+async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visitor, registrar, standing_body, unit):
+    await unit.post_act_ok(f"{HERE}/consents/end", {"person": "hà thị na"})
     assert [(await visitor.get(one)).status_code for one in (HERE, PUBLIC)] == [404, 404]
     assert list_open_tasks(registrar) == {("write_exemplar", "ban-dan-toc")}
-    await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
-    assert read_problem(await publish(office)) == (409, "consent_missing")
-    await unit.do(f"{HERE}/method", METHOD | {"people": []})
-    refused = await office.act(f"{HERE}/publication", {"revision": 7})
+    await unit.post_act_ok(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
+    assert read_problem(await publish(standing_body)) == (409, "consent_missing")
+    await unit.post_act_ok(f"{HERE}/method", METHOD | {"people": []})
+    refused = await standing_body.post_act(f"{HERE}/publication", {"revision": 7})
     assert read_problem(refused) == (409, "exemplar_changed")
     assert read_problem(await publish(unit)) == (403, "not_authorised")
-    assert read_problem(await publish(office)) == (422, "consent_withdrawn")
+    assert read_problem(await publish(standing_body)) == (422, "consent_withdrawn")
     page = await open_as(visitor, "so-noi-vu", f"{HERE}/edit")
     assert "đã rút lại sự đồng ý: Hà Thị Na" in page.text
     assert "remark" in page.form("publish_exemplar").fields
-    assert (await publish(office, remark="Đã bỏ ảnh và số điện thoại")).is_success
-    refused = await office.act(f"{HERE}/correction", METHOD | {"reason": "Thêm"})
+    assert (await publish(standing_body, remark="Đã bỏ ảnh và số điện thoại")).is_success
+    refused = await standing_body.post_act(f"{HERE}/correction", METHOD | {"reason": "Thêm"})
     assert read_problem(refused) == (409, "consent_missing")
     assert "1.240" in (await visitor.get(HERE)).text
-    await unit.do(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
+    await unit.post_act_ok(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
     assert (await visitor.get(PUBLIC)).status_code == 404, "she can withdraw again"
 
 
 async def test_a_unit_that_applies_a_model_is_told_when_it_is_hidden(visitor, unit):
-    await unit.do(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
+    await unit.post_act_ok(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
     assert "không còn" in (await open_as(visitor, UNIT_WITHOUT_SHEET, "/notices")).words
     for url in (HERE, f"{HERE}/uptake"):
         answer = await visitor.get(url)
@@ -114,51 +114,51 @@ async def test_a_unit_that_applies_a_model_is_told_when_it_is_hidden(visitor, un
     assert "không còn được công khai" not in (await visitor.get(HERE)).text
 
 
-async def test_a_consent_paper_is_not_published_and_not_reused_after_a_withdrawal(office, unit):
-    withdrawal, paper = {"person": "Hà Thị Na"}, await unit.hand_in("consent")
-    await unit.do(f"{HERE}/consents/end", withdrawal)
-    await unit.do_twice(f"{HERE}/consents", withdrawal | {"paper": paper})
-    refused = await unit.act(f"{HERE}/method", METHOD | {"papers": [paper | {"kind": "other"}]})
+async def test_a_consent_paper_is_not_published_and_not_reused_after_a_withdrawal(standing_body, unit):
+    withdrawal, paper = {"person": "Hà Thị Na"}, await unit.upload_paper("consent")
+    await unit.post_act_ok(f"{HERE}/consents/end", withdrawal)
+    await unit.post_act_ok_twice(f"{HERE}/consents", withdrawal | {"paper": paper})
+    refused = await unit.post_act(f"{HERE}/method", METHOD | {"papers": [paper | {"kind": "other"}]})
     assert read_problem(refused) == (422, "consent_paper_shown")
-    await unit.do(f"{HERE}/consents/end", withdrawal)
-    refused = await unit.act(f"{HERE}/consents", withdrawal | {"paper": paper})
+    await unit.post_act_ok(f"{HERE}/consents/end", withdrawal)
+    refused = await unit.post_act(f"{HERE}/consents", withdrawal | {"paper": paper})
     assert read_problem(refused) == (422, "consent_paper_withdrawn")
-    await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na", "Hà Na"]})
-    refused = await unit.act(f"{HERE}/consents", {"person": "Hà Na", "paper": paper})
+    await unit.post_act_ok(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na", "Hà Na"]})
+    refused = await unit.post_act(f"{HERE}/consents", {"person": "Hà Na", "paper": paper})
     assert read_problem(refused) == (422, "consent_paper_withdrawn"), "nor under another spelling"
-    await unit.do(f"{HERE}/consents", withdrawal | {"paper": await unit.hand_in("new_consent")})
-    await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
-    assert (await publish(office)).is_success
+    await unit.post_act_ok(f"{HERE}/consents", withdrawal | {"paper": await unit.upload_paper("new_consent")})
+    await unit.post_act_ok(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
+    assert (await publish(standing_body)).is_success
 
 
-async def test_a_consent_does_not_pass_to_a_corrected_name(visitor, registrar, office, unit):
-    case = awarded(registrar, subject_kind=SubjectKind.INDIVIDUAL, subject_id="m", subject_name=PERSON)
-    await office.do("/exemplars", TITLE_AND_SECTOR | {"nomination_id": case.id}, 201)
+async def test_a_consent_does_not_pass_to_a_corrected_name(visitor, registrar, standing_body, unit):
+    case = store_awarded_nomination(registrar, subject_kind=SubjectKind.INDIVIDUAL, subject_id="m", subject_name=PERSON)
+    await standing_body.post_act_ok("/exemplars", TITLE_AND_SECTOR | {"nomination_id": case.id}, 201)
     id_ = build_exemplar_id(case.id)
     here = f"/exemplars/{id_}"
-    await unit.do(f"{here}/method", METHOD | {"people": []})
-    await unit.do(f"{here}/consents", {"person": PERSON, "paper": await unit.hand_in("consent")})
-    assert (await publish(office, here)).is_success
-    registrar.process(case, NominationAct.CORRECT, subject_name="Đặng Thị Khác")
+    await unit.post_act_ok(f"{here}/method", METHOD | {"people": []})
+    await unit.post_act_ok(f"{here}/consents", {"person": PERSON, "paper": await unit.upload_paper("consent")})
+    assert (await publish(standing_body, here)).is_success
+    registrar.record_system_acts(case, NominationAct.CORRECT, subject_name="Đặng Thị Khác")
     assert (await visitor.get(f"{API}/exemplars/published/{id_}")).status_code == 404
     assert registrar.database.case_queries.get_exemplar(id_).names_without_consent == ("Đặng Thị Khác",)
     assert list_open_tasks(registrar, f"exemplar:{id_}") == {("write_exemplar", "ban-dan-toc")}
 
 
-async def test_a_photo_declared_as_a_pdf_loses_its_metadata_too(visitor, office):
+async def test_a_photo_declared_as_a_pdf_loses_its_metadata_too(visitor, standing_body):
     photo, place = BytesIO(), Image.Exif()
     place[0x010E] = "where it was taken"
     Image.new("RGB", (80, 60)).save(photo, "JPEG", exif=place)
-    picture = (await office.upload("anh.jpg", "picture", photo.getvalue())).json()
+    picture = (await standing_body.upload("anh.jpg", "picture", photo.getvalue())).json()
     papers = [picture | {"media_type": "application/pdf"}]
-    await office.do(f"{HERE}/correction", METHOD | {"people": [], "papers": papers, "reason": "Ảnh"})
+    await standing_body.post_act_ok(f"{HERE}/correction", METHOD | {"people": [], "papers": papers, "reason": "Ảnh"})
     response = await visitor.get(f"{PUBLIC}/papers/{picture['sha256']}")
     assert (response.status_code, b"was taken" in response.content) == (200, False)
 
 
 async def test_a_proof_is_for_the_unit_that_reported_it_and_the_central_bodies(registrar, unit, taker):
-    proof = await taker.hand_in("uptake_proof")
-    await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
+    proof = await taker.upload_paper("uptake_proof")
+    await taker.post_act_ok(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     url = f"/documents/{proof['sha256']}"
     assert read_problem(await unit.get(url)) == (404, "unknown")
     files = FileAccess(HeldFiles(), registrar.database)
@@ -166,67 +166,69 @@ async def test_a_proof_is_for_the_unit_that_reported_it_and_the_central_bodies(r
         assert files.can_read_file(reader, proof["sha256"], registrar.now)
 
 
-async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(registrar, office, unit, taker):
-    case = awarded(registrar, subject_kind=SubjectKind.INDIVIDUAL, subject_id="mai", subject_name=PERSON)
+async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(registrar, standing_body, unit, taker):
+    case = store_awarded_nomination(
+        registrar, subject_kind=SubjectKind.INDIVIDUAL, subject_id="mai", subject_name=PERSON
+    )
     opening = TITLE_AND_SECTOR | {"nomination_id": case.id}
-    assert read_problem(await unit.act("/exemplars", opening)) == (403, "not_authorised")
-    assert (await office.do_twice("/exemplars", opening, 201))["stage"] == "to_write"
+    assert read_problem(await unit.post_act("/exemplars", opening)) == (403, "not_authorised")
+    assert (await standing_body.post_act_ok_twice("/exemplars", opening, 201))["stage"] == "to_write"
     here = f"/exemplars/{build_exemplar_id(case.id)}"
     assert read_problem(await taker.get(here)) == (404, "unknown")
-    assert read_problem(await taker.act(f"{here}/method", METHOD)) == (404, "unknown")
-    await unit.do(f"{here}/method", METHOD | {"people": []})
-    assert read_problem(await publish(office, here)) == (409, "consent_missing")
-    await unit.do(f"{here}/consents", {"person": PERSON, "paper": await unit.hand_in("consent")})
-    assert (await publish(office, here)).is_success
+    assert read_problem(await taker.post_act(f"{here}/method", METHOD)) == (404, "unknown")
+    await unit.post_act_ok(f"{here}/method", METHOD | {"people": []})
+    assert read_problem(await publish(standing_body, here)) == (409, "consent_missing")
+    await unit.post_act_ok(f"{here}/consents", {"person": PERSON, "paper": await unit.upload_paper("consent")})
+    assert (await publish(standing_body, here)).is_success
 
 
-async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, registrar, office):
+async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, registrar, standing_body):
     case = registrar.database.case_queries.get_nomination(AWARDED)
-    case = registrar.process(case, NominationAct.NOTE_NUMBER, decision_number="77/QĐ-UBND")
+    case = registrar.record_system_acts(case, NominationAct.NOTE_NUMBER, decision_number="77/QĐ-UBND")
     assert (await visitor.get(PUBLIC)).json()["award"]["decision_number"] == "77/QĐ-UBND"
-    registrar.process(case, NominationAct.CANCEL)
+    registrar.record_system_acts(case, NominationAct.CANCEL)
     assert ((await visitor.get(PUBLIC)).status_code, list_open_tasks(registrar)) == (404, set())
-    events = await office.read_list("/events", case=f"exemplar:{MODEL}")
+    events = await standing_body.read_list("/events", case=f"exemplar:{MODEL}")
     assert [one["type"] for one in events[-2:]] == ["decision:exemplar:corrected", "decision:exemplar:withdrawn"]
-    refused = await office.act("/exemplars", TITLE_AND_SECTOR | {"nomination_id": AWARDED})
+    refused = await standing_body.post_act("/exemplars", TITLE_AND_SECTOR | {"nomination_id": AWARDED})
     assert read_problem(refused) == (409, "not_awarded")
 
 
-async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, registrar, office, unit, taker):
+async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, registrar, standing_body, unit, taker):
     async def public_and_counted():
         year = registrar.database.case_queries.get_exemplar(MODEL).published_on.year
-        counts = await office.read("/statistics/exemplars", year=year)
+        counts = await standing_body.read("/statistics/exemplars", year=year)
         assert (counts["found"], counts["taken_up"]) == (1, 1)
         reached = (await visitor.get(PUBLIC)).json()["uptakes"][0]["reached"]
         return reached, counts["carried_through"]
 
-    result = {"reached": "6", "proof": await taker.hand_in("uptake_proof")}
-    refused = await taker.act(f"{UPTAKE}/result", {"reached": "6"})
+    result = {"reached": "6", "proof": await taker.upload_paper("uptake_proof")}
+    refused = await taker.post_act(f"{UPTAKE}/result", {"reached": "6"})
     assert read_problem(refused) == (422, "dossier_incomplete")
-    await taker.do(f"{UPTAKE}/result", result)
+    await taker.post_act_ok(f"{UPTAKE}/result", result)
     assert await public_and_counted() == (None, 0)
     assert (await unit.read(HERE))["uptakes"] == {}
-    refused = await taker.act(f"{UPTAKE}/confirmation", {"is_confirmed": True})
+    refused = await taker.post_act(f"{UPTAKE}/confirmation", {"is_confirmed": True})
     assert read_problem(refused) == (403, "not_authorised")
-    await office.do(f"{UPTAKE}/confirmation", {"is_confirmed": True})
+    await standing_body.post_act_ok(f"{UPTAKE}/confirmation", {"is_confirmed": True})
     assert await public_and_counted() == ("6", 1)
-    assert read_problem(await taker.act(f"{UPTAKE}/result", result)) == (409, "uptake_confirmed")
+    assert read_problem(await taker.post_act(f"{UPTAKE}/result", result)) == (409, "uptake_confirmed")
     assert (await visitor.get(f"{HERE}/papers/{result['proof']['sha256']}")).status_code == 404
-    await office.do(f"{UPTAKE}/confirmation", {"is_confirmed": False, "reason": "Bấm nhầm"})
+    await standing_body.post_act_ok(f"{UPTAKE}/confirmation", {"is_confirmed": False, "reason": "Bấm nhầm"})
     assert await public_and_counted() == (None, 0)
     assert list_open_tasks(registrar) == {("report_uptake", UNIT_WITHOUT_SHEET)}
 
 
-async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, registrar, office, taker):
+async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, registrar, standing_body, taker):
     criteria = (Criterion("A", "Nhân rộng điển hình", "", Decimal(100)),)
     table = AdoptScoreTable(registrar.actor(LEADER), criteria, 1, Decimal(0), "Sửa")
     registrar.record_request(registrar.database.case_queries.get_round(ROUND_WITH_TABLE), table)
-    proof = await taker.hand_in("uptake_proof")
-    await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
+    proof = await taker.upload_paper("uptake_proof")
+    await taker.post_act_ok(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     await sign_in(visitor, UNIT_WITHOUT_SHEET)
     sheet = f"/rounds/{ROUND_WITH_TABLE}/sheets/{UNIT_WITHOUT_SHEET}"
     assert proof["sha256"] not in (await visitor.get(sheet)).text
-    await office.do(f"{UPTAKE}/confirmation", {"is_confirmed": True})
+    await standing_body.post_act_ok(f"{UPTAKE}/confirmation", {"is_confirmed": True})
     offered = (await open_page(visitor, sheet)).form("submit_self_sheet").value("kept")
     assert json.loads(offered) == proof | {"kind": "evidence:A"}
 
@@ -241,19 +243,19 @@ def test_a_unit_is_reminded_once_and_not_before_its_time(registrar):
 
 
 @pytest.mark.parametrize("way", ["with its dossier", "on request"])
-async def test_forgetting_leaves_no_word_name_or_file(visitor, app, registrar, office, way):
+async def test_forgetting_leaves_no_word_name_or_file(visitor, app, registrar, standing_body, way):
     photo, place = BytesIO(), Image.Exif()
     place[0x010E] = "where it was taken"
     Image.new("RGB", (80, 60)).save(photo, "JPEG", exif=place)
-    picture = (await office.upload("anh.jpg", "picture", photo.getvalue())).json()
+    picture = (await standing_body.upload("anh.jpg", "picture", photo.getvalue())).json()
     pictured = METHOD | {"people": [], "papers": [picture], "reason": "Ảnh"}
-    await office.do(f"{HERE}/correction", pictured)
+    await standing_body.post_act_ok(f"{HERE}/correction", pictured)
     response = await visitor.get(f"{HERE}/papers/{picture['sha256']}")
     assert (response.headers["content-type"], b"was taken" in response.content) == ("image/jpeg", False)
     queries, store = registrar.database.case_queries, app.state.container.store
     if way == "on request":
-        await office.do(f"{HERE}/end", {"reason": "Bà Hà Thị Na đề nghị"})
-        await office.do(f"{HERE}/destruction", {})
+        await standing_body.post_act_ok(f"{HERE}/end", {"reason": "Bà Hà Thị Na đề nghị"})
+        await standing_body.post_act_ok(f"{HERE}/destruction", {})
     else:
         destroy = DestroyDossier(registrar.actor("van-thu"), "Hết hạn", date(2020, 1, 1))
         registrar.record_request(queries.get_nomination(AWARDED), destroy)
@@ -281,7 +283,7 @@ async def test_figures_are_typed_as_the_page_writes_them(visitor, registrar, lan
 
 async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(visitor, registrar, unit):
     result = {"unit_id": "ban-dan-toc", "percent": 104, "achieved": "Đủ"}
-    await unit.do(f"/movements/{MOVEMENT}/results", result)
+    await unit.post_act_ok(f"/movements/{MOVEMENT}/results", result)
     page = await open_as(visitor, "so-noi-vu", f"/movements/{MOVEMENT}")
     assert "104%" in page.text
     form = page.form("review_movement")
@@ -293,7 +295,7 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(v
     assert ("Hết nhận đăng ký" in page.words, "Hết nhận đăng ký" in ended) == (True, False)
     assert list_open_tasks(registrar, f"movement:{MOVEMENT}") == {("nominate_for_movement", "ban-dan-toc")}
     summary = "Số hồ sơ trực tuyến tăng từ 310 hồ sơ lên 1.240 lượt; giảm chờ từ 4,5 xuống còn 2 ngày."
-    case = awarded(registrar, kind=CommendationKind.MOVEMENT, achievement_id=MOVEMENT, summary=summary)
+    case = store_awarded_nomination(registrar, kind=CommendationKind.MOVEMENT, achievement_id=MOVEMENT, summary=summary)
     assert list_open_tasks(registrar, f"movement:{MOVEMENT}") == set()
     assert (await visitor.post(form.action, data=sent | {"key": "again"})).status_code == 303
     assert list_open_tasks(registrar, f"movement:{MOVEMENT}") == set()
@@ -302,10 +304,10 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(v
     assert list_open_tasks(registrar, model.chain) == {("write_exemplar", "ban-dan-toc")}
 
 
-async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason(visitor, registrar, office):
+async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason(visitor, registrar, standing_body):
     case = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-giao-duc.{MERIT}")
-    registrar.process(case, NominationAct.AWARD, decision_number="9/QĐ-UBND", decided_at=registrar.now)
-    [found] = await office.read_list("/exemplars/suggestions", year=2023)
+    registrar.record_system_acts(case, NominationAct.AWARD, decision_number="9/QĐ-UBND", decided_at=registrar.now)
+    [found] = await standing_body.read_list("/exemplars/suggestions", year=2023)
     assert found["nomination_id"] == case.id
     assert (found["unanimous"], found["points_ahead"]) == (["bloc", "council"], "4.5")
     own = await sign_in_client(visitor, "so-giao-duc")

@@ -4,7 +4,7 @@ import pytest
 
 from tests.api.callers import sign_in_client
 from tests.factories.databases import set_up_province
-from tests.pages.features.history_import.importing import Site
+from tests.pages.features.history_import.importing import HistoryImporter
 from tests.support.in_process import build_app, open_http_client
 
 
@@ -13,4 +13,6 @@ async def importer(sqlite_database, tmp_path):
     set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     async with open_http_client(app) as client:
-        yield Site(client, await sign_in_client(client, "so-noi-vu"), sqlite_database, app.state.container.store)
+        yield HistoryImporter(
+            client, await sign_in_client(client, "so-noi-vu"), sqlite_database, app.state.container.store
+        )

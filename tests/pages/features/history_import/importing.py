@@ -15,28 +15,28 @@ def build_pasted_table(*rows, headings=HEADINGS):
 
 
 @dataclass
-class Site:
+class HistoryImporter:
     client: Any
-    office: Any
+    standing_body: Any
     database: Any
     store: Any
 
-    async def send(self, *rows, **body):
+    async def import_rows(self, *rows, **body):
         """Import the rows to the end, and return the import's status."""
-        import_id = await self.office.open_case(
+        import_id = await self.standing_body.open_case(
             "/history-imports", {"pasted": build_pasted_table(*rows), **ANSWERS, **body}
         )
         finish_running_imports(self.database, self.store)
-        return await self.office.read(f"/history-imports/{import_id}")
+        return await self.standing_body.read(f"/history-imports/{import_id}")
 
     async def undo(self, status):
-        await self.office.do_twice(f"/history-imports/{status['id']}/undo", {"reason": "Gửi nhầm"})
+        await self.standing_body.post_act_ok_twice(f"/history-imports/{status['id']}/undo", {"reason": "Gửi nhầm"})
         finish_running_imports(self.database, self.store)
-        return await self.office.read(f"/history-imports/{status['id']}")
+        return await self.standing_body.read(f"/history-imports/{status['id']}")
 
     def find_hue(self):
         return next(one for one in self.database.subject_records.subjects_of("so-y-te") if one.birth == "1985")
 
-    def check_log(self):
+    def assert_log_is_intact(self):
         assert list(self.database.verifications.verify_log_and_record_heads(self.store)) == []
         assert list_violations(self.database) == []

@@ -24,9 +24,9 @@ ROWS = (
 
 
 async def test_a_list_makes_marked_records_that_eligibility_uses(importer):
-    status = await importer.send(*ROWS, complete_from=2020, complete_to=2022)
+    status = await importer.import_rows(*ROWS, complete_from=2020, complete_to=2022)
     assert (status["stage"], status["facts_added"], status["records_created"]) == ("history_imported", 7, 3)
-    hue = await importer.office.read(f"/subjects/{importer.find_hue().id}")
+    hue = await importer.standing_body.read(f"/subjects/{importer.find_hue().id}")
     assert (hue["subject"]["name"], [one["year"] for one in hue["closed_years"]]) == (
         "Nông Thị Huệ",
         [2022, 2021, 2020],
@@ -34,33 +34,38 @@ async def test_a_list_makes_marked_records_that_eligibility_uses(importer):
     assert {(one["standing"], one["content"]["imported_from"]) for one in hue["facts"]} == {
         ("confirmed", status["file_sha256"])
     }
-    due = await importer.office.read_list("/prospects", year=2023, unit_id="so-y-te")
+    due = await importer.standing_body.read_list("/prospects", year=2023, unit_id="so-y-te")
     assert any(one["subject_id"] == hue["subject"]["id"] and status["file_sha256"][:8] in one["used"][0] for one in due)
     claim = {"subject_id": hue["subject"]["id"], "award_id": "provincial_emulation_fighter", "year": 2022}
-    assert (await importer.office.do("/what-if", claim))["verdict"]["answer"] == "not_eligible"
-    honoured = {one["subject_id"]: one for one in await importer.office.read_list("/honours")}["so-y-te"]
+    assert (await importer.standing_body.post_act_ok("/what-if", claim))["verdict"]["answer"] == "not_eligible"
+    honoured = {one["subject_id"]: one for one in await importer.standing_body.read_list("/honours")}["so-y-te"]
     assert honoured["imported_from"] == {"2022": {"provincial_certificate_of_merit": status["file_sha256"]}}
-    assert (await importer.office.read("/statistics", year=2022))["honoured"] == []
-    awards = [(await importer.office.read("/statistics/imported-awards", year=year))["awards"] for year in (2019, 2020)]
+    assert (await importer.standing_body.read("/statistics", year=2022))["honoured"] == []
+    awards = [
+        (await importer.standing_body.read("/statistics/imported-awards", year=year))["awards"] for year in (2019, 2020)
+    ]
     assert awards == [{"Bằng khen – Đại học Huế": 1}, {"Thầy thuốc Ưu tú": 1}]
     to_review = f"/history-imports/{status['id']}/records-to-review"
-    apart, unplaced = await importer.office.read_list(to_review)
-    cursor = (await importer.office.read(to_review, page_size=1))["next_cursor"]
-    assert await importer.office.read(to_review, page_size=1, cursor=cursor) == {"items": [unplaced], "next_cursor": ""}
-    assert await importer.office.read(to_review, page_size=1, page=1) == {"items": [apart], "next_cursor": ""}
+    apart, unplaced = await importer.standing_body.read_list(to_review)
+    cursor = (await importer.standing_body.read(to_review, page_size=1))["next_cursor"]
+    assert await importer.standing_body.read(to_review, page_size=1, cursor=cursor) == {
+        "items": [unplaced],
+        "next_cursor": "",
+    }
+    assert await importer.standing_body.read(to_review, page_size=1, page=1) == {"items": [apart], "next_cursor": ""}
     assert (apart["subject"]["workplace"], apart["namesake"]["id"]) == ("Trạm Y tế Nam Mẫu", hue["subject"]["id"])
     assert (unplaced["subject"]["workplace"], unplaced["subject"]["unit_id"]) == ("UBND huyện Ba Bể cũ", "bac-kan")
-    importer.check_log()
+    importer.assert_log_is_intact()
 
 
 async def test_the_exceptions_name_the_imported_file_and_both_joined_records(importer):
-    status = await importer.send(*ROWS)
-    apart, _ = await importer.office.read_list(f"/history-imports/{status['id']}/records-to-review")
+    status = await importer.import_rows(*ROWS)
+    apart, _ = await importer.standing_body.read_list(f"/history-imports/{status['id']}/records-to-review")
     one, other, records = apart["subject"], apart["namesake"], importer.database.subject_records
     records.join(
         one["id"], other["id"], "Một người", importer.database.accounts.get_actor("so-noi-vu"), "k", datetime.now(UTC)
     )
-    joined, imported = await importer.office.read_list("/exceptions")
+    joined, imported = await importer.standing_body.read_list("/exceptions")
     assert (joined["name"], joined["other_record_name"]) == (one["name"], other["name"])
     assert imported["name"] == importer.database.history_imports.get_progress(status["id"]).case.file.name
     await sign_in(importer.client, "kiem-toan")
@@ -72,16 +77,21 @@ async def test_the_exceptions_name_the_imported_file_and_both_joined_records(imp
 
 async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_undo(importer):
     body = {"pasted": build_pasted_table(*ROWS), "complete_from": 2021, "complete_to": 2022, **ANSWERS}
-    first = {"id": (await importer.office.do_twice("/history-imports", body, 201))["chain"].partition(":")[2]}
-    assert read_problem(await importer.office.act("/history-imports", body)) == (409, "history_import_running")
+    first = {
+        "id": (await importer.standing_body.post_act_ok_twice("/history-imports", body, 201))["chain"].partition(":")[2]
+    }
+    assert read_problem(await importer.standing_body.post_act("/history-imports", body)) == (
+        409,
+        "history_import_running",
+    )
     finish_running_imports(importer.database, importer.store)
     hue, records = importer.find_hue(), importer.database.subject_records
     struck = records.file(hue.id).facts[0]
-    await importer.office.do(f"/subjects/{hue.id}/facts/{struck.id}/strike", {"reason": "Ghi nhầm"})
-    repeated = await importer.send(*reversed(ROWS))
+    await importer.standing_body.post_act_ok(f"/subjects/{hue.id}/facts/{struck.id}/strike", {"reason": "Ghi nhầm"})
+    repeated = await importer.import_rows(*reversed(ROWS))
     assert repeated["facts_added"] == 0
     await importer.undo(repeated)
-    overlapping = await importer.send(ROWS[0].replace("12/QĐ-SYT", "Số 012"), ROWS[0].replace("2021", "2017"))
+    overlapping = await importer.import_rows(ROWS[0].replace("12/QĐ-SYT", "Số 012"), ROWS[0].replace("2021", "2017"))
     assert (overlapping["facts_added"], overlapping["records_created"]) == (2, 0)
     await importer.undo(overlapping)
 
@@ -89,26 +99,28 @@ async def test_a_list_adds_nothing_twice_and_can_be_imported_again_after_its_und
     assert (undone["stage"], undone["records_removed"]) == ("history_undone", 2)
     used = records.file(hue.id)
     assert ({fact.standing for fact in used.facts}, used.closed_years) == ({"struck"}, ())
-    assert read_problem(await importer.office.act(f"/history-imports/{first['id']}/undo", {"reason": "x"})) == (
+    assert read_problem(
+        await importer.standing_body.post_act(f"/history-imports/{first['id']}/undo", {"reason": "x"})
+    ) == (
         409,
         "wrong_stage",
     )
-    again = await importer.send(*ROWS)
+    again = await importer.import_rows(*ROWS)
     assert (again["facts_added"], again["records_created"]) == (7, 2)
-    importer.check_log()
+    importer.assert_log_is_intact()
 
 
 async def test_only_the_standing_body_imports_and_units_read_only_their_own_records(importer):
-    status = await importer.send(*ROWS)
+    status = await importer.import_rows(*ROWS)
     unit, auditor = [await sign_in_client(importer.client, login) for login in ("so-y-te", "kiem-toan")]
     for caller in (unit, auditor):
         for path in ("/history-imports", "/history-imports/preview"):
-            assert read_problem(await caller.act(path, {"pasted": build_pasted_table(*ROWS)})) == (
+            assert read_problem(await caller.post_act(path, {"pasted": build_pasted_table(*ROWS)})) == (
                 403,
                 "not_authorised",
             )
     undo = f"/history-imports/{status['id']}/undo", {"reason": "x"}
-    assert [(await caller.act(*undo)).status_code for caller in (unit, auditor)] == [404, 403]
+    assert [(await caller.post_act(*undo)).status_code for caller in (unit, auditor)] == [404, 403]
     assert (await unit.get(f"/documents/{status['file_sha256']}")).status_code == 404
     assert await unit.read_list("/history-imports") == []
     assert (await unit.read("/statistics/imported-awards", year=2019))["awards"] == {}
@@ -128,8 +140,8 @@ async def test_only_the_standing_body_imports_and_units_read_only_their_own_reco
 )
 async def test_a_wrong_cell_is_named_and_nothing_is_imported(importer, row, error):
     body = {"pasted": build_pasted_table(ROWS[0], row)}
-    assert (await importer.office.do("/history-imports/preview", body))["errors"][0].startswith(error)
-    assert read_problem(await importer.office.act("/history-imports", body)) == (422, "list_faulty")
+    assert (await importer.standing_body.post_act_ok("/history-imports/preview", body))["errors"][0].startswith(error)
+    assert read_problem(await importer.standing_body.post_act("/history-imports", body)) == (422, "list_faulty")
 
 
 @pytest.mark.completes("/history-imports", "/history-imports/{import_id}/undo")
@@ -171,30 +183,34 @@ async def test_a_workbook_is_imported_and_undone_on_the_page(importer):
 
 
 async def test_a_fact_imported_while_records_are_joined_stays_with_the_one_that_its_row_names(importer):
-    await importer.send(*(f"Trần Văn Nam||Trạm {place}, Sở Y tế|2020|LĐTT||||" for place in ("Một", "Hai")))
+    await importer.import_rows(*(f"Trần Văn Nam||Trạm {place}, Sở Y tế|2020|LĐTT||||" for place in ("Một", "Hai")))
     records = importer.database.subject_records
     ids = {one.workplace: one.id for one in records.subjects_of("so-y-te")}
     kept, duplicate = ids["Trạm Một"], ids["Trạm Hai"]
-    await importer.office.do(f"/subjects/{kept}/joining", {"earlier_id": duplicate, "reason": "Một người"})
+    await importer.standing_body.post_act_ok(
+        f"/subjects/{kept}/joining", {"earlier_id": duplicate, "reason": "Một người"}
+    )
     row = "Trần Văn Nam||Trạm Hai, Sở Y tế|2021|LĐTT|9/QĐ|||"
-    assert [(await importer.send(row, complete_from=2021, complete_to=2021))["facts_added"] for _ in range(2)] == [1, 0]
-    await importer.office.do(f"/subjects/{kept}/parting", {"reason": "Hai người"})
+    assert [
+        (await importer.import_rows(row, complete_from=2021, complete_to=2021))["facts_added"] for _ in range(2)
+    ] == [1, 0]
+    await importer.standing_body.post_act_ok(f"/subjects/{kept}/parting", {"reason": "Hai người"})
     assert [[one.year for one in records.record(id_).honours] for id_ in (kept, duplicate)] == [[2020], [2021, 2020]]
     assert [records.record(id_).known_years for id_ in (kept, duplicate)] == [set(), {2021}]
 
 
 async def test_an_undo_leaves_what_a_later_list_has_too_as_that_lists(importer):
     rows = [f"Nông Thị Huệ|1985|Sở Y tế|{year}|LĐTT||||" for year in (2019, 2020, 2021)]
-    first = await importer.send(*rows, complete_from=2019, complete_to=2021)
+    first = await importer.import_rows(*rows, complete_from=2019, complete_to=2021)
     records, hue = importer.database.subject_records, importer.find_hue()
     wrong = next(fact for fact in records.file(hue.id).facts if fact.year == 2020)
-    later = await importer.send(*rows[1:], complete_from=2021, complete_to=2021)
-    await importer.office.do(f"/subjects/{hue.id}/facts/{wrong.id}/strike", {"reason": "Ghi nhầm"})
+    later = await importer.import_rows(*rows[1:], complete_from=2021, complete_to=2021)
+    await importer.standing_body.post_act_ok(f"/subjects/{hue.id}/facts/{wrong.id}/strike", {"reason": "Ghi nhầm"})
     await importer.undo(first)
     record = records.record(hue.id)
     assert [(one.year, one.imported_from) for one in record.honours] == [(2021, later["file_sha256"])]
     assert record.known_years == {2021}
-    importer.check_log()
+    importer.assert_log_is_intact()
     undone = await importer.undo(later)
     assert (undone["facts_added"], records.record(hue.id).honours, records.file(hue.id).closed_years) == (1, (), ())
-    importer.check_log()
+    importer.assert_log_is_intact()

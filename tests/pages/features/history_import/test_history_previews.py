@@ -26,7 +26,7 @@ pytestmark = pytest.mark.slow
 PREVIEW = "/history-imports/preview"
 
 
-def paste_list_of(unit):
+def build_list_of_unit(unit):
     return build_pasted_table(
         "Họ tên|Ngày sinh|Đơn vị|Năm|Danh hiệu|Mục", "Lê Văn An|1970|Tổ 1|2021|Loại A|5/QĐ", headings=unit
     ).replace("5/QĐ", "05")
@@ -39,18 +39,18 @@ def describe_guesses(preview):
 async def test_corrections_are_remembered_for_the_same_unit_until_the_import_is_undone(importer):
     answers = {"award": {"Loại A": "advanced_worker"}, "unit": {"Sở Y tế": "so-tai-chinh"}}
     mapping = {"tables": [{"columns": {"B": "-", "F": "decision_number"}}], "answers": answers}
-    status = await importer.send(pasted=paste_list_of("SỞ Y TẾ"), mapping=mapping)
+    status = await importer.import_rows(pasted=build_list_of_unit("SỞ Y TẾ"), mapping=mapping)
 
-    own = await importer.office.do(PREVIEW, {"pasted": paste_list_of("SỞ Y TẾ")})
+    own = await importer.standing_body.post_act_ok(PREVIEW, {"pasted": build_list_of_unit("SỞ Y TẾ")})
     assert describe_guesses(own) == {"award": ("advanced_worker", True), "unit": ("so-y-te", False)}
     columns = {one["letter"]: (one["field"], one["is_remembered"]) for one in own["tables"][0]["columns"]}
     assert (columns["B"], columns["F"]) == (("birth", False), ("decision_number", True))
     assert "chosen for an earlier list: F “Mục”" in own["warnings"][1]  # the first says that it is imported already
 
-    other = await importer.office.do(PREVIEW, {"pasted": paste_list_of("SỞ XÂY DỰNG")})
+    other = await importer.standing_body.post_act_ok(PREVIEW, {"pasted": build_list_of_unit("SỞ XÂY DỰNG")})
     assert describe_guesses(other) == {"award": ("", False), "unit": ("so-xay-dung", False)}
     await importer.undo(status)
-    after = await importer.office.do(PREVIEW, {"pasted": paste_list_of("SỞ Y TẾ")})
+    after = await importer.standing_body.post_act_ok(PREVIEW, {"pasted": build_list_of_unit("SỞ Y TẾ")})
     assert describe_guesses(after)["award"] == ("", False)
 
 
@@ -63,9 +63,12 @@ async def test_every_row_of_a_long_list_can_be_found(importer):
     body = {"pasted": build_pasted_table(*rows, headings="Họ và tên|Năm|Danh hiệu")}
 
     async def list_numbers(**wanted):
-        return [row["number"] for row in (await importer.office.do(PREVIEW, body | wanted))["tables"][0]["rows"]]
+        return [
+            row["number"]
+            for row in (await importer.standing_body.post_act_ok(PREVIEW, body | wanted))["tables"][0]["rows"]
+        ]
 
-    preview = await importer.office.do(PREVIEW, body)
+    preview = await importer.standing_body.post_act_ok(PREVIEW, body)
     assert (preview["pages"], preview["row_counts"]["known"], preview["row_counts"]["skipped"]) == (3, 80, 130)
     assert await list_numbers(show="known") == list(range(72, 152))
     assert await list_numbers(show="skipped", page=2) == list(range(252, 282))
@@ -121,7 +124,7 @@ def store_import(importer, text, rows):
 async def test_an_earlier_import_is_read_again_compared_undone_and_imported_again(importer):
     people = "Hoàng Thị Lan|16/04/75|Sở Y tế|2023", "Hoàng Thị Lan|15/08/90|Sở Y tế|2024", "Lê Văn An||Sở Y tế|2025"
     import_as_version_1_1_did(importer, build_pasted_table(*(f"{one}|LĐTT||||" for one in people)))
-    differences = (await importer.office.do(PREVIEW, {"again": "h-old"}))["differences"]
+    differences = (await importer.standing_body.post_act_ok(PREVIEW, {"again": "h-old"}))["differences"]
     assert [(one["label"][:4], "1990" in one["names"], one["names"][-4:]) for one in differences] == [
         ("In t", False, "2023"),
         ("In t", False, "2024"),
@@ -139,7 +142,7 @@ async def test_an_earlier_import_is_read_again_compared_undone_and_imported_agai
     finish_running_imports(importer.database, importer.store)
     newest = importer.database.history_imports.list_imports("bac-kan")[0]
     assert newest.records_created == 3
-    assert (await importer.office.do(PREVIEW, {"again": newest.case.id}))["differences"] == []
+    assert (await importer.standing_body.post_act_ok(PREVIEW, {"again": newest.case.id}))["differences"] == []
 
 
 async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_and_mended_by_an_undo(importer):
@@ -165,19 +168,22 @@ async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_
     kept = "Bằng khen – Tòa án tối cao"
     body = {"pasted": pasted, "mapping": {"answers": {"award": {kept: kept}}}}
 
-    preview = await importer.office.do(PREVIEW, body)
+    preview = await importer.standing_body.post_act_ok(PREVIEW, body)
     assert "undo it first" in preview["warnings"][0]
     assert [(one["label"][:4], one["names"].split()[2]) for one in preview["differences"]] == [
         *((label, name) for name in ("An", "Ba", "Nhàn") for label in ("In t", "Read")),
         *(("Read", "Nhàn"), ("In t", "Tư"), ("Read", "Tư")),
     ]
     assert preview["differences"][3]["names"].endswith("13, Trạm Nà Pài")
-    assert "Lê Văn An" in (await importer.office.do(PREVIEW, {"again": "h-old"}))["differences"][0]["names"]
+    assert (
+        "Lê Văn An"
+        in (await importer.standing_body.post_act_ok(PREVIEW, {"again": "h-old"}))["differences"][0]["names"]
+    )
 
     await importer.undo({"id": "h-old"})
-    assert (await importer.office.do(PREVIEW, body))["differences"] is None
-    assert (await importer.send(**body))["records_created"] == 6
-    preview = await importer.office.do(PREVIEW, body)
+    assert (await importer.standing_body.post_act_ok(PREVIEW, body))["differences"] is None
+    assert (await importer.import_rows(**body))["records_created"] == 6
+    preview = await importer.standing_body.post_act_ok(PREVIEW, body)
     assert (preview["differences"], "undo it first" in str(preview["warnings"])) == ([], False)
 
 
@@ -186,8 +192,8 @@ async def test_reading_again_starts_from_the_imports_years_and_without_its_choic
         "Lò Thanh Long|16/04/1975|Sở Y tế|2020|LĐTT", headings="Họ tên|Mốc|Đơn vị|Năm|Danh hiệu"
     )
     mapping = {"tables": [{"columns": {"B": "birth"}}]}
-    status = await importer.send(pasted=pasted, mapping=mapping, complete_from=2019, complete_to=2020)
-    differences = (await importer.office.do(PREVIEW, {"again": status["id"]}))["differences"]
+    status = await importer.import_rows(pasted=pasted, mapping=mapping, complete_from=2019, complete_to=2020)
+    differences = (await importer.standing_body.post_act_ok(PREVIEW, {"again": status["id"]}))["differences"]
     assert ("2019–2020" in differences[0]["names"], "16/04/1975" in differences[1]["names"]) == (True, True)
     await sign_in(importer.client, "so-noi-vu")
     form = (await open_page(importer.client, f"/history-imports?again={status['id']}")).form("import_history")
@@ -199,19 +205,19 @@ async def test_a_text_that_is_answered_as_a_letter_of_praise_is_not_its_deciding
         "Lò Thanh Long|2020|Loại Q", "Lò Thanh Hà|2020|Giấy khen của Sở A", headings="Họ tên|Năm|Danh hiệu"
     )
     body = {"pasted": pasted, "mapping": {"answers": {"award": {"Loại Q": "letter_of_praise"}}}}
-    rows = (await importer.office.do(PREVIEW, body))["tables"][0]["rows"][1:]
+    rows = (await importer.standing_body.post_act_ok(PREVIEW, body))["tables"][0]["rows"][1:]
     assert [row["entries"][0].get("decided_by") for row in rows] == [None, "Sở A"]
 
 
 async def test_an_initiative_that_was_recognised_in_two_scopes_has_both_and_is_offered_once(importer):
     rows = (f"Lò Thanh Long|Sở Y tế|2023|Sổ điện tử|{scope}" for scope in ("Cấp cơ sở", "Cấp tỉnh"))
-    status = await importer.send(
+    status = await importer.import_rows(
         pasted=build_pasted_table(*rows, headings="Họ tên|Đơn vị|Năm|Tên sáng kiến|Cấp công nhận")
     )
     records = importer.database.subject_records
     _, person = records.subjects_of("so-y-te")
     assert sorted(one.scope for one in records.record(person.id).initiatives) == ["grassroots", "provincial"]
-    assert (await importer.office.do(PREVIEW, {"again": status["id"]}))["differences"] == []
+    assert (await importer.standing_body.post_act_ok(PREVIEW, {"again": status["id"]}))["differences"] == []
     await sign_in(importer.client, "so-y-te")
     award = {"year": "2024", "award_id": "provincial_emulation_fighter", "kind": "merit"}
     page = await importer.client.get(

@@ -64,30 +64,30 @@ async def test_pasted_cells_are_corrected_on_the_page_and_remembered(client_with
 
 async def test_the_api_previews_and_imports_with_a_mapping(client_without_temporal, sqlite_database):
     admin = await sign_in_client(client_without_temporal, "quan-tri")
-    assert read_problem(await admin.act("/lists/units", {"pasted": UNITS})) == (422, "list_faulty")
+    assert read_problem(await admin.post_act("/lists/units", {"pasted": UNITS})) == (422, "list_faulty")
     table = {"columns": {"B": "short_name"}, "last_row": 3}
     body = {"pasted": UNITS, "mapping": {"tables": [table]}}
-    preview = (await admin.act("/lists/units/preview", body)).json()
+    preview = (await admin.post_act("/lists/units/preview", body)).json()
     rows = preview["tables"][0]["rows"]
     assert [row["reason"] for row in rows] == ["heading", "", "", "below", "total"]
     assert rows[1]["entries"] == [{"name": "Sở Ngoại vụ", "short_name": "NgV"}]
-    stale = await admin.act("/lists/units", body | {"confirms": ["0"]})
+    stale = await admin.post_act("/lists/units", body | {"confirms": ["0"]})
     assert read_problem(stale) == (409, "list_changed")
     assert "Sở Du lịch" not in list_short_names(sqlite_database)
-    done = await admin.act("/lists/units", body | {"confirms": preview["confirms"]})
+    done = await admin.post_act("/lists/units", body | {"confirms": preview["confirms"]})
     assert (done.json()["is_finished"], list_short_names(sqlite_database)["Sở Du lịch"]) == (True, "DL")
 
     table["columns"] = {"B": "colour"}
-    assert "colour" in (await admin.act("/lists/units/preview", body)).json()["errors"][0]
-    assert read_problem(await admin.act("/lists/proposals/preview", body)) == (403, "not_authorised")
+    assert "colour" in (await admin.post_act("/lists/units/preview", body)).json()["errors"][0]
+    assert read_problem(await admin.post_act("/lists/proposals/preview", body)) == (403, "not_authorised")
     officer = await sign_in_client(client_without_temporal, UNIT)
-    assert read_problem(await officer.act("/lists/people/preview", body)) == (403, "not_authorised")
+    assert read_problem(await officer.post_act("/lists/people/preview", body)) == (403, "not_authorised")
 
 
 async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(client_without_temporal):
     admin = await sign_in_client(client_without_temporal, "quan-tri")
     body = {"pasted": "STT\tTên đơn vị\nI\tKhối phía Bắc\t01 đơn vị\n1\tUBND xã Nà Pán"}
-    preview = (await admin.act("/lists/units/preview", body)).json()
+    preview = (await admin.post_act("/lists/units/preview", body)).json()
     changes = [(change["label"][:15], change["names"]) for change in preview["changes"]]
     assert changes == [("Add 1 unit", "UBND xã Nà Pán"), ("Blocs not added", "Khối phía Bắc")]
     assert preview["is_ready"]
@@ -122,17 +122,17 @@ async def test_answers_given_once_complete_all_proposals(recording_visitor, reco
     rows = ["HÀ VĂN BA\tĐầu bếp\tBan A", "HÀ VĂN BA\tĐầu bếp\tBan B"]
     rows += ["Tổ bếp\t\tBan A", "Tổ bếp\t\tBan B"]
     body = {"pasted": "\n".join(["Đề nghị tặng Giấy khen", "Họ tên\tChức vụ\tĐơn vị", *rows])}
-    preview = (await officer.act("/lists/proposals/preview", body)).json()
+    preview = (await officer.post_act("/lists/proposals/preview", body)).json()
     asked = {(one["field"], one["text"], one["rows"]) for one in preview["questions"] if not one["guess"]}
     assert asked == {("occupation", "Đầu bếp", 2), ("summary", "", 4)}
     answers = {"occupation": {"Đầu bếp": "worker"}, "summary": {"": "Nấu ăn ngon"}}
     body["mapping"] = {"answers": answers, "fix_capitals": True}
-    assert read_problem(await officer.act("/lists/proposals", body)) == (422, "dossier_incomplete")
+    assert read_problem(await officer.post_act("/lists/proposals", body)) == (422, "dossier_incomplete")
     files = {"file": ("a.pdf", build_plain_pdf())}
     paper = (await recording_visitor.post(f"{API}/documents", files=files, headers=officer.headers)).json()
-    preview = (await officer.act("/lists/proposals/preview", body)).json()
+    preview = (await officer.post_act("/lists/proposals/preview", body)).json()
     body["dossier"] = [paper | {"kind": kind} for kind in preview["missing_papers"]]
-    first, second = [(await officer.act("/lists/proposals", body, key="once")).json() for _ in "12"]
+    first, second = [(await officer.post_act("/lists/proposals", body, key="once")).json() for _ in "12"]
     assert (len(first["done"]), first, len(recorded.keys)) == (4, second, 4)
     assert await officer.read(f"/list-imports/{first['id']}") == first
     assert sorted(recorded.sent) == ["Hà Văn Ba", "Tổ bếp"]
@@ -150,7 +150,7 @@ async def test_abbreviated_names_of_known_units_are_asked_about(client_without_t
     admin = await sign_in_client(client_without_temporal, "quan-tri")
     similar = ["Văn phòng UBND tỉnh", "Thanh tra tỉnh Bắc Kạn", "Đài PT-TH tỉnh", "SYT", "Sở Nông nghiệp & PTNT"]
     pasted = "\n".join(["Tên đơn vị", *similar, "Sở Tài nguyên", "Sở Thủy lợi", "Thanh tra thành phố Bắc Kạn"])
-    preview = (await admin.act("/lists/units/preview", {"pasted": pasted})).json()
+    preview = (await admin.post_act("/lists/units/preview", {"pasted": pasted})).json()
     assert [one["text"] for one in preview["questions"]] == similar
 
 
@@ -188,7 +188,7 @@ async def test_names_are_corrected_on_the_page(client_without_temporal):
 async def test_a_repeated_nominee_is_named_with_the_first_row(recording_visitor):
     unit = await sign_in_client(recording_visitor, UNIT)
     rows = ("Tên tập thể, cá nhân\tHình thức đề nghị\tTóm tắt thành tích", *["Khoa Dược\tGiấy khen\tTốt"] * 2)
-    [error] = (await unit.do("/lists/proposals/preview", {"pasted": "\n".join(rows)}))["errors"]
+    [error] = (await unit.post_act_ok("/lists/proposals/preview", {"pasted": "\n".join(rows)}))["errors"]
     assert error.startswith("A3: “Khoa Dược” is already in A2")
 
 
@@ -197,7 +197,9 @@ async def test_list_and_form_choose_the_same_ground_and_the_list_can_change_it(r
     rows = (f"{name}\tBác sĩ\tBằng khen\tTốt" for name in ("Lò Văn An", "Lò Văn Ba"))
     body = {"pasted": "\n".join(("Họ tên\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
     [question] = [
-        one for one in (await unit.do("/lists/proposals/preview", body))["questions"] if one["field"] == "ground_id"
+        one
+        for one in (await unit.post_act_ok("/lists/proposals/preview", body))["questions"]
+        if one["field"] == "ground_id"
     ]
     await sign_in(recording_visitor, UNIT)
     form = await open_page(recording_visitor, f"/proposals?unit_id={UNIT}&award_id={award}&subject_kind=individual")
@@ -206,7 +208,7 @@ async def test_list_and_form_choose_the_same_ground_and_the_list_can_change_it(r
 
     other = question["options"][0]["value"]
     body["mapping"] = {"answers": {"ground_id": {question["text"]: other}}}
-    preview = await unit.do("/lists/proposals/preview", body)
+    preview = await unit.post_act_ok("/lists/proposals/preview", body)
     assert [row["entries"][0]["ground_id"] for row in preview["tables"][0]["rows"][1:]] == [
         question["options"][0]["label"]
     ] * 2
@@ -218,31 +220,31 @@ async def test_births_of_nominees_are_shown_as_they_will_be_stored(recording_vis
     births = {"An": "4/16/1975", "Ba": "8/3/1990", "Tư": "16 Apr 1975", "Năm": "27500", "Sáu": "xưa"}
     rows = (f"Lò Văn {name}\t{birth}\tBác sĩ\tGiấy khen\tTốt" for name, birth in births.items())
     body = {"pasted": "\n".join(("Họ tên\tNgày sinh\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
-    *read, unclear = (await unit.do("/lists/proposals/preview", body))["tables"][0]["rows"][1:]
+    *read, unclear = (await unit.post_act_ok("/lists/proposals/preview", body))["tables"][0]["rows"][1:]
     assert [row["entries"][0]["birth"] for row in read] == ["16/04/1975", "03/08/1990", "16/04/1975", "16/04/1975"]
     assert unclear["state"] == "needs_choice"
 
 
 async def test_a_person_whose_login_would_be_anothers_is_asked_for_one(client_without_temporal):
     admin, headings = await sign_in_client(client_without_temporal, "quan-tri"), "Họ tên\tVai trò"
-    await admin.do("/lists/people", {"pasted": f"{headings}\nLèng Thị Thúy\tThành viên Hội đồng"})
+    await admin.post_act_ok("/lists/people", {"pasted": f"{headings}\nLèng Thị Thúy\tThành viên Hội đồng"})
     body = {"pasted": f"{headings}\nLèng Thị Thủy\tThành viên Hội đồng"}
-    preview = await admin.do("/lists/people/preview", body)
+    preview = await admin.post_act_ok("/lists/people/preview", body)
     [question] = preview["questions"]
     assert not preview["is_ready"]
     body["mapping"] = {"answers": {question["field"]: {question["text"]: "thuy2"}}}
-    assert "Lèng Thị Thủy (thuy2)" in (await admin.do("/lists/people/preview", body))["changes"][0]["names"]
+    assert "Lèng Thị Thủy (thuy2)" in (await admin.post_act_ok("/lists/people/preview", body))["changes"][0]["names"]
 
 
 async def test_an_unknown_parent_is_guessed_or_asked_and_a_short_name_that_stays_is_named(client_without_temporal):
     admin = await sign_in_client(client_without_temporal, "quan-tri")
     rows = "Tên đơn vị\tTên viết tắt\tTrực thuộc", "Trạm Một\t\tSo Y te", "Trạm Hai\t\tSở YT", "Sở Tài chính\tTiền"
     body = {"pasted": "\n".join(rows)}
-    preview = await admin.do("/lists/units/preview", body)
+    preview = await admin.post_act_ok("/lists/units/preview", body)
     assert [(one["text"], one["guess"]) for one in preview["questions"]] == [("Sở YT", ""), ("So Y te", "so-y-te")]
     assert "short name is not changed" in preview["tables"][0]["rows"][3]["notes"][0]
     body["mapping"] = {"answers": {"parent": {"Sở YT": "so-y-te"}}}
-    preview = await admin.do("/lists/units/preview", body)
+    preview = await admin.post_act_ok("/lists/units/preview", body)
     assert (preview["is_ready"], preview["tables"][0]["rows"][2]["entries"][0]["parent"]) == (True, "Sở Y tế")
 
 
@@ -250,6 +252,6 @@ async def test_namesakes_with_different_posts_are_counted_and_marked_as_two(reco
     unit = await sign_in_client(recording_visitor, UNIT)
     rows = (f"Quàng Thị Oẳn\t{post}\tGiấy khen\tTốt" for post in ("Bác sĩ", "Điều dưỡng"))
     body = {"pasted": "\n".join(("Họ tên\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}
-    preview = await unit.do("/lists/proposals/preview", body)
+    preview = await unit.post_act_ok("/lists/proposals/preview", body)
     assert preview["recipients"] == {"people": 2}
     assert ["Another person" in row["notes"][0] for row in preview["tables"][0]["rows"][1:]] == [True, True]

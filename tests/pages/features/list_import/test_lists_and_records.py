@@ -35,8 +35,8 @@ class Stored(Proposed):
 
     async def propose_nomination(self, actor, key, candidature, summary, dossier, **_options):
         draft = self.build_nomination_case(Propose(actor, summary), candidature).nomination
-        act = self._registrar.act(actor, "", PAPER)
-        self._registrar.moved(replace(draft, summary=summary), NominationAct.PROPOSE, act)
+        act = self._registrar.build_act(actor, "", PAPER)
+        self._registrar.record_nomination_act(replace(draft, summary=summary), NominationAct.PROPOSE, act)
         return self._record(key, "propose_nomination", actor.account_id, candidature)
 
 
@@ -58,11 +58,11 @@ def paste(*rows):
 
 
 async def build_body(officer, *rows):
-    return {"pasted": paste(*rows), "year": YEAR, "dossier": await officer.dossier()}
+    return {"pasted": paste(*rows), "year": YEAR, "dossier": await officer.upload_dossier()}
 
 
 async def preview(officer, *rows, **fields):
-    return await officer.do(f"{LISTS}/preview", {"pasted": paste(*rows), "year": YEAR} | fields)
+    return await officer.post_act_ok(f"{LISTS}/preview", {"pasted": paste(*rows), "year": YEAR} | fields)
 
 
 @pytest.mark.completes("/proposals/list")
@@ -75,8 +75,8 @@ async def test_a_row_that_somebody_else_proposed_since_the_preview_refuses_the_c
     data = form.untouched | {"pasted": body["pasted"], "review": "first"}
     form = read_page((await officer.client.post(form.action, data=data, files=files)).text).form("propose")
 
-    await officer.do(LISTS, await build_body(officer, "Kim Văn Hai|Bác sĩ||Bằng khen|b"))
-    assert read_problem(await officer.act(LISTS, body)) == (409, "list_changed")
+    await officer.post_act_ok(LISTS, await build_body(officer, "Kim Văn Hai|Bác sĩ||Bằng khen|b"))
+    assert read_problem(await officer.post_act(LISTS, body)) == (409, "list_changed")
     page = read_page((await officer.client.post(form.action, data=form.untouched)).text)
     assert "khác lần xem trước" in page.text
     assert list(stored.sent) == ["Kim Văn Hai"]
@@ -99,22 +99,22 @@ async def test_only_the_steps_that_a_confirmation_did_itself_may_be_missing(clie
 
     async def build_confirmation(*names):
         body = {"pasted": "\n".join(("Tên đơn vị", *names))}
-        return body | {"confirms": (await admin.do("/lists/units/preview", body))["confirms"]}
+        return body | {"confirms": (await admin.post_act_ok("/lists/units/preview", body))["confirms"]}
 
     monkeypatch.setattr(UnitActs, "create_units", create_or_fail)
     first = await build_confirmation("Sở Du lịch", "Sở Cầu treo")
     second = await build_confirmation("Sở Du lịch", "Sở Thủy lợi")
-    statuses = [(await admin.act("/lists/units", first, key="first")).status_code for _ in "123"]
+    statuses = [(await admin.post_act("/lists/units", first, key="first")).status_code for _ in "123"]
     assert statuses == [503, 200, 200]
-    assert read_problem(await admin.act("/lists/units", second)) == (409, "list_changed")
+    assert read_problem(await admin.post_act("/lists/units", second)) == (409, "list_changed")
 
 
 async def test_a_namesake_with_another_post_or_workplace_is_asked_about_once(officer, stored):
     nurse, driver = "Triệu Mùi Pham|Điều dưỡng|TTYT Ba Bể", "Triệu Mùi Pham|Lái xe|TTYT Pác Nặm"
-    await officer.do(LISTS, await build_body(officer, f"{nurse}|Bằng khen|a"))
+    await officer.post_act_ok(LISTS, await build_body(officer, f"{nurse}|Bằng khen|a"))
     rows = f"{driver}|Giấy khen|a", f"{driver}|Bằng khen|a"
     body = await build_body(officer, *rows)
-    assert read_problem(await officer.act(LISTS, body)) == (422, "list_faulty")
+    assert read_problem(await officer.post_act(LISTS, body)) == (422, "list_faulty")
 
     async def list_questions(*rows):
         return [one for one in (await preview(officer, *rows))["questions"] if one["field"] == "same_as"]
@@ -125,7 +125,7 @@ async def test_a_namesake_with_another_post_or_workplace_is_asked_about_once(off
     assert len(await list_questions("Triệu Mùi Pham|Lái xe|TTYT Ba Bể|Giấy khen|a")) == 1
     as_same, as_another = ({"answers": {"same_as": {question["text"]: one["value"]}}} for one in (same, another))
     assert len((await preview(officer, *rows, mapping=as_same))["confirms"]) == 1
-    await officer.do(LISTS, await build_body(officer, rows[1]) | {"mapping": as_another})
+    await officer.post_act_ok(LISTS, await build_body(officer, rows[1]) | {"mapping": as_another})
     records = await officer.read_list("/subjects", unit_id="so-y-te")
     assert {one["workplace"] for one in records if one["name"] == "Triệu Mùi Pham"} == {"TTYT Ba Bể", "TTYT Pác Nặm"}
 
@@ -134,7 +134,7 @@ async def test_a_namesake_with_another_post_or_workplace_is_asked_about_once(off
 
 
 async def test_a_collective_is_not_proposed_on_the_record_of_a_person(officer):
-    await officer.do(LISTS, await build_body(officer, "Lò Ban|Lái xe||Bằng khen|a"))
+    await officer.post_act_ok(LISTS, await build_body(officer, "Lò Ban|Lái xe||Bằng khen|a"))
     shown = await preview(officer, "Lò Ban|||Tập thể lao động xuất sắc|a")
     assert "Lò Ban is on record as" in shown["errors"][0]
 
@@ -175,7 +175,7 @@ async def test_the_preview_warns_of_another_year_and_of_a_missing_summary(office
 
 async def test_the_api_names_why_a_list_cannot_be_sent(officer):
     async def send(client, **fields):
-        return await client.act(f"{LISTS}/preview", {"pasted": "a"} | fields)
+        return await client.post_act(f"{LISTS}/preview", {"pasted": "a"} | fields)
 
     closed = await send(officer, year=2019)
     assert (read_problem(closed), str(YEAR) in closed.json()["detail"]) == ((409, "year_not_open"), True)
@@ -210,7 +210,7 @@ async def test_namesakes_in_a_list_are_told_apart_by_birth_or_post(officer):
 
 
 async def test_a_birth_year_in_the_name_of_an_older_record_still_tells_namesakes_apart(officer):
-    await officer.do(
+    await officer.post_act_ok(
         LISTS, await build_body(officer, "Lý Thị Na (1970)|Hộ lý||Bằng khen|a", "Lý Thị Nụ|Hộ lý||Bằng khen|a")
     )
 
@@ -233,9 +233,9 @@ async def test_sections_of_one_name_in_several_centres_get_a_record_each_and_onl
         text = "\n".join(("Tên tập thể|Đơn vị công tác|Danh hiệu", *rows)).replace("|", "\t")
         return {"pasted": text, "year": YEAR, "mapping": {"answers": {"summary": {"": "Hoàn thành tốt nhiệm vụ"}}}}
 
-    [error] = (await officer.do(f"{LISTS}/preview", build(*rows, rows[2])))["errors"]
+    [error] = (await officer.post_act_ok(f"{LISTS}/preview", build(*rows, rows[2])))["errors"]
     assert "A8" in str(error)
-    await officer.do(LISTS, build(*rows) | {"dossier": await officer.dossier()})
+    await officer.post_act_ok(LISTS, build(*rows) | {"dossier": await officer.upload_dossier()})
     records = await officer.read_list("/subjects", unit_id="so-y-te")
     assert sorted(one["workplace"] for one in records if one["name"] == "Khoa Dược") == ["", *sorted(centres[:2])]
-    assert (await officer.do(f"{LISTS}/preview", build(*rows)))["confirms"] == []
+    assert (await officer.post_act_ok(f"{LISTS}/preview", build(*rows)))["confirms"] == []

@@ -13,7 +13,7 @@ from openpyxl.worksheet.worksheet import Worksheet
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.pages.features.list_import.recorded_proposals import UNIT, Proposed
-from tests.pages.files import saved
+from tests.pages.files import save_to_bytes
 from tests.pages.page_reading import PageRead, drop_file_fields, open_page, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
@@ -36,7 +36,7 @@ async def download_and_fill_list(clerk: httpx.AsyncClient, fill: Callable[[Works
     answer = await clerk.get(LIST.replace("list?", "list.xlsx?"))
     workbook = load_workbook(BytesIO(answer.content))
     fill(workbook.worksheets[0])
-    return saved(workbook)
+    return save_to_bytes(workbook)
 
 
 def write_forty_people(page: Worksheet) -> None:

@@ -38,7 +38,7 @@ def build_time_in_march(day, hour=9):
 
 def record(registrar, case, request, at, *, facts=(), **changes):
     """Record a request at a given time, with further audit facts and changes to the case."""
-    act = replace(registrar.act(request.actor, request.reason_given), at=at)
+    act = replace(registrar.build_act(request.actor, request.reason_given), at=at)
     step = request.validate_and_apply(case, act, registrar.rulebook)
     entry = replace(step.entry, facts=step.entry.facts | dict(facts))
     return registrar.record_and_reload(replace(step, state=replace(step.state, **changes), entry=entry))
@@ -54,7 +54,9 @@ def record_exceptions(registrar, round_):
     office, cases = registrar.actor("so-noi-vu"), {}
     for unit in (UNDONE, IN_TIME, AFTER_HOURS, OVERDUE):
         case = registrar.record_proposal(round_, unit, FLAG)
-        case = registrar.process(case, NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
+        case = registrar.record_system_acts(
+            case, NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT
+        )
         late = replace(case, lateness=Lateness(build_time_in_march(1), build_time_in_march(2)))
         changes = {"due_at": build_time_in_march(10, 17)} | ({} if unit == OVERDUE else {"lateness": None})
         cases[unit] = record(
@@ -94,7 +96,7 @@ def test_a_step_is_late_if_it_was_done_after_the_hour_or_is_still_open(populated
 def test_postgresql_finds_the_same(postgres_url, tmp_path):
     with open_test_database(tmp_path, postgres_url) as database:
         registrar = Registrar.begin(database)
-        record_exceptions(registrar, registrar.round("vhxh", 2023, "truong-khoi"))
+        record_exceptions(registrar, registrar.open_round("vhxh", 2023, "truong-khoi"))
         late = list_late(
             registrar, build_time_in_march(20), visibility=Visibility(everything=False, province_ids=("bac-kan",))
         )
@@ -123,7 +125,7 @@ def test_a_late_dossier_names_who_accepted_it(populated):
 def test_a_decision_that_was_signed_late_is_listed(registrar):
     draft = registrar.database.case_queries.get_decision("d-1")
     registrar.now = draft.due_at + timedelta(days=8)  # the registrar acts five days before
-    signed_at = registrar.signed(draft).signed_at
+    signed_at = registrar.sign_decision(draft).signed_at
     year = draft.due_at.astimezone(HANOI).year
     (one,) = (
         one
@@ -294,7 +296,7 @@ def test_an_act_is_listed_under_the_kinds_that_it_declares(registrar, tag, stage
     case = registrar.record_proposal(registrar.database.case_queries.get_round("2023.vhxh"), UNDONE, FLAG)
     request = Withdraw(registrar.actor(UNDONE), "Rút")
     step = request.validate_and_apply(
-        case, replace(registrar.act(request.actor, "Rút"), at=build_time_in_march(1)), registrar.rulebook
+        case, replace(registrar.build_act(request.actor, "Rút"), at=build_time_in_march(1)), registrar.rulebook
     )
     registrar.record_and_reload(replace(step, entry=replace(step.entry, tag=tag, stage_from=stage, facts=facts)))
     found = (

@@ -111,7 +111,7 @@ async def test_honours_stay_listed_after_a_merger(registrar, tmp_path):
     async with open_http_client(await build_app(registrar.database, tmp_path)) as client:
         office, successor = await sign_in_client(client, "so-noi-vu"), "so-khoa-hoc"
         due = await office.read_list("/prospects", unit_id=UNIT)
-        await office.do(f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"})
+        await office.post_act_ok(f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"})
         assert PERSON in repr(await office.read_list("/honours", unit_id=UNIT))
         officer = await sign_in_client(client, successor)
         awards = {one["subject_id"]: one["awards"] for one in await officer.read_list("/honours")}

@@ -24,7 +24,7 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.organisation.own_rules import DAY, set_by
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import load_rule_packs
-from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.workflows.features.email.mail import LONG_AGO, PUBLIC, UNIT, Received, opt_in_and_notify
 from worker import build_worker
 from workflows.features.email import EmailWorkflow
@@ -59,7 +59,7 @@ async def test_each_person_gets_one_email_a_morning(dev_server, demo_database, m
     set_by(demo_database, replace(DAY, day=datetime.now(HANOI).date(), is_worked=True), "today")
     client: Client = dev_server.client
     post = SmtpMailer(demo_database, PUBLIC, mailbox)
-    async with build_worker(client, demo_database, plain_paperwork(), post, task_queue="letters"):
+    async with build_worker(client, demo_database, build_plain_paperwork(), post, task_queue="letters"):
         for morning, sent in (("first", 1), ("again", 0)):
             run = client.execute_workflow(EmailWorkflow.run, id=morning, task_queue="letters")
             assert await run == sent
@@ -92,7 +92,7 @@ async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_o
         UNIT, "lan@example.vn", "vi", LONG_AGO, EmailFrequency.NEVER, EmailFrequency.MORNING, EmailFrequency.AT_ONCE
     )
     demo_database.emails.save_preferences(at_once)
-    step = samples.at_stage(NominationStage.RETURNED, UNIT)
+    step = samples.build_step_to_stage(NominationStage.RETURNED, UNIT)
     due = datetime.now(UTC) + timedelta(days=1)
     returned = replace(step.state, due_at=due)
     demo_database.cases.record_nomination(replace(step, state=returned))
@@ -178,7 +178,7 @@ def test_what_was_deferred_all_day_is_included_in_the_next_email(demo_database, 
 THURSDAY = date(2026, 4, 23)
 
 
-def wants_tasks_at_once(database):
+def opt_in_to_task_emails(database):
     wish = EmailPreferences(UNIT, "lan@example.vn", "vi", LONG_AGO, waiting=EmailFrequency.AT_ONCE)
     database.emails.save_preferences(wish)
 
@@ -191,7 +191,7 @@ def await_dossier(database, case, since):
 
 
 def test_a_task_that_recurs_the_same_day_gets_an_email_of_its_own(demo_database, mailbox, received):
-    wants_tasks_at_once(demo_database)
+    opt_in_to_task_emails(demo_database)
     post = SmtpMailer(demo_database, PUBLIC, mailbox)
     for hours in (2, 1):
         await_dossier(demo_database, "a", datetime.now(UTC) - timedelta(hours=hours))
@@ -200,7 +200,7 @@ def test_a_task_that_recurs_the_same_day_gets_an_email_of_its_own(demo_database,
 
 
 def test_more_tasks_than_an_email_names_are_reported_once(demo_database):
-    wants_tasks_at_once(demo_database)
+    opt_in_to_task_emails(demo_database)
     for number in range(37):
         await_dossier(demo_database, f"case-{number}", datetime.now(UTC))
     post = SmtpMailer(demo_database)

@@ -15,7 +15,7 @@ from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.fixtures.province import actor, province_file
 from tests.support.invariants import list_violations
-from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.support.waiting import wait_until
 from tests.workflows.features.history_import.imports import start_import
 from worker import build_worker
@@ -53,12 +53,12 @@ async def test_another_worker_finishes_an_import_and_its_undo(dev_server, sqlite
 
     with monkeypatch.context() as patch:
         patch.setattr(imports, "import_batch", lose_answers_from_second_batch)
-        async with build_worker(client, database, plain_paperwork(store), task_queue=queue, cached_cases=0):
+        async with build_worker(client, database, build_plain_paperwork(store), task_queue=queue, cached_cases=0):
             await starter.run_once()
             await wait_until(stopped.is_set)
     assert imports.get_progress("h-restart").next_batch == 2
 
-    async with build_worker(client, database, plain_paperwork(store), task_queue=queue):
+    async with build_worker(client, database, build_plain_paperwork(store), task_queue=queue):
         await starter.run_once()
         handle = client.get_workflow_handle("history_import:h-restart")
         await handle.result()

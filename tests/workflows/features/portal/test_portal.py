@@ -10,7 +10,7 @@ from temporalio.client import (
 )
 
 from tests.adapters.persistence import samples
-from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.support.servers.small_portal import PlainPortal
 from tests.support.waiting import wait_until
 from worker import build_worker
@@ -35,10 +35,10 @@ async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_data
         handle = client.get_workflow_handle(run.workflow_id, run_id=run.first_execution_run_id, result_type=int)
         assert await handle.result() == sqlite_database.audit_order.assign_and_get_last_position()
 
-    paperwork = plain_paperwork()
+    paperwork = build_plain_paperwork()
     async with build_worker(client, sqlite_database, paperwork, portal=portal, task_queue="portal"):
         for year in (2023, 2024):
-            sqlite_database.cases.record_round(samples.opened_round(year))
+            sqlite_database.cases.record_round(samples.build_open_round_step(year))
             await told()
     await schedule.delete()
     assert portal.heard_from == [0, 1, 1, 2]

@@ -30,7 +30,7 @@ from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.fixtures.browser import serve_app
 from tests.fixtures.province import load_rule_packs
-from tests.support.papers.plain_papers import plain_paperwork
+from tests.support.papers.plain_papers import build_plain_paperwork
 from tests.support.servers.receiver import Receiver
 from tests.support.waiting import wait_until
 from tests.workflows.features.history_import.imports import start_import
@@ -66,11 +66,11 @@ class Subscribed:
     def now(self) -> Subscription:
         return self.database.subscriptions.get_subscription(self.case.id)
 
-    def happens(self, unit_id: str) -> str:
-        return happens(self.database, unit_id)
+    def record_two_acts(self, unit_id: str) -> str:
+        return record_two_acts(self.database, unit_id)
 
 
-def happens(database: Database, unit_id: str) -> str:
+def record_two_acts(database: Database, unit_id: str) -> str:
     """Two acts on one case, which is named."""
     return samples.send_back(database, samples.propose(database, unit_id)).chain
 
@@ -80,7 +80,7 @@ async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database)
     set_up_province(sqlite_database)
     client, queue, receiver = dev_server.client, f"webhooks-{uuid4().hex}", Receiver()
     sender = HttpWebhookSender(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), CLOSING)
-    worker = build_worker(client, sqlite_database, plain_paperwork(), courier=sender, task_queue=queue)
+    worker = build_worker(client, sqlite_database, build_plain_paperwork(), courier=sender, task_queue=queue)
     async with serve_app(receiver.app) as url, worker:
         request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url), CLOSING)
         case = request.build_subscription(f"s-{uuid4().hex[:10]}", "bac-kan", datetime.now(UTC))
@@ -94,7 +94,7 @@ async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database)
 
 async def test_a_receiver_is_notified_once_it_has_shown_that_it_holds_the_key(subscribed):
     subscribed.receiver.learn(subscribed.now)
-    await subscribed.receiver.has(subscribed.happens("so-y-te"), 2)
+    await subscribed.receiver.has(subscribed.record_two_acts("so-y-te"), 2)
     subscribed.receiver.check_order()
     assert subscribed.now.stage == "live"
 
@@ -104,7 +104,7 @@ async def test_a_receiver_may_know_a_shared_secret_alone(subscribed):
     stored = subscribed.database.subscriptions.get_delivery_state(subscribed.case.id)
     (secret,) = list_hmac_secrets(stored, CLOSING, datetime.now(UTC))
     subscribed.receiver.known = Webhook(secret)
-    case = subscribed.happens("so-y-te")
+    case = subscribed.record_two_acts("so-y-te")
     await subscribed.receiver.has(case, 2)
     assert subscribed.now.stage == "live"
 
@@ -119,7 +119,7 @@ async def test_a_receiver_that_fails_on_one_case_gets_the_others_meanwhile(subsc
     receiver = subscribed.receiver
     receiver.learn(subscribed.now)
     receiver.mood = lambda event: 500 if "so-y-te" in event["case"] else 204
-    faulty, well = subscribed.happens("so-y-te"), subscribed.happens("ban-dan-toc")
+    faulty, well = subscribed.record_two_acts("so-y-te"), subscribed.record_two_acts("ban-dan-toc")
     await receiver.has(well, 2)
     assert (await subscribed.refused()).answer == "500"
     held_up = subscribed.database.subscriptions.list_undelivered_events(subscribed.case.id).items
@@ -133,14 +133,14 @@ async def test_a_receiver_that_fails_on_one_case_gets_the_others_meanwhile(subsc
 async def test_a_receiver_that_lost_its_key_gets_all_once_it_has_the_new_one(subscribed, soon):
     receiver = subscribed.receiver
     receiver.learn(subscribed.now)
-    await receiver.has(subscribed.happens("so-y-te"), 2)
+    await receiver.has(subscribed.record_two_acts("so-y-te"), 2)
 
     subscribed.do(add_new_webhook_key_pair(ChangeKey(ADMINISTRATOR), CLOSING))
     # For a week the key of before will do.
-    await receiver.has(subscribed.happens("so-tu-phap"), 2)
+    await receiver.has(subscribed.record_two_acts("so-tu-phap"), 2)
 
     receiver.known = None
-    missed = subscribed.happens("ban-dan-toc")
+    missed = subscribed.record_two_acts("ban-dan-toc")
     assert (await subscribed.refused()).answer == "401"
     receiver.learn(subscribed.now)
     subscribed.do(SendAgain(ADMINISTRATOR))
@@ -154,7 +154,7 @@ async def test_a_receiver_that_is_slow_or_unavailable_misses_nothing(subscribed,
     await receiver.has(subscribed.case.chain, 1)
     monkeypatch.setattr(outbound_http, "TIMEOUT_SECONDS", 1)
     receiver.pause = 3
-    late = subscribed.happens("so-y-te")
+    late = subscribed.record_two_acts("so-y-te")
     assert (await subscribed.refused()).answer == "slow"
     receiver.pause = 0
     monkeypatch.setattr(outbound_http, "TIMEOUT_SECONDS", 20)
@@ -165,7 +165,7 @@ async def test_a_receiver_that_is_slow_or_unavailable_misses_nothing(subscribed,
 async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed):
     subscribed.receiver.learn(subscribed.now)
     subscribed.receiver.mood = lambda event: 410
-    subscribed.happens("so-y-te")
+    subscribed.record_two_acts("so-y-te")
     await subscribed.running.result()
     assert subscribed.now.is_closed
     assert len(subscribed.receiver.seen) == 1
@@ -189,15 +189,15 @@ async def test_a_receiver_gets_what_it_chose_when_it_wants_to_by_a_key_that_nobo
                 pass
             return came
 
-        happens(sqlite_database, "so-y-te")
+        record_two_acts(sqlite_database, "so-y-te")
         await sent()
         assert [one["type"] for one in receiver.taken] == ["unit:nomination:proposed"]
 
         receiver.mood, receiver.rest = lambda event: 429, "7200"
-        late = happens(sqlite_database, "ban-dan-toc")
+        late = record_two_acts(sqlite_database, "ban-dan-toc")
         await sent()
         receiver.mood = lambda event: 204
-        happens(sqlite_database, "so-tu-phap")
+        record_two_acts(sqlite_database, "so-tu-phap")
         await sent()
         assert len(receiver.seen) == 2, "it asked to be left in peace"
         (waiting,) = subscription_store.list_undelivered_events(case.id).items
@@ -209,7 +209,7 @@ async def test_a_receiver_gets_what_it_chose_when_it_wants_to_by_a_key_that_nobo
         assert [one["case"] for one in receiver.taken][1] == late
         assert len(receiver.taken) == 3
 
-        happens(sqlite_database, "so-tai-chinh")
+        record_two_acts(sqlite_database, "so-tai-chinh")
         await sent(Secrets(PayloadKeys({"k3": b"3" * 32})))
         (unsigned,) = subscription_store.list_undelivered_events(case.id).items
         assert unsigned.answer == "401", "nothing signs once the key file is lost"
@@ -225,7 +225,7 @@ async def test_deliveries_of_other_cases_bring_early_attempts_that_use_up_no_ret
     sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), CLOSING)
 
     async def send_events_of(unit_id: str) -> tuple[Unsent, ...]:
-        happens(sqlite_database, unit_id)
+        record_two_acts(sqlite_database, unit_id)
         while await sender.send("s-early") is SendResult.SOME:
             pass
         return tuple(subscription_store.list_undelivered_events("s-early").items)
@@ -248,7 +248,7 @@ async def test_deliveries_of_other_cases_bring_early_attempts_that_use_up_no_ret
 async def test_whoever_holds_no_key_is_sent_nothing(subscribed):
     """Anybody may enter somebody else's URL."""
     subscribed.receiver.learn(replace(subscribed.now, id="s-another"))
-    subscribed.happens("so-y-te")
+    subscribed.record_two_acts("so-y-te")
     attempt = await subscribed.refused()
     assert (attempt.place, attempt.answer) == (0, "unproved")
     assert subscribed.receiver.seen == []
