@@ -173,7 +173,7 @@ def test_every_example_of_a_body_fits_its_schema(described):
         assert [error.message for one in schema.get("examples", ()) for error in validator.iter_errors(one)] == [], name
 
 
-def test_the_fields_that_every_response_has_are_required():
+def test_the_main_response_schemas_mark_their_fields_as_required():
     schemas = load_openapi_document()["components"]["schemas"]
 
     def list_optional(name):
@@ -181,4 +181,4 @@ def test_the_fields_that_every_response_has_are_required():
 
     assert [name for name in ("Receipt", "Nomination", "BlocRound", "Event", "Problem") if list_optional(name)] == []
     assert list_optional("SealedEntry") == {"translated_reason"}
-    assert "year" in list_optional("Proposal")
+    assert "year" in list_optional("Proposal")  # a request body keeps its optional fields

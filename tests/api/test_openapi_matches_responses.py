@@ -21,7 +21,7 @@ pytestmark = pytest.mark.slow
 
 KEY = "Idempotency-Key"
 MISSING_INPUT_CODES = {"request_invalid", "idempotency_key_missing", "reason_missing", "text_missing"}
-"""How an operation says that it was sent too little."""
+"""The problem codes that refuse an incomplete request."""
 EVENT_STREAM = f"{API}/events/stream"
 WITHOUT_SEED_DATA = {
     "/certificates/{fingerprint}/test-page",
@@ -42,12 +42,12 @@ WITHOUT_SEED_DATA = {
 }
 """What the played year has none of; of drawn papers, the first kind is that of a draft."""
 NEED_TEMPORAL = {f"/{noun}s/{{{noun}_id}}/workflow" for noun in ("nomination", "round", "sitting", "decision")}
-"""What needs the engine."""
+"""Paths that cannot answer without Temporal."""
 
 
 @dataclass(frozen=True)
 class Operation:
-    """One operation as it is described, and how to call it with what it takes."""
+    """One operation of the OpenAPI ``document``: ``spec`` is its entry there, and ``ids`` fill its parameters."""
 
     method: str
     path: str
@@ -95,7 +95,7 @@ class Operation:
         return path
 
     async def call(self, caller: ApiClient, body: Json, *, without: str = "") -> httpx.Response:
-        """What it says to ``body`` and to whatever is required besides, but for one thing."""
+        """Send ``body`` with every required parameter except ``without``, and return the response."""
         sent = {name: self.ids.get(name, make_unique_key()) for name in self.required_parameters - {without}}
         headers = {KEY: sent.pop(KEY)} if KEY in sent else {}
         content: Json = {"json": body} if self.body else {}
@@ -184,7 +184,7 @@ async def operations(caller: ApiClient, service_after_story: Service) -> list[Op
     return sorted(found, key=lambda one: one.method != "get")
 
 
-async def test_what_it_calls_required_is_required(caller, operations):
+async def test_a_request_without_a_required_field_or_parameter_is_refused(caller, operations):
     for one in operations:
         for name in {*one.required_parameters, *one.body.get("required", ())}:
             body = {field: value for field, value in one.example.items() if field != name}
@@ -196,21 +196,21 @@ async def test_what_it_calls_required_is_required(caller, operations):
             one.assert_as_described(answer)
 
 
-async def test_what_it_calls_optional_is_optional(caller, operations):
+async def test_a_body_with_only_its_required_fields_is_not_refused_as_incomplete(caller, operations):
     for one in operations:
         either = one.body.get("if", {})  # the first of two fields, of which one is needed
         needed = {*one.body.get("required", ()), *either.get("required", ())} & one.example.keys()
-        least = {name: one.example[name] for name in needed}
+        minimal_body = {name: one.example[name] for name in needed}
         if not one.body:
             continue
         if one.name.endswith("adoption"):  # the round's scores are adopted, and correcting them needs a reason
-            least["reason"] = "Cộng nhầm"
-        answer = await one.call(caller, least)
+            minimal_body["reason"] = "Cộng nhầm"
+        answer = await one.call(caller, minimal_body)
         code = "" if answer.is_success else answer.json()["code"]
         assert code not in MISSING_INPUT_CODES, f"{one.name}: {answer.text}"
 
 
-async def test_it_says_what_any_list_and_any_body_may_be_refused_for(caller, operations):
+async def test_an_unknown_cursor_and_an_oversized_sign_in_are_answered_as_described(caller, operations):
     long = {"Content-Type": "application/json"}
     for one in operations:
         if "cursor" in {parameter["name"] for parameter in one.spec.get("parameters", ())}:
@@ -222,11 +222,11 @@ async def test_it_says_what_any_list_and_any_body_may_be_refused_for(caller, ope
     session.assert_as_described(sent)
 
 
-async def test_it_answers_as_it_says(caller, operations):
-    keeper = await sign_in_client(caller.client, "quan-tri")
+async def test_every_operation_answers_its_example_as_described(caller, operations):
+    admin = await sign_in_client(caller.client, "quan-tri")
     done = set()
     for one in operations:
-        for who in (caller, keeper):
+        for who in (caller, admin):
             answer = await one.call(who, one.example)
             one.assert_as_described(answer)
             if answer.is_success:

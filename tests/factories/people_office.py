@@ -47,6 +47,8 @@ def build_history_row(*facts: ListedFact, name: str = NAME, unit_id: str = UNIT,
 
 
 class PeopleOffice(Registrar):
+    """A registrar for individuals. Unless a test says otherwise, every record is named `NAME` and is in `UNIT`."""
+
     draft_ids: list[str]
 
     @classmethod

@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime
 from decimal import Decimal
-from typing import Any
+from typing import Any, NamedTuple
 
 from suyton.domain.authority import Actor
 from suyton.domain.decision.requests import Number, Prepare, Reassign, SendBack, WordMerit
@@ -37,8 +37,15 @@ SOON, SOON_UTC = "2030-01-05T17:00", datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
 ME = Actor("", "")
 """Whoever has signed in."""
 
-FormExample = tuple[str, str, dict[str, Any], Request[Any]]
-"""Login, the case's page, what is typed into the form of the request's name, and the request."""
+
+class FormExample(NamedTuple):
+    """What a user types into a form on a case's page, and the request that the form must then send."""
+
+    login: str
+    page: str
+    typed_fields: dict[str, Any]
+    request: Request[Any]
+
 
 # fmt: off
 
@@ -47,7 +54,7 @@ def get_form_name(request):
     return "adopt_scores" if isinstance(request, AdoptSheets) else get_request_name(type(request))
 
 
-FORM_EXAMPLES: list[FormExample] = [
+_ROWS = [
     ("ban-dan-toc", f"/rounds/{ROUND}", {"unit_id": "ban-dan-toc", "score": "95"},
      SubmitSelfScore(ME, "ban-dan-toc", Decimal(95))),
     ("pho-khoi", f"/rounds/{ROUND}",
@@ -124,6 +131,7 @@ FORM_EXAMPLES: list[FormExample] = [
     ("van-thu", "/decisions/d-8", {}, Number(ME)),
     ("van-thu", "/decisions/d-8", {"number": "2051", "golden_number": "340"}, Number(ME, 2051, 340)),
 ]
+FORM_EXAMPLES = [FormExample(*row) for row in _ROWS]
 
 OTHERS: list[tuple[str, str, str, dict[str, Any], tuple[Any, ...]]] = [
     ("thu-ky", "/sittings/new", "convene",

@@ -91,7 +91,7 @@ def overwrite_case(registrar: Registrar, case: Any) -> Any:
 
 
 @pytest.fixture
-def at_once(populated: Registrar, app: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def acts_run_inline(populated: Registrar, app: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """Validate and record acts inline, then restore the case for the next act."""
 
     async def act(engine: ActSender, sending: SentAct, *_, **__) -> Receipt:
@@ -120,13 +120,15 @@ def at_once(populated: Registrar, app: Any, monkeypatch: pytest.MonkeyPatch) -> 
 # --- as people send them -------------------------------------------------------------------------
 
 
-@pytest.mark.usefixtures("at_once")
-@pytest.mark.parametrize(("login", "page", "typed", "asked"), [one for one in FORM_EXAMPLES if one[2]])
-async def test_an_act_of_a_person_is_refused_or_done(visitor, login, page, typed, asked):
-    form = (await open_as(visitor, login, page)).form(get_form_name(asked))
+@pytest.mark.usefixtures("acts_run_inline")
+@pytest.mark.parametrize(
+    "example", [one for one in FORM_EXAMPLES if one.typed_fields], ids=lambda one: get_form_name(one.request)
+)
+async def test_a_form_with_hostile_text_in_every_field_causes_no_server_error(visitor, example):
+    form = (await open_as(visitor, example.login, example.page)).form(get_form_name(example.request))
     for hostile in (*TEXTS, *TIMES, *POINTS):
-        sent = hostile.encode(errors="surrogatepass")
-        answer = await submit_form(visitor, form, dict.fromkeys(typed, sent) | {"key": make_unique_key()})
+        fields = dict.fromkeys(example.typed_fields, hostile.encode(errors="surrogatepass"))
+        answer = await submit_form(visitor, form, fields | {"key": make_unique_key()})
         assert answer.status_code < 500, hostile[:40]
 
 
@@ -183,7 +185,7 @@ def find_only_actor(case: Any, request: type[Request[Any]]) -> str:
     return case.signer_id if isinstance(case, Decision) else "x"
 
 
-@pytest.mark.usefixtures("at_once")
+@pytest.mark.usefixtures("acts_run_inline")
 @pytest.mark.parametrize(
     "kind",
     [one for one in list_acts(*WORKFLOW_NOUNS) if one.example],

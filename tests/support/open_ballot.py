@@ -46,15 +46,14 @@ class OpenBallotApp:
         """Close the box; how many papers it holds, by the roll."""
         return self.database.ballot_box.close(self.ballot.id, "close", datetime.now(UTC)).cast
 
-    def close_box_and_assert_records_agree(self) -> int:
-        """Assert that papers, marks on the roll and audit entries agree in number and hashes."""
+    def close_and_assert_box_holds(self, papers: int) -> None:
+        """Close the box, and assert that the box, the roll and the audit log agree on this many papers."""
         cast = self.close()
         opened = self.database.ballot_box.papers(self.ballot.id)
         hashes = sorted(hashed.entry.facts["paper"] for hashed in self.list_cast_entries())
         assert list(opened.sealed) == hashes
-        assert len(opened.papers) == cast == len(hashes)
+        assert len(opened.papers) == cast == len(hashes) == papers
         assert list(self.database.case_queries.find_broken_audit_links()) == []
-        return cast
 
 
 async def start_open_ballot(database: Database, folder: Path) -> OpenBallotApp:

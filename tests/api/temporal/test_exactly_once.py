@@ -59,7 +59,7 @@ async def test_a_paper_sent_again_is_the_same_paper(ballot_app, client):
     again = await voter.post_act(where, build_vote(ballot_app, Choice.NO), key=key)
     assert (first.status_code, again.status_code) == (200, 200)
     assert first.json() == again.json() == (await fetch_own_receipts(voter, ballot_app))[0]
-    assert ballot_app.close_box_and_assert_records_agree() == 1
+    ballot_app.close_and_assert_box_holds(papers=1)
     (opened,) = ballot_app.database.ballot_box.papers(ballot_app.ballot.id).papers
     assert set(opened.choices.values()) == {Choice.YES}
 
@@ -70,7 +70,7 @@ async def test_a_paper_sent_many_times_at_once_is_one_paper(ballot_app, client):
     answers = await asyncio.gather(*sending)
     assert {answer.status_code for answer in answers} == {200}
     assert len({answer.text for answer in answers}) == 1
-    assert ballot_app.close_box_and_assert_records_agree() == 1
+    ballot_app.close_and_assert_box_holds(papers=1)
 
 
 async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_first(ballot_app, client):
@@ -80,7 +80,7 @@ async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_fi
     (taken,) = [answer for answer in answers if answer.status_code == 200]
     assert [read_problem(one) for one in answers if one is not taken] == [(409, "already_voted")] * 5
     assert await fetch_own_receipts(voter, ballot_app) == [taken.json()]
-    assert ballot_app.close_box_and_assert_records_agree() == 1
+    ballot_app.close_and_assert_box_holds(papers=1)
 
 
 async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_its_receipt(ballot_app, monkeypatch):
@@ -109,7 +109,7 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
         resent = await voter.post_act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
         assert read_problem(resent) == (409, "already_voted")
         assert await fetch_own_receipts(voter, ballot_app) == [again.json()]
-    assert ballot_app.close_box_and_assert_records_agree() == 1
+    ballot_app.close_and_assert_box_holds(papers=1)
 
 
 async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(ballot_app):
@@ -121,7 +121,7 @@ async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(ballot
         await _hang_up(site, request[:-20], after=sent)
         assert ballot_app.list_cast_entries() == []
         await voter.post_act_ok(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key)
-    assert ballot_app.close_box_and_assert_records_agree() == 1
+    ballot_app.close_and_assert_box_holds(papers=1)
 
 
 async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_both(ballot_app, client):
@@ -129,22 +129,23 @@ async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_bot
 
     one_is_in = asyncio.Event()
 
-    async def sending(voter: ApiClient) -> httpx.Response:
+    async def send_paper(voter: ApiClient) -> httpx.Response:
         answer = await voter.post_act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
         one_is_in.set()
         return answer
 
-    async def closing() -> int:
+    async def close_after_first_paper() -> int:
         await one_is_in.wait()
         return await asyncio.to_thread(ballot_app.close)
 
-    closed = asyncio.create_task(closing())
-    answers = await asyncio.gather(*map(sending, voters))
+    closed = asyncio.create_task(close_after_first_paper())
+    answers = await asyncio.gather(*map(send_paper, voters))
     taken = [answer.json() for answer in answers if answer.status_code == 200]
     assert taken
     refused = [read_problem(answer) for answer in answers if answer.status_code != 200]
     assert refused == [(409, "ballot_closed")] * (len(voters) - len(taken))
-    assert ballot_app.close_box_and_assert_records_agree() == await closed == len(taken)
+    assert await closed == len(taken)
+    ballot_app.close_and_assert_box_holds(papers=len(taken))
     held = [receipt for voter in voters for receipt in await fetch_own_receipts(voter, ballot_app)]
     assert sorted(one["paper"] for one in held) == sorted(one["paper"] for one in taken)
 
@@ -159,7 +160,7 @@ async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(ballot_app
             answer = await outsider.post_act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app))
             assert read_problem(answer) == expected, login
             assert await fetch_own_receipts(outsider, ballot_app) == []
-    assert ballot_app.close_box_and_assert_records_agree() == 0
+    ballot_app.close_and_assert_box_holds(papers=0)
 
 
 async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_in_its_own_way(

@@ -56,7 +56,7 @@ async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(ball
         receipt = page.locator("aside", has_text="Biên nhận bỏ phiếu của tôi")
         assert hashed.entry.facts["paper"] in (await receipt.text_content() or "")
         assert await page.locator("#cast").count() == 0
-    assert ballot_app.close_box_and_assert_records_agree() == 1
+    ballot_app.close_and_assert_box_holds(papers=1)
     (opened,) = ballot_app.database.ballot_box.papers(ballot_app.ballot.id).papers
     assert set(opened.choices.values()) == {"yes"}
 
@@ -66,7 +66,7 @@ async def test_an_impatient_second_click_sends_the_same_paper(ballot_app, tab):
     await tab.get_by_role("button", name="Bỏ phiếu").dblclick(no_wait_after=True)
     await tab.get_by_role("status").wait_for()
     assert await tab.get_by_role("alert").count() == 0
-    assert ballot_app.close_box_and_assert_records_agree() == 1
+    ballot_app.close_and_assert_box_holds(papers=1)
 
 
 async def test_going_back_to_a_paper_that_was_sent_shows_the_receipt_and_no_paper(ballot_app, tab):

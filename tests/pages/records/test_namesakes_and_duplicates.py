@@ -289,10 +289,10 @@ async def test_a_proposer_does_not_read_the_verdict_on_another_units_record_in_t
 async def test_an_award_imported_before_it_was_created_counts_for_its_holder_and_warns_of_namesakes(
     record_keepers, person, app, visitor
 ):
-    site = HistoryImporter(visitor, record_keepers.standing, record_keepers.database, app.state.container.store)
+    importer = HistoryImporter(visitor, record_keepers.standing, record_keepers.database, app.state.container.store)
     name, title = person["subject_name"], "Công dân ưu tú"
     rows = f"{name}|1960|Sở Y tế|2020|{title}||||", f"{name}|1965|UBND huyện Ba Bể cũ|2021|{title}||||"
-    status = await site.send(*rows)
+    status = await importer.import_rows(*rows)
     award = {"name_vi": title, "category": "emulation_title", "subjects": ["individual"], "kinds": ["sudden"]}
     award |= {"advised_by": "council", "dossier": ["submission_letter"], "conditions": ["never_held"]}
     creation = "/provinces/bac-kan/awards", award | {"source": "Điều 3", "is_checked": True}

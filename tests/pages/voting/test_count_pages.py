@@ -42,9 +42,10 @@ async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(vis
     assert not verify_published_count(count_file.parse_count_bytes(answer.content)).discrepancy_count
 
 
-async def test_a_voter_finds_the_paper_of_their_receipt_and_no_other(visitor, populated):
+async def test_a_voter_finds_the_paper_of_their_receipt_but_not_an_invented_one(visitor):
     await sign_in(visitor, "ban-dan-toc")
-    paper = build_ballot_receipt(list_cast_entries(populated, BALLOT)[0]).paper
+    (receipt,) = (await visitor.get("/api/v1/receipts")).json()["items"]
+    paper = receipt["paper"]
     page = await open_page(visitor, f"{COUNT}?paper={paper}")
     assert f"Phiếu có mã {paper} nằm trong hòm." in page.words
     missing = await visitor.get(COUNT, params={"paper": "<b>ab</b>"})

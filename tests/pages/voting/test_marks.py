@@ -84,4 +84,4 @@ async def test_a_vote_that_was_cast_leaves_nothing_in_the_browser(ballot_app, ta
     await tab.get_by_role("status").wait_for()
     await tab.wait_for_load_state()
     assert await tab.evaluate("sessionStorage.length") == 0
-    assert ballot_app.close_box_and_assert_records_agree() == 1
+    ballot_app.close_and_assert_box_holds(papers=1)

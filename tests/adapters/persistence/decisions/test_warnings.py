@@ -60,15 +60,16 @@ def achieved_on(month, day):
 
 @pytest.mark.parametrize("name", [NAME, PLAIN_NAME, "Lê Thi Hạnh", "Đồng chí Lê Thị Hạnh"])
 def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(people_office, name):
-    first, second = (
-        people_office.propose("a", "flood"),
-        people_office.propose("b", "flood", unit_id=OTHER_UNIT, subject_name=name),
-    )
+    first = people_office.propose("a", "flood")
+    second = people_office.propose("b", "flood", unit_id=OTHER_UNIT, subject_name=name)
     assert needs_remark_on_namesake(people_office, first)
     assert needs_remark_on_namesake(people_office, second)
     cases = people_office.appraise(first), people_office.appraise(second)
     assert [list_final_check_codes(people_office, one) for one in cases] == [["namesake.achievement_pending"]] * 2
-    awarded = people_office.signal_award(people_office.issue_on_paper(people_office.draft_decision_for(*cases), 1))
+    draft = people_office.draft_decision_for(*cases)
+    in_draft = [people_office.database.case_queries.get_nomination(one.id) for one in cases]
+    assert [list_final_check_codes(people_office, one) for one in in_draft] == [["namesake.achievement_pending"]] * 2
+    awarded = people_office.signal_award(people_office.issue_on_paper(draft, 1))
     assert "namesake.achievement_pending" in read_unmet_conditions(people_office, awarded[0])
     assert "namesake.achievement_granted" in read_unmet_conditions(people_office, awarded[1])
     assert people_office.list_violations(Invariant.NOTHING_UNSEEN) == []

@@ -88,14 +88,20 @@ def test_an_award_that_is_plainly_not_granted_is_asked_about(sqlite_database, ce
 
 
 @pytest.mark.parametrize(
-    "cell",
-    ["LĐTT (mục tiêu)", "Bằng khen UBND tỉnh đã gửi đi", "Giấy khen (chỉ tiêu)"],
+    ("cell", "other_words"),
+    [
+        ("LĐTT (mục tiêu)", "mục tiêu"),  # "target"
+        ("Bằng khen UBND tỉnh đã gửi đi", "gửi đi"),  # "sent off"
+        ("Giấy khen (chỉ tiêu)", "chỉ tiêu"),  # "quota"
+    ],
 )
-def test_other_words_beside_an_award_are_shown_and_can_be_answered(sqlite_database, cell):
+def test_other_words_beside_an_award_are_shown_and_can_be_answered(sqlite_database, cell, other_words):
     text = f"Họ tên|Năm|Danh hiệu\nLê Văn An|2021|{cell}\nLê Văn Ba|2021|LĐTT"
     preview = preview_import(sqlite_database, text).preview
     shown = [*(one.text for one in preview.questions), *preview.warnings]
-    assert (preview.is_ready, any(cell.split()[-2].strip("(") in one for one in shown)) == (True, True)
+    assert preview.is_ready
+    assert any(other_words in one for one in shown)
+    # The answer "-" leaves out the row of An.
     assert list_awards(preview_import(sqlite_database, text, {"award": {cell: "-"}})) == ["Ba LĐTT 2021"]
 
 

@@ -10,6 +10,7 @@ from tests.support.in_process import build_app, open_http_client
 
 @pytest.fixture
 async def importer(sqlite_database, tmp_path):
+    """Yield a `HistoryImporter` for a province that has no awards yet."""
     set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     async with open_http_client(app) as client:

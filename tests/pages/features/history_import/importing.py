@@ -1,8 +1,12 @@
 """Paste lists of earlier awards, import them and undo the imports."""
 
 from dataclasses import dataclass
-from typing import Any
 
+import httpx
+
+from suyton.adapters.persistence.database import Database
+from suyton.ports.repositories import DocumentStore
+from tests.api.callers import ApiClient
 from tests.factories.history_imports import finish_running_imports
 from tests.support.invariants import list_violations
 
@@ -16,10 +20,12 @@ def build_pasted_table(*rows, headings=HEADINGS):
 
 @dataclass
 class HistoryImporter:
-    client: Any
-    standing_body: Any
-    database: Any
-    store: Any
+    """Imports lists of earlier awards through the API, and runs each import to its end without Temporal."""
+
+    client: httpx.AsyncClient
+    standing_body: ApiClient
+    database: Database
+    store: DocumentStore
 
     async def import_rows(self, *rows, **body):
         """Import the rows to the end, and return the import's status."""
@@ -30,11 +36,13 @@ class HistoryImporter:
         return await self.standing_body.read(f"/history-imports/{import_id}")
 
     async def undo(self, status):
+        """Undo an import to the end, and return its new status."""
         await self.standing_body.post_act_ok_twice(f"/history-imports/{status['id']}/undo", {"reason": "Gửi nhầm"})
         finish_running_imports(self.database, self.store)
         return await self.standing_body.read(f"/history-imports/{status['id']}")
 
     def find_hue(self):
+        """Find the record of Nông Thị Huệ, born in 1985, whom the sample lists name."""
         return next(one for one in self.database.subject_records.subjects_of("so-y-te") if one.birth == "1985")
 
     def assert_log_is_intact(self):

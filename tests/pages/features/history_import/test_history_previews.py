@@ -27,31 +27,50 @@ PREVIEW = "/history-imports/preview"
 
 
 def build_list_of_unit(unit):
+    """Build a list under the unit's title. Its award "Loại A" and its last column "Mục" (item) cannot be guessed."""
     return build_pasted_table(
-        "Họ tên|Ngày sinh|Đơn vị|Năm|Danh hiệu|Mục", "Lê Văn An|1970|Tổ 1|2021|Loại A|5/QĐ", headings=unit
-    ).replace("5/QĐ", "05")
+        "Họ tên|Ngày sinh|Đơn vị|Năm|Danh hiệu|Mục", "Lê Văn An|1970|Tổ 1|2021|Loại A|05", headings=unit
+    )
+
+
+async def preview_list_of_unit(importer, unit):
+    return await importer.standing_body.post_act_ok(PREVIEW, {"pasted": build_list_of_unit(unit)})
 
 
 def describe_guesses(preview):
+    """Map the field of each question to its guess, and to whether an earlier import supplied that guess."""
     return {one["field"]: (one["guess"], one["is_remembered"]) for one in preview["questions"]}
 
 
-async def test_corrections_are_remembered_for_the_same_unit_until_the_import_is_undone(importer):
+@pytest.fixture
+async def corrected_import(importer):
+    """Import the list of Sở Y tế with its award, its unit and two columns corrected by hand; return its status."""
     answers = {"award": {"Loại A": "advanced_worker"}, "unit": {"Sở Y tế": "so-tai-chinh"}}
     mapping = {"tables": [{"columns": {"B": "-", "F": "decision_number"}}], "answers": answers}
-    status = await importer.import_rows(pasted=build_list_of_unit("SỞ Y TẾ"), mapping=mapping)
+    return await importer.import_rows(pasted=build_list_of_unit("SỞ Y TẾ"), mapping=mapping)
 
-    own = await importer.standing_body.post_act_ok(PREVIEW, {"pasted": build_list_of_unit("SỞ Y TẾ")})
-    assert describe_guesses(own) == {"award": ("advanced_worker", True), "unit": ("so-y-te", False)}
-    columns = {one["letter"]: (one["field"], one["is_remembered"]) for one in own["tables"][0]["columns"]}
-    assert (columns["B"], columns["F"]) == (("birth", False), ("decision_number", True))
-    assert "chosen for an earlier list: F “Mục”" in own["warnings"][1]  # the first says that it is imported already
 
-    other = await importer.standing_body.post_act_ok(PREVIEW, {"pasted": build_list_of_unit("SỞ XÂY DỰNG")})
-    assert describe_guesses(other) == {"award": ("", False), "unit": ("so-xay-dung", False)}
-    await importer.undo(status)
-    after = await importer.standing_body.post_act_ok(PREVIEW, {"pasted": build_list_of_unit("SỞ Y TẾ")})
-    assert describe_guesses(after)["award"] == ("", False)
+@pytest.mark.usefixtures("corrected_import")
+async def test_a_corrected_award_is_remembered_only_for_lists_of_the_same_unit(importer):
+    same_unit = await preview_list_of_unit(importer, "SỞ Y TẾ")
+    assert describe_guesses(same_unit) == {"award": ("advanced_worker", True), "unit": ("so-y-te", False)}
+    other_unit = await preview_list_of_unit(importer, "SỞ XÂY DỰNG")
+    assert describe_guesses(other_unit) == {"award": ("", False), "unit": ("so-xay-dung", False)}
+
+
+@pytest.mark.usefixtures("corrected_import")
+async def test_a_column_that_was_given_a_field_is_remembered_but_one_that_was_left_out_is_not(importer):
+    preview = await preview_list_of_unit(importer, "SỞ Y TẾ")
+    columns = {one["letter"]: (one["field"], one["is_remembered"]) for one in preview["tables"][0]["columns"]}
+    assert columns["F"] == ("decision_number", True)
+    assert columns["B"] == ("birth", False)
+    assert "chosen for an earlier list: F “Mục”" in preview["warnings"][1]  # the first says that it is imported already
+
+
+async def test_undoing_an_import_forgets_its_corrections(importer, corrected_import):
+    assert describe_guesses(await preview_list_of_unit(importer, "SỞ Y TẾ"))["award"] == ("advanced_worker", True)
+    await importer.undo(corrected_import)
+    assert describe_guesses(await preview_list_of_unit(importer, "SỞ Y TẾ"))["award"] == ("", False)
 
 
 def list_long_rows(count):
