@@ -23,7 +23,7 @@ from suyton.domain.hashing import MAX_TEMPORAL_ID_BYTES
 from suyton.settings import Settings, to_env_var_name
 from tests.architecture.environment import SETTINGS
 from tests.support.command_line import parse
-from tests.support.servers.small_servers import closed_address, serving_text
+from tests.support.servers.small_servers import reserve_closed_address, serve_text
 
 HOME = Path(__file__).parents[2]
 SCHEMA = json.loads((HOME / "tests/support/compose_spec/compose-spec.json").read_text(encoding="utf-8"))
@@ -104,7 +104,7 @@ def test_an_outgoing_proxy_is_read_from_dot_env(service):
 
 def test_the_health_check_of_the_api_bypasses_an_outgoing_proxy():
     *_, script = load_compose()["services"]["api"]["healthcheck"]["test"]
-    with serving_text("ok") as address, closed_address() as proxy:
+    with serve_text("ok") as address, reserve_closed_address() as proxy:
         command = [sys.executable, "-c", script.replace("127.0.0.1:8080", address)]
         assert subprocess.run(command, env={"HTTP_PROXY": f"http://{proxy}"}).returncode == 0
 

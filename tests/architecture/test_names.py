@@ -34,7 +34,7 @@ def test_no_class_is_a_manager_or_a_helper():
     assert not named
 
 
-def parameters(source: Source) -> Iterator[ast.arg]:
+def list_parameters(source: Source) -> Iterator[ast.arg]:
     for node in source.walk():
         if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
             yield from (*node.args.posonlyargs, *node.args.args, *node.args.kwonlyargs)
@@ -45,7 +45,7 @@ def test_a_handlers_parameter_is_named_for_what_it_is(name):
     named = [
         source.place(argument)
         for source in list_sources("workflows", "activities", "api", "suyton/domain")
-        for argument in parameters(source)
+        for argument in list_parameters(source)
         if argument.arg == name
     ]
     assert not named

@@ -15,7 +15,7 @@ COMPARING = {
 }
 
 
-def calls(source, name):
+def list_calls(source, name):
     found = (node for node in source.walk() if isinstance(node, ast.Call))
     return [call for call in found if ast.unparse(call.func) == name]
 
@@ -24,7 +24,7 @@ def test_a_review_is_shown_only_where_its_hash_is_compared():
     showing = {
         source.path
         for source in list_sources("api")
-        if any(call.args or call.keywords for call in calls(source, "ConfirmationNeeded"))
+        if any(call.args or call.keywords for call in list_calls(source, "ConfirmationNeeded"))
     }
     assert showing == COMPARING
 

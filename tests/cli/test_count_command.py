@@ -22,14 +22,14 @@ from tests.support.servers.processes import build_suyton_command
 COUNT = build_published_count_from_letters()
 
 
-def _file(folder: Path, content: bytes) -> str:
+def _write_count_file(folder: Path, content: bytes) -> str:
     file = folder / "count.json"
     file.write_bytes(content)
     return str(file)
 
 
 def _verify(folder: Path, count: PublishedCount, *options: str) -> int:
-    return run(["verify", "count", _file(folder, serialize_published_count(count).encode()), *options])
+    return run(["verify", "count", _write_count_file(folder, serialize_published_count(count).encode()), *options])
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -64,7 +64,7 @@ def test_a_receipt_is_looked_for_when_it_is_given(tmp_path, capsys):
 def test_a_broken_file_gives_one_line_that_names_the_place(tmp_path, capsys):
     document = json.loads(serialize_published_count(COUNT))
     del document["papers"][4]["choices"]
-    file = _file(tmp_path, json.dumps(document).encode())
+    file = _write_count_file(tmp_path, json.dumps(document).encode())
     assert run(["verify", "count", file]) == 2
     told = capsys.readouterr()
     assert told.out == ""
@@ -133,7 +133,7 @@ def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(pla
 @pytest.mark.slow
 def test_a_count_saved_by_notepad_is_told_on_a_console_of_windows(tmp_path):
     command = build_suyton_command(
-        "verify", "count", _file(tmp_path, serialize_published_count(COUNT).encode("utf-8-sig"))
+        "verify", "count", _write_count_file(tmp_path, serialize_published_count(COUNT).encode("utf-8-sig"))
     )
     console = os.environ | {"PYTHONIOENCODING": "cp1258"}
     ended = subprocess.run([*command, "--lang", "en"], env=console, capture_output=True)

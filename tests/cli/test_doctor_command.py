@@ -21,7 +21,7 @@ from suyton.adapters.persistence.maintenance.lost_acts import Loss, LostAct
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.domain.signals import Message, NominationWithdrawn
 from tests.adapters.persistence import samples
-from tests.support.servers.small_servers import closed_address, serving_text
+from tests.support.servers.small_servers import reserve_closed_address, serve_text
 from tests.support.tampering import corrupt_page, tamper_with_database
 
 pytestmark = pytest.mark.exhaustive
@@ -49,7 +49,7 @@ def doctor(home, capsys):
 @pytest.fixture
 def production(home):
     """Settings by which neither Temporal nor the API answers."""
-    with closed_address() as nobody:
+    with reserve_closed_address() as nobody:
         yield {
             "SUYTON_DATABASE_URL": f"sqlite:///{home}/suyton.db",
             "SUYTON_STORE_DIR": str(home / "documents"),
@@ -148,7 +148,7 @@ def test_warnings_alone_exit_with_0_and_the_api_adds_only_its_own(home, doctor, 
         database.emails.record_outage("ConnectionRefusedError")
         database.jobs.record_failure(Job.BACKUP, "The disk is full")
     troubles = [{"code": code, "said": f"said of {code}"} for code in ("mail_away", "portal_waits")]
-    with serving_text(json.dumps({"troubles": troubles})) as api:
+    with serve_text(json.dumps({"troubles": troubles})) as api:
         status, printed = doctor(
             **production | {"SUYTON_PUBLIC_URL": f"http://{api}", "SUYTON_PAYLOAD_KEYS_FILE": str(keys)}
         )

@@ -41,7 +41,7 @@ from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import running_machine
 from tests.support.not_run import needs_postgresql
-from tests.support.servers.processes import START_SECONDS, build_suyton_command, processes, wait_for_answer
+from tests.support.servers.processes import START_SECONDS, build_suyton_command, manage_processes, wait_for_answer
 
 FIRST_REVISION = "0027"
 DEMOS = {
@@ -166,7 +166,7 @@ def assert_deadlines_run_again(staff, upgraded_at):
 def test_what_a_release_began_is_finished(version, home, tmp_path):
     port, open_runs, upgraded_at = find_free_port(), read_open_run_ids(home), datetime.now(UTC)
     assert f"nomination:{CASES_IN_COUNCIL[version][1]}" in open_runs
-    with processes(tmp_path, {}) as started:
+    with manage_processes(tmp_path, {}) as started:
         command = build_suyton_command("serve", "--var", str(home), "--port", str(port), "--no-story")
         restarted = RESTARTED_RUNS.get(version, open_runs)
         kept_runs = {case: run_id for case, run_id in open_runs.items() if case not in restarted}

@@ -13,7 +13,7 @@ from tests.api.callers import KINDS, MERIT, format_days_ahead, read_problem, sig
 from tests.compatibility.released_code import build_release_environment, check_out_release
 from tests.provinces.province import YEAR, Province, get_id
 from tests.support.machine import running_machine
-from tests.support.servers.processes import START_SECONDS, build_suyton_command, processes, wait_for_answer
+from tests.support.servers.processes import START_SECONDS, build_suyton_command, manage_processes, wait_for_answer
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(600)]
 
@@ -34,7 +34,7 @@ async def serve_release(folder, rules):
     """Run version 1.4.0 on a new data folder, with these rules in the place of its demonstration's."""
     checkout, port = check_out_release("1.4.0", folder), find_free_port()
     (checkout / "suyton/adapters/rules/overlays/bac-kan.toml").write_text(rules, "utf-8")
-    with processes(folder, build_release_environment(checkout)) as started:
+    with manage_processes(folder, build_release_environment(checkout)) as started:
         options = ("--var", str(folder / "var"), "--port", str(port), "--no-story")
         serving = started.start("release", build_suyton_command("serve", *options))
         wait_for_answer(f"http://127.0.0.1:{port}/health/ready", expected={"engine": "ok"})
@@ -106,4 +106,4 @@ async def test_the_overlay_of_son_ha_starts_and_gives_new_cases_a_new_edition(tm
     async with serve_upgraded(tmp_path, "son-ha") as province:
         new = await propose_flag(province, "so-giao-duc")
         assert await read_edition(province, new) == await read_edition(province, old) + "+r2"
-        await province.post_act(f"{old}/refusal", {"reason": "Thiếu số liệu"})
+        await province.post_act_ok(f"{old}/refusal", {"reason": "Thiếu số liệu"})

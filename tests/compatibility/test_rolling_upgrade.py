@@ -35,7 +35,7 @@ from tests.support.not_run import needs_postgresql
 from tests.support.servers.processes import (
     START_SECONDS,
     build_suyton_command,
-    processes,
+    manage_processes,
     temporal_server,
     wait_for_answer,
 )
@@ -154,7 +154,7 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(version, postgres_
                 f"SUYTON_{name}_DIR": str(tmp_path / name) for name in ("STORE", "BALLOT_KEYS", "SIGNING_KEYS", "TRUST")
             },
         }
-        with processes(tmp_path, settings) as service, released_users(url, settings | users) as play:
+        with manage_processes(tmp_path, settings) as service, released_users(url, settings | users) as play:
             service.start("temporal", temporal_server(temporal_port, tmp_path / "temporal.db"))
             play("install")
             if version != "1.0.0":

@@ -86,7 +86,7 @@ async def reader(played: Played) -> AsyncIterator[Reader]:
     await asyncio.to_thread(service.close)  # the service answers from this very loop
 
 
-async def _differences(reader: Reader, story: Story) -> list[str]:
+async def _list_differences(reader: Reader, story: Story) -> list[str]:
     def look() -> list[str]:
         sitting, decisions = _ended(reader)
         return list(list_story_differences(reader, story, sitting, decisions))
@@ -108,7 +108,7 @@ def _ended(player: StoryPlayer) -> tuple[Json, list[Json]]:
 
 
 async def test_everything_is_as_the_article_says(reader):
-    assert await _differences(reader, STORY) == []
+    assert await _list_differences(reader, STORY) == []
 
 
 def _with_article(**changes: Any) -> Story:
@@ -149,7 +149,7 @@ BY_THE_CHAIRMAN = tuple(replace(one, signer_login="chu-tich") for one in STORY.d
     ],
 )
 async def test_an_outcome_other_than_the_articles_is_noticed(reader, wrong, found):
-    sentences = await _differences(reader, wrong)
+    sentences = await _list_differences(reader, wrong)
     assert len(sentences) == len(found)
     for sentence, word in zip(sorted(sentences), sorted(found), strict=True):
         assert word in sentence

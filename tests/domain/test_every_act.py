@@ -41,7 +41,7 @@ def on_every_route() -> tuple[tuple[Nomination, Rulebook], ...]:
 
 
 @cache
-def at_every_stage(**fields) -> tuple[tuple[Nomination, Rulebook], ...]:
+def list_cases_at_every_stage(**fields) -> tuple[tuple[Nomination, Rulebook], ...]:
     pairs = product(on_every_route(), NominationStage)
     return tuple((replace(case, stage=stage, **fields), rules) for (case, rules), stage in pairs)
 
@@ -60,7 +60,7 @@ REQUESTS = (Propose(ANYONE), *(build_request(one, ANYONE) for one in list_acts("
 
 @pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: get_request_name(type(one)))
 def test_what_people_do_to_a_nomination_is_done_or_refused(request_):
-    for case, rules in at_every_stage():
+    for case, rules in list_cases_at_every_stage():
         assert_done_or_refused((case.award_id, case.kind, case.stage), partial(apply_request, case, request_, rules))
 
 
@@ -70,7 +70,7 @@ def test_what_lists_do_to_a_nomination_is_done_or_refused(what):
     doing = build_act(SYSTEM_ACTOR, "vì")
     for source in (f"round:{cases.build_nomination().round_id}", "sitting:s", "decision:d"):
         body = ListAct(what, source, "k", "vì", facts=facts)
-        for case, rules in at_every_stage(sitting_id="s", decision_id="d"):
+        for case, rules in list_cases_at_every_stage(sitting_id="s", decision_id="d"):
             assert_done_or_refused(case.stage, partial(record_act_from_other_case, case, body, doing, rules))
 
 

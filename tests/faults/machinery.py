@@ -24,7 +24,7 @@ from tests.support.servers.processes import (
     Processes,
     build_suyton_command,
     copy_in_use,
-    processes,
+    manage_processes,
     put_back,
     temporal_server,
     wait_for_answer,
@@ -248,7 +248,7 @@ def service_under_faults(shape: Workload, logs: Path) -> Iterator[ServiceUnderFa
         environ = settings(home) | reaching(ports["database"], ports["engine"])
         environ["SUYTON_ENGINE_DATABASE_URLS"] = f"sqlite:///{home / 'temporal.db'}"
         prepare(home, shape, environ["SUYTON_DATABASE_URL"], QUICK_HASHER)
-        with processes(logs, environ) as started:
+        with manage_processes(logs, environ) as started:
             service = ServiceUnderFaults(home, started, cluster, ports)
             service.start()
             yield service

@@ -17,14 +17,14 @@ from suyton.cli import temporal_server
 from suyton.process import CannotStart, check_port_free, detect_console_language, find_free_port, reserve_port
 from tests.factories.process_tree import children_of, is_alive
 from tests.factories.workload import settings
-from tests.support.servers.processes import Processes, build_suyton_command, processes, wait_for_answer
+from tests.support.servers.processes import Processes, build_suyton_command, manage_processes, wait_for_answer
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
 
 
 @pytest.fixture
 def service_processes(tmp_path: Path) -> Iterator[Processes]:
-    with processes(tmp_path, {}) as started:
+    with manage_processes(tmp_path, {}) as started:
         yield started
 
 
@@ -179,7 +179,7 @@ def test_a_folder_that_cannot_be_written_is_one_plain_sentence(service_processes
 def test_a_process_waits_for_an_unavailable_store_and_says_why(command, advice, tmp_path):
     nobody = f"127.0.0.1:{find_free_port()}"
     away = {"SUYTON_TEMPORAL_ADDRESS": nobody, "SUYTON_DATABASE_URL": f"postgresql://suyton@{nobody}/suyton"}
-    with processes(tmp_path, settings(tmp_path) | away | {"LC_ALL": "C.UTF-8"}) as service_processes:
+    with manage_processes(tmp_path, settings(tmp_path) | away | {"LC_ALL": "C.UTF-8"}) as service_processes:
         service_processes.start(command, build_suyton_command(command))
         wait_for_output(service_processes, command, f"process.waiting.*({advice})")
         assert not service_processes.has_ended(command)

@@ -40,7 +40,7 @@ def unopened(populated: Registrar) -> None:
         populated.database.organisation.save_bloc_year(planned)
 
 
-def years_in(found: list[str]) -> list[int]:
+def find_years(found: list[str]) -> list[int]:
     """Return the distinct years in these URLs or texts."""
     named = re.findall(rf"\b({ENDED}|{RUNS})\b", " ".join(found))
     return list(dict.fromkeys(map(int, named)))
@@ -50,7 +50,7 @@ async def test_a_unit_is_offered_both_years(visitor):
     await sign_in(visitor, MEMBERS[0])
     for url in ("/proposals", "/proposals/list", "/prospects"):
         links = [one for one in (await open_page(visitor, url)).links if "year=" in one]
-        assert years_in(links)[:2] == [ENDED, RUNS], url
+        assert find_years(links)[:2] == [ENDED, RUNS], url
     assert f"năm {ENDED}" in (await open_page(visitor, "/prospects")).text
     forms = (await open_page(visitor, "/what-if")).forms
     (form,) = (one for one in forms if "award_id" in one.fields)

@@ -56,7 +56,7 @@ async def test_a_form_sent_twice_carries_the_same_key_and_another_form_another(r
     assert first == again != other
 
 
-def door_of(answer: httpx.Response) -> FormRead:
+def get_sign_in_form(answer: httpx.Response) -> FormRead:
     """The form that asks who is there."""
     (door,) = [form for form in read_page(answer.text).forms if "login" in form.fields]
     return door
@@ -71,10 +71,12 @@ async def test_a_form_that_found_its_session_ended_comes_back_after_signing_in(r
     assert elsewhere.headers["location"] == f"/sign-in?next={url}"
 
     recording_visitor.headers["Sec-Fetch-Site"] = "same-origin"
-    door = door_of(await submit_form(recording_visitor, page.form("withdraw"), typed))
+    door = get_sign_in_form(await submit_form(recording_visitor, page.form("withdraw"), typed))
     refused = await submit_form(recording_visitor, door, {"login": "ban-dan-toc", "password": "wrong"})
     assert refused.status_code == 401
-    inside = await submit_form(recording_visitor, door_of(refused), {"login": "ban-dan-toc", "password": PASSWORD})
+    inside = await submit_form(
+        recording_visitor, get_sign_in_form(refused), {"login": "ban-dan-toc", "password": PASSWORD}
+    )
     again = await submit_form(recording_visitor, read_page(inside.text).form("withdraw"), {"review": "change"})
     assert recorded.keys == []
     form = read_page(again.text).form("withdraw")

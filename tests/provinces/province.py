@@ -37,7 +37,7 @@ class Province:
         assert answer.status_code == 201, answer.text
         return "/nominations/" + answer.json()["chain"].partition(":")[2]
 
-    async def post_act(self, path, body=None):
+    async def post_act_ok(self, path, body=None):
         await do_with_retries(self.office, path, body or {})
 
     async def read_refusal(self, path, body=None):
@@ -57,7 +57,7 @@ class Province:
 
     async def appraise(self, case):
         await self.waive_if_late(case)
-        await self.post_act(f"{case}/appraisal", PASSING)
+        await self.post_act_ok(f"{case}/appraisal", PASSING)
 
     async def convene(self, *cases):
         body = {
@@ -95,7 +95,7 @@ class Province:
                 "y-kien.pdf", "written_opinion", build_plain_pdf(one["agency_name"].encode().hex())
             )
             body = {"agrees": True, "paper": letter.json()}
-            await self.post_act(f"{case}/consultations/{one['id']}/answer", body)
+            await self.post_act_ok(f"{case}/consultations/{one['id']}/answer", body)
         return [one["agency_name"] for one in awaited]
 
     async def award(self, *cases):

@@ -28,14 +28,14 @@ async def test_schools_have_their_own_last_day_and_the_committee_is_asked_after_
     assert await province.read_refusal(f"{case}/appraisal", PASSING) == "late_unwaived"
     assert await province.waive_if_late(case) == f"{YEAR - 1}-07-10"
     assert await province.waive_if_late(other) == f"{YEAR - 1}-12-10"
-    await province.post_act(f"{case}/appraisal", PASSING)
+    await province.post_act_ok(f"{case}/appraisal", PASSING)
 
     sitting = await province.convene(case)
     assert read_problem(await province.enter_count(sitting, {case: 11}, present=11))[1] == "quorum_lost"
     assert await province.count_votes(sitting, {case: 15}) == ["awaiting_opinions"]
     assert await province.read_refusal(f"{case}/opinions-conclusion") == "opinion_required"
     assert await province.enter_awaited_opinions(case) == ["Ủy ban nhân dân tỉnh"]
-    await province.post_act(f"{case}/opinions-conclusion")
+    await province.post_act_ok(f"{case}/opinions-conclusion")
     decision = await province.award(case)
     assert f"năm học {YEAR - 2}-{YEAR - 1}" in (await province.read_paper(decision, "certificate")).lower()
 
@@ -75,10 +75,10 @@ async def test_the_tenth_outstanding_citizen_of_a_year_takes_the_last_place(prov
     assert await province.enter_awaited_opinions(first) == ["Đảng ủy UBND Thành phố"]
     assert await province.enter_awaited_opinions(first) == ["Thường trực Thành ủy", "Ban Thường vụ Thành ủy"]
     assert await province.read_refusal(f"{first}/opinions-conclusion") == "publication_needed"
-    await province.post_act(f"{first}/publication")
+    await province.post_act_ok(f"{first}/publication")
     assert await province.read_refusal(f"{first}/opinions-conclusion") == "publication_runs"
     await province.temporal.sleep(timedelta(days=25))  # seven working days, also across the lunar new year
-    await province.post_act(f"{first}/opinions-conclusion")
+    await province.post_act_ok(f"{first}/opinions-conclusion")
     assert "25.000.000" in await province.read_paper(await province.award(first), "money_table")
 
 
@@ -96,7 +96,7 @@ async def test_an_honorary_citizen_is_a_foreigner_on_whom_two_ministries_agree(p
     assert await province.read_refusal(f"{case}/opinions-conclusion") == "opinion_required"
     assert await province.enter_awaited_opinions(case) == ["Bộ Ngoại giao", "Bộ Công an"]
     assert await province.enter_awaited_opinions(case) == ["Cấp có thẩm quyền"]
-    await province.post_act(f"{case}/opinions-conclusion")
+    await province.post_act_ok(f"{case}/opinions-conclusion")
     certificate = (await province.read_paper(await province.award(case), "certificate")).lower()
     assert all(one in certificate for one in ("công dân danh dự thủ đô", "sato hana", "nhật bản"))
 
@@ -108,9 +108,9 @@ async def test_an_honorary_citizen_is_a_foreigner_on_whom_two_ministries_agree(p
 async def test_each_proposer_in_the_election_movement_has_its_own_quota(province):
     await (await province.sign_in("quan-tri")).post_act_ok("/units/ban-dan-toc/kind", {"kind": "commune"})
     movement, plan = await province.launch_movement("dak-lak")
-    await province.post_act(f"{movement}/last-day", plan["last_day"])
+    await province.post_act_ok(f"{movement}/last-day", plan["last_day"])
     for terms in plan["allowances"]:
-        await province.post_act(
+        await province.post_act_ok(
             f"{movement}/allowances", terms | {"award_id": MERIT, "per": "unit", "if_exceeded": "refuse"}
         )
     proposal = {"award_id": MERIT, "year": 2026, "kind": "movement", "achievement_id": get_id(movement)}
@@ -127,7 +127,7 @@ async def test_each_proposer_in_the_election_movement_has_its_own_quota(province
     await fill_quota(UNIT, "individual", "collective")
     case, _ = await fill_quota("ban-dan-toc", "individual", "collective", "individual")
     assert await province.waive_if_late(case) == "2026-03-31"
-    await province.post_act(f"{case}/appraisal", PASSING)
+    await province.post_act_ok(f"{case}/appraisal", PASSING)
     await province.award(case)
 
 

@@ -44,7 +44,7 @@ async def test_two_periods_of_one_year_get_two_cases_and_an_unlawful_appraisal_i
     )
     await province.appraise(case)
     await award_and_cancel(province, case)
-    await province.post_act(f"{case}/recovery", RECOVERY)
+    await province.post_act_ok(f"{case}/recovery", RECOVERY)
     await unit.post_act_ok(f"{case}/complaint", {"reason": "Lỗi của cơ quan thẩm định"})
     chairman = await province.sign_in("chu-tich")
     upheld = await chairman.post_act_ok(f"{case}/complaint/answer", {"upheld": True, "reason": "Đúng"})
@@ -61,7 +61,7 @@ async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(prov
     await award_and_cancel(province, first)
     early = await unit.post_act("/nominations", proposal)
     assert (read_problem(early), early.json()["facts"]["whom"]) == ((409, "already_proposed"), "after_recovery")
-    await province.post_act(f"{first}/recovery", RECOVERY)
+    await province.post_act_ok(f"{first}/recovery", RECOVERY)
 
     assert await unit.post_act_ok("/nominations", proposal, 201, key=key) == receipt
     listed = {

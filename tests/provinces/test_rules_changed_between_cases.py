@@ -46,7 +46,7 @@ async def test_each_item_is_voted_on_by_its_own_rules_and_only_a_differing_rule_
     }
     for answer in (refused, await province.office.post_act("/sittings", convening)):
         assert (answer.json()["facts"]["rule"], answer.json()["facts"]["award"]) == ("threshold", FIGHTER)
-    await province.post_act(f"{sitting}/items", {"nomination_ids": [get_id(second), get_id(merit)]})
+    await province.post_act_ok(f"{sitting}/items", {"nomination_ids": [get_id(second), get_id(merit)]})
     stages = await province.count_votes(sitting, dict.fromkeys((first, second, merit), 14))
     assert stages == ["awaiting_decision", "awaiting_decision", "not_recommended"]
     await province.award(first, second)

@@ -9,7 +9,14 @@ from temporalio.api.workflowservice.v1 import DescribeNamespaceRequest
 from temporalio.client import Client, RPCError
 
 from suyton.process import find_free_port
-from tests.support.servers.processes import START_SECONDS, Processes, copy_in_use, processes, put_back, temporal_server
+from tests.support.servers.processes import (
+    START_SECONDS,
+    Processes,
+    copy_in_use,
+    manage_processes,
+    put_back,
+    temporal_server,
+)
 
 _QUICK = ("--sqlite-pragma", "synchronous=off", "--dynamic-config-value", "history.transferProcessorMaxPollRPS=2000")
 
@@ -51,5 +58,5 @@ class Server:
 
 @contextmanager
 def new_server(folder: Path) -> Iterator[Server]:
-    with processes(folder, {}) as started:
+    with manage_processes(folder, {}) as started:
         yield Server(started, find_free_port())

@@ -11,7 +11,13 @@ from suyton.demo import province, signing
 from suyton.demo.province_file import read_province_file
 from suyton.process import find_free_port
 from tests.factories.databases import QUICK_HASHER
-from tests.support.servers.processes import Processes, build_suyton_command, processes, temporal_server, wait_for_answer
+from tests.support.servers.processes import (
+    Processes,
+    build_suyton_command,
+    manage_processes,
+    temporal_server,
+    wait_for_answer,
+)
 from tests.support.waiting import PATIENCE_SECONDS
 
 
@@ -124,7 +130,7 @@ def running_machine(folder: Path, database_url: str, overlay: str = "bac-kan") -
         "SUYTON_API_PORT": str(ports[1]),
         "SUYTON_COOKIE_SECURE": "false",
     }
-    with processes(folder, environ) as started:
+    with manage_processes(folder, environ) as started:
         found = Machine(folder, started, ports, database_url)
         found.start()
         yield found

@@ -90,7 +90,7 @@ def test_every_act_in_the_audit_log_has_a_name(language):
     assert find_missing_keys(language, {f"tag.{tag}" for tag in tags}) == set()
 
 
-def conditions(award: AwardRule) -> list[Condition]:
+def list_conditions(award: AwardRule) -> list[Condition]:
     """All that an award asks for, on every ground."""
     return [*award.requirements, *(one for ground in award.grounds for one in ground.conditions)]
 
@@ -101,14 +101,14 @@ def test_every_paper_that_a_pack_asks_for_has_a_name(language):
     for award in AWARDS:
         kinds |= {*award.dossier, *(kind for route in award.routes for kind in route.dossier)}
         kinds |= {kind for ground in award.grounds for kind in ground.evidence}
-        kinds |= {kind for condition in conditions(award) for kind in condition.evidence}
+        kinds |= {kind for condition in list_conditions(award) for kind in condition.evidence}
     assert kinds
     assert find_missing_keys(language, {f"paper.{kind}" for kind in kinds}) == set()
 
 
 @both_languages
 def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language):
-    all_conditions = [condition for award in AWARDS for condition in conditions(award)]
+    all_conditions = [condition for award in AWARDS for condition in list_conditions(award)]
     named = {Measure.ATTESTED: "attestation", Measure.SHARE: "counted_share"}
     keys = {f"{named[one.measure]}.{code}" for one in all_conditions if one.measure in named for code in one.any_of}
     assert len(keys) > len(named)
@@ -121,14 +121,14 @@ def read_pages(code: Iterable[Path]) -> str:
     return "\n".join(source.read_text() for source in sources)
 
 
-def keys_in(text: str) -> set[str]:
+def find_wording_keys(text: str) -> set[str]:
     keys = set(re.findall(r'"((?:page|fault)\.[a-z_.]+)"', text))
     return keys | {f"fault.{code}" for code in re.findall(r'FormError\(\s*"([a-z_]+)"', text)}
 
 
 @both_languages
 def test_every_key_that_pages_and_templates_use_exists(language):
-    keys = keys_in(read_pages((ROOT / "api" / "pages").rglob("*.py")))
+    keys = find_wording_keys(read_pages((ROOT / "api" / "pages").rglob("*.py")))
     keys |= {f"noun.{case_type}" for case_type in ("nomination", "round", "ballot", "sitting", "decision")}
     assert len(keys) > 100
     assert find_missing_keys(language, keys) == set()
@@ -136,7 +136,7 @@ def test_every_key_that_pages_and_templates_use_exists(language):
 
 def test_no_page_sentence_lies_unused():
     text = read_pages((ROOT / "api").rglob("*.py"))
-    used = keys_in(text) | {f"page.{page_name}.title" for page_name in re.findall(r'"([a-z]+)"', text)}
+    used = find_wording_keys(text) | {f"page.{page_name}.title" for page_name in re.findall(r'"([a-z]+)"', text)}
     written = {key for key in WORDING.sentences["vi"] if key.startswith(("page.", "fault."))}
     assert written - used == set()
 

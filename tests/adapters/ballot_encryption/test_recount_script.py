@@ -28,7 +28,7 @@ SCRIPT = DOCS / "recount.py"
 COUNTED = runpy.run_path(str(SCRIPT))["counted"]
 
 
-def _script(folder: Path, count: PublishedCount) -> int:
+def _run_script(folder: Path, count: PublishedCount) -> int:
     file = folder / "count.json"
     file.write_bytes(serialize_published_count(count).encode())
     # -I and -S: neither this service nor any other package is within its reach.
@@ -38,8 +38,8 @@ def _script(folder: Path, count: PublishedCount) -> int:
 
 
 def test_the_script_and_the_command_agree_on_a_true_count_and_on_an_altered_one(tmp_path):
-    assert _script(tmp_path, build_published_count_from_letters()) == 0
-    assert _script(tmp_path, with_votes(build_published_count_from_letters(), 9)) == 1
+    assert _run_script(tmp_path, build_published_count_from_letters()) == 0
+    assert _run_script(tmp_path, with_votes(build_published_count_from_letters(), 9)) == 1
 
 
 def test_the_worked_example_is_a_published_count_that_holds():

@@ -18,7 +18,7 @@ DOTS_ALLOWED = 12
 """Fewer than one letter of the text has."""
 
 
-def pages(pdf: bytes) -> list[Image.Image]:
+def render_pages(pdf: bytes) -> list[Image.Image]:
     """Each page in greys, at a resolution where a word is still a shape of its own."""
     document = pypdfium2.PdfDocument(pdf)
     try:
@@ -27,7 +27,7 @@ def pages(pdf: bytes) -> list[Image.Image]:
         document.close()
 
 
-def dots_apart(one: Image.Image, other: Image.Image) -> int:
+def count_differing_dots(one: Image.Image, other: Image.Image) -> int:
     """How many dots of two pictures are seen to differ; all of them where the sizes do."""
     if one.size != other.size:
         return one.width * one.height
@@ -37,14 +37,14 @@ def dots_apart(one: Image.Image, other: Image.Image) -> int:
 
 def assert_matches_reference(name: str, pdf: bytes) -> None:
     """Compare each page of ``pdf`` with its reference image ``name-1.png``, ``name-2.png`` …"""
-    rendered = pages(pdf)
+    rendered = render_pages(pdf)
     if os.environ.get("SUYTON_TEST_KEEP_PICTURES"):
         _save_references(name, rendered)
     references = sorted(REFERENCE_DIR.rglob(f"{name}-?.png"))
     assert len(references) == len(rendered), f"{name}: {len(rendered)} pages, {len(references)} are kept"
     for file, page in zip(references, rendered, strict=True):
         with Image.open(file) as picture:
-            apart = dots_apart(page, picture.convert("L"))
+            apart = count_differing_dots(page, picture.convert("L"))
         assert apart <= DOTS_ALLOWED, f"{file.name}: {apart} dots differ"
 
 

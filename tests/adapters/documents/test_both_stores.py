@@ -109,7 +109,7 @@ def test_a_bucket_that_gives_other_bytes_gives_none(bucket, bucket_service):
 
 
 @contextmanager
-def bucket_behind(service: type[BaseHTTPRequestHandler]) -> Iterator[S3Store]:
+def open_bucket_on(service: type[BaseHTTPRequestHandler]) -> Iterator[S3Store]:
     server = ThreadingHTTPServer(("127.0.0.1", 0), service)
     with serve_in_thread(server):
         endpoint = f"http://127.0.0.1:{server.server_port}"
@@ -134,7 +134,7 @@ class BreaksOff(BaseHTTPRequestHandler):
 
 
 def test_a_bucket_that_breaks_off_in_the_middle_is_unavailable():
-    with bucket_behind(BreaksOff) as broken, pytest.raises(StoreUnavailable):
+    with open_bucket_on(BreaksOff) as broken, pytest.raises(StoreUnavailable):
         broken.open(SHA256)
 
 
@@ -150,7 +150,7 @@ class WithoutChecksums(BreaksOff):
 
 
 def test_a_service_without_checksum_support_works():
-    with bucket_behind(WithoutChecksums) as plain:
+    with open_bucket_on(WithoutChecksums) as plain:
         assert plain.put(io.BytesIO(CONTENT), "application/pdf", "a.pdf", "other").sha256 == SHA256
 
 

@@ -22,7 +22,7 @@ def test_the_bundled_font_has_every_vietnamese_letter(file):
     assert [letter for letter in VIETNAMESE if ord(letter) not in known] == []
 
 
-def lay_times_in(folder: Path) -> None:
+def install_fake_times_font(folder: Path) -> None:
     """Something that calls itself Times New Roman: the real one is not free to pass on."""
     folder.mkdir(parents=True)
     font = TTFont(BUNDLED_FONTS_DIR / "LiberationSerif-Regular.ttf")
@@ -44,7 +44,7 @@ def list_font_faces(pdf: bytes) -> set[str]:
 
 
 def test_an_installed_times_is_used_only_if_system_fonts_are_enabled(tmp_path, monkeypatch):
-    lay_times_in(tmp_path / ".fonts")
+    install_fake_times_font(tmp_path / ".fonts")
     monkeypatch.setenv("HOME", str(tmp_path))
     assert TIMES in load_fonts().families()
     rendered = TypstRenderer().render(DocumentKind.DECISION, build_paper_content(GRANT), AT)
@@ -53,7 +53,7 @@ def test_an_installed_times_is_used_only_if_system_fonts_are_enabled(tmp_path, m
 
 
 def test_a_province_may_bring_times_with_its_templates(tmp_path):
-    lay_times_in(tmp_path / "fonts")
+    install_fake_times_font(tmp_path / "fonts")
     renderer = TypstRenderer(tmp_path, system_fonts=False)
     rendered = renderer.render(DocumentKind.DECISION, build_paper_content(GRANT), AT)
     assert "TimesNewRoman" in list_font_faces(rendered.pdf)

@@ -15,7 +15,13 @@ from suyton.domain.merit import MAX_MERIT_LENGTH
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.merits import format_merit_citation
 from tests.adapters.documents.pdf_text import each_reader, extract_text_with_pypdf, strip_whitespace
-from tests.adapters.documents.pictures import DOTS_ALLOWED, REFERENCE_DIR, assert_matches_reference, dots_apart, pages
+from tests.adapters.documents.pictures import (
+    DOTS_ALLOWED,
+    REFERENCE_DIR,
+    assert_matches_reference,
+    count_differing_dots,
+    render_pages,
+)
 from tests.adapters.documents.samples import render_paper, sample_pdf
 from tests.papers.decision_contents import DRAWN, NOT_AWARDED
 from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE, ON, RULES, build_long_grant, build_paper_content
@@ -37,10 +43,10 @@ def test_a_paper_looks_as_it_did_when_it_was_looked_at(name):
 
 def test_one_changed_character_in_a_name_is_detected():
     other = replace(GRANT, signer_name=GRANT.signer_name.replace("Hạnh", "Hạch"))
-    one, two = (pages(render_paper(build_paper_content(decision)).pdf)[-1] for decision in (GRANT, other))
-    assert dots_apart(one, two) > 0
-    moved = pages(render_paper(build_paper_content(GRANT) | {"bases": []}).pdf)[-1]
-    assert dots_apart(one, moved) > DOTS_ALLOWED
+    one, two = (render_pages(render_paper(build_paper_content(decision)).pdf)[-1] for decision in (GRANT, other))
+    assert count_differing_dots(one, two) > 0
+    moved = render_pages(render_paper(build_paper_content(GRANT) | {"bases": []}).pdf)[-1]
+    assert count_differing_dots(one, moved) > DOTS_ALLOWED
 
 
 TOLD = {

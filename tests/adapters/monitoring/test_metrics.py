@@ -16,7 +16,7 @@ from suyton.adapters.monitoring.metrics import TemporalMetrics, serve_metrics
 from suyton.adapters.persistence.database import Database
 from suyton.process import CannotStart, find_free_port
 from tests.architecture.source import ROOT
-from tests.support.servers.small_servers import closed_address, serving_text
+from tests.support.servers.small_servers import reserve_closed_address, serve_text
 
 FOLDER = ROOT / "docs/monitoring"
 NAMED = re.compile(r"\b((?:suyton|temporal|process)_\w+)(?:\{([^}]*)\})?")
@@ -101,7 +101,7 @@ def test_a_taken_port_is_reported_in_a_sentence(sqlite_database):
 
 def test_temporals_metrics_are_read_past_an_outgoing_proxy(monkeypatch):
     monkeypatch.setattr("urllib.request._opener", None)  # it remembers the proxies of its first use
-    with serving_text("temporal_num_pollers 1\n") as address, closed_address() as proxy:
+    with serve_text("temporal_num_pollers 1\n") as address, reserve_closed_address() as proxy:
         monkeypatch.setenv("http_proxy", f"http://{proxy}")
         monkeypatch.setenv("no_proxy", "")
         assert [one.name for one in TemporalMetrics(address).collect()] == ["temporal_num_pollers"]

@@ -15,7 +15,7 @@ TABLE = Table(
 HANOI = timezone(timedelta(hours=7))
 
 
-def _stored(database: Database, at: datetime) -> object:
+def _store_and_read(database: Database, at: datetime) -> object:
     with database.engine.begin() as connection:
         TABLE.create(connection)
         connection.execute(insert(TABLE).values(at=at))
@@ -23,7 +23,7 @@ def _stored(database: Database, at: datetime) -> object:
 
 
 def test_a_timestamp_comes_back_in_utc_to_the_microsecond(database):
-    at = _stored(database, datetime(2023, 11, 2, 7, 0, 0, 1, tzinfo=HANOI))
+    at = _store_and_read(database, datetime(2023, 11, 2, 7, 0, 0, 1, tzinfo=HANOI))
     assert at == datetime(2023, 11, 2, 0, 0, 0, 1, tzinfo=UTC)
     assert isinstance(at, datetime)
     assert at.tzinfo is UTC
@@ -31,7 +31,7 @@ def test_a_timestamp_comes_back_in_utc_to_the_microsecond(database):
 
 def test_a_timestamp_without_its_zone_is_refused(database):
     with pytest.raises(StatementError, match="needs a time zone"):
-        _stored(database, datetime(2023, 11, 2))  # noqa: DTZ001 (the fault under test)
+        _store_and_read(database, datetime(2023, 11, 2))  # noqa: DTZ001 (the fault under test)
 
 
 def test_moments_sort_in_the_order_of_time(database):

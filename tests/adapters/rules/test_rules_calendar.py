@@ -25,20 +25,20 @@ FOUNDING = date(2026, 6, 12)
 """A Friday that the invented province of Sơn Hà has for itself."""
 
 
-def _of(year: int) -> list[date]:
+def _list_days_off(year: int) -> list[date]:
     return [date.fromisoformat(f"{year}-{day}") for day in OFF[year].split()]
 
 
 @pytest.mark.parametrize("year", OFF)
 def test_the_days_off_of_a_year_are_those_that_were_announced(rulebook, year):
-    assert [day for day in rulebook.days_off if day.year == year] == _of(year)
+    assert [day for day in rulebook.days_off if day.year == year] == _list_days_off(year)
 
 
 @pytest.mark.parametrize("year", OFF)
 def test_every_other_day_of_a_year_is_worked_from_monday_to_friday(rulebook, year):
     day = date(year, 1, 1)
     while day.year == year:
-        expected = day in WORKED or (day.weekday() < 5 and day not in _of(year))
+        expected = day in WORKED or (day.weekday() < 5 and day not in _list_days_off(year))
         assert is_working_day(day, rulebook) is expected, day
         day += timedelta(days=1)
 

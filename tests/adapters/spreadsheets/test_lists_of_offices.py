@@ -109,7 +109,7 @@ def test_a_cell_is_what_a_person_sees():
     assert [one.faults[0].sentence for one in rows[6:]] == ["cell_fault.error", "cell_fault.formula"]
 
 
-def opendocument() -> bytes:
+def build_opendocument() -> bytes:
     """As LibreOffice writes it: what is alike once, a million empty rows at the end."""
     names = " ".join(
         f'xmlns:{one}="urn:oasis:names:tc:opendocument:xmlns:{one}:1.0"' for one in ("office", "table", "text")
@@ -144,7 +144,7 @@ LINES = "Họ tên{0}Hình thức khen thưởng{0}Thành tích\r\nLan{0}LĐTT{0
 @pytest.mark.parametrize(
     "content",
     [
-        opendocument(),
+        build_opendocument(),
         LINES.format(";").encode("utf-8-sig"),
         LINES.format(",").encode(),
         LINES.format("\t").encode("utf-16"),

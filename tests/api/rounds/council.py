@@ -53,7 +53,7 @@ class Council:
         return await self.office.post_act(f"{sitting}/stand-ins", letter | {"paper": paper})
 
     async def open_vote(self, sitting, present):
-        await self.province.post_act(f"{sitting}/presence", {"present": present, "closes_at": format_days_ahead(1)})
+        await self.province.post_act_ok(f"{sitting}/presence", {"present": present, "closes_at": format_days_ahead(1)})
 
     async def vote(self, sitting, logins, choices=None, status=200):
         path = f"/ballots/{(await self.office.read(sitting))['ballot_id']}/papers"

@@ -114,7 +114,7 @@ async def test_after_an_upheld_complaint_the_flag_follows_the_corrected_scores(b
     assert (await bloc.adopt({UNIT: 98}, status=409, **WHY))["code"] == "scores_settled"
 
     await (await own_province.sign_in(UNIT)).post_act_ok(f"{true_leader}/complaint", WHY)
-    await own_province.post_act(f"{true_leader}/complaint/answer", WHY | {"upheld": True})
+    await own_province.post_act_ok(f"{true_leader}/complaint/answer", WHY | {"upheld": True})
     await bloc.adopt({UNIT: 98}, **WHY)
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)

@@ -54,7 +54,7 @@ async def test_the_seats_are_those_of_the_day_on_which_attendance_is_recorded(ow
 
     presence = {"present": [*offered, LEAVER], "closes_at": format_days_ahead(1)}
     assert (await own_province.office.post_act(f"{sitting}/presence", presence)).json()["code"] == "not_a_seat"
-    await own_province.post_act(f"{sitting}/presence", presence | {"present": offered})
+    await own_province.post_act_ok(f"{sitting}/presence", presence | {"present": offered})
     ballot = f"/ballots/{(await own_province.office.read(sitting))['ballot_id']}/papers"
     for login in offered:
         await do_with_retries(await own_province.sign_in(login), ballot, {"choices": {}, "rest": "yes"})
@@ -67,7 +67,7 @@ async def test_the_seats_are_those_of_the_day_on_which_attendance_is_recorded(ow
 async def test_a_member_who_leaves_while_the_vote_is_open_has_no_task_and_no_written_opinion(own_province):
     _, sitting = await convene(own_province)
     present = [f"uy-vien-{number:02}" for number in range(1, 15)]
-    await own_province.post_act(f"{sitting}/presence", {"present": present, "closes_at": format_days_ahead(1)})
+    await own_province.post_act_ok(f"{sitting}/presence", {"present": present, "closes_at": format_days_ahead(1)})
     await replace_member(own_province)
     opinion = {
         "member_id": LEAVER,
@@ -94,7 +94,7 @@ async def test_a_time_that_recurs_is_announced_again_and_a_lost_notice_is_found_
     _, sitting = await convene(own_province)
     twelfth, fourteenth = format_days_ahead(12), format_days_ahead(14)
     for meets_at in (twelfth, fourteenth, twelfth):
-        await own_province.post_act(f"{sitting}/postponement", {"meets_at": meets_at, "reason": "Trùng lịch"})
+        await own_province.post_act_ok(f"{sitting}/postponement", {"meets_at": meets_at, "reason": "Trùng lịch"})
     assert (await list_notice_codes(await own_province.sign_in(LEAVER), sitting)).count("sitting_postponed") == 3
     assert list_violations(own_province, Invariant.NOTICES_TRUE) == []
 
@@ -124,7 +124,7 @@ async def test_the_next_signer_reads_why_a_draft_was_sent_back_and_that_the_nomi
 
 async def test_the_former_signer_is_told_of_a_reassignment(own_province):
     decision = "/decisions/" + (await create_nomination_at(own_province.client, "in_signing"))["decision_id"]
-    await own_province.post_act(f"{decision}/reassignment", {"signer_id": "chu-tich", "reason": "Đi công tác"})
+    await own_province.post_act_ok(f"{decision}/reassignment", {"signer_id": "chu-tich", "reason": "Đi công tác"})
     assert (await list_notice_codes(await own_province.sign_in("pho-chu-tich"), decision))[0] == "no_longer_to_sign"
 
 
@@ -216,7 +216,7 @@ async def test_a_stand_in_has_no_seat_of_their_own_in_another_sitting(own_provin
         "dated_on": format_today(),
         "paper": await own_province.office.upload_paper("stand_in_appointment"),
     }
-    await own_province.post_act(f"{first}/stand-ins", {"member_id": LEAVER, "account_id": SUCCESSOR} | letter)
+    await own_province.post_act_ok(f"{first}/stand-ins", {"member_id": LEAVER, "account_id": SUCCESSOR} | letter)
     assert (await list_notice_codes(await own_province.sign_in(SUCCESSOR), first))[0] == "sitting_convened"
 
     _, second = await convene(own_province, unit_id="so-y-te")

@@ -64,7 +64,7 @@ async def test_a_count_from_paper_has_the_members_of_the_day_of_the_vote(council
     assert read_problem(refusal) == (422, "not_a_seat")
     assert get_name(council, OUTSIDER) in refusal.json()["detail"]
     assert (await council.enter_count(sitting, ids, held_at, MEMBERS)).is_success
-    await council.province.post_act(
+    await council.province.post_act_ok(
         f"{sitting}/postponement", {"meets_at": format_days_ahead(3), "reason": "Chờ xác nhận"}
     )
     assert "confirm_paper_count" in (await open_as(council.province.client, SECRETARY, f"{sitting}/paper-count")).acts
@@ -150,7 +150,7 @@ async def test_the_minutes_state_the_turnout_of_each_ballot(council):
     assert await council.list_awaited(sitting) == [("hold_second_ballot", one) for one in VICE_CHAIRS]
     vice_chair = await council.province.sign_in(VICE_CHAIRS[0])
     await do_with_retries(vice_chair, f"{sitting}/second-ballot", {"closes_at": format_days_ahead(1)})
-    await council.province.post_act(f"{sitting}/presence-correction", {"present": MEMBERS[1:13]})
+    await council.province.post_act_ok(f"{sitting}/presence-correction", {"present": MEMBERS[1:13]})
     await council.answer(sitting, MEMBERS[13:], {ids[1]: "no"})
     await council.vote(sitting, MEMBERS[1:13], {ids[1]: "no"})
     await council.wait_for_stage(sitting, "concluded")
@@ -186,7 +186,7 @@ async def test_the_letter_alone_gives_the_vote_at_one_sitting_and_nothing_else(c
     await council.vote(other, [OUTSIDER], status=404)
     await council.open_vote(sitting, [*STAYING, OUTSIDER])
     if vote_by == "item_by_item":
-        await council.province.post_act(f"{sitting}/items/{here}/vote")
+        await council.province.post_act_ok(f"{sitting}/items/{here}/vote")
     await council.vote(sitting, STAYING)
     assert council.province.database.case_queries.list_ex_members_with_vote_tasks(datetime.now(UTC)) == {}
     assert [one["act"] for one in await stand_in.read_list("/tasks")] == ["cast"]
@@ -216,7 +216,7 @@ async def test_a_stand_in_whose_letter_has_lapsed_reads_nothing(council, ending)
         await council.relieve(LEAVER)
     else:
         await (
-            council.province.post_act(f"{sitting}/taking-back")
+            council.province.post_act_ok(f"{sitting}/taking-back")
             if ending == "undone"
             else council.record_letter(sitting, LEAVER, OTHER)
         )

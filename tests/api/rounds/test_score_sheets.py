@@ -54,15 +54,15 @@ PROOF = build_plain_pdf("sheets")
 async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(client):
     leader, unit, other = [await sign_in_client(client, one) for one in (LEADER, UNIT, OTHER)]
     proof = (await unit.upload("minh-chung.pdf", "evidence", PROOF)).json()
-    await the_table_is_adopted(leader, unit, proof)
-    await the_unit_sends_a_file(unit, other, proof)
-    await the_unit_scores_itself(unit, other, proof)
-    await another_unit_checks(other)
-    await the_conference_adopts(leader, other)
+    await adopt_table(leader, unit, proof)
+    await upload_self_sheet(unit, other, proof)
+    await submit_self_sheet(unit, other, proof)
+    await cross_check_sheet(other)
+    await adopt_sheets(leader, other)
     await check_three_sheets_shown(unit, proof)
 
 
-async def the_table_is_adopted(leader: ApiClient, unit: ApiClient, proof: Json) -> None:
+async def adopt_table(leader: ApiClient, unit: ApiClient, proof: Json) -> None:
     own = {"unit_id": UNIT, "table_version": 1, "lines": sheet(proof)}
     assert read_problem(await unit.post_act(f"{ROUND}/self-sheets", own)) == (409, "no_score_table")
 
@@ -72,7 +72,7 @@ async def the_table_is_adopted(leader: ApiClient, unit: ApiClient, proof: Json) 
     await leader.post_act_ok_twice(f"{ROUND}/score-table", TABLE)
 
 
-async def the_unit_sends_a_file(unit: ApiClient, other: ApiClient, proof: Json) -> None:
+async def upload_self_sheet(unit: ApiClient, other: ApiClient, proof: Json) -> None:
     where = f"/api/v1{ROUND}/self-sheets/{UNIT}/file"
     taken = await unit.get(f"{ROUND}/self-sheets/{UNIT}/file")
     assert taken.headers["content-type"].endswith("spreadsheetml.sheet")
@@ -110,7 +110,7 @@ async def the_unit_sends_a_file(unit: ApiClient, other: ApiClient, proof: Json) 
     assert sheet_["lines"][0]["evidence"][0]["sha256"] == proof["sha256"]
 
 
-async def the_unit_scores_itself(unit: ApiClient, other: ApiClient, proof: Json) -> None:
+async def submit_self_sheet(unit: ApiClient, other: ApiClient, proof: Json) -> None:
     own = {"unit_id": UNIT, "table_version": 1, "lines": sheet(proof)}
     typed = {"unit_id": UNIT, "score": "99"}
     assert read_problem(await unit.post_act(f"{ROUND}/self-scores", typed)) == (409, "scored_by_table")
@@ -126,7 +126,7 @@ async def the_unit_scores_itself(unit: ApiClient, other: ApiClient, proof: Json)
     await unit.post_act_ok(f"{ROUND}/self-sheets", own)
 
 
-async def another_unit_checks(other: ApiClient) -> None:
+async def cross_check_sheet(other: ApiClient) -> None:
     check: Json = {"unit_id": UNIT, "by_unit_id": OTHER, "table_version": 1, "lines": sheet(None, "57")}
     bare_check = await other.post_act(f"{ROUND}/sheet-checks", check)
     assert read_problem(bare_check) == (422, "criterion_unexplained")
@@ -139,7 +139,7 @@ async def another_unit_checks(other: ApiClient) -> None:
     await other.post_act_ok(f"{ROUND}/sheet-checks", check)
 
 
-async def the_conference_adopts(leader: ApiClient, other: ApiClient) -> None:
+async def adopt_sheets(leader: ApiClient, other: ApiClient) -> None:
     finals: Json = {"table_version": 1, "finals": [{"unit_id": UNIT}]}
     assert read_problem(await leader.post_act(f"{ROUND}/sheet-adoption", finals)) == (409, "score_missing")
     assert read_problem(await other.post_act(f"{ROUND}/sheet-adoption", finals)) == (403, "not_authorised")

@@ -138,15 +138,15 @@ def accepted(box: Ballot, voter: Voter, choices: Choices) -> Choices | None:
         return None
 
 
-def ranking(election: Election) -> list[list[str]]:
+def list_ranking(election: Election) -> list[list[str]]:
     return [[name for name, place in election.rank.items() if place == one] for one in range(3)]
 
 
-def outcome(tally: Tally) -> dict[str, tuple[int, str]]:
+def map_results(tally: Tally) -> dict[str, tuple[int, str]]:
     return {line.nomination_id: (line.yes, line.result.value) for line in tally.lines}
 
 
-def hand_outcome(election: Election, box: Ballot, papers: Sequence[Choices]) -> dict[str, tuple[int, str]]:
+def count_by_hand(election: Election, box: Ballot, papers: Sequence[Choices]) -> dict[str, tuple[int, str]]:
     units = [voter.id for voter in box.roll]
     return results_of(papers, units, standing(box.slate), copied(box), election.rank)
 
@@ -156,8 +156,8 @@ def hand_outcome(election: Election, box: Ballot, papers: Sequence[Choices]) -> 
 def test_papers_lines_and_ties_come_out_as_by_hand(election):
     box = election.box
     papers = cast(election, box)
-    tally = tally_ballot(box, papers, ranking(election))
-    assert outcome(tally) == hand_outcome(election, box, papers)
+    tally = tally_ballot(box, papers, list_ranking(election))
+    assert map_results(tally) == count_by_hand(election, box, papers)
 
 
 @pytest.mark.slow
@@ -166,7 +166,7 @@ def test_what_is_published_counts_to_the_same_and_holds_no_paper_that_lacks_a_li
     box = election.box
     papers = cast(election, box)
     hashes = tuple(f"{index:064}" for index in range(len(papers)))
-    order = tuple(tuple(names) for names in ranking(election))
+    order = tuple(tuple(names) for names in list_ranking(election))
     published = build_published_count(box, hashes, tuple(map(PublishedBallotPaper, papers)), (), order)
     assert verify_published_count(published).discrepancies == ()
     assert recount_published_votes(published) == published.tally
@@ -225,7 +225,7 @@ def wishes_again(draw: st.DrawFn, box: Ballot) -> tuple[Choices, ...]:
 @pytest.mark.slow
 @given(tied_elections(), st.data())
 def test_second_ballots_come_out_as_by_hand_until_no_more_are_left(election, data):
-    box, order = election.box, ranking(election)
+    box, order = election.box, list_ranking(election)
     tally = tally_ballot(box, cast(election, box), order)
     rules_first = {line.award_id: line.rule for line in box.rules}
     allowed, second = box.rules[0].rule.second_ballots, None
@@ -242,12 +242,12 @@ def test_second_ballots_come_out_as_by_hand_until_no_more_are_left(election, dat
         next_election = replace(election, wishes=data.draw(wishes_again(again)))
         assert again.rules[0].rule.second_ballots == allowed - held - 1
         papers = cast(next_election, again)
-        expected = outcome(tally) | {
-            name: found if found[1] != "quorum_missed" else (outcome(tally)[name][0], _left(again, name))
-            for name, found in hand_outcome(next_election, again, papers).items()
+        expected = map_results(tally) | {
+            name: found if found[1] != "quorum_missed" else (map_results(tally)[name][0], _left(again, name))
+            for name, found in count_by_hand(next_election, again, papers).items()
         }
         tally = ties.merge_second_ballot(second, tally_ballot(again, papers, order))
-        assert outcome(tally) == expected
+        assert map_results(tally) == expected
     assert not ties.needs_second_ballot(tally)
 
 

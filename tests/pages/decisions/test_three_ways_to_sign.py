@@ -297,7 +297,7 @@ def read_sealed(pdf: bytes, keys: dict[str, Issued]) -> Paper:
     return Paper(pdf, fields[NUMBER]["/V"], date(year, month, day), *read_print(pdf), signatures)
 
 
-def words_of(page: httpx.Response) -> str:
+def read_words(page: httpx.Response) -> str:
     assert page.status_code == 200, page.text
     return " ".join(read_page(page.text).text.split())
 
@@ -318,7 +318,7 @@ async def check_verification_matches_paper(province: Province, decision: str, pa
         assert (found["signer_name"], found["recipients"]) == (paper.signer, paper.units)
         assert found["sha256"] == sha256(paper.file).hexdigest()
     for page in await province.api.get(url), await verify_file(province, "/verify", paper.file):
-        text = words_of(page)
+        text = read_words(page)
         assert "do tỉnh ban hành và còn hiệu lực" in text
         assert f"{paper.number}, ngày {paper.day:%d/%m/%Y}" in text
         assert f"Người ký {paper.signer}" in text
@@ -344,7 +344,7 @@ async def compare_who_signed(province: Province, paper: Paper) -> None:
     """Ask the history, as the auditor, who signed: it must name the signer and nobody else."""
     await province.sign_in(AUDITOR)
     question = {"q": f"Ai ký Quyết định số {paper.number}?"}
-    text = words_of(await province.browser.get("/history", params=question, follow_redirects=True))
+    text = read_words(await province.browser.get("/history", params=question, follow_redirects=True))
     assert [name for name, _ in PEOPLE.values() if f"{name} ký" in text] == [paper.signer]
 
 
@@ -372,7 +372,7 @@ async def test_signed_and_sealed_with_itext_under_a_sha1_chain(province, itext):
     document = await province.upload(SIGNER, "signed_paper", weak)
     refusal = await province.post_act(SIGNER, f"{decision}/signature", {"document": document})
     assert read_problem(refusal) == (422, "weak_digest")
-    page_text = words_of(await verify_file(province, "/verify", weak))
+    page_text = read_words(await verify_file(province, "/verify", weak))
     assert "thuật toán không còn an toàn" in page_text
     assert "Nội dung đã ký còn nguyên vẹn" in page_text
 

@@ -88,7 +88,7 @@ class Processes:
 
 
 @contextmanager
-def processes(folder: Path, environ: Mapping[str, str]) -> Iterator[Processes]:
+def manage_processes(folder: Path, environ: Mapping[str, str]) -> Iterator[Processes]:
     """Processes for one test; whatever still runs at its end is killed."""
     started = Processes(folder, environ)
     try:

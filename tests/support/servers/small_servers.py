@@ -22,7 +22,7 @@ def serve_in_thread(server: BaseServer) -> Iterator[None]:
 
 
 @contextmanager
-def serving_text(text: str) -> Iterator[str]:
+def serve_text(text: str) -> Iterator[str]:
     """Yield the ``host:port`` of a server that answers every GET with this text."""
 
     class Handler(BaseHTTPRequestHandler):
@@ -36,7 +36,7 @@ def serving_text(text: str) -> Iterator[str]:
 
 
 @contextmanager
-def closed_address() -> Iterator[str]:
+def reserve_closed_address() -> Iterator[str]:
     """Yield a ``host:port`` that refuses connections, and that no other process can take meanwhile."""
     with socket.socket() as held:
         held.bind(("127.0.0.1", 0))

@@ -38,7 +38,7 @@ from tests.fixtures.offices import run_office
 from tests.fixtures.temporal import running_dev_server
 from tests.support.case_driver import UNITS
 from tests.support.office import Office
-from tests.support.servers.processes import copy_in_use, processes, put_back, temporal_server
+from tests.support.servers.processes import copy_in_use, manage_processes, put_back, temporal_server
 from tests.workflows.office_steps import count_notices, withdraw
 from tests.workflows.recovery.rebuilding import get_sqlite_connection, lose_workflows, restart_late
 
@@ -173,7 +173,7 @@ async def restored_under_workers(database: Database, folder: Path) -> AsyncItera
     """
     port, temporal_db, backup = find_free_port(), folder / "engine.db", folder / "backup.db"
     server = temporal_server(port, temporal_db)
-    with processes(folder, {}) as started:
+    with manage_processes(folder, {}) as started:
         started.start("engine", server)
         environment = WorkflowEnvironment.from_client(await reached(port))
         async with run_office(environment, database) as office:

@@ -72,8 +72,8 @@ def test_each_step_leaves_every_byte_before_it_as_it_was(kit):
 
 
 def test_number_and_date_are_read_on_the_page(kit):
-    assert NUMBER_GIVEN not in _text(kit.signed)
-    text = _text(kit.sealed)
+    assert NUMBER_GIVEN not in _read_text(kit.signed)
+    text = _read_text(kit.sealed)
     assert NUMBER_GIVEN in text
     assert DATE_LINE in text
 
@@ -87,7 +87,7 @@ def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(k
     assert [one.fault for one in found.signatures] == ["", ""]
     assert found.signatures[0].sha256 == sha256(kit.signed).hexdigest()
     assert (PdfReader(BytesIO(sealed)).get_fields() or {})["Proof"]["/V"] == proof
-    assert _text(sealed) == _text(kit.sealed)
+    assert _read_text(sealed) == _read_text(kit.sealed)
 
 
 @pytest.mark.slow
@@ -136,7 +136,7 @@ def test_what_is_no_prepared_paper_is_not_signed(kit):
     assert catch_refusal_code(lambda: kit.sign_as(CHAIRMAN, render_decision().pdf)) == "document_altered"
 
 
-def _text(pdf: bytes) -> str:
+def _read_text(pdf: bytes) -> str:
     """Return the page's text, including that of its fields' appearances."""
     reader = PdfReader(BytesIO(pdf))
     found = []

@@ -108,7 +108,7 @@ def test_of_two_lists_that_take_up_one_nomination_one_wins(database, noun):
     assert [type(error) for error in errors] == [NominationNotReady]
 
 
-def _signed(database: Database, place: int) -> Step[Decision]:
+def _bring_to_numbering(database: Database, place: int) -> Step[Decision]:
     ready = samples.store_nomination(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
     draft = samples.build_draft_step((ready,), f"d-{place}")
     return to_be_numbered(database, draft)
@@ -117,7 +117,7 @@ def _signed(database: Database, place: int) -> Step[Decision]:
 @pytest.mark.slow
 def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
-    numberings = [_signed(database, place) for place in range(48)]
+    numberings = [_bring_to_numbering(database, place) for place in range(48)]
     # Every sixth cannot be recorded: its number, if it got one, must go to the next.
     for place in range(5, 48, 6):
         numberings[place] = samples.alter_step(numberings[place], revision=99)

@@ -147,7 +147,7 @@ def test_a_pack_that_no_case_uses_may_change_freely(database, home):
     assert changed.award(FLAG).council_ballot.threshold == Ratio(9, 10)
 
 
-def _settings(url: str, tmp_path: Path) -> dict[str, str]:
+def _build_settings(url: str, tmp_path: Path) -> dict[str, str]:
     return {"SUYTON_DATABASE_URL": url, "SUYTON_TEMPORAL_ADDRESS": "127.0.0.1:1", "SUYTON_STORE_DIR": str(tmp_path)}
 
 
@@ -155,7 +155,7 @@ def _settings(url: str, tmp_path: Path) -> dict[str, str]:
 def test_no_process_starts_on_a_pack_that_changed(database, database_url, tmp_path, capsys, command):
     rulebook = replace(load_rule_packs().select_rulebook_for_year(2023), pack_sha256="ab" * 32)
     store_case_under(database, rulebook)
-    assert run([command], _settings(database_url, tmp_path)) == 1
+    assert run([command], _build_settings(database_url, tmp_path)) == 1
     message = capsys.readouterr().err.splitlines()[-1]  # migrating logs before it
     assert message.startswith("Rule pack 2024-01.5 was changed")
 
@@ -169,7 +169,7 @@ def test_migrating_needs_the_database_alone_and_stores_the_packs_of_this_version
 
 def test_the_api_says_in_one_sentence_that_the_database_was_not_migrated(tmp_path, capsys):
     url = f"sqlite:///{tmp_path}/blank.sqlite"
-    assert run(["api"], _settings(url, tmp_path)) == 1
+    assert run(["api"], _build_settings(url, tmp_path)) == 1
     message = capsys.readouterr().err
     assert "Run `suyton migrate`" in message
     assert len(message.splitlines()) == 1
@@ -177,7 +177,7 @@ def test_the_api_says_in_one_sentence_that_the_database_was_not_migrated(tmp_pat
 
 @pytest.mark.parametrize("command", ["migrate", "api"])
 def test_an_error_in_the_packs_is_one_sentence_too(sqlite_url, tmp_path, capsys, command):
-    settings = _settings(sqlite_url, tmp_path) | {"SUYTON_PROVINCE_OVERLAY": "ha-noi"}
+    settings = _build_settings(sqlite_url, tmp_path) | {"SUYTON_PROVINCE_OVERLAY": "ha-noi"}
     assert run([command], settings) == 1
     assert capsys.readouterr().err.splitlines()[-1].startswith("overlays/ha-noi.toml: (file): ")
 

@@ -64,7 +64,7 @@ def test_a_list_is_sorted_and_paged_both_ways(database_with_returns, order, unit
     assert listed == (units[::-1] if turned else units)
 
 
-def _units(database: Database, filters: NominationFilter) -> str:
+def _join_unit_ids(database: Database, filters: NominationFilter) -> str:
     found = database.case_queries.list_nomination_rows(filters, CaseOrder.NAME).items
     return "".join(line.unit_id[1:] for line in found)
 
@@ -76,14 +76,14 @@ def _withdraw(database: Database, unit_id: str) -> None:
 
 
 def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(database_with_returns):
-    assert _units(database_with_returns, NominationFilter(late=add_to_now(days=2, minutes=1))) == "23"
-    assert _units(database_with_returns, NominationFilter(unit_ids=("u1", "u4"))) == "14"
-    assert _units(database_with_returns, NominationFilter(subject_kind=SubjectKind.HOUSEHOLD)) == ""
-    assert _units(database_with_returns, NominationFilter(awaits=(build_officer("u3"), NOW))) == "3"
-    assert _units(database_with_returns, NominationFilter(awaits=(STANDING_OFFICER, NOW))) == ""
+    assert _join_unit_ids(database_with_returns, NominationFilter(late=add_to_now(days=2, minutes=1))) == "23"
+    assert _join_unit_ids(database_with_returns, NominationFilter(unit_ids=("u1", "u4"))) == "14"
+    assert _join_unit_ids(database_with_returns, NominationFilter(subject_kind=SubjectKind.HOUSEHOLD)) == ""
+    assert _join_unit_ids(database_with_returns, NominationFilter(awaits=(build_officer("u3"), NOW))) == "3"
+    assert _join_unit_ids(database_with_returns, NominationFilter(awaits=(STANDING_OFFICER, NOW))) == ""
     _withdraw(database_with_returns, "u3")
-    assert _units(database_with_returns, NominationFilter(is_open=True)) == "0124"
-    assert _units(database_with_returns, NominationFilter(late=add_to_now(days=9))) == "02"
+    assert _join_unit_ids(database_with_returns, NominationFilter(is_open=True)) == "0124"
+    assert _join_unit_ids(database_with_returns, NominationFilter(late=add_to_now(days=9))) == "02"
 
 
 def test_stages_and_facets_are_counted(database_with_returns):

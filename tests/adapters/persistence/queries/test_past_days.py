@@ -56,11 +56,11 @@ FILTERS = (
 )
 
 
-def _day(days: int) -> date:
+def _compute_day(days: int) -> date:
     return add_to_now(days=days).astimezone(HANOI).date()
 
 
-def _acts(chance: Random) -> Iterator[tuple[int, str, Do]]:
+def _record_daily_acts(chance: Random) -> Iterator[tuple[int, str, Do]]:
     """Some acts on each day, each on some unit's case."""
     stages = dict.fromkeys(UNITS, Stage.NEW)
     for day in range(DAYS):
@@ -95,7 +95,7 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
     chance = Random(seed)
     cases: dict[str, Nomination] = {unit: samples.new_nomination(unit) for unit in UNITS}
     snapshots, today = {}, 0
-    for number, (day, unit, what) in enumerate(_acts(chance)):
+    for number, (day, unit, what) in enumerate(_record_daily_acts(chance)):
         for over in range(today, day):
             snapshots[over] = _read_lists(database, None)
         today = day
@@ -104,17 +104,19 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
         clock = Clock(add_to_now(days=chance.randrange(9))) if what is Do.RETURN else Clock()
         cases[unit] = samples.move(database, cases[unit], what, done, clock)
     for over, then in snapshots.items():
-        assert _read_lists(database, _day(over)) == then, over
-    assert _read_lists(database, _day(DAYS)) == _read_lists(database, None)
-    assert database.case_queries.list_nomination_rows(NominationFilter(on=_day(-1))).items == ()
+        assert _read_lists(database, _compute_day(over)) == then, over
+    assert _read_lists(database, _compute_day(DAYS)) == _read_lists(database, None)
+    assert database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(-1))).items == ()
 
     stages = [
-        database.case_queries.count_cases_by_facet(NominationFilter(on=_day(day)), Facet.STAGE) for day in snapshots
+        database.case_queries.count_cases_by_facet(NominationFilter(on=_compute_day(day)), Facet.STAGE)
+        for day in snapshots
     ]
     run_sql(database, "DELETE FROM nominations_stood")
     database.migrate()
     assert stages == [
-        database.case_queries.count_cases_by_facet(NominationFilter(on=_day(day)), Facet.STAGE) for day in snapshots
+        database.case_queries.count_cases_by_facet(NominationFilter(on=_compute_day(day)), Facet.STAGE)
+        for day in snapshots
     ]
     assert list(database.case_queries.find_broken_audit_links()) == []
 
@@ -163,30 +165,30 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
     snapshots.append(_read_cases(queries))
 
     for day, then in enumerate(snapshots):
-        assert _read_cases(queries.with_past_day(_day(day))) == then, day
+        assert _read_cases(queries.with_past_day(_compute_day(day))) == then, day
     with pytest.raises(Unknown):
-        queries.with_past_day(_day(-1)).get_round(ROUND.id)
+        queries.with_past_day(_compute_day(-1)).get_round(ROUND.id)
     assert list(queries.find_broken_audit_links()) == []
 
 
 def test_a_movement_is_read_as_of_a_day(database):
-    launch = LaunchMovement(STANDING_OFFICER, "Chuyển đổi số", _day(0), _day(9), "Mỗi đơn vị một việc.")
+    launch = LaunchMovement(STANDING_OFFICER, "Chuyển đổi số", _compute_day(0), _compute_day(9), "Mỗi đơn vị một việc.")
     rules = load_rule_packs().packs()[-1]
     begun = launch.build_new_movement("bac-kan", "so-noi-vu", NOW)
     database.movements.apply_request(begun, launch, "launch", NOW, rules)
     then = database.movements.list_movements()
     review = ReviewMovement(STANDING_OFFICER, "Tốt")
     database.movements.apply_request(begun, review, "review", add_to_now(days=1), rules)
-    assert database.movements.list_movements(_day(0)) == then != database.movements.list_movements()
-    assert database.movements.list_movements(_day(-1)) == ()
+    assert database.movements.list_movements(_compute_day(0)) == then != database.movements.list_movements()
+    assert database.movements.list_movements(_compute_day(-1)) == ()
     assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(database):
     samples.send_back(database, samples.propose(database), add_to_now(days=-3))
-    (there,) = database.case_queries.list_nomination_rows(NominationFilter(on=_day(0))).items
+    (there,) = database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(0))).items
     assert there.stage is Stage.RETURNED
-    assert database.case_queries.list_nomination_rows(NominationFilter(on=_day(-1))).items == ()
+    assert database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(-1))).items == ()
 
 
 def test_a_check_of_the_audit_log_finds_a_past_that_was_changed(database):

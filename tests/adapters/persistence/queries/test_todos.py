@@ -33,22 +33,22 @@ def database_with_tasks(database: Database) -> Database:
     return database
 
 
-def units(database: Database, filters: TodoCategory = TodoCategory(), **options: object) -> str:
+def join_unit_ids(database: Database, filters: TodoCategory = TodoCategory(), **options: object) -> str:
     found = database.case_queries.list_todos(STANDING_OFFICER, NOW, filters, **options)  # type: ignore[arg-type]
     return "".join(one.case.unit_id[1:] for one in found if one.case)
 
 
 def test_a_queue_is_narrowed_sorted_and_paged(database_with_tasks):
-    assert units(database_with_tasks) == "2031", "last what cannot be done before others have answered"
-    assert units(database_with_tasks, turned=True) == "1302"
-    assert units(database_with_tasks, order=CaseOrder.NAME) == "0123"
-    assert units(database_with_tasks, order=CaseOrder.WAITING) == "2103"
-    assert units(database_with_tasks, start=1, limit=2) == "03"
-    assert units(database_with_tasks, TodoCategory(act=APPRAISE)) == "201"
-    assert units(database_with_tasks, TodoCategory(is_late=True)) == "1"
-    assert units(database_with_tasks, TodoCategory(is_asked=True)) == "1"
-    assert units(database_with_tasks, TodoCategory(award_id="another")) == ""
-    assert units(database_with_tasks, TodoCategory(is_named=True)) == ""
+    assert join_unit_ids(database_with_tasks) == "2031", "last what cannot be done before others have answered"
+    assert join_unit_ids(database_with_tasks, turned=True) == "1302"
+    assert join_unit_ids(database_with_tasks, order=CaseOrder.NAME) == "0123"
+    assert join_unit_ids(database_with_tasks, order=CaseOrder.WAITING) == "2103"
+    assert join_unit_ids(database_with_tasks, start=1, limit=2) == "03"
+    assert join_unit_ids(database_with_tasks, TodoCategory(act=APPRAISE)) == "201"
+    assert join_unit_ids(database_with_tasks, TodoCategory(is_late=True)) == "1"
+    assert join_unit_ids(database_with_tasks, TodoCategory(is_asked=True)) == "1"
+    assert join_unit_ids(database_with_tasks, TodoCategory(award_id="another")) == ""
+    assert join_unit_ids(database_with_tasks, TodoCategory(is_named=True)) == ""
 
 
 def test_a_task_says_whose_opinion_its_case_waits_for(database_with_tasks):

@@ -54,11 +54,11 @@ def test_it_takes_so_many_votes_and_voters(pack_id, award_id, table):
     award = get_award(pack_id, award_id)
     assert award.begins_in_bloc is ("bloc" in table)
     if "bloc" in table:
-        _agree(award.bloc_ballot, table["bloc"])
-    _agree(award.council_ballot, table["council"])
+        _assert_rule_agrees(award.bloc_ballot, table["bloc"])
+    _assert_rule_agrees(award.council_ballot, table["council"])
 
 
-def _agree(rule: BallotRule, table: Table) -> None:
+def _assert_rule_agrees(rule: BallotRule, table: Table) -> None:
     assert [rule.threshold.least_of(total) for total in ELECTORATES] == table["votes"]
     assert [rule.quorum.least_of(total) for total in ELECTORATES] == table["quorum"]
     assert rule.quota == table.get("quota")
@@ -101,9 +101,9 @@ def test_a_ground_asks_for_these_papers_besides_the_dossier(row):
 )
 def test_a_province_sets_its_own(pack_id, overlay, award_id, table):
     plain, ours = get_award(pack_id, award_id), get_award(pack_id, award_id, overlay)
-    _agree(ours.council_ballot, table["council"])
+    _assert_rule_agrees(ours.council_ballot, table["council"])
     if "bloc" in table:
-        _agree(ours.bloc_ballot, table["bloc"])
+        _assert_rule_agrees(ours.bloc_ballot, table["bloc"])
     else:
         assert ours.bloc_ballot == plain.bloc_ballot
     for route in ours.routes:
