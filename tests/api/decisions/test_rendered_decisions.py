@@ -67,6 +67,7 @@ def build_paper_sources(decision: Decision = CODED, nomination: Nomination = AWA
         get_sitting=lambda _: SITTING,
         get_round=lambda _: ROUND,
         get_province=lambda province_id, _: SimpleNamespace(id=province_id),
+        with_past_day=lambda _: records,
         **more,
     )
     repository = SimpleNamespace(recipients_on=lambda decision, _: decision.recipients)
