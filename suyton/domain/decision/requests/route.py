@@ -130,7 +130,7 @@ class Sign(OnDecision):
         permission = self.require_permission(case, act.at)
         self.check_actor(case, act)
         check_role_may_sign(case.signer_role, case.award_id, rulebook)
-        if not self.is_looked_up:
+        if not self.is_looked_up:  # in the validator, which cannot read the database
             return build_case_step(case, case, permission, act, {})
         after = with_signing_capacity(case, self.assignment, act)
         if case.paper is None or self.document is None or after.capacity != case.capacity:
