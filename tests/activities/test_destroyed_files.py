@@ -18,7 +18,7 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import DestroyDossier
 from suyton.domain.procedure import Act
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, apply_request
+from tests.adapters.persistence.samples import NOW, apply_with_key
 from tests.factories.held_files import HeldFiles
 from tests.fixtures.service import NO_SERVER, build_test_settings
 from tests.support.papers.plain_papers import build_plain_paperwork
@@ -52,7 +52,7 @@ def store_refused_case(database: Database, unit_id: str, *files: DocumentReferen
 def record_destruction(database: Database, case: Nomination) -> None:
     """Record in the audit log that the dossier is destroyed, but leave its files in the store."""
     request = DestroyDossier(samples.CLERK, "Hết thời hạn lưu", date.min)
-    database.cases.record_nomination(apply_request(case, request, "destroy"))
+    database.cases.record_nomination(apply_with_key(case, request, "destroy"))
 
 
 def test_a_file_that_cannot_be_removed_does_not_block_the_others(database):

@@ -21,10 +21,10 @@ from tests.adapters.persistence.samples import (
     PAPER,
     STANDING_OFFICER,
     add_to_now,
-    build_act,
-    build_actor,
+    build_actor_with_roles,
     build_draft_step,
     build_issue_step,
+    build_keyed_act,
     build_officer,
     build_proposal_step,
     build_step_to_stage,
@@ -112,10 +112,10 @@ async def test_a_page_gives_a_file_to_nobody_else_either(client_without_temporal
         (STANDING_OFFICER, True),
         (CLERK, True),
         (build_officer("so-tai-chinh"), False),
-        (build_actor("truong-khoi-2", (Role.BLOC_LEADER, "kinh-te")), False),
-        (build_actor("quan-tri", (Role.ADMINISTRATOR, "bac-kan")), False),
-        (build_actor("y-kien", (Role.AGENCY_OFFICER, "bao-hiem")), True),
-        (build_actor("y-kien-2", (Role.AGENCY_OFFICER, "thue")), False),
+        (build_actor_with_roles("truong-khoi-2", (Role.BLOC_LEADER, "kinh-te")), False),
+        (build_actor_with_roles("quan-tri", (Role.ADMINISTRATOR, "bac-kan")), False),
+        (build_actor_with_roles("y-kien", (Role.AGENCY_OFFICER, "bao-hiem")), True),
+        (build_actor_with_roles("y-kien-2", (Role.AGENCY_OFFICER, "thue")), False),
     ],
     ids=lambda given: given.account_id if isinstance(given, Actor) else None,
 )
@@ -158,7 +158,7 @@ def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issu
 )
 def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(sqlite_database, reader, may):
     set_up_province(sqlite_database)
-    colleague = build_actor("dong-nghiep", (Role.UNIT_OFFICER, "ban-dan-toc"))
+    colleague = build_actor_with_roles("dong-nghiep", (Role.UNIT_OFFICER, "ban-dan-toc"))
     rating = Rating(2022, RatingLevel.EXCELLENT)
     sqlite_database.subject_records.declare("ban-dan-toc", "f-1", rating, PAPER, colleague, "k-1", NOW)
     visibility = FileAccess(HeldFiles(), sqlite_database)
@@ -169,7 +169,7 @@ def test_a_file_on_a_hidden_entry_is_hidden_with_it(sqlite_database):
     set_up_province(sqlite_database)
     letter = replace(PAPER, sha256="c" * 64)
     case = store_nomination(sqlite_database, NominationStage.IN_APPRAISAL)
-    returning = replace(build_act("return", STANDING_OFFICER, reason="Thiếu"), attachments=(letter,))
+    returning = replace(build_keyed_act("return", STANDING_OFFICER, reason="Thiếu"), attachments=(letter,))
     move(sqlite_database, case, NominationAct.RETURN, returning)
     files = FileAccess(HeldFiles(), sqlite_database)
     readers = (STANDING_OFFICER, build_officer("ban-dan-toc"), build_officer("so-y-te"), LEADER)

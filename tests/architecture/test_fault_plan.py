@@ -13,8 +13,8 @@ import pytest
 from suyton.domain.audit import GENESIS_HASH, Entry, compute_entry_hash, with_personal_data_hash
 from suyton.domain.documents import DocumentReference
 from tests.architecture.source import PRODUCT, list_sources
-from tests.faults.checker import QUESTIONS, Evidence, Row, examine
-from tests.faults.plan import KINDS, plan
+from tests.faults.checker import QUESTIONS, DatabaseRow, Evidence, examine
+from tests.faults.plan import FAULT_KINDS, plan
 
 HOUR = 60
 
@@ -26,7 +26,7 @@ def test_a_seed_gives_the_same_faults_each_time_and_another_seed_others():
 
 def test_within_an_hour_everything_goes_wrong_never_twice_at_once_and_is_well_at_its_end():
     faults = plan(7, HOUR)
-    assert {fault.kind for fault in faults} == {*KINDS, "backup", "restore"}
+    assert {fault.kind for fault in faults} == {*FAULT_KINDS, "backup", "restore"}
     assert max(fault.at + fault.seconds for fault in faults) <= HOUR * 60
     for target in {fault.target for fault in faults}:
         in_turn = pairwise(fault for fault in faults if fault.target == target)
@@ -70,7 +70,7 @@ def evidence(tmp_path: Path) -> Evidence:
     heads = [{"chain": row["chain"], "length": 1, "hash": row["hash"]} for row in audit_rows]
     awarded = {"id": "n", "stage": "awarded", "decision_number": "1/QĐ-UBND"} | numbered[0]
     honour = {"decision_number": "1/QĐ-UBND", "decided_on": "2026-12-18"}
-    answers: dict[str, list[Row]] = {
+    answers: dict[str, list[DatabaseRow]] = {
         "FROM notices": [],
         "FROM lost_acts": [{"hash": lost["told"]["hash"], "at": proposed.at}],
         "JOIN facts": [awarded | {"standing": "decided", "content": honour}],
@@ -91,13 +91,13 @@ def _entry(chain: str) -> Entry:
     return with_personal_data_hash(entry, "5a17")
 
 
-def _row(entry: Entry) -> Row:
+def _row(entry: Entry) -> DatabaseRow:
     """Return the entry as a database row."""
     place = {"sequence": 1, "previous_hash": GENESIS_HASH, "hash": compute_entry_hash(GENESIS_HASH, 1, entry)}
     return asdict(entry) | place
 
 
-def _acknowledged(entry: Entry, path: str, receipt: Row) -> Row:
+def _acknowledged(entry: Entry, path: str, receipt: DatabaseRow) -> DatabaseRow:
     """Return the entry as a journal line."""
     receipt |= {"sequence": 1, "hash": compute_entry_hash(GENESIS_HASH, 1, entry)}
     choices = {"choices": {"n": "yes"}}

@@ -9,7 +9,7 @@ from sqlalchemy import update
 from suyton.__main__ import run
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.domain.record.fact_acts import FactStanding
-from tests.adapters.persistence.wrong_data import PERSON, Awards
+from tests.adapters.persistence.wrong_data import PERSON_ID, Awards
 from tests.factories.databases import set_up_province
 from tests.support.tampering import tamper_with_database
 
@@ -43,7 +43,7 @@ def suyton(sqlite_url, tmp_path, monkeypatch, capsys):
 def strike_honour(awards):
     """Strike the award from the person's record while its nomination n1 stays awarded, which violates `one_source`."""
     struck = update(FactRow).filter_by(id="h-n1").values(standing=FactStanding.STRUCK)
-    awards.write(f"subject:{PERSON}", lambda session: session.execute(struck))
+    awards.write(f"subject:{PERSON_ID}", lambda session: session.execute(struck))
 
 
 def change_print(awards, **changes):
@@ -87,7 +87,7 @@ def test_nothing_is_repaired_where_the_audit_log_is_not_intact(awards, suyton):
     tamper_with_database(awards.database, "UPDATE facts SET standing = 'struck' WHERE id = 'h-n1'")
     status, out, _ = suyton("repair", "data")
     assert status == 1
-    assert f"The audit log of subject:{PERSON} is not intact" in out
+    assert f"The audit log of subject:{PERSON_ID} is not intact" in out
 
 
 def test_repairing_data_refuses_the_dry_run_option_and_repairs_nothing(awards, suyton):

@@ -27,7 +27,7 @@ from tests.support.papers.plain_papers import build_plain_pdf
 pytestmark = pytest.mark.slow
 
 UNITS = NOMINEE, LEADER, DEPUTY = "so-tu-phap", "van-phong", "thanh-tra"
-OFFICE, SECRETARY, SIGNER = "so-noi-vu", "thu-ky", "pho-chu-tich"
+STANDING_LOGIN, SECRETARY, SIGNER = "so-noi-vu", "thu-ky", "pho-chu-tich"
 
 
 @pytest.fixture(scope="module")
@@ -95,9 +95,9 @@ async def test_it_takes_a_nomination_from_proposal_to_issued_decision(theirs, tm
         run_service(server.client, tmp_path) as service,
         httpx.AsyncClient(base_url=service.base_url, timeout=30) as http,
     ):
-        year = (await read(OFFICE, "organisation_awards")).year
+        year = (await read(STANDING_LOGIN, "organisation_awards")).year
         leaders = models.Leaders(leader_unit_id=LEADER, deputy_unit_id=DEPUTY)
-        due = (await act(OFFICE, "units_rotate", leaders, "noi-chinh", year)).at + timedelta(days=1)
+        due = (await act(STANDING_LOGIN, "units_rotate", leaders, "noi-chinh", year)).at + timedelta(days=1)
         opening = models.OpenRound(bloc_id="noi-chinh", year=year, scores_due_at=due)
         round_ = (await act(LEADER, "rounds_open_round", opening)).id
         uploads = [
@@ -117,7 +117,9 @@ async def test_it_takes_a_nomination_from_proposal_to_issued_decision(theirs, tm
         await act(LEADER, "rounds_open_ballot", models.RoundOpenBallot(due), round_)
         await vote((await read(LEADER, "rounds_get", round_)).ballot_id, [*UNITS])
         await act(LEADER, "rounds_report_round", models.RoundReportRound(), round_)
-        passed = await act(OFFICE, "nominations_pass_appraisal", models.NominationPassAppraisal(remark="Đã xem."), case)
+        passed = await act(
+            STANDING_LOGIN, "nominations_pass_appraisal", models.NominationPassAppraisal(remark="Đã xem."), case
+        )
 
         meeting = models.Convening("hoi-dong-tdkt", passed.at + timedelta(minutes=10), [case])
         sitting = (await act(SECRETARY, "sittings_convene", meeting)).id
@@ -126,10 +128,10 @@ async def test_it_takes_a_nomination_from_proposal_to_issued_decision(theirs, tm
         await vote((await read(SECRETARY, "sittings_get", sitting)).ballot_id, members)
 
         draft = models.Draft(award_id=MERIT, title="Tặng Bằng khen", signer_id=SIGNER, nomination_ids=[case])
-        decision = (await act(OFFICE, "decisions_draft", draft)).id
+        decision = (await act(STANDING_LOGIN, "decisions_draft", draft)).id
         await act(SIGNER, "decisions_sign", models.Signature(secret=PASSWORD), decision)
         await act("van-thu", "decisions_issue", models.Sealing(secret=PASSWORD), decision)
 
         assert (await read(NOMINEE, "nominations_get", case)).stage is models.NominationStage.AWARDED
-        paper = await read(OFFICE, "decisions_paper", decision, models.PaperStage.ISSUED)
+        paper = await read(STANDING_LOGIN, "decisions_paper", decision, models.PaperStage.ISSUED)
         assert paper.payload.read().startswith(b"%PDF")

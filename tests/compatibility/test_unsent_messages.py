@@ -17,14 +17,14 @@ from suyton.domain.unsent_messages import (
     list_unsent_acts_of_sitting,
     list_unsent_withdrawals,
 )
-from tests.domain.ballot.counted_cases import ITEM, ROUND, RULES, build_one_line_tally
+from tests.domain.ballot.counted_cases import AGENDA_ITEM, COUNTED_ROUND, RULES, build_one_line_tally
 from tests.domain.cases import NOW, build_award_rule, build_decision, build_nomination, build_rulebook, build_sitting
 
 S = NominationStage
-VOTING = replace(ROUND, stage=RoundStage.BALLOTING, slate=(ITEM,), tally=None)
-COUNTED = replace(ROUND, slate=(ITEM,), tally=build_one_line_tally(LineResult.CARRIED))
-TAKEN_OFF = (Withdrawal(ITEM, NOW),)
-FRESH = SimpleNamespace(is_fresh=True, slate=(replace(ITEM, nomination_id="other"),), void="")
+VOTING = replace(COUNTED_ROUND, stage=RoundStage.BALLOTING, slate=(AGENDA_ITEM,), tally=None)
+COUNTED = replace(COUNTED_ROUND, slate=(AGENDA_ITEM,), tally=build_one_line_tally(LineResult.CARRIED))
+TAKEN_OFF = (Withdrawal(AGENDA_ITEM, NOW),)
+FRESH = SimpleNamespace(is_fresh=True, slate=(replace(AGENDA_ITEM, nomination_id="other"),), void="")
 
 ROUNDS = {
     "a candidate that was not placed": (VOTING, S.IN_BLOC, ["place_on_slate"]),

@@ -26,7 +26,7 @@ from suyton.demo.tour import DemoTour, Stopped
 from suyton.demo.verdict import list_story_differences
 from tests.api.callers import MERIT, format_days_ahead
 from tests.demo.api_route import Users, find_route_name, run_from_root
-from tests.fixtures.demonstration import PAGES, Played
+from tests.fixtures.demonstration import DEMO_URLS, Played
 from tests.fixtures.province import PASSWORD, get_this_year
 from tests.support.documented import read_code_blocks
 from tests.support.not_run import needs_curl
@@ -48,7 +48,7 @@ async def test_the_console_shows_who_was_awarded_and_what_waits_for_whom(played)
         r"so-van-hoa +A department +Update the dossier$",
         r"pho-chu-tich +The vice-chairman +Sign the decision$",
         r"kiem-toan +An auditor +Ask who approved",
-        *map(re.escape, PAGES.values()),
+        *map(re.escape, DEMO_URLS.values()),
     ):
         assert re.search(expected, output, re.MULTILINE), expected
 
@@ -58,7 +58,7 @@ async def test_nothing_more_is_printed_once_the_service_is_stopped(played):
 
     def look() -> None:
         with Site(played.base_url, PASSWORD) as site:
-            DemoTour(site, PAGES, "vi", is_stopped=lambda: True, echo=lines.append).print_demo_guide()
+            DemoTour(site, DEMO_URLS, "vi", is_stopped=lambda: True, echo=lines.append).print_demo_guide()
 
     with pytest.raises(Stopped):
         await asyncio.to_thread(look)

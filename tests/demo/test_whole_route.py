@@ -21,7 +21,7 @@ from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
 pytestmark = pytest.mark.usefixtures("patient_receipts")
 
-OFFICE, SECRETARY, SIGNER, CLERK = "so-noi-vu", "thu-ky", "pho-chu-tich", "van-thu"
+STANDING_LOGIN, SECRETARY, SIGNER, CLERK = "so-noi-vu", "thu-ky", "pho-chu-tich", "van-thu"
 MEMBERS = [f"uy-vien-{number:02}" for number in range(1, 16)]
 
 
@@ -50,7 +50,7 @@ async def http(live_service):
 async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
     users, year, closing = Users(http), get_this_year(), {"closes_at": format_days_ahead(1)}
     units = nominee, leader, deputy = "so-tu-phap", "van-phong", "thanh-tra"
-    round_, office = f"/rounds/{year}.noi-chinh", await users.get(OFFICE)
+    round_, office = f"/rounds/{year}.noi-chinh", await users.get(STANDING_LOGIN)
 
     async def do(login, path, body, stage=""):
         answer = await (await users.get(login)).post_act(path, body)
@@ -63,7 +63,9 @@ async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
         for login in logins:
             await do(login, papers, {"choices": {case: "yes"}}, stage if login == logins[-1] else "")
 
-    await do(OFFICE, f"/blocs/noi-chinh/years/{year}/leaders", {"leader_unit_id": leader, "deputy_unit_id": deputy})
+    await do(
+        STANDING_LOGIN, f"/blocs/noi-chinh/years/{year}/leaders", {"leader_unit_id": leader, "deputy_unit_id": deputy}
+    )
     await do(leader, "/rounds", {"bloc_id": "noi-chinh", "year": year, "scores_due_at": format_days_ahead(1)})
     case = await do(
         nominee, "/nominations", {"award_id": MERIT, "dossier": await (await users.get(nominee)).upload_dossier()}
@@ -75,13 +77,13 @@ async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
     await do(leader, f"{round_}/ballot", closing, "in_ballot")
     await vote(round_, units, "acclaimed")
     await do(leader, f"{round_}/report", {}, "in_appraisal")
-    await do(OFFICE, f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu."}, "awaiting_council")
+    await do(STANDING_LOGIN, f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu."}, "awaiting_council")
     agenda = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(0.01), "nomination_ids": [case]}
     sitting = f"/sittings/{await do(SECRETARY, '/sittings', agenda, 'in_council')}"
     await do(SECRETARY, f"{sitting}/presence", closing | {"present": MEMBERS})
     await vote(sitting, MEMBERS, "awaiting_decision")
     draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": SIGNER, "nomination_ids": [case]}
-    decision = f"/decisions/{await do(OFFICE, '/decisions', draft, 'in_signing')}"
+    decision = f"/decisions/{await do(STANDING_LOGIN, '/decisions', draft, 'in_signing')}"
     await do(SIGNER, f"{decision}/signature", {"secret": SECRET})
     await do(CLERK, f"{decision}/issue", {"secret": SECRET}, "awarded")
 
@@ -119,7 +121,7 @@ async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(live_servi
             choice = {f"choice:{case}": "yes"}
             await do(login, f"/ballots/{ballot_id}", "cast", stage if login == logins[-1] else "", **choice)
 
-    await do(OFFICE, "/blocs/kinh-te", "rotate_bloc", year=year, leader_unit_id=leader, deputy_unit_id=deputy)
+    await do(STANDING_LOGIN, "/blocs/kinh-te", "rotate_bloc", year=year, leader_unit_id=leader, deputy_unit_id=deputy)
     await do(leader, "/blocs/kinh-te", "open_round", year=year, scores_due_at=tomorrow)
     files = {f"paper:{kind}": (f"{kind}.pdf", build_plain_pdf(kind)) for kind in KINDS}
     proposal = f"{round_}/proposal?unit_id={nominee}&award_id={MERIT}"
@@ -136,11 +138,11 @@ async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(live_servi
         "in_appraisal",
         files={"paper:conference_minutes": ("bien-ban.pdf", build_plain_pdf())},
     )
-    await do(OFFICE, f"/nominations/{case}", "pass_appraisal", "awaiting_council", remark="Đã đối chiếu.")
+    await do(STANDING_LOGIN, f"/nominations/{case}", "pass_appraisal", "awaiting_council", remark="Đã đối chiếu.")
     sitting = await do(SECRETARY, "/sittings/new", "convene", "in_council", meets_at=format_time_in(minutes=2))
     await do(SECRETARY, sitting, "record_presence", closes_at=tomorrow, present=MEMBERS)
     await vote(queries.get_sitting(queries.get_nomination(case).sitting_id).ballot_id, MEMBERS, "awaiting_decision")
-    decision = await do(OFFICE, "/decisions/new", "draft", "in_signing", signer_id=SIGNER)
+    decision = await do(STANDING_LOGIN, "/decisions/new", "draft", "in_signing", signer_id=SIGNER)
     await do(SIGNER, decision, "sign", secret=SECRET)
     await do(CLERK, decision, "issue", "awarded", secret=SECRET)
     assert queries.get_nomination(case).decision_number in (await open_page(http, f"/nominations/{case}")).words

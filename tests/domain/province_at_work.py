@@ -90,7 +90,7 @@ from tests.factories.act_samples import build_request
 S = NominationStage
 AnyList = TypeVar("AnyList", Sitting, Decision)
 DOSSIER = (build_document("submission_letter"), build_document("achievement_report", "b"))
-OFFICE, SECRETARY = build_actor(Role.STANDING_OFFICER), build_actor(Role.COUNCIL_SECRETARY)
+STANDING_OFFICER, SECRETARY = build_actor(Role.STANDING_OFFICER), build_actor(Role.COUNCIL_SECRETARY)
 LEADER, SIGNER = build_actor(Role.BLOC_LEADER), build_actor(Role.VICE_CHAIRMAN)
 CLERK = build_actor(Role.RECORDS_CLERK)
 
@@ -335,7 +335,7 @@ class ProvinceAtWork:
             new = replace(new, kind=kind, award_id=award)
         self._take("decision", new.chain, listed)
         self.queue_signals(
-            of_decision.list_acts_on_drafting(self._decide(new, Draft(OFFICE, named=NamedCases(listed))))
+            of_decision.list_acts_on_drafting(self._decide(new, Draft(STANDING_OFFICER, named=NamedCases(listed))))
         )
 
     def draft_change(self, grant: Decision, kind: DecisionKind = DecisionKind.CORRECT) -> None:
@@ -353,7 +353,7 @@ class ProvinceAtWork:
             explanation="Theo kết luận",
             ground=CancellationGround.LATER_FINDING,
         )
-        self._decide(self._as_rendered(new), Draft(OFFICE, named=self._named_by(new)))
+        self._decide(self._as_rendered(new), Draft(STANDING_OFFICER, named=self._named_by(new)))
         self._check_change(self.decisions[new.id])
 
     def changes_of(self, grant_id: str) -> list[Decision]:

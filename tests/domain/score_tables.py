@@ -13,7 +13,7 @@ from suyton.domain.round.score_table import (
 )
 from tests.domain.cases import build_document
 
-TABLE = ScoreTable(
+SCORE_TABLE = ScoreTable(
     criteria=(
         Criterion("I.1", "Nhiệm vụ chuyên môn", "I", Decimal(60), evidence=True),
         Criterion("I.2", "Xây dựng Đảng", "I", Decimal("20.5")),
@@ -42,8 +42,8 @@ def build_complete_sheet(
     points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None
 ) -> tuple[SheetLine, ...]:
     """The sheet with a line for every criterion of the table."""
-    return validate_and_fill_sheet(TABLE, build_sheet(points, reasons))
+    return validate_and_fill_sheet(SCORE_TABLE, build_sheet(points, reasons))
 
 
-def total_of(lines: Iterable[SheetLine], table: ScoreTable = TABLE) -> Decimal:
+def total_of(lines: Iterable[SheetLine], table: ScoreTable = SCORE_TABLE) -> Decimal:
     return compute_total_score(table, [line.points for line in lines])

@@ -21,7 +21,15 @@ from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, SetAside
 from suyton.wording import Wording
-from tests.domain.ballot.counted_cases import ITEM, LISTED, ROUND, RULES, SITTING, S, build_one_line_tally
+from tests.domain.ballot.counted_cases import (
+    AGENDA_ITEM,
+    CONCLUDED_SITTING,
+    COUNTED_ROUND,
+    LISTED,
+    RULES,
+    S,
+    build_one_line_tally,
+)
 from tests.domain.cases import (
     NOW,
     build_act,
@@ -60,7 +68,7 @@ def check_named(step: Step[Nomination], outcome: Outcome, stage: NominationStage
     ],
 )
 def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
-    words = round_outcomes.list_acts_on_count(ROUND, build_one_line_tally(result))
+    words = round_outcomes.list_acts_on_count(COUNTED_ROUND, build_one_line_tally(result))
     check_named(apply_only_signal(build_nomination(S.IN_BALLOT), words), outcome, stage)
 
 
@@ -74,21 +82,21 @@ def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
     ],
 )
 def test_a_councils_count_says_by_code_what_it_came_to(result, outcome, stage):
-    words = sitting_outcomes.list_acts_on_count(SITTING, build_one_line_tally(result))
+    words = sitting_outcomes.list_acts_on_count(CONCLUDED_SITTING, build_one_line_tally(result))
     check_named(apply_only_signal(LISTED, words), outcome, stage)
 
 
 def test_carried_after_a_tie_is_no_longer_called_tied():
     carried = build_one_line_tally(LineResult.CARRIED)
     tied = replace(build_nomination(S.IN_BALLOT), outcome=Outcome.TIE_OPEN.value)
-    assert apply_only_signal(tied, round_outcomes.list_acts_on_count(ROUND, carried)).state.outcome == ""
+    assert apply_only_signal(tied, round_outcomes.list_acts_on_count(COUNTED_ROUND, carried)).state.outcome == ""
     tied = replace(LISTED, outcome=Outcome.TIE_OPEN.value)
-    assert apply_only_signal(tied, sitting_outcomes.list_acts_on_count(SITTING, carried)).state.outcome == ""
+    assert apply_only_signal(tied, sitting_outcomes.list_acts_on_count(CONCLUDED_SITTING, carried)).state.outcome == ""
 
 
 def test_who_may_not_stand_is_notified_that_it_does_not_lead_the_bloc():
     words = round_outcomes.list_acts_on_ballot_opening(
-        replace(ROUND, slate=(), excluded=(build_nomination().id,)), [build_nomination(S.IN_BLOC)]
+        replace(COUNTED_ROUND, slate=(), excluded=(build_nomination().id,)), [build_nomination(S.IN_BLOC)]
     )
     check_named(apply_only_signal(build_nomination(S.IN_BLOC), words), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
 
@@ -96,9 +104,9 @@ def test_who_may_not_stand_is_notified_that_it_does_not_lead_the_bloc():
 def test_who_is_held_when_the_bloc_reports_is_notified():
     hold = Hold("h1", HoldCause.INSPECTION, NOW, "Đang thanh tra")
     held = replace(build_nomination(S.IN_BLOC), holds=(hold,))
-    words = round_outcomes.list_acts_on_report(ROUND, [held])
+    words = round_outcomes.list_acts_on_report(COUNTED_ROUND, [held])
     check_named(apply_only_signal(held, words), Outcome.HELD_AT_REPORT, S.NOT_ACCLAIMED)
-    words = round_outcomes.list_acts_on_report(ROUND, [build_nomination(S.IN_BLOC)])
+    words = round_outcomes.list_acts_on_report(COUNTED_ROUND, [build_nomination(S.IN_BLOC)])
     check_named(apply_only_signal(build_nomination(S.IN_BLOC), words), Outcome.NOT_ACCLAIMED, S.NOT_ACCLAIMED)
 
 
@@ -108,20 +116,23 @@ def test_who_is_held_when_the_bloc_reports_is_notified():
 def test_a_report_never_ends_a_nomination_that_won_the_ballot(winner):
     """It may have missed the count's signals, or be in appraisal while the bloc reports a fresh ballot."""
     ((_, sent),) = round_outcomes.list_acts_on_report(
-        replace(ROUND, tally=build_one_line_tally(LineResult.CARRIED)), [winner]
+        replace(COUNTED_ROUND, tally=build_one_line_tally(LineResult.CARRIED)), [winner]
     )
     assert sent.act == "report"
 
 
 def test_a_loser_that_missed_the_count_ends_with_its_result():
-    counted, loser = replace(ROUND, tally=build_one_line_tally(LineResult.OVER_QUOTA)), build_nomination(S.IN_BLOC)
+    counted, loser = (
+        replace(COUNTED_ROUND, tally=build_one_line_tally(LineResult.OVER_QUOTA)),
+        build_nomination(S.IN_BLOC),
+    )
     signals = round_outcomes.list_acts_on_report(counted, [loser])
     check_named(apply_only_signal(loser, signals), Outcome.BLOC_OVER_QUOTA, S.NOT_ACCLAIMED)
 
 
 @pytest.mark.parametrize("reason", ["", "Trùng lịch"])
 def test_a_sitting_put_off_is_signalled_each_time(reason):
-    once = replace(build_sitting(SittingStage.CONVENED), agenda=(ITEM,), times_postponed=1)
+    once = replace(build_sitting(SittingStage.CONVENED), agenda=(AGENDA_ITEM,), times_postponed=1)
     ((name, first),) = sitting_outcomes.list_acts_on_postponement(once, reason)
     ((_, second),) = sitting_outcomes.list_acts_on_postponement(replace(once, times_postponed=2), reason)
     assert first.key != second.key
@@ -138,7 +149,7 @@ def test_a_sitting_put_off_is_signalled_each_time(reason):
 )
 def test_an_item_set_aside_is_notified_how_and_leaves_the_sitting(way, outcome, stage):
     cause = HoldCause.PRESS if way is Aside.HELD else None
-    aside = [SetAside(ITEM, way, "Chưa rõ", NOW, cause)]
+    aside = [SetAside(AGENDA_ITEM, way, "Chưa rõ", NOW, cause)]
     step = apply_only_signal(LISTED, sitting_outcomes.list_acts_on_set_aside(build_sitting(SittingStage.VOTING), aside))
     check_named(step, outcome, stage)
     after = step.state
@@ -158,11 +169,13 @@ def test_a_draft_taken_back_releases_its_nominations_with_or_without_a_remark(re
 
 @pytest.mark.parametrize(("excluded", "expected"), [((build_nomination().id,), ["not_acclaim"]), ((), [])])
 def test_an_opening_ends_only_those_whom_it_has_excluded(excluded, expected):
-    voting = replace(ROUND, stage=RoundStage.BALLOTING, slate=(), excluded=excluded)
+    voting = replace(COUNTED_ROUND, stage=RoundStage.BALLOTING, slate=(), excluded=excluded)
     acts = round_outcomes.list_acts_on_ballot_opening(voting, [build_nomination(S.IN_BLOC)])
     assert [sent.act for _, sent in acts] == expected
 
 
 def test_a_report_ends_a_nomination_that_has_yet_to_hear_that_its_ballot_was_undone():
-    ((_, sent),) = round_outcomes.list_acts_on_report(replace(ROUND, tally=None), [build_nomination(S.IN_BALLOT)])
+    ((_, sent),) = round_outcomes.list_acts_on_report(
+        replace(COUNTED_ROUND, tally=None), [build_nomination(S.IN_BALLOT)]
+    )
     assert sent.act == "not_acclaim"

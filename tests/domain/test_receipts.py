@@ -9,7 +9,7 @@ from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG, build_ballot_receipt, list_own_ballot_receipts
-from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now, build_actor, build_officer
+from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now, build_actor_with_roles, build_officer
 
 
 def cast(voter: str, by: str, role: Role) -> SealedEntry:
@@ -34,17 +34,17 @@ def test_a_receipt_has_the_ballot_voter_time_audit_position_and_paper_hash():
     ("who", "sealed", "sees"),
     [
         (build_officer("so-y-te"), OF_UNIT, True),
-        (build_actor("binh", (Role.UNIT_OFFICER, "so-y-te")), OF_UNIT, True),
+        (build_actor_with_roles("binh", (Role.UNIT_OFFICER, "so-y-te")), OF_UNIT, True),
         (build_officer("so-van-hoa"), OF_UNIT, False),
         (FORMER, OF_UNIT, False),
         # An account that happens to bear the unit's id speaks for nobody by that.
-        (build_actor("so-y-te"), OF_UNIT, False),
-        (build_actor("leader", (Role.BLOC_LEADER, "vhxh")), OF_UNIT, False),
-        (build_actor("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong")), OF_MEMBER, True),
-        (build_actor("uv-1"), OF_MEMBER, True),
-        (build_actor("uv-2", (Role.COUNCIL_MEMBER, "hoi-dong")), OF_MEMBER, False),
-        (build_actor("x", (Role.UNIT_OFFICER, "uv-1")), OF_MEMBER, False),
-        (build_actor("y", (Role.AUDITOR, "bac-kan")), OF_MEMBER, False),
+        (build_actor_with_roles("so-y-te"), OF_UNIT, False),
+        (build_actor_with_roles("leader", (Role.BLOC_LEADER, "vhxh")), OF_UNIT, False),
+        (build_actor_with_roles("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong")), OF_MEMBER, True),
+        (build_actor_with_roles("uv-1"), OF_MEMBER, True),
+        (build_actor_with_roles("uv-2", (Role.COUNCIL_MEMBER, "hoi-dong")), OF_MEMBER, False),
+        (build_actor_with_roles("x", (Role.UNIT_OFFICER, "uv-1")), OF_MEMBER, False),
+        (build_actor_with_roles("y", (Role.AUDITOR, "bac-kan")), OF_MEMBER, False),
     ],
 )
 def test_a_receipt_is_shown_to_its_voter_alone(who, sealed, sees):

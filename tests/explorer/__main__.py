@@ -3,7 +3,7 @@
 import sys
 import time
 
-from tests.explorer.case_types import ROWS
+from tests.explorer.case_types import TRANSITIONS_BY_TAG
 from tests.explorer.exceptions import EXCEPTED
 from tests.explorer.report import Report
 from tests.explorer.scenarios import SCENARIOS
@@ -15,9 +15,9 @@ def main(names):
         began = time.process_time()
         graph = report.add(by_name[name])
         print(f"{name}: {len(graph.states)} states, {len(graph.edges)} moves, {time.process_time() - began:.1f} s")
-    print(f"{len(report.rows_reached)} of {len(ROWS)} rows reached")
+    print(f"{len(report.rows_reached)} of {len(TRANSITIONS_BY_TAG)} rows reached")
     if not names:
-        for noun, tag in sorted(ROWS.keys() - report.rows_reached):
+        for noun, tag in sorted(TRANSITIONS_BY_TAG.keys() - report.rows_reached):
             print(f"NOT REACHED: {noun} {tag}")
     for sentence, violation in sorted(report.violations.items()):
         print("excepted:" if sentence in EXCEPTED else "VIOLATION:", violation)

@@ -24,13 +24,15 @@ class CaseType:
     derive_signals: Callable | None = None
 
 
-CASE_TYPES = {
+EXPLORED_CASE_TYPES = {
     "nomination": CaseType(NOMINATIONS, nomination_tasks.list_open_tasks),
     "round": CaseType(ROUNDS, bloc_round.list_open_tasks, round_outcomes.derive_signals),
     "sitting": CaseType(SITTINGS, sitting.list_open_tasks, sitting_outcomes.derive_signals),
     "decision": CaseType(DECISIONS, decision.list_open_tasks, decision_outcomes.derive_signals),
 }
-ROWS = {(noun, row.tag): row for noun, one in CASE_TYPES.items() for row in one.procedure.transitions}
+TRANSITIONS_BY_TAG = {
+    (noun, row.tag): row for noun, one in EXPLORED_CASE_TYPES.items() for row in one.procedure.transitions
+}
 """Every row of the four tables, by type of case and audit tag."""
 
 
@@ -39,4 +41,4 @@ def get_noun(chain):
 
 
 def list_open_tasks(case):
-    return CASE_TYPES[get_noun(case.chain)].list_open_tasks(case)
+    return EXPLORED_CASE_TYPES[get_noun(case.chain)].list_open_tasks(case)

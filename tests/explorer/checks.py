@@ -18,7 +18,7 @@ from suyton.domain.procedure import STATE_RESTORING_ACTS, UNDO_ACTS
 from suyton.domain.round import leading
 from suyton.domain.rules.terms import Station
 from suyton.domain.task import identify_task
-from tests.explorer.case_types import CASE_TYPES, get_noun, list_open_tasks
+from tests.explorer.case_types import EXPLORED_CASE_TYPES, get_noun, list_open_tasks
 from tests.explorer.moves import list_moves_on
 from tests.explorer.moves.round_ import look_up_adoption
 from tests.explorer.state_key import list_votes_won
@@ -90,7 +90,7 @@ def a_task_goes_to_a_role_that_may_do_it(graph):
     for state in graph.states:
         for task in state.tasks:
             noun = get_noun(task.subject)
-            rows = [row for row in CASE_TYPES[noun].procedure.transitions if row.act == task.act]
+            rows = [row for row in EXPLORED_CASE_TYPES[noun].procedure.transitions if row.act == task.act]
             if not any(task.role in row.roles or Role.PROCESS in row.roles for row in rows):
                 yield f"the {noun}'s task {task.act} goes to the {task.role}, who may not do it", state
 
@@ -188,7 +188,7 @@ def every_open_case_can_end_without_its_unit(graph):
     def may_take(edge):
         return edge.move.role is not Role.UNIT_OFFICER and edge.move.act not in STATE_RESTORING_ACTS
 
-    for noun in CASE_TYPES:
+    for noun in EXPLORED_CASE_TYPES:
         open_cases = {state: _find_open_case(state, noun) for state in graph.states}
         ends = [state for state, case in open_cases.items() if case is None]
         can_end = graph.find_states_leading_to([*ends, *graph.stops], may_take)

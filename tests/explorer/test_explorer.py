@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.explorer.case_types import ROWS
+from tests.explorer.case_types import TRANSITIONS_BY_TAG
 from tests.explorer.exceptions import EXCEPTED
 from tests.explorer.report import Report
 from tests.explorer.scenarios import SCENARIOS
@@ -18,7 +18,10 @@ def test_the_scenarios_reach_every_row_and_violate_only_the_listed_exceptions():
 
     problems = [
         *(str(violation) for sentence, violation in sorted(report.violations.items()) if sentence not in EXCEPTED),
-        *(f"No scenario reaches the {noun}'s row {tag}." for noun, tag in sorted(ROWS.keys() - report.rows_reached)),
+        *(
+            f"No scenario reaches the {noun}'s row {tag}."
+            for noun, tag in sorted(TRANSITIONS_BY_TAG.keys() - report.rows_reached)
+        ),
         *(f"This exception is no longer needed: {one}" for one in sorted(EXCEPTED - report.violations.keys())),
     ]
     if problems:

@@ -21,7 +21,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import items, sitting
 from suyton.domain.sitting.procedure import SittingStage
 from tests.explorer import guards
-from tests.explorer.case_types import CASE_TYPES, ROWS, get_noun
+from tests.explorer.case_types import EXPLORED_CASE_TYPES, TRANSITIONS_BY_TAG, get_noun
 
 TIME_BETWEEN_MOVES = timedelta(weeks=1)
 """Longer than every time limit, so that a new period never ends on the day of an old one."""
@@ -108,7 +108,7 @@ class World:
 
     def _record(self, before, step):
         after, chain = step.state, step.state.chain
-        record = Record(ROWS[get_noun(chain), step.entry.tag], step.entry, before, after)
+        record = Record(TRANSITIONS_BY_TAG[get_noun(chain), step.entry.tag], step.entry, before, after)
         guards.check_record(self, record)
         history = self.history.get(chain, ())
         self.history[chain] = history[:-1] if record.row.act in STATE_RESTORING_ACTS else (*history, record)
@@ -123,7 +123,7 @@ class World:
             yield from signals.list_messages_of_nomination(record.before, record.after)
             return
         change = signals.ListChange(record.row.act, record.before, record.after, self.list_cases("nomination"))
-        for batch in CASE_TYPES[record.noun].derive_signals(change):
+        for batch in EXPLORED_CASE_TYPES[record.noun].derive_signals(change):
             for message in signals.address_to_nominations(batch.acts):
                 if batch.reopens or message.content.act in PLACING_ACTS or not self.cases[message.receiver].is_closed:
                     yield message

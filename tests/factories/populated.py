@@ -42,14 +42,14 @@ from suyton.domain.sitting.requests import CloseItem, OpenItem
 from suyton.domain.units.organisation import BlocYear
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import MINUTES, PAPER, Registrar
-from tests.factories.sheets import TABLE, build_self_score, build_sheet_lines
+from tests.factories.sheets import FIVE_CRITERIA_TABLE, build_self_score, build_sheet_lines
 
 LEADER_OF_TIED = "van-phong"
 """The leader of the bloc whose ballot ended in a tie."""
 ROUND_WITH_TABLE = "2023.noi-chinh"
 """The round of a bloc that scores by a table. Below are three of its units, named by progress."""
 UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET = "thanh-tra", "so-tu-phap", "van-phong"
-LEADER = UNIT_WITHOUT_SHEET
+LEADER_LOGIN = UNIT_WITHOUT_SHEET
 TO_REPORT = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
 """The acts that take a nomination out of its bloc."""
 
@@ -186,10 +186,18 @@ def _pass_late(there: Registrar, unit: str, award_id: str) -> Nomination:
 def _scored_by_table(there: Registrar) -> None:
     """Add a round scored by a table: one sheet is checked, one filled in, one awaited."""
     members = (UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET)
-    there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2023, LEADER, UNIT_WITH_FILLED_SHEET, members))
-    round_ = there.open_round("noi-chinh", 2023, LEADER)
+    there.database.organisation.save_bloc_year(
+        BlocYear("noi-chinh", 2023, LEADER_LOGIN, UNIT_WITH_FILLED_SHEET, members)
+    )
+    round_ = there.open_round("noi-chinh", 2023, LEADER_LOGIN)
     round_ = there.record_request(
-        round_, AdoptScoreTable(there.actor(LEADER), TABLE.criteria, TABLE.decimals, TABLE.bonus_maximum)
+        round_,
+        AdoptScoreTable(
+            there.actor(LEADER_LOGIN),
+            FIVE_CRITERIA_TABLE.criteria,
+            FIVE_CRITERIA_TABLE.decimals,
+            FIVE_CRITERIA_TABLE.bonus_maximum,
+        ),
     )
     for place, unit in enumerate((UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET)):
         sheet = SubmitSelfSheet(there.actor(unit), unit, 1, build_sheet_lines(build_self_score(place)))

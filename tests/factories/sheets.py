@@ -6,7 +6,7 @@ from decimal import Decimal
 from suyton.domain.documents import DocumentReference
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable, SheetLine
 
-TABLE = ScoreTable(
+FIVE_CRITERIA_TABLE = ScoreTable(
     criteria=(
         Criterion("I.1", "Nhiệm vụ chuyên môn", "I", Decimal(60), evidence=True),
         Criterion("I.2", "Xây dựng Đảng", "I", Decimal(20)),

@@ -4,7 +4,7 @@ from suyton.demo.player import StoryPlayer
 from suyton.demo.stories import bloc_story
 from suyton.demo.stories.second_round import ECONOMY
 
-ROUND = f"/rounds/{ECONOMY.id}"
+ROUND_URL = f"/rounds/{ECONOMY.id}"
 BALLOT = f"{ECONOMY.id}.b1"
 
 
@@ -12,7 +12,7 @@ def play_to_first_paper(player: StoryPlayer) -> None:
     bloc_story.submit_and_check_scores(player, ECONOMY)
     bloc_story.adopt_checked_scores(player, ECONOMY)
     closes_at = {"closes_at": "2090-01-01T00:00:00Z"}
-    player.perform_act(ECONOMY.leader_login, f"{ROUND}/ballot", "ballot", closes_at, "")
+    player.perform_act(ECONOMY.leader_login, f"{ROUND_URL}/ballot", "ballot", closes_at, "")
     assert player.site.get_or_sign_in_user(ECONOMY.leader_login).fetch_json(f"/ballots/{BALLOT}")
     cast(player, 0)
 

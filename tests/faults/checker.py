@@ -27,21 +27,21 @@ PATIENCE_SECONDS = 60
 SHOWN = 10
 """So many findings of a kind are printed in full."""
 
-Row = dict[str, Any]
+DatabaseRow = dict[str, Any]
 
 
 @dataclass(frozen=True)
 class Evidence:
     """The users' journal, and the database as it is now."""
 
-    journal: list[Row]
-    ask: Callable[[str], list[Row]]
+    journal: list[DatabaseRow]
+    ask: Callable[[str], list[DatabaseRow]]
     """A question in SQL."""
     folder: Path
     """Where the service keeps its files."""
 
     @cached_property
-    def audit_entries(self) -> list[Row]:
+    def audit_entries(self) -> list[DatabaseRow]:
         return self.ask("SELECT * FROM audit_entries ORDER BY chain, sequence")
 
     @cached_property
@@ -51,13 +51,13 @@ class Evidence:
         return copied, put_back
 
     @cached_property
-    def receipts(self) -> list[Row]:
+    def receipts(self) -> list[DatabaseRow]:
         """Each answer that acknowledged an act, except those that the failover was meant to lose."""
         copied, put_back = self.failover
         return list_receipts(self.journal[:copied] + self.journal[put_back:])
 
 
-def list_receipts(lines: list[Row]) -> list[Row]:
+def list_receipts(lines: list[DatabaseRow]) -> list[DatabaseRow]:
     return [
         line | {"chain": line["told"].get("chain") or f"ballot:{line['told']['ballot_id']}"}
         for line in lines
@@ -129,7 +129,7 @@ def misnumbered(evidence: Evidence) -> Iterator[str]:
 
 def miscounted(evidence: Evidence) -> Iterator[str]:
     """A count is what its voters sent, and each finds their paper in the published list."""
-    sent: dict[str, dict[str, Row]] = defaultdict(dict)
+    sent: dict[str, dict[str, DatabaseRow]] = defaultdict(dict)
     for line in evidence.receipts:
         if line["path"].endswith("/papers"):
             sent[line["told"]["ballot_id"]][line["by"]] = line
@@ -164,7 +164,7 @@ def broken_hashes(evidence: Evidence) -> Iterator[str]:
 
     Also check that each chain's head is its last entry.
     """
-    previous: Row = {"chain": None}
+    previous: DatabaseRow = {"chain": None}
     ends = {}
     for row in evidence.audit_entries:
         follows = row["chain"] == previous["chain"]
@@ -217,7 +217,7 @@ STILL_OPEN = " UNION ALL ".join(
 )
 
 
-def wait_for_none(evidence: Evidence, question: str) -> list[Row]:
+def wait_for_none(evidence: Evidence, question: str) -> list[DatabaseRow]:
     """Ask until no row is left or the patience is over, and return the last answer."""
     give_up_at = time.monotonic() + PATIENCE_SECONDS
     while (left := evidence.ask(question)) and time.monotonic() < give_up_at:

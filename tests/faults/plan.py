@@ -24,7 +24,7 @@ class Kind:
     weight: int
 
 
-KINDS = {
+FAULT_KINDS = {
     "kill": Kind(PROCESSES, 6, 6),
     "pause": Kind(PROCESSES, 12, 4),
     "cut": Kind(LINKS, 8, 3),
@@ -70,7 +70,7 @@ def plan(seed: int, minutes: float) -> tuple[Fault, ...]:
 def _faults(chance: Random, end: float) -> Iterator[Fault]:
     free_at: dict[str, float] = {}
     at = chance.uniform(*PAUSE_SECONDS)
-    weights = [kind.weight for kind in KINDS.values()]
+    weights = [kind.weight for kind in FAULT_KINDS.values()]
     chores, operator_at = cycle(("backup", "restore")), OPERATOR_SECONDS
     while True:
         if operator_at <= at < end - OPERATOR_SECONDS / 2:
@@ -78,7 +78,7 @@ def _faults(chance: Random, end: float) -> Iterator[Fault]:
             if chore == "restore":  # once all that is under way is over
                 at = max(at, *free_at.values())
             yield Fault(round(at, 1), 0, chore, "everything")
-        name, kind = chance.choices(list(KINDS.items()), weights)[0]
+        name, kind = chance.choices(list(FAULT_KINDS.items()), weights)[0]
         target, seconds = chance.choice(kind.targets), round(chance.uniform(0.2, kind.longest), 1)
         if at + seconds > end:
             return

@@ -14,7 +14,7 @@ from suyton.demo.player import StoryPlayer
 from suyton.demo.site import Site
 from suyton.demo.stories import bloc_story
 from suyton.demo.stories.second_round import ECONOMY
-from tests.faults.bloc_vote import ROUND, cast, play_to_first_paper
+from tests.faults.bloc_vote import ROUND_URL, cast, play_to_first_paper
 from tests.fixtures.province import PASSWORD
 from tests.support.not_run import needs_postgresql
 from workflows.schedules import list_missing_schedules
@@ -60,6 +60,6 @@ def test_every_workflow_and_schedule_comes_back_and_the_open_ballot_is_counted(p
         assert [one for one in troubles if one["code"].startswith("workflows")] == []
         for place in range(1, len(ECONOMY.candidates)):
             cast(player, place)
-        ended = player.wait_until_past_stages(ECONOMY.leader_login, ROUND, {"balloting"})
+        ended = player.wait_until_past_stages(ECONOMY.leader_login, ROUND_URL, {"balloting"})
         assert (ended["stage"], ended["tally"]["cast"]) == ("counted", len(ECONOMY.candidates))
     machine.assert_invariants_hold()

@@ -10,7 +10,7 @@ from suyton.demo.player import StoryPlayer
 from suyton.demo.site import Site
 from suyton.demo.stories import bloc_story
 from suyton.demo.stories.second_round import ECONOMY
-from tests.faults.bloc_vote import ROUND, cast, play_to_first_paper
+from tests.faults.bloc_vote import ROUND_URL, cast, play_to_first_paper
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import Machine
 from tests.support.not_run import needs_postgresql
@@ -41,7 +41,7 @@ def test_people_go_on_from_a_backup_that_was_taken_while_they_worked(postgres_ma
         play_to_first_paper(player)
         for place in range(1, len(ECONOMY.candidates)):
             cast(player, place)
-        ended = player.wait_until_past_stages(ECONOMY.leader_login, ROUND, {"balloting"})
+        ended = player.wait_until_past_stages(ECONOMY.leader_login, ROUND_URL, {"balloting"})
         assert (ended["stage"], ended["tally"]["cast"]) == ("counted", len(ECONOMY.candidates))
         bloc_story.report_round_result(player, ECONOMY)
     status, output = machine.verify()

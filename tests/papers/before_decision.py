@@ -21,21 +21,21 @@ from tests.papers.earlier_states import (
     CULTURE,
     FLAG,
     HEALTH,
+    HEALTH_UNIT,
     LATE,
     LETTER_OF_A_UNIT,
     MERIT,
     OF_A_PERSON,
-    PERSON,
+    PERSON_CANDIDATE,
     RECORD,
     ROUND,
     SITTING,
     TIE_SETTLED,
-    UNIT,
 )
-from tests.papers.samples import OFFICE, RULES
+from tests.papers.samples import OFFICE_FILE, RULES
 
 RULED = {one.id: one for one in RULES.awards}
-AWARDS = {one.nomination_id: RULED[one.award_id].name_vi for one in (CULTURE, HEALTH, PERSON, LATE)}
+AWARD_NAMES = {one.nomination_id: RULED[one.award_id].name_vi for one in (CULTURE, HEALTH, PERSON_CANDIDATE, LATE)}
 LAID = {
     "n-1": SubmittedCase(SubjectKind.COLLECTIVE),
     "n-2": SubmittedCase(SubjectKind.COLLECTIVE),
@@ -54,51 +54,56 @@ def term(vocabulary: str, code: str, /) -> str:
 
 
 def _letter(case: Nomination, unit: Unit, award_id: str) -> tuple[Kind, Content]:
-    return Kind.SUBMISSION_LETTER, build_submission_letter(case, unit, RULED[award_id], OFFICE, term)
+    return Kind.SUBMISSION_LETTER, build_submission_letter(case, unit, RULED[award_id], OFFICE_FILE, term)
 
 
 EARLIER: dict[str, tuple[Kind, Content]] = {
     "bloc_minutes": (
         Kind.BLOC_MINUTES,
-        build_bloc_minutes(ROUND, AT, {ROUND.tally.ballot_id: ["Trường Cao đẳng Bắc Kạn"]}, OFFICE, AWARDS, RULES),
+        build_bloc_minutes(
+            ROUND, AT, {ROUND.tally.ballot_id: ["Trường Cao đẳng Bắc Kạn"]}, OFFICE_FILE, AWARD_NAMES, RULES
+        ),
     ),
-    "vote_count_record": (Kind.VOTE_COUNT_RECORD, build_round_vote_record(ROUND, AT, OFFICE, AWARDS, RULES)),
+    "vote_count_record": (Kind.VOTE_COUNT_RECORD, build_round_vote_record(ROUND, AT, OFFICE_FILE, AWARD_NAMES, RULES)),
     "vote_count_of_sitting": (
         Kind.VOTE_COUNT_RECORD,
-        build_sitting_vote_record(SITTING, AT, OFFICE, AWARDS, SittingTimeline()),
+        build_sitting_vote_record(SITTING, AT, OFFICE_FILE, AWARD_NAMES, SittingTimeline()),
     ),
-    "council_minutes": (Kind.COUNCIL_MINUTES, build_council_minutes(SITTING, OFFICE, AWARDS, SittingTimeline(), {})),
+    "council_minutes": (
+        Kind.COUNCIL_MINUTES,
+        build_council_minutes(SITTING, OFFICE_FILE, AWARD_NAMES, SittingTimeline(), {}),
+    ),
     "council_minutes_of_a_tie": (
         Kind.COUNCIL_MINUTES,
-        build_council_minutes(TIE_SETTLED, OFFICE, AWARDS, SittingTimeline(), {}),
+        build_council_minutes(TIE_SETTLED, OFFICE_FILE, AWARD_NAMES, SittingTimeline(), {}),
     ),
     "bloc_minutes_of_a_team": (
         Kind.BLOC_MINUTES,
-        build_bloc_minutes(replace(ROUND, meeting=MET), AT, {}, OFFICE, AWARDS, RULES),
+        build_bloc_minutes(replace(ROUND, meeting=MET), AT, {}, OFFICE_FILE, AWARD_NAMES, RULES),
     ),
     "vote_count_record_of_a_team": (
         Kind.VOTE_COUNT_RECORD,
-        build_round_vote_record(replace(ROUND, meeting=MET), AT, OFFICE, AWARDS, RULES),
+        build_round_vote_record(replace(ROUND, meeting=MET), AT, OFFICE_FILE, AWARD_NAMES, RULES),
     ),
     "council_minutes_of_a_team": (
         Kind.COUNCIL_MINUTES,
-        build_council_minutes(replace(SITTING, meeting=MET), OFFICE, AWARDS, SittingTimeline(), {}),
+        build_council_minutes(replace(SITTING, meeting=MET), OFFICE_FILE, AWARD_NAMES, SittingTimeline(), {}),
     ),
     "submission_to_chairman": (
         Kind.SUBMISSION_TO_CHAIRMAN,
-        build_submission_to_chairman(SITTING, LAID, OFFICE, AWARDS, term),
+        build_submission_to_chairman(SITTING, LAID, OFFICE_FILE, AWARD_NAMES, term),
     ),
-    "submission_letter": _letter(LETTER_OF_A_UNIT, UNIT, FLAG),
+    "submission_letter": _letter(LETTER_OF_A_UNIT, HEALTH_UNIT, FLAG),
     "submission_letter_of_a_commune": _letter(OF_A_COMMUNE, COMMUNE, "exemplary_commune"),
-    "submission_letter_for_a_person": _letter(OF_A_PERSON, UNIT, MERIT),
-    "submission_letter_within_a_unit": _letter(WITHIN_A_UNIT, UNIT, "letter_of_praise"),
+    "submission_letter_for_a_person": _letter(OF_A_PERSON, HEALTH_UNIT, MERIT),
+    "submission_letter_within_a_unit": _letter(WITHIN_A_UNIT, HEALTH_UNIT, "letter_of_praise"),
     "achievement_report": (
         Kind.ACHIEVEMENT_REPORT,
-        build_achievement_report(LETTER_OF_A_UNIT, UNIT, RECORD, SCORE, RULED, OFFICE, term),
+        build_achievement_report(LETTER_OF_A_UNIT, HEALTH_UNIT, RECORD, SCORE, RULED, OFFICE_FILE, term),
     ),
     "achievement_report_of_a_person": (
         Kind.ACHIEVEMENT_REPORT,
-        build_achievement_report(OF_A_PERSON, UNIT, RECORD, None, RULED, OFFICE, term),
+        build_achievement_report(OF_A_PERSON, HEALTH_UNIT, RECORD, None, RULED, OFFICE_FILE, term),
     ),
 }
 """By the name of its picture."""

@@ -22,25 +22,25 @@ from suyton.wording import Wording
 from tests.factories.blanks import blank_nomination
 from tests.papers.samples import (
     ADDRESS,
-    AT,
     CANCEL,
     CERTIFICATE_RULE,
     CORRECT,
-    FLAG,
+    FLAG_DECISION,
     FLAG_RULE,
     FORWARD,
     GRANT,
     ISSUED,
-    OFFICE,
+    OFFICE_FILE,
     ON,
     RULES,
+    SIGNED_AT,
     build_long_grant,
     build_paper_content,
     mixed_grant,
 )
 
 NOT_AWARDED = replace(
-    blank_nomination("2023.vhxh", "so-y-te", FLAG.award_id, AT, id="n-9", pack_id="2024-01"),
+    blank_nomination("2023.vhxh", "so-y-te", FLAG_DECISION.award_id, SIGNED_AT, id="n-9", pack_id="2024-01"),
     unit_name="Sở Y tế",
     stage=NominationStage.REFUSED,
     reason="Số phiếu chưa đạt tỷ lệ theo quy định.",
@@ -48,7 +48,7 @@ NOT_AWARDED = replace(
 COUNT = LineMinutes(
     nomination_id="n-9",
     name="Sở Y tế",
-    award_id=FLAG.award_id,
+    award_id=FLAG_DECISION.award_id,
     issued=15,
     returned=15,
     not_returned=0,
@@ -69,19 +69,19 @@ HONOURS = {
     HonourCategory(CERTIFICATE_RULE.id, CommendationKind.SUDDEN, SubjectKind.INDIVIDUAL, Occupation.WORKER): 45,
     HonourCategory(FLAG_RULE.id, CommendationKind.MERIT, SubjectKind.ENTERPRISE, None): 9,
 }
-CERTIFICATES = build_certificate_pages(ISSUED, OFFICE, RULES, ON, verification_url=ADDRESS)
+CERTIFICATES = build_certificate_pages(ISSUED, OFFICE_FILE, RULES, ON, verification_url=ADDRESS)
 
 HISTORY = build_case_history_paper(
     "Ban Dân tộc",
     [("Hình thức", "Cờ thi đua của Ủy ban nhân dân tỉnh, năm 2023"), ("Khối", "10/10 đồng ý")],
     [
-        (place, who, Entry("nomination:1", "k", tag, AT, "", who, role, "", "", "", reason))
+        (place, who, Entry("nomination:1", "k", tag, SIGNED_AT, "", who, role, "", "", "", reason))
         for place, tag, who, role, reason in (
             (12, "unit:nomination:proposed", "Chuyên viên Ban Dân tộc", "unit_officer", ""),
             (40, "standing:nomination:returned", "Sở Nội vụ", "standing_officer", "Thiếu chữ ký"),
         )
     ],
-    OFFICE,
+    OFFICE_FILE,
     partial(Wording.load().get_label, "vi"),
 )
 
@@ -95,20 +95,20 @@ DRAWN: dict[str, tuple[Kind, Content]] = {
     "cancellation_decision": (Kind.CANCELLATION_DECISION, build_paper_content(CANCEL)),
     "certificate": (Kind.CERTIFICATE, CERTIFICATES),
     "certificate_overprint": (Kind.CERTIFICATE_OVERPRINT, CERTIFICATES),
-    "flag_order_sheet": (Kind.FLAG_ORDER_SHEET, build_flag_order_sheet(FLAG, OFFICE, RULES, ON)),
+    "flag_order_sheet": (Kind.FLAG_ORDER_SHEET, build_flag_order_sheet(FLAG_DECISION, OFFICE_FILE, RULES, ON)),
     "case_history": (Kind.CASE_HISTORY, HISTORY),
-    "money_table": (Kind.MONEY_TABLE, build_prize_money_table(ISSUED, OFFICE, RULES, ON, ON)),
+    "money_table": (Kind.MONEY_TABLE, build_prize_money_table(ISSUED, OFFICE_FILE, RULES, ON, ON)),
     "yearly_table": (
         Kind.YEARLY_TABLE,
-        build_yearly_table_paper(load_yearly_report_layouts()["0603"], HONOURS, 2023, OFFICE, ON),
+        build_yearly_table_paper(load_yearly_report_layouts()["0603"], HONOURS, 2023, OFFICE_FILE, ON),
     ),
     "notice_of_award": (
         Kind.NOTICE_OF_AWARD,
-        build_award_notice(ISSUED, ISSUED.recipients[1], OFFICE, CERTIFICATE_RULE, ON),
+        build_award_notice(ISSUED, ISSUED.recipients[1], OFFICE_FILE, CERTIFICATE_RULE, ON),
     ),
     "notice_of_non_award": (
         Kind.NOTICE_OF_NON_AWARD,
-        build_non_award_notice(NOT_AWARDED, OFFICE, FLAG_RULE, "Hội đồng chưa đủ số phiếu tán thành", COUNT),
+        build_non_award_notice(NOT_AWARDED, OFFICE_FILE, FLAG_RULE, "Hội đồng chưa đủ số phiếu tán thành", COUNT),
     ),
     "signing_test": (Kind.SIGNING_TEST, {"title": "Trang thử ký số", "name": "Vi Thị Hoài An"}),
 }

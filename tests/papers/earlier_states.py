@@ -26,7 +26,7 @@ from suyton.domain.units.organisation import BlocYear, Seat, Unit
 from tests.factories.blanks import FLAG, MERIT, blank_nomination, blank_round
 
 AT = datetime(2023, 12, 27, 7, 30, tzinfo=UTC)
-UNIT = Unit("so-y-te", "Sở Y tế", "Sở Y tế")
+HEALTH_UNIT = Unit("so-y-te", "Sở Y tế", "Sở Y tế")
 
 
 def _candidate(number: int, name: str, award_id: str) -> Candidate:
@@ -35,7 +35,7 @@ def _candidate(number: int, name: str, award_id: str) -> Candidate:
 
 CULTURE = _candidate(1, "Sở Văn hóa, Thể thao và Du lịch", FLAG)
 HEALTH = _candidate(2, "Sở Y tế", FLAG)
-PERSON = _candidate(3, "Bà Nguyễn Thị Phượng Huyền, Trường Cao đẳng Bắc Kạn", MERIT)
+PERSON_CANDIDATE = _candidate(3, "Bà Nguyễn Thị Phượng Huyền, Trường Cao đẳng Bắc Kạn", MERIT)
 LATE = _candidate(4, "Đài Phát thanh và Truyền hình", MERIT)
 
 
@@ -108,7 +108,7 @@ SITTING = Sitting(
     standing_body_id="so-noi-vu",
     founding_decision="Quyết định số 15/QĐ-UBND ngày 05 tháng 01 năm 2023",
     seats=_SEATS,
-    agenda=(CULTURE, HEALTH, PERSON),
+    agenda=(CULTURE, HEALTH, PERSON_CANDIDATE),
     stage=SittingStage.CONCLUDED,
     stage_since=AT,
     meets_at=datetime(2023, 12, 26, 1, 0, tzinfo=UTC),
@@ -134,7 +134,7 @@ SITTING = Sitting(
         lines=(
             _voted(CULTURE, 5, 0, 4, LineResult.CARRIED),
             _voted(HEALTH, 2, 3, 4, LineResult.BELOW_THRESHOLD),
-            _voted(PERSON, 4, 1, 4, LineResult.CARRIED),
+            _voted(PERSON_CANDIDATE, 4, 1, 4, LineResult.CARRIED),
         ),
     ),
     guests=(Guest("Diễm Kiều", "Phó Chánh Văn phòng"),),
@@ -147,8 +147,8 @@ TIE_SETTLED = replace(
 )
 
 LETTER_OF_A_UNIT = replace(
-    blank_nomination("2023.vhxh", UNIT.id, FLAG, AT, id="n-2", pack_id="2017-10"),
-    unit_name=UNIT.name,
+    blank_nomination("2023.vhxh", HEALTH_UNIT.id, FLAG, AT, id="n-2", pack_id="2017-10"),
+    unit_name=HEALTH_UNIT.name,
     stage=NominationStage.IN_BLOC,
     proposed_at=AT,
     dossier=(
@@ -171,10 +171,10 @@ OF_A_PERSON = replace(
 )
 
 RECORD = SubjectRecord(
-    subject_id=UNIT.id,
+    subject_id=HEALTH_UNIT.id,
     kind=SubjectKind.COLLECTIVE,
-    name=UNIT.name,
-    unit_id=UNIT.id,
+    name=HEALTH_UNIT.name,
+    unit_id=HEALTH_UNIT.id,
     ratings=(Rating(2023, RatingLevel.EXCELLENT), Rating(2022, RatingLevel.GOOD)),
     honours=(
         Honour(MERIT, 2021, decision_number="2051/QĐ-UBND", decided_on=date(2021, 12, 30)),

@@ -14,12 +14,12 @@ from suyton.domain.rules.terms import SubjectKind
 from suyton.papers.decision import build_decision_content
 from suyton.papers.phrases import Content
 
-AT = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
+SIGNED_AT = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
 ON = date(2024, 1, 5)
 ADDRESS = "https://thidua.example.vn/verify/7K3M9QXT2ABC"
-OFFICE = read_office_file("bac-kan")
+OFFICE_FILE = read_office_file("bac-kan")
 RULES: Rulebook = RulePacks.load(overlay="bac-kan").select_rulebook_for_year(2023)
-MERIT = "Đã hoàn thành xuất sắc nhiệm vụ 02 năm liên tục (2022, 2023)"
+MERIT_CITATION = "Đã hoàn thành xuất sắc nhiệm vụ 02 năm liên tục (2022, 2023)"
 
 GRANT = Decision(
     id="d-1",
@@ -28,7 +28,7 @@ GRANT = Decision(
     province_id="bac-kan",
     standing_body_id="so-noi-vu",
     recipients=(
-        Recipient("n-1", "so-van-hoa", "Sở Văn hóa, Thể thao và Du lịch", prize_vnd=5_400_000, merit=MERIT),
+        Recipient("n-1", "so-van-hoa", "Sở Văn hóa, Thể thao và Du lịch", prize_vnd=5_400_000, merit=MERIT_CITATION),
         Recipient(
             "n-2",
             "so-y-te",
@@ -43,7 +43,7 @@ GRANT = Decision(
     signer_id="pho-chu-tich",
     signer_name="Lê Thị Hạnh",
     stage=DecisionStage.IN_SIGNING,
-    stage_since=AT,
+    stage_since=SIGNED_AT,
     total_vnd=8_100_000,
     fund="Quỹ thi đua, khen thưởng của tỉnh",
 )
@@ -82,20 +82,21 @@ def build_long_grant(recipients: int) -> Decision:
     """A certificate for many schools."""
     names = (f"Trường Trung học phổ thông số {nth}" for nth in range(1, recipients + 1))
     listed = tuple(
-        Recipient(f"n-{nth}", f"u-{nth}", name, prize_vnd=5_400_000, merit=MERIT) for nth, name in enumerate(names, 1)
+        Recipient(f"n-{nth}", f"u-{nth}", name, prize_vnd=5_400_000, merit=MERIT_CITATION)
+        for nth, name in enumerate(names, 1)
     )
     return replace(GRANT, recipients=listed, total_vnd=5_400_000 * recipients)
 
 
-ISSUED = replace(GRANT, number="0051/QĐ-UBND", stage=DecisionStage.ISSUED, signed_at=AT)
-FLAG = replace(
+ISSUED = replace(GRANT, number="0051/QĐ-UBND", stage=DecisionStage.ISSUED, signed_at=SIGNED_AT)
+FLAG_DECISION = replace(
     ISSUED,
     award_id="provincial_emulation_flag",
     title="Tặng Cờ thi đua của Ủy ban nhân dân tỉnh năm 2023",
     recipients=(replace(GRANT.recipients[0], prize_vnd=14_400_000),),
     total_vnd=14_400_000,
 )
-CERTIFICATE_RULE, FLAG_RULE = RULES.award(GRANT.award_id), RULES.award(FLAG.award_id)
+CERTIFICATE_RULE, FLAG_RULE = RULES.award(GRANT.award_id), RULES.award(FLAG_DECISION.award_id)
 
 
 def mixed_grant(recipients: int) -> Decision:
@@ -109,4 +110,4 @@ def mixed_grant(recipients: int) -> Decision:
 
 def build_paper_content(decision: Decision) -> Content:
     """Return the content of the decision's paper on 5 January 2024."""
-    return build_decision_content(decision, OFFICE, RULES, ON, lookup_url=ADDRESS, refers_on=date(2023, 12, 29))[1]
+    return build_decision_content(decision, OFFICE_FILE, RULES, ON, lookup_url=ADDRESS, refers_on=date(2023, 12, 29))[1]

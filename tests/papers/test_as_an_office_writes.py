@@ -20,9 +20,9 @@ from suyton.papers.office import build_default_issuing_office
 from suyton.papers.phrases import build_recipient_fields, build_unit_issuing_body
 from suyton.papers.submission_letter import build_submission_letter
 from suyton.papers.vote_count import build_round_vote_record
-from tests.papers.before_decision import AWARDS, RULED, term
-from tests.papers.earlier_states import LETTER_OF_A_UNIT, OF_A_PERSON, RECORD, ROUND, UNIT
-from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFICE, ON, RULES, build_paper_content
+from tests.papers.before_decision import AWARD_NAMES, RULED, term
+from tests.papers.earlier_states import HEALTH_UNIT, LETTER_OF_A_UNIT, OF_A_PERSON, RECORD, ROUND
+from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFICE_FILE, ON, RULES, build_paper_content
 
 
 @pytest.mark.parametrize(
@@ -38,7 +38,7 @@ from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFIC
     ],
 )
 def test_whoever_leads_a_unit_has_their_own_post(name, post, in_a_sentence):
-    body = build_unit_issuing_body(Unit("u", name), OFFICE)
+    body = build_unit_issuing_body(Unit("u", name), OFFICE_FILE)
     assert (body.head, body.full_head_title) == (post, in_a_sentence)
 
 
@@ -46,7 +46,7 @@ def test_a_commune_speaks_by_its_committee_and_from_its_seat():
     commune = Unit("xa", "Xã Phủ Thông")
     nominated = replace(LETTER_OF_A_UNIT, unit_id=commune.id, unit_name=commune.name)
     award = RULES.award("exemplary_commune")
-    found = build_submission_letter(nominated, commune, award, OFFICE, term)
+    found = build_submission_letter(nominated, commune, award, OFFICE_FILE, term)
     assert found["letterhead"] == {
         "parent": [],
         "body": ["ỦY BAN NHÂN DÂN", "XÃ PHỦ THÔNG"],
@@ -61,7 +61,7 @@ def test_a_commune_speaks_by_its_committee_and_from_its_seat():
 def test_a_deed_of_one_day_is_dated_by_that_day():
     day = date(2023, 12, 20)
     rescue = replace(LETTER_OF_A_UNIT, achieved_from=day, achieved_to=day)
-    found = build_submission_letter(rescue, Unit("so-y-te", "Sở Y tế"), CERTIFICATE_RULE, OFFICE, term)
+    found = build_submission_letter(rescue, Unit("so-y-te", "Sở Y tế"), CERTIFICATE_RULE, OFFICE_FILE, term)
     assert found["period"] == "ngày 20 tháng 12 năm 2023"
 
 
@@ -93,13 +93,15 @@ def test_a_decision_calls_a_title_after_the_places_it_names():
 def test_a_report_does_not_mention_the_award_that_it_asks_for():
     honours = (*RECORD.honours, Honour(OF_A_PERSON.award_id, 2023, nomination_id=OF_A_PERSON.id))
     record = replace(RECORD, honours=honours)
-    report = build_achievement_report(OF_A_PERSON, UNIT, record, None, RULED, OFFICE, term)
+    report = build_achievement_report(OF_A_PERSON, HEALTH_UNIT, record, None, RULED, OFFICE_FILE, term)
     assert [one["year"] for one in report["honours"]] == ["2021"]
 
 
 def test_letters_are_filed_by_the_division_that_drafts_them_where_it_is_known():
-    other = build_default_issuing_office(Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE)
-    assert (OFFICE.standing.filing_note, other.standing.filing_note) == ("Lưu: VT, TĐKT", "Lưu: VT")
+    other = build_default_issuing_office(
+        Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE_FILE
+    )
+    assert (OFFICE_FILE.standing.filing_note, other.standing.filing_note) == ("Lưu: VT, TĐKT", "Lưu: VT")
 
 
 def test_units_are_listed_before_people():
@@ -109,7 +111,7 @@ def test_units_are_listed_before_people():
 def test_a_unit_awards_what_its_own_head_signs():
     within = replace(LETTER_OF_A_UNIT, route=(Station.UNIT_DECISION,))
     office = Unit("vp", "Văn phòng Ủy ban nhân dân tỉnh")
-    found = build_submission_letter(within, office, RULES.award("letter_of_praise"), OFFICE, term)
+    found = build_submission_letter(within, office, RULES.award("letter_of_praise"), OFFICE_FILE, term)
     assert found["addressees"] == ["Chánh Văn phòng Ủy ban nhân dân tỉnh"]
 
 
@@ -129,13 +131,13 @@ def test_a_decision_is_about_what_it_grants_or_changes():
 def test_what_is_only_proposed_is_not_sent_to_the_public():
     assert FORWARD.kind is DecisionKind.FORWARD
     assert build_paper_content(FORWARD)["copies_to"] == ["Sở Nội vụ", "Lưu: VT, NC"]
-    assert build_paper_content(GRANT)["copies_to"] == list(OFFICE.copies_to)
+    assert build_paper_content(GRANT)["copies_to"] == list(OFFICE_FILE.copies_to)
 
 
 def test_a_count_keeps_its_day_when_the_bloc_reports_later():
     counted_at = datetime(2023, 12, 20, 3, tzinfo=UTC)
-    minutes = build_bloc_minutes(ROUND, counted_at, {}, OFFICE, AWARDS, RULES)
-    record = build_round_vote_record(ROUND, counted_at, OFFICE, AWARDS, RULES)
+    minutes = build_bloc_minutes(ROUND, counted_at, {}, OFFICE_FILE, AWARD_NAMES, RULES)
+    record = build_round_vote_record(ROUND, counted_at, OFFICE_FILE, AWARD_NAMES, RULES)
     assert minutes["held"] == "ngày 20 tháng 12 năm 2023"
     for paper in (minutes, record):
         assert paper["counted"] == "10 giờ 00 phút, ngày 20 tháng 12 năm 2023"
@@ -145,7 +147,7 @@ def test_a_count_keeps_its_day_when_the_bloc_reports_later():
 def test_a_certificate_bears_the_name_alone_and_the_decision_tells_namesakes_apart():
     person = SubjectKind.INDIVIDUAL
     lan = replace(ISSUED.recipients[1], name="Nguyễn Thị Lan (1985)", subject_kind=person)
-    (printed,) = build_certificate_pages(replace(ISSUED, recipients=(lan,)), OFFICE, RULES, ON)["recipients"]
+    (printed,) = build_certificate_pages(replace(ISSUED, recipients=(lan,)), OFFICE_FILE, RULES, ON)["recipients"]
     assert printed["name"] == "Nguyễn Thị Lan"
     assert build_recipient_fields(lan)["name"] == "Nguyễn Thị Lan (1985)"
 
@@ -161,7 +163,7 @@ def test_a_count_says_who_was_voted_on_again_and_whether_it_came_to_anything():
         None: "",
     }
     for again, words in expected_texts.items():
-        content = build_round_vote_record(replace(ROUND, second=again), counted_at, OFFICE, AWARDS, RULES)
+        content = build_round_vote_record(replace(ROUND, second=again), counted_at, OFFICE_FILE, AWARD_NAMES, RULES)
         assert str(content["again"]).endswith(words)
 
 
@@ -169,5 +171,5 @@ def test_papers_state_no_period_and_no_issuer_that_nobody_gave():
     whole_year = {"achieved_from": date(2023, 1, 1), "achieved_to": date(2023, 12, 31), "year": 2023}
     career = replace(OF_A_PERSON, kind=CommendationKind.LONG_SERVICE, **whole_year)
     record = replace(RECORD, honours=(Honour(OF_A_PERSON.award_id, 2020, decided_by="Liên đoàn Lao động tỉnh"),))
-    report = build_achievement_report(career, UNIT, record, None, RULED, OFFICE, term)
+    report = build_achievement_report(career, HEALTH_UNIT, record, None, RULED, OFFICE_FILE, term)
     assert (report["period"], report["honours"][0]["issuer"]) == ("", "Liên đoàn Lao động tỉnh")

@@ -15,9 +15,9 @@ from suyton.papers.council_minutes import build_council_minutes
 from suyton.papers.vote_count import build_sitting_vote_record
 from tests.adapters.documents.pdf_text import extract_text_with_pypdf, strip_whitespace
 from tests.adapters.documents.samples import render_paper
-from tests.papers.before_decision import AWARDS
+from tests.papers.before_decision import AWARD_NAMES
 from tests.papers.earlier_states import AT, ROUND, SITTING
-from tests.papers.samples import OFFICE
+from tests.papers.samples import OFFICE_FILE
 
 UNSEATED = replace(SITTING, seats=SITTING.seats[:-1])
 SECRETARIES = {"hang": "Đỗ Thị Hằng", "mai": "Vũ Thị Mai"}
@@ -30,13 +30,13 @@ def entry(tag, minutes, **facts):
 
 
 def read_minutes(sitting, *entries):
-    content = build_council_minutes(sitting, OFFICE, AWARDS, read_sitting_timeline(entries), SECRETARIES)
+    content = build_council_minutes(sitting, OFFICE_FILE, AWARD_NAMES, read_sitting_timeline(entries), SECRETARIES)
     return extract_text_with_pypdf(render_paper(content, DocumentKind.COUNCIL_MINUTES).pdf)
 
 
 @pytest.mark.slow
 def test_a_short_table_of_votes_stays_on_one_page():
-    content = build_council_minutes(SITTING, OFFICE, AWARDS, SittingTimeline(), SECRETARIES)
+    content = build_council_minutes(SITTING, OFFICE_FILE, AWARD_NAMES, SittingTimeline(), SECRETARIES)
     line = content["lines"][0]
     content["lines"] = [line | {"name": f"Dòng {name}"} for name in "ABC"]
     for lines in range(22, 34, 2):  # moves the table across the end of a page
@@ -58,7 +58,7 @@ def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
         "bổ sung vào chương trình sau khi triệu tập: - Sở Y tế: lúc 06 giờ 30 phút",
     ):
         assert strip_whitespace(words) in found
-    record = build_sitting_vote_record(SITTING, AT, OFFICE, AWARDS, read_sitting_timeline(entries))
+    record = build_sitting_vote_record(SITTING, AT, OFFICE_FILE, AWARD_NAMES, read_sitting_timeline(entries))
     assert "07 giờ 10 phút" in str(record["conference"])
 
 
@@ -87,7 +87,7 @@ def test_the_founding_decision_is_called_a_decision(typed):
 def test_the_record_of_a_count_without_its_quorum_has_no_figures():
     unread = tuple(replace(line, yes=0, no=0, abstain=0) for line in SITTING.tally.lines)
     missed = replace(SITTING, tally=replace(SITTING.tally, quorum_met=False, lines=unread))
-    record = build_sitting_vote_record(missed, AT, OFFICE, AWARDS, read_sitting_timeline(()))
+    record = build_sitting_vote_record(missed, AT, OFFICE_FILE, AWARD_NAMES, read_sitting_timeline(()))
     found = extract_text_with_pypdf(render_paper(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
     assert strip_whitespace("phiếu được hủy, không mở và không kiểm") in found
     assert strip_whitespace(unread[0].unit_name) not in found
@@ -101,7 +101,7 @@ def test_the_minutes_list_a_case_in_the_count_and_in_the_conclusion_only():
 
 
 def test_the_minutes_of_a_cluster_name_its_leader_as_offices_do():
-    content = build_bloc_minutes(replace(ROUND, bloc_name="Cụm thi đua số 1"), AT, {}, OFFICE, AWARDS, None)
+    content = build_bloc_minutes(replace(ROUND, bloc_name="Cụm thi đua số 1"), AT, {}, OFFICE_FILE, AWARD_NAMES, None)
     found = extract_text_with_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
     assert strip_whitespace("Cụm trưởng") in found
     assert strip_whitespace("khối trưởng") not in found.lower()

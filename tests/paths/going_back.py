@@ -19,7 +19,7 @@ from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.requests import AddItems, Cancel, TakeBackSittingAct
 from suyton.domain.sitting.state import Aside
 from tests.paths import over_time
-from tests.paths.incident import AGENCY, build_agency_officer
+from tests.paths.incident import CONSULTED_AGENCY, build_agency_officer
 from tests.support.case_driver import DOSSIER, FIRST_UNIT
 from tests.support.office import Office
 from tests.support.people import CHAIRMAN
@@ -48,7 +48,9 @@ async def _send_draft_back(office: Office, nomination: str) -> None:
 
 
 async def _consult(office: Office, nomination: str) -> None:
-    await office.act_on_nomination(nomination, Consult(office.standing, AGENCY, "Đã nộp đủ thuế chưa?", "Sở Tài chính"))
+    await office.act_on_nomination(
+        nomination, Consult(office.standing, CONSULTED_AGENCY, "Đã nộp đủ thuế chưa?", "Sở Tài chính")
+    )
 
 
 async def back_from_drafts(office: Office) -> None:

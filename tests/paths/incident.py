@@ -29,10 +29,10 @@ from tests.support.people import CHAIRMAN, build_person
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.messages import RoundCase
 
-AGENCY = "so-tai-chinh"
+CONSULTED_AGENCY = "so-tai-chinh"
 
 
-def build_agency_officer(agency_id: str = AGENCY) -> Actor:
+def build_agency_officer(agency_id: str = CONSULTED_AGENCY) -> Actor:
     return build_person(f"can-bo-{agency_id}", (Role.AGENCY_OFFICER, agency_id))
 
 
@@ -75,7 +75,7 @@ async def held_before_the_signature(office: Office) -> None:
 async def _consulted(office: Office) -> str:
     """A nomination in appraisal on which the agency is asked."""
     nomination = await office.create_nomination_at("in_appraisal")
-    request = Consult(office.standing, AGENCY, "Đã nộp đủ thuế chưa?", "Sở Tài chính")
+    request = Consult(office.standing, CONSULTED_AGENCY, "Đã nộp đủ thuế chưa?", "Sở Tài chính")
     await office.act_on_nomination(nomination, request)
     return nomination
 

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.calendar import HANOI
 from suyton.domain.email_preferences import EmailPreferences
 from suyton.domain.features.webhooks.model import EndSubscription, Subscribe
-from tests.adapters.persistence.organisation.own_rules import DAY, PROVINCE, set_by
+from tests.adapters.persistence.organisation.own_rules import EXTRA_HOLIDAY, PROVINCE, set_by
 from tests.support.case_driver import FIRST_UNIT
 from tests.support.office import Office
 from tests.support.people import ADMINISTRATOR
@@ -74,7 +74,7 @@ async def letters_sent(office: Office) -> None:
     for held in officer.appointments:
         accounts.add_appointment(officer.account_id, held)
     office.database.organisation.save_province(PROVINCE)
-    today = replace(DAY, day=now.astimezone(HANOI).date(), is_worked=True)
+    today = replace(EXTRA_HOLIDAY, day=now.astimezone(HANOI).date(), is_worked=True)
     set_by(office.database, today, "today")  # also when the tests run on a day off
     office.database.emails.save_preferences(EmailPreferences(officer.account_id, "a@example.vn", "vi", now))
     await office.open_round()

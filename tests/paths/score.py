@@ -11,13 +11,13 @@ from suyton.domain.round.requests import AssignChecks, SubmitSelfScore, suggest_
 from suyton.domain.round.score_table import FinalSheet, ScoreTable, SheetKind, SheetLine
 from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from tests.factories.blanks import FLAG
-from tests.factories.sheets import TABLE, build_self_score, build_sheet_lines
+from tests.factories.sheets import FIVE_CRITERIA_TABLE, build_self_score, build_sheet_lines
 from tests.support.acting import build_adoption_request
 from tests.support.case_driver import FIRST_UNIT, SECOND_UNIT
 from tests.support.office import Office
 
 
-async def adopt_table(office: Office, table: ScoreTable = TABLE, reason: str = "") -> None:
+async def adopt_table(office: Office, table: ScoreTable = FIVE_CRITERIA_TABLE, reason: str = "") -> None:
     await office.send_update(office.round_chain, build_adoption_request(office.leader, table, reason))
 
 
@@ -49,7 +49,7 @@ async def scored_by_table(office: Office) -> None:
     flags = [await office.propose(unit, FLAG) for unit in (FIRST_UNIT, SECOND_UNIT)]
     await adopt_table(office)
     await submit_self_sheet(office, FIRST_UNIT, build_self_score(0), 1)
-    await adopt_table(office, replace(TABLE, bonus_maximum=Decimal(3)), "Hạ mức điểm thưởng")
+    await adopt_table(office, replace(FIVE_CRITERIA_TABLE, bonus_maximum=Decimal(3)), "Hạ mức điểm thưởng")
     assert office.round.scores[0].self_score is None
     notices = office.database.case_queries.list_notices(office.officer(FIRST_UNIT), await office.now()).items
     adopted = [one for one in notices if one.code == "score_table_adopted"]

@@ -18,7 +18,7 @@ from temporalio.runtime import Runtime, TelemetryConfig
 
 from tests.factories.postgres_cluster import running_cluster
 from tests.simulation.coverage import list_complaints, list_missed, take_every_row
-from tests.simulation.games import Game, explore
+from tests.simulation.games import Game, explore_game
 from tests.simulation.moves import ROWS
 from tests.simulation.pairs import PAIRS, list_pair_complaints
 from tests.simulation.recoveries import RECOVERIES
@@ -65,7 +65,7 @@ async def play_seeds(options: argparse.Namespace, postgres_server: str) -> Async
         if left <= 0 or time.monotonic() > ends_at:
             return
         game = replace(Game.of_seed(seed, min(STEPS_A_SEED, left)), has_damage=not options.no_damage)
-        report = await explore(game, postgres_server, ends_at=ends_at, go_on=options.go_on)
+        report = await explore_game(game, postgres_server, ends_at=ends_at, go_on=options.go_on)
         report.title = f"seed {seed} ({report.title})"
         left -= len(report.steps)
         if report.findings:
@@ -76,7 +76,7 @@ async def play_seeds(options: argparse.Namespace, postgres_server: str) -> Async
 async def play_recoveries(options: argparse.Namespace, postgres_server: str) -> AsyncIterator[Report]:
     for name, opening in RECOVERIES.items():
         if options.recovery in {"all", name}:
-            yield await explore(Game(opening=opening), postgres_server, go_on=options.go_on)
+            yield await explore_game(Game(opening=opening), postgres_server, go_on=options.go_on)
 
 
 async def simulate(options: argparse.Namespace, server: str) -> int:

@@ -2,7 +2,7 @@
 
 from collections.abc import AsyncIterator, Collection
 
-from tests.simulation.games import Game, explore
+from tests.simulation.games import Game, explore_game
 from tests.simulation.moves import ROWS, Row
 from tests.simulation.openings import OPENINGS
 from tests.simulation.parades import PARADES
@@ -52,12 +52,12 @@ async def take_every_row(postgres_server: str = "") -> AsyncIterator[Report]:
     reports = {}
     for opening in (*PARADES, *OPENINGS):
         missing = list_missed(taken) if opening is OPENINGS[-1] else ()
-        reports[opening] = await explore(Game(opening=opening, wanted=missing), postgres_server)
+        reports[opening] = await explore_game(Game(opening=opening, wanted=missing), postgres_server)
         taken |= reports[opening].taken
         yield reports[opening]
     for row in list_missed(taken):
         if row not in taken and row.moves and (game := _find_way_to(row, reports)):
-            report = await explore(game, postgres_server)
+            report = await explore_game(game, postgres_server)
             taken |= report.taken
             yield report
 

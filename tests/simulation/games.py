@@ -49,7 +49,9 @@ class Game:
         return cls(seed, OPENINGS[turn % len(OPENINGS)], min(rng.randint(10, 55), steps), steps=steps)
 
 
-async def explore(game: Game, postgres_server: str = "", *, ends_at: float = math.inf, go_on: bool = False) -> Report:
+async def explore_game(
+    game: Game, postgres_server: str = "", *, ends_at: float = math.inf, go_on: bool = False
+) -> Report:
     """Play a game in a new province; stop at the first finding unless told to go on."""
     async with running(postgres_server) as run:
         report = run.report

@@ -15,7 +15,7 @@ import uvloop
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.nomination import Clock
 from tests.simulation.director import Director, id_of
-from tests.simulation.games import Game, Opening, explore
+from tests.simulation.games import Game, Opening, explore_game
 from tests.simulation.openings import changing_attendance, shared_initiatives, years_of_a_movement
 from tests.simulation.people import FIGHTER, FLAG, NAMES, OWN_AWARD
 from tests.simulation.world import MEMBERS, OUTSIDER, PROVINCE, UNITS
@@ -220,12 +220,12 @@ FURTHER_GUARDS = (
 async def try_guard(invariant: Invariant, guard: Guard) -> bool:
     """Play the invariant's story with and without its guard, and print what was found."""
     game = Game(opening=guard.story)
-    guarded = [str(one) for one, _ in (await explore(game)).findings.values()]
+    guarded = [str(one) for one, _ in (await explore_game(game)).findings.values()]
     with ExitStack() as removed:
         removed.enter_context(patch(guard.function, guard.replacement))
         for function in guard.other_functions:
             removed.enter_context(patch(function, lambda *_: ()))
-        found = [one for one, _ in (await explore(game)).findings.values()]
+        found = [one for one, _ in (await explore_game(game)).findings.values()]
     print(f"{invariant} without {guard.function}: {[one.kind for one in found]}", flush=True)
     if guarded:
         print(f"FAILED with its guard: {guarded}")

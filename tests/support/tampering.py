@@ -61,7 +61,7 @@ def copy_of(database: Database) -> Copy:
         }
 
 
-def put_back(database: Database, copy: Copy, *, but: str = "") -> None:
+def restore_from_copy(database: Database, copy: Copy, *, but: str = "") -> None:
     """Make the database what it was, ``but`` for one table."""
     # The database itself counts nominations, whoever writes them.
     tables = [one for one in Base.metadata.sorted_tables if one.name not in {but, "nomination_counts"}]

@@ -2,4 +2,4 @@
 
 from tests.fixtures.province import load_rule_packs
 
-AWARDS = [award for pack in load_rule_packs().packs() for award in pack.awards]
+ALL_AWARD_RULES = [award for pack in load_rule_packs().packs() for award in pack.awards]

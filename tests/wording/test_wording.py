@@ -21,7 +21,7 @@ from suyton.wording import LANGUAGES, Language, Wording
 from suyton.wording.locale_formats import format_time_with_weekday
 from suyton.wording.wording import read_message_files
 from tests.domain.case_types import CASE_TYPES
-from tests.wording.awards import AWARDS
+from tests.wording.awards import ALL_AWARD_RULES
 
 ROOT = Path(__file__).parent.parent.parent
 WORDING = Wording.load()
@@ -98,7 +98,7 @@ def list_conditions(award: AwardRule) -> list[Condition]:
 @both_languages
 def test_every_paper_that_a_pack_asks_for_has_a_name(language):
     kinds: set[str] = set()
-    for award in AWARDS:
+    for award in ALL_AWARD_RULES:
         kinds |= {*award.dossier, *(kind for route in award.routes for kind in route.dossier)}
         kinds |= {kind for ground in award.grounds for kind in ground.evidence}
         kinds |= {kind for condition in list_conditions(award) for kind in condition.evidence}
@@ -108,7 +108,7 @@ def test_every_paper_that_a_pack_asks_for_has_a_name(language):
 
 @both_languages
 def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language):
-    all_conditions = [condition for award in AWARDS for condition in list_conditions(award)]
+    all_conditions = [condition for award in ALL_AWARD_RULES for condition in list_conditions(award)]
     named = {Measure.ATTESTED: "attestation", Measure.SHARE: "counted_share"}
     keys = {f"{named[one.measure]}.{code}" for one in all_conditions if one.measure in named for code in one.any_of}
     assert len(keys) > len(named)

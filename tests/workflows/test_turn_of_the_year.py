@@ -12,7 +12,7 @@ from suyton.domain.yearly_table import get_reporting_period
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.money_table import build_prize_money_table
 from tests.fixtures.offices import run_office
-from tests.papers.samples import OFFICE
+from tests.papers.samples import OFFICE_FILE
 from tests.support.office import Office
 
 pytestmark = pytest.mark.slow
@@ -43,12 +43,12 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
         ]
         assert found == [set(), {decision_id}]
 
-        certificate = build_certificate_pages(decision, OFFICE, office.rulebook, get_decision_date(decision))
+        certificate = build_certificate_pages(decision, OFFICE_FILE, office.rulebook, get_decision_date(decision))
         money = build_prize_money_table(
-            decision, OFFICE, office.rulebook, get_signing_date(decision), get_decision_date(decision)
+            decision, OFFICE_FILE, office.rulebook, get_signing_date(decision), get_decision_date(decision)
         )
         assert certificate["decision"] == {"number": decision.number, "dated": format_official_date(new_year)}
-        assert certificate["dated"] == OFFICE.format_place_and_date(new_year)
+        assert certificate["dated"] == OFFICE_FILE.format_place_and_date(new_year)
         assert money["decision"]["dated"] == format_official_date(new_year)
 
         [honour] = sqlite_database.subject_records.record(case.honoured_id).honours

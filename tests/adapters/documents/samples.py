@@ -6,13 +6,13 @@ from suyton.adapters.documents.rendering import Content, RenderedPdf, TypstRende
 from suyton.domain.documents import DocumentKind
 from tests.papers.before_decision import EARLIER
 from tests.papers.decision_contents import DRAWN
-from tests.papers.samples import AT
+from tests.papers.samples import SIGNED_AT
 
 RENDERER = TypstRenderer(system_fonts=False)
 
 
 def render_paper(content: Content, kind: DocumentKind = DocumentKind.DECISION) -> RenderedPdf:
-    return RENDERER.render(kind, content, AT)
+    return RENDERER.render(kind, content, SIGNED_AT)
 
 
 @cache

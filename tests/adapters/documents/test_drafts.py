@@ -22,7 +22,7 @@ from suyton.papers.submission_letter import build_submission_letter
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.samples import AS_MARKUP
 from tests.papers.before_decision import term
-from tests.papers.samples import OFFICE, RULES
+from tests.papers.samples import OFFICE_FILE, RULES
 from tests.support.papers.draft_templates import MADE
 
 pytestmark = pytest.mark.slow
@@ -31,9 +31,9 @@ RELATION = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 NOMINATED = build_sample_nomination(RULES)
 LETTER = DocumentKind.SUBMISSION_LETTER
 SAID: dict[DocumentKind, Content] = {
-    LETTER: build_submission_letter(NOMINATED, SAMPLE_UNIT, RULES.award(NOMINATED.award_id), OFFICE, term),
+    LETTER: build_submission_letter(NOMINATED, SAMPLE_UNIT, RULES.award(NOMINATED.award_id), OFFICE_FILE, term),
     DocumentKind.DECISION: build_decision_content(
-        build_sample_decision(RULES), OFFICE, RULES, SAMPLE_TIME.astimezone(HANOI).date()
+        build_sample_decision(RULES), OFFICE_FILE, RULES, SAMPLE_TIME.astimezone(HANOI).date()
     )[1],
 }
 

@@ -11,7 +11,7 @@ from fontTools.ttLib import TTFont
 from suyton.adapters.documents.font_loading import BUNDLED_FONTS_DIR, TIMES, load_fonts
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.domain.documents import DocumentKind
-from tests.papers.samples import AT, GRANT, build_paper_content
+from tests.papers.samples import GRANT, SIGNED_AT, build_paper_content
 
 VIETNAMESE = [chr(code) for code in range(0x1EA0, 0x1EFA)] + list("ĂÂĐÊÔƠƯăâđêôơư")
 
@@ -47,7 +47,7 @@ def test_an_installed_times_is_used_only_if_system_fonts_are_enabled(tmp_path, m
     install_fake_times_font(tmp_path / ".fonts")
     monkeypatch.setenv("HOME", str(tmp_path))
     assert TIMES in load_fonts().families()
-    rendered = TypstRenderer().render(DocumentKind.DECISION, build_paper_content(GRANT), AT)
+    rendered = TypstRenderer().render(DocumentKind.DECISION, build_paper_content(GRANT), SIGNED_AT)
     assert "TimesNewRoman" in list_font_faces(rendered.pdf)
     assert TIMES not in load_fonts(system_fonts=False).families()
 
@@ -55,7 +55,7 @@ def test_an_installed_times_is_used_only_if_system_fonts_are_enabled(tmp_path, m
 def test_a_province_may_bring_times_with_its_templates(tmp_path):
     install_fake_times_font(tmp_path / "fonts")
     renderer = TypstRenderer(tmp_path, system_fonts=False)
-    rendered = renderer.render(DocumentKind.DECISION, build_paper_content(GRANT), AT)
+    rendered = renderer.render(DocumentKind.DECISION, build_paper_content(GRANT), SIGNED_AT)
     assert "TimesNewRoman" in list_font_faces(rendered.pdf)
 
 
@@ -65,5 +65,5 @@ def test_an_installed_liberation_never_takes_the_place_of_ours(tmp_path, monkeyp
     monkeypatch.setenv("HOME", str(tmp_path))
     files = {one.path for one in load_fonts().fonts() if one.family == "Liberation Serif"}
     assert {Path(file).parent for file in files} == {BUNDLED_FONTS_DIR}
-    rendered = TypstRenderer().render(DocumentKind.DECISION, build_paper_content(GRANT), AT)
+    rendered = TypstRenderer().render(DocumentKind.DECISION, build_paper_content(GRANT), SIGNED_AT)
     assert "LibertinusSerif" not in list_font_faces(rendered.pdf)

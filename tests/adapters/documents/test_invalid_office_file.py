@@ -9,7 +9,7 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.domain.errors import TemplateFailed
 from tests.fixtures.province import load_rule_packs
 from tests.fixtures.service import build_test_settings
-from tests.papers.samples import AT, GRANT
+from tests.papers.samples import GRANT, SIGNED_AT
 
 
 def test_a_paper_of_a_province_without_an_office_is_refused_and_not_tried_for_ever(tmp_path):
@@ -18,6 +18,6 @@ def test_a_paper_of_a_province_without_an_office_is_refused_and_not_tried_for_ev
     papers = build_decision_pdf_adapters(settings, FolderStore(tmp_path, 1)).papers
     with pytest.raises(TemplateFailed) as refusal:
         papers.prepare(
-            replace(GRANT, province_id="nowhere"), load_rule_packs().select_rulebook_for_year(2023), None, AT
+            replace(GRANT, province_id="nowhere"), load_rule_packs().select_rulebook_for_year(2023), None, SIGNED_AT
         )
     assert refusal.value.facts["template"] == "offices/nowhere.toml"

@@ -13,7 +13,7 @@ from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.documents.samples import render_paper, sample_pdf
 from tests.papers.before_decision import EARLIER
 from tests.papers.decision_contents import DRAWN
-from tests.papers.samples import GRANT, OFFICE, build_long_grant, build_paper_content
+from tests.papers.samples import GRANT, OFFICE_FILE, build_long_grant, build_paper_content
 
 pytestmark = pytest.mark.slow
 
@@ -190,7 +190,7 @@ def test_no_page_of_a_decision_is_left_half_empty_before_its_end(unit):
 @pytest.mark.parametrize("name", ["submission_letter_for_a_person", "submission_to_chairman"])
 def test_a_letter_has_more_than_its_closing_sentence_on_a_second_page(name):
     kind, content = EARLIER[name]
-    content = content | {"bases": OFFICE.list_legal_basis_texts(date(2026, 12, 1))}
+    content = content | {"bases": OFFICE_FILE.list_legal_basis_texts(date(2026, 12, 1))}
     lengths = set()
     for count in range(1, 9):
         longer = {"attachments": ["Báo cáo"] * count, "lines": content.get("lines", [])[:1] * count}

@@ -24,7 +24,7 @@ from tests.adapters.documents.pictures import (
 )
 from tests.adapters.documents.samples import render_paper, sample_pdf
 from tests.papers.decision_contents import DRAWN, NOT_AWARDED
-from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE, ON, RULES, build_long_grant, build_paper_content
+from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE_FILE, ON, RULES, build_long_grant, build_paper_content
 
 pytestmark = pytest.mark.slow
 
@@ -177,7 +177,7 @@ def test_a_certificate_states_for_what_each_is_honoured(kind):
     told, silent, _ = ISSUED.recipients
     told = replace(told, merit="Đã dẫn đầu phong trào thi đua năm 2023")
     of_before = replace(silent, merit="")
-    content = build_certificate_pages(replace(ISSUED, recipients=(told, of_before)), OFFICE, RULES, ON)
+    content = build_certificate_pages(replace(ISSUED, recipients=(told, of_before)), OFFICE_FILE, RULES, ON)
     read = pypdf.PdfReader(io.BytesIO(render_paper(content, kind).pdf))
     first, second = (strip_whitespace(page.extract_text()) for page in read.pages)
     assert strip_whitespace("Đã dẫn đầu phong trào thi đua năm 2023") in first
@@ -187,7 +187,7 @@ def test_a_certificate_states_for_what_each_is_honoured(kind):
 def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock():
     merit = ("Đã hoàn thành xuất sắc nhiệm vụ. " * 9)[:MAX_MERIT_LENGTH]
     one = replace(ISSUED.recipients[1], name=LONG_NAME, merit=merit)
-    content = build_certificate_pages(replace(ISSUED, recipients=(one,)), OFFICE, RULES, ON)
+    content = build_certificate_pages(replace(ISSUED, recipients=(one,)), OFFICE_FILE, RULES, ON)
     pdf = render_paper(content, DocumentKind.CERTIFICATE_OVERPRINT).pdf
     lines = pypdf.PdfReader(io.BytesIO(pdf)).pages[0].extract_text().splitlines()
     assert lines[:2] == [LONG_NAME, "Sở Y tế"]

@@ -14,7 +14,7 @@ from suyton.domain.documents import DocumentKind
 from suyton.papers.certificate import build_certificate_pages
 from tests.adapters.documents.samples import RENDERER, render_paper
 from tests.adapters.documents.signing.kit import FIELDS
-from tests.papers.samples import AT, CANCEL, CORRECT, FORWARD, GRANT, ISSUED, OFFICE, ON, RULES
+from tests.papers.samples import CANCEL, CORRECT, FORWARD, GRANT, ISSUED, OFFICE_FILE, ON, RULES, SIGNED_AT
 
 pytestmark = pytest.mark.slow
 
@@ -36,8 +36,8 @@ def read_from(pdf: bytes, dots_per_inch: int, turned: int = 0) -> list[list[str]
 
 
 def render_decision_paper(decision: Decision, public_url: str) -> bytes:
-    papers = DecisionRenderer(RENDERER, FIELDS, lambda _: OFFICE, public_url)
-    prepared = papers.prepare(decision, RULES, date(2023, 12, 29), AT)
+    papers = DecisionRenderer(RENDERER, FIELDS, lambda _: OFFICE_FILE, public_url)
+    prepared = papers.prepare(decision, RULES, date(2023, 12, 29), SIGNED_AT)
     numbered = replace(decision, number="0051/QĐ-UBND", dated_on=ON)
     return papers.fill(numbered, prepared)
 
@@ -55,7 +55,7 @@ def test_a_decision_on_paper_leads_to_where_it_is_verified(decision, dots_per_in
 @pytest.mark.parametrize("dots_per_inch", [OFFICE_SCANNER, COARSE_FAX])
 def test_each_certificate_leads_to_where_its_decision_is_verified(dots_per_inch, kind):
     content = build_certificate_pages(
-        ISSUED, OFFICE, RULES, ON, verification_url=build_verification_url(PUBLIC_URL, CODE)
+        ISSUED, OFFICE_FILE, RULES, ON, verification_url=build_verification_url(PUBLIC_URL, CODE)
     )
     pdf = render_paper(content, kind).pdf
     assert read_from(pdf, dots_per_inch) == [[SAYS]] * len(ISSUED.standing)

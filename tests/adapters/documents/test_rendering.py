@@ -14,7 +14,7 @@ from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import CharacterUnprintable, TemplateFailed
 from tests.adapters.documents.samples import AS_MARKUP, render_paper
 from tests.adapters.documents.signing.kit import FIELDS
-from tests.papers.samples import AT, GRANT, build_long_grant, build_paper_content
+from tests.papers.samples import GRANT, SIGNED_AT, build_long_grant, build_paper_content
 
 DECISION = build_paper_content(GRANT)
 
@@ -29,7 +29,7 @@ def test_the_same_content_and_time_give_the_same_bytes():
     first = render_paper(DECISION)
     render_paper({**DECISION, "title": "Khác"})
     assert render_paper(DECISION) == first
-    assert TypstRenderer(system_fonts=False).render(DocumentKind.DECISION, DECISION, AT) == first
+    assert TypstRenderer(system_fonts=False).render(DocumentKind.DECISION, DECISION, SIGNED_AT) == first
 
 
 def test_what_people_wrote_is_text_and_never_markup():
@@ -108,7 +108,7 @@ def test_a_provinces_template_takes_the_place_of_ours_and_may_build_on_it(tmp_pa
     (tmp_path / "decision.typ").write_text(
         '#import "decree30.typ": *\n#show: paper\n#letterhead(facts.letterhead)\nMẫu của tỉnh', "utf-8"
     )
-    rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
+    rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, SIGNED_AT)
     assert "Độc lập - Tự do - Hạnh phúc" in read_text(rendered)
     assert "Mẫu của tỉnh" in read_text(rendered)
     assert set(rendered.places) == {"Number", "Date"}
@@ -118,7 +118,7 @@ def test_a_provinces_layout_serves_our_templates_too(tmp_path):
     (tmp_path / "decree30.typ").write_text(
         '#import "built-in/decree30.typ": *\n#let authority(words) = [Thay: #words]', "utf-8"
     )
-    rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
+    rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, SIGNED_AT)
     assert "Thay: CHỦ TỊCH ỦY BAN NHÂN DÂN" in read_text(rendered)
 
 
@@ -134,7 +134,7 @@ def test_a_provinces_layout_serves_our_templates_too(tmp_path):
 def test_a_provinces_template_that_fails_is_named_with_its_line(tmp_path, template, line, problem):
     (tmp_path / "decision.typ").write_text(template, "utf-8")
     with pytest.raises(TemplateFailed) as refusal:
-        TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
+        TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, SIGNED_AT)
     facts = refusal.value.facts
     assert (facts["template"], facts["line"]) == ("decision.typ", line)
     assert problem in facts["problem"]

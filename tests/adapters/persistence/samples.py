@@ -40,28 +40,28 @@ def add_to_now(**span: float) -> datetime:
     return NOW + timedelta(**span)
 
 
-def build_actor(account_id: str, *held: tuple[Role, str]) -> Actor:
+def build_actor_with_roles(account_id: str, *held: tuple[Role, str]) -> Actor:
     appointments = tuple(Appointment(role, scope, LONG_AGO) for role, scope in held)
     return Actor(account_id, f"Người {account_id}", appointments)
 
 
 def build_officer(unit_id: str) -> Actor:
-    return build_actor(unit_id, (Role.UNIT_OFFICER, unit_id))
+    return build_actor_with_roles(unit_id, (Role.UNIT_OFFICER, unit_id))
 
 
-LEADER = build_actor("truong-khoi", (Role.BLOC_LEADER, "vhxh"))
-STANDING_OFFICER = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
-CHAIRMAN = build_actor("chu-tich", (Role.CHAIRMAN, "bac-kan"))
-SIGNER = build_actor("pho-chu-tich", (Role.VICE_CHAIRMAN, "bac-kan"))
-CLERK = build_actor("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
+LEADER = build_actor_with_roles("truong-khoi", (Role.BLOC_LEADER, "vhxh"))
+STANDING_OFFICER = build_actor_with_roles("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+CHAIRMAN = build_actor_with_roles("chu-tich", (Role.CHAIRMAN, "bac-kan"))
+SIGNER = build_actor_with_roles("pho-chu-tich", (Role.VICE_CHAIRMAN, "bac-kan"))
+CLERK = build_actor_with_roles("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
 ASSIGNMENT = Assignment("a1", "bac-kan", "chu-tich", "pho-chu-tich", LONG_AGO)
 
 
-def build_act(key: str, actor: Actor, at: datetime = NOW, reason: str = "") -> Act:
+def build_keyed_act(key: str, actor: Actor, at: datetime = NOW, reason: str = "") -> Act:
     return Act(key, actor, at, reason)
 
 
-def apply_request(case: CaseT, request: Request[CaseT], key: str, at: datetime = NOW) -> Step[CaseT]:
+def apply_with_key(case: CaseT, request: Request[CaseT], key: str, at: datetime = NOW) -> Step[CaseT]:
     """What a person's request comes to."""
     return request.validate_and_apply(case, act_of(request, at, key), build_rulebook())
 
@@ -117,7 +117,7 @@ def move(database: Database, case: Nomination, what: NominationAct, by: Act, clo
 
 def send_back(database: Database, case: Nomination, at: datetime = NOW, due_at: datetime | None = None) -> Nomination:
     """The same once its bloc's leader has returned it."""
-    back = build_act("back", LEADER, at, "Thiếu")
+    back = build_keyed_act("back", LEADER, at, "Thiếu")
     return move(database, case, NominationAct.RETURN, back, Clock(due_at))
 
 
@@ -132,14 +132,14 @@ def new_round(units: int = 3, year: int = 2023) -> BlocRound:
 
 
 def build_open_round_step(year: int = 2023) -> Step[BlocRound]:
-    return apply_request(new_round(year=year), OpenRound(LEADER), "open")
+    return apply_with_key(new_round(year=year), OpenRound(LEADER), "open")
 
 
 def build_scoring_step(round_: BlocRound, unit_id: str, score: str, key: str) -> Step[BlocRound]:
     lines = tuple(
         replace(line, self_score=Decimal(score)) if line.unit_id == unit_id else line for line in round_.scores
     )
-    step = apply_request(round_, ExtendScoring(LEADER, add_to_now(days=20), "Chờ điểm"), key)
+    step = apply_with_key(round_, ExtendScoring(LEADER, add_to_now(days=20), "Chờ điểm"), key)
     return alter_step(step, scores=lines)
 
 
@@ -152,7 +152,7 @@ def new_sitting(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Sitti
 
 
 def build_convene_step(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Step[Sitting]:
-    return apply_request(new_sitting(items, sitting_id), Convene(STANDING_OFFICER), f"{sitting_id}:convene")
+    return apply_with_key(new_sitting(items, sitting_id), Convene(STANDING_OFFICER), f"{sitting_id}:convene")
 
 
 def new_decision(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Decision:
@@ -168,30 +168,30 @@ def new_decision(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Dec
 
 
 def build_draft_step(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Step[Decision]:
-    return apply_request(new_decision(items, decision_id), Draft(STANDING_OFFICER), f"{decision_id}:draft")
+    return apply_with_key(new_decision(items, decision_id), Draft(STANDING_OFFICER), f"{decision_id}:draft")
 
 
 def build_prepare_step(decision: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()) -> Step[Decision]:
-    draft = decision_issue.with_signing_capacity(decision, ASSIGNMENT, build_act("", SIGNER, at))
+    draft = decision_issue.with_signing_capacity(decision, ASSIGNMENT, build_keyed_act("", SIGNER, at))
     rendered = DrawnPaper(draft, names or decision.recipients, PAPER)
-    return apply_request(decision, Prepare(SIGNER, rendered), f"{decision.id}:prepare", at)
+    return apply_with_key(decision, Prepare(SIGNER, rendered), f"{decision.id}:prepare", at)
 
 
 def build_sign_step(ready: Decision, at: datetime = NOW) -> Step[Decision]:
     signing = Sign(SIGNER, PAPER, ASSIGNMENT, is_looked_up=True)
-    return apply_request(ready, signing, f"{ready.id}:sign", at)
+    return apply_with_key(ready, signing, f"{ready.id}:sign", at)
 
 
 def build_number_step(decision: Decision, at: datetime = NOW) -> Step[Decision]:
-    return apply_request(decision, Number(CLERK), f"{decision.id}:number", at)
+    return apply_with_key(decision, Number(CLERK), f"{decision.id}:number", at)
 
 
 def record_numbered_paper(decision: Decision) -> Step[Decision]:
-    return decision_issue.record_numbered_paper(decision, PAPER, build_act(f"{decision.id}:filled", SYSTEM_ACTOR))
+    return decision_issue.record_numbered_paper(decision, PAPER, build_keyed_act(f"{decision.id}:filled", SYSTEM_ACTOR))
 
 
 def build_issue_step(decision: Decision) -> Step[Decision]:
-    return apply_request(decision, Issue(CLERK, PAPER), f"{decision.id}:issue")
+    return apply_with_key(decision, Issue(CLERK, PAPER), f"{decision.id}:issue")
 
 
 RULE = BallotRule(Ratio(4, 5), Ratio(2, 3), True, 1, Citation("Điều 30", False))

@@ -15,7 +15,7 @@ from suyton.domain.errors import CursorInvalid, Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.sitting.state import Sitting
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import add_to_now, build_act, build_officer
+from tests.adapters.persistence.samples import add_to_now, build_keyed_act, build_officer
 from tests.adapters.persistence.signing_walk import to_be_signed
 from tests.support.statements import capture_statements
 
@@ -29,7 +29,7 @@ def sample_database(database: Database) -> Database:
         step = samples.alter_step(samples.build_proposal_step(f"u{number}", year), bloc_id=bloc_id)
         database.cases.record_nomination(step)
         if number == 3:
-            out = build_act("out", build_officer("u3"), add_to_now(hours=1), "Xin rút")
+            out = build_keyed_act("out", build_officer("u3"), add_to_now(hours=1), "Xin rút")
             samples.move(database, step.state, NominationAct.WITHDRAW, out)
     return database
 
@@ -146,7 +146,7 @@ def test_visibility_limits_the_history_too(database):
     )
     for step in (in_bloc, in_next_year, in_other_bloc):
         database.cases.record_nomination(step)
-    withdrawal = build_act("withdrawn", build_officer("u2"), add_to_now(hours=1), "Xin rút")
+    withdrawal = build_keyed_act("withdrawn", build_officer("u2"), add_to_now(hours=1), "Xin rút")
     samples.move(database, in_other_bloc.state, NominationAct.WITHDRAW, withdrawal)
 
     def list_visible_keys(**scopes):

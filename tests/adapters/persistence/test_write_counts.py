@@ -40,7 +40,7 @@ def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(data
     proposed = samples.build_proposal_step()
     final_check = 2 if database.engine.dialect.name == "postgresql" else 1  # SQLite needs no lock of its own
     assert count(database, record, proposed) == 8 + final_check
-    placing = samples.build_act("placed", SYSTEM_ACTOR)
+    placing = samples.build_keyed_act("placed", SYSTEM_ACTOR)
     placed = nomination.apply_nomination_act(proposed.state, NominationAct.PLACE_ON_SLATE, placing)
     assert count(database, record, placed) == 5
     assert count(database, record, placed) == 3, "sent again, it only finds its receipt"
@@ -59,8 +59,8 @@ def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
     record = database.cases.record_round
     opened = samples.build_open_round_step()
     record(opened)
-    first = samples.apply_request(opened.state, SubmitSelfScore(build_officer("u0"), "u0", Decimal(90)), "first")
-    second = samples.apply_request(first.state, SubmitSelfScore(build_officer("u1"), "u1", Decimal(90)), "second")
+    first = samples.apply_with_key(opened.state, SubmitSelfScore(build_officer("u0"), "u0", Decimal(90)), "first")
+    second = samples.apply_with_key(first.state, SubmitSelfScore(build_officer("u1"), "u1", Decimal(90)), "second")
     alone = count(database, record, first)
     assert alone == 7
     assert count(database, record, second, (), build_notices_to("u0", "u1", "u2")) == alone + 1

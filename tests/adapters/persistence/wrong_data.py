@@ -34,7 +34,7 @@ from tests.factories.blanks import MERIT, pack_of
 from tests.fixtures.province import load_rule_packs
 
 TODAY = NOW.astimezone(HANOI).date()
-PERSON = "p-tam"
+PERSON_ID = "p-tam"
 ROWS = {"nomination": NominationRow, "round": RoundRow, "sitting": SittingRow, "decision": DecisionRow}
 
 
@@ -51,7 +51,7 @@ class Awards:
 
     def propose(self, case_id: str = "n1", **fields: Any) -> Nomination:
         """Store a person's nomination that awaits its decision."""
-        person = {"subject_id": PERSON, "subject_name": "Lý Đức Tân"}
+        person = {"subject_id": PERSON_ID, "subject_name": "Lý Đức Tân"}
         fields = (
             person
             | pack_of(self.rulebook)

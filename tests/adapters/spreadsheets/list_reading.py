@@ -14,9 +14,9 @@ from suyton.domain.person import Office
 from suyton.domain.rules.terms import CommendationKind
 from suyton.wording import Wording
 from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook
-from tests.wording.awards import AWARDS
+from tests.wording.awards import ALL_AWARD_RULES
 
-RULES = {award.id: award for award in AWARDS}
+RULES = {award.id: award for award in ALL_AWARD_RULES}
 WORDING = Wording.load().copy_with_extra_terms({"vi": {f"award.{id_}": RULES[id_].name_vi for id_ in RULES}})
 NAMES = {"y-te": "Sở Y tế", "tinh": "Tỉnh Sơn Hà"}
 CONTEXT = SimpleNamespace(

@@ -23,7 +23,7 @@ from suyton.domain.round import score_table
 from suyton.domain.round.score_table import SheetLine
 from suyton.wording import Wording
 from tests.adapters.documents.uploads.files import build_zip, unzip_parts
-from tests.domain.score_tables import TABLE, build_sheet
+from tests.domain.score_tables import SCORE_TABLE, build_sheet
 
 SENTENCES = Wording.load().sentences["vi"]
 LABELS = {
@@ -32,7 +32,7 @@ LABELS = {
     for key, said in SENTENCES.items()
     if key.startswith(prefix)
 }
-EMPTY = SheetToFill("2024.vhxh", "so-y-te", TABLE)
+EMPTY = SheetToFill("2024.vhxh", "so-y-te", SCORE_TABLE)
 
 
 def build_sheet_file(lines: tuple[SheetLine, ...]) -> bytes:
@@ -77,11 +77,11 @@ filled = st.tuples(
         st.builds(
             SheetLine,
             st.just(one.code),
-            st.decimals(0, one.maximum, places=TABLE.decimals),
+            st.decimals(0, one.maximum, places=SCORE_TABLE.decimals),
             texts,
             st.lists(papers, max_size=2).map(tuple),
         )
-        for one in TABLE.criteria
+        for one in SCORE_TABLE.criteria
     )
 )
 
@@ -91,8 +91,8 @@ filled = st.tuples(
 @settings(max_examples=40, deadline=None)
 def test_what_is_exported_is_imported_again(lines):
     assert score_table.validate_and_fill_sheet(
-        TABLE, parse_sheet_file(build_sheet_file(lines))
-    ) == score_table.validate_and_fill_sheet(TABLE, lines)
+        SCORE_TABLE, parse_sheet_file(build_sheet_file(lines))
+    ) == score_table.validate_and_fill_sheet(SCORE_TABLE, lines)
 
 
 @pytest.mark.parametrize("text", ["=1+1", "+84", "-5", "@SUM(A1)", '=HYPERLINK("http://x")'])
@@ -164,7 +164,7 @@ def test_a_number_written_as_text_with_a_decimal_comma_is_read():
     [
         replace(EMPTY, unit_id="ban-dan-toc"),
         replace(EMPTY, round_id="2023.vhxh"),
-        replace(EMPTY, table=replace(TABLE, version=2)),
+        replace(EMPTY, table=replace(SCORE_TABLE, version=2)),
     ],
     ids=["another unit", "another year", "another version of the table"],
 )

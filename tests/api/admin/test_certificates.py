@@ -13,12 +13,12 @@ from tests.api.admin.certificates import upload_authorities
 from tests.api.callers import read_problem, sign_in_client
 from tests.fixtures.province import actor
 from tests.support.papers.online_authority import serve_online_authority
-from tests.support.papers.pki import VALID_FROM, Authority, Issued, build_government_chain
+from tests.support.papers.pki import VALID_FROM, Authority, IssuedCertificate, build_government_chain
 
 pytestmark = pytest.mark.slow
 
 
-def _encode_pem(issued: Issued) -> str:
+def _encode_pem(issued: IssuedCertificate) -> str:
     return issued.certificate.public_bytes(Encoding.PEM).decode()
 
 

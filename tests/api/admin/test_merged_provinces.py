@@ -59,7 +59,7 @@ async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(pro
     ]
     temporal, openings = intercept_openings(provinces)
     granting = Granting(TITLE, EVERYTHING_THERE, samples.FLAG, tuple(cases))
-    drafter = samples.build_actor("cb-soan-thao", (Role.STANDING_OFFICER, "cb-noi-vu"))
+    drafter = samples.build_actor_with_roles("cb-soan-thao", (Role.STANDING_OFFICER, "cb-noi-vu"))
     provinces.accounts.save_account(Account(drafter.account_id, "cb-soan-thao", "Soạn Thảo"), None)
     provinces.accounts.add_appointment(drafter.account_id, *drafter.appointments)
     with pytest.raises(NotAuthorised):

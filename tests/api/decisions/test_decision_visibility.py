@@ -43,12 +43,12 @@ def database(client_without_temporal, sqlite_database):
         for unit, name in (("ban-dan-toc", "Ban Dân tộc"), ("so-y-te", "Bí Mật"), ("cao-dang", "Bí Mật"))
     )
     draft = repository.record_decision(samples.build_draft_step((own, held, struck))).decision
-    hold = samples.build_act(f"{held.chain}:2", SYSTEM_ACTOR, reason="SECRET hold")
+    hold = samples.build_keyed_act(f"{held.chain}:2", SYSTEM_ACTOR, reason="SECRET hold")
     repository.record_decision(strike_nomination(draft, held.id, hold))
 
     def do(request, days):
         state = repository.decision("d-1")
-        repository.record_decision(samples.apply_request(state, request, f"k{state.revision}", add_to_now(days=days)))
+        repository.record_decision(samples.apply_with_key(state, request, f"k{state.revision}", add_to_now(days=days)))
 
     def enter(kind, scan, **more):
         return kind(CLERK, 7, DAY, "", scan, None, ASSIGNMENT, **more)
@@ -58,7 +58,7 @@ def database(client_without_temporal, sqlite_database):
     drop_messages(sqlite_database)
     for act in (NominationAct.PLACE_ON_DECISION, NominationAct.AWARD):
         own = replace(own, decision_id="d-1")
-        own = samples.move(sqlite_database, own, act, samples.build_act(act, SYSTEM_ACTOR))
+        own = samples.move(sqlite_database, own, act, samples.build_keyed_act(act, SYSTEM_ACTOR))
     do(AnnulEntry(CHAIRMAN, "SECRET annulment"), 1)
     do(enter(IssueOnPaper, REPLACED), 1)
     do(enter(CorrectEntry, CURRENT, reason="SECRET correction"), 2)

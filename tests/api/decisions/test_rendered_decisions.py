@@ -37,7 +37,7 @@ from tests.fixtures.service import Service
 from tests.pages.files import read_pdf_text
 from tests.pages.signing_in import open_as
 from tests.papers.earlier_states import OF_A_PERSON, ROUND, SITTING
-from tests.papers.samples import CANCEL, CORRECT, FLAG, FORWARD, GRANT, ISSUED, RULES
+from tests.papers.samples import CANCEL, CORRECT, FLAG_DECISION, FORWARD, GRANT, ISSUED, RULES
 from tests.support.papers.paper_sources import paper_sources
 from tests.support.people import build_person
 
@@ -95,7 +95,7 @@ def list_alt_texts(answer: RenderedFile) -> str:
     [
         (CODED, {"certificate", "certificate_overprint", "money_table"}),
         (replace(CODED, total_vnd=0), {"certificate", "certificate_overprint"}),
-        (replace(FLAG, stage=DecisionStage.ISSUED, total_vnd=0), {"flag_order_sheet"}),
+        (replace(FLAG_DECISION, stage=DecisionStage.ISSUED, total_vnd=0), {"flag_order_sheet"}),
         (replace(CODED, stage=DecisionStage.IN_SIGNING), {"draft", "printed_draft"}),
         (replace(CODED, stage=DecisionStage.SENT_BACK), {"draft"}),
         *((replace(CODED, stage=stage), set()) for stage in DecisionStage if stage not in DRAWN),

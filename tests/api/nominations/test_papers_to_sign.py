@@ -13,7 +13,7 @@ from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Discipline
-from tests.adapters.persistence.samples import build_actor, store_nomination
+from tests.adapters.persistence.samples import build_actor_with_roles, store_nomination
 from tests.api.callers import API, MERIT, make_unique_key, read_problem, sign_in_client
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
@@ -72,7 +72,7 @@ async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evide
     case = await unit.open_case("/nominations", proposal)
     database, long_ago = service.database, datetime(2020, 1, 1, tzinfo=UTC)
     subject = database.case_queries.get_nomination(case).subject_id
-    body = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+    body = build_actor_with_roles("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
     body = replace(body, appointments=(replace(body.appointments[0], valid_from=long_ago),))
     measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
     evidence = DocumentReference(**(await unit.upload_dossier())[0])

@@ -8,12 +8,12 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting.procedure import SittingStage
 from tests.domain.cases import build_award_rule, build_nomination, build_round, build_rulebook, build_sitting
 
-ROUND = build_round(RoundStage.COUNTED)
-SITTING = build_sitting(SittingStage.CONCLUDED)
+COUNTED_ROUND = build_round(RoundStage.COUNTED)
+CONCLUDED_SITTING = build_sitting(SittingStage.CONCLUDED)
 RULES = build_rulebook(build_award_rule())
 S = NominationStage
-LISTED = replace(build_nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
-ITEM = replace(SITTING.agenda[0], nomination_id=LISTED.id)
+LISTED = replace(build_nomination(S.IN_COUNCIL), sitting_id=CONCLUDED_SITTING.id)
+AGENDA_ITEM = replace(CONCLUDED_SITTING.agenda[0], nomination_id=LISTED.id)
 
 
 def build_one_line_tally(result: LineResult) -> Tally:

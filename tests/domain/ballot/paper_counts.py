@@ -11,10 +11,10 @@ from tests.domain.cases import NOW, apply_request, build_actor, build_document, 
 
 SECRETARY, OFFICE = build_actor(Role.COUNCIL_SECRETARY), build_actor(Role.STANDING_OFFICER)
 CONVENED = build_sitting(SittingStage.CONVENED)
-ITEM = CONVENED.agenda[0].nomination_id
+ITEM_ID = CONVENED.agenda[0].nomination_id
 CONVENED = replace(CONVENED, agenda=CONVENED.agenda[:1])
 PRESENT = tuple(seat.account_id for seat in CONVENED.voting[:14])
 ENTRY = EnterPaperCount(
-    SECRETARY, NOW - timedelta(days=9), 14, (PaperVotes(ITEM, 13, 1, 1),), PRESENT, 1, build_document("x")
+    SECRETARY, NOW - timedelta(days=9), 14, (PaperVotes(ITEM_ID, 13, 1, 1),), PRESENT, 1, build_document("x")
 )
 ENTERED = apply_request(CONVENED, ENTRY).state

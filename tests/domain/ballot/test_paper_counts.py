@@ -16,7 +16,7 @@ from suyton.domain.sitting import paper_vote
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import ConfirmPaperCount
-from tests.domain.ballot.paper_counts import CONVENED, ENTERED, ENTRY, ITEM, OFFICE, PRESENT
+from tests.domain.ballot.paper_counts import CONVENED, ENTERED, ENTRY, ITEM_ID, OFFICE, PRESENT
 from tests.domain.cases import (
     NOW,
     apply_request,
@@ -35,7 +35,7 @@ def with_rule(**terms):
 
 
 def test_the_tally_is_that_of_the_same_votes_in_a_box():
-    papers = [{ITEM: choice} for choice in (*[Choice.YES] * 13, Choice.NO, Choice.ABSTAIN)]
+    papers = [{ITEM_ID: choice} for choice in (*[Choice.YES] * 13, Choice.NO, Choice.ABSTAIN)]
     tally = tally_paper_count(BALLOT, COUNT)
     assert tally == tally_ballot(BALLOT, papers)
     (line,) = build_sitting_minutes(replace(CONFIRMED, tally=tally)).lines
@@ -51,9 +51,9 @@ def test_the_tally_is_that_of_the_same_votes_in_a_box():
         ({"present": (*PRESENT, "stranger")}, errors.NotASeat),
         ({"ballot_papers": 15, "written_opinions": 0}, errors.MorePapersThanVoters),
         ({"ballot_papers": 13, "written_opinions": 2}, errors.MorePapersThanVoters),
-        ({"ballot_papers": 2, "votes": (PaperVotes(ITEM, 3),)}, errors.TooFewPapers),
-        ({"votes": (PaperVotes(ITEM, 14),)}, errors.VotesDoNotAddUp),
-        ({"votes": (PaperVotes(ITEM, 15, 1),)}, errors.VotesDoNotAddUp),
+        ({"ballot_papers": 2, "votes": (PaperVotes(ITEM_ID, 3),)}, errors.TooFewPapers),
+        ({"votes": (PaperVotes(ITEM_ID, 14),)}, errors.VotesDoNotAddUp),
+        ({"votes": (PaperVotes(ITEM_ID, 15, 1),)}, errors.VotesDoNotAddUp),
         ({"votes": ()}, errors.VotesMissing),
         ({"votes": (*ENTRY.votes, PaperVotes("other", 15))}, errors.BallotPaperHasUnknownNames),
         ({"votes": ENTRY.votes * 2}, errors.VotesListedTwice),
@@ -71,18 +71,18 @@ def test_the_form_of_the_paper_and_recusals_limit_the_figures():
     recusing = replace(recusing, slate=(replace(recusing.slate[0], unit_id=PRESENT[0]),))
     with pytest.raises(errors.VotesDoNotAddUp):
         check_paper_count(recusing, COUNT)
-    check_paper_count(recusing, replace(COUNT, votes=(PaperVotes(ITEM, 14),)))
+    check_paper_count(recusing, replace(COUNT, votes=(PaperVotes(ITEM_ID, 14),)))
 
 
 def test_a_place_that_an_allowance_lost_before_the_confirmation_is_not_given():
     used_up = {CONVENED.agenda[0].award_id: 0}
     confirmed = apply_request(ENTERED, ConfirmPaperCount(OFFICE, COUNT.ballot_id, places_left=used_up)).state
     tally = tally_paper_count(paper_vote.build_paper_ballot(confirmed, COUNT, build_rulebook()), COUNT)
-    assert tally.line(ITEM).result == "over_quota"
+    assert tally.line(ITEM_ID).result == "over_quota"
 
 
 def test_a_correction_keeps_the_scan_and_must_be_read_before_it_is_confirmed():
-    corrected = apply_request(ENTERED, replace(ENTRY, votes=(PaperVotes(ITEM, 15),), minutes=None)).state
+    corrected = apply_request(ENTERED, replace(ENTRY, votes=(PaperVotes(ITEM_ID, 15),), minutes=None)).state
     assert [one.minutes for one in corrected.paper_counts] == [ENTRY.minutes]
     with pytest.raises(errors.CaseChanged):
         apply_request(corrected, ConfirmPaperCount(OFFICE, COUNT.ballot_id))

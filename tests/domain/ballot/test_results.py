@@ -10,12 +10,12 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain.cases import AGENCY, apply_request, build_act, build_actor, build_nomination, build_rulebook
 
-OFFICE, UNIT = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
+STANDING_OFFICER, UNIT_OFFICER = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
 AGENT = build_actor(Role.AGENCY_OFFICER)
-CONSULT = of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")
-RETURN = of_nomination.ReturnForSupplement(OFFICE, "a copy is missing")
-HOLD = of_nomination.OpenHold(OFFICE, HoldCause.INSPECTION, "an inspection")
-CLEAR = of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found")
+CONSULT = of_nomination.Consult(STANDING_OFFICER, AGENCY, "Any case?", "Công an tỉnh")
+RETURN = of_nomination.ReturnForSupplement(STANDING_OFFICER, "a copy is missing")
+HOLD = of_nomination.OpenHold(STANDING_OFFICER, HoldCause.INSPECTION, "an inspection")
+CLEAR = of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "nothing found")
 
 
 def apply_in_appraisal(*requests: of_nomination.OnNomination) -> Nomination:
@@ -34,7 +34,7 @@ def outcome_and_reason(case: Nomination) -> tuple[str, str]:
     [
         (of_nomination.AnswerConsultation(AGENT, "c1", True, "no opinion"),),
         (of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt"),),
-        (of_nomination.CloseConsultation(OFFICE, "c1", "they never answer"),),
+        (of_nomination.CloseConsultation(STANDING_OFFICER, "c1", "they never answer"),),
         (HOLD,),
         (HOLD, CLEAR),
     ],
@@ -51,9 +51,9 @@ def test_a_returned_dossier_keeps_its_reason_when_a_consultation_times_out():
 
 
 def test_an_act_without_a_result_leaves_the_last_one_until_the_stage_ends():
-    resubmitted = apply_in_appraisal(RETURN, of_nomination.Resubmit(UNIT, "", (), "here it is"), CONSULT)
+    resubmitted = apply_in_appraisal(RETURN, of_nomination.Resubmit(UNIT_OFFICER, "", (), "here it is"), CONSULT)
     assert outcome_and_reason(resubmitted) == ("supplemented", "here it is")
     assert outcome_and_reason(apply_in_appraisal(HOLD, CLEAR, CONSULT)) == ("hold_cleared", "nothing found")
-    passed = apply_in_appraisal(HOLD, CLEAR, of_nomination.PassAppraisal(OFFICE, "the papers agree"))
+    passed = apply_in_appraisal(HOLD, CLEAR, of_nomination.PassAppraisal(STANDING_OFFICER, "the papers agree"))
     assert passed.stage is NominationStage.AWAITING_COUNCIL
     assert outcome_and_reason(passed) == ("", "")

@@ -35,7 +35,7 @@ from tests.domain.papers import (
 )
 
 CHAIRMAN, VICE = build_actor(Role.CHAIRMAN), build_actor(Role.VICE_CHAIRMAN)
-OFFICE, CLERK = build_actor(Role.STANDING_OFFICER), build_actor(Role.RECORDS_CLERK)
+STANDING_OFFICER, CLERK = build_actor(Role.STANDING_OFFICER), build_actor(Role.RECORDS_CLERK)
 BEFORE_VICE = build_decision(DecisionStage.IN_SIGNING)
 BEFORE_CHAIRMAN = build_decision(DecisionStage.IN_SIGNING, signer=Role.CHAIRMAN)
 PREPARED = prepare_decision(BEFORE_VICE, VICE, build_assignment()).state
@@ -45,9 +45,9 @@ NUMBERED = replace(numbered(SIGNED, CLERK), number="05/QĐ-UBND")
 
 
 def test_a_draft_names_someone():
-    assert apply_request(build_decision(), of_decision.Draft(OFFICE)).state.stage is DecisionStage.IN_SIGNING
+    assert apply_request(build_decision(), of_decision.Draft(STANDING_OFFICER)).state.stage is DecisionStage.IN_SIGNING
     with pytest.raises(errors.NoCandidates):
-        apply_request(replace(build_decision(), recipients=()), of_decision.Draft(OFFICE))
+        apply_request(replace(build_decision(), recipients=()), of_decision.Draft(STANDING_OFFICER))
 
 
 def test_a_vice_chairman_signs_on_behalf_of_the_chairman_who_assigned_him():
@@ -85,9 +85,9 @@ def test_a_vice_chairman_without_a_live_assignment_of_his_own_signs_nothing(kind
 
 
 def test_an_assignment_lends_nothing_to_someone_who_is_no_vice_chairman():
-    lent = build_assignment(signer_id=OFFICE.account_id)
+    lent = build_assignment(signer_id=STANDING_OFFICER.account_id)
     with pytest.raises(errors.NotAuthorised):
-        sign_decision(replace(PREPARED, signer_id=OFFICE.account_id), OFFICE, lent)
+        sign_decision(replace(PREPARED, signer_id=STANDING_OFFICER.account_id), STANDING_OFFICER, lent)
 
 
 @pytest.mark.parametrize(
@@ -168,7 +168,7 @@ def test_a_changed_draft_drops_the_paper_that_was_rendered_from_it():
     assert PREPARED.paper == PREPARED_FILE
     left = strike_nomination(PREPARED, "n1", build_act(SYSTEM_ACTOR, "withdrawn by the unit")).state
     by_signer = apply_request(PREPARED, of_decision.StrikeRecipient(VICE, "n1", "why")).state
-    to_him = of_decision.Reassign(OFFICE, CHAIRMAN.account_id, "why", "The Chairman", Role.CHAIRMAN)
+    to_him = of_decision.Reassign(STANDING_OFFICER, CHAIRMAN.account_id, "why", "The Chairman", Role.CHAIRMAN)
     assert (left.paper, by_signer.paper, apply_request(PREPARED, to_him).state.paper) == (None, None, None)
 
 

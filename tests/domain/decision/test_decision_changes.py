@@ -32,7 +32,7 @@ from tests.domain.cases import (
 from tests.domain.papers import prepare_decision
 
 CHAIRMAN, VICE = build_actor(Role.CHAIRMAN), build_actor(Role.VICE_CHAIRMAN)
-OFFICE = build_actor(Role.STANDING_OFFICER)
+STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
 LAID = build_decision(DecisionStage.IN_SIGNING)
 HIMSELF = build_rulebook(replace(build_award_rule(), signed_for_by=()))
 ISSUED = replace(build_decision(DecisionStage.ISSUED), number="7/QĐ-UBND")
@@ -73,17 +73,17 @@ def test_the_last_name_is_not_left_out_but_the_draft_sent_back():
 
 
 def test_the_standing_body_words_a_merit_within_the_room_of_the_certificate():
-    all_of_them = apply_request(LAID, WordMerit(OFFICE, " Đã vượt  mọi\nchỉ tiêu ")).state
+    all_of_them = apply_request(LAID, WordMerit(STANDING_OFFICER, " Đã vượt  mọi\nchỉ tiêu ")).state
     assert {one.merit for one in all_of_them.standing} == {"Đã vượt mọi chỉ tiêu"}
-    one = apply_request(all_of_them, WordMerit(OFFICE, "Đã cứu người", ("n2",))).state
+    one = apply_request(all_of_them, WordMerit(STANDING_OFFICER, "Đã cứu người", ("n2",))).state
     assert [one.merit for one in one.standing] == ["Đã vượt mọi chỉ tiêu", "Đã cứu người"]
     assert hash_decision_content(one) != hash_decision_content(all_of_them), "whoever read it reads it again"
     with pytest.raises(errors.MeritTooLong):
-        apply_request(LAID, WordMerit(OFFICE, "Đ" * 251))
+        apply_request(LAID, WordMerit(STANDING_OFFICER, "Đ" * 251))
     with pytest.raises(errors.NotARecipient):
-        apply_request(LAID, WordMerit(OFFICE, "Đã cứu người", ("n9",)))
+        apply_request(LAID, WordMerit(STANDING_OFFICER, "Đã cứu người", ("n9",)))
     with pytest.raises(errors.NotAGrant):
-        apply_request(replace(LAID, kind=DecisionKind.CANCEL), WordMerit(OFFICE, "Đã cứu người"))
+        apply_request(replace(LAID, kind=DecisionKind.CANCEL), WordMerit(STANDING_OFFICER, "Đã cứu người"))
 
 
 def test_only_the_one_before_whom_it_lies_leaves_names_out():
@@ -92,7 +92,7 @@ def test_only_the_one_before_whom_it_lies_leaves_names_out():
         apply_request(LAID, StrikeRecipient(other, "n1", "why"))
 
 
-@pytest.mark.parametrize("by", [OFFICE, CHAIRMAN], ids=["the standing body", "the Chairman"])
+@pytest.mark.parametrize("by", [STANDING_OFFICER, CHAIRMAN], ids=["the standing body", "the Chairman"])
 def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
     to_him = Reassign(by, CHAIRMAN.account_id, "he is away", CHAIRMAN.name, Role.CHAIRMAN)
     step = apply_request(LAID, to_him)
@@ -106,12 +106,12 @@ def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
 
 def test_a_draft_is_not_submitted_to_the_same_signer_again():
     with pytest.raises(errors.SameSigner):
-        apply_request(LAID, Reassign(OFFICE, LAID.signer_id, "why", LAID.signer_name))
+        apply_request(LAID, Reassign(STANDING_OFFICER, LAID.signer_id, "why", LAID.signer_name))
 
 
 def test_what_the_chairman_signs_himself_goes_before_no_one_else():
     with pytest.raises(errors.OnlyChairmanMaySign):
-        apply_request(LAID, Reassign(OFFICE, "another", "why", "Another"), HIMSELF)
+        apply_request(LAID, Reassign(STANDING_OFFICER, "another", "why", "Another"), HIMSELF)
     with pytest.raises(errors.OnlyChairmanMaySign):
         drafting.check_role_may_sign(Role.VICE_CHAIRMAN, FLAG, HIMSELF)
     drafting.check_role_may_sign(Role.CHAIRMAN, FLAG, HIMSELF)
@@ -121,7 +121,7 @@ def test_what_the_chairman_signs_himself_goes_before_no_one_else():
 def test_a_draft_is_submitted_only_to_the_chairman_or_a_vice_chairman():
     assert drafting.get_current_signer(VICE, PROVINCE, NOW).role is Role.VICE_CHAIRMAN
     with pytest.raises(errors.NoLiveAssignment):
-        drafting.get_current_signer(OFFICE, PROVINCE, NOW)
+        drafting.get_current_signer(STANDING_OFFICER, PROVINCE, NOW)
 
 
 def test_the_route_says_whether_an_award_is_granted_or_submitted():
@@ -190,24 +190,24 @@ IN_RECOVERY = replace(build_awarded_nomination(stage=NominationStage.IN_RECOVERY
 
 def test_a_case_is_in_recovery_until_all_is_back_or_nothing_more_can_be_had():
     case = replace(IN_RECOVERY, due_at=NOW)
-    part = apply_request(case, RecordRecovery(OFFICE, False, 10_000_000, "first part")).state
+    part = apply_request(case, RecordRecovery(STANDING_OFFICER, False, 10_000_000, "first part")).state
     assert (part.stage, part.due_at) == (NominationStage.IN_RECOVERY, NOW)
     assert [task.act for task in list_open_tasks(part)] == ["record_recovery"]
     with pytest.raises(errors.RecoveryTooMuch):
-        apply_request(part, RecordRecovery(OFFICE, True, 4_400_001, "more than is left"))
-    money = apply_request(part, RecordRecovery(OFFICE, False, 4_400_000, "the rest of the money")).state
+        apply_request(part, RecordRecovery(STANDING_OFFICER, True, 4_400_001, "more than is left"))
+    money = apply_request(part, RecordRecovery(STANDING_OFFICER, False, 4_400_000, "the rest of the money")).state
     assert money.stage is NominationStage.IN_RECOVERY
-    whole = apply_request(money, RecordRecovery(OFFICE, True, 0, "the certificate")).state
-    lost = apply_request(part, RecordRecovery(OFFICE, False, 0, "burnt", is_final=True)).state
+    whole = apply_request(money, RecordRecovery(STANDING_OFFICER, True, 0, "the certificate")).state
+    lost = apply_request(part, RecordRecovery(STANDING_OFFICER, False, 0, "burnt", is_final=True)).state
     assert whole.stage is lost.stage is NominationStage.CANCELLED
     assert whole.recovery is not None
     assert whole.recovery.money_returned_vnd == 14_400_000
 
 
 def test_no_more_is_taken_back_than_was_granted():
-    whole = apply_request(IN_RECOVERY, RecordRecovery(OFFICE, True, 14_400_000, "all of it")).state
+    whole = apply_request(IN_RECOVERY, RecordRecovery(STANDING_OFFICER, True, 14_400_000, "all of it")).state
     assert whole.stage is NominationStage.CANCELLED
     with pytest.raises(errors.RecoveryTooMuch):
-        apply_request(IN_RECOVERY, RecordRecovery(OFFICE, True, 14_400_001, "more"))
+        apply_request(IN_RECOVERY, RecordRecovery(STANDING_OFFICER, True, 14_400_001, "more"))
     old = replace(IN_RECOVERY, recovery=Recovery("8/QĐ-UBND", CancellationGround.FALSE_DECLARATION))
-    apply_request(old, RecordRecovery(OFFICE, True, 99_000_000, "a case of before"))
+    apply_request(old, RecordRecovery(STANDING_OFFICER, True, 99_000_000, "a case of before"))

@@ -18,7 +18,7 @@ from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.rules.terms import Silence, SubjectKind
 from tests.domain import province_at_work
 from tests.domain.cases import NOW, UNIT, build_actor
-from tests.domain.province_at_work import OFFICE, holder
+from tests.domain.province_at_work import STANDING_OFFICER, holder
 
 STEPS = 80
 OPEN = (DecisionStage.IN_SIGNING, DecisionStage.SIGNED)
@@ -122,7 +122,7 @@ class AfterTheOutcome:
 
     def the_higher_level_answers(self, granted):
         number = f"{self.province.acts}/QĐ-TTg"
-        answer = on_case.RecordHigherDecision(OFFICE, granted, number, NOW.date(), remark=number)
+        answer = on_case.RecordHigherDecision(STANDING_OFFICER, granted, number, NOW.date(), remark=number)
         self.tries("on", CASE, answer)
 
     def the_last_act_is_undone(self):

@@ -19,18 +19,18 @@ from suyton.domain.nomination.redaction import (
 )
 from tests.domain.cases import AGENCY, DAY, NOW, apply_request, build_actor, build_document, build_nomination
 
-OFFICE, UNIT = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
+STANDING_OFFICER, UNIT_OFFICER = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
 DISCLOSURES = map_field_disclosures(Nomination)
 LIFE = (
-    of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh"),
-    of_nomination.ReturnForSupplement(OFFICE, "a copy is missing"),
+    of_nomination.Consult(STANDING_OFFICER, AGENCY, "Any case?", "Công an tỉnh"),
+    of_nomination.ReturnForSupplement(STANDING_OFFICER, "a copy is missing"),
     of_nomination.AnswerConsultation(build_actor(Role.AGENCY_OFFICER), "c1", True, "no opinion"),
-    of_nomination.Resubmit(UNIT, "", (build_document("copy"),), "here it is"),
-    of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "in the papers", "who said it"),
-    of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found"),
-    of_nomination.Refuse(OFFICE, "not enough"),
-    of_nomination.KeepDossier(OFFICE, date(2040, 1, 1), "a court asks for it"),
-    of_nomination.KeepDossier(OFFICE, date(2050, 1, 1), "it still does"),
+    of_nomination.Resubmit(UNIT_OFFICER, "", (build_document("copy"),), "here it is"),
+    of_nomination.OpenHold(STANDING_OFFICER, HoldCause.PRESS, "in the papers", "who said it"),
+    of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "nothing found"),
+    of_nomination.Refuse(STANDING_OFFICER, "not enough"),
+    of_nomination.KeepDossier(STANDING_OFFICER, date(2040, 1, 1), "a court asks for it"),
+    of_nomination.KeepDossier(STANDING_OFFICER, date(2050, 1, 1), "it still does"),
 )
 
 

@@ -25,7 +25,7 @@ from tests.domain import cases
 from tests.domain.cases import AGENCY, DAY, NOW, SOURCE, build_actor, build_document, build_nomination
 from tests.factories.blanks import MERIT
 
-OFFICE, UNIT = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
+STANDING_OFFICER, UNIT_OFFICER = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
 RULES = replace(
     cases.build_rulebook(replace(cases.build_award_rule(MERIT), publication=5)),
     limits={f"{name}_limit_working_days": Limit(10, SOURCE) for name in ("council", "decision", "consultation")},
@@ -49,7 +49,7 @@ def receive_signal(case, addressed_acts, at=NOW):
 def appraise(*route, at=NOW):
     """Pass a dossier whose route has these stations after the appraisal."""
     case = replace(DRAFT, stage=Stage.IN_APPRAISAL, route=(Station.APPRAISAL, *route))
-    return apply_requests(case, requests.PassAppraisal(OFFICE), at=at)
+    return apply_requests(case, requests.PassAppraisal(STANDING_OFFICER), at=at)
 
 
 def put_in_draft(case):
@@ -64,7 +64,9 @@ def put_on_agenda(case):
 
 def consult():
     return apply_requests(
-        DRAFT, requests.Propose(UNIT, "", DOSSIER), requests.Consult(OFFICE, AGENCY, "Có vi phạm không?")
+        DRAFT,
+        requests.Propose(UNIT_OFFICER, "", DOSSIER),
+        requests.Consult(STANDING_OFFICER, AGENCY, "Có vi phạm không?"),
     )
 
 
@@ -83,10 +85,10 @@ def test_a_cancelled_sitting_starts_a_new_period():
 
 def test_a_hold_that_takes_a_case_out_of_its_draft_pauses_a_new_period():
     signing, _ = put_in_draft(appraise(Station.DECISION))
-    held = apply_requests(signing, requests.OpenHold(OFFICE, HoldCause.PRESS, "Báo nêu"))
+    held = apply_requests(signing, requests.OpenHold(STANDING_OFFICER, HoldCause.PRESS, "Báo nêu"))
     assert (held.due_at, held.clock_left) == (None, 10)
     cleared = apply_requests(
-        held, requests.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "Không đúng"), at=WEEK_LATER
+        held, requests.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "Không đúng"), at=WEEK_LATER
     )
     assert cleared.due_at == appraise(Station.DECISION, at=WEEK_LATER).due_at
 
@@ -118,13 +120,15 @@ def test_the_warning_of_a_setback_ends_with_its_stage():
 
 def test_a_case_that_is_withdrawn_from_a_draft_names_no_decision():
     signing, _ = put_in_draft(appraise(Station.DECISION))
-    assert apply_requests(signing, requests.Withdraw(UNIT, "Xin rút")).decision_id == ""
+    assert apply_requests(signing, requests.Withdraw(UNIT_OFFICER, "Xin rút")).decision_id == ""
 
 
 def test_a_consultation_lapses_with_its_case_and_gets_a_new_deadline_when_the_case_goes_on():
-    refused = apply_requests(consult(), requests.Refuse(OFFICE, "Thiếu giấy tờ", RefusalGround.DOSSIER))
+    refused = apply_requests(consult(), requests.Refuse(STANDING_OFFICER, "Thiếu giấy tờ", RefusalGround.DOSSIER))
     assert [one.answer for one in refused.consultations] == ["lapsed"]
-    (asked,) = apply_requests(refused, requests.Resubmit(UNIT, remark="Đã bổ sung"), at=MONTH_LATER).open_consultations
+    (asked,) = apply_requests(
+        refused, requests.Resubmit(UNIT_OFFICER, remark="Đã bổ sung"), at=MONTH_LATER
+    ).open_consultations
     assert (asked.id, asked.answer) == ("c1", "pending")
     assert asked.due_at > MONTH_LATER
 
@@ -132,64 +136,75 @@ def test_a_consultation_lapses_with_its_case_and_gets_a_new_deadline_when_the_ca
 @pytest.mark.parametrize(("at", "keeps_deadline"), [(NOW + DAY, True), (MONTH_LATER, False)])
 def test_an_undone_refusal_gives_an_agency_its_deadline_back_unless_that_has_passed(at, keeps_deadline):
     asking = consult()
-    refused = apply_requests(asking, requests.Refuse(OFFICE, "Nhầm"))
-    (asked,) = apply_requests(refused, requests.TakeBack(OFFICE, before=asking), at=at).open_consultations
+    refused = apply_requests(asking, requests.Refuse(STANDING_OFFICER, "Nhầm"))
+    (asked,) = apply_requests(refused, requests.TakeBack(STANDING_OFFICER, before=asking), at=at).open_consultations
     assert asked.due_at > at
     assert (asked == asking.consultations[0]) is keeps_deadline
 
 
 def test_an_objection_outlasts_a_withdrawal():
-    published = apply_requests(DRAFT, requests.Propose(UNIT, "", DOSSIER), requests.InviteObjections(OFFICE))
-    withdrawn = apply_requests(
-        published, requests.RecordObjection(OFFICE, "Sai số liệu"), requests.Withdraw(UNIT, "Xin rút")
+    published = apply_requests(
+        DRAFT, requests.Propose(UNIT_OFFICER, "", DOSSIER), requests.InviteObjections(STANDING_OFFICER)
     )
-    again = apply_requests(carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT, "", DOSSIER))
+    withdrawn = apply_requests(
+        published, requests.RecordObjection(STANDING_OFFICER, "Sai số liệu"), requests.Withdraw(UNIT_OFFICER, "Xin rút")
+    )
+    again = apply_requests(
+        carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT_OFFICER, "", DOSSIER)
+    )
     assert [one.text for one in again.publication.open_objections] == ["Sai số liệu"]
     assert again.publication.until is None
 
 
 def test_the_office_can_refuse_a_dossier_that_it_returned():
     returned = apply_requests(
-        appraise(Station.DECISION), requests.ReturnForSupplement(OFFICE, "Thiếu báo cáo", ("report",))
+        appraise(Station.DECISION), requests.ReturnForSupplement(STANDING_OFFICER, "Thiếu báo cáo", ("report",))
     )
-    refused = apply_requests(returned, requests.Refuse(OFFICE, "Không bổ sung", RefusalGround.DOSSIER))
+    refused = apply_requests(returned, requests.Refuse(STANDING_OFFICER, "Không bổ sung", RefusalGround.DOSSIER))
     assert (refused.stage, refused.due_at, refused.to_bring) == ("refused", None, ())
 
 
 def test_the_office_cannot_refuse_a_dossier_that_the_bloc_returned():
     returned = replace(build_nomination(Stage.RETURNED), award_id=MERIT)
-    assert requests.Refuse not in requests.list_available_requests(returned, OFFICE, NOW)
+    assert requests.Refuse not in requests.list_available_requests(returned, STANDING_OFFICER, NOW)
     with pytest.raises(errors.WrongStage):
-        apply_requests(returned, requests.Refuse(OFFICE, "Không bổ sung"))
+        apply_requests(returned, requests.Refuse(STANDING_OFFICER, "Không bổ sung"))
 
 
 @pytest.mark.parametrize("stage", [Stage.AWAITING_FRESH_BALLOT, Stage.AWAITING_UNIT_DECISION])
 def test_a_refused_case_resumes_before_the_vote_or_decision_that_it_lacks(stage):
-    refusal = requests.Refuse(OFFICE, "Thiếu giấy tờ", RefusalGround.DOSSIER)
+    refusal = requests.Refuse(STANDING_OFFICER, "Thiếu giấy tờ", RefusalGround.DOSSIER)
     refused = apply_requests(replace(build_nomination(stage), award_id=MERIT), refusal)
-    assert apply_requests(refused, requests.Resubmit(UNIT, remark="Đã bổ sung")).stage is stage
+    assert apply_requests(refused, requests.Resubmit(UNIT_OFFICER, remark="Đã bổ sung")).stage is stage
     assert (
-        apply_requests(refused, requests.Complain(UNIT, "Sai"), requests.AnswerComplaint(OFFICE, True, "Đúng")).stage
+        apply_requests(
+            refused, requests.Complain(UNIT_OFFICER, "Sai"), requests.AnswerComplaint(STANDING_OFFICER, True, "Đúng")
+        ).stage
         is stage
     )
 
 
 def test_a_withdrawal_can_be_undone():
     waiting = appraise(Station.DECISION)
-    withdrawn = apply_requests(waiting, requests.Withdraw(UNIT, "Nhầm"))
-    back = apply_requests(withdrawn, requests.TakeBack(UNIT, before=waiting), at=WEEK_LATER)
+    withdrawn = apply_requests(waiting, requests.Withdraw(UNIT_OFFICER, "Nhầm"))
+    back = apply_requests(withdrawn, requests.TakeBack(UNIT_OFFICER, before=waiting), at=WEEK_LATER)
     assert back == replace(waiting, revision=back.revision, last_act=None)
 
 
 @pytest.mark.parametrize("stage", [Stage.IN_BALLOT, Stage.IN_COUNCIL, Stage.IN_SIGNING])
 def test_a_withdrawal_from_a_ballot_agenda_or_draft_is_final(stage):
-    withdrawn = apply_requests(replace(build_nomination(stage), award_id=MERIT), requests.Withdraw(UNIT, "Xin rút"))
-    assert requests.TakeBack not in requests.list_available_requests(withdrawn, UNIT, NOW)
+    withdrawn = apply_requests(
+        replace(build_nomination(stage), award_id=MERIT), requests.Withdraw(UNIT_OFFICER, "Xin rút")
+    )
+    assert requests.TakeBack not in requests.list_available_requests(withdrawn, UNIT_OFFICER, NOW)
 
 
 def test_whoever_was_to_answer_a_complaint_hears_that_it_was_undone():
-    refused = apply_requests(appraise(Station.DECISION), requests.Refuse(OFFICE, "Chưa đủ tiêu chuẩn"))
-    contested, undo = apply_requests(refused, requests.Complain(UNIT, "Nhầm")), requests.TakeBack(UNIT, before=refused)
+    refused = apply_requests(appraise(Station.DECISION), requests.Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn"))
+    contested, undo = (
+        apply_requests(refused, requests.Complain(UNIT_OFFICER, "Nhầm")),
+        requests.TakeBack(UNIT_OFFICER, before=refused),
+    )
     notices = NominationNotices(contested, NOW, Role.CHAIRMAN, contested).list_for_act(
         undo, apply_requests(contested, undo)
     )
@@ -213,23 +228,27 @@ def test_a_fresh_ballot_is_still_awaited_if_it_is_called_off_after_a_later_compl
 
 def test_an_unanswered_complaint_outlasts_a_withdrawal():
     withdrawn = replace(DRAFT, stage=Stage.WITHDRAWN, complaint=Complaint("Sai", NOW, about=Stage.NOT_RECOMMENDED))
-    again = apply_requests(carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT, "", DOSSIER))
+    again = apply_requests(
+        carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT_OFFICER, "", DOSSIER)
+    )
     assert again.open_complaint == withdrawn.complaint
 
 
 def test_the_blocs_report_makes_only_the_withdrawal_final_and_not_a_later_answer_to_a_complaint():
     reported = replace(cases.build_round(RoundStage.REPORTED), stage_since=WEEK_LATER)
     contested = replace(build_nomination(Stage.AWAITING_FRESH_BALLOT), complaint=Complaint("Sai", NOW))
-    withdrawn = apply_requests(replace(contested, award_id=MERIT), requests.Withdraw(UNIT, "Xin rút"))
-    answered = apply_requests(withdrawn, requests.AnswerComplaint(OFFICE, False, "Đã rút"), at=MONTH_LATER)
+    withdrawn = apply_requests(replace(contested, award_id=MERIT), requests.Withdraw(UNIT_OFFICER, "Xin rút"))
+    answered = apply_requests(withdrawn, requests.AnswerComplaint(STANDING_OFFICER, False, "Đã rút"), at=MONTH_LATER)
     assert has_gone_on_without(reported, withdrawn)
     assert not has_gone_on_without(reported, answered)
 
 
 def test_a_dossier_returned_during_a_hold_is_not_asked_for_by_a_day():
     held = apply_requests(
-        DRAFT, requests.Propose(UNIT, dossier=DOSSIER), requests.OpenHold(OFFICE, HoldCause.INSPECTION, "Tra")
+        DRAFT,
+        requests.Propose(UNIT_OFFICER, dossier=DOSSIER),
+        requests.OpenHold(STANDING_OFFICER, HoldCause.INSPECTION, "Tra"),
     )
-    request = requests.ReturnForSupplement(OFFICE, "Thiếu")
+    request = requests.ReturnForSupplement(STANDING_OFFICER, "Thiếu")
     (notice,) = NominationNotices(held, NOW, Role.CHAIRMAN).list_for_act(request, apply_requests(held, request))
     assert (notice.facts["until"], notice.facts["variant"]) == ("", "held")

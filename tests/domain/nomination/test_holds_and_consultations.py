@@ -34,7 +34,7 @@ from tests.domain.cases import (
     build_rulebook,
 )
 
-OFFICE, CHAIRMAN = build_actor(Role.STANDING_OFFICER), build_actor(Role.CHAIRMAN)
+STANDING_OFFICER, CHAIRMAN = build_actor(Role.STANDING_OFFICER), build_actor(Role.CHAIRMAN)
 AGENT, UNIT_OFFICER = build_actor(Role.AGENCY_OFFICER), build_actor(Role.UNIT_OFFICER)
 RULES = build_rulebook()
 
@@ -47,27 +47,31 @@ def build_case_in_appraisal() -> Nomination:
 
 def build_consulted_case() -> Nomination:
     return apply_request(
-        build_case_in_appraisal(), of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")
+        build_case_in_appraisal(), of_nomination.Consult(STANDING_OFFICER, AGENCY, "Any case?", "Công an tỉnh")
     ).state
 
 
 def can_pass_appraisal(case: Nomination, rules: Rulebook = RULES) -> bool:
-    after = apply_request(case, of_nomination.PassAppraisal(OFFICE), rules).state
+    after = apply_request(case, of_nomination.PassAppraisal(STANDING_OFFICER), rules).state
     return after.stage is not NominationStage.IN_APPRAISAL
 
 
 def test_a_hold_stops_the_clock_and_its_end_gives_back_the_days_left():
-    held = apply_request(build_case_in_appraisal(), of_nomination.OpenHold(OFFICE, HoldCause.INSPECTION, "why")).state
+    held = apply_request(
+        build_case_in_appraisal(), of_nomination.OpenHold(STANDING_OFFICER, HoldCause.INSPECTION, "why")
+    ).state
     assert (held.due_at, held.clock_left, held.due_because) == (None, 10, "Điều 1")
     later = NOW + 60 * DAY
-    closing = of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found")
+    closing = of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "nothing found")
     free = apply_request(held, closing, at=later).state
     assert (free.is_held, free.due_at) == (False, deadline_in_working_days(later, 10, RULES))
 
 
 def test_a_fault_keeps_the_case_held_and_its_clock_stopped():
-    held = apply_request(build_case_in_appraisal(), of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
-    after = apply_request(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
+    held = apply_request(
+        build_case_in_appraisal(), of_nomination.OpenHold(STANDING_OFFICER, HoldCause.DISCIPLINE, "why")
+    ).state
+    after = apply_request(held, of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.FAULT, "found")).state
     assert (after.is_held, after.due_at, after.clock_left) == (True, None, 10)
     assert after.outcome == "hold_confirmed"
     (task,) = list_open_tasks(after)
@@ -84,15 +88,17 @@ def test_a_fault_keeps_the_case_held_and_its_clock_stopped():
 )
 def test_a_fault_found_before_the_appraisal_gives_somebody_the_task_to_end_the_case(stage, expected):
     case = build_nomination(NominationStage(stage))
-    held = apply_request(case, of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
-    after = apply_request(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
+    held = apply_request(case, of_nomination.OpenHold(STANDING_OFFICER, HoldCause.DISCIPLINE, "why")).state
+    after = apply_request(held, of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.FAULT, "found")).state
     assert [(task.act, task.role) for task in list_open_tasks(after)] == [expected]
 
 
 def test_one_of_two_holds_concluded_does_not_free_the_case():
-    held = apply_request(build_case_in_appraisal(), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")).state
-    held = apply_request(held, of_nomination.OpenHold(OFFICE, HoldCause.COMPLAINT, "why")).state
-    closing = of_nomination.CloseHold(OFFICE, "h2", HoldConclusion.NO_FAULT, "no")
+    held = apply_request(
+        build_case_in_appraisal(), of_nomination.OpenHold(STANDING_OFFICER, HoldCause.PRESS, "why")
+    ).state
+    held = apply_request(held, of_nomination.OpenHold(STANDING_OFFICER, HoldCause.COMPLAINT, "why")).state
+    closing = of_nomination.CloseHold(STANDING_OFFICER, "h2", HoldConclusion.NO_FAULT, "no")
     after = apply_request(held, closing).state
     assert (after.is_held, after.due_at) == (True, None)
     with pytest.raises(errors.Unknown):
@@ -112,7 +118,7 @@ def test_a_stopped_clock_never_gains_or_loses_a_working_day(left, pause):
 def test_an_agency_is_asked_once_and_answers_only_for_itself():
     case = build_consulted_case()
     with pytest.raises(errors.AlreadyConsulted):
-        apply_request(case, of_nomination.Consult(OFFICE, AGENCY, "again?", "Công an tỉnh"))
+        apply_request(case, of_nomination.Consult(STANDING_OFFICER, AGENCY, "again?", "Công an tỉnh"))
     stranger = build_actor(Role.AGENCY_OFFICER, "elsewhere")
     with pytest.raises(errors.NotAuthorised):
         apply_request(case, of_nomination.AnswerConsultation(stranger, "c1", True))
@@ -150,7 +156,7 @@ def test_silence_is_consent_only_where_the_pack_says_so(policy, answer, outcome,
         with pytest.raises(errors.ConsultationOpen):
             can_pass_appraisal(after)
         assert can_pass_appraisal(apply_request(after, of_nomination.AnswerConsultation(AGENT, "c1", True)).state)
-        dispensed = apply_request(after, of_nomination.CloseConsultation(OFFICE, "c1", "not needed")).state
+        dispensed = apply_request(after, of_nomination.CloseConsultation(STANDING_OFFICER, "c1", "not needed")).state
         assert dispensed.outcome == "agency_dispensed"
         assert can_pass_appraisal(dispensed)
     else:
@@ -179,7 +185,7 @@ def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
     with pytest.raises(errors.LateUnwaived, match="role: chairman"):
         can_pass_appraisal(case, rules)
     with pytest.raises(errors.NotAuthorised):
-        apply_request(case, of_nomination.WaiveLateness(OFFICE, "the post was late"), rules)
+        apply_request(case, of_nomination.WaiveLateness(STANDING_OFFICER, "the post was late"), rules)
     waived = apply_request(case, of_nomination.WaiveLateness(CHAIRMAN, "the post was late"), rules).state
     assert can_pass_appraisal(waived, rules)
     with pytest.raises(errors.StepNotNeeded):
@@ -204,14 +210,14 @@ def test_a_case_whose_year_contradicts_its_dates_does_not_pass():
     deed = date(build_case_in_appraisal().year - 1, 12, 10)
     case = replace(build_case_in_appraisal(), round_id="", proposed_at=NOW, achieved_from=deed, achieved_to=deed)
     with pytest.raises(errors.YearContradictsDates, match=f"right: {deed.year}"):
-        of_nomination.PassAppraisal(OFFICE).check_before_accepting(case, NOW)
-    of_nomination.PassAppraisal(OFFICE).check_before_accepting(replace(case, year=deed.year), NOW)
+        of_nomination.PassAppraisal(STANDING_OFFICER).check_before_accepting(case, NOW)
+    of_nomination.PassAppraisal(STANDING_OFFICER).check_before_accepting(replace(case, year=deed.year), NOW)
 
 
 def test_an_appraisal_by_an_officer_of_the_nominating_unit_says_so():
-    both = replace(OFFICE, appointments=(*OFFICE.appointments, *UNIT_OFFICER.appointments))
+    both = replace(STANDING_OFFICER, appointments=(*STANDING_OFFICER.appointments, *UNIT_OFFICER.appointments))
     facts = [
         apply_request(build_case_in_appraisal(), of_nomination.PassAppraisal(one)).entry.facts.get("own_unit")
-        for one in (OFFICE, both)
+        for one in (STANDING_OFFICER, both)
     ]
     assert facts == [None, build_case_in_appraisal().unit_name]

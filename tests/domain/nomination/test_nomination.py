@@ -34,7 +34,7 @@ from tests.domain.cases import (
 
 UNIT_OFFICER = build_actor(Role.UNIT_OFFICER)
 LEADER = build_actor(Role.BLOC_LEADER)
-OFFICE = build_actor(Role.STANDING_OFFICER)
+STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
 
 
 def do(case: Nomination, what: NominationAct, actor: Actor, reason: str = "") -> Nomination:
@@ -68,7 +68,7 @@ def test_an_officer_of_another_unit_may_not_propose_for_this_one():
 
 @pytest.mark.parametrize(
     ("stage", "returner"),
-    [(NominationStage.IN_BLOC, LEADER), (NominationStage.IN_APPRAISAL, OFFICE)],
+    [(NominationStage.IN_BLOC, LEADER), (NominationStage.IN_APPRAISAL, STANDING_OFFICER)],
     ids=["bloc", "standing body"],
 )
 def test_a_returned_dossier_goes_back_to_whoever_returned_it(stage, returner):

@@ -24,7 +24,7 @@ from tests.domain.cases import (
     build_rulebook,
 )
 
-OFFICE = build_actor(Role.STANDING_OFFICER)
+STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
 BODIES = (("Party",), ("Police", "Foreign affairs"))
 RULES = build_rulebook(*(replace(one, opinions=BODIES, publication_after_council=7) for one in build_rulebook().awards))
 LATER = NOW + timedelta(days=30)
@@ -38,7 +38,7 @@ def recommend(case):
 
 
 def apply_as_office(case, kind, *fields, at=NOW):
-    return apply_request(case, kind(OFFICE, *fields), RULES, at).state
+    return apply_request(case, kind(STANDING_OFFICER, *fields), RULES, at).state
 
 
 def answer(case, *bodies, agrees=True):

@@ -29,7 +29,7 @@ from tests.domain.eligibility_cases import (
     build_ground,
 )
 
-AWARD = build_badge_rule(
+BADGE_RULE = build_badge_rule(
     build_condition(Measure.NO_DISCIPLINE, "warning"),
     grounds=(
         build_ground("titles", build_condition(Measure.HONOUR, TITLE, years=3)),

@@ -24,7 +24,7 @@ from tests.domain.eligibility_cases import (
     judge_claim,
 )
 from tests.domain.record.strategies import (
-    AWARD,
+    BADGE_RULE,
     claims,
     days,
     records,
@@ -37,11 +37,11 @@ RANK = {NOT_ELIGIBLE: 0, CANNOT_TELL: 1, ELIGIBLE: 2}
 @pytest.mark.slow
 @given(records, claims, years)
 def test_another_qualifying_year_never_makes_a_claim_worse(record, claim, year):
-    before = RANK[judge_claim(AWARD, record, claim).answer]
+    before = RANK[judge_claim(BADGE_RULE, record, claim).answer]
     rated = replace(record, ratings=(*record.ratings, Rating(year, EXCELLENT)))
     honoured = replace(record, honours=(*record.honours, Honour(TITLE, year)))
-    assert RANK[judge_claim(AWARD, rated, claim).answer] >= before
-    assert RANK[judge_claim(AWARD, honoured, claim).answer] >= before
+    assert RANK[judge_claim(BADGE_RULE, rated, claim).answer] >= before
+    assert RANK[judge_claim(BADGE_RULE, honoured, claim).answer] >= before
 
 
 @pytest.mark.slow
@@ -49,14 +49,14 @@ def test_another_qualifying_year_never_makes_a_claim_worse(record, claim, year):
 def test_an_open_hold_blocks_whatever_else_is_on_record(record, claim, since):
     held = replace(record, holds=(*record.holds, RecordedHold("complaint", since)))
     on = max(since, claim.on or date(YEAR, 12, 31))
-    assert judge_claim(AWARD, held, replace(claim, on=on)).answer is NOT_ELIGIBLE
+    assert judge_claim(BADGE_RULE, held, replace(claim, on=on)).answer is NOT_ELIGIBLE
 
 
 @pytest.mark.slow
 @given(records, claims, st.frozensets(years))
 def test_closing_years_settles_open_answers_and_never_turns_a_settled_one(record, claim, more):
-    before = judge_claim(AWARD, record, claim).answer
-    after = judge_claim(AWARD, replace(record, known_years=record.known_years | more), claim).answer
+    before = judge_claim(BADGE_RULE, record, claim).answer
+    after = judge_claim(BADGE_RULE, replace(record, known_years=record.known_years | more), claim).answer
     assert before in (CANNOT_TELL, after)
 
 
@@ -67,7 +67,7 @@ def test_an_initiative_used_elsewhere_never_helps(record, claim, scope, day):
     more = replace(record, initiatives=(*record.initiatives, used))
     # A claim that names none puts forward all, one that names some may name this one too.
     named = replace(claim, initiatives=(*claim.initiatives, "used") if claim.initiatives else ())
-    assert judge_claim(AWARD, more, named).answer is judge_claim(AWARD, record, claim).answer
+    assert judge_claim(BADGE_RULE, more, named).answer is judge_claim(BADGE_RULE, record, claim).answer
 
 
 @pytest.mark.slow
@@ -75,13 +75,13 @@ def test_an_initiative_used_elsewhere_never_helps(record, claim, scope, day):
 def test_the_order_of_the_facts_does_not_matter(record, claim, chance):
     facts = [(name, values) for name, values in vars(record).items() if isinstance(values, tuple)]
     other = replace(record, **{name: tuple(chance.sample(values, len(values))) for name, values in facts})
-    assert judge_claim(AWARD, other, claim) == judge_claim(AWARD, record, claim)
+    assert judge_claim(BADGE_RULE, other, claim) == judge_claim(BADGE_RULE, record, claim)
 
 
 @pytest.mark.slow
 @given(records, claims)
 def test_every_finding_that_does_not_hold_names_what_would_change_it(record, claim):
-    for finding in judge_claim(AWARD, record, claim).findings:
+    for finding in judge_claim(BADGE_RULE, record, claim).findings:
         settled = finding.answer is ELIGIBLE
         assert bool(finding.would_change) is not (settled or finding.code in UNFIXABLE_FINDING_CODES)
 
@@ -90,4 +90,4 @@ def test_every_finding_that_does_not_hold_names_what_would_change_it(record, cla
 @given(records, claims)
 def test_a_cancelled_honour_is_as_if_it_were_never_given(record, claim):
     standing = tuple(one for one in record.honours if not one.cancelled)
-    assert judge_claim(AWARD, replace(record, honours=standing), claim) == judge_claim(AWARD, record, claim)
+    assert judge_claim(BADGE_RULE, replace(record, honours=standing), claim) == judge_claim(BADGE_RULE, record, claim)

@@ -11,7 +11,7 @@ from suyton.domain.record.record import Answer, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, SubjectKind
 from suyton.wording import LANGUAGES, Wording
 from tests.domain.eligibility_cases import UNFIXABLE_FINDING_CODES, judge_claim
-from tests.domain.record.strategies import AWARD, claims, records
+from tests.domain.record.strategies import BADGE_RULE, claims, records
 
 WORDING = Wording.load()
 UNFILLED = re.compile(r"\{[a-z_]+\}")
@@ -20,7 +20,7 @@ UNFILLED = re.compile(r"\{[a-z_]+\}")
 @pytest.mark.slow
 @given(records, claims)
 def test_each_finding_is_worded_with_its_own_facts(record, claim):
-    for finding in judge_claim(AWARD, record, claim).findings:
+    for finding in judge_claim(BADGE_RULE, record, claim).findings:
         for language in LANGUAGES:
             sentence = WORDING.format_message(language, f"finding.{finding.code}", **dict(finding.facts))
             assert not UNFILLED.search(sentence), sentence

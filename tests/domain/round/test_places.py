@@ -15,7 +15,7 @@ from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.round import bloc_round, leading, requests
 from suyton.domain.round.score_table import FinalScore
 from tests.domain.cases import FLAG, LEADER, MERIT, UNITS, apply_request, build_act
-from tests.domain.round.bloc_at_work import STANDING, Bloc
+from tests.domain.round.bloc_at_work import STANDING_OFFICER, BlocAtWork
 
 A, B, C, D = UNITS
 
@@ -25,7 +25,7 @@ def list_endorsed(bloc):
 
 
 def tie_for_the_flag():
-    bloc = Bloc(90, 95, 95, 80)
+    bloc = BlocAtWork(90, 95, 95, 80)
     first, second = bloc.propose(B), bloc.propose(C)
     bloc.open()
     bloc.vote()
@@ -34,7 +34,7 @@ def tie_for_the_flag():
 
 
 def report_the_false_leader():
-    bloc = Bloc(90, 94, 89, 80)
+    bloc = BlocAtWork(90, 94, 89, 80)
     false, true = bloc.propose(B), bloc.propose(C)
     bloc.open("the first hall")
     bloc.vote()
@@ -45,7 +45,7 @@ def report_the_false_leader():
 
 @pytest.mark.parametrize("when", ["during the vote", "after the count", "after the report"])
 def test_a_unit_that_comes_to_lead_may_propose_itself_for_a_fresh_ballot(when):
-    bloc = Bloc(90, 94, 89, 80)
+    bloc = BlocAtWork(90, 94, 89, 80)
     false, _ = bloc.propose(B), bloc.propose(C, MERIT)
     bloc.open()
     bloc.correct(C, 98)
@@ -67,7 +67,7 @@ def test_a_unit_that_comes_to_lead_may_propose_itself_for_a_fresh_ballot(when):
 
 
 def test_the_new_leader_gets_a_notice_and_a_task_until_it_loses_the_lead_again():
-    bloc = Bloc(90, 94, 89, 80)
+    bloc = BlocAtWork(90, 94, 89, 80)
     bloc.propose(B)
     bloc.open()
     bloc.correct(C, 98)
@@ -79,22 +79,22 @@ def test_the_new_leader_gets_a_notice_and_a_task_until_it_loses_the_lead_again()
 
 
 def test_after_a_result_only_the_standing_body_corrects_the_scores_and_only_until_the_signature():
-    bloc = Bloc(90, 94, 89, 80)
+    bloc = BlocAtWork(90, 94, 89, 80)
     false, _ = bloc.propose(B), bloc.propose(C, MERIT)
     bloc.open()
     with pytest.raises(errors.NotAuthorised):
-        bloc.correct(C, 98, by=STANDING)
+        bloc.correct(C, 98, by=STANDING_OFFICER)
     bloc.vote()
     with pytest.raises(errors.ScoresSettled):
         bloc.correct(C, 98, by=LEADER)
     with pytest.raises(errors.ScoresSettled):
-        bloc.correct(C, 98, by=STANDING, is_signed=True)
-    bloc.correct(C, 98, by=STANDING)
+        bloc.correct(C, 98, by=STANDING_OFFICER, is_signed=True)
+    bloc.correct(C, 98, by=STANDING_OFFICER)
     assert (bloc.cases[false].outcome, list_endorsed(bloc)) == ("not_top_scorer", [C])
 
 
 def test_a_signed_certificate_does_not_settle_the_scores_while_the_flag_is_open():
-    bloc = Bloc(90, 94, 89, 80)
+    bloc = BlocAtWork(90, 94, 89, 80)
     flag, merit = bloc.propose(B), bloc.propose(C, MERIT)
 
     def is_settled(*signed):
@@ -106,7 +106,7 @@ def test_a_signed_certificate_does_not_settle_the_scores_while_the_flag_is_open(
 
 
 def test_the_runner_up_leads_once_the_top_scorer_is_dissolved():
-    bloc = Bloc(90, 94, 89, 80)
+    bloc = BlocAtWork(90, 94, 89, 80)
     runner_up, third = bloc.propose(A), bloc.propose(C)
     bloc.dissolve(B)
     bloc.open()
@@ -115,7 +115,7 @@ def test_the_runner_up_leads_once_the_top_scorer_is_dissolved():
 
 
 def test_a_runner_up_that_did_not_propose_is_invited_when_the_ballot_opens_without_the_dissolved_leader():
-    bloc = Bloc(90, 94, 89, 80)
+    bloc = BlocAtWork(90, 94, 89, 80)
     bloc.propose(A, MERIT)
     bloc.dissolve(B)
     bloc.open()
@@ -123,7 +123,7 @@ def test_a_runner_up_that_did_not_propose_is_invited_when_the_ballot_opens_witho
 
 
 def test_the_joint_leader_that_lost_the_place_is_voted_on_again_once_it_alone_leads():
-    bloc = Bloc(90, 95, 95, 80)
+    bloc = BlocAtWork(90, 95, 95, 80)
     winner, loser = bloc.propose(B), bloc.propose(C)
     bloc.open()
     bloc.vote(yes={loser: 3})
@@ -149,7 +149,7 @@ def test_a_held_leader_gets_its_place_back_when_the_correction_is_corrected():
 
 
 def test_a_ballot_opens_only_on_the_candidates_that_the_request_names():
-    bloc = Bloc(90, 94, 89, 80)
+    bloc = BlocAtWork(90, 94, 89, 80)
     seen, unseen = bloc.propose(A, MERIT), bloc.propose(C, MERIT)
     with pytest.raises(errors.CandidatesChanged):
         bloc.open(candidate_ids=(seen,))
@@ -199,7 +199,7 @@ def test_the_minutes_give_each_ballot_its_own_turnout_and_votes():
 
 
 def test_the_minutes_say_that_a_fresh_ballot_exceeded_the_quota():
-    bloc = Bloc(90, 94, 89, 80)
+    bloc = BlocAtWork(90, 94, 89, 80)
     *_, last = (bloc.propose(unit, MERIT) for unit in (A, B, C))
     bloc.open()
     bloc.vote()
@@ -225,12 +225,12 @@ def test_the_minutes_keep_the_chair_and_place_of_the_count():
     bloc.correct(C, 98)
     bloc.open("another hall")
     bloc.vote()
-    bloc.do(requests.ChangeMembers(STANDING, C, D, "a new leader"))
+    bloc.do(requests.ChangeMembers(STANDING_OFFICER, C, D, "a new leader"))
     assert (bloc.minutes()["leader"], bloc.minutes()["place"]) == (f"Unit {A}", "the first hall")
 
 
 def test_the_loser_of_a_tie_is_told_that_its_score_decided():
-    bloc = Bloc(90, 94, 89, 80)
+    bloc = BlocAtWork(90, 94, 89, 80)
     _, _, loser, outvoted = (bloc.propose(unit, MERIT) for unit in UNITS)
     bloc.open()
     bloc.vote(yes={outvoted: 3})

@@ -17,7 +17,7 @@ from suyton.domain.round.places import count_free_places
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.terms import TieRule
 from tests.domain.cases import FLAG, MERIT, UNITS
-from tests.domain.round.bloc_at_work import Bloc
+from tests.domain.round.bloc_at_work import BlocAtWork
 
 SCORES, STEPS = (90, 90, 95, 95, 98), 24
 AFTER_ENDORSEMENT = {S.ACCLAIMED, S.IN_APPRAISAL}
@@ -130,7 +130,7 @@ def play_year(seed):
     """Play one sequence, and return the moves that were accepted."""
     random = Random(seed)
     rules = {"tie": random.choice([*TieRule]), "second_ballots": random.choice((0, 1))}
-    bloc, played = Bloc(*random.choices(SCORES, k=4), **rules), []
+    bloc, played = BlocAtWork(*random.choices(SCORES, k=4), **rules), []
     for award in (FLAG, MERIT):
         for unit in random.sample(UNITS, 3):
             bloc.propose(unit, award)

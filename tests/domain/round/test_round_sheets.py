@@ -25,13 +25,13 @@ from tests.domain.cases import (
     build_round,
     build_rulebook,
 )
-from tests.domain.score_tables import FULL, TABLE, build_sheet
+from tests.domain.score_tables import FULL, SCORE_TABLE, build_sheet
 from tests.support.acting import act_of, build_adoption_request
 
 LEADER = build_actor(Role.BLOC_LEADER)
 OFFICER, OTHER = build_actor(Role.UNIT_OFFICER), build_actor(Role.UNIT_OFFICER, OTHER_UNIT)
 BARE = build_round(RoundStage.SCORING)
-WITH_TABLE = apply_request(BARE, build_adoption_request(LEADER, TABLE)).state
+WITH_TABLE = apply_request(BARE, build_adoption_request(LEADER, SCORE_TABLE)).state
 LOWER = FULL | {"I.1": "58.5"}
 WHY = {"I.1": "Hai chỉ tiêu chưa đạt"}
 
@@ -55,32 +55,32 @@ CHECKED = cross_check_sheet(SCORED, LOWER, WHY).state
 
 
 def test_the_bloc_adopts_its_table_for_the_year_once_and_again():
-    first = apply_request(BARE, build_adoption_request(LEADER, replace(TABLE, version=7)))
-    assert first.state.table == TABLE
+    first = apply_request(BARE, build_adoption_request(LEADER, replace(SCORE_TABLE, version=7)))
+    assert first.state.table == SCORE_TABLE
     assert first.entry.tag == "bloc:score_table:adopted"
     assert first.entry.facts == {
         "table_version": "1",
         "criteria": "6",
-        "table_sha256": TABLE.sha256,
+        "table_sha256": SCORE_TABLE.sha256,
         "scores_voided": "0",
     }
-    again = apply_request(first.state, build_adoption_request(LEADER, TABLE)).state
-    assert again.table == replace(TABLE, version=2)
+    again = apply_request(first.state, build_adoption_request(LEADER, SCORE_TABLE)).state
+    assert again.table == replace(SCORE_TABLE, version=2)
 
 
 def test_a_table_that_misses_the_packs_maximum_is_not_adopted():
-    short = replace(TABLE, criteria=TABLE.criteria[1:])
+    short = replace(SCORE_TABLE, criteria=SCORE_TABLE.criteria[1:])
     with pytest.raises(errors.TableSumWrong):
         apply_request(BARE, build_adoption_request(LEADER, short))
 
 
 def test_another_table_voids_the_scores_given_so_far_and_says_why():
     with pytest.raises(errors.ReasonMissing):
-        apply_request(SCORED, build_adoption_request(LEADER, TABLE, "  "))
-    again = apply_request(SCORED, build_adoption_request(LEADER, TABLE, "Bỏ một tiêu chí"))
+        apply_request(SCORED, build_adoption_request(LEADER, SCORE_TABLE, "  "))
+    again = apply_request(SCORED, build_adoption_request(LEADER, SCORE_TABLE, "Bỏ một tiêu chí"))
     assert [line.latest for line in again.state.scores] == [None] * 4
     assert again.entry.facts["scores_voided"] == "1"
-    assert (again.entry.reason, again.state.table) == ("Bỏ một tiêu chí", replace(TABLE, version=2))
+    assert (again.entry.reason, again.state.table) == ("Bỏ một tiêu chí", replace(SCORE_TABLE, version=2))
 
 
 def test_one_score_in_all_is_refused_once_there_is_a_table():

@@ -20,7 +20,7 @@ from suyton.domain.round.score_table import (
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import EqualScores
 from tests.domain.cases import FLAG, build_round, build_rulebook
-from tests.domain.score_tables import TABLE, build_complete_sheet, total_of
+from tests.domain.score_tables import SCORE_TABLE, build_complete_sheet, total_of
 
 SHARED = build_rulebook()
 BONUS = replace(SHARED, equal_scores=EqualScores.BONUS)
@@ -39,7 +39,7 @@ def build_score_line(unit_id: str, points: Mapping[str, str]) -> ScoreLine:
 
 
 def assign_places(rules: Rulebook, *lines: ScoreLine) -> list[ScoreLine]:
-    places = scores.rank_units_with_tie_break(lines, TABLE, rules)
+    places = scores.rank_units_with_tie_break(lines, SCORE_TABLE, rules)
     return [replace(line, place=places.get(line.unit_id, 0)) for line in lines]
 
 
@@ -60,14 +60,14 @@ UNSCORED = ScoreLine("d", "d")
     ids=["shared", "bonus", "group II", "group I", "a group the table lacks", "no group"],
 )
 def test_equal_totals_are_parted_as_the_pack_says(rules, places):
-    assert scores.rank_units_with_tie_break((A, B, C, UNSCORED), TABLE, rules) == places
+    assert scores.rank_units_with_tie_break((A, B, C, UNSCORED), SCORE_TABLE, rules) == places
 
 
 def test_a_bonus_breaks_a_tie_only_as_far_as_it_counts():
     one = build_score_line("a", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "1"})
     more = build_score_line("b", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "3"})
     assert (one.final_score, more.final_score) == (Decimal("95.0"), Decimal("95.0"))
-    assert scores.rank_units_with_tie_break((one, more), TABLE, BONUS) == {"a": 1, "b": 1}
+    assert scores.rank_units_with_tie_break((one, more), SCORE_TABLE, BONUS) == {"a": 1, "b": 1}
 
 
 def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
@@ -80,7 +80,9 @@ def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
     assert [unit for unit in ("a", "b", "d") if may_unit_be_candidate(round_, FLAG, unit, BONUS)] == ["b"]
 
 
-points = st.fixed_dictionaries({one.code: st.decimals(0, one.maximum, places=0).map(str) for one in TABLE.criteria})
+points = st.fixed_dictionaries(
+    {one.code: st.decimals(0, one.maximum, places=0).map(str) for one in SCORE_TABLE.criteria}
+)
 RULES = st.sampled_from([SHARED, BONUS, GROUP_II])
 
 
@@ -105,6 +107,6 @@ def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(given_, ru
 @given(st.lists(points, min_size=2, max_size=8), RULES, st.randoms())
 def test_the_order_in_which_the_bloc_lists_its_units_decides_nothing(given_, rules, random):
     lines = [build_score_line(f"u{n}", one) for n, one in enumerate(given_)]
-    before = scores.rank_units_with_tie_break(lines, TABLE, rules)
+    before = scores.rank_units_with_tie_break(lines, SCORE_TABLE, rules)
     random.shuffle(lines)  # type: ignore[attr-defined]
-    assert scores.rank_units_with_tie_break(lines, TABLE, rules) == before
+    assert scores.rank_units_with_tie_break(lines, SCORE_TABLE, rules) == before

@@ -10,28 +10,28 @@ from hypothesis import strategies as st
 from suyton.domain import errors
 from suyton.domain.round import score_table
 from suyton.domain.round.score_table import CriterionKind, ScoreTable, SheetLine
-from tests.domain.score_tables import FULL, TABLE, build_complete_sheet, build_sheet, total_of
+from tests.domain.score_tables import FULL, SCORE_TABLE, build_complete_sheet, build_sheet, total_of
 
 
 def test_a_table_whose_points_make_the_packs_maximum_is_taken():
-    score_table.check_score_table(TABLE, 100)
-    assert TABLE.total_maximum == 100 + TABLE.bonus_maximum
+    score_table.check_score_table(SCORE_TABLE, 100)
+    assert SCORE_TABLE.total_maximum == 100 + SCORE_TABLE.bonus_maximum
 
 
 def with_criterion_changed(place: int, **fields: object) -> ScoreTable:
-    criteria = list(TABLE.criteria)
+    criteria = list(SCORE_TABLE.criteria)
     criteria[place] = replace(criteria[place], **fields)  # type: ignore[arg-type]
-    return replace(TABLE, criteria=tuple(criteria))
+    return replace(SCORE_TABLE, criteria=tuple(criteria))
 
 
 @pytest.mark.parametrize("kind", [CriterionKind.BONUS, CriterionKind.DEDUCTION])
 def test_bonuses_and_deductions_do_not_count_towards_the_maximum(kind):
     extra = score_table.Criterion("X.1", "Thêm", "X", Decimal(4), kind)
-    score_table.check_score_table(replace(TABLE, criteria=(*TABLE.criteria, extra)), 100)
+    score_table.check_score_table(replace(SCORE_TABLE, criteria=(*SCORE_TABLE.criteria, extra)), 100)
 
     as_points = replace(extra, kind=CriterionKind.POINTS)
     with pytest.raises(errors.TableSumWrong) as wrong:
-        score_table.check_score_table(replace(TABLE, criteria=(*TABLE.criteria, as_points)), 100)
+        score_table.check_score_table(replace(SCORE_TABLE, criteria=(*SCORE_TABLE.criteria, as_points)), 100)
     assert wrong.value.facts == {"total": "104.0", "maximum": "100"}
 
 
@@ -60,7 +60,7 @@ def test_a_faulty_criterion_is_named_with_its_field(place, fields, field):
     ("fields", "field"),
     [
         ({"criteria": ()}, "criteria"),
-        ({"criteria": TABLE.criteria * 40}, "criteria"),
+        ({"criteria": SCORE_TABLE.criteria * 40}, "criteria"),
         ({"decimals": 4}, "decimals"),
         ({"decimals": -1}, "decimals"),
         ({"bonus_maximum": Decimal("-0.5")}, "bonus_maximum"),
@@ -68,14 +68,14 @@ def test_a_faulty_criterion_is_named_with_its_field(place, fields, field):
 )
 def test_a_table_out_of_bounds_is_refused(fields, field):
     with pytest.raises(errors.TableFaulty) as faulty:
-        score_table.check_score_table(replace(TABLE, **fields), 100)  # type: ignore[arg-type]
+        score_table.check_score_table(replace(SCORE_TABLE, **fields), 100)  # type: ignore[arg-type]
     assert faulty.value.facts["field"] == field
 
 
 def test_every_error_of_a_sheet_is_reported_with_its_criterion():
     lines = build_sheet({"I.1": "60.5", "I.2": "1.25", "X": "1", "T.1": "-1", "T.2": "1"})
     twice = (*lines, SheetLine("T.2", Decimal(1)))
-    reported = [(type(error), error.facts["criterion"]) for error in score_table.find_sheet_errors(TABLE, twice)]
+    reported = [(type(error), error.facts["criterion"]) for error in score_table.find_sheet_errors(SCORE_TABLE, twice)]
     assert reported == [
         (errors.CriterionUnknown, "X"),
         (errors.CriterionUnknown, "T.2"),
@@ -88,13 +88,13 @@ def test_every_error_of_a_sheet_is_reported_with_its_criterion():
 
 @pytest.mark.parametrize("given_", ["NaN", "Infinity", "-0.1", "1E+40", "0." + "0" * 40 + "1"])
 def test_what_is_no_number_of_points_is_refused_and_never_rounded(given_):
-    (error,) = score_table.find_sheet_errors(TABLE, build_sheet(FULL | {"T.1": given_}))
+    (error,) = score_table.find_sheet_errors(SCORE_TABLE, build_sheet(FULL | {"T.1": given_}))
     assert isinstance(error, errors.PointsOutOfRange)
     assert error.facts["maximum"] == "4"
 
 
 def test_bonuses_and_deductions_left_out_count_nothing():
-    assert [line.code for line in build_complete_sheet()] == [one.code for one in TABLE.criteria]
+    assert [line.code for line in build_complete_sheet()] == [one.code for one in SCORE_TABLE.criteria]
     assert total_of(build_complete_sheet()) == 100
 
 
@@ -108,21 +108,21 @@ def test_a_total_never_falls_below_nothing():
 
 def test_evidence_is_required_only_where_the_table_asks_and_points_are_claimed():
     bare = tuple(replace(line, evidence=()) for line in build_sheet())
-    (error,) = score_table.find_missing_evidence(TABLE, bare)
+    (error,) = score_table.find_missing_evidence(SCORE_TABLE, bare)
     assert isinstance(error, errors.EvidenceMissing)
     assert error.facts == {"criterion": "I.1"}
     nothing = tuple(replace(line, evidence=()) for line in build_sheet(FULL | {"I.1": "0"}))
-    assert not list(score_table.find_missing_evidence(TABLE, nothing))
+    assert not list(score_table.find_missing_evidence(SCORE_TABLE, nothing))
 
 
 def test_each_change_has_its_reason_beside_its_criterion():
     before = [line.points for line in build_complete_sheet()]
     lower = FULL | {"I.2": "19", "P.1": "1"}
     with pytest.raises(errors.CriterionUnexplained) as bare:
-        score_table.describe_point_changes(TABLE, before, build_complete_sheet(lower, {"I.2": "x"}), "Sở Y tế")
+        score_table.describe_point_changes(SCORE_TABLE, before, build_complete_sheet(lower, {"I.2": "x"}), "Sở Y tế")
     assert bare.value.facts == {"unit": "Sở Y tế", "criterion": "P.1", "before": "0.0", "after": "1.0"}
     described = score_table.describe_point_changes(
-        TABLE, before, build_complete_sheet(lower, {"I.2": "a", "P.1": "b"}), "Sở Y tế"
+        SCORE_TABLE, before, build_complete_sheet(lower, {"I.2": "a", "P.1": "b"}), "Sở Y tế"
     )
     assert described == {"I.2": "20.5 → 19.0: a", "P.1": "0.0 → 1.0: b"}
 

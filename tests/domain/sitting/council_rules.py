@@ -3,7 +3,7 @@
 from suyton.domain.rules.terms import Ratio
 from tests.domain.cases import FLAG, MERIT, build_award_rule, build_ballot_rule, build_rulebook
 
-RULES = build_rulebook(
+COUNCIL_RULES = build_rulebook(
     build_award_rule(FLAG, council=build_ballot_rule(Ratio(4, 5), quorum=Ratio(4, 5))),
     build_award_rule(MERIT, council=build_ballot_rule(Ratio(1, 2), quorum=Ratio(2, 3))),
 )

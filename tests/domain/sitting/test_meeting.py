@@ -7,7 +7,7 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.sitting.requests import RecordPresence
 from tests.domain.cases import DAY, LEADER, NOW, apply_request, build_nominations_in_bloc, build_round
-from tests.domain.sitting.council_rules import RULES
+from tests.domain.sitting.council_rules import COUNCIL_RULES
 from tests.domain.sitting_cases import CONVENED, SECRETARY, list_member_ids
 
 MET = Meeting("Hội trường A", ("Nguyễn Văn Đếm", "Trần Thị Ghi"))
@@ -47,6 +47,6 @@ def test_a_conference_stores_what_its_leader_enters_when_the_ballot_opens():
 def test_a_sitting_stores_the_meeting_details_with_the_presence_unless_it_is_put_off(there, kept):
     present, until = list_member_ids(there), NOW + 2 * DAY
     presence = RecordPresence(SECRETARY, present, until, NOW + 7 * DAY, place=MET.place, tellers=MET.tellers)
-    step = apply_request(CONVENED, presence, RULES)
+    step = apply_request(CONVENED, presence, COUNCIL_RULES)
     assert step.state.meeting == kept
     assert ("place" in step.entry.facts) is (kept is not None)

@@ -28,7 +28,7 @@ from tests.domain.cases import (
     build_nomination,
     build_sitting,
 )
-from tests.domain.sitting.council_rules import RULES
+from tests.domain.sitting.council_rules import COUNCIL_RULES
 from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, VOTING, list_member_ids
 
 
@@ -43,7 +43,7 @@ def test_a_sitting_is_opened_on_its_day_and_not_before():
 
 def record_presence(case: Sitting, present: tuple[str, ...]) -> Step[Sitting]:
     request = of_sitting.RecordPresence(SECRETARY, present, NOW + 2 * DAY, NOW + 7 * DAY)
-    return apply_request(case, request, RULES)
+    return apply_request(case, request, COUNCIL_RULES)
 
 
 def test_a_sitting_is_convened_over_a_list_at_a_time_to_come():
@@ -63,9 +63,9 @@ def test_with_the_quorum_the_vote_opens_for_those_present():
 
 
 def test_the_strictest_award_on_the_agenda_sets_the_quorum():
-    assert council.compute_attendance_quorum(CONVENED, RULES) == 12
+    assert council.compute_attendance_quorum(CONVENED, COUNCIL_RULES) == 12
     merit_only = replace(CONVENED, agenda=CONVENED.agenda[1:])
-    assert council.compute_attendance_quorum(merit_only, RULES) == 10
+    assert council.compute_attendance_quorum(merit_only, COUNCIL_RULES) == 10
 
 
 def test_one_member_short_of_the_quorum_puts_the_sitting_off():
@@ -86,7 +86,9 @@ def test_a_member_written_down_twice_is_there_once():
 
 def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again():
     def recorded(came: int) -> Step[Sitting]:
-        return apply_request(CONVENED, of_sitting.RecordPresence(SECRETARY, list_member_ids(came), NOW + DAY), RULES)
+        return apply_request(
+            CONVENED, of_sitting.RecordPresence(SECRETARY, list_member_ids(came), NOW + DAY), COUNCIL_RULES
+        )
 
     assert recorded(12).state.stage is SittingStage.VOTING
     with pytest.raises(errors.NewTimeMissing) as refusal:
@@ -103,7 +105,7 @@ def test_someone_without_a_seat_cannot_be_present():
 def test_an_outsider_is_refused_before_the_list_of_members_is_looked_at():
     request = of_sitting.RecordPresence(build_council_member(1), ("a-guest",), NOW + DAY, NOW + DAY)
     with pytest.raises(errors.NotAuthorised):
-        apply_request(CONVENED, request, RULES)
+        apply_request(CONVENED, request, COUNCIL_RULES)
 
 
 def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
@@ -118,7 +120,9 @@ def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
 
 
 def give_opinion(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
-    return apply_request(case, of_sitting.GiveOpinion(build_council_member(number), choices, "in writing"), RULES).state
+    return apply_request(
+        case, of_sitting.GiveOpinion(build_council_member(number), choices, "in writing"), COUNCIL_RULES
+    ).state
 
 
 def test_an_absent_member_answers_in_writing_once():
@@ -142,7 +146,7 @@ def test_a_member_of_the_council_without_a_seat_at_this_sitting_has_no_opinion()
 def test_a_seat_does_not_outlive_the_appointment():
     left = build_actor(Role.COUNCIL_MEMBER, COUNCIL, account_id="uy-vien-13", until=NOW)
     with pytest.raises(errors.NotAuthorised):
-        apply_request(VOTING, of_sitting.GiveOpinion(left, EVERY_YES), RULES)
+        apply_request(VOTING, of_sitting.GiveOpinion(left, EVERY_YES), COUNCIL_RULES)
 
 
 def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else():
@@ -155,7 +159,9 @@ def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else():
 
 def test_an_opinion_at_the_closing_is_too_late():
     with pytest.raises(errors.BallotClosed):
-        apply_request(VOTING, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES), RULES, at=NOW + 2 * DAY)
+        apply_request(
+            VOTING, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES), COUNCIL_RULES, at=NOW + 2 * DAY
+        )
 
 
 def test_the_vote_is_kept_open_longer_but_never_shortened():
@@ -181,7 +187,9 @@ def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
 
 
 def test_what_an_opinion_says_stands_in_no_entry_before_the_count():
-    given = apply_request(VOTING, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES, "in writing"), RULES)
+    given = apply_request(
+        VOTING, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES, "in writing"), COUNCIL_RULES
+    )
     assert given.entry.facts == {}
     assert given.entry.reason == ""
 
@@ -205,7 +213,7 @@ def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     there = replace(VOTING, present=list_member_ids(13))
     voted = give_opinion(give_opinion(there, 14, EVERY_YES), 15, EVERY_YES)
     papers = tuple(opinion.choices for opinion in voted.opinions)
-    tally = tally_ballot(sitting_ballot.build_council_ballot(voted, RULES), papers)
+    tally = tally_ballot(sitting_ballot.build_council_ballot(voted, COUNCIL_RULES), papers)
     assert (tally.cast, tally.quorum_needed, tally.quorum_met) == (2, 12, False)
     missed = council.record_missed_vote_quorum(voted, tally, build_act(SYSTEM_ACTOR, "too few")).state
     assert (missed.stage, missed.tally) == (SittingStage.CONVENED, tally)
@@ -224,27 +232,27 @@ def test_what_is_added_comes_last_and_no_number_changes():
     first, second = (item.nomination_id for item in convened.agenda)
     aside = apply_request(convened, of_sitting.SetAsideItem(SECRETARY, first, Aside.PUT_OFF, "Nhầm")).state
     added = apply_request(
-        aside, of_sitting.AddItems(SECRETARY, ("late",), (build_waiting_nomination("late"),)), RULES
+        aside, of_sitting.AddItems(SECRETARY, ("late",), (build_waiting_nomination("late"),)), COUNCIL_RULES
     ).state
     assert [added.numbers[item.nomination_id] for item in added.agenda] == [2, 3]
     back = apply_request(
-        added, of_sitting.AddItems(SECRETARY, (first,), (build_waiting_nomination(first),)), RULES
+        added, of_sitting.AddItems(SECRETARY, (first,), (build_waiting_nomination(first),)), COUNCIL_RULES
     ).state
     assert [item.nomination_id for item in back.agenda] == [first, second, "late"]
     assert (list(back.numbers.values()), back.set_aside) == ([1, 2, 3], ())
     voting = record_presence(back, list_member_ids(12)).state
     with pytest.raises(errors.ListVotedOn):
-        apply_request(voting, of_sitting.AddItems(SECRETARY, ("later",)), RULES)
+        apply_request(voting, of_sitting.AddItems(SECRETARY, ("later",)), COUNCIL_RULES)
 
 
 def test_who_came_late_votes_and_who_answered_stays_away():
     there = list_member_ids(12)
     voting = record_presence(CONVENED, there).state
-    late = apply_request(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
+    late = apply_request(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), COUNCIL_RULES)
     assert [seat.account_id for seat in late.state.absent] == ["uy-vien-14", "uy-vien-15"]
     assert late.entry.facts["came"] == "Member 13"
     with pytest.raises(errors.QuorumLost):
-        apply_request(voting, of_sitting.CorrectPresence(SECRETARY, there[1:]), RULES)
-    answered = apply_request(voting, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES), RULES).state
+        apply_request(voting, of_sitting.CorrectPresence(SECRETARY, there[1:]), COUNCIL_RULES)
+    answered = apply_request(voting, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES), COUNCIL_RULES).state
     with pytest.raises(errors.AlreadyVoted):
-        apply_request(answered, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
+        apply_request(answered, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), COUNCIL_RULES)

@@ -4,11 +4,11 @@ Each module has a `list_moves` for one type of case. A move needs a condition on
 the number of states finite.
 """
 
-from tests.explorer.case_types import ROWS, get_noun
+from tests.explorer.case_types import TRANSITIONS_BY_TAG, get_noun
 from tests.explorer.moves import decision, nomination, round_, sitting
 
 _MODULES = {"nomination": nomination, "round": round_, "sitting": sitting, "decision": decision}
-_ACTS_AT_STAGES = {(noun, row.act, stage) for (noun, _), row in ROWS.items() for stage in row.at}
+_ACTS_AT_STAGES = {(noun, row.act, stage) for (noun, _), row in TRANSITIONS_BY_TAG.items() for stage in row.at}
 
 
 def list_moves(world):

@@ -10,15 +10,15 @@ from suyton.domain.request import Request
 from tests.domain.cases import build_actor, build_document
 from tests.explorer.world import MAIN
 
-OFFICE = build_actor(Role.STANDING_OFFICER)
+STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
 LEADER = build_actor(Role.BLOC_LEADER)
-AGENCY = build_actor(Role.AGENCY_OFFICER)
+AGENCY_OFFICER = build_actor(Role.AGENCY_OFFICER)
 SECRETARY = build_actor(Role.COUNCIL_SECRETARY)
 CHAIRMAN = build_actor(Role.CHAIRMAN)
 SIGNER = build_actor(Role.VICE_CHAIRMAN)
 CLERK = build_actor(Role.RECORDS_CLERK)
 
-PAPER = build_document("scan")
+SCAN = build_document("scan")
 LONG = timedelta(days=3650)
 """How long a vote stays open. It ends by a move, and not by its deadline."""
 

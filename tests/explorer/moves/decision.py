@@ -15,7 +15,7 @@ from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain import cases
-from tests.explorer.moves.base import CHAIRMAN, CLERK, OFFICE, PAPER, SIGNER, by_user, by_workflow
+from tests.explorer.moves.base import CHAIRMAN, CLERK, SCAN, SIGNER, STANDING_OFFICER, by_user, by_workflow
 
 ASSIGNMENT = cases.build_assignment(until=None)
 BLANK = replace(cases.build_decision(), award_id=cases.MERIT)
@@ -30,9 +30,9 @@ def list_drafts(world):
     if main in waiting:
         kind, recipients = choose_grant_or_forward(waiting), build_recipients(waiting)
         draft = replace(BLANK, id=str(world.now.date()), kind=kind, recipients=recipients)
-        yield by_user(draft, requests.Draft(OFFICE, named=requests.NamedCases(waiting)), "decision")
+        yield by_user(draft, requests.Draft(STANDING_OFFICER, named=requests.NamedCases(waiting)), "decision")
     if main.stage is NominationStage.AWARDED and (grant := world.cases.get(f"decision:{main.decision_id}")):
-        request = requests.Draft(OFFICE, named=requests.NamedCases((main,), grant))
+        request = requests.Draft(STANDING_OFFICER, named=requests.NamedCases((main,), grant))
         yield by_user(_build_change(world, grant, DecisionKind.CORRECT), request, "correction")
         yield by_user(_build_change(world, grant, DecisionKind.CANCEL), request, "cancellation")
 
@@ -64,26 +64,26 @@ def _get_signer(case):
 
 def _list_draft_moves(world, case):
     reason, signer = world.reason, _get_signer(case)
-    yield by_user(case, requests.TakeBackDraft(OFFICE))
+    yield by_user(case, requests.TakeBackDraft(STANDING_OFFICER))
     yield by_user(case, requests.SendBack(signer, reason))
     yield by_user(case, requests.StrikeRecipient(signer, world.main.id, reason))
-    yield by_user(case, requests.WordMerit(OFFICE, "Another citation"))
-    yield by_user(case, requests.Reassign(OFFICE, CHAIRMAN.account_id, reason, CHAIRMAN.name, Role.CHAIRMAN))
+    yield by_user(case, requests.WordMerit(STANDING_OFFICER, "Another citation"))
+    yield by_user(case, requests.Reassign(STANDING_OFFICER, CHAIRMAN.account_id, reason, CHAIRMAN.name, Role.CHAIRMAN))
 
 
 def _list_signing_moves(world, case):
     signer = _get_signer(case)
     draft = issue.with_signing_capacity(case, ASSIGNMENT, cases.build_act(signer, at=world.now))
-    yield by_user(case, requests.Prepare(signer, requests.DrawnPaper(draft, case.recipients, PAPER)))
-    yield by_user(case, requests.Sign(signer, PAPER, ASSIGNMENT, is_looked_up=True))
-    yield by_user(case, requests.HandInSigned(CLERK, PAPER, ASSIGNMENT, is_looked_up=True))
+    yield by_user(case, requests.Prepare(signer, requests.DrawnPaper(draft, case.recipients, SCAN)))
+    yield by_user(case, requests.Sign(signer, SCAN, ASSIGNMENT, is_looked_up=True))
+    yield by_user(case, requests.HandInSigned(CLERK, SCAN, ASSIGNMENT, is_looked_up=True))
     yield by_user(case, requests.Number(CLERK, 1))
     yield by_user(case, requests.Renumber(CLERK, 2, world.reason))
     yield by_user(case, requests.ReleaseNumber(CLERK, world.reason))
-    fill = partial(issue.record_numbered_paper, case, PAPER, world.build_system_act())
+    fill = partial(issue.record_numbered_paper, case, SCAN, world.build_system_act())
     yield by_workflow(case, DecisionAct.FILL, fill)
-    yield by_user(case, requests.Issue(CLERK, PAPER))
-    yield by_user(case, requests.IssueOnPaper(CLERK, 1, world.now.date(), scan=PAPER, assignment=ASSIGNMENT))
+    yield by_user(case, requests.Issue(CLERK, SCAN))
+    yield by_user(case, requests.IssueOnPaper(CLERK, 1, world.now.date(), scan=SCAN, assignment=ASSIGNMENT))
 
 
 def _list_moves_after_issue(world, case):

@@ -12,12 +12,12 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.stage_changes import record_new_period
 from tests.domain import cases
 from tests.explorer.moves.base import (
-    AGENCY,
+    AGENCY_OFFICER,
     CHAIRMAN,
     CLERK,
     LEADER,
-    OFFICE,
-    PAPER,
+    SCAN,
+    STANDING_OFFICER,
     build_unit_officer,
     by_user,
     by_workflow,
@@ -44,17 +44,17 @@ def list_moves(world, case):
 
 def _list_route_moves(world, case, unit):
     reason, today = world.reason, world.now.date()
-    returner = LEADER if case.stage is NominationStage.IN_BLOC else OFFICE
-    yield by_user(case, requests.PassAppraisal(OFFICE))
-    yield by_user(case, requests.ConcludeOpinions(OFFICE))
+    returner = LEADER if case.stage is NominationStage.IN_BLOC else STANDING_OFFICER
+    yield by_user(case, requests.PassAppraisal(STANDING_OFFICER))
+    yield by_user(case, requests.ConcludeOpinions(STANDING_OFFICER))
     yield by_user(case, requests.RecordUnitDecision(unit, "1", today))
     yield by_user(case, requests.ReturnForSupplement(returner, reason, ("achievement_report",)))
     yield by_user(case, requests.Withdraw(unit, reason))
     for ground in (RefusalGround.STANDARDS, RefusalGround.DOSSIER):
-        yield by_user(case, requests.Refuse(OFFICE, reason, ground), ground)
+        yield by_user(case, requests.Refuse(STANDING_OFFICER, reason, ground), ground)
     yield by_user(case, requests.WaiveLateness(CHAIRMAN, reason))
-    yield by_user(case, requests.SetDayOfReceipt(OFFICE, date(case.year, 6, 1), reason))
-    yield by_user(case, requests.JustifyExcess(OFFICE, reason))
+    yield by_user(case, requests.SetDayOfReceipt(STANDING_OFFICER, date(case.year, 6, 1), reason))
+    yield by_user(case, requests.JustifyExcess(STANDING_OFFICER, reason))
     if case.stage is NominationStage.AWAITING_UNIT_DECISION:
         yield by_user(case, requests.JustifyExcess(unit, reason), "by the unit")
     if has_lost_deadline(case, world.rulebook):
@@ -64,22 +64,22 @@ def _list_route_moves(world, case, unit):
 
 def _list_hold_moves(world, case):
     if not case.is_held:
-        yield by_user(case, requests.OpenHold(OFFICE, HoldCause.PRESS, world.reason))
+        yield by_user(case, requests.OpenHold(STANDING_OFFICER, HoldCause.PRESS, world.reason))
     for hold in case.open_holds[:1]:
         for conclusion in HoldConclusion:
-            yield by_user(case, requests.CloseHold(OFFICE, hold.id, conclusion, world.reason), conclusion)
+            yield by_user(case, requests.CloseHold(STANDING_OFFICER, hold.id, conclusion, world.reason), conclusion)
 
 
 def _list_consultation_moves(world, case):
     reason = world.reason
     if not case.open_consultations:
-        yield by_user(case, requests.Consult(OFFICE, cases.AGENCY, reason, "Police"))
+        yield by_user(case, requests.Consult(STANDING_OFFICER, cases.AGENCY, reason, "Police"))
     for asked in case.open_consultations:
-        author, variant = (OFFICE, "on paper") if asked.is_on_paper else (AGENCY, "online")
-        yield by_user(case, requests.AnswerConsultation(author, asked.id, True, reason, PAPER), f"yes {variant}")
+        author, variant = (STANDING_OFFICER, "on paper") if asked.is_on_paper else (AGENCY_OFFICER, "online")
+        yield by_user(case, requests.AnswerConsultation(author, asked.id, True, reason, SCAN), f"yes {variant}")
         if not case.is_held:  # an objection opens a hold
-            yield by_user(case, requests.AnswerConsultation(author, asked.id, False, reason, PAPER), f"no {variant}")
-        yield by_user(case, requests.CloseConsultation(OFFICE, asked.id, reason))
+            yield by_user(case, requests.AnswerConsultation(author, asked.id, False, reason, SCAN), f"no {variant}")
+        yield by_user(case, requests.CloseConsultation(STANDING_OFFICER, asked.id, reason))
     if due := case.next_due_consultation:
         note_silence = partial(list_acts.record_agency_silence, case, due.id, world.rulebook, world.build_system_act())
         yield by_workflow(case, NominationAct.NOTE_SILENCE, note_silence)
@@ -88,11 +88,11 @@ def _list_consultation_moves(world, case):
 def _list_objection_moves(world, case):
     if not case.publication:
         return
-    yield by_user(case, requests.InviteObjections(OFFICE))
+    yield by_user(case, requests.InviteObjections(STANDING_OFFICER))
     if objections := case.publication.open_objections:
-        yield by_user(case, requests.AnswerObjection(OFFICE, objections[0].id, world.reason))
+        yield by_user(case, requests.AnswerObjection(STANDING_OFFICER, objections[0].id, world.reason))
     else:
-        yield by_user(case, requests.RecordObjection(OFFICE, world.reason))
+        yield by_user(case, requests.RecordObjection(STANDING_OFFICER, world.reason))
 
 
 def _list_moves_on_result(world, case, unit):
@@ -105,14 +105,14 @@ def _list_moves_on_result(world, case, unit):
         blank = replace(world.history[case.chain][0].before, stage_since=world.now)
         yield by_user(carry_over_from_withdrawn_case(blank, case), requests.Propose(unit, dossier=DOSSIER))
     if case.paper_vote:
-        yield by_user(case, requests.AnnulPaperVote(OFFICE, reason))
+        yield by_user(case, requests.AnnulPaperVote(STANDING_OFFICER, reason))
     if complaint := case.open_complaint:
         answerer = cases.build_actor(complaint.answerer)
         yield by_user(case, requests.AnswerComplaint(answerer, True, reason), "upheld")
         yield by_user(case, requests.AnswerComplaint(answerer, False, reason), "rejected")
     if case.is_decided_above:
-        yield by_user(case, requests.RecordHigherDecision(OFFICE, True, "2", today, PAPER, reason), "granted")
-        yield by_user(case, requests.RecordHigherDecision(OFFICE, False, "2", today, PAPER, reason), "refused")
+        yield by_user(case, requests.RecordHigherDecision(STANDING_OFFICER, True, "2", today, SCAN, reason), "granted")
+        yield by_user(case, requests.RecordHigherDecision(STANDING_OFFICER, False, "2", today, SCAN, reason), "refused")
     if recovery := case.recovery:
-        yield by_user(case, requests.RecordRecovery(OFFICE, True, recovery.money_left_vnd, reason), "whole")
-        yield by_user(case, requests.RecordRecovery(OFFICE, False, recovery.money_left_vnd, reason), "part")
+        yield by_user(case, requests.RecordRecovery(STANDING_OFFICER, True, recovery.money_left_vnd, reason), "whole")
+        yield by_user(case, requests.RecordRecovery(STANDING_OFFICER, False, recovery.money_left_vnd, reason), "part")

@@ -9,9 +9,9 @@ from suyton.domain.round import ballot, count, leading, paper_vote, requests, sh
 from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION, RoundAct, RoundStage
 from suyton.domain.round.score_table import Check, FinalScore, FinalSheet
 from tests.domain.cases import DEPUTY_UNIT, LEADER_UNIT, MERIT, OTHER_UNIT, UNIT
-from tests.domain.score_tables import FULL, TABLE, build_sheet
+from tests.domain.score_tables import FULL, SCORE_TABLE, build_sheet
 from tests.explorer.moves import votes
-from tests.explorer.moves.base import LEADER, LONG, OFFICE, PAPER, build_unit_officer, by_user, by_workflow
+from tests.explorer.moves.base import LEADER, LONG, SCAN, STANDING_OFFICER, build_unit_officer, by_user, by_workflow
 
 SCORED, CHECKER = build_unit_officer(UNIT), build_unit_officer(OTHER_UNIT)
 """Only the main nomination's unit registers and scores itself, and only one other unit checks it."""
@@ -23,7 +23,7 @@ def list_moves(world, case):
         before = world.get_state_before_last_act(case)
         yield by_user(case, requests.TakeBackRoundAct(LEADER, nominations=nominations, before=before))
     leader = DEPUTY_UNIT if case.leader_unit_id == LEADER_UNIT else LEADER_UNIT
-    yield by_user(case, requests.ChangeMembers(OFFICE, leader, case.leader_unit_id, world.reason))
+    yield by_user(case, requests.ChangeMembers(STANDING_OFFICER, leader, case.leader_unit_id, world.reason))
     yield from _list_adoptions(world, case, nominations)
     if case.stage is RoundStage.NEW or case.stage in STAGES_BEFORE_ADOPTION:
         yield from _list_planning_moves(world, case)
@@ -47,7 +47,7 @@ def _list_planning_moves(world, case):
 
 def _list_scoring_moves(world, case):
     reason = world.reason
-    yield by_user(case, sheets.AdoptScoreTable(LEADER, TABLE.criteria, 1, TABLE.bonus_maximum, reason))
+    yield by_user(case, sheets.AdoptScoreTable(LEADER, SCORE_TABLE.criteria, 1, SCORE_TABLE.bonus_maximum, reason))
     yield by_user(case, requests.AssignChecks(LEADER, (Check(UNIT, OTHER_UNIT),)))
     yield by_user(case, requests.DisputeCheck(SCORED, UNIT, reason))
     if case.table:
@@ -71,7 +71,7 @@ def look_up_adoption(world):
 def _list_adoptions(world, case, nominations):
     """Yield, for each nomination, the adoption or correction of the scores that makes its unit the sole leader."""
     reason, looked_up = world.reason, look_up_adoption(world)
-    actor = OFFICE if case.has_result else LEADER
+    actor = STANDING_OFFICER if case.has_result else LEADER
     for first in nominations:
         points = {line.unit_id: 59 if line.unit_id == first.unit_id else 50 for line in case.scores}
         if case.table:
@@ -96,13 +96,15 @@ def _list_moves_between_ballots(world, case, nominations):
 
 def _list_paper_count_moves(world, case, nominations):
     if pending := paper_count.find_pending_count(case.paper_counts):
-        yield by_user(case, requests.ConfirmPaperCount(OFFICE, pending.ballot_id, nominations, reconciles=True))
-        yield by_user(case, requests.RefusePaperCount(OFFICE, pending.ballot_id, world.reason))
+        yield by_user(
+            case, requests.ConfirmPaperCount(STANDING_OFFICER, pending.ballot_id, nominations, reconciles=True)
+        )
+        yield by_user(case, requests.RefusePaperCount(STANDING_OFFICER, pending.ballot_id, world.reason))
         return
     candidates = ties.list_open_ties(case.tally) or ballot.list_bloc_candidates(case, nominations, world.rulebook)
     voters = len(case.voters)
     for figures, name in votes.list_paper_votes(candidates, voters):
-        yield by_user(case, requests.EnterPaperCount(LEADER, world.now, voters, figures, PAPER, nominations), name)
+        yield by_user(case, requests.EnterPaperCount(LEADER, world.now, voters, figures, SCAN, nominations), name)
 
 
 def _list_counts(world, case, nominations):

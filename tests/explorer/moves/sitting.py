@@ -12,7 +12,7 @@ from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Aside
 from tests.domain import cases
 from tests.explorer.moves import votes
-from tests.explorer.moves.base import LONG, OFFICE, PAPER, SECRETARY, by_user, by_workflow
+from tests.explorer.moves.base import LONG, SCAN, SECRETARY, STANDING_OFFICER, by_user, by_workflow
 
 CHAIR, ABSENTEE = cases.build_council_member(1), cases.build_council_member(3)
 EVERYBODY = tuple(cases.build_council_member(number).account_id for number in (1, 2, 3))
@@ -34,7 +34,7 @@ def list_convenings(world):
         meets_at=world.now + cases.DAY,
         vote_by=items.choose_voting_form(world.rulebook, None),
     )
-    yield by_user(sitting, requests.Convene(OFFICE, waiting))
+    yield by_user(sitting, requests.Convene(STANDING_OFFICER, waiting))
 
 
 def _list_waiting_nominations(world):
@@ -44,7 +44,7 @@ def _list_waiting_nominations(world):
 
 def list_moves(world, case):
     if case.last_act:
-        yield by_user(case, requests.TakeBackSittingAct(OFFICE, before=world.get_state_before_last_act(case)))
+        yield by_user(case, requests.TakeBackSittingAct(STANDING_OFFICER, before=world.get_state_before_last_act(case)))
     yield from _list_agenda_moves(world, case)
     yield from _list_attendance_moves(world, case)
     if case.stage is SittingStage.VOTING:
@@ -56,37 +56,43 @@ def list_moves(world, case):
 
 
 def _list_agenda_moves(world, case):
-    yield by_user(case, requests.Postpone(OFFICE, world.now + cases.DAY, world.reason))
-    yield by_user(case, requests.Cancel(OFFICE, world.reason))
+    yield by_user(case, requests.Postpone(STANDING_OFFICER, world.now + cases.DAY, world.reason))
+    yield by_user(case, requests.Cancel(STANDING_OFFICER, world.reason))
     for way in (Aside.PUT_OFF, Aside.SENT_BACK, Aside.HELD):
         if not (way is Aside.HELD and world.main.is_held):
-            yield by_user(case, requests.SetAsideItem(OFFICE, world.main.id, way, world.reason), way)
+            yield by_user(case, requests.SetAsideItem(STANDING_OFFICER, world.main.id, way, world.reason), way)
     if waiting := _list_waiting_nominations(world):
-        yield by_user(case, requests.AddItems(OFFICE, tuple(one.id for one in waiting), waiting, world.rulebook))
+        yield by_user(
+            case, requests.AddItems(STANDING_OFFICER, tuple(one.id for one in waiting), waiting, world.rulebook)
+        )
 
 
 def _list_attendance_moves(world, case):
     closes_at, member_id = world.now + LONG, ABSENTEE.account_id
-    yield by_user(case, requests.RecordPresence(OFFICE, EVERYBODY, closes_at), "of all")
-    yield by_user(case, requests.RecordPresence(OFFICE, ALL_BUT_ONE, closes_at), "of two")
-    yield by_user(case, requests.RecordPresence(OFFICE, (), closes_at, world.now + cases.DAY), "of nobody")
-    yield by_user(case, requests.RecordStandIn(OFFICE, member_id, STAND_IN, "1", world.now.date(), PAPER, "A deputy"))
+    yield by_user(case, requests.RecordPresence(STANDING_OFFICER, EVERYBODY, closes_at), "of all")
+    yield by_user(case, requests.RecordPresence(STANDING_OFFICER, ALL_BUT_ONE, closes_at), "of two")
+    yield by_user(case, requests.RecordPresence(STANDING_OFFICER, (), closes_at, world.now + cases.DAY), "of nobody")
+    yield by_user(
+        case, requests.RecordStandIn(STANDING_OFFICER, member_id, STAND_IN, "1", world.now.date(), SCAN, "A deputy")
+    )
     if case.stand_ins:
-        yield by_user(case, requests.RecordPresence(OFFICE, (*ALL_BUT_ONE, STAND_IN), closes_at), "with a stand-in")
-    yield by_user(case, requests.CorrectPresence(OFFICE, EVERYBODY if case.absent else ALL_BUT_ONE))
+        yield by_user(
+            case, requests.RecordPresence(STANDING_OFFICER, (*ALL_BUT_ONE, STAND_IN), closes_at), "with a stand-in"
+        )
+    yield by_user(case, requests.CorrectPresence(STANDING_OFFICER, EVERYBODY if case.absent else ALL_BUT_ONE))
 
 
 def _list_voting_moves(world, case):
     if paper_count.find_paper_count(case.paper_counts, case.ballot_id):
         return  # the workflow counts it at once
-    yield by_user(case, requests.ExtendSitting(OFFICE, world.now + LONG, world.reason))
+    yield by_user(case, requests.ExtendSitting(STANDING_OFFICER, world.now + LONG, world.reason))
     yield by_user(case, requests.RecordDiffering(CHAIR, world.reason))
     yield by_user(case, requests.GiveOpinion(ABSENTEE, {}, rest=Choice.YES))
-    yield by_user(case, requests.RecordOpinion(OFFICE, ABSENTEE.account_id, {}, PAPER, rest=Choice.YES))
-    yield by_user(case, requests.RemoveOpinion(OFFICE, ABSENTEE.account_id, world.reason))
-    yield by_user(case, requests.CloseItem(OFFICE, case.ballot_id))
+    yield by_user(case, requests.RecordOpinion(STANDING_OFFICER, ABSENTEE.account_id, {}, SCAN, rest=Choice.YES))
+    yield by_user(case, requests.RemoveOpinion(STANDING_OFFICER, ABSENTEE.account_id, world.reason))
+    yield by_user(case, requests.CloseItem(STANDING_OFFICER, case.ballot_id))
     for item in items.list_items_not_put_to_vote(case)[:1]:
-        yield by_user(case, requests.OpenItem(OFFICE, item.nomination_id))
+        yield by_user(case, requests.OpenItem(STANDING_OFFICER, item.nomination_id))
 
 
 def _list_tie_moves(world, case):
@@ -97,12 +103,12 @@ def _list_tie_moves(world, case):
 
 def _list_paper_count_moves(world, case):
     if pending := paper_count.find_pending_count(case.paper_counts):
-        yield by_user(case, requests.ConfirmPaperCount(OFFICE, pending.ballot_id))
-        yield by_user(case, requests.RefusePaperCount(OFFICE, pending.ballot_id, world.reason))
+        yield by_user(case, requests.ConfirmPaperCount(STANDING_OFFICER, pending.ballot_id))
+        yield by_user(case, requests.RefusePaperCount(STANDING_OFFICER, pending.ballot_id, world.reason))
         return
     tied = [one for one in ties.list_open_ties(case.tally) if one.nomination_id not in case.withdrawn_ids]
     for figures, name in votes.list_paper_votes(tied or case.agenda, len(EVERYBODY)):
-        request = requests.EnterPaperCount(SECRETARY, world.now, len(EVERYBODY), figures, EVERYBODY, minutes=PAPER)
+        request = requests.EnterPaperCount(SECRETARY, world.now, len(EVERYBODY), figures, EVERYBODY, minutes=SCAN)
         yield by_user(case, request, name)
 
 

@@ -16,7 +16,7 @@ from tests.pages.files import read_pdf_text
 from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as
 from tests.support.papers.paper_office import (
-    DOSSIER,
+    DOSSIER_KINDS,
     PaperOffice,
     do_act,
     format_day_ahead,
@@ -304,7 +304,7 @@ async def test_a_corrected_name_reaches_other_drafts_and_the_record_takes_nobody
         "subject_kind": "individual",
         "subject_id": case["subject_id"],
         "achievement": "Chữa cháy",
-        "dossier": [await paper_office.unit.upload_paper(kind) for kind in DOSSIER],
+        "dossier": [await paper_office.unit.upload_paper(kind) for kind in DOSSIER_KINDS],
     }
     refused = await paper_office.unit.post_act("/nominations", proposal | {"subject_name": "Lò Văn Bảy"})
     assert read_problem(refused) == (422, "name_not_on_record")
@@ -452,7 +452,7 @@ async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_re
 
 
 async def test_a_proposal_with_empty_ids_that_is_already_there_is_reported_as_existing(paper_office):
-    dossier = [await paper_office.unit.upload_paper(kind) for kind in DOSSIER]
+    dossier = [await paper_office.unit.upload_paper(kind) for kind in DOSSIER_KINDS]
     proposal = {"award_id": MERIT, "kind": "sudden", "achievement": "Chống lũ", "dossier": dossier}
     proposal |= {"subject_id": "", "round_id": ""}
     await do_act(paper_office.unit, "/nominations", proposal)

@@ -38,7 +38,7 @@ from tests.pages.page_reading import read_page
 from tests.support.not_run import needs_itext, needs_poppler
 from tests.support.papers.itext import OwnBox
 from tests.support.papers.paper_office import photograph
-from tests.support.papers.pki import Authority, Issued, build_government_chain, write_keys
+from tests.support.papers.pki import Authority, IssuedCertificate, build_government_chain, write_keys
 from tests.support.papers.poppler import sign_with_poppler
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.longest, pytest.mark.timeout(300)]
@@ -173,7 +173,7 @@ async def set_up(province: Province) -> None:
     await province.post_act_ok(CHAIRMAN, "/assignments", {"signer_id": SIGNER})
 
 
-async def enter_certificates(province: Province, root: Authority, issuer: Authority) -> dict[str, Issued]:
+async def enter_certificates(province: Province, root: Authority, issuer: Authority) -> dict[str, IssuedCertificate]:
     """Trust a chain, and bind a certificate each to the signer and the seal; return them by field."""
     for number, one in enumerate((root, issuer)):
         await enter_authority_file(province, f"ca-{number}.cer", one.own.der)
@@ -289,7 +289,7 @@ def read_print(pdf: bytes) -> tuple[str, list[str], str]:
     return signer, units_in(text), total
 
 
-def read_sealed(pdf: bytes, keys: dict[str, Issued]) -> Paper:
+def read_sealed(pdf: bytes, keys: dict[str, IssuedCertificate]) -> Paper:
     """Read a decision that was signed and sealed with these keys."""
     fields = PdfReader(BytesIO(pdf)).get_fields() or {}
     day, month, year = map(int, re.findall(r"\d+", fields[DATE]["/V"]))
@@ -409,7 +409,7 @@ async def test_signed_and_sealed_with_poppler(province):
     await check_verification_matches_paper(province, decision, read_sealed(sealed, keys))
 
 
-async def keep_keys(province: Province) -> tuple[Authority, dict[str, Issued]]:
+async def keep_keys(province: Province) -> tuple[Authority, dict[str, IssuedCertificate]]:
     """Give the service the keys of signer and seal; return their authority and them."""
     root = Authority.root("CA gốc thử nghiệm")
     issuer = root.create_sub_authority("CA thử nghiệm")

@@ -6,7 +6,7 @@ from tests.api.callers import MERIT, make_unique_key, read_problem, sign_in_clie
 from tests.api.nominations.stages import create_nomination_at
 from tests.pages.page_reading import drop_file_fields, open_page, open_review, read_page
 from tests.pages.signing_in import open_as
-from tests.support.papers.paper_office import DOSSIER, do_act, format_day_ahead
+from tests.support.papers.paper_office import DOSSIER_KINDS, do_act, format_day_ahead
 from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 from tests.support.waiting import wait_until
 
@@ -40,7 +40,7 @@ async def unit(anonymous_client):
 async def returned(anonymous_client, unit):
     """The path of a returned dossier that has two other documents."""
     others = [(await unit.upload(f"khac-{n}.pdf", "other", build_plain_pdf(f"khac {n}"))).json() for n in (1, 2)]
-    required = [await unit.upload_paper(kind) for kind in DOSSIER]
+    required = [await unit.upload_paper(kind) for kind in DOSSIER_KINDS]
     case = await nominate_person(anonymous_client, "in_appraisal", dossier=[*required, *others])
     return await return_dossier(anonymous_client, case)
 

@@ -11,7 +11,7 @@ from suyton.adapters.persistence.accounts.credentials import hash_secret
 from suyton.adapters.persistence.accounts.passkeys import Passkey
 from suyton.adapters.persistence.tables.bodies import SessionRow, UnitRow
 from tests.api.callers import sign_in_client
-from tests.factories.populated import LEADER, ROUND_WITH_TABLE, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET
+from tests.factories.populated import LEADER_LOGIN, ROUND_WITH_TABLE, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET
 from tests.pages.admin.new_person import NEW
 from tests.pages.offered.actions import complete_form
 from tests.pages.offered.snapshots import complete_and_find_stored
@@ -151,7 +151,7 @@ async def test_each_grid_adds_up_what_is_typed(visitor):
             "100",
         ),
     ):
-        form = (await open_as(visitor, LEADER, f"/rounds/{ROUND_WITH_TABLE}/{page}")).form(act)
+        form = (await open_as(visitor, LEADER_LOGIN, f"/rounds/{ROUND_WITH_TABLE}/{page}")).form(act)
         answer = await visitor.post(form.attributes["data-sum"], data=form.untouched | typed)
         assert answer.json()[output] == total
 

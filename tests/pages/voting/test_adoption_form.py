@@ -7,7 +7,7 @@ import pytest
 from api.web.auth.identity import LANGUAGE_COOKIE
 from suyton.domain.round.score_table import FinalSheet, SheetLine
 from tests.factories.populated import (
-    LEADER,
+    LEADER_LOGIN,
     ROUND_WITH_TABLE,
     UNIT_WITH_CHECKED_SHEET,
     UNIT_WITH_FILLED_SHEET,
@@ -22,7 +22,7 @@ FORM_URL = f"/rounds/{ROUND_WITH_TABLE}/scores?missing=1"
 @pytest.fixture(autouse=True)
 def without_draft(populated):
     """Delete the draft that an earlier test has left by sending the form."""
-    populated.database.form_drafts.delete_draft(LEADER, f"/rounds/{ROUND_WITH_TABLE}/scores", "adopt_scores")
+    populated.database.form_drafts.delete_draft(LEADER_LOGIN, f"/rounds/{ROUND_WITH_TABLE}/scores", "adopt_scores")
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ async def test_a_refused_grid_keeps_what_was_typed_and_has_each_error_at_its_fie
     recording_visitor, recorded, typed, wrong
 ):
     answer = await submit_form(
-        recording_visitor, (await open_as(recording_visitor, LEADER, FORM_URL)).form("adopt_scores"), typed
+        recording_visitor, (await open_as(recording_visitor, LEADER_LOGIN, FORM_URL)).form("adopt_scores"), typed
     )
     page = read_page(answer.text)
     assert (answer.status_code, bool(recorded.last)) == (422, False)
@@ -58,7 +58,7 @@ async def test_a_refused_grid_keeps_what_was_typed_and_has_each_error_at_its_fie
 
 
 async def test_typing_the_standing_points_needs_no_reason(recording_visitor, recorded):
-    form = (await open_as(recording_visitor, LEADER, FORM_URL)).form("adopt_scores")
+    form = (await open_as(recording_visitor, LEADER_LOGIN, FORM_URL)).form("adopt_scores")
     assert (
         await submit_form(recording_visitor, form, {f"points:{UNIT_WITH_CHECKED_SHEET}:I.1": "57,50"})
     ).status_code == 303
@@ -69,7 +69,7 @@ async def test_typing_the_standing_points_needs_no_reason(recording_visitor, rec
 
 
 async def test_the_totals_and_ranks_follow_what_is_typed(recording_visitor):
-    form = (await open_as(recording_visitor, LEADER, FORM_URL)).form("adopt_scores")
+    form = (await open_as(recording_visitor, LEADER_LOGIN, FORM_URL)).form("adopt_scores")
     typed = form.given | {f"points:{UNIT_WITH_FILLED_SHEET}:I.1": "59", f"points:{UNIT_WITHOUT_SHEET}:I.1": "61"}
     found = (await recording_visitor.post(f"/rounds/{ROUND_WITH_TABLE}/scores/sum", data=typed)).json()
     assert [
@@ -86,7 +86,7 @@ async def test_the_totals_and_ranks_follow_what_is_typed(recording_visitor):
 @pytest.mark.parametrize("points", ["188", "-1"])
 async def test_a_unit_with_an_invalid_cell_has_no_total_and_no_rank(recording_visitor, points):
     form, cell = (
-        (await open_as(recording_visitor, LEADER, FORM_URL)).form("adopt_scores"),
+        (await open_as(recording_visitor, LEADER_LOGIN, FORM_URL)).form("adopt_scores"),
         f"points:{UNIT_WITH_FILLED_SHEET}:I.2",
     )
     found = (

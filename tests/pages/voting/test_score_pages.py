@@ -9,9 +9,9 @@ from openpyxl import load_workbook
 from api.web.files import XLSX_MEDIA_TYPE
 from suyton.domain.round.score_table import SheetLine
 from tests.adapters.persistence import samples
-from tests.factories.populated import LEADER, UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET
+from tests.factories.populated import LEADER_LOGIN, UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET
 from tests.factories.populated import ROUND_WITH_TABLE as ROUND
-from tests.factories.sheets import TABLE, build_self_score, build_sheet_lines
+from tests.factories.sheets import FIVE_CRITERIA_TABLE, build_self_score, build_sheet_lines
 from tests.pages.files import save_to_bytes
 from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
@@ -40,14 +40,14 @@ async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populat
 
 
 async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_are_placed(visitor):
-    text = (await open_as(visitor, LEADER, f"/rounds/{ROUND}/scores")).text
+    text = (await open_as(visitor, LEADER_LOGIN, f"/rounds/{ROUND}/scores")).text
     assert "Cờ thi đua của Ủy ban nhân dân tỉnh: chỉ đơn vị đứng đầu bảng điểm" in text
     assert "danh sách bỏ phiếu (Luật 06/2022/QH15 Điều 26 khoản 1" in text
     assert "Khi bằng tổng điểm: đồng hạng." in text
 
 
 async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_there(visitor):
-    await sign_in(visitor, LEADER)
+    await sign_in(visitor, LEADER_LOGIN)
     for earlier in ("adoption", "sheet-adoption"):
         answer = await visitor.get(f"/rounds/{ROUND}/{earlier}")
         assert answer.headers["location"] == f"/rounds/{ROUND}/scores"
@@ -58,7 +58,7 @@ async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_t
 
 
 async def test_the_big_screen_shows_what_differs_and_offers_nothing(visitor):
-    await sign_in(visitor, LEADER)
+    await sign_in(visitor, LEADER_LOGIN)
     answer = await visitor.get(f"/rounds/{ROUND}/scores?wall=1")
     page = read_page(answer.text)
     assert answer.headers["refresh"]
@@ -109,7 +109,7 @@ async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(re
 
 def _in_order(given: tuple[SheetLine, ...]) -> list[SheetLine]:
     by_code = {line.code: line for line in given}
-    return [by_code[one.code] for one in TABLE.criteria]
+    return [by_code[one.code] for one in FIVE_CRITERIA_TABLE.criteria]
 
 
 async def test_an_unreadable_missing_or_forged_upload_is_refused_and_fills_nothing(recording_visitor):
@@ -142,7 +142,7 @@ async def test_the_leader_is_not_led_to_adopt_scores_that_are_missing(visitor):
 
 
 async def test_while_scores_are_awaited_adopting_is_offered_only_on_request(visitor):
-    page = await open_as(visitor, LEADER, f"/rounds/{ROUND}/scores")
+    page = await open_as(visitor, LEADER_LOGIN, f"/rounds/{ROUND}/scores")
     assert ("adopt_scores" in page.acts, "Một chỉ tiêu chậm" in page.words) == (False, True)
     (link,) = (one for one in page.links if "missing=" in one)
     assert "adopt_scores" in (await open_page(visitor, link)).acts
@@ -158,7 +158,7 @@ async def test_a_pasted_table_fills_in_the_limit_of_its_bonuses(visitor):
 
 @pytest.mark.parametrize(("maximum", "first"), [(100, "Nhiệm vụ mới"), (40, "Nhiệm vụ chuyên môn")])
 async def test_a_whole_pasted_table_replaces_the_rows_and_a_part_is_added(visitor, maximum, first):
-    form = (await open_as(visitor, LEADER, f"/rounds/{ROUND}/score-table")).form("adopt_score_table")
+    form = (await open_as(visitor, LEADER_LOGIN, f"/rounds/{ROUND}/score-table")).form("adopt_score_table")
     answer = await visitor.post(f"{form.action}/rows", data=form.untouched | {"pasted": f"Nhiệm vụ mới\t{maximum}"})
     assert read_page(answer.text).form("adopt_score_table").value("name:0") == first
 

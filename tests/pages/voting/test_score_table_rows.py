@@ -17,13 +17,16 @@ from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.score_table_reading import TypedCriterion, parse_pasted_criteria, read_criteria
 from suyton.domain.round.score_table import Criterion, CriterionKind
 from tests.adapters.spreadsheets.office_lists import build_table_file
-from tests.factories.sheets import TABLE
+from tests.factories.sheets import FIVE_CRITERIA_TABLE
 
 KINDS = index_criterion_kinds([("bonus", "Điểm thưởng")])
 
 
 def test_a_table_is_adopted_again_from_its_own_rows():
-    assert tuple(parse_criterion_row(row, KINDS) for row in convert_table_to_rows(TABLE)) == TABLE.criteria
+    assert (
+        tuple(parse_criterion_row(row, KINDS) for row in convert_table_to_rows(FIVE_CRITERIA_TABLE))
+        == FIVE_CRITERIA_TABLE.criteria
+    )
 
 
 def test_lines_of_a_spreadsheet_become_rows():

@@ -15,7 +15,7 @@ from PIL import Image, ImageDraw
 from pypdf import PdfReader
 
 from tests.support import binaries
-from tests.support.papers.pki import Issued
+from tests.support.papers.pki import IssuedCertificate
 
 SOURCE = Path(__file__).with_name("ITextSigner.java")
 
@@ -47,7 +47,7 @@ class IText:
     def sign(
         self,
         pdf: bytes,
-        signer: Issued,
+        signer: IssuedCertificate,
         place: str | OwnBox | None,
         *,
         certify: int = 0,

@@ -14,7 +14,7 @@ from cryptography.hazmat.primitives.asymmetric import padding
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509 import ocsp
 
-from tests.support.papers.pki import Authority, Issued
+from tests.support.papers.pki import Authority, IssuedCertificate
 
 
 @dataclass
@@ -23,13 +23,13 @@ class OnlineAuthority:
 
     authority: Authority
     url: str = ""
-    responder: Issued | None = None
+    responder: IssuedCertificate | None = None
     """Who signs OCSP answers, if not the authority itself."""
     replies: dict[str, tuple[int, bytes] | None] = field(default_factory=dict)
     asked: list[str] = field(default_factory=list)
-    issued: dict[int, Issued] = field(default_factory=dict)
+    issued: dict[int, IssuedCertificate] = field(default_factory=dict)
 
-    def issue(self, name: str, **more) -> Issued:
+    def issue(self, name: str, **more) -> IssuedCertificate:
         """Issue a certificate that names both the CRL and the OCSP URL."""
         crl_url, ocsp_url = (x509.UniformResourceIdentifier(self.url + path) for path in ("/crl", "/ocsp"))
         extensions = (
@@ -47,7 +47,7 @@ class OnlineAuthority:
         purpose = x509.ExtendedKeyUsage([x509.ExtendedKeyUsageOID.OCSP_SIGNING])
         self.responder = self.authority.issue("OCSP", "rsa", extensions=[purpose], **more)
 
-    def answer(self, issued: Issued, age: timedelta = timedelta(), *, known: bool = True) -> bytes:
+    def answer(self, issued: IssuedCertificate, age: timedelta = timedelta(), *, known: bool = True) -> bytes:
         """Make an OCSP answer that lasts an hour."""
         revoked_at = self.authority.revoked.get(issued.certificate.serial_number)
         status = "UNKNOWN" if not known else "REVOKED" if revoked_at else "GOOD"

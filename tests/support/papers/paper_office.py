@@ -14,7 +14,7 @@ from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, ApiClient, Json, make_unique_key, sign_in_client
 from tests.support.waiting import wait_until
 
-DOSSIER = ("submission_letter", "achievement_report", "achievement_confirmation")
+DOSSIER_KINDS = ("submission_letter", "achievement_report", "achievement_confirmation")
 _numbers = count(5000)
 
 
@@ -66,7 +66,7 @@ class PaperOffice:
 
     async def draft(self, *names, signer_id="pho-chu-tich"):
         """Bring one deed for each name into a draft; return its path and the nominations."""
-        dossier = [await self.unit.upload_paper(kind) for kind in DOSSIER]
+        dossier = [await self.unit.upload_paper(kind) for kind in DOSSIER_KINDS]
         cases = []
         for name in names:
             proposal = {

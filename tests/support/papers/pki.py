@@ -42,7 +42,7 @@ def generate_key(kind: str = "p256") -> Key:
 
 
 @dataclass(frozen=True)
-class Issued:
+class IssuedCertificate:
     """A certificate with its key and the authorities above it, the nearest first."""
 
     certificate: x509.Certificate
@@ -89,7 +89,7 @@ class Issued:
 class Authority:
     """Issues certificates and lists of revocations."""
 
-    own: Issued
+    own: IssuedCertificate
     revoked: dict[int, datetime] = field(default_factory=dict)
     digest: str = "sha256"
     """What it signs with; ``sha1`` and ``md5`` need an RSA key."""
@@ -99,7 +99,7 @@ class Authority:
     def root(cls, name: str, digest: str = "sha256") -> "Authority":
         key = generate_key("p256" if digest == "sha256" else "rsa")
         certificate = _certificate(_named(name), _named(name), key, key, is_ca=True, digest=digest)
-        return cls(Issued(certificate, key), digest=digest)
+        return cls(IssuedCertificate(certificate, key), digest=digest)
 
     def create_sub_authority(self, name: str) -> "Authority":
         """An authority that this one certifies."""
@@ -117,7 +117,7 @@ class Authority:
         stamps_time: bool = False,
         host: str = "",
         extensions: Sequence[x509.ExtensionType] = (),
-    ) -> Issued:
+    ) -> IssuedCertificate:
         key = generate_key(kind)
         certificate = _certificate(
             _named(name),
@@ -131,9 +131,9 @@ class Authority:
             digest=self.digest,
             extensions=extensions,
         )
-        return Issued(certificate, key, (self.own.certificate, *self.own.chain))
+        return IssuedCertificate(certificate, key, (self.own.certificate, *self.own.chain))
 
-    def revoke(self, issued: Issued, at: datetime, reason: str = "") -> None:
+    def revoke(self, issued: IssuedCertificate, at: datetime, reason: str = "") -> None:
         """It stands on every list made from now on. ``reason`` is a name in ``x509.ReasonFlags``."""
         serial = issued.certificate.serial_number
         self.revoked[serial] = at
@@ -159,7 +159,7 @@ class Authority:
         return self.build_crl(made_at, VALID_TO, x509.DeltaCRLIndicator(base_number))
 
 
-def pack_certificates(form: str, *issued: Issued) -> bytes:
+def pack_certificates(form: str, *issued: IssuedCertificate) -> bytes:
     """Put certificates in one file: a ``PEM bundle``, a ``PEM p7b`` or a ``DER p7b``."""
     if form == "PEM bundle":
         return b"".join(one.pem for one in issued)
@@ -189,7 +189,7 @@ def write_trust(folder: Path, *authorities: Authority) -> Path:
     return folder
 
 
-def write_keys(folder: Path, keys: Mapping[str, Issued], password: str) -> Path:
+def write_keys(folder: Path, keys: Mapping[str, IssuedCertificate], password: str) -> Path:
     """Write the folder of keys: one PKCS#12 file for each holder, such as ``seal:bac-kan``."""
     folder.mkdir(parents=True, exist_ok=True)
     for holder, issued in keys.items():
@@ -248,7 +248,7 @@ def _certificate(
     return x509.load_der_x509_certificate(_sign_again(asn1_x509.Certificate.load(der), signing_key, digest))
 
 
-def alter_certificate(issued: Issued, signer: Authority | None = None, **fields) -> Issued:
+def alter_certificate(issued: IssuedCertificate, signer: Authority | None = None, **fields) -> IssuedCertificate:
     """Change fields of a certificate. Without a ``signer`` its signature no longer matches."""
     found = asn1_x509.Certificate.load(issued.der)
     for name, value in fields.items():
@@ -256,7 +256,7 @@ def alter_certificate(issued: Issued, signer: Authority | None = None, **fields)
     if signer:
         content = found["tbs_certificate"].dump()
         found["signature_value"] = signer.own.key.sign(content, ec.ECDSA(hashes.SHA256()))
-    return Issued(x509.load_der_x509_certificate(found.dump()), issued.key, issued.chain)
+    return IssuedCertificate(x509.load_der_x509_certificate(found.dump()), issued.key, issued.chain)
 
 
 def _sign_again(signed, key: Key, digest: str) -> bytes:

@@ -5,10 +5,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from tests.support import binaries
-from tests.support.papers.pki import Issued
+from tests.support.papers.pki import IssuedCertificate
 
 
-def sign_with_poppler(pdf: bytes, signer: Issued) -> bytes:
+def sign_with_poppler(pdf: bytes, signer: IssuedCertificate) -> bytes:
     """Append an invisible signature in a new field. In a prepared field, Poppler writes a malformed file."""
     with TemporaryDirectory() as name:
         folder = Path(name)

@@ -10,7 +10,7 @@ import pkcs11
 from pkcs11 import Attribute, CertificateType, ObjectClass
 
 from tests.support import binaries
-from tests.support.papers.pki import Issued
+from tests.support.papers.pki import IssuedCertificate
 
 PIN, OFFICER_PIN = "123456", "87654321"
 
@@ -29,7 +29,7 @@ class SoftTokens:
         """A new, empty token."""
         self._util("--init-token", "--free", "--label", label, "--so-pin", OFFICER_PIN, "--pin", PIN)
 
-    def put(self, label: str, issued: Issued, name: str = "key") -> None:
+    def put(self, label: str, issued: IssuedCertificate, name: str = "key") -> None:
         """Key and certificate on the token, under the same label and id."""
         key = self.folder / f"{label}.pem"
         key.write_bytes(issued.key_pem())
@@ -48,7 +48,7 @@ class SoftTokens:
     def _util(self, *arguments: str) -> None:
         subprocess.run(["softhsm2-util", *arguments], check=True, capture_output=True)
 
-    def _put_certificate(self, label: str, issued: Issued, name: str) -> None:
+    def _put_certificate(self, label: str, issued: IssuedCertificate, name: str) -> None:
         library = pkcs11.lib(self.module)
         library.reinitialize()
         subject = issued.certificate.subject.public_bytes()

@@ -10,14 +10,14 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from pyhanko.sign.timestamps import DummyTimeStamper
 from pyhanko_certvalidator.registry import SimpleCertificateStore
 
-from tests.support.papers.pki import Issued
+from tests.support.papers.pki import IssuedCertificate
 from tests.support.servers.small_servers import serve_in_thread
 
 
 class TimeStamps(ThreadingHTTPServer):
     """``at`` is the time that it attests; ``is_away`` makes its responses unusable."""
 
-    def __init__(self, authority: Issued, at: datetime) -> None:
+    def __init__(self, authority: IssuedCertificate, at: datetime) -> None:
         super().__init__(("127.0.0.1", 0), _TimeStampHandler)
         self.url = f"http://127.0.0.1:{self.server_port}/"
         self.stamper = stamper(authority, at)
@@ -25,14 +25,14 @@ class TimeStamps(ThreadingHTTPServer):
 
 
 @contextmanager
-def serve_time_stamps(authority: Issued, at: datetime) -> Iterator[TimeStamps]:
+def serve_time_stamps(authority: IssuedCertificate, at: datetime) -> Iterator[TimeStamps]:
     """The authority answers while the block lasts. Its key must be an RSA key."""
     server = TimeStamps(authority, at)
     with serve_in_thread(server):
         yield server
 
 
-def stamper(authority: Issued, at: datetime) -> DummyTimeStamper:
+def stamper(authority: IssuedCertificate, at: datetime) -> DummyTimeStamper:
     """The same without HTTP."""
     store = SimpleCertificateStore()
     for above in authority.chain:

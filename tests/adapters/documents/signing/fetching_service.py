@@ -14,7 +14,7 @@ from tests.support.papers.pki import write_trust
 HOUR = timedelta(hours=1)
 
 
-class Service:
+class FetchingService:
     """Trusts these authorities, and has none of their lists."""
 
     def __init__(self, folder, database, *authorities):

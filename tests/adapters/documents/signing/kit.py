@@ -22,7 +22,7 @@ from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.papers.samples import GRANT, build_paper_content
-from tests.support.papers.pki import Authority, Issued, write_keys, write_trust
+from tests.support.papers.pki import Authority, IssuedCertificate, write_keys, write_trust
 
 CHAIRMAN, SEAL_HOLDER, SECRET = "chu-tich", "seal:bac-kan", "mật khẩu 2024"
 ON_TOKEN = "pho-chu-tich"
@@ -70,7 +70,7 @@ class SigningKit:
         self.signer = PadesSigner(self.keys, self.trust, APPEARANCES)
         self.checker = PadesChecker(self.trust)
 
-    def save_key(self, holder: str, issued: Issued) -> None:
+    def save_key(self, holder: str, issued: IssuedCertificate) -> None:
         write_keys(self.folder / "keys", {holder: issued}, SECRET)
 
     def sign_as(self, holder: str, pdf: bytes, at: datetime = SIGNED_AT) -> bytes:
@@ -81,12 +81,12 @@ class SigningKit:
         """By any holder in the person's place."""
         return self.signer.sign(pdf, SignatureSpec(holder, SIGNATURE, SIGNED_AT), secret)
 
-    def check(self, after: bytes, by: Issued | None = None) -> SignatureFacts:
+    def check(self, after: bytes, by: IssuedCertificate | None = None) -> SignatureFacts:
         """As for the person's signature on the prepared paper."""
         fingerprint = (by or self.chairman).fingerprint
         return self.checker.check_added(self.paper, after, SIGNATURE, (fingerprint,))
 
-    def revoke(self, issued: Issued, at: datetime) -> None:
+    def revoke(self, issued: IssuedCertificate, at: datetime) -> None:
         """The authority's new list is in the folder."""
         self.authority.revoke(issued, at)
         write_trust(self.folder / "trust", self.root, self.authority)

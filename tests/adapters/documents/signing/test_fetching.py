@@ -14,14 +14,14 @@ from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.signer import PadesLevel
 from suyton.ports.documents import SIGNATURE, SignatureSpec
-from tests.adapters.documents.signing.fetching_service import HOUR, Service
+from tests.adapters.documents.signing.fetching_service import HOUR, FetchingService
 from tests.adapters.documents.signing.kit import CHAIRMAN, SECRET, SIGNED_AT
 from tests.adapters.documents.signing.sealed_papers import build_signer
 from tests.support.papers.online_authority import serve_online_authority
 from tests.support.papers.pki import (
     VALID_FROM,
     Authority,
-    Issued,
+    IssuedCertificate,
     alter_certificate,
     build_government_chain,
     write_trust,
@@ -39,7 +39,7 @@ def online():
 
 @pytest.fixture
 def service(online, sqlite_database, tmp_path):
-    return Service(tmp_path / "entered", sqlite_database, online.authority)
+    return FetchingService(tmp_path / "entered", sqlite_database, online.authority)
 
 
 @pytest.fixture
@@ -49,7 +49,7 @@ def issued(online):
 
 @pytest.mark.parametrize(("broken", "working"), [("crl", "ocsp"), ("ocsp", "crl")])
 def test_one_working_source_is_enough(online, database, tmp_path, issued, broken, working):
-    service = Service(tmp_path / "entered", database, online.authority)
+    service = FetchingService(tmp_path / "entered", database, online.authority)
     online.replies[f"/{broken}"] = 404, b""
     assert service.judge(issued) == "list_missing"
     assert service.fetch(issued) == {broken: "http_status", working: None}
@@ -70,7 +70,7 @@ def test_each_level_of_a_sha1_chain_is_checked_for_revocation(sqlite_database, t
             root.replies[broken] = online.replies[broken] = 404, b""
             online.delegate()
             issued = online.issue("Nông Văn A")
-            service = Service(tmp_path / "entered", sqlite_database, root.authority, below)
+            service = FetchingService(tmp_path / "entered", sqlite_database, root.authority, below)
             service.fetch(issued)
             assert service.judge(issued) == "good"
             root.authority.revoke(below.own, SIGNED_AT)
@@ -105,7 +105,7 @@ def test_a_revocation_outlasts_its_answer_and_an_older_list(online, service, iss
 def test_while_the_server_is_down_the_last_answer_counts_until_it_expires(sqlite_database, tmp_path):
     with serve_online_authority() as online:
         issued = online.issue("Nông Văn A")
-        service = Service(tmp_path / "entered", sqlite_database, online.authority)
+        service = FetchingService(tmp_path / "entered", sqlite_database, online.authority)
         online.replies["/crl"] = 404, b""
         service.fetch(issued)
     assert service.fetch(issued) == {"crl": "unreachable", "ocsp": "unreachable"}
@@ -139,7 +139,7 @@ def test_what_the_authority_did_not_sign_is_not_used(online, service, issued):
     online.replies["/crl"] = 200, namesake.build_crl()
     its_key = x509.Certificate.load(namesake.own.der).public_key
     copy = alter_certificate(online.authority.own, subject_public_key_info=its_key)
-    for responder in (namesake.own, issued, Issued(copy.certificate, namesake.own.key)):
+    for responder in (namesake.own, issued, IssuedCertificate(copy.certificate, namesake.own.key)):
         online.responder = responder
         assert service.fetch(issued) == {"crl": "not_signed", "ocsp": "not_signed"}
     assert service.judge(issued) == "list_missing"
@@ -201,7 +201,7 @@ def test_a_paper_is_signed_and_checked_by_stored_answers_alone(own_kit, sqlite_d
         issued = online.issue("Nông Văn A")
         stamping = online.issue("TSA", kind="rsa", stamps_time=True)
         own_kit.save_key(CHAIRMAN, issued)
-        service = Service(tmp_path / "entered", sqlite_database, own_kit.root, own_kit.authority)
+        service = FetchingService(tmp_path / "entered", sqlite_database, own_kit.root, own_kit.authority)
         own_kit.trust = service.trust
         service.fetch(issued, stamping)
         online.asked.clear()

@@ -10,7 +10,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from suyton.adapters.documents.signing.revocation_memory import remember_revocations
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.trust import TrustFolder
-from tests.adapters.documents.signing.fetching_service import HOUR, Service
+from tests.adapters.documents.signing.fetching_service import HOUR, FetchingService
 from tests.adapters.documents.signing.kit import SIGNED_AT
 from tests.support.papers.online_authority import serve_online_authority
 from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack_certificates, write_trust
@@ -32,7 +32,7 @@ def authority(online):
 
 @pytest.fixture
 def service(authority, sqlite_database, tmp_path):
-    return Service(tmp_path / "entered", sqlite_database, authority)
+    return FetchingService(tmp_path / "entered", sqlite_database, authority)
 
 
 def install_revocation_lists(service, **lists):
@@ -117,7 +117,7 @@ def test_only_the_right_delta_list_lifts_a_hold(authority, service):
 def test_a_list_of_the_authoritys_next_key_lifts_no_hold(sqlite_database, tmp_path):
     root = Authority.root("Gốc")
     old, new = root.create_sub_authority("CA"), root.create_sub_authority("CA")
-    service, issued = Service(tmp_path / "entered", sqlite_database, root, old, new), old.issue("A")
+    service, issued = FetchingService(tmp_path / "entered", sqlite_database, root, old, new), old.issue("A")
     old.revoke(issued, SIGNED_AT, HOLD)
     install_revocation_lists(service, old=old.build_crl(FIRST), new=new.build_crl(SECOND))
     assert service.judge(issued) == REVOKED

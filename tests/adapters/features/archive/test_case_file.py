@@ -19,7 +19,7 @@ from suyton.domain.procedure import Act
 from suyton.transparency.notes import LOG, SigningKey
 from suyton.transparency.witnesses import LogKeys
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import LEADER, NOW, build_act, build_officer
+from tests.adapters.persistence.samples import LEADER, NOW, build_keyed_act, build_officer
 from tests.factories.databases import QUICK_HASHER
 from tests.support.not_run import needs_node
 
@@ -37,7 +37,7 @@ def case_file(sqlite_url: str, tmp_path: Path) -> Iterator[Path]:
         proposed = nomination.apply_nomination_act(samples.new_nomination("a"), NominationAct.PROPOSE, proposing)
         database.cases.record_nomination(proposed)
         database.cases.record_nomination(samples.build_proposal_step("b"))
-        back = build_act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
+        back = build_keyed_act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
         database.cases.record_nomination(nomination.apply_nomination_act(proposed.state, NominationAct.RETURN, back))
         proofs = database.transparency_log.build_inclusion_proofs([proposed.state.chain])
         file = tmp_path / "case.zip"

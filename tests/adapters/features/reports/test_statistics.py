@@ -8,7 +8,7 @@ from suyton.domain.decision.issue import with_recipients
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, add_to_now, build_act
+from tests.adapters.persistence.samples import NOW, add_to_now, build_keyed_act
 
 
 def test_honours_are_counted_by_sort_and_year(database):
@@ -53,7 +53,7 @@ def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
 
 def test_the_days_at_each_stage_come_from_the_audit_log(database):
     returned = samples.send_back(database, samples.propose(database), add_to_now(days=4))
-    last = build_act("again", samples.build_officer("ban-dan-toc"), add_to_now(days=5))
+    last = build_keyed_act("again", samples.build_officer("ban-dan-toc"), add_to_now(days=5))
     again = nomination.apply_nomination_act(returned, NominationAct.RESUBMIT, last)
     database.cases.record_nomination(samples.alter_step(again, stage=NominationStage.AWARDED))
     pace = database.case_queries.compute_statistics(NominationFilter(), datetime.now(UTC)).pace

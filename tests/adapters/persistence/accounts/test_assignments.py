@@ -9,7 +9,7 @@ from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.errors import IdempotencyKeyReused, NotAuthorised, Unknown, WrongStage
 from suyton.domain.procedure import Act
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, add_to_now, build_actor
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, add_to_now, build_actor_with_roles
 
 VALID_FOR_AN_HOUR = replace(ASSIGNMENT, valid_to=add_to_now(hours=1))
 
@@ -76,12 +76,12 @@ def test_an_existing_assignment_cannot_be_created_and_an_unknown_one_cannot_be_r
 
 
 def test_nobody_but_the_chairman_of_the_province_assigns_or_revokes(database):
-    elsewhere = build_actor("chu-tich", (Role.CHAIRMAN, "cao-bang"))
-    for actor in (SIGNER, elsewhere, build_actor("chu-tich")):
+    elsewhere = build_actor_with_roles("chu-tich", (Role.CHAIRMAN, "cao-bang"))
+    for actor in (SIGNER, elsewhere, build_actor_with_roles("chu-tich")):
         with pytest.raises(NotAuthorised):
             database.accounts.record_signing_assignment(ASSIGNMENT, actor, "k1", NOW)
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "k1", NOW)
-    for actor in (SIGNER, elsewhere, build_actor("chu-tich")):
+    for actor in (SIGNER, elsewhere, build_actor_with_roles("chu-tich")):
         with pytest.raises(NotAuthorised):
             database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("k2", actor, NOW))
     assert database.accounts.list_signing_assignments("bac-kan") == (ASSIGNMENT,)

@@ -5,7 +5,7 @@ from datetime import date
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.domain.authority import Role
 from suyton.domain.units.organisation import UnitEnding
-from tests.adapters.persistence.samples import NOW, add_to_now, build_actor
+from tests.adapters.persistence.samples import NOW, add_to_now, build_actor_with_roles
 from tests.factories.databases import set_up_province
 from tests.support.statements import capture_statements
 
@@ -35,7 +35,7 @@ def test_a_merger_counts_from_the_next_request(database):
     set_up_province(database)
     token, _ = database.credentials.issue_token("so-y-te", "test", NOW, None)
     before = database.callers.authenticate_by_token(token, NOW).actor
-    office = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+    office = build_actor_with_roles("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
     ending = UnitEnding(date(2025, 3, 1), "1/QĐ-UBND", "so-y-te")
     database.units.merge_or_dissolve("ban-dan-toc", ending, office, "merger", add_to_now(days=900))
     after = database.callers.authenticate_by_token(token, NOW).actor

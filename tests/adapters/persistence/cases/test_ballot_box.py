@@ -26,7 +26,7 @@ from suyton.domain.errors import (
 )
 from suyton.domain.rules.terms import PaperForm, Recusal, TieRule
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, RULE, add_to_now, build_actor, build_officer
+from tests.adapters.persistence.samples import NOW, RULE, add_to_now, build_actor_with_roles, build_officer
 
 BALLOT = samples.unit_ballot()
 CHAIN = f"ballot:{BALLOT.id}"
@@ -78,14 +78,14 @@ def test_the_same_paper_sent_twice_is_one_paper_and_one_receipt(opened):
 
 def test_a_second_paper_from_the_same_unit_is_refused(opened):
     opened.ballot_box.cast(BALLOT.id, build_officer("u1"), YES, "u1:k", NOW)
-    other_officer = build_actor("another", (Role.UNIT_OFFICER, "u1"))
+    other_officer = build_actor_with_roles("another", (Role.UNIT_OFFICER, "u1"))
     with pytest.raises(AlreadyVoted):
         opened.ballot_box.cast(BALLOT.id, other_officer, NO, "another:k", NOW)
     assert opened.ballot_box.turnout(BALLOT.id).cast == 1
 
 
 def test_an_officer_of_two_units_votes_once_for_each(opened):
-    both = build_actor("both", (Role.UNIT_OFFICER, "u0"), (Role.UNIT_OFFICER, "u2"))
+    both = build_actor_with_roles("both", (Role.UNIT_OFFICER, "u0"), (Role.UNIT_OFFICER, "u2"))
     voted = [opened.ballot_box.cast(BALLOT.id, both, YES, f"both:{n}", NOW).voter_id for n in range(2)]
     assert voted == ["u0", "u2"]
     with pytest.raises(AlreadyVoted):
@@ -100,7 +100,7 @@ def test_a_key_of_somebody_else_gives_no_receipt(opened):
 
 REFUSED: list[tuple[type[Exception], Actor, Choices, int]] = [
     (NotOnRoll, build_officer("u9"), YES, 1),
-    (NotOnRoll, build_actor("u1"), YES, 1),
+    (NotOnRoll, build_actor_with_roles("u1"), YES, 1),
     (NotOnRoll, SYSTEM_ACTOR, YES, 1),
     (PaperIncomplete, build_officer("u1"), dict(list(YES.items())[:1]), 1),
     (BallotPaperHasUnknownNames, build_officer("u1"), {**YES, "2023.x": Choice.YES}, 1),
@@ -209,8 +209,8 @@ def _council_ballot() -> Ballot:
 
 def test_a_council_member_votes_in_person(database):
     database.ballot_box.open(_council_ballot(), "open", NOW)
-    member = build_actor("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
-    other = build_actor("uv-9", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
+    member = build_actor_with_roles("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
+    other = build_actor_with_roles("uv-9", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
     assert [task.account_id for task in database.case_queries.list_user_tasks(member, NOW)] == ["uv-1"]
     assert database.case_queries.list_user_tasks(other, NOW) == ()
     database.ballot_box.cast("s-1.b1", member, YES, "uv-1:k", NOW)

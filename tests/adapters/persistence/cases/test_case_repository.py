@@ -13,7 +13,7 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import ExtendScoring
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import LEADER, NOW, add_to_now, apply_request, build_act
+from tests.adapters.persistence.samples import LEADER, NOW, add_to_now, apply_with_key, build_keyed_act
 
 
 def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database):
@@ -46,7 +46,7 @@ def test_a_nomination_delivered_twice_is_recorded_once(database):
 
 def test_a_key_used_for_another_act_is_refused(database):
     case = samples.propose(database)
-    other = build_act("k1", samples.build_officer("ban-dan-toc"), reason="Xin rút")
+    other = build_keyed_act("k1", samples.build_officer("ban-dan-toc"), reason="Xin rút")
     with pytest.raises(IdempotencyKeyReused):
         samples.move(database, case, NominationAct.WITHDRAW, other)
 
@@ -60,7 +60,7 @@ def test_a_step_that_does_not_follow_the_stored_state_is_refused(database):
 
 def test_papers_that_leave_a_dossier_leave_the_table(database):
     case = samples.propose(database)
-    back = nomination.apply_nomination_act(case, NominationAct.RETURN, build_act("k2", LEADER, reason="Thiếu"))
+    back = nomination.apply_nomination_act(case, NominationAct.RETURN, build_keyed_act("k2", LEADER, reason="Thiếu"))
     other_paper = replace(samples.PAPER, sha256="ef" * 32)
     after = samples.alter_step(back, dossier=(other_paper,))
     database.cases.record_nomination(after)
@@ -96,7 +96,7 @@ def test_a_second_ballot_replaces_the_slate_of_the_first(database):
     first = samples.build_scoring_step(step.state, "u1", "90", "one")
     first = samples.alter_step(first, slate=both)
     database.cases.record_round(first)
-    again = apply_request(first.state, ExtendScoring(LEADER, add_to_now(days=40), "Bầu lại"), "two")
+    again = apply_with_key(first.state, ExtendScoring(LEADER, add_to_now(days=40), "Bầu lại"), "two")
     again = samples.alter_step(again, slate=both[1:], tally=None)
     database.cases.record_round(again)
     assert database.case_queries.get_round(step.state.id).slate == both[1:]

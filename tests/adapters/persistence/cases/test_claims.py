@@ -24,7 +24,7 @@ from suyton.domain.nomination.requests import (
 from suyton.domain.procedure import Act, LastAct
 from suyton.domain.sitting.requests import Cancel
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import NOW, SIGNER, STANDING_OFFICER, apply_request, build_act
+from tests.adapters.persistence.samples import NOW, SIGNER, STANDING_OFFICER, apply_with_key, build_keyed_act
 from tests.factories.databases import drop_messages
 
 
@@ -59,7 +59,7 @@ def test_a_cancelled_sitting_frees_a_nomination_once_it_is_signalled(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     step = samples.build_convene_step((item,))
     database.cases.record_sitting(step)
-    called_off = apply_request(step.state, Cancel(STANDING_OFFICER, "Bận"), "cancel")
+    called_off = apply_with_key(step.state, Cancel(STANDING_OFFICER, "Bận"), "cancel")
     database.cases.record_sitting(called_off)
     with pytest.raises(NominationNotReady):
         database.cases.record_sitting(samples.build_convene_step((item,), "s-2"))
@@ -73,7 +73,7 @@ def test_a_sitting_that_ends_releases_the_nominations_that_got_its_signal(databa
     step = samples.build_convene_step((item,))
     database.cases.record_sitting(step)
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
-    called_off = apply_request(step.state, Cancel(STANDING_OFFICER, "Bận"), "cancel")
+    called_off = apply_with_key(step.state, Cancel(STANDING_OFFICER, "Bận"), "cancel")
     database.cases.record_sitting(called_off)
     with pytest.raises(NominationNotReady, match="in_council"):
         database.cases.record_sitting(samples.build_convene_step((listed,), "s-2"))
@@ -88,7 +88,7 @@ def test_a_draft_sent_back_frees_its_nominations(database):
     with pytest.raises(NominationNotReady):
         database.cases.record_decision(samples.build_draft_step((item,), "d-2"))
     listed = _apply_signal(database, item, NominationAct.PLACE_ON_DECISION)
-    returned = apply_request(step.state, SendBack(SIGNER, "Sai tên"), "back")
+    returned = apply_with_key(step.state, SendBack(SIGNER, "Sai tên"), "back")
     database.cases.record_decision(returned)
     free = _apply_signal(database, listed, NominationAct.SEND_BACK)
     database.cases.record_decision(samples.build_draft_step((free,), "d-2"))
@@ -98,8 +98,8 @@ def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     database.cases.record_sitting(samples.build_convene_step((item,)))
     unit, listed = samples.build_officer(item.unit_id), _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
-    gone = samples.move(database, listed, NominationAct.WITHDRAW, build_act("out", unit, reason="Xin rút"))
-    back = nomination.apply_nomination_act(gone, NominationAct.PROPOSE, build_act("in", unit))
+    gone = samples.move(database, listed, NominationAct.WITHDRAW, build_keyed_act("out", unit, reason="Xin rút"))
+    back = nomination.apply_nomination_act(gone, NominationAct.PROPOSE, build_keyed_act("in", unit))
     ready = samples.alter_step(back, stage=NominationStage.AWAITING_COUNCIL)
     database.cases.record_nomination(ready)
     database.cases.record_sitting(samples.build_convene_step((ready.state,), "s-2"))
@@ -112,7 +112,7 @@ NO_FAULT = CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "Không c�
 def _apply_acts(database: Database, case: Nomination, *requests: OnNomination) -> Nomination:
     """The nomination once people have done this to it."""
     for request in requests:
-        step = apply_request(case, request, f"{case.revision + 1}")
+        step = apply_with_key(case, request, f"{case.revision + 1}")
         database.cases.record_nomination(step)
         case = step.state
     return case
@@ -152,7 +152,7 @@ def test_an_appraisal_cannot_be_undone_once_a_list_has_taken_the_nomination(data
     database.cases.record_sitting(samples.build_convene_step((item,)))
     passed = LastAct("pass_appraisal", Role.STANDING_OFFICER, item.standing_body_id)
     before = replace(item, stage=NominationStage.IN_APPRAISAL, revision=item.revision - 1)
-    undo = apply_request(replace(item, last_act=passed), TakeBack(STANDING_OFFICER, before=before), "undo")
+    undo = apply_with_key(replace(item, last_act=passed), TakeBack(STANDING_OFFICER, before=before), "undo")
     with pytest.raises(StaleRevision):
         database.cases.record_nomination(undo)
     drop_messages(database)

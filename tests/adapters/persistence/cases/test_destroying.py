@@ -26,7 +26,7 @@ from suyton.domain.record.record import Discipline, FactKind
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.samples import NOW, apply_request
+from tests.adapters.persistence.samples import NOW, apply_with_key
 from tests.support.people import build_person
 
 CLERK = build_person("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
@@ -37,7 +37,7 @@ NAME = "Hoàng Thị Xuyến"
 def test_a_dossier_whose_time_is_over_is_destroyed(database):
     first = samples.build_step_to_stage(NominationStage.REFUSED)
     database.cases.record_nomination(first)
-    destroying = apply_request(first.state, DestroyDossier(CLERK, WHY, date.min), "destroy")
+    destroying = apply_with_key(first.state, DestroyDossier(CLERK, WHY, date.min), "destroy")
     receipt = database.cases.record_nomination(destroying)
     assert database.cases.record_nomination(destroying) == receipt
     earlier, act = database.case_queries.list_chain_entries(first.state.chain)
@@ -48,27 +48,27 @@ def test_a_dossier_whose_time_is_over_is_destroyed(database):
     assert (left.summary, left.dossier, left.stage) == ("", (), NominationStage.REFUSED)
     assert list(database.case_queries.find_broken_audit_links()) == []
     with pytest.raises(DossierDestroyed):
-        apply_request(left, Complain(samples.build_officer("ban-dan-toc"), "Chưa đúng"), "complain")
+        apply_with_key(left, Complain(samples.build_officer("ban-dan-toc"), "Chưa đúng"), "complain")
 
 
 def test_it_is_retained_while_the_rules_or_somebody_needs_it():
     case = samples.build_step_to_stage(NominationStage.AWARDED).state
     with pytest.raises(KeptForGood):
-        apply_request(case, DestroyDossier(CLERK, WHY), "k")
+        apply_with_key(case, DestroyDossier(CLERK, WHY), "k")
     with pytest.raises(StillKept):
-        apply_request(case, DestroyDossier(CLERK, WHY, NOW.date()), "k")
+        apply_with_key(case, DestroyDossier(CLERK, WHY, NOW.date()), "k")
     later = (NOW + timedelta(days=30)).date()
-    retained = apply_request(case, KeepDossier(CLERK, later, "Thanh tra"), "k").state
+    retained = apply_with_key(case, KeepDossier(CLERK, later, "Thanh tra"), "k").state
     with pytest.raises(StillKept):
-        apply_request(retained, DestroyDossier(CLERK, WHY, date.min), "k")
+        apply_with_key(retained, DestroyDossier(CLERK, WHY, date.min), "k")
 
 
 def test_it_is_retained_until_a_complaint_is_answered_and_the_award_corrected():
     case = replace(samples.build_step_to_stage(NominationStage.AWARDED).state, decision_id="qd")
-    contested = apply_request(case, Complain(samples.build_officer(case.unit_id), "Sai họ tên"), "complain").state
+    contested = apply_with_key(case, Complain(samples.build_officer(case.unit_id), "Sai họ tên"), "complain").state
     chair = build_person("chu-tich", (Role.CHAIRMAN, case.province_id))
     upheld, dismissed = (
-        apply_request(contested, AnswerComplaint(chair, one, "Đã xem"), "k").state for one in (True, False)
+        apply_with_key(contested, AnswerComplaint(chair, one, "Đã xem"), "k").state for one in (True, False)
     )
     for unsettled in (contested, upheld):
         with pytest.raises(ComplaintUnsettled):
@@ -112,7 +112,7 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     proof = replace(paper, sha256="ef" * 32)
     records.declare(case.subject_id, "f1", measure, proof, officer, "declare", NOW)
     assert len({table for table, _ in find_rows_with_name(sqlite_database)}) > 3
-    repository.record_nomination(apply_request(refused.state, DestroyDossier(CLERK, WHY, date.min), "destroy"))
+    repository.record_nomination(apply_with_key(refused.state, DestroyDossier(CLERK, WHY, date.min), "destroy"))
     assert find_rows_with_name(sqlite_database) == []
     assert repository.documents_of(case.chain) == (paper.sha256, proof.sha256)
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
@@ -126,7 +126,7 @@ def store_refused(database, subject_id, unit_id="ban-dan-toc", year=2023):
 
 
 def destroy_dossier(database, case):
-    database.cases.record_nomination(apply_request(case, DestroyDossier(CLERK, WHY, date.min), "destroy"))
+    database.cases.record_nomination(apply_with_key(case, DestroyDossier(CLERK, WHY, date.min), "destroy"))
 
 
 def add_fact(database, subject_id, kind, standing, year=2020, source=""):

@@ -31,7 +31,7 @@ from tests.adapters.persistence.samples import (
     SIGNER,
     STANDING_OFFICER,
     add_to_now,
-    apply_request,
+    apply_with_key,
 )
 from tests.adapters.persistence.signing_walk import to_be_signed
 
@@ -45,7 +45,7 @@ def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
     step = samples.build_convene_step(items)
     first = database.cases.record_sitting(step)
     assert database.cases.record_sitting(step) == first
-    moved = apply_request(step.state, Postpone(STANDING_OFFICER, add_to_now(days=9), "Bão"), "move")
+    moved = apply_with_key(step.state, Postpone(STANDING_OFFICER, add_to_now(days=9), "Bão"), "move")
     opinion = Opinion("uv-4", "Ủy viên 4", {items[0].id: Choice.YES}, add_to_now(hours=1), "Đồng ý")
     full = samples.alter_step(
         moved,
@@ -95,7 +95,7 @@ def test_a_decision_is_stored_with_its_recipients(database):
     assert database.cases.record_decision(step) == recorded
     assert recorded.decision == step.state
     assert database.case_queries.get_decision("d-1") == step.state
-    back = apply_request(step.state, SendBack(SIGNER, "Sai tên"), "back")
+    back = apply_with_key(step.state, SendBack(SIGNER, "Sai tên"), "back")
     database.cases.record_decision(back)
     assert database.case_queries.get_decision("d-1") == back.state
 
@@ -128,7 +128,7 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
 
     def give(place: int, number: int | None = None, golden: int | None = None) -> Decision:
         signed = database.cases.record_decision(_bring_to_signing(database, place)).decision
-        step = apply_request(signed, Number(samples.CLERK, number, golden), f"{signed.id}:number")
+        step = apply_with_key(signed, Number(samples.CLERK, number, golden), f"{signed.id}:number")
         return database.cases.record_decision(step).decision
 
     first = give(1, 2051, 340)
@@ -156,7 +156,7 @@ def test_a_mistyped_number_is_put_right_and_free_again(database):
     def put_right(number: int) -> Step[Decision]:
         case = database.case_queries.get_decision(first.id)
         renumber = Renumber(samples.CLERK, number, "Gõ nhầm")
-        return samples.apply_request(case, renumber, f"{case.id}:renumber:{number}", NOW)
+        return samples.apply_with_key(case, renumber, f"{case.id}:renumber:{number}", NOW)
 
     assert record(put_right(3100)).decision.number == "3100/QĐ-UBND"
     assert record(put_right(3128)).decision.number == "3128/QĐ-UBND"
@@ -176,7 +176,7 @@ def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(data
     signed = database.cases.record_decision(_bring_to_signing(database, 1, NOW)).decision
     with pytest.raises(NumberMissing):
         database.cases.record_decision(samples.build_number_step(signed))
-    typed = samples.apply_request(signed, Number(samples.CLERK, 3128), "d-1:number", NOW)
+    typed = samples.apply_with_key(signed, Number(samples.CLERK, 3128), "d-1:number", NOW)
     assert database.cases.record_decision(typed).decision.number == "3128/QĐ-UBND"
 
 

@@ -13,7 +13,7 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Step
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import run_concurrently
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, build_act, build_officer
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, build_keyed_act, build_officer
 from tests.adapters.persistence.signing_walk import to_be_numbered
 
 BALLOT = samples.unit_ballot(voters=30)
@@ -30,7 +30,7 @@ def test_of_two_writers_at_one_revision_one_wins(database):
 
 def test_of_two_writers_at_a_later_revision_one_wins(database):
     case = samples.propose(database)
-    acts = (build_act(f"back-{n}", samples.LEADER, reason="Thiếu") for n in range(6))
+    acts = (build_keyed_act(f"back-{n}", samples.LEADER, reason="Thiếu") for n in range(6))
     returns = [nomination.apply_nomination_act(case, NominationAct.RETURN, one) for one in acts]
     done, errors = run_concurrently([partial(database.cases.record_nomination, one) for one in returns])
     assert len(done) == 1

@@ -10,16 +10,16 @@ from suyton.adapters.persistence.tables.cases import ScoreSheetRow, ScoreTableRo
 from suyton.domain.round.score_table import FinalSheet
 from suyton.domain.round.sheets import AdoptSheets
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.cases.scored_rounds import open_round_with_table, record_table, submit_self_sheet
+from tests.adapters.persistence.cases.scored_rounds import apply_self_sheet, open_round_with_table, record_table
 from tests.adapters.persistence.samples import LEADER
 from tests.domain.cases import build_rulebook
-from tests.factories.sheets import TABLE
+from tests.factories.sheets import FIVE_CRITERIA_TABLE
 from tests.support.acting import act_of
 
 
 def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
     round_ = open_round_with_table(database)
-    filled = submit_self_sheet(round_)
+    filled = apply_self_sheet(round_)
     first = database.cases.record_round(filled, filled.sheets)
     assert database.cases.record_round(filled, filled.sheets) == first
     assert database.case_queries.get_round(round_.id) == filled.state
@@ -27,13 +27,13 @@ def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
     assert database.case_queries.get_score_sheets_by_hash(filled.state) == {sheet.sha256: sheet}
     (entry,) = [one.entry for one in database.case_queries.list_chain_entries(round_.chain) if one.entry.key == "self"]
     assert entry.facts["sheet_sha256"] == sheet.sha256
-    assert database.case_queries.get_round(round_.id).table == replace(TABLE, version=1)
+    assert database.case_queries.get_round(round_.id).table == replace(FIVE_CRITERIA_TABLE, version=1)
 
 
 def test_a_replaced_sheet_stays_in_the_database_but_is_no_longer_the_rounds(database):
     round_ = open_round_with_table(database)
     for place in (0, 1):
-        step = submit_self_sheet(round_, place, f"self{place}")
+        step = apply_self_sheet(round_, place, f"self{place}")
         database.cases.record_round(step, step.sheets)
         round_ = step.state
     with database.engine.connect() as connection:
@@ -44,7 +44,7 @@ def test_a_replaced_sheet_stays_in_the_database_but_is_no_longer_the_rounds(data
 
 def test_every_version_of_the_table_is_stored(database):
     first = open_round_with_table(database)
-    second = record_table(database, first, replace(TABLE, bonus_maximum=Decimal(3)), "again")
+    second = record_table(database, first, replace(FIVE_CRITERIA_TABLE, bonus_maximum=Decimal(3)), "again")
     query = select(ScoreTableRow.version, ScoreTableRow.sha256, ScoreTableRow.content).order_by(ScoreTableRow.version)
     with database.engine.connect() as connection:
         rows = connection.execute(query).all()
@@ -53,7 +53,7 @@ def test_every_version_of_the_table_is_stored(database):
 
 def test_sheets_adopted_by_the_conference_are_stored_for_every_unit(database):
     round_ = open_round_with_table(database)
-    step = submit_self_sheet(round_)
+    step = apply_self_sheet(round_)
     database.cases.record_round(step, step.sheets)
     final = AdoptSheets(LEADER, 1, (FinalSheet("u0"),))
     step = final.validate_and_apply(step.state, act_of(final, samples.add_to_now(days=11), "adopt"), build_rulebook())
@@ -66,7 +66,7 @@ def test_sheets_adopted_by_the_conference_are_stored_for_every_unit(database):
 @pytest.mark.parametrize("spoil", ["altered", "gone"])
 def test_a_sheet_altered_or_removed_in_the_database_breaks_the_chain_that_names_it(database, spoil):
     round_ = open_round_with_table(database)
-    step = submit_self_sheet(round_)
+    step = apply_self_sheet(round_)
     database.cases.record_round(step, step.sheets)
     assert list(database.case_queries.find_broken_audit_links()) == []
     raised = (replace(step.sheets[0].lines[0], points=Decimal(60)), *step.sheets[0].lines[1:])

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from tests.adapters.persistence.cases.scored_rounds import open_round_with_table, submit_self_sheet
+from tests.adapters.persistence.cases.scored_rounds import apply_self_sheet, open_round_with_table
 from tests.adapters.persistence.samples import NOW, PAPER, add_to_now, build_proposal_step
 from tests.factories.sheets import PROOF
 
@@ -43,6 +43,6 @@ def test_a_case_that_names_a_file_is_found_by_it(database):
 
 def test_a_score_sheet_names_its_evidence_for_the_round(database):
     round_ = open_round_with_table(database)
-    filled = submit_self_sheet(round_)
+    filled = apply_self_sheet(round_)
     database.cases.record_round(filled, filled.sheets)
     assert database.uploads.list_referring_chains(PROOF.sha256) == (round_.chain,)

@@ -2,8 +2,8 @@
 
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
-from tests.adapters.persistence.samples import NOW, SIGNER, add_to_now, build_actor
+from tests.adapters.persistence.samples import NOW, SIGNER, add_to_now, build_actor_with_roles
 
-ADMINISTRATOR = build_actor("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
+ADMINISTRATOR = build_actor_with_roles("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
 OWN = Certificate("a" * 64, "CN=Lê Thị Hạnh", "CN=An authority", "0f", NOW, add_to_now(days=900))
 BOUND = BoundCertificate(SIGNER.account_id, "bac-kan", OWN, NOW)

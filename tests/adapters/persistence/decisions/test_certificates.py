@@ -16,9 +16,9 @@ from suyton.domain.errors import (
     WrongStage,
 )
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR, BOUND, OWN
-from tests.adapters.persistence.samples import NOW, SIGNER, add_to_now, build_actor
+from tests.adapters.persistence.samples import NOW, SIGNER, add_to_now, build_actor_with_roles
 
-ELSEWHERE = build_actor("quan-tri-2", (Role.ADMINISTRATOR, "cao-bang"))
+ELSEWHERE = build_actor_with_roles("quan-tri-2", (Role.ADMINISTRATOR, "cao-bang"))
 SEAL = BoundCertificate(
     seal_holder_id("bac-kan"), "bac-kan", replace(OWN, fingerprint="b" * 64, subject="CN=UBND"), NOW
 )
@@ -65,13 +65,13 @@ def test_a_certificate_signs_for_one_holder_and_never_again_once_ended(database)
 
 
 def test_nobody_but_the_administrator_of_the_province_binds_or_ends(database):
-    for actor in (SIGNER, ELSEWHERE, build_actor("quan-tri")):
+    for actor in (SIGNER, ELSEWHERE, build_actor_with_roles("quan-tri")):
         with pytest.raises(NotAuthorised):
             database.certificates.bind(BOUND, actor, "bind", NOW)
     assert database.certificates.all_bound("bac-kan") == ()
     assert database.case_queries.list_chain_entries(f"certificate:{OWN.fingerprint}") == ()
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
-    for actor in (SIGNER, ELSEWHERE, build_actor("quan-tri")):
+    for actor in (SIGNER, ELSEWHERE, build_actor_with_roles("quan-tri")):
         with pytest.raises(NotAuthorised):
             database.certificates.unbind(OWN.fingerprint, actor, "end", NOW, "x")
 

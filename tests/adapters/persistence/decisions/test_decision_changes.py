@@ -15,7 +15,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import run_concurrently
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, STANDING_OFFICER, apply_request
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, STANDING_OFFICER, apply_with_key
 from tests.adapters.persistence.signing_walk import to_be_numbered
 
 
@@ -24,7 +24,7 @@ def _prepare_signed_decision(database: Database, place: int, kind: DecisionKind)
     item = samples.store_nomination(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
     name = f"d-{place}"
     draft = replace(samples.new_decision((item,), name), kind=kind)
-    return to_be_numbered(database, apply_request(draft, Draft(STANDING_OFFICER), f"{name}:draft"))
+    return to_be_numbered(database, apply_with_key(draft, Draft(STANDING_OFFICER), f"{name}:draft"))
 
 
 @pytest.mark.slow
@@ -54,7 +54,7 @@ def _prepare_cancellation(database: Database, name: str, kind: DecisionKind, gra
         explanation="Kết luận",
         ground=CancellationGround.FORGED_EVIDENCE,
     )
-    return to_be_numbered(database, apply_request(draft, Draft(STANDING_OFFICER), f"{name}:draft"))
+    return to_be_numbered(database, apply_with_key(draft, Draft(STANDING_OFFICER), f"{name}:draft"))
 
 
 def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
@@ -106,7 +106,7 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
     record = database.cases.record_decision
     numbering = _prepare_cancellation(database, "c-1", DecisionKind.CANCEL)
     blank = replace(numbering.state, id="c-2", stage=DecisionStage.NEW, revision=0, number="")
-    late = record(apply_request(replace(blank, code="", paper=None), Draft(STANDING_OFFICER), "late")).decision
+    late = record(apply_with_key(replace(blank, code="", paper=None), Draft(STANDING_OFFICER), "late")).decision
 
     def awaited():
         return {task.act for task in database.case_queries.list_case_tasks(late.chain)}
@@ -115,7 +115,7 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
     numbered = record(numbering).decision
     database.unsigned_drafts.refresh_draft_tasks(samples.NOW)
     assert awaited() == {"send_back"}
-    record(apply_request(numbered, ReleaseNumber(samples.CLERK, "Nhầm"), "release"))
+    record(apply_with_key(numbered, ReleaseNumber(samples.CLERK, "Nhầm"), "release"))
     assert "sign" in awaited()
 
 

@@ -18,7 +18,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import run_concurrently
-from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, LONG_AGO, NOW, apply_request
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, LONG_AGO, NOW, apply_with_key
 from tests.adapters.persistence.signing_walk import to_be_signed
 
 TODAY = NOW.astimezone(HANOI).date()
@@ -38,7 +38,7 @@ def draft(database, name, names):
 
 def build_numbering_step(database, name, names, typed=None):
     signed = record_decision(database, to_be_signed(database, draft(database, name, names)))
-    return apply_request(signed, Number(CLERK, golden_number=typed), f"{name}:number")
+    return apply_with_key(signed, Number(CLERK, golden_number=typed), f"{name}:number")
 
 
 def record_decision(database, step):

@@ -22,12 +22,12 @@ def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
     draft = database.cases.record_decision(samples.build_draft_step((listed,))).decision
-    drafter = samples.build_actor(STANDING_OFFICER.account_id, (Role.RECORDS_CLERK, "bac-kan"))
+    drafter = samples.build_actor_with_roles(STANDING_OFFICER.account_id, (Role.RECORDS_CLERK, "bac-kan"))
     entry = IssueOnPaper(drafter, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
 
     def refusal() -> str:
         with pytest.raises(DrafterCannotIssue) as refused:
-            database.cases.record_decision(samples.apply_request(draft, entry, "enter"))
+            database.cases.record_decision(samples.apply_with_key(draft, entry, "enter"))
         return Wording.load().format_message("en", "error.drafter_cannot_issue", **refused.value.facts)
 
     for one, name in ((drafter, "Soạn Thảo"), (CLERK, "Triệu Thị Nga")):
@@ -37,16 +37,16 @@ def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
     database.accounts.add_appointment(CLERK.account_id, *CLERK.appointments)
     assert refusal().endswith("enter it: Triệu Thị Nga.")
 
-    by_clerk = samples.apply_request(draft, replace(entry, actor=CLERK), "enter")
+    by_clerk = samples.apply_with_key(draft, replace(entry, actor=CLERK), "enter")
     assert database.cases.record_decision(by_clerk).decision.stage == "issued"
 
 
 def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     record = database.cases.record_decision
-    both = samples.build_actor(SIGNER.account_id, (Role.STANDING_OFFICER, "so-noi-vu"))
+    both = samples.build_actor_with_roles(SIGNER.account_id, (Role.STANDING_OFFICER, "so-noi-vu"))
     listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
-    submitted = record(samples.apply_request(samples.new_decision((listed,)), Draft(both), "draft")).decision
+    submitted = record(samples.apply_with_key(samples.new_decision((listed,)), Draft(both), "draft")).decision
     ready = record(samples.build_prepare_step(submitted)).decision
 
     def refused(step):
@@ -56,13 +56,13 @@ def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(databa
 
     on_paper = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", SCAN, None, ASSIGNMENT)
     for request in (HandInSigned(CLERK, PAPER, ASSIGNMENT, is_looked_up=True), on_paper):
-        assert refused(samples.apply_request(ready, request, "enter")) == "drafter_cannot_sign"
+        assert refused(samples.apply_with_key(ready, request, "enter")) == "drafter_cannot_sign"
     assert refused(samples.build_sign_step(ready)) == "drafter_cannot_sign"
 
     reassignment = Reassign(both, CHAIRMAN.account_id, "Người soạn", CHAIRMAN.name, Role.CHAIRMAN)
-    moved = record(samples.apply_request(ready, reassignment, "away")).decision
+    moved = record(samples.apply_with_key(ready, reassignment, "away")).decision
     back = Reassign(STANDING_OFFICER, SIGNER.account_id, "Đi vắng", SIGNER.name)
-    assert refused(samples.apply_request(moved, back, "back")) == "drafter_cannot_sign"
+    assert refused(samples.apply_with_key(moved, back, "back")) == "drafter_cannot_sign"
 
 
 def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(database):
@@ -72,7 +72,7 @@ def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(
     draft = record(samples.build_draft_step((listed,))).decision
 
     def do(case, request, key):
-        return record(samples.apply_request(case, request, key, later)).decision
+        return record(samples.apply_with_key(case, request, key, later)).decision
 
     changed = do(draft, WordMerit(STANDING_OFFICER, "Đã có thành tích khác"), "reword")
     old_day, new_day = (one.astimezone(HANOI).date() for one in (NOW, later))
@@ -93,11 +93,11 @@ def test_a_draft_by_a_substitute_is_also_the_absent_persons(database, absent, re
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
     held = tuple(replace(one, in_place_of=absent.account_id) for one in STANDING_OFFICER.appointments)
-    drafting = samples.apply_request(
+    drafting = samples.apply_with_key(
         samples.new_decision((listed,)), Draft(replace(STANDING_OFFICER, appointments=held)), "draft"
     )
     draft = database.cases.record_decision(drafting).decision
     entry = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
     with pytest.raises(DomainError) as refused:
-        database.cases.record_decision(samples.apply_request(draft, entry, "enter"))
+        database.cases.record_decision(samples.apply_with_key(draft, entry, "enter"))
     assert refused.value.code == refusal

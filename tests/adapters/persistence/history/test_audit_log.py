@@ -8,7 +8,7 @@ from suyton.domain.audit import GENESIS_HASH
 from suyton.domain.nomination.procedure import NominationAct
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.samples import build_act
+from tests.adapters.persistence.samples import build_keyed_act
 from tests.support.tampering import tamper_with_database
 
 CHAIN = samples.new_nomination().chain
@@ -18,7 +18,7 @@ CHAIN = samples.new_nomination().chain
 def with_three_entries(database: Database) -> Database:
     """A nomination that was proposed, returned and sent in again."""
     back = samples.send_back(database, samples.propose(database))
-    samples.move(database, back, NominationAct.RESUBMIT, build_act("k3", samples.build_officer("ban-dan-toc")))
+    samples.move(database, back, NominationAct.RESUBMIT, build_keyed_act("k3", samples.build_officer("ban-dan-toc")))
     database.cases.record_nomination(samples.build_proposal_step("so-y-te"))
     return database
 

@@ -16,7 +16,7 @@ from tests.adapters.persistence.decisions.bound_certificates import OWN
 from tests.adapters.persistence.history.audited_data import BALLOT, UNIT, fill, list_broken_chains
 from tests.adapters.persistence.plain_sql import read_column
 from tests.adapters.persistence.samples import NOW, build_officer
-from tests.support.tampering import copy_of, put_back, tamper_with_database
+from tests.support.tampering import copy_of, restore_from_copy, tamper_with_database
 
 pytestmark = pytest.mark.exhaustive
 
@@ -109,7 +109,7 @@ def test_a_case_set_back_with_all_that_belongs_to_it_is_known_by_the_last_check(
     before = copy_of(filled_database)
     samples.send_back(filled_database, samples.build_proposal_step().state)
     filled_database.marks.record_verified_chain_heads()
-    put_back(filled_database, before, but="audit_marks")
+    restore_from_copy(filled_database, before, but="audit_marks")
     assert list_broken_chains(filled_database) == [NOMINATION]
 
 
@@ -120,7 +120,7 @@ def test_an_old_copy_of_everything_is_detected_by_a_hash_stored_elsewhere(filled
     assert filled_database.marks.record_verified_chain_heads() == second
     assert filled_database.marks.old_chain_heads_match_hash(first)
     assert filled_database.marks.old_chain_heads_match_hash(second)
-    put_back(filled_database, old)
+    restore_from_copy(filled_database, old)
     assert list_broken_chains(filled_database) == []
     assert filled_database.marks.old_chain_heads_match_hash(first)
     assert not filled_database.marks.old_chain_heads_match_hash(second)

@@ -15,7 +15,7 @@ from tests.adapters.persistence.history.audited_data import EDITED, FIRST, SECON
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, PAPER
 from tests.adapters.persistence.signing_walk import to_be_signed
 from tests.factories.databases import LOG_KEYS
-from tests.support.tampering import copy_of, put_back, rehash_audit_log, tamper_with_database
+from tests.support.tampering import copy_of, rehash_audit_log, restore_from_copy, tamper_with_database
 
 KEY = LOG_KEYS.own
 DECISION = "decision:d-1"
@@ -159,7 +159,7 @@ def test_an_old_copy_put_back_is_found(logged, witness):
     propose(logged, "x", "y")
     saved = sign_checkpoint(logged)
     assert submit_to_witness(logged, witness) == 200
-    put_back(logged, copy)
+    restore_from_copy(logged, copy)
     assert [link.sequence for link in logged.transparency_log.verify_against_checkpoints([saved])] == [saved.size]
     assert submit_to_witness(logged, witness) == 409  # it has seen more than there is
     propose(logged, "a", "b", "c")

@@ -29,13 +29,13 @@ from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import ItemVote, Opinion
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, STANDING_OFFICER
-from tests.adapters.persistence.wrong_data import PERSON, TODAY, Awards
+from tests.adapters.persistence.wrong_data import PERSON_ID, TODAY, Awards
 from tests.support.invariants import list_violations
 from tests.support.tampering import tamper_with_database
 
 pytestmark = pytest.mark.exhaustive
 
-CASE, RECORD = "nomination:n1", f"subject:{PERSON}"
+CASE, RECORD = "nomination:n1", f"subject:{PERSON_ID}"
 MISSPELT, NAME = "Lý Đức Tân", "Lý Đức Tâm"
 
 
@@ -66,7 +66,7 @@ def execute_statement(awards, statement):
 
 
 def read_stored_honour(awards):
-    (fact,) = awards.database.subject_records.file(PERSON).facts
+    (fact,) = awards.database.subject_records.file(PERSON_ID).facts
     return fact
 
 
@@ -79,7 +79,7 @@ def set_honour(awards, standing, **content):
 
 
 def record_name(awards):
-    return awards.database.subject_records.subject(PERSON).name
+    return awards.database.subject_records.subject(PERSON_ID).name
 
 
 def test_a_grant_its_correction_and_its_cancellation_violate_nothing(awards):
@@ -309,7 +309,7 @@ def test_a_decision_drafted_and_issued_on_paper_by_one_account_is_listed(awards)
 
 
 def test_a_role_given_to_oneself_is_listed(awards):
-    admin = samples.build_actor("quan-tri")
+    admin = samples.build_actor_with_roles("quan-tri")
     awards.write("account:so-noi-vu", tag=ABSENCE_TAG, by=admin, substitute="van-thu")
     awards.write("account:van-thu", tag=APPOINTED_TAG, by=admin)
     awards.database.accounts.record_signing_assignment(samples.ASSIGNMENT, samples.CHAIRMAN, "given", NOW)

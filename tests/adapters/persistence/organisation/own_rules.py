@@ -15,7 +15,9 @@ from tests.fixtures.province import load_rule_packs
 
 PROVINCE = Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hd")
 QUORUM = SetRule(ADMINISTRATOR, "council_ballot.quorum", ("3/4",), "Quyết định 12/2026/QĐ-UBND", is_checked=True)
-DAY = SetDay(ADMINISTRATOR, date(2027, 6, 11), is_worked=False, occasion="Lễ", source="40/QĐ", is_checked=True)
+EXTRA_HOLIDAY = SetDay(
+    ADMINISTRATOR, date(2027, 6, 11), is_worked=False, occasion="Lễ", source="40/QĐ", is_checked=True
+)
 
 
 def set_by(database: Database, request: OnOwnRules, key: str, before: OwnRules | None = None) -> None:

@@ -14,7 +14,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Ratio
 from suyton.domain.units.own_rule_requests import TakeBackRule
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR
-from tests.adapters.persistence.organisation.own_rules import DAY, PROVINCE, QUORUM, set_by
+from tests.adapters.persistence.organisation.own_rules import EXTRA_HOLIDAY, PROVINCE, QUORUM, set_by
 from tests.adapters.persistence.samples import store_nomination
 from tests.factories.blanks import MERIT, pack_of
 from tests.fixtures.province import load_rule_packs
@@ -60,9 +60,9 @@ def test_every_edition_can_be_read_when_others_have_followed(database, rulebooks
 
 def test_a_day_off_counts_for_what_is_opened_next_without_another_edition(database, rulebooks):
     before = rulebooks.in_force(PROVINCE.id).packs()[-1]
-    set_by(database, DAY, "k1")
+    set_by(database, EXTRA_HOLIDAY, "k1")
     after = rulebooks.in_force(PROVINCE.id).packs()[-1]
-    assert {*after.days_off} - {*before.days_off} == {DAY.day}
+    assert {*after.days_off} - {*before.days_off} == {EXTRA_HOLIDAY.day}
     assert after.pack_id == before.pack_id
 
 
@@ -71,8 +71,8 @@ def test_two_administrators_at_once_lose_nothing(database):
     set_by(database, QUORUM, "k1", seen)
     set_by(database, QUORUM, "k1", seen)  # sent twice
     with pytest.raises(StaleRevision):
-        set_by(database, DAY, "k2", seen)
-    set_by(database, DAY, "k2")
+        set_by(database, EXTRA_HOLIDAY, "k2", seen)
+    set_by(database, EXTRA_HOLIDAY, "k2")
     own = database.rulebooks.get_province_rules(PROVINCE.id)
     assert (own.edition, len(own.rules), len(own.days)) == (2, 1, 1)
 

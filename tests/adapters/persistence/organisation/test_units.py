@@ -67,7 +67,7 @@ def test_setting_the_province_up_again_leaves_later_names_alone(province_databas
 
 
 def test_only_the_standing_body_of_the_province_enters_changes(province_database):
-    elsewhere = samples.build_actor("x", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
+    elsewhere = samples.build_actor_with_roles("x", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
     for actor in (CHAIRMAN, elsewhere, samples.build_officer("ban-dan-toc"), samples.LEADER):
         with pytest.raises(NotAuthorised):
             province_database.units.rename_unit("ban-dan-toc", NAME, actor, "k1", NOW)

@@ -19,7 +19,7 @@ from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.text.alphabet import vietnamese_sort_key
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, add_to_now, build_act, build_officer
+from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, add_to_now, build_keyed_act, build_officer
 
 
 @pytest.fixture
@@ -71,7 +71,7 @@ def _join_unit_ids(database: Database, filters: NominationFilter) -> str:
 
 def _withdraw(database: Database, unit_id: str) -> None:
     case = database.case_queries.get_nomination(samples.new_nomination(unit_id).id)
-    out = build_act("out", build_officer(unit_id), add_to_now(hours=20), "Xin rút")
+    out = build_keyed_act("out", build_officer(unit_id), add_to_now(hours=20), "Xin rút")
     samples.move(database, case, NominationAct.WITHDRAW, out)
 
 

@@ -161,7 +161,7 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
     for act in (samples.build_sign_step, samples.build_number_step):
         submitted = repository.record_decision(act(submitted, add_to_now(days=2))).decision
     cancelling = Cancel(STANDING_OFFICER, "Thiếu hồ sơ")
-    repository.record_sitting(samples.apply_request(called.state, cancelling, "cancel", add_to_now(days=2)))
+    repository.record_sitting(samples.apply_with_key(called.state, cancelling, "cancel", add_to_now(days=2)))
     snapshots.append(_read_cases(queries))
 
     for day, then in enumerate(snapshots):

@@ -10,7 +10,14 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.task import Task
 from suyton.ports import Notice
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now, build_act, build_actor, build_officer
+from tests.adapters.persistence.samples import (
+    LONG_AGO,
+    NOW,
+    add_to_now,
+    build_actor_with_roles,
+    build_keyed_act,
+    build_officer,
+)
 
 
 def test_tasks_come_and_go_with_the_state(database):
@@ -20,7 +27,7 @@ def test_tasks_come_and_go_with_the_state(database):
     (task,) = database.case_queries.list_case_tasks(case.chain)
     assert (task.act, task.role, task.scope_id) == ("resubmit", Role.UNIT_OFFICER, "ban-dan-toc")
     assert (task.since, task.until, task.title) == (NOW, add_to_now(days=5), "Ban Dân tộc")
-    samples.move(database, back, NominationAct.RESUBMIT, build_act("k3", build_officer("ban-dan-toc")))
+    samples.move(database, back, NominationAct.RESUBMIT, build_keyed_act("k3", build_officer("ban-dan-toc")))
     assert database.case_queries.list_case_tasks(case.chain) == ()
 
 
@@ -57,7 +64,7 @@ def test_a_person_sees_the_tasks_of_their_current_appointments(database):
     database.cases.record_round(samples.build_open_round_step())
 
     def acts(*held: Appointment, at=NOW) -> list[str]:
-        actor = replace(build_actor("x"), appointments=held)
+        actor = replace(build_actor_with_roles("x"), appointments=held)
         return [task.act for task in database.case_queries.list_user_tasks(actor, at)]
 
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO)) == ["submit_self_score"]
@@ -112,7 +119,7 @@ def test_a_notice_is_sent_once(database):
 def test_a_notice_to_one_person_is_not_shown_to_another_officer(database):
     database.cases.notify(_build_notice("n1", account_id="other"))
     assert database.case_queries.list_notices(build_officer("u1"), NOW).items == ()
-    assert len(database.case_queries.list_notices(build_actor("other"), NOW).items) == 1
+    assert len(database.case_queries.list_notices(build_actor_with_roles("other"), NOW).items) == 1
     assert database.case_queries.list_notices(build_officer("u2"), NOW).items == ()
 
 

@@ -11,7 +11,7 @@ from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import FLAG, NOW, STANDING_OFFICER, add_to_now, build_actor
+from tests.adapters.persistence.samples import FLAG, NOW, STANDING_OFFICER, add_to_now, build_actor_with_roles
 
 APPRAISE = "pass_appraisal"
 
@@ -55,7 +55,7 @@ def test_a_task_says_whose_opinion_its_case_waits_for(database_with_tasks):
     first, *_, last = database_with_tasks.case_queries.list_todos(STANDING_OFFICER, NOW)
     assert (first.agencies, last.agencies) == ((), ("so-thue",))
     (agency_task,) = database_with_tasks.case_queries.list_todos(
-        build_actor("x", (Role.AGENCY_OFFICER, "so-thue")), NOW
+        build_actor_with_roles("x", (Role.AGENCY_OFFICER, "so-thue")), NOW
     )
     assert (agency_task.task.act, agency_task.award_id) == ("answer_consultation", FLAG)
     assert agency_task.agencies == ()

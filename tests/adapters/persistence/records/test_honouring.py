@@ -43,7 +43,14 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.racing import run_concurrently
 from tests.adapters.persistence.records.samples import UNIT
-from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, apply_request, build_act, move, store_nomination
+from tests.adapters.persistence.samples import (
+    NOW,
+    STANDING_OFFICER,
+    apply_with_key,
+    build_keyed_act,
+    move,
+    store_nomination,
+)
 from tests.fixtures.province import load_rule_packs
 
 CHAIN = f"subject:{UNIT}"
@@ -51,7 +58,7 @@ CHAIN = f"subject:{UNIT}"
 
 def pass_appraisal(case: Nomination) -> Step[Nomination]:
     return nomination.apply_nomination_act(
-        case, NominationAct.PASS_APPRAISAL, build_act(f"pass-{case.id}", STANDING_OFFICER)
+        case, NominationAct.PASS_APPRAISAL, build_keyed_act(f"pass-{case.id}", STANDING_OFFICER)
     )
 
 
@@ -123,7 +130,7 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
 def test_a_units_own_decision_leaves_an_honour_of_the_day_it_says(database):
     case = store_nomination(database, NominationStage.AWAITING_UNIT_DECISION)
     own = RecordUnitDecision(samples.build_officer(UNIT), "12/QĐ-BDT", date(2023, 10, 30))
-    database.cases.record_nomination(apply_request(case, own, "own"))
+    database.cases.record_nomination(apply_with_key(case, own, "own"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("12/QĐ-BDT", date(2023, 10, 30))
 
@@ -229,12 +236,12 @@ def test_an_initiative_serves_several_titles_and_never_a_form_besides(database, 
 
 
 def apply_refusal(case: Nomination) -> Step[Nomination]:
-    return apply_request(case, Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn"), "no")
+    return apply_with_key(case, Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn"), "no")
 
 
 def withdrawn(case: Nomination) -> Step[Nomination]:
     unit = samples.build_officer(case.unit_id)
-    return nomination.apply_nomination_act(case, NominationAct.WITHDRAW, build_act("out", unit, reason="Xin rút"))
+    return nomination.apply_nomination_act(case, NominationAct.WITHDRAW, build_keyed_act("out", unit, reason="Xin rút"))
 
 
 @each_use
@@ -249,12 +256,12 @@ def test_a_case_that_ends_without_an_award_lets_go(database, use, end):
 
 def test_a_returned_case_keeps_what_it_uses_and_passes_again(database):
     case = record_passed_appraisal(database, store_in_appraisal(database, "n-1", initiatives=("sk-1",)))
-    back = move(database, case, NominationAct.RETURN, build_act("b", STANDING_OFFICER, reason="Thiếu"))
+    back = move(database, case, NominationAct.RETURN, build_keyed_act("b", STANDING_OFFICER, reason="Thiếu"))
     other = store_in_appraisal(database, "n-2", initiatives=("sk-1",))
     with pytest.raises(InitiativeUsed):
         record_passed_appraisal(database, other)
-    again = move(database, back, NominationAct.RESUBMIT, build_act("again", samples.build_officer(UNIT)))
-    move(database, again, NominationAct.PASS_APPRAISAL, build_act("pass-2", STANDING_OFFICER))
+    again = move(database, back, NominationAct.RESUBMIT, build_keyed_act("again", samples.build_officer(UNIT)))
+    move(database, again, NominationAct.PASS_APPRAISAL, build_keyed_act("pass-2", STANDING_OFFICER))
 
 
 def test_an_awarded_case_is_named_with_its_decision(database):
@@ -295,7 +302,7 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
         route = (Station.APPRAISAL, Station.FORWARDING)
         forwarded = store_nomination(database, NominationStage.FORWARDED, unit, route=route)
         answer = RecordHigherDecision(STANDING_OFFICER, granted, "1234/QĐ-TTg", date(2023, 9, 1), remark="-")
-        step = apply_request(forwarded, answer, f"answer-{unit}")
+        step = apply_with_key(forwarded, answer, f"answer-{unit}")
         database.cases.record_nomination(step)
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("1234/QĐ-TTg", date(2023, 9, 1))
@@ -304,7 +311,7 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
     assert (step.state.stage, step.state.reason) == (NominationStage.NOT_GRANTED, "-")
     again = RecordHigherDecision(STANDING_OFFICER, True, "1235/QĐ-TTg", date(2023, 9, 2))
     wrongly = database.case_queries.get_nomination(honour.nomination_id)
-    database.cases.record_nomination(apply_request(wrongly, again, "again"))
+    database.cases.record_nomination(apply_with_key(wrongly, again, "again"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("1235/QĐ-TTg", date(2023, 9, 2))
     year = (date(2022, 12, 1), date(2023, 11, 30))
@@ -317,7 +324,7 @@ def record(database, case, *requests):
     for request in requests:
         if isinstance(request, TakeBack):
             request = replace(request, before=database.cases.nomination_before(case))
-        step = apply_request(case, request, f"act-{case.revision}")
+        step = apply_with_key(case, request, f"act-{case.revision}")
         database.cases.record_nomination(step)
         case = step.state
     return case
@@ -351,7 +358,7 @@ def test_only_a_corrected_name_renames_the_record(database):
 def test_a_name_put_right_in_a_new_proposal_reaches_the_record(database):
     case = store_nomination(database, NominationStage.WITHDRAWN, **PERSON)
     again = replace(case, subject_name="Nguyễn Văn A")
-    move(database, again, NominationAct.PROPOSE, build_act("again", samples.build_officer(UNIT)))
+    move(database, again, NominationAct.PROPOSE, build_keyed_act("again", samples.build_officer(UNIT)))
     assert database.subject_records.subject("a").name == "Nguyễn Văn A"
 
 

@@ -12,7 +12,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW
-from tests.adapters.persistence.wrong_data import PERSON, Awards
+from tests.adapters.persistence.wrong_data import PERSON_ID, Awards
 from tests.factories.blanks import MERIT
 from tests.support.invariants import list_violations
 
@@ -70,9 +70,9 @@ def test_a_record_in_use_takes_no_nominee_of_another_kind(awards, kind):
 
 def test_a_record_of_withdrawn_nominations_takes_the_kind_of_its_next_proposal(awards):
     awards.propose(stage=NominationStage.WITHDRAWN)
-    person = {"subject_id": PERSON, "subject_name": MISSPELT, "award_id": MERIT}
+    person = {"subject_id": PERSON_ID, "subject_name": MISSPELT, "award_id": MERIT}
     samples.store_nomination(awards.database, NominationStage.AWAITING_DECISION, id="n2", **person)
-    assert awards.database.subject_records.subject(PERSON).kind is SubjectKind.COLLECTIVE
+    assert awards.database.subject_records.subject(PERSON_ID).kind is SubjectKind.COLLECTIVE
 
 
 @pytest.mark.slow
@@ -82,7 +82,7 @@ def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(
     draft = draft_of(second, 10)
     awards.issue(with_recipients(draft, awards.database.cases.recipients_on(draft, NOW)), 10)
     assert awards.case("n2").subject_name == NAME
-    assert awards.database.subject_records.subject(PERSON).name == NAME
+    assert awards.database.subject_records.subject(PERSON_ID).name == NAME
     assert summarise_violations(awards) == []
 
 

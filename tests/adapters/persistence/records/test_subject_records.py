@@ -9,7 +9,7 @@ from suyton.domain.errors import FactInvalid, IdempotencyKeyReused, NotAuthorise
 from suyton.domain.record.record import Rating, RatingLevel
 from suyton.domain.units.organisation import Province, Unit
 from tests.adapters.persistence.records.samples import EXCELLENT
-from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, add_to_now, build_actor, build_officer
+from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, add_to_now, build_actor_with_roles, build_officer
 
 UNIT = "ban-dan-toc"
 OFFICER = build_officer(UNIT)
@@ -84,7 +84,7 @@ def test_what_is_refused_leaves_nothing_behind(database):
 def test_nobody_but_the_standing_body_confirms_strikes_or_closes(database):
     records = database.subject_records
     records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k1", NOW)
-    elsewhere = build_actor("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
+    elsewhere = build_actor_with_roles("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
     for actor in (OFFICER, elsewhere):
         with pytest.raises(NotAuthorised):
             records.confirm(UNIT, "f1", actor, "k2", NOW)

@@ -57,7 +57,7 @@ Table = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
-class Row:
+class GroundRow:
     """One ground of one award in one pack, with the conditions common to all grounds."""
 
     pack_id: str
@@ -111,7 +111,7 @@ def _load_rulebooks(overlay: str) -> dict[str, Rulebook]:
     return {pack.id: one for pack, one in zip(packs.list_source_packs(), packs.packs(), strict=True)}
 
 
-def rows() -> Iterator[Row]:
+def rows() -> Iterator[GroundRow]:
     """Every ground of every award; an award without grounds gives the row of its requirements.
 
     What a pack says otherwise stands under its id.
@@ -133,8 +133,10 @@ def _in_pack(table: Table, pack_id: str) -> Table:
     return {**table, **table.get(pack_id, {})}
 
 
-def _row(pack_id: str, award_id: str, ground_id: str, table: Table, kinds: Words, whose: Table, required: Words) -> Row:
-    return Row(
+def _row(
+    pack_id: str, award_id: str, ground_id: str, table: Table, kinds: Words, whose: Table, required: Words
+) -> GroundRow:
+    return GroundRow(
         pack_id,
         award_id,
         ground_id,
@@ -173,7 +175,7 @@ def _about(word: str) -> str:
     return fact.partition("=")[0]
 
 
-def build_claim(row: Row, kind: str, facts: Words, *, naming_ground: bool) -> Claim:
+def build_row_claim(row: GroundRow, kind: str, facts: Words, *, naming_ground: bool) -> Claim:
     """The claim that the facts go with."""
     given = {one.partition("=")[0]: one.partition("=")[2] for one in facts}
     movement = given.get("movement")

@@ -11,11 +11,11 @@ from suyton.domain.rules.terms import CommendationKind, Condition, SubjectKind
 from tests.adapters.rules.tables.table import (
     ALL_KNOWN,
     REQUIRES,
-    Row,
+    GroundRow,
     Words,
     apply_row_changes,
     awards,
-    build_claim,
+    build_row_claim,
     get_rulebook,
     record_of,
     rows,
@@ -29,7 +29,7 @@ OF_THE_CLAIM = ("leads", "movement")
 
 
 def judge_row(
-    row: Row,
+    row: GroundRow,
     facts: Words,
     *,
     kind: str = "",
@@ -37,7 +37,7 @@ def judge_row(
     known: frozenset[int] = ALL_KNOWN,
     naming_ground: bool = True,
 ) -> Verdict:
-    claim = build_claim(row, kind or row.kinds[0], facts, naming_ground=naming_ground)
+    claim = build_row_claim(row, kind or row.kinds[0], facts, naming_ground=naming_ground)
     record = record_of(subject or row.subjects[0], facts, known)
     return judge_eligibility(record, claim, get_rulebook(row.pack_id))
 
@@ -126,7 +126,7 @@ def test_no_requirement_of_an_award_could_be_dropped_from_a_pack_unseen():
             assert any(_missed(row, condition.id) for row in its_rows), (award_id, condition.id)
 
 
-def _missed(row: Row, condition_id: str) -> bool:
+def _missed(row: GroundRow, condition_id: str) -> bool:
     """Whether some facts that stand against the ground would do without this condition."""
     rulebook = get_rulebook(row.pack_id)
     award = _without(rulebook.award(row.award_id), row.ground_id, condition_id)
@@ -135,7 +135,7 @@ def _missed(row: Row, condition_id: str) -> bool:
     return any(
         judge_eligibility(
             record_of(row.subjects[0], facts),
-            build_claim(row, row.kinds[0], facts, naming_ground=True),
+            build_row_claim(row, row.kinds[0], facts, naming_ground=True),
             replace(rulebook, awards=(award,)),
         ).answer
         is Answer.ELIGIBLE

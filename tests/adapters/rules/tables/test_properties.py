@@ -27,7 +27,7 @@ from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Honour, Rating, RatingLevel, RecordedHold
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from suyton.domain.rules.terms import LAST_STATION_BY_AUTHORITY, Measure, Ratio, Station, SubjectKind
-from tests.adapters.rules.tables.table import YEAR, awards, build_claim, get_rulebook, record_of, rows
+from tests.adapters.rules.tables.table import YEAR, awards, build_row_claim, get_rulebook, record_of, rows
 from tests.domain.cases import FLAG, NOW, build_actor, build_ballot, build_candidate, build_nomination, tally_of
 from tests.support.rows import check_each_row
 
@@ -159,7 +159,7 @@ def test_a_hold_on_record_blocks_whatever_suffices(row):
         assert row.pack_id == "2017-10"  # the notes give the rule for the decrees of 2023 and 2025
         return
     record = record_of(row.subjects[0], row.facts)
-    claim = build_claim(row, row.kinds[0], row.facts, naming_ground=True)
+    claim = build_row_claim(row, row.kinds[0], row.facts, naming_ground=True)
     day = claim.on or NOW.date().replace(year=YEAR, month=12, day=31)
     held = replace(record, holds=(RecordedHold("complaint", day),))
     assert judge_eligibility(record, claim, get_rulebook(row.pack_id)).answer is Answer.ELIGIBLE
@@ -184,7 +184,7 @@ def test_another_qualifying_year_never_makes_a_claim_worse(pack_id, award_id, da
     facts = data.draw(st.lists(st.sampled_from(row.facts), unique=True).map(tuple))
     known = data.draw(st.frozensets(st.integers(YEAR - 6, YEAR)))
     subject = data.draw(st.sampled_from([kind.value for kind in SubjectKind]))
-    claim = build_claim(row, data.draw(st.sampled_from(row.kinds)), facts, naming_ground=data.draw(st.booleans()))
+    claim = build_row_claim(row, data.draw(st.sampled_from(row.kinds)), facts, naming_ground=data.draw(st.booleans()))
     record = record_of(subject, facts, known)
     year = data.draw(st.integers(YEAR - 6, YEAR))
     rulebook = get_rulebook(pack_id)

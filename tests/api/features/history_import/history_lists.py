@@ -13,7 +13,7 @@ from suyton.adapters.spreadsheets.read_process import read_worksheets_to_compres
 from suyton.domain.units.organisation import Province
 from suyton.wording import Wording
 from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook
-from tests.wording.awards import AWARDS
+from tests.wording.awards import ALL_AWARD_RULES
 
 UNITS = {
     "y-te": "Sở Y tế",
@@ -27,7 +27,7 @@ SETTING = HistoryImportContext(
     ["Tỉnh Bắc Kạn"],
     {id_: [name] for id_, name in UNITS.items()},
     dict.fromkeys(UNITS, "") | {"bv": "y-te"},
-    AWARDS,
+    ALL_AWARD_RULES,
     date(2026, 12, 1),
     "en",
     Wording.load(),

@@ -20,7 +20,7 @@ from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 from tests.api.callers import API, MERIT, read_problem, sign_in_client
 from tests.factories.held_files import HeldFiles
-from tests.factories.populated import AWARDED, LEADER, MODEL, ROUND_WITH_TABLE, UNIT_WITHOUT_SHEET
+from tests.factories.populated import AWARDED, LEADER_LOGIN, MODEL, ROUND_WITH_TABLE, UNIT_WITHOUT_SHEET
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
@@ -221,7 +221,7 @@ async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, regis
 
 async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, registrar, standing_body, taker):
     criteria = (Criterion("A", "Nhân rộng điển hình", "", Decimal(100)),)
-    table = AdoptScoreTable(registrar.actor(LEADER), criteria, 1, Decimal(0), "Sửa")
+    table = AdoptScoreTable(registrar.actor(LEADER_LOGIN), criteria, 1, Decimal(0), "Sửa")
     registrar.record_request(registrar.database.case_queries.get_round(ROUND_WITH_TABLE), table)
     proof = await taker.upload_paper("uptake_proof")
     await taker.post_act_ok(f"{UPTAKE}/result", {"reached": "6", "proof": proof})

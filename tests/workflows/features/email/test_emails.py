@@ -21,7 +21,7 @@ from suyton.domain.task import Task
 from suyton.ports import MailUnavailable
 from suyton.process import find_free_port
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.organisation.own_rules import DAY, set_by
+from tests.adapters.persistence.organisation.own_rules import EXTRA_HOLIDAY, set_by
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import load_rule_packs
 from tests.support.papers.plain_papers import build_plain_paperwork
@@ -56,7 +56,7 @@ async def test_each_person_gets_one_email_a_morning(dev_server, demo_database, m
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     opt_in_and_notify(demo_database, "so-y-te", "gone@example.vn")
     demo_database.emails.save_preferences(EmailPreferences("kiem-toan", "nothing@example.vn", "vi", LONG_AGO))
-    set_by(demo_database, replace(DAY, day=datetime.now(HANOI).date(), is_worked=True), "today")
+    set_by(demo_database, replace(EXTRA_HOLIDAY, day=datetime.now(HANOI).date(), is_worked=True), "today")
     client: Client = dev_server.client
     post = SmtpMailer(demo_database, PUBLIC, mailbox)
     async with build_worker(client, demo_database, build_plain_paperwork(), post, task_queue="letters"):
@@ -219,8 +219,8 @@ def test_what_an_older_version_has_reported_is_not_reported_again(demo_database)
 def test_email_follows_the_working_days_that_the_province_has_set(demo_database):
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     friday, saturday = date(2027, 6, 11), date(2027, 6, 12)
-    set_by(demo_database, replace(DAY, day=friday, is_worked=False), key="day off")
-    set_by(demo_database, replace(DAY, day=saturday, is_worked=True), key="working day")
+    set_by(demo_database, replace(EXTRA_HOLIDAY, day=friday, is_worked=False), key="day off")
+    set_by(demo_database, replace(EXTRA_HOLIDAY, day=saturday, is_worked=True), key="working day")
     mailer = SmtpMailer(demo_database)
     emails_sent = {day: mailer.deliver(day) for day in (friday, saturday)}
     assert emails_sent == {friday: 0, saturday: 1}

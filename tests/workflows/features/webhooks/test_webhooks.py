@@ -40,7 +40,7 @@ from workflows.features.webhooks import SubscriptionWorkflow
 pytestmark = pytest.mark.slow
 
 CLOSING = Secrets(PayloadKeys({"k1": b"1" * 32}))
-ADMINISTRATOR = samples.build_actor("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
+ADMINISTRATOR = samples.build_actor_with_roles("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
 
 
 @dataclass
