@@ -129,7 +129,7 @@ async def test_stalled_bodies_are_refused_and_cut_off(server_url):
         for answer in await asyncio.gather(*begun):
             assert answer.startswith("HTTP/1.1 408 ")
             assert "connection: close" in answer
-            assert "Hãy kiểm tra đường truyền rồi gửi lại" in answer
+            assert "Hãy kiểm tra đường truyền rồi gửi lại" in answer  # "Check the connection and send again"
 
 
 async def test_a_client_that_disconnects_while_sending_is_not_a_server_error(server_url, caplog):
@@ -191,7 +191,7 @@ def build_multipart_form(chars: int, headers: str = "") -> bytes:
 @pytest.mark.parametrize("charset", ["punycode", "unicode_escape", "idna", "undefined", "latin-1", '"PunyCode"'])
 async def test_a_form_in_another_encoding_is_refused_before_it_is_read(client_without_temporal, charset):
     """Decoding this input as punycode blocked the whole service for 38 seconds."""
-    for language, words in {"vi": "bảng mã UTF-8", "en": "in UTF-8 only"}.items():
+    for language, words in {"vi": "bảng mã UTF-8", "en": "in UTF-8 only"}.items():  # "UTF-8 encoding"
         answer = await client_without_temporal.post(
             "/sign-in",
             content=build_multipart_form(1_000_000),

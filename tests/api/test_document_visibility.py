@@ -85,7 +85,7 @@ async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(client_wi
     typed = {"fact:year": "2022", "fact:level": "excellent", "kept": json.dumps(reference)}
     refused = await submit_form(client_without_temporal, form, typed)
     assert refused.status_code == 422
-    assert "Không tìm thấy tài liệu đính kèm" in refused.text
+    assert "Không tìm thấy tài liệu đính kèm" in refused.text  # "The attached document was not found"
     url = DOCUMENT_URL.replace("/documents/", "/papers/")
     assert (await client_without_temporal.get(url)).status_code == 404
 

@@ -14,7 +14,7 @@ MEGABYTE = 1024 * 1024
 
 
 async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(client_without_temporal, unit):
-    content = "Báo cáo thành tích".encode()
+    content = "Báo cáo thành tích".encode()  # "Achievement report"
     stored = await unit.upload("../../Báo cáo.TXT", "achievement_report", content)
     assert stored.status_code == 201, stored.text
     reference = stored.json()
@@ -33,7 +33,7 @@ async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(unit):
     content = b"<html><script>alert(1)</script>"
     refused = await unit.upload("bao-cao.pdf", "achievement_report", content)
     assert read_problem(refused) == (422, "file_kind_refused")
-    assert "một trang web" in refused.json()["detail"]
+    assert "một trang web" in refused.json()["detail"]  # "a web page"
     assert "pdf, csv, xls" in refused.json()["detail"]
     digest = hashlib.sha256(content).hexdigest()
     assert read_problem(await unit.get(f"/documents/{digest}")) == (404, "unknown")

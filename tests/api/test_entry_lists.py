@@ -21,7 +21,7 @@ from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
 
-UNIT_HEADINGS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]
+UNIT_HEADINGS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]  # "Unit name", "Bloc", "Role in the bloc"
 
 
 @pytest.fixture
@@ -56,7 +56,7 @@ async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(admi
     answer = await upload_list(admin_session, repack_workbook(whole, lambda part: re.sub(b"<dimension.*?>", b"", part)))
     assert answer.headers["location"].startswith("/lists/units/")
     while "refresh" in (page := await admin_session.get(answer.headers["location"])).headers:
-        assert "trên 8 phần" in page.text
+        assert "trên 8 phần" in page.text  # "over 8 parts"
         await asyncio.sleep(0.5)
     assert page.headers["location"] == "/tasks"
     assert read_unit_names(sqlite_database) >= {*names}
@@ -79,7 +79,7 @@ async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(admin_sess
     def fill(book):
         book.active.append(["Báo cáo năm 2026"])
         page = book.create_sheet("Đơn vị")
-        for row in (UNIT_HEADINGS, ["Sở Ngoại vụ"], ["Tổng cộng: 1 đơn vị"]):
+        for row in (UNIT_HEADINGS, ["Sở Ngoại vụ"], ["Tổng cộng: 1 đơn vị"]):  # "Total: 1 unit"
             page.append(row)
         page["C9000"].number_format = "@"
 
@@ -87,16 +87,16 @@ async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(admin_sess
     strict = b"http://purl.oclc.org/ooxml/spreadsheetml/main"
     content = repack_workbook(build_workbook_file(fill), lambda part: part.replace(usual, strict))
     page_html = (await upload_list(admin_session, content, review="first")).text
-    assert "Thêm đơn vị (1)" in page_html
-    assert "Bỏ qua: dòng tổng cộng" in page_html
-    assert "Bỏ qua: không có các cột cần thiết: “Báo cáo năm 2026”" in page_html
+    assert "Thêm đơn vị (1)" in page_html  # "Add units (1)"
+    assert "Bỏ qua: dòng tổng cộng" in page_html  # "Skipped: a total"
+    assert "Bỏ qua: không có các cột cần thiết: “Báo cáo năm 2026”" in page_html  # "Skipped: lacks the needed columns"
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])
 async def test_the_template_sent_back_leaves_nothing_out(admin_session, language):
     template = await admin_session.get("/lists/units.xlsx", headers={"Accept-Language": language})
     answer = await upload_list(admin_session, template.content, review="first")
-    assert (answer.status_code, "Bỏ qua" in read_page(answer.text).text) == (200, False)
+    assert (answer.status_code, "Bỏ qua" in read_page(answer.text).text) == (200, False)  # "Skipped"
 
 
 @pytest.mark.parametrize(
@@ -104,10 +104,10 @@ async def test_the_template_sent_back_leaves_nothing_out(admin_session, language
     [
         (["Sở Văn hoá, Thể thao và Du lịch"], 303, ""),
         (["Sở Lao động – Thương binh và Xã hội"], 303, ""),
-        (["Sở Khoa học & Công nghệ"], 200, "gần giống tên đã có"),
+        (["Sở Khoa học & Công nghệ"], 200, "gần giống tên đã có"),  # "resembles an existing name"
         (["Sở GDĐT"], 200, "gần giống tên đã có"),
-        (["#N/A"], 422, "đang báo lỗi #N/A"),
-        (["Sở Ngoại vụ", None, "Trưởng khối"], 422, "chưa ghi khối thi đua"),
+        (["#N/A"], 422, "đang báo lỗi #N/A"),  # "shows the error #N/A"
+        (["Sở Ngoại vụ", None, "Trưởng khối"], 422, "chưa ghi khối thi đua"),  # "Bloc leader", "names no bloc"
     ],
 )
 async def test_a_row_in_doubt_founds_no_unit(admin_session, sqlite_database, row, status, said):
@@ -119,26 +119,30 @@ async def test_a_row_in_doubt_founds_no_unit(admin_session, sqlite_database, row
 
 async def test_a_bloc_is_known_wherever_its_tone_stands(admin_session):
     bloc = "Khối thi đua Văn hoá - Xã hội"
-    rows = ["Sở Y tế", bloc, "Khối trưởng"], ["Ban Dân tộc", bloc, "Khối phó"]
+    rows = ["Sở Y tế", bloc, "Khối trưởng"], ["Ban Dân tộc", bloc, "Khối phó"]  # "Bloc leader", "Deputy leader"
     page_html = (await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *rows), review="first")).text
+    # In English: "Record the bloc's members (1)", "Add a bloc"
     assert ("Ghi thành viên của khối (1)" in page_html, "Thêm khối" in page_html) == (True, False)
 
 
 @pytest.mark.completes("/lists/{what}")
 async def test_who_would_leave_a_bloc_is_named_beforehand(admin_session):
+    # In English: "Bloc leader", "Deputy leader"
     rows = [["Trường A", "Khối Trường", "Khối trưởng"], ["Trường B", "Khối Trường", "Khối phó"]]
     assert (
         await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *rows, ["Trường C", "Khối Trường"]))
     ).status_code == 303
     page_html = (await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *rows), review="first")).text
-    assert "không còn trong khối: Trường C" in page_html
+    assert "không còn trong khối: Trường C" in page_html  # "no longer in the bloc"
 
 
 async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused(admin_session):
+    # In English: "Unit name", "Short name"
     answer = await upload_list(admin_session, build_table_file(["Tên đơn vị", "Viết tắt"], ["Sở GDĐT", "Sở GD&ĐT"]))
-    assert (answer.status_code, "gần giống tên đã có" in answer.text) == (200, True)
+    assert (answer.status_code, "gần giống tên đã có" in answer.text) == (200, True)  # "resembles an existing name"
     form = read_page(answer.text).form("enter_units")
     as_new_unit = await admin_session.post(form.action, data=form.untouched | {"answer": "new", "review": "first"})
+    # In English: "A unit already has this short name"
     assert (as_new_unit.status_code, "Đã có đơn vị viết tắt là “Sở GD&ĐT”" in read_page(as_new_unit.text).words) == (
         422,
         True,
@@ -146,12 +150,15 @@ async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused
     as_known_unit = await admin_session.post(
         form.action, data=form.untouched | {"answer": "so-giao-duc", "review": "first"}
     )
+    # In English: "A unit already has this short name"
     assert (as_known_unit.status_code, "Đã có đơn vị viết tắt" in as_known_unit.text) == (200, False)
 
 
 async def test_a_login_is_shown_as_the_spreadsheet_stored_it(admin_session):
     listed = build_table_file(
-        ["Họ và tên", "Tài khoản", "Vai trò"], ["Trần Văn Số", 912345678, "Cán bộ đơn vị, Sở Y tế"]
+        # In English: "Account", "Role", "Unit officer, Department of Health"
+        ["Họ và tên", "Tài khoản", "Vai trò"],
+        ["Trần Văn Số", 912345678, "Cán bộ đơn vị, Sở Y tế"],
     )
     assert "Trần Văn Số (912345678)" in (await upload_list(admin_session, listed, what="people", review="first")).text
 
@@ -159,14 +166,14 @@ async def test_a_login_is_shown_as_the_spreadsheet_stored_it(admin_session):
 async def test_a_list_with_a_name_that_no_paper_can_show_enters_nothing(admin_session, sqlite_database):
     answer = await upload_list(admin_session, build_table_file(UNIT_HEADINGS, ["Sở Ngoại vụ"], ["Sở Vui vẻ 😀"]))
     assert answer.status_code == 422
-    assert "A3: Không in được ký tự “😀”" in read_page(answer.text).words
+    assert "A3: Không in được ký tự “😀”" in read_page(answer.text).words  # "The character cannot be printed"
     assert "Sở Ngoại vụ" not in read_unit_names(sqlite_database)
     assert (await upload_list(admin_session, build_table_file(UNIT_HEADINGS, ["Sở\nNgoại vụ"]))).status_code == 303
     assert "Sở Ngoại vụ" in read_unit_names(sqlite_database)
 
 
-PEOPLE_HEADINGS = ["Họ và tên", "Tài khoản", "Vai trò"]
-OFFICER = "Cán bộ đơn vị, Sở Y tế"
+PEOPLE_HEADINGS = ["Họ và tên", "Tài khoản", "Vai trò"]  # "Account", "Role"
+OFFICER = "Cán bộ đơn vị, Sở Y tế"  # "Unit officer, Department of Health"
 
 
 async def preview(admin_session, *rows):
@@ -178,20 +185,22 @@ async def test_a_known_login_under_another_name_is_an_error_that_names_its_owner
     answer = await upload_list(
         admin_session, build_table_file(PEOPLE_HEADINGS, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people"
     )
-    assert (answer.status_code, "là của Hoàng Thu Giang" in answer.text) == (422, True)
+    assert (answer.status_code, "là của Hoàng Thu Giang" in answer.text) == (422, True)  # "belongs to Hoàng Thu Giang"
     twice = build_table_file(
         PEOPLE_HEADINGS, ["Nông Thị Lan", "lan.nt", OFFICER], ["Nguyễn Thị Lan", "lan.nt", OFFICER]
     )
+    # In English: "belongs to Nông Thị Lan"
     assert "là của Nông Thị Lan" in (await upload_list(admin_session, twice, what="people")).text
 
 
 async def test_a_plan_that_changed_since_its_preview_is_shown_again(admin_session, sqlite_database):
     form = await preview(admin_session, ["Nông Thị Lan", "lan.nt", OFFICER])
     assert f"Nông Thị Lan (lan.nt): {OFFICER}" in form.text
+    # In English: "Unit officer, Ethnic Affairs"
     other = build_table_file(PEOPLE_HEADINGS, ["Nông Thị Lan", "lan.nt", "Cán bộ đơn vị, Ban Dân tộc"])
     assert (await upload_list(admin_session, other, what="people")).status_code == 303
     again = await admin_session.post(form.action, data=form.untouched)
-    assert (again.status_code, "đã khác lần xem trước" in again.text) == (422, True)
+    assert (again.status_code, "đã khác lần xem trước" in again.text) == (422, True)  # "differs from the preview"
     assert len(sqlite_database.accounts.get_actor("lan.nt").appointments) == 1
     form = read_page(again.text).form("enter_people")
     for _ in range(2):
@@ -206,6 +215,7 @@ async def test_a_person_who_left_is_named_before_anybody_is_added(admin_session,
     sqlite_database.people.apply_request(person, leaving, "leaves", datetime.now(UTC), None)
     rows = ["Dương Văn Hai", "duong.hai", OFFICER], [person.name, person.login, OFFICER]
     answer = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
+    # In English: "the account … is closed"
     assert "B3: tài khoản “so-van-hoa” của Hoàng Thu Giang đã đóng" in read_page(answer.text).words
     assert "duong.hai" not in sqlite_database.people.list_taken_logins()
 
@@ -214,6 +224,7 @@ async def test_a_role_for_oneself_is_refused_before_anybody_is_added(admin_sessi
     own_name = sqlite_database.people.get_person("quan-tri").name
     rows = ["Dương Văn Hai", "duong.hai", OFFICER], [own_name, "quan-tri", OFFICER]
     answer = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
+    # In English: "Nobody changes their own account"
     assert "C3: Không ai tự thay đổi tài khoản của mình" in read_page(answer.text).words
     assert "duong.hai" not in sqlite_database.people.list_taken_logins()
 
@@ -222,7 +233,7 @@ async def test_a_login_outside_the_province_is_refused_without_its_owner(admin_s
     sqlite_database.accounts.save_account(Account("noi-khac", "noi-khac", "Lý Nơi Khác"), None)
     rows = ["Dương Văn Hai", "duong.hai", OFFICER], ["Sằm Văn Quý", "noi-khac", OFFICER]
     answer = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
-    assert "B3: Đã có người dùng tên đăng nhập “noi-khac”" in read_page(answer.text).words
+    assert "B3: Đã có người dùng tên đăng nhập “noi-khac”" in read_page(answer.text).words  # "The login is taken"
     assert "Lý Nơi Khác" not in answer.text
     assert "duong.hai" not in sqlite_database.people.list_taken_logins()
 
@@ -239,7 +250,7 @@ async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(admin
         admin_session,
         ["Dương Văn Hai", "duong.hai", OFFICER],
         ["Dương Văn Ba", "duong.ba", OFFICER],
-        ["Dương Văn Hai", "duong.hai", "Cán bộ đơn vị, Ban Dân tộc"],
+        ["Dương Văn Hai", "duong.hai", "Cán bộ đơn vị, Ban Dân tộc"],  # "Unit officer, Ethnic Affairs"
     )
     run = ImportStep.run
 
@@ -265,11 +276,11 @@ def test_confirming_with_a_passkey_is_no_change_since_the_preview():
 
 
 SCHOOLS = [
-    ["Trường A", "Khối Trường", "Khối trưởng"],
-    ["Trường B", "Khối Trường", "Khối phó"],
+    ["Trường A", "Khối Trường", "Khối trưởng"],  # "Bloc leader"
+    ["Trường B", "Khối Trường", "Khối phó"],  # "Deputy leader"
     ["Trường C", "Khối Trường"],
 ]
-CLINICS = [["Trạm Một", "Khối Y", "Khối trưởng"], ["Trạm Hai", "Khối Y", "Khối phó"]]
+CLINICS = [["Trạm Một", "Khối Y", "Khối trưởng"], ["Trạm Hai", "Khối Y", "Khối phó"]]  # "Bloc leader", "Deputy leader"
 
 
 def find_bloc_year(database, bloc_id):
@@ -290,7 +301,7 @@ async def test_one_more_unit_joins_a_known_bloc_which_keeps_the_others(admin_ses
 async def test_a_unit_of_another_bloc_is_named_before_any_unit_is_added(admin_session, sqlite_database):
     await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *SCHOOLS))
     answer = await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *CLINICS, ["Trường C", "Khối Y"]))
-    assert "B4: Trường C thuộc khối thi đua khác" in read_page(answer.text).words
+    assert "B4: Trường C thuộc khối thi đua khác" in read_page(answer.text).words  # "Trường C belongs to another bloc"
     assert "Trạm Một" not in read_unit_names(sqlite_database)
 
 
@@ -307,7 +318,7 @@ async def test_a_unit_that_has_ended_is_named_before_any_unit_is_added(admin_ses
     ending = UnitEnding(ended_on=date(2020, 1, 1), successor_id="", decision_number="1/QĐ")
     sqlite_database.units.merge_or_dissolve("tram-cu", ending, officer, "ends", datetime.now(UTC))
     answer = await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *CLINICS, ["Trạm Cũ", "Khối Y"]))
-    assert "A4: Trạm Cũ đã giải thể" in read_page(answer.text).words
+    assert "A4: Trạm Cũ đã giải thể" in read_page(answer.text).words  # "Trạm Cũ is dissolved"
     assert "Trạm Một" not in read_unit_names(sqlite_database)
 
 

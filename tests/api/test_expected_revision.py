@@ -65,7 +65,7 @@ async def test_an_undo_is_refused_after_an_act_that_keeps_the_stage(anonymous_cl
     (consultation,) = service.database.case_queries.get_nomination(case).consultations
     await colleague.post_act_ok(f"/nominations/{case}/consultations/{consultation.id}/closing", WHY)
     answer = await submit_and_follow(anonymous_client, undo)
-    assert (answer.status_code, "hồ sơ đã thay đổi" in answer.text) == (409, True)
+    assert (answer.status_code, "hồ sơ đã thay đổi" in answer.text) == (409, True)  # "the case has changed"
     assert service.database.case_queries.get_nomination(case).last_act.act == "close_consultation"
 
 
@@ -79,7 +79,7 @@ async def test_the_undo_of_a_batch_leaves_what_a_colleague_did(anonymous_client,
     undo = (await open_page(anonymous_client, link)).form("take_back")
     assert set(undo.fields["nomination_id"]) == set(cases[1:])
     await colleague.post_act_ok(f"/nominations/{cases[1]}/return", WHY)
-    assert "1 xong, 1 chưa được" in (await submit_and_follow(anonymous_client, undo)).text
+    assert "1 xong, 1 chưa được" in (await submit_and_follow(anonymous_client, undo)).text  # "1 done, 1 failed"
     assert [read_stage(service, one) for one in cases] == ["refused", "returned", "in_appraisal"]
 
 
@@ -88,8 +88,9 @@ async def test_a_dossier_sent_again_during_a_review_does_not_pass(anonymous_clie
     review = await review_many(anonymous_client, "pass_appraisal", cases)
     await return_and_resubmit(anonymous_client, colleague, cases[0])
     without_remark = read_page((await submit_and_follow(anonymous_client, review)).text)
-    assert "hồ sơ đã thay đổi" in without_remark.text
+    assert "hồ sơ đã thay đổi" in without_remark.text  # "the case has changed"
     assert f"seen:{cases[0]}" not in without_remark.form("pass_appraisal").fields
+    # In English: "1 done, 1 failed"
     assert "1 xong, 1 chưa được" in (await submit_and_follow(anonymous_client, review, **PASSED)).text
     assert read_stage(service, cases[0]) == "in_appraisal"
 
@@ -127,5 +128,5 @@ async def test_the_button_that_stays_on_the_case_names_its_act(anonymous_client)
     case, _ = [await propose_sudden_award(anonymous_client, unit, "Giữ chợ") for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
     page = await open_page(anonymous_client, f"/nominations/{case}")
-    assert "Trả lại, ở lại hồ sơ này" in page.text
-    assert "Lưu, ở lại" not in page.text
+    assert "Trả lại, ở lại hồ sơ này" in page.text  # "Return, and stay on this case"
+    assert "Lưu, ở lại" not in page.text  # "Save and stay"

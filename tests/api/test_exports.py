@@ -23,7 +23,7 @@ async def test_an_export_too_many_must_be_retried_later(client_without_temporal)
                 taken.enter_context(container.exports.hold_slot())
             refused = await client_without_temporal.get(path)
             assert (refused.status_code, refused.headers["retry-after"]) == (503, "15")
-            assert "Hãy thử lại sau 15 giây" in refused.text
+            assert "Hãy thử lại sau 15 giây" in refused.text  # "Try again in 15 seconds"
             assert (await client_without_temporal.get("/nominations")).status_code == 200
         assert (await client_without_temporal.get(path)).status_code == 200
 

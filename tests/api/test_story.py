@@ -17,6 +17,6 @@ async def test_the_story_comes_out_as_the_article_says_and_playing_it_again_does
     assert await asyncio.to_thread(play_story_and_print_result, service_after_story.base_url, echo=again.append) == 0, (
         "\n".join(again)
     )
-    assert "0 việc vừa làm" in again[-1]
+    assert "0 việc vừa làm" in again[-1]  # "0 recent acts"
     assert len(list(service_after_story.database.case_queries.list_chain_entries("round:2023.vhxh"))) == entries
     assert list(service_after_story.database.case_queries.find_broken_audit_links()) == []

@@ -24,7 +24,7 @@ async def test_the_receipt_of_a_wrong_return_takes_it_back(anonymous_client, ser
     assert read_stage(service, case) == "returned"
     way_back = read_page(done.text).form("take_back")
     after = await anonymous_client.post(way_back.action, data=way_back.fields, follow_redirects=True)
-    assert "Đã rút lại việc vừa làm" in after.text
+    assert "Đã rút lại việc vừa làm" in after.text  # "Last step undone"
     assert read_stage(service, case) == "in_appraisal"
     assert "take_back" not in read_page(after.text).acts
 

@@ -55,7 +55,7 @@ class BrowserUser:
         paper = self.page.locator(f"form#{act}")
         for name, value in choices.items():
             await self._fill(paper, name, value)
-        await paper.get_by_role("link", name="Xem lại phiếu").click()
+        await paper.get_by_role("link", name="Xem lại phiếu").click()  # "Check your vote"
         await self.send(paper, {})
 
     async def send(self, form: Locator, fields: Mapping[str, str]) -> None:
@@ -117,8 +117,8 @@ async def open_browser_as(
     """Open a browser window, and sign in through the form."""
     async with open_window(browser, site, script=script) as page:
         await page.goto("/sign-in")
-        await page.get_by_label("Tên đăng nhập").fill(login)
-        await page.get_by_label("Mật khẩu").fill(PASSWORD)
-        await page.get_by_role("button", name="Đăng nhập").click()
+        await page.get_by_label("Tên đăng nhập").fill(login)  # "Login"
+        await page.get_by_label("Mật khẩu").fill(PASSWORD)  # "Password"
+        await page.get_by_role("button", name="Đăng nhập").click()  # "Sign in"
         await page.wait_for_url("**/tasks")
         yield BrowserUser(page)

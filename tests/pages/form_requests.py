@@ -146,7 +146,7 @@ OTHERS: list[tuple[str, str, str, dict[str, Any], tuple[Any, ...]]] = [
      {"title": "Sửa\r\nđổi", f"name:{AWARDED}": "Tên mới", "signer_id": "chu-tich", "reason": "In sai"},
      ("open_case", Correction("Sửa đổi", "chu-tich", "d-0", "In sai", {AWARDED: "Tên mới"}))),
     ("so-noi-vu", "/decisions/d-0", "cancel_decision",
-     {"title": "Hủy bỏ", "nomination_id": [AWARDED], "ground": "forged_evidence", "signer_id": "chu-tich",
+     {"title": "Hủy bỏ", "nomination_id": [AWARDED], "ground": "forged_evidence", "signer_id": "chu-tich",  # "Cancel"
       "reason": "Kết luận 12"},
      ("open_case", Cancellation("Hủy bỏ", "chu-tich", "d-0", "Kết luận 12", (AWARDED,), CancellationGround.FORGED_EVIDENCE))),
 ]

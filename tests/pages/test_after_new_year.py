@@ -51,7 +51,7 @@ async def test_a_unit_is_offered_both_years(visitor):
     for url in ("/proposals", "/proposals/list", "/prospects"):
         links = [one for one in (await open_page(visitor, url)).links if "year=" in one]
         assert find_years(links)[:2] == [ENDED, RUNS], url
-    assert f"năm {ENDED}" in (await open_page(visitor, "/prospects")).text
+    assert f"năm {ENDED}" in (await open_page(visitor, "/prospects")).text  # "year"
     forms = (await open_page(visitor, "/what-if")).forms
     (form,) = (one for one in forms if "award_id" in one.fields)
     assert form.value("year") == str(ENDED)
@@ -60,7 +60,7 @@ async def test_a_unit_is_offered_both_years(visitor):
 async def test_whoever_leads_a_bloc_begins_the_year_that_ended_first(visitor):
     await sign_in(visitor, MEMBERS[0])
     text = (await open_page(visitor, "/tasks")).text
-    assert re.findall(r"(\d{4})\s+Chưa mở kỳ xét", text) == [str(ENDED), str(RUNS)]
+    assert re.findall(r"(\d{4})\s+Chưa mở kỳ xét", text) == [str(ENDED), str(RUNS)]  # "No round opened yet"
     bloc = (await visitor.get("/blocs/kinh-te")).text
     assert re.findall(r'<option value="(\d{4})"', bloc)[:2] == [str(ENDED), str(RUNS)]
     assert str(ENDED) in (await open_as(visitor, "quan-tri", "/tasks")).text

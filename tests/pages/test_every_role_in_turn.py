@@ -79,6 +79,7 @@ async def test_every_role_does_its_main_task(browser, live_site, width, language
             await person.confirm_with_pin()
     await wait_for_stage(live_site, case, NominationStage.AWARDED)
     async with signed_in("kiem-toan") as auditor:
+        # In English: "Who voted on {}?"
         await auditor.fill(q={"vi": "Ai bỏ phiếu cho {}?", "en": "Who voted for {}?"}[language].format(name))
         await auditor.click()
         for fact in ("15/15", "Vi Thị Hoài An", live_site.database.case_queries.get_nomination(case).decision_number):

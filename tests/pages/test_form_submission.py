@@ -42,8 +42,9 @@ async def test_an_act_goes_on_to_the_case_and_shows_its_receipt_once(recording_v
     answer = await submit_form(recording_visitor, page.form("withdraw"), {"reason": "Xin rút"})
     assert (answer.status_code, answer.headers["location"]) == (303, f"/nominations/{FLAG}")
     assert recorded.last == (FLAG, Withdraw(populated.actor("ban-dan-toc"), "Xin rút"))
+    # In English: "Entry 9 in the log, hash …"
     assert "Mục số 9 trong sổ, mã kiểm tra abababababab" in (await recording_visitor.get(f"/nominations/{FLAG}")).text
-    assert "mã kiểm tra abababababab" not in (await recording_visitor.get(f"/nominations/{FLAG}")).text
+    assert "mã kiểm tra abababababab" not in (await recording_visitor.get(f"/nominations/{FLAG}")).text  # "hash …"
 
 
 async def test_a_form_sent_twice_carries_the_same_key_and_another_form_another(recording_visitor, recorded):
@@ -97,7 +98,7 @@ async def test_a_refusal_keeps_what_was_typed_and_says_why_at_the_top(recording_
     recorded.refusal = ReasonMissing(act="withdraw")
     answer = await submit_form(recording_visitor, page.form("withdraw"), {"reason": "<b>vì thế</b>"})
     assert answer.status_code >= 400
-    assert "Hãy ghi lý do" in answer.text
+    assert "Hãy ghi lý do" in answer.text  # "Give a reason"
     assert "&lt;b&gt;vì thế&lt;/b&gt;</textarea>" in answer.text
     refused = read_page(answer.text)
     assert refused.form("withdraw").value("key") != page.form("withdraw").value("key")
@@ -109,7 +110,7 @@ async def test_every_wrong_field_is_marked_and_listed_with_a_link(recording_visi
     answer = await submit_form(recording_visitor, page.form("extend_sitting"), {"until": "mai", "reason": ""})
     refused = read_page(answer.text)
     assert answer.status_code == 422
-    assert refused.title.startswith("Chưa gửi được")
+    assert refused.title.startswith("Chưa gửi được")  # "Not sent"
     for field in ("until", "reason"):
         assert f"#extend_sitting-{field}" in refused.links
         assert {f"extend_sitting-{field}", f"extend_sitting-{field}-wrong"} <= set(refused.ids)
@@ -129,7 +130,7 @@ async def test_a_grave_act_is_shown_once_more_before_it_is_recorded(recording_vi
     review_page = read_page(answer.text)
     assert answer.status_code == 200
     assert not recorded.keys
-    assert review_page.headings == ["Xem lại trước khi gửi"]
+    assert review_page.headings == ["Xem lại trước khi gửi"]  # "Check before you send"
     for words in ("Sở Văn hóa, Thể thao và Du lịch", "Không đủ tiêu chuẩn", "Thiếu <số liệu>"):
         assert words in review_page.text
 
@@ -159,7 +160,7 @@ async def test_the_paper_sent_says_yes_no_or_abstain_for_each_candidate(recordin
     assert recorded.last == ("cast_vote", "so-nong-nghiep", "2024.kinh-te.b1", paper)
     answer = await submit_form(recording_visitor, form, {f"choice:{candidate}": "perhaps"})
     assert answer.status_code == 422
-    assert "Phiếu chưa đủ" in answer.text
+    assert "Phiếu chưa đủ" in answer.text  # "The paper is incomplete"
 
 
 async def test_nobody_is_shown_a_paper_who_has_voted_or_may_not(recording_visitor):
@@ -170,7 +171,7 @@ async def test_nobody_is_shown_a_paper_who_has_voted_or_may_not(recording_visito
 
 async def test_scores_are_read_with_a_comma_and_blank_lines_left_out(recording_visitor, recorded, populated):
     form = (await open_as(recording_visitor, "pho-khoi", f"/rounds/{ROUND}/scores?missing=1")).form("adopt_scores")
-    typed = {"points:so-y-te:": "96,5", "reason:so-y-te": "Bổ sung"}
+    typed = {"points:so-y-te:": "96,5", "reason:so-y-te": "Bổ sung"}  # "Supplement"
     await submit_form(recording_visitor, form, typed | {"remark": "Hội nghị"})
     finals = (FinalScore("so-van-hoa", Decimal(98)), FinalScore("so-y-te", Decimal("96.5"), "Bổ sung"))
     assert recorded.last == (ROUND, AdoptScores(populated.actor("pho-khoi"), finals, "Hội nghị"))
@@ -179,10 +180,12 @@ async def test_scores_are_read_with_a_comma_and_blank_lines_left_out(recording_v
 async def test_an_unreadable_score_is_reported_and_nothing_is_done(recording_visitor, recorded):
     page = await open_as(recording_visitor, "ban-dan-toc", f"/rounds/{ROUND}")
     answer = await submit_form(
-        recording_visitor, page.form("submit_self_score"), {"unit_id": "ban-dan-toc", "score": "chín"}
+        recording_visitor,
+        page.form("submit_self_score"),
+        {"unit_id": "ban-dan-toc", "score": "chín"},  # "nine"
     )
     assert answer.status_code == 422
-    assert "Không đọc được điểm “chín”" in answer.text
+    assert "Không đọc được điểm “chín”" in answer.text  # "The score “nine” cannot be read"
     assert not recorded.last
 
 
@@ -233,6 +236,7 @@ async def test_a_paper_that_is_none_is_refused_on_the_page_and_nothing_is_sent(r
     files = {kind: ("Tờ trình.pdf", b"MZ\x90\x00\x03\x00", "application/pdf")}
     answer = await submit_form(recording_visitor, form, {"summary": "Vượt kế hoạch"}, files)
     assert answer.status_code == 422
+    # In English: "The file is refused: by its content, it is a program."
     assert "Không nhận “Tờ trình.pdf”: theo nội dung, đây là một chương trình." in answer.text
     assert "Vượt kế hoạch" in answer.text
     assert not recorded.last
@@ -315,6 +319,7 @@ async def test_neither_a_secret_nor_a_vote_is_saved(recording_visitor, recorded,
 
     # An opinion in writing stays closed until the count, and its remark says as much as its choice.
     page = await open_as(recording_visitor, "uy-vien-14", "/sittings/s-1/opinion")
+    # In English: "Disagree"
     await submit_form(recording_visitor, page.form("give_opinion"), {"remark": "Không đồng ý", "review": "keep"})
     assert populated.database.form_drafts.list_drafts("uy-vien-14", datetime.now(UTC)) == ()
     sent = re.search('<form id="give_opinion"[^>]*>', (await recording_visitor.get("/sittings/s-1/opinion")).text)
@@ -324,7 +329,7 @@ async def test_neither_a_secret_nor_a_vote_is_saved(recording_visitor, recorded,
 
 async def test_a_cancellation_says_first_who_loses_what(recording_visitor, recorded):
     form = (await open_as(recording_visitor, "so-noi-vu", "/decisions/d-0")).form("cancel_decision")
-    typed = {"title": "Hủy bỏ", "nomination_id": AWARDED, "ground": "forged_evidence"}
+    typed = {"title": "Hủy bỏ", "nomination_id": AWARDED, "ground": "forged_evidence"}  # "Cancel"
     typed |= {"signer_id": "chu-tich", "reason": "Kết luận 12"}
     review_page = await open_review(recording_visitor, form, typed)
     assert not recorded.keys

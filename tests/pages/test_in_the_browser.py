@@ -114,30 +114,30 @@ FAINT_TEXTS = """() => {
 async def test_a_task_leads_to_its_form_already_unfolded(browser, site):
     async with open_window(browser, site) as page:
         await sign_in_browser(page, "ban-dan-toc")
-        await page.get_by_role("link", name="Tự chấm điểm").click()
+        await page.get_by_role("link", name="Tự chấm điểm").click()  # "Enter the unit's self-score"
         await expect(page.locator("#submit_self_score [name=score]")).to_be_visible(timeout=30_000)
 
 
 async def test_a_person_walks_from_the_rules_to_a_verdict(browser, site):
     async with open_window(browser, site) as page:
         await sign_in_browser(page, "ban-dan-toc")
-        await page.locator("summary", has_text="Tra cứu").click()
-        await page.get_by_role("link", name="Quy định", exact=True).click()
+        await page.locator("summary", has_text="Tra cứu").click()  # "Look up"
+        await page.get_by_role("link", name="Quy định", exact=True).click()  # "Rules"
         await page.get_by_role("link", name="Luật 06/2022/QH15 và Nghị định 98/2023/NĐ-CP").click()
         await page.get_by_role("link", name="Bằng khen của Chủ tịch").first.click()
-        await page.get_by_role("main").get_by_role("link", name="Kiểm tra điều kiện").click()
+        await page.get_by_role("main").get_by_role("link", name="Kiểm tra điều kiện").click()  # "Check eligibility"
         await page.get_by_label("Năm", exact=True).fill("2024")
-        await page.get_by_role("button", name="Xem quy định hỏi gì").click()
-        await page.get_by_label("Tiêu chuẩn đề nghị").select_option("collective_two_years")
-        await page.get_by_role("button", name="Xem kết quả").click()
-        await page.get_by_text("Chưa đủ căn cứ để kết luận").first.wait_for()
+        await page.get_by_role("button", name="Xem quy định hỏi gì").click()  # "See what the rules ask"
+        await page.get_by_label("Tiêu chuẩn đề nghị").select_option("collective_two_years")  # "Criteria"
+        await page.get_by_role("button", name="Xem kết quả").click()  # "See the result"
+        await page.get_by_text("Chưa đủ căn cứ để kết luận").first.wait_for()  # "Not proven yet"
         for year in (2023, 2024):
-            await page.get_by_label(f"kết quả xếp loại năm {year}").select_option("excellent")
+            await page.get_by_label(f"kết quả xếp loại năm {year}").select_option("excellent")  # "the rating for …"
         for what in ("well_run", "conduct", "unity"):
             await page.locator(f"[name='attestation:{what}:2024']").select_option("yes")
         await page.get_by_role("button", name="Xem kết quả").click()
         answer = page.locator("#answer")
-        assert (await answer.inner_text()).strip() == "Đủ điều kiện"
+        assert (await answer.inner_text()).strip() == "Đủ điều kiện"  # "Eligible"
 
 
 async def test_the_dossier_begins_in_the_upper_half_of_a_laptops_screen_beside_the_verdicts(browser, site):

@@ -121,7 +121,7 @@ async def test_an_act_on_many_says_how_many_are_left_for_another_time(registrar,
     monkeypatch.setattr("api.pages.base.bulk_acts.MAX_BULK_CASES", 2)
     ids = add_people(registrar, NominationStage.IN_APPRAISAL, 5)
     page = await open_as(visitor, "so-noi-vu", build_bulk_act_url("consult", "/tasks", ids))
-    assert "Mỗi lần làm được tối đa 2 hồ sơ. Còn 3 hồ sơ" in page.words
+    assert "Mỗi lần làm được tối đa 2 hồ sơ. Còn 3 hồ sơ" in page.words  # "At most 2 cases at a time. 3 remain"
     assert page.form("consult").untouched["nomination_id"] == ids[:2]
 
 
@@ -129,9 +129,9 @@ async def test_an_act_on_many_says_how_many_are_left_for_another_time(registrar,
 async def test_a_file_that_ends_before_its_list_says_so(visitor, monkeypatch, address):
     await sign_in(visitor, "kiem-toan")
     whole = (await visitor.get(address)).text.splitlines()
-    assert "thu hẹp bộ lọc" not in whole[-1]
+    assert "thu hẹp bộ lọc" not in whole[-1]  # "narrow the filter"
     monkeypatch.setattr("api.pages.base.exports.MAX_EXPORT_ROWS", 3)
     *rows, last = (await visitor.get(address)).text.splitlines()
     assert rows == whole[:4]
-    assert "3 dòng đầu" in last
+    assert "3 dòng đầu" in last  # "first 3 rows"
     assert "thu hẹp bộ lọc" in last

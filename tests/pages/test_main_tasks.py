@@ -113,12 +113,12 @@ async def test_a_unit_proposes_itself_in_3_clicks(browser, live_service):
         await unit.page.locator('[name="summary"]').fill("Dẫn đầu phong trào thi đua của khối.")
         for paper in await unit.page.locator('main input[type="file"]').all():
             await paper.set_input_files(build_pdf_attachment("giay-to.pdf"))
-        await mouse.button("Xem lại và gửi")
+        await mouse.button("Xem lại và gửi")  # "Review and send"
         await unit.assert_sees("Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh", "Khối thi đua Kinh tế")
-        await mouse.button("Gửi đề nghị")
+        await mouse.button("Gửi đề nghị")  # "Send the nomination"
         receipt = unit.page.locator(".note.done")
-        assert "Đã gửi đến Khối thi đua Kinh tế." in await receipt.inner_text()
-        assert "Việc khác đang chờ: Tự chấm điểm" in await receipt.inner_text()
+        assert "Đã gửi đến Khối thi đua Kinh tế." in await receipt.inner_text()  # "Sent to the Economy bloc."
+        assert "Việc khác đang chờ: Tự chấm điểm" in await receipt.inner_text()  # "Also waiting: Enter the self-score"
     assert mouse.clicks == 3
 
 
@@ -130,11 +130,11 @@ async def test_another_units_score_is_checked_in_2_clicks(browser, live_service)
         mouse = Mouse(checker)
         await mouse.click(checker.page.locator('main a[href*="cross_check_score"]'))
         form = checker.page.locator("form#cross_check_score")
-        assert "tự chấm 97" in await form.inner_text()
+        assert "tự chấm 97" in await form.inner_text()  # "self-score 97"
         await form.locator('[name="score"]').fill("96,5")
         await form.locator('[name="reason"]').fill("Một báo cáo chậm")
         await mouse.click(form.get_by_role("button"))
-        await checker.assert_sees("Đã chấm chéo.")
+        await checker.assert_sees("Đã chấm chéo.")  # "Cross-checked."
         await checker.open(f"/rounds/{ROUND}/scores")
         await checker.assert_sees("96,5", "Một báo cáo chậm")
     assert mouse.clicks == 2
@@ -144,9 +144,9 @@ async def test_a_sitting_is_convened_in_2_clicks(browser, live_service):
     await pass_appraisal(live_service, "so-y-te", "movement", "Hoàng Thị Lan")
     async with open_browser_as(browser, live_service.base_url, "thu-ky") as secretary:
         mouse = Mouse(secretary)
-        await mouse.link("Triệu tập phiên họp")
+        await mouse.link("Triệu tập phiên họp")  # "Convene a sitting"
         await mouse.button("Triệu tập phiên họp")
-        await secretary.assert_sees("Đã triệu tập phiên họp Hội đồng.", "Hoàng Thị Lan")
+        await secretary.assert_sees("Đã triệu tập phiên họp Hội đồng.", "Hoàng Thị Lan")  # "The sitting is convened."
     assert mouse.clicks == 2
 
 
@@ -157,11 +157,11 @@ async def test_attendance_with_two_absent_is_recorded_in_5_clicks(browser, live_
     async with open_browser_as(browser, live_service.base_url, "thu-ky", script=True) as secretary:
         mouse = Mouse(secretary)
         await mouse.click(secretary.page.locator(f'main a[href*="{sitting}#"]'))
-        await mouse.tick(secretary.page.get_by_role("button", name="Đánh dấu tất cả"))
+        await mouse.tick(secretary.page.get_by_role("button", name="Đánh dấu tất cả"))  # "Tick all"
         for absent in ("uy-vien-07", "uy-vien-11"):
             await mouse.tick(secretary.page.locator(f'[name="present"][value="{absent}"]'))
-        await mouse.button("Ghi thành viên có mặt và mở bỏ phiếu")
-        await secretary.assert_sees("Đang bỏ phiếu", "Có mặt 13/15")
+        await mouse.button("Ghi thành viên có mặt và mở bỏ phiếu")  # "Record who is present and open the vote"
+        await secretary.assert_sees("Đang bỏ phiếu", "Có mặt 13/15")  # "Voting", "Present 13/15"
     assert mouse.clicks == 5
 
 
@@ -181,9 +181,9 @@ async def test_a_council_member_agrees_to_all_but_two_in_6_taps(browser, live_se
         for case in cases[:2]:
             await mouse.tick(member.page.locator(f'[name="choice:{case}"][value="no"]'))
         await mouse.tick(member.page.locator("button.rest"))
-        await mouse.tick(member.page.get_by_role("link", name="Xem lại phiếu"))
+        await mouse.tick(member.page.get_by_role("link", name="Xem lại phiếu"))  # "Check your vote"
         await mouse.click(member.page.locator("main button.sent"))
-        await member.assert_sees("Đã bỏ phiếu.")
+        await member.assert_sees("Đã bỏ phiếu.")  # "Vote cast"
     assert mouse.clicks == 6
 
 
@@ -193,9 +193,9 @@ async def test_a_dossier_refused_by_mistake_is_brought_back_in_3_clicks(browser,
     async with open_browser_as(browser, live_service.base_url, "so-noi-vu") as clerk:
         mouse = Mouse(clerk)
         await mouse.tick(clerk.page.locator(".me > summary"))
-        await mouse.click(clerk.page.get_by_role("link", name="Việc vừa làm"))
+        await mouse.click(clerk.page.get_by_role("link", name="Việc vừa làm"))  # "Recent acts"
         row = clerk.page.get_by_role("row", name="Nông Văn Lành")
-        await mouse.click(row.get_by_role("button", name="Rút lại"))
+        await mouse.click(row.get_by_role("button", name="Rút lại"))  # "Undo"
     assert mouse.clicks == 3
     assert live_service.database.case_queries.get_nomination(case).stage is NominationStage.IN_APPRAISAL
     # The clerk's desk is left empty for the next test.
@@ -225,12 +225,12 @@ async def test_a_decision_is_read_and_signed_in_2_clicks(browser, live_service):
     await draft_decision(live_service, "so-van-hoa", "Nông Thị Hoa")
     async with open_browser_as(browser, live_service.base_url, "pho-chu-tich") as signer:
         mouse = Mouse(signer)
-        await mouse.link("Đọc và ký")
+        await mouse.link("Đọc và ký")  # "Read and sign"
         await signer.assert_sees("Nông Thị Hoa")
         await signer.page.locator('[name="secret"]').fill(SECRET)
-        await mouse.click(signer.page.get_by_role("button", name="Ký văn bản này"))
-        await signer.page.get_by_role("heading", name="Đã ký", exact=True).wait_for()
-        assert "còn lại" not in await signer.page.locator("main header").inner_text()
+        await mouse.click(signer.page.get_by_role("button", name="Ký văn bản này"))  # "Sign this one"
+        await signer.page.get_by_role("heading", name="Đã ký", exact=True).wait_for()  # "Signed"
+        assert "còn lại" not in await signer.page.locator("main header").inner_text()  # "left"
     assert mouse.clicks == 2
 
 
@@ -242,14 +242,14 @@ async def test_the_auditor_has_each_answer_in_1_click(browser, live_service):
     await do_act_as(live_service, "so-noi-vu", f"/nominations/{returned}/return", why)
     async with open_browser_as(browser, live_service.base_url, "kiem-toan") as auditor:
         mouse = Mouse(auditor)
-        question = f"Ai đã ký cho Ban Dân tộc năm {YEAR}, thay mặt ai?"
+        question = f"Ai đã ký cho Ban Dân tộc năm {YEAR}, thay mặt ai?"  # "Who signed for Ethnic Affairs in …"
         await auditor.page.locator("main").get_by_role("searchbox").fill(question)
-        await mouse.button("Tìm")
+        await mouse.button("Tìm")  # "Search"
         vice, chairman = "Vi Thị Hoài An", "Lường Minh Khải"
-        await auditor.assert_sees(f"{vice} ký, thay mặt {chairman}")
+        await auditor.assert_sees(f"{vice} ký, thay mặt {chairman}")  # "signed on behalf of"
         assert mouse.clicks == 1
         await auditor.open("/tasks")
-        await mouse.link("Hồ sơ nào bị trả lại, vì sao?")
+        await mouse.link("Hồ sơ nào bị trả lại, vì sao?")  # "Which cases were returned, and why?"
         await auditor.assert_sees("Bế Thị Tâm", "Thiếu xác nhận thuế")
     assert mouse.clicks == 2
 
@@ -257,7 +257,7 @@ async def test_the_auditor_has_each_answer_in_1_click(browser, live_service):
 UNITS = ("so-thong-tin", "so-khoa-hoc")
 PEOPLE = [f"Nguyễn Văn {name}" for name in ("An", "Bình", "Cường", "Dũng", "Em")]
 PEOPLE += [f"Hoàng Thị {name}" for name in ("Giang", "Hà", "Lan", "Mai", "Nga")]
-PAPERS = ("Tờ trình", "Báo cáo thành tích", "Biên bản bình xét")
+PAPERS = ("Tờ trình", "Báo cáo thành tích", "Biên bản bình xét")  # "Achievement report", "Selection minutes"
 RETURNED = 2
 
 
@@ -275,16 +275,16 @@ async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, live_service):
                 await mouse.tick(page.locator(".desk").get_by_role("link", name=paper, exact=True))
                 await page.get_by_role("article", name=paper).wait_for()
             if number % 15 == 2:
-                await mouse.tick(page.locator("summary", has_text="Trả lại để bổ sung"))
+                await mouse.tick(page.locator("summary", has_text="Trả lại để bổ sung"))  # "Return for supplement"
                 await page.locator('[name="reason"]:visible').fill("Thiếu xác nhận của công an")
             else:
                 await mouse.tick(page.locator(".act:has(#pass_appraisal) > summary"))
                 await page.locator('[name="remark"]:visible').fill("Đã xem xác nhận bản giấy")
             await mouse.click(page.locator("main .acts details[open] button.main"))
-        await mouse.click(page.locator("nav").get_by_role("link", name="Việc của tôi"))
-        await mouse.link("Triệu tập phiên họp")
+        await mouse.click(page.locator("nav").get_by_role("link", name="Việc của tôi"))  # "My tasks"
+        await mouse.link("Triệu tập phiên họp")  # "Convene a sitting"
         await mouse.button("Triệu tập phiên họp")
-        await clerk.assert_sees("Đã triệu tập phiên họp Hội đồng.")
+        await clerk.assert_sees("Đã triệu tập phiên họp Hội đồng.")  # "The sitting is convened."
         assert await clerk.page.locator("main tbody td.no").count() == 18
     assert mouse.clicks == 5 * len(cases) + 4
     stages = [live_service.database.case_queries.get_nomination(case).stage for case in cases]
@@ -324,5 +324,5 @@ async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(browser, live_se
         await form.locator("[type=file]").set_input_files(build_pdf_attachment("ban-quet.pdf"))
         await mouse.click(form.locator("button.main"))
         await mouse.click(clerk.page.locator("form.last-look button.main"))
-        await clerk.assert_sees("3128/QĐ-UBND", "Đã ban hành", "Trên giấy")
+        await clerk.assert_sees("3128/QĐ-UBND", "Đã ban hành", "Trên giấy")  # "Issued", "On paper"
     assert mouse.clicks == 3

@@ -110,7 +110,7 @@ async def test_a_page_requested_without_signing_in_leads_to_sign_in_and_back(vis
 
 
 async def test_the_language_is_chosen_by_a_switch_and_remembered(visitor):
-    assert "Đăng nhập" in (await visitor.get("/sign-in")).text
+    assert "Đăng nhập" in (await visitor.get("/sign-in")).text  # "Sign in"
     answer = await visitor.post("/language", data={"language": "en", "next": "/sign-in"})
     assert answer.headers["location"] == "/sign-in"
     assert "Sign in" in (await visitor.get("/sign-in")).text
@@ -118,6 +118,6 @@ async def test_the_language_is_chosen_by_a_switch_and_remembered(visitor):
 
 async def test_no_choice_of_a_secret_paper_stands_on_any_page(visitor):
     text = (await open_as(visitor, "kiem-toan", "/ballots/2024.kinh-te.b1")).text
-    assert "1/4 đơn vị đã bỏ phiếu. Nhận phiếu đến " in text
-    history = text[text.index("Lịch sử") :]
-    assert "Đồng ý" not in history
+    assert "1/4 đơn vị đã bỏ phiếu. Nhận phiếu đến " in text  # "1 of 4 units has voted. Votes are taken until"
+    history = text[text.index("Lịch sử") :]  # "History"
+    assert "Đồng ý" not in history  # "Agree"

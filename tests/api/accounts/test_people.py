@@ -48,7 +48,7 @@ async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
     assert (await request_token(client_without_temporal, "")).status_code == 401
 
     url = await read_invitation_link(admin)
-    assert await choose_password(client_without_temporal, url, "ngắn quá") == 422
+    assert await choose_password(client_without_temporal, url, "ngắn quá") == 422  # "too short"
     assert await choose_password(client_without_temporal, url) == 303
     path = url[url.index("/join/") :]
     again = {"act": "join", "password": PASSWORD * 2, "again": PASSWORD * 2}

@@ -133,6 +133,7 @@ async def test_a_substitute_is_told_when_the_duty_is_cut_short(client_without_te
 @pytest.mark.slow
 async def test_the_absent_person_is_told_that_the_substitute_leaves(client_without_temporal, admin, standing_body):
     await admin.post_act_ok("/people/so-noi-vu/absences", ABSENCE)
+    # In English: "appointed as a substitute"
     assert "được cử làm thay" in (await open_as(client_without_temporal, "quan-tri", "/people/so-y-te/leaving")).words
     await admin.post_act_ok("/people/so-y-te/dismissal", {"reason": "Nghỉ hưu"})
     assert (await standing_body.read_list("/notices"))[0]["code"] == "substitute_lost"

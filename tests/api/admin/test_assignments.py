@@ -196,7 +196,7 @@ async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_
         notices = await (await sign_in_client(client_without_temporal, login)).read_list("/notices")
         assert [one["code"] for one in notices if one["subject"] == given["chain"]] == codes
     page = await open_as(client_without_temporal, "chu-tich", "/notices")
-    assert "Vi Thị Hoài An được phân công ký thay" in page.text
+    assert "Vi Thị Hoài An được phân công ký thay" in page.text  # "… is assigned to sign on behalf"
     assert f"/assignments#{id_}" in page.links
 
 

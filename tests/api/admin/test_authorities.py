@@ -226,7 +226,7 @@ async def test_a_file_may_begin_with_a_byte_order_mark(admin):
 async def test_a_list_that_is_dated_ahead_is_refused(admin, authority, places):
     answer = await upload_authority(admin, authority.build_crl(datetime.now(UTC) + timedelta(hours=2)))
     assert (read_problem(answer), places("crls/")) == ((422, "authority_unreadable"), [])
-    assert "tương lai" in answer.json()["detail"]
+    assert "tương lai" in answer.json()["detail"]  # "future"
 
 
 @pytest.mark.slow
@@ -244,4 +244,4 @@ async def test_an_authority_under_which_nobody_can_sign_is_listed_with_the_cause
     problems = {one["name"]: one["problem"] for one in await admin.read_list("/certificates/authorities")}
     assert problems == {"Gốc": "", "A": "revoked", "B": "delta_missing", "C": "revoked", "D": "expired"}
     page = await open_as(admin.client, "quan-tri", "/provinces/bac-kan/authorities")
-    assert page.words.count("đã bị thu hồi hoặc tạm dừng") == 2
+    assert page.words.count("đã bị thu hồi hoặc tạm dừng") == 2  # "has been revoked or suspended"

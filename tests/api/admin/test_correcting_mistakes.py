@@ -15,7 +15,7 @@ pytestmark = pytest.mark.slow
 UNIT, WHY = "/units/so-y-te", {"reason": "Ghi nhầm"}
 LAUNCH = {"name": "Chuyển đỏi xanh", "begins_on": "2026-01-01", "ends_on": "2072-12-31", "plan": "Kế hoạch"}
 CORRECTION = {"name": "Giao thông nông thôn", "begins_on": "2026-01-01", "ends_on": "2027-12-31"}
-FINAL = "không thể rút lại"
+FINAL = "không thể rút lại"  # "cannot be undone"
 
 
 def format_day(days):
@@ -51,8 +51,8 @@ async def test_a_planned_merger_has_not_ended_the_unit_and_is_moved_by_page(stan
     assert "undo that change" in (await standing_body.post_act(f"{UNIT}/merger", later)).text
 
     page = await open_as(client_without_temporal, "so-noi-vu", UNIT)
-    assert "Sẽ sáp nhập vào Sở Tư pháp" in page.words
-    assert "Đã kết thúc" not in page.words
+    assert "Sẽ sáp nhập vào Sở Tư pháp" in page.words  # "Will be merged into the Department of Justice"
+    assert "Đã kết thúc" not in page.words  # "Ended"
     assert {"respell_unit", "set_unit_parent"} <= page.acts - {"merge_unit"}
     review = await submit_through_review(client_without_temporal, page.form("take_back_unit_change"), WHY)
     assert "Sở Tư pháp" in review.words
@@ -65,7 +65,7 @@ async def test_the_history_names_a_unit_as_successor_although_a_login_has_its_id
 ):
     await standing_body.post_act_ok(f"{UNIT}/merger", build_ending(0, successor_id="so-tu-phap"))
     words = (await open_as(client_without_temporal, "so-noi-vu", UNIT)).words
-    assert re.search(r"Đơn vị kế tục ?Sở Tư pháp", words)
+    assert re.search(r"Đơn vị kế tục ?Sở Tư pháp", words)  # "Successor unit: Department of Justice"
 
 
 async def test_a_movement_is_found_under_its_corrected_name_and_dates(standing_body, client_without_temporal):
@@ -117,9 +117,10 @@ async def test_a_final_act_says_so_on_its_review_page(standing_body, client_with
 
 async def test_a_draft_for_a_unit_that_the_officer_has_left_says_why_it_does_not_open(admin, client_without_temporal):
     url = "/proposals?unit_id=so-y-te&award_id=provincial_certificate_of_merit&kind=sudden&draft_id=1"
-    assert "Không thể lập" not in (await open_as(client_without_temporal, "so-y-te", url)).words
+    assert "Không thể lập" not in (await open_as(client_without_temporal, "so-y-te", url)).words  # "Cannot create"
     await admin.post_act_ok(
         "/people/so-y-te/offices", {"office": "unit_officer/so-tu-phap", "begins_on": format_day(0)}
     )
     await admin.post_act_ok("/people/so-y-te/relief", {"office": "unit_officer/so-y-te"} | WHY)
+    # In English: "continue the Department of Health's nomination"
     assert "viết tiếp đề nghị của Sở Y tế" in (await open_as(client_without_temporal, "so-y-te", url)).words

@@ -66,8 +66,8 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     page = load_workbook(folder / "data/muc-luc-ho-so.xlsx").worksheets[0]
     titles = {cell.value: at for at, cell in enumerate(page[1])}
     line = [cell.value for cell in page[3]]
-    title = f"Bằng khen của Thủ tướng Chính phủ: {case.title}"
-    assert line[titles["Tiêu đề hồ sơ"]] == title
+    title = f"Bằng khen của Thủ tướng Chính phủ: {case.title}"  # "The Prime Minister's certificate of merit"
+    assert line[titles["Tiêu đề hồ sơ"]] == title  # "Title"
     with (folder / "data" / str(line[titles["Tệp tin hồ sơ"]])).open("rb") as file:
         found = verify_case_file(file, [LOG_KEYS.own.public_key])
     assert {entry.content["chain"] for _, entry in found.lines} == {case.chain}
@@ -77,7 +77,7 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     assert read_problem(await unit.post_act("/provinces/bac-kan/handovers", receipt)) == (403, "not_authorised")
     form = (await open_as(client_without_temporal, "van-thu", "/provinces/bac-kan/archive?year=2025")).form("hand_over")
     review = await open_review(client_without_temporal, form, {"receipt": "15/BB-LTLS", "received_on": "02/03/2026"})
-    assert "không thể rút lại" in review.words
+    assert "không thể rút lại" in review.words  # "cannot be undone"
     await clerk.post_act_ok_twice("/provinces/bac-kan/handovers", receipt)
     (left,) = await clerk.read_list(ARCHIVE, year=2025)
     assert left["chain"] == decision.chain

@@ -46,14 +46,15 @@ async def save_award(browser, url, typed):
 async def test_an_award_is_created_and_changed_on_the_rules_page(client_without_temporal):
     browser = client_without_temporal
     refused = await send_award_form(browser, "/rules/own-award", TYPED | {"prize_multiple": "2"})
-    assert "Hãy chỉ nhập một mức" in refused.words
+    assert "Hãy chỉ nhập một mức" in refused.words  # "Enter only one amount"
     await save_award(browser, "/rules/own-award", TYPED)
-    assert "Đã có" in (await send_award_form(browser, "/rules/own-award", TYPED)).words
+    assert "Đã có" in (await send_award_form(browser, "/rules/own-award", TYPED)).words  # "Already exists"
     await save_award(browser, f"/rules/own-award?award_id={AWARD}", {"prize_vnd": "30000000"})
     rules = (await open_page(browser, "/rules")).words
     assert NAME in rules
-    assert "chỉ đối chiếu với bản trước sửa đổi" in rules
+    assert "chỉ đối chiếu với bản trước sửa đổi" in rules  # "checked only against the text before its amendment"
     shown = (await open_page(browser, f"/rules/2026-10/awards/{AWARD}")).words
+    # In English: "Never received before"
     assert all(one in shown for one in (NAME, "30.000.000", "Chưa từng được tặng", TYPED["standards"]))
     assert NAME in (await open_as(browser, "so-y-te", "/proposals")).words
     assert (await browser.get("/rules/own-award")).status_code == 404
@@ -87,6 +88,7 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         proposal = {"award_id": AWARD, "subject_name": "Lê Thị Hạnh", "dossier": await unit.upload_dossier()}
         ids = [await unit.open_case("/nominations", proposal | {"year": one}) for one in (year, year - 1)]
         first, second = (f"/nominations/{one}" for one in ids)
+        # In English: "has another open nomination"
         assert "đang có đề nghị khác" in (await office.get(f"{second}/eligibility")).text
         passing = {"remark": "Đủ hồ sơ"}
         await do_with_retries(office, f"{first}/appraisal", passing)
@@ -104,7 +106,7 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         table = " ".join(read_pdf_text((await office.get(f"{draft}/drawn/money_table")).content).split())
         assert NAME in table
         assert "20.000.000" in table
-        assert "Mức lương cơ sở:" not in table
+        assert "Mức lương cơ sở:" not in table  # "Base wage"
 
         assert "#v(9)" in read_pdf_text((await office.get(f"{draft}/drawn/certificate")).content).lower()
         issued = await office.read(draft)

@@ -72,7 +72,7 @@ async def test_a_rule_sent_twice_at_once_gets_one_receipt(admin, monkeypatch):
 
 async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(admin):
     below = QUORUM | {"value": ["1/2"]}
-    for language, words in (("vi", "không được thấp hơn"), ("en", "not for less")):
+    for language, words in (("vi", "không được thấp hơn"), ("en", "not for less")):  # "must not be lower"
         answer = await admin.post_act(f"{PROVINCE_PATH}/rules", below, language=language)
         assert read_problem(answer) == (422, "rule_below_law")
         assert words in answer.json()["detail"]

@@ -73,10 +73,10 @@ async def test_the_list_of_units_sets_parents(client_without_temporal):
     admin = await sign_in_client(client_without_temporal, "quan-tri")
 
     def build_body(*rows):
-        return {"pasted": "\n".join(("Tên đơn vị\tĐơn vị cấp trên", *rows))}
+        return {"pasted": "\n".join(("Tên đơn vị\tĐơn vị cấp trên", *rows))}  # columns: unit, parent unit
 
     rows = "Trạm Y tế Một\tTrung tâm Y tế Hai", "Trung tâm Y tế Hai\tSở Y tế"
-    for wrong in ("Sở Y tế\tTrạm Y tế Một", "Trạm Y tế Ba\tSở Không có"):
+    for wrong in ("Sở Y tế\tTrạm Y tế Một", "Trạm Y tế Ba\tSở Không có"):  # the parent does not exist
         shown = await admin.post_act_ok("/lists/units/preview", build_body(*rows, wrong))
         assert len(shown["errors"]) == 1
     await admin.post_act_ok("/lists/units", build_body(*rows))

@@ -94,7 +94,7 @@ async def test_a_series_goes_on_from_the_register_on_paper(admin, sqlite_databas
     assert read_problem(await admin.post_act(NUMBERS, CONTINUED | {"reason": ""})) == (422, "reason_missing")
     assert read_problem(await admin.post_act(NUMBERS, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
     await admin.post_act_ok(NUMBERS, CONTINUED)
-    assert await admin.read(NUMBERS) == {"QĐ-UBND": 948, "TTr-UBND": 1, "Sổ vàng": 1}
+    assert await admin.read(NUMBERS) == {"QĐ-UBND": 948, "TTr-UBND": 1, "Sổ vàng": 1}  # "Golden book"
     given = NumberSeries("bac-kan", datetime.now(HANOI).year, "QĐ-UBND")
     with Transactions(sqlite_database.engine).open_write_session() as session:
         assert [allocate_number(session, given, one) for one in ("d-1", "d-2")] == [948, 949]

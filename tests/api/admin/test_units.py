@@ -48,8 +48,9 @@ async def test_mending_todays_name_leaves_one_that_is_to_come(standing_body, sql
     here, ahead = "/units/so-y-te", TODAY + timedelta(days=9)
     if renamed_before:
         await standing_body.post_act_ok(f"{here}/names", NAME, 201)
+    # In English: "Tomorrow's department"
     await standing_body.post_act_ok(f"{here}/names", NAME | {"name": "Sở ngày mai", "valid_from": f"{ahead}"}, 201)
-    await standing_body.post_act_ok(f"{here}/spelling", {"name": "Sở hôm nay"})
+    await standing_body.post_act_ok(f"{here}/spelling", {"name": "Sở hôm nay"})  # "Today's department"
     unit = sqlite_database.case_queries.get_unit_histories().get_history("so-y-te")
     assert (unit.name_on(TODAY), unit.name_on(ahead)) == ("Sở hôm nay", "Sở ngày mai")
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
@@ -80,7 +81,7 @@ async def test_only_the_standing_body_enters_a_change_and_each_once(
 async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_names(standing_body):
     await standing_body.post_act("/units/ban-dan-toc/names", NAME)
     ahead = (TODAY + timedelta(days=9)).isoformat()
-    later = {**NAME, "name": "Sở của ngày mai", "valid_from": ahead}
+    later = {**NAME, "name": "Sở của ngày mai", "valid_from": ahead}  # "Department of tomorrow"
     await standing_body.post_act("/units/ban-dan-toc/names", later)
     view = await standing_body.read("/units/ban-dan-toc")
     assert (view["name"], view["founding_name"]) == ("Sở Dân tộc và Tôn giáo", "Ban Dân tộc")

@@ -54,6 +54,7 @@ async def test_a_units_decision_for_many_has_the_same_check(anonymous_client, se
     case = await propose_worker(await sign_in_client(anonymous_client, UNIT), "Mã Thị Bích")
     typed = {"number": "12/QĐ-SKHCN", "decided_on": f"{LAST_YEAR - 1}-12-20"}
     page = await send_in_bulk(anonymous_client, UNIT, "record_unit_decision", case, typed)
+    # In English: "is before the year under review"
     assert f"Ngày 20/12/{LAST_YEAR - 1} ở trước năm xét khen thưởng {LAST_YEAR}" in page
     assert service.database.case_queries.get_nomination(case).stage == "awaiting_unit_decision"
 
@@ -74,4 +75,5 @@ async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_lett
     assert read_problem(await standing_body.post_act(path, early)) == (422, "day_before_forwarding")
     typed = early | {"granted": "yes"}
     page = await send_in_bulk(anonymous_client, "so-noi-vu", "record_higher_decision", case, typed)
+    # In English: "is before the date of the submission to the higher authority"
     assert f"ở trước ngày của tờ trình gửi cấp trên ({dated:%d/%m/%Y})" in page

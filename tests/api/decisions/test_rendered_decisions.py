@@ -111,7 +111,7 @@ def test_only_an_issued_grant_has_papers_by_what_it_grants(decision, papers):
 def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind):
     text = fetch_pdf_text(of_decisions.render_decision_pdf(build_paper_sources(), CODED.id, kind, CLERK))
     assert CODED.number in text
-    assert "ngày 08 tháng 01 năm 2024" in text
+    assert "ngày 08 tháng 01 năm 2024" in text  # "8 January 2024"
     assert "Bà Nguyễn Thị Phượng Huyền" in text
 
 
@@ -221,7 +221,7 @@ def test_a_notice_of_non_award_shows_the_count_that_ended_the_case(stage, count)
     case = replace(AWARDED, stage=stage, sitting_id="s-1", round_id="2023.vhxh")
     sources = build_paper_sources(nomination=case)
     text = fetch_pdf_text(of_decisions.render_result_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
-    assert (count in text) if count else ("Số phiếu đồng ý" not in text)
+    assert (count in text) if count else ("Số phiếu đồng ý" not in text)  # "Votes in favour"
 
 
 def test_a_notice_gives_the_share_by_the_rules_of_its_round():
@@ -243,7 +243,7 @@ def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
     text = fetch_pdf_text(of_nominations.render_nomination_pdf(sources, "n-2", kind, CLERK))
     assert "SỞ Y TẾ" in text
     assert "TTr-SYT" in text
-    assert "Dân số" not in text
+    assert "Dân số" not in text  # "Population"
 
 
 @pytest.mark.parametrize("draft", [GRANT, FORWARD, CORRECT, CANCEL], ids=lambda one: one.kind)

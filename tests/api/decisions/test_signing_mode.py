@@ -121,16 +121,17 @@ def list_acts_on_page(page):
 
 async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificates(client_without_temporal):
     home = await open_as(client_without_temporal, "quan-tri", "/tasks")
-    assert "Hãy chọn ký số, ký trên giấy hay cả hai" in home.text
+    assert "Hãy chọn ký số, ký trên giấy hay cả hai" in home.text  # "Choose digital signing, paper or both"
+    # In English: "Digital signatures of the signer and the office", "Certificate issuers"
     certificates = "Chữ ký số của người ký và của cơ quan", "Nơi cấp chứng thư"
     assert all(one in home.text for one in certificates)
     form = (await open_as(client_without_temporal, "quan-tri", MODE)).form("choose_signing_mode")
     assert (await submit_form(client_without_temporal, form, {"signing_mode": "paper"})).status_code == 303
     home = await open_as(client_without_temporal, "quan-tri", "/tasks")
-    assert "Hãy chọn ký số" not in home.text
+    assert "Hãy chọn ký số" not in home.text  # "Choose digital signing"
     assert not any(one in home.text for one in certificates)
     history = await open_as(client_without_temporal, "quan-tri", "/provinces/bac-kan")
-    assert "Chọn cách ký quyết định" in history.text
+    assert "Chọn cách ký quyết định" in history.text  # "Chose how decisions are signed"
 
 
 async def test_only_the_administrator_chooses_and_until_then_both_ways_work(client_without_temporal, admin, unit):
@@ -168,7 +169,7 @@ async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
     for login, offered in ((CERTIFIED, {"send_back"}), (CLERK, {"issue_on_paper"})):
         page = await province.page(login, draft)
         assert list_acts_on_page(page) & {"sign", "prepare", "send_back", "issue_on_paper"} == offered
-        assert "ký trên giấy" in page.text
+        assert "ký trên giấy" in page.text  # "sign on paper"
         assert f'class="button main" href="{printed}"' in (await province.browser.get(draft)).text
         assert printed in (await province.page(login, "/tasks")).links
         assert not await province.asks_for_a_pin(login, "/tasks", draft, "/signing", "/signing/all")
@@ -176,7 +177,7 @@ async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
     await province.post_act_ok(CLERK, f"{draft}/paper-original", await province.sheet())
     assert await province.tasks(CLERK, draft) == await province.tasks(CERTIFIED, draft) == []
     issued = (await province.browser.get(draft)).text
-    assert issued.index("drawn/money_table") < issued.index("Các bản khác")
+    assert issued.index("drawn/money_table") < issued.index("Các bản khác")  # "Other copies"
 
 
 async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province, live_service):
@@ -187,8 +188,9 @@ async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province
     await province.draft(CERTIFIED)
     SmtpMailer(live_service.database).deliver(date(2024, 3, 5))  # a working day
     (message,) = live_service.database.emails.list_sent_emails(CLERK)
+    # In English: "Print the draft, enter the signed paper: …, due …"
     assert re.search(r"In dự thảo, ghi văn bản đã ký: Tặng Bằng khen, hạn .*\d", message.text)
-    assert "ký tay, rồi ghi văn bản đã ký" in message.text
+    assert "ký tay, rồi ghi văn bản đã ký" in message.text  # "sign by hand, then enter the signed paper"
 
 
 async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
@@ -201,7 +203,7 @@ async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
     assert (await province.browser.get(f"{draft}/papers/drawn/printed_draft")).status_code == 409
     page = await province.page(CLERK, draft)
     assert "issue_on_paper" not in list_acts_on_page(page)
-    assert "chưa ký số được" in page.text
+    assert "chưa ký số được" in page.text  # "cannot sign digitally yet"
     links = [*page.links, *(await province.page(CLERK, "/tasks")).links]
     assert not [one for one in links if "printed_draft" in one or "#issue_on_paper" in one]
 
@@ -236,7 +238,7 @@ async def test_with_both_a_signer_without_a_certificate_is_led_to_paper(province
     for path in ("/tasks", draft, "/signing"):
         page = await province.page(UNCERTIFIED, path)
         assert f"{draft}/papers/drawn/printed_draft" in page.links
-        assert "trên giấy" in page.text
+        assert "trên giấy" in page.text  # "on paper"
     assert not await province.asks_for_a_pin(UNCERTIFIED, draft, "/signing", "/signing/all")
     other = {"signer_id": CERTIFIED, "reason": "Đi vắng"}
     await province.post_act_ok("so-noi-vu", f"{draft}/reassignment", other)

@@ -53,6 +53,7 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
 
         await enter_wage(keeper, "2750000")
         page = await open_page(browser, "/signing")
+        # In English: "the base wage changed from 2,530,000 to 2,750,000 dong"
         assert "mức lương cơ sở đổi từ 2.530.000 thành 2.750.000 đồng" in read_words(page)
         assert page.form("sign").value("words") != form.value("words"), "the earlier page can no longer sign it"
         assert "43.330.000 đ" in read_words(page.form("sign"))

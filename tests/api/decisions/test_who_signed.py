@@ -73,25 +73,28 @@ async def test_the_auditor_sees_the_signer_and_who_entered_the_paper(anonymous_c
     number, clerk = f"{paper.entry['number']}/QĐ-UBND", paper.clerk_name
     await sign_in(anonymous_client, "kiem-toan")
     for question in (
-        "Ai đã ký cho Sở Y tế, thay mặt ai?",
-        "Ai ký cho Giàng A Sử",
+        "Ai đã ký cho Sở Y tế, thay mặt ai?",  # "Who signed for the Department of Health, on whose behalf?"
+        "Ai ký cho Giàng A Sử",  # "Who signed for Giàng A Sử"
         f"ai ky giang a su nam {datetime.now(HANOI).year}",
-        f"Ai ký quyết định {number}?",
-        f"{SIGNER} đã ký gì cho Sở Y tế?",
-        f"Ai ký thay {CHAIRMAN} cho Sở Y tế?",
+        f"Ai ký quyết định {number}?",  # "Who signed decision …"
+        f"{SIGNER} đã ký gì cho Sở Y tế?",  # "What did … sign for the Department of Health?"
+        f"Ai ký thay {CHAIRMAN} cho Sở Y tế?",  # "Who signed on behalf of …"
     ):
         answer, page = await ask(anonymous_client, question)
-        assert answer.startswith(f"{SIGNER} ký"), question
-        assert f"thay mặt {CHAIRMAN}" in answer
-        assert f". Người ghi: {clerk}." in answer
-        assert "không lọc theo" not in page
+        assert answer.startswith(f"{SIGNER} ký"), question  # "signed"
+        assert f"thay mặt {CHAIRMAN}" in answer  # "on behalf of"
+        assert f". Người ghi: {clerk}." in answer  # "Entered by"
+        assert "không lọc theo" not in page  # "not filtered by"
+    # In English: "What did … sign?", "No act “Sign” was found"
     assert (await ask(anonymous_client, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
-    issued, _ = await ask(anonymous_client, f"Ai ban hành {number}?")
-    assert issued.startswith(f"{clerk} ban hành")
+    issued, _ = await ask(anonymous_client, f"Ai ban hành {number}?")  # "Who issued …"
+    assert issued.startswith(f"{clerk} ban hành")  # "issued"
     assert CHAIRMAN not in issued
     for path in ("/history?act=signed", "/history.csv?act=signed", f"/decisions/{paper.id}/history"):
+        # In English: "signed for the Chairman; entered by"
         assert f"{SIGNER} ký thay Chủ tịch; người ghi: {clerk}" in (await anonymous_client.get(path)).text
     await sign_in(anonymous_client, "van-thu")
+    # In English: "signed for the Chairman; entered by"
     assert f"{SIGNER} ký thay Chủ tịch; người ghi" in (await open_page(anonymous_client, "/recent")).text
 
 
@@ -100,18 +103,21 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(anonymous_c
     old = paper.entry["number"]
     await paper.correct(records, number=old + 1, signer_id="chu-tich")
     await sign_in(anonymous_client, "kiem-toan")
+    # In English: "Who signed for Lý Thị Mây", "Who signed …", "Who signed decision no. …"
     for question in ("Ai ký cho Lý Thị Mây", f"Ai ký {old}/QĐ-UBND", f"Ai ký quyết định số {old}?", f"ai ky {old}"):
         answer, _ = await ask(anonymous_client, question)
-        assert answer.startswith(f"{CHAIRMAN} ký Quyết định {old + 1}/QĐ-UBND"), question
+        assert answer.startswith(f"{CHAIRMAN} ký Quyết định {old + 1}/QĐ-UBND"), question  # "signed Decision …"
         assert SIGNER not in answer
+    # In English: "signed for Lý Thị Mây", "No act “Sign” was found"
     assert (await ask(anonymous_client, f"{SIGNER} ký cho Lý Thị Mây"))[0].startswith("Không tìm thấy việc “Ký”")
     history = (await open_page(anonymous_client, f"/nominations/{paper.nomination}/history")).text
-    assert history.count(f"{CHAIRMAN} ký; người ghi: {paper.clerk_name}") == 1
+    assert history.count(f"{CHAIRMAN} ký; người ghi: {paper.clerk_name}") == 1  # "signed; entered by"
+    # In English: "entered the signer as", "this entry was corrected later"
     assert f"ghi người ký là {SIGNER}; lần ghi này sau đó có sửa đổi" in history
     log = (await open_page(anonymous_client, "/history", {"chain": f"nomination:{paper.nomination}"})).text
-    assert log.count(f"{CHAIRMAN} ký, {old + 1}/QĐ-UBND; người ghi: {paper.clerk_name}") == 2
-    assert log.count("(theo lần sửa sau đó)") == 1
-    assert f"{paper.clerk_name} ký" not in history
+    assert log.count(f"{CHAIRMAN} ký, {old + 1}/QĐ-UBND; người ghi: {paper.clerk_name}") == 2  # "signed", "entered by"
+    assert log.count("(theo lần sửa sau đó)") == 1  # "(as corrected later)"
+    assert f"{paper.clerk_name} ký" not in history  # "signed"
     own = (await open_page(anonymous_client, f"/decisions/{paper.id}/history")).text
     assert f"ghi người ký là {SIGNER}; lần ghi này sau đó có sửa đổi" in own
     exceptions = [
@@ -120,7 +126,7 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(anonymous_c
         if f"{old + 1}/QĐ-UBND" in row[2]
     ]
     assert {row[4] for row in exceptions} == {paper.clerk_name}
-    assert any(re.search(r"Ngày văn bản: \d\d/", row[5]) for row in exceptions)
+    assert any(re.search(r"Ngày văn bản: \d\d/", row[5]) for row in exceptions)  # "Date of the document"
     by_number = await anonymous_client.get("/search", params={"q": f"{old}/QĐ-UBND"})
     assert by_number.headers["location"] == f"/decisions/{paper.id}"
     assert f"/decisions/{paper.id}" in (await open_page(anonymous_client, "/search", {"q": old})).links
@@ -128,23 +134,26 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(anonymous_c
 
 async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(anonymous_client, service, records):
     paper = await enter_paper(anonymous_client, service, "so-xay-dung", "Bàn Văn Lộc")
-    here, question = f"/decisions/{paper.id}/paper-original", "Ai ký cho Bàn Văn Lộc"
+    here, question = f"/decisions/{paper.id}/paper-original", "Ai ký cho Bàn Văn Lộc"  # "Who signed for Bàn Văn Lộc"
     signer = await sign_in_client(anonymous_client, "pho-chu-tich")
     await signer.post_act_ok(f"{here}/annulment", {"reason": "Tôi chưa ký"})
     await wait_until(lambda: records.get_nomination(paper.nomination).stage == "in_signing")
     await sign_in(anonymous_client, "kiem-toan")
+    # In English: "No act “Sign” was found"
     assert (await ask(anonymous_client, question))[0].startswith("Không tìm thấy việc “Ký”")
+    # In English: "Who signed …"
     assert (await ask(anonymous_client, f"Ai ký {paper.entry['number']}/QĐ-UBND"))[0].startswith(
         "Không tìm thấy việc “Ký”"
     )
     history = (await open_page(anonymous_client, f"/nominations/{paper.nomination}/history")).text
+    # In English: "entered the signer as", "this entry was cancelled"
     assert f"ghi người ký là {SIGNER}; việc ghi này đã bị hủy" in history
-    assert f"{SIGNER} ký" not in history
+    assert f"{SIGNER} ký" not in history  # "signed"
 
     scan = (await paper.clerk.upload("moi.pdf", "paper_original", build_plain_pdf("ký lại"))).json()
     await paper.clerk.post_act_ok(here, paper.entry | {"scan": scan, "signer_id": "chu-tich"})
     answer, _ = await ask(anonymous_client, question)
-    assert answer.startswith(f"{CHAIRMAN} ký Quyết định")
+    assert answer.startswith(f"{CHAIRMAN} ký Quyết định")  # "signed Decision"
     assert SIGNER not in answer
 
 
@@ -186,24 +195,27 @@ async def test_events_and_the_case_file_name_the_signer(anonymous_client, servic
         (name,) = [one for one in archive.namelist() if one == "history.pdf"]
         pages = PdfDocument(archive.read(name))
     text = " ".join(" ".join(one.get_textpage().get_text_range() for one in pages).split())
-    assert f"{SIGNER} ký thay Chủ tịch; người ghi: {paper.clerk_name}" in text
+    assert f"{SIGNER} ký thay Chủ tịch; người ghi: {paper.clerk_name}" in text  # "signed for the Chairman; entered by"
     assert run(["verify", "case", str(file), "--lang", "vi"]) == 0
-    assert f"(Người ký: {SIGNER})" in capsys.readouterr().out
+    assert f"(Người ký: {SIGNER})" in capsys.readouterr().out  # "Signer"
 
 
 async def test_an_officials_name_means_the_nominee_after_for(anonymous_client, service):
     clerk = service.database.accounts.get_account("van-thu").name
     await enter_paper(anonymous_client, service, "so-giao-duc", clerk)
     await sign_in(anonymous_client, "kiem-toan")
+    # In English: "Who signed for Ms …", "signed"
     assert (await ask(anonymous_client, f"Ai ký cho bà {clerk}?"))[0].startswith(f"{SIGNER} ký")
+    # In English: "What did … sign?", "No act “Sign” was found"
     assert (await ask(anonymous_client, f"{clerk} đã ký gì?"))[0].startswith("Không tìm thấy việc “Ký”")
 
 
 async def test_a_unit_learns_nothing_of_another_units_nominee_by_name(anonymous_client, service):
     await enter_paper(anonymous_client, service, "so-van-hoa", "Triệu Mùi Pham")
     await sign_in(anonymous_client, "ban-dan-toc")
+    # In English: "Who signed for Triệu Mùi Pham"
     sent = await anonymous_client.get("/history", params={"q": "Ai ký cho Triệu Mùi Pham"})
     assert "honoured" not in sent.headers["location"]
     page = await open_page(anonymous_client, "/history", {"honoured": "Triệu Mùi Pham"})
-    assert "Không có hồ sơ nào" in page.text
+    assert "Không có hồ sơ nào" in page.text  # "There is no case"
     assert "/QĐ-UBND" not in page.text

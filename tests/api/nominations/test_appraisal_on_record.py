@@ -84,5 +84,6 @@ async def test_one_deed_typed_otherwise_is_the_same_deed(anonymous_client):
     unknown = await unit.post_act("/nominations", {**proposal, "achievement_id": "chay-rung"})
     assert read_problem(unknown) == (422, "achievement_unknown")
     await unit.post_act_ok("/nominations", {**proposal, "achievement": deed}, 201)
+    # the same deed in another case and spacing
     for again in ({"achievement": normalize("NFD", "CHỮA  cháy rừng ")}, {"achievement_id": "chua-chay-rung"}):
         assert read_problem(await unit.post_act("/nominations", proposal | again)) == (409, "already_proposed")

@@ -134,7 +134,7 @@ async def test_a_summary_that_asks_about_the_time_after_a_measure_logs_its_reade
     await advance_nomination(anonymous_client, case["id"], "awarded")
     take_readers(service.database, case["subject_id"])
     await sign_in(anonymous_client, MEMBER)
-    assert "kỷ luật" in (await anonymous_client.get(f"/nominations/{case['id']}")).text
+    assert "kỷ luật" in (await anonymous_client.get(f"/nominations/{case['id']}")).text  # "discipline"
     assert take_readers(service.database, case["subject_id"]) == {MEMBER}
 
 

@@ -72,11 +72,13 @@ def test_a_refusal_says_in_one_message_what_fails(language):
 
 
 SAID = {
+    # In English: "Rating for 2023: excellent"
     "rating 2023: excellent": "Xếp loại mức độ hoàn thành nhiệm vụ 2023: hoàn thành xuất sắc nhiệm vụ",
-    "attestation 2023: conduct not so": "không đúng",
+    "attestation 2023: conduct not so": "không đúng",  # "not true"
+    # In English: "Recognised initiative sk-1: provincial level"
     "initiative sk-1: provincial 2023-05-01": "Sáng kiến được công nhận sk-1: cấp tỉnh 2023-05-01",
-    "scores 2023: does not lead the bloc": "Điểm 2023: không dẫn đầu khối",
-    "discipline warning 2023-01-01..": "Kỷ luật cảnh cáo 2023-01-01..",
+    "scores 2023: does not lead the bloc": "Điểm 2023: không dẫn đầu khối",  # "Score 2023: does not lead the bloc"
+    "discipline warning 2023-01-01..": "Kỷ luật cảnh cáo 2023-01-01..",  # "Discipline: a warning"
 }
 
 

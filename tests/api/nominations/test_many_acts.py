@@ -18,6 +18,7 @@ async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothin
     form = (await open_page(anonymous_client, "/many", ticked)).form("return_for_supplement")
     sent = {**form.fields, "reason": "Thiếu biên bản bình xét"}
     results = {(await anonymous_client.post("/many", data=sent)).headers["location"] for _ in range(2)}
+    # In English: "2 done, 0 failed, 0 not tried"
     assert "2 xong, 0 chưa được, 0 chưa làm" in (await anonymous_client.get(results.pop())).text
     assert not results
     for case in cases:
@@ -51,7 +52,7 @@ async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(anonymo
     await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "pass_appraisal", "nomination_id": cases}
     page = await open_page(anonymous_client, "/many", ticked)
-    assert "2 hồ sơ còn điều kiện chưa có căn cứ" in page.text
+    assert "2 hồ sơ còn điều kiện chưa có căn cứ" in page.text  # "2 cases have unproven conditions"
     form = page.form("pass_appraisal")
     assert (await anonymous_client.post("/many", data=form.untouched)).status_code == 422
     sent = {**form.untouched, "remark": "Đã đối chiếu bản giấy"}
@@ -68,6 +69,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(anon
     ticked = {"to_bring": ["selection_minutes", tax], "reason.phrase": ""}
     await anonymous_client.post(form.action, data={**form.fields, **ticked})
     returned = service.database.case_queries.get_nomination(case)
+    # In English: "To add or redo: Selection minutes, …"
     assert returned.reason == f"Cần bổ sung hoặc làm lại: Biên bản bình xét, {tax}."
     unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
     sent = {"dossier": [(await unit.upload("m.pdf", "selection_minutes", build_plain_pdf("mới"))).json()]}
@@ -99,7 +101,7 @@ async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(
         agency_names = [one.agency_name for one in queries.get_nomination(case).consultations]
         assert agency_names == ["Công an tỉnh", "Thanh tra tỉnh"]
     page = await open_page(anonymous_client, "/tasks?only=asked")
-    assert "Công an tỉnh trả lời (2)" in page.text
+    assert "Công an tỉnh trả lời (2)" in page.text  # "The provincial police answered (2)"
     await submit_for_all_cases("answer_consultation", agrees="yes", remark="Không có vi phạm")
     for case in cases:
         (left,) = queries.get_nomination(case).open_consultations

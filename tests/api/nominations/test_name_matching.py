@@ -50,8 +50,8 @@ def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database):
         Wording.load().format_message("vi", "error.already_proposed", **build_already_proposed_error(one).facts)
         for one in (person, unit)
     ]
-    assert ["ngày sinh" in one for one in messages] == [True, False]
-    assert ["rút" in one for one in messages] == [False, True]
+    assert ["ngày sinh" in one for one in messages] == [True, False]  # "date of birth"
+    assert ["rút" in one for one in messages] == [False, True]  # "withdraw"
 
 
 async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_another(standing_body):

@@ -64,6 +64,7 @@ async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service
     other_key = await unit.post_act("/nominations", body, language="vi")
     assert read_problem(other_key) == (409, "already_proposed")
     problem = other_key.json()
+    # In English: "Emulation flag for the Department of Health, 2024"
     assert "(“Cờ thi đua cho Sở Y tế, năm 2024”)" in problem["detail"]
     assert problem["facts"]["nomination"] == f"{ROUND}.so-y-te.{FLAG}", "programs get the code"
 
@@ -105,7 +106,7 @@ async def test_a_reused_key_is_refused_with_other_content_and_returns_its_receip
     other = await unit.post_act("/nominations", body | {"summary": "Nội dung khác"}, key=key)
     assert read_problem(other) == (409, "idempotency_key_reused")
     where = f"/nominations/{ROUND}.so-thong-tin.{MERIT}/withdrawal"
-    gone = await unit.post_act(where, {"reason": "Thiếu hồ sơ"}, key=withdrawing)
+    gone = await unit.post_act(where, {"reason": "Thiếu hồ sơ"}, key=withdrawing)  # "Papers are missing"
     # The case has ended, but the audit log still has the hash of the request.
     late = await unit.post_act(where, {"reason": "Lý do khác"}, key=withdrawing)
     assert read_problem(late) == (409, "idempotency_key_reused")
@@ -127,7 +128,7 @@ async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
     body, key = await build_proposal(unit, "so-lao-dong"), make_unique_key()
     first = await unit.post_act("/nominations", body, key=key)
     where = f"/nominations/{ROUND}.so-lao-dong.{MERIT}"
-    withdrawal, withdrawing = {"reason": "Thiếu hồ sơ"}, make_unique_key()
+    withdrawal, withdrawing = {"reason": "Thiếu hồ sơ"}, make_unique_key()  # "Papers are missing"
     gone = await unit.post_act(f"{where}/withdrawal", withdrawal, key=withdrawing)
     assert (gone.status_code, gone.json()["stage"]) == (200, "withdrawn")
     again = await unit.post_act(f"{where}/withdrawal", withdrawal, key=withdrawing)

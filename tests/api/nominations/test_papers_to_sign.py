@@ -43,7 +43,7 @@ async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(anonymo
 async def test_an_api_client_gets_them_without_a_dossier(anonymous_client):
     unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
     letter = await unit.post_act("/nominations/drafts/submission_letter", PROPOSAL_BODY)
-    assert "kính đề nghị" in read_docx_text(letter.content)
+    assert "kính đề nghị" in read_docx_text(letter.content)  # "respectfully proposes"
 
 
 REPORT = "/nominations/drafts/achievement_report"

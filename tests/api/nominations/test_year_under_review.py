@@ -75,6 +75,7 @@ async def test_of_two_open_rounds_a_proposal_and_a_list_take_that_of_the_open_ye
         people_office.open_round("vhxh", year, UNIT)
     assert fill_defaults(people_office, award_id=MERIT).round_id == "2026.vhxh"
     unit = await sign_in_client(client, UNIT)
+    # a list titled "Proposed awards of 2027"
     body = {"pasted": "Danh sách đề nghị khen thưởng năm 2027\nHọ và tên\tHình thức\nLý Văn Giêng\tLao động tiên tiến"}
     assert "will be sent for 2026" in str((await unit.post_act_ok("/lists/proposals/preview", body))["warnings"])
 

@@ -64,9 +64,9 @@ def test_a_last_day_moves_off_a_day_of_rest_except_in_a_case_that_is_already_run
 @pytest.mark.parametrize(
     ("ground", "ending"),
     [
-        ("excellent_year", "năm học 2025-2026"),
+        ("excellent_year", "năm học 2025-2026"),  # "school year 2025-2026"
         ("two_years", "(2024-2025, 2025-2026)"),
-        ("five_years", "từ năm học 2021-2022 đến năm học 2025-2026"),
+        ("five_years", "từ năm học 2021-2022 đến năm học 2025-2026"),  # "from school year 2021-2022 to 2025-2026"
     ],
 )
 def test_a_citation_names_the_school_year(ground, ending):
@@ -83,25 +83,27 @@ async def test_a_school_sees_its_year_and_last_day(admin, client_without_tempora
         read_problem(await admin.post_act(RULES, SOURCE | {"rule": "bloc_score_maximum.none", "value": ["9"]}))[0]
         == 404
     )
+    # In English: "Each bloc's scale: Bloc …"
     assert "Thang điểm của từng khối: Khối" in (await open_as(client_without_temporal, "quan-tri", "/rules")).words
     for rule in ("", "/policy.school_year_units", "/unit_cut_off.school", "/bloc_score_maximum.vhxh"):
         await open_page(client_without_temporal, f"/rules/own{rule}")
 
     url = "/proposals?unit_id=so-y-te&award_id=provincial_emulation_fighter&kind=merit&year=2026"
     form = (await open_as(client_without_temporal, "so-y-te", url)).words
-    assert "năm học 2025-2026" in form
+    assert "năm học 2025-2026" in form  # "school year 2025-2026"
     assert "10/07/2026" in form
     start = (await open_page(client_without_temporal, "/proposals")).words
-    assert "2026 / năm học 2025-2026" in start
-    assert "Công trạng, năm học 2025-2026" in start
+    assert "2026 / năm học 2025-2026" in start  # "school year 2025-2026"
+    assert "Công trạng, năm học 2025-2026" in start  # "Merit, school year 2025-2026"
     stored = samples.store_nomination(sqlite_database, samples.NominationStage.IN_APPRAISAL, is_school_year=True)
     listed = await open_as(client_without_temporal, "so-noi-vu", f"/nominations?year={stored.year}")
-    assert f"năm học {stored.year - 1}-{stored.year}" in listed.words
+    assert f"năm học {stored.year - 1}-{stored.year}" in listed.words  # "school year"
 
     school = await sign_in_client(client_without_temporal, "so-y-te")
     await school.post_act_ok(
         "/subjects/so-y-te/facts", {"kind": "rating", "content": {"year": 2021, "level": "good"}}, 201
     )
+    # In English: "school year 2020-2021"
     assert "năm học 2020-2021" in (await open_page(client_without_temporal, "/subjects/so-y-te")).words
     claim = {"award_id": MERIT, "year": 2026, "subject_id": "so-y-te"}
     assert "2026-07-10" in str((await school.post_act_ok("/what-if", claim))["cut_off"])

@@ -16,7 +16,7 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.slow
 
 CRITERIA = [{"code": "A", "name": "Nhiệm vụ", "maximum": "60"}, {"code": "B", "name": "Cải cách", "maximum": "40"}]
-MOVED = "Bảng đang hiện điểm mới"
+MOVED = "Bảng đang hiện điểm mới"  # "The table shows the new scores"
 SILENT_COLUMN = {f"points:{UNIT}:A": "59", f"points:{UNIT}:B": "39", f"reason:{UNIT}": "Hội nghị chấm"}
 
 
@@ -49,7 +49,10 @@ async def read_finals(bloc):
 
 
 @pytest.mark.parametrize(
-    ("scored", "note"), [(1, "chốt điểm trước hạn"), (5 / 86_400, "không được xếp hạng")], indirect=["scored"]
+    # In English: "adopt the scores before the deadline", "not ranked"
+    ("scored", "note"),
+    [(1, "chốt điểm trước hạn"), (5 / 86_400, "không được xếp hạng")],
+    indirect=["scored"],
 )
 async def test_a_silent_units_column_is_adopted_before_and_after_the_deadline(scored, note):
     form = await wait_until(lambda: open_form(scored), lambda found: note in found.text)
@@ -68,7 +71,8 @@ async def test_a_correction_needs_one_reason_for_a_unit_and_is_told_in_vietnames
     await scored.open_ballot()
     await scored.vote_yes(BLOC_UNITS)
     minutes = " ".join((await scored.province.read_paper(scored.path, "bloc_minutes", "papers")).split())
-    assert "95,5 → 96; lý do: Cộng nhầm" in minutes
+    assert "95,5 → 96; lý do: Cộng nhầm" in minutes  # "reason: …"
+    # In English: "Reason: …"
     assert "95,5 → 96). Lý do: Cộng nhầm" in (await open_as(scored.province.client, DEPUTY, "/notices")).words
 
 
@@ -116,6 +120,7 @@ async def test_the_draft_of_a_correction_is_offered_by_its_name_until_the_vote_h
         scored, await open_form(scored, "?correct=1"), {f"points:{DEPUTY}:A": "57", "review": "keep"}
     )
     home, link = await open_page(scored.province.client, "/tasks"), f"{scored.path}/scores?correct=1#adopt_scores"
+    # In English: "Correct the scores", "Adopt the scores"
     assert (link in home.links, "Sửa điểm" in home.words, "Chốt điểm" in home.words) == (True, True, False)
     await scored.propose(UNIT, MERIT)
     await scored.open_ballot()
@@ -124,7 +129,9 @@ async def test_the_draft_of_a_correction_is_offered_by_its_name_until_the_vote_h
 
 
 @pytest.mark.parametrize(
-    ("url", "words"), [("{round}/scores", "Hội nghị chấm"), ("/notices", "đơn vị 98 điểm. Lý do: Hội nghị chấm")]
+    # In English: "unit 98 points. Reason: …"
+    ("url", "words"),
+    [("{round}/scores", "Hội nghị chấm"), ("/notices", "đơn vị 98 điểm. Lý do: Hội nghị chấm")],
 )
 async def test_a_silent_unit_reads_why_it_got_its_score(scored, url, words):
     await submit_adoption_form(scored, await open_form(scored), SILENT_COLUMN)
@@ -157,17 +164,18 @@ async def test_the_leaders_home_and_the_round_name_the_same_next_step(bloc, has_
 
     if has_table:
         await bloc.post_act_ok("score-table", {"criteria": CRITERIA})
-    await assert_next("Tự chấm")
+    await assert_next("Tự chấm")  # "Self-score"
     await score(LEADER)
     await assert_next("")
     await score(DEPUTY)
     await score(UNIT)
-    await assert_next("Chốt điểm")
+    await assert_next("Chốt điểm")  # "Adopt the scores"
     pairs = {DEPUTY: LEADER, UNIT: DEPUTY, LEADER: UNIT}
     await bloc.post_act_ok("checks", {"checks": [{"unit_id": one, "by_unit_id": by} for one, by in pairs.items()]})
     await assert_next("Chốt điểm")
     await check(DEPUTY, LEADER)
     await assert_next("Chốt điểm")
+    # In English: "Adopt the scores"
     assert 'class="main">Chốt điểm' in (await bloc.province.client.get(f"{bloc.path}/scores")).text
     await check(UNIT, DEPUTY)
     await check(LEADER, UNIT)
@@ -180,7 +188,7 @@ async def test_the_leader_opens_overdue_scoring_before_registering(own_province)
     launch = {"bloc_id": BLOC, "year": year, "plan": "Chuyển đổi số."}
     round_id = await (await own_province.sign_in(LEADER)).open_case("/rounds/launches", launch)
     bloc = Bloc(own_province, f"/rounds/{round_id}")
-    assert await read_main_buttons(bloc) == ["Mở chấm điểm"] * 2
+    assert await read_main_buttons(bloc) == ["Mở chấm điểm"] * 2  # "Open scoring"
     in_sight = (await own_province.client.get(bloc.path)).text.partition('<details class="rare"')[0]
     assert f"{bloc.path}/acts/register" in in_sight
 
@@ -196,7 +204,7 @@ async def test_a_correction_keeps_the_reason_of_the_conference(scored):
     await scored.vote_yes(BLOC_UNITS)
     minutes = " ".join((await scored.province.read_paper(scored.path, "bloc_minutes", "papers")).split())
     assert "Giải ngân chậm; Gõ nhầm" in minutes
-    assert "còn trống 01" in minutes
+    assert "còn trống 01" in minutes  # "1 left vacant"
 
 
 async def test_a_refused_form_is_kept_as_the_draft_and_shown_on_the_big_screen(scored):
@@ -205,5 +213,5 @@ async def test_a_refused_form_is_kept_as_the_draft_and_shown_on_the_big_screen(s
     assert (await open_form(scored)).untouched[f"points:{DEPUTY}:A"] == ["57.25"]
     await submit_adoption_form(scored, await open_form(scored), {f"points:{DEPUTY}:A": "57"})
     wall = await open_page(scored.province.client, f"{scored.path}/scores?wall=1")
-    assert "chưa được thông qua" in wall.words
-    assert ("55,5 57" in wall.words, "Tổng thông qua 97" in wall.words) == (True, True)
+    assert "chưa được thông qua" in wall.words  # "not adopted yet"
+    assert ("55,5 57" in wall.words, "Tổng thông qua 97" in wall.words) == (True, True)  # "Adopted total 97"

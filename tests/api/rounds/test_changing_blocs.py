@@ -37,8 +37,8 @@ async def test_a_dissolved_leader_has_no_task_or_vote_and_the_standing_body_name
     assert (await own_province.wait_until_past(case, "in_ballot"))["stage"] == "acclaimed"
 
     minutes = " ".join((await own_province.read_paper(bloc.path, "bloc_minutes", "papers")).split())
-    assert "không còn hoạt động" in minutes
-    assert "lý do: Giải thể" in minutes
+    assert "không còn hoạt động" in minutes  # "is no longer active"
+    assert "lý do: Giải thể" in minutes  # "reason: Dissolved"
 
 
 async def test_a_unit_founded_after_the_launch_joins_until_the_scores_are_adopted(bloc, own_province):
@@ -71,6 +71,7 @@ async def test_a_successor_does_not_also_cast_the_vote_of_a_unit_merged_while_th
     assert (await bloc.cast(UNIT, 403)).json()["code"] == "not_on_roll"
     assert [one for one in await (await own_province.sign_in(DEPUTY)).read_list("/tasks") if one["act"] == "cast"] == []
     assert (await bloc.vote_yes([LEADER]))["tally"]["cast"] == 2
+    # In English: "The Department of Justice is no longer active"
     assert "Sở Tư pháp không còn hoạt động" in " ".join(
         (await own_province.read_paper(bloc.path, "bloc_minutes", "papers")).split()
     )
@@ -184,12 +185,13 @@ async def test_a_tie_that_the_scores_cannot_settle_is_explained_before_and_after
     await bloc.score(level)
     await bloc.adopt(level)
     assert (
+        # In English: "have equal scores. If the votes are equal too"
         "bằng điểm nhau. Nếu số phiếu cũng bằng nhau" in (await open_as(own_province.client, LEADER, bloc.path)).words
     )
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
     assert (
-        "bằng nhau ở vị trí cuối, chưa phân định"
+        "bằng nhau ở vị trí cuối, chưa phân định"  # "tied for the last place, not settled"
         in (await open_page(own_province.client, f"{bloc.path}/ballots")).words
     )
     assert (await bloc.adopt({UNIT: 96}, **WHY))["stage"] == "tied", "no result stands while the tie is open"

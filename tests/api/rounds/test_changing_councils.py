@@ -60,8 +60,8 @@ async def test_the_seats_are_those_of_the_day_on_which_attendance_is_recorded(ow
         await do_with_retries(await own_province.sign_in(login), ballot, {"choices": {}, "rest": "yes"})
     await own_province.wait_until_past(sitting, "voting")
     minutes = " ".join((await own_province.read_paper(sitting, "council_minutes", "papers")).split())
-    assert "Thôi là thành viên kể từ khi triệu tập" in minutes
-    assert "Thành viên mới kể từ khi triệu tập" in minutes
+    assert "Thôi là thành viên kể từ khi triệu tập" in minutes  # "No longer members since the convening"
+    assert "Thành viên mới kể từ khi triệu tập" in minutes  # "New members since the convening"
 
 
 async def test_a_member_who_leaves_while_the_vote_is_open_has_no_task_and_no_written_opinion(own_province):
@@ -117,9 +117,9 @@ async def test_the_next_signer_reads_why_a_draft_was_sent_back_and_that_the_nomi
     await own_province.wait_until_past(f"/nominations/{case['id']}", "in_signing")
     case = await advance_nomination(own_province.client, case["id"], "in_signing", draft={"signer_id": "chu-tich"})
     card = (await open_as(own_province.client, "chu-tich", f"/decisions/{case['decision_id']}")).words
-    assert "Dự thảo trước đã bị trả lại" in card
+    assert "Dự thảo trước đã bị trả lại" in card  # "An earlier draft was sent back"
     assert "Có đơn tố cáo" in card
-    assert "trùng tên với người ký" in card
+    assert "trùng tên với người ký" in card  # "has the same name as the signer"
 
 
 async def test_the_former_signer_is_told_of_a_reassignment(own_province):
@@ -172,6 +172,7 @@ async def test_verify_accepts_what_a_successor_did_before_the_merger_was_taken_b
 
 async def test_a_draft_cites_a_movement_by_its_corrected_name(own_province):
     period = {"begins_on": "2020-01-01", "ends_on": "2025-12-31"}
+    # In English: "Yes"
     movement = await own_province.office.open_case("/movements", period | {"name": "Chuyển đỏi số", "plan": "Có"})
     claim = {"kind": "movement", "achievement": "Chuyển đỏi số", "year": 2025}
     case = await create_nomination_at(own_province.client, "awaiting_decision", **claim)
@@ -186,6 +187,7 @@ async def test_the_signer_and_the_auditor_see_that_the_appraiser_is_of_the_nomin
     await (await own_province.sign_in("quan-tri")).post_act_ok("/people/so-noi-vu/offices", office)
     case = await create_nomination_at(own_province.client, "in_signing", "so-y-te")
     card = await open_as(own_province.client, "pho-chu-tich", f"/decisions/{case['decision_id']}")
+    # In English: "The appraiser is an officer of the nominee’s own unit"
     assert "Người thẩm định là cán bộ của đơn vị đề nghị" in card.words
     (listed,) = await (await own_province.sign_in("kiem-toan")).read_list("/exceptions", kind="against_record")
     assert listed["details"]["own_unit"] == "Sở Y tế"
@@ -194,6 +196,7 @@ async def test_the_signer_and_the_auditor_see_that_the_appraiser_is_of_the_nomin
 async def test_the_clerk_is_warned_of_a_signer_who_has_left_and_the_auditor_sees_it(own_province, monkeypatch):
     decision = "/decisions/" + (await create_nomination_at(own_province.client, "in_signing"))["decision_id"]
     await do_with_retries(await own_province.sign_in("pho-chu-tich"), f"{decision}/signature", {"secret": SECRET})
+    # In English: "has left office"
     assert "đã thôi giữ chức vụ" not in (await open_as(own_province.client, "van-thu", decision)).words
 
     end_roles(own_province, "pho-chu-tich", datetime.now(UTC))

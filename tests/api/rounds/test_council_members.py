@@ -138,7 +138,7 @@ async def test_a_tie_is_the_task_of_whoever_may_break_it(council):
     assert get_name(council, OUTSIDER) in str(await council.office.read(f"/nominations/{ids[0]}/summary"))
     assert "break_tie" in (await open_as(council.province.client, OUTSIDER, sitting)).acts
     await do_with_retries(chair, f"{sitting}/tie", {"nomination_ids": ids[:1], "reason": "Nổi trội hơn"})
-    assert "khi đang bỏ phiếu" not in await council.read_minutes(sitting)
+    assert "khi đang bỏ phiếu" not in await council.read_minutes(sitting)  # "during the vote"
 
 
 async def test_the_minutes_state_the_turnout_of_each_ballot(council):
@@ -155,9 +155,11 @@ async def test_the_minutes_state_the_turnout_of_each_ballot(council):
     await council.vote(sitting, MEMBERS[1:13], {ids[1]: "no"})
     await council.wait_for_stage(sitting, "concluded")
     minutes = await council.read_minutes(sitting)
+    # In English: "vote 1: present 14/15; papers returned: 14; written opinions: 1"
     assert "lần 1: có mặt 14/15; số phiếu thu về: 14; ý kiến bằng văn bản: 01" in minutes
+    # In English: "vote 2: present 12/14; papers returned: 12; written opinions: 2"
     assert "lần 2: có mặt 12/14; số phiếu thu về: 12; ý kiến bằng văn bản: 02" in minutes
-    assert all(f"{get_name(council, LEAVER)} (lần {number})" in minutes for number in (1, 2))
+    assert all(f"{get_name(council, LEAVER)} (lần {number})" in minutes for number in (1, 2))  # "(vote no."
 
 
 # --- stand-ins ---
@@ -233,7 +235,7 @@ async def test_a_former_member_who_stands_in_does_not_get_back_their_vote_at_ano
     assert (await council.record_letter(sitting, MEMBERS[5], LEAVER)).is_success
     await council.vote(other, [LEAVER], status=404)
     assert await (await council.province.sign_in(LEAVER)).read_list("/tasks") == []
-    assert "Hội đồng" in (await open_as(council.province.client, LEAVER, "/tasks")).words
+    assert "Hội đồng" in (await open_as(council.province.client, LEAVER, "/tasks")).words  # "Council"
 
 
 async def test_a_role_that_was_given_for_standing_in_gives_no_seat_but_a_later_appointment_does(council):

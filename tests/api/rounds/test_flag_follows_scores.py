@@ -68,8 +68,8 @@ async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_
     arrived = await own_province.wait_until_past(late, "in_ballot", "acclaimed")
     assert (arrived["stage"], arrived["lateness"]) == ("in_appraisal", None)
     minutes = " ".join((await own_province.read_paper(bloc.path, "bloc_minutes", "papers")).split())
-    assert "Bỏ phiếu bổ sung" in minutes
-    assert "đề nghị khen thưởng 01 trường hợp" in minutes
+    assert "Bỏ phiếu bổ sung" in minutes  # "Supplementary ballot"
+    assert "đề nghị khen thưởng 01 trường hợp" in minutes  # "proposes 1 award"
 
 
 async def test_the_hold_of_a_former_leader_can_be_cleared_only_once_it_leads_again(bloc):
@@ -141,6 +141,7 @@ async def test_the_page_opens_the_ballot_only_on_the_candidates_that_it_showed(b
     client = own_province.client
     stale = (await open_as(client, LEADER, bloc.path)).form("open_ballot")
     await bloc.propose(UNIT, MERIT)
+    # In English: "The ballot's list has changed"
     assert "Danh sách bỏ phiếu đã thay đổi" in read_page((await submit_form(client, stale, {})).text).words
     assert (await submit_form(client, (await open_page(client, bloc.path)).form("open_ballot"), {})).status_code == 303
 
@@ -155,8 +156,9 @@ async def test_before_the_report_the_round_shows_a_lost_tie_and_an_empty_place(b
     assert (await own_province.wait_until_past(loser, "in_ballot"))["outcome"] == "bloc_tie_lost"
     client = own_province.client
     page = await open_as(client, LEADER, bloc.path)
+    # In English: "not chosen, because its score was lower at the count"
     assert "không được chọn vì khi kiểm phiếu có điểm thấp hơn" in page.words
-    assert "Còn trống 1/1 suất" in page.words
+    assert "Còn trống 1/1 suất" in page.words  # "1 of 1 places is vacant"
     assert f"{bloc.path}/scores?correct=1" not in page.links
     assert f"{bloc.path}/scores?correct=1" in (await open_as(client, STANDING_BODY, bloc.path)).links
     assert loser in (await open_as(client, UNIT, "/tasks")).links
@@ -181,11 +183,12 @@ async def test_a_unit_that_the_conference_puts_first_is_asked_for_its_nomination
     assert await list_task_acts(unit) == ["propose"]
     assert "invited_to_propose" in await list_notice_codes(unit, bloc.path)
     page = await open_as(bloc.province.client, LEADER, bloc.path)
-    assert "nay dẫn đầu khối" in page.form("open_ballot").text
+    assert "nay dẫn đầu khối" in page.form("open_ballot").text  # "now leads the bloc"
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
     await bloc.propose(UNIT, FLAG)
     page = await open_as(bloc.province.client, LEADER, bloc.path)
+    # In English: "Awaiting a supplementary ballot", "1 of 1 vacant"
     assert ("Chờ bỏ phiếu bổ sung" in page.words, "Còn trống 1/1" in page.words) == (True, False)
 
 
@@ -194,12 +197,14 @@ async def test_a_leader_whose_own_unit_comes_first_is_led_through_the_supplement
     await bloc.propose(UNIT, MERIT)
     await bloc.score(SCORES)
     client, form_url = bloc.province.client, f"{bloc.path}/proposal"
+    # In English: "Would miss the ballot on the scores so far"
     assert "Với điểm hiện nay sẽ không được lên phiếu" in (await open_as(client, LEADER, bloc.path)).words
     await bloc.adopt(SCORES)
     page = await open_page(client, bloc.path)
-    assert "phải bỏ phiếu bổ sung" in page.form("open_ballot").text
-    assert "chọn nhiều nhất 1 trong 1" in page.words
+    assert "phải bỏ phiếu bổ sung" in page.form("open_ballot").text  # "needs a supplementary ballot"
+    assert "chọn nhiều nhất 1 trong 1" in page.words  # "choose at most 1 of 1"
     home = (await open_page(client, "/tasks")).words
+    # In English: "Open voting", "Proposed award: Flag", "The bloc's leading unit"
     assert home.index("Mở bỏ phiếu") < home.index("Đề nghị khen thưởng: Cờ") < home.index("Đơn vị dẫn đầu khối")
     assert FLAG in (await client.get(form_url)).headers["location"]
 
@@ -208,7 +213,7 @@ async def test_a_leader_whose_own_unit_comes_first_is_led_through_the_supplement
     late = await bloc.propose(LEADER, FLAG)
     for url in ("/tasks", bloc.path, late):
         page = await open_as(client, LEADER, url)
-        assert (form_url in page.links, "sau khiếu nại" in page.words.lower()) == (False, False)
+        assert (form_url in page.links, "sau khiếu nại" in page.words.lower()) == (False, False)  # "after a complaint"
     page = await open_page(client, f"{form_url}?unit_id={LEADER}&award_id={FLAG}")
     assert (late in page.links, "propose" in page.acts) == (True, False)
     assert f"{bloc.path}?report=1#report_round" in (await open_page(client, "/tasks")).links
@@ -219,6 +224,7 @@ async def test_a_leader_whose_own_unit_comes_first_is_led_through_the_supplement
 async def apply_change_of_units(bloc):
     """Check that the standing body is told that another unit leads, and do what it is told."""
     assert "lead_changed" in await list_notice_codes(bloc.office, bloc.path)
+    # In English: "changed the leading unit"
     assert "đã làm thay đổi đơn vị dẫn đầu" in (await open_as(bloc.province.client, STANDING_BODY, bloc.path)).words
     unchanged = {"finals": [], "reason": "Đơn vị thay đổi"}
     await bloc.post_act_ok("adoption", unchanged, by=STANDING_BODY)

@@ -19,7 +19,7 @@ ROUND = "/rounds/2023.kinh-te"
 LEADER, DEPUTY, UNIT, OTHER = "so-tai-chinh", "so-xay-dung", "so-nong-nghiep", "so-cong-thuong"
 CRITERIA: list[Json] = [
     {"code": "I.1", "name": "Chuyên môn", "group": "I", "maximum": "60", "evidence": True},
-    {"code": "I.2", "name": "Xây dựng Đảng", "group": "I", "maximum": "40"},
+    {"code": "I.2", "name": "Xây dựng Đảng", "group": "I", "maximum": "40"},  # "Party building"
     {"code": "T.1", "name": "Thưởng", "group": "T", "maximum": "5", "kind": "bonus"},
     {"code": "P.1", "name": "Báo cáo chậm", "group": "P", "maximum": "5", "kind": "deduction"},
 ]
@@ -78,7 +78,7 @@ async def upload_self_sheet(unit: ApiClient, other: ApiClient, proof: Json) -> N
     assert taken.headers["content-type"].endswith("spreadsheetml.sheet")
     workbook = load_workbook(BytesIO(taken.content))
     points, evidence = workbook.worksheets
-    points["E4"], points["E5"] = 61, "nhiều"
+    points["E4"], points["E5"] = 61, "nhiều"  # "many"
 
     async def send(person: ApiClient, language: str = "vi", key: str = "") -> httpx.Response:
         headers = {"Idempotency-Key": key or make_unique_key(), "Accept-Language": language}
@@ -88,9 +88,9 @@ async def upload_self_sheet(unit: ApiClient, other: ApiClient, proof: Json) -> N
     faulty = await send(unit)
     assert read_problem(faulty) == (422, "sheet_file_faulty")
     detail = faulty.json()["detail"]
-    assert "2 lỗi" in detail
-    assert "!E4: Tiêu chí I.1 nhận điểm từ 0 đến 60" in detail
-    assert "!E5: “nhiều” không phải là số" in detail
+    assert "2 lỗi" in detail  # "2 errors"
+    assert "!E4: Tiêu chí I.1 nhận điểm từ 0 đến 60" in detail  # "Criterion I.1 takes 0 to 60 points"
+    assert "!E5: “nhiều” không phải là số" in detail  # "“many” is not a number"
     assert "!E5: “nhiều” is not a number" in (await send(unit, "en")).json()["detail"]
     assert await unit.read(f"{ROUND}/sheets") == [], "nothing was taken"
     points["E4"], points["E5"] = 58.5, "39,5"

@@ -22,16 +22,16 @@ async def test_auditors_and_administrators_find_it_and_nobody_else_does(visitor)
 
 async def test_each_night_stands_there_with_what_was_found(visitor, populated):
     await sign_in(visitor, "kiem-toan")
-    assert "Chưa có lần kiểm tra nào" in (await visitor.get("/condition")).text
-    assert f"Phiên bản {VERSION}" in (await visitor.get("/condition")).text
+    assert "Chưa có lần kiểm tra nào" in (await visitor.get("/condition")).text  # "No check has run yet"
+    assert f"Phiên bản {VERSION}" in (await visitor.get("/condition")).text  # "Version"
     database = populated.database
     database.verifications.verify("first night")
-    assert "Nguyên vẹn" in (await visitor.get("/condition")).text
+    assert "Nguyên vẹn" in (await visitor.get("/condition")).text  # "All intact"
     with database.engine.begin() as connection:
         connection.execute(text("UPDATE audit_chains SET length = 99 WHERE chain = 'sitting:s-1'"))
     database.verifications.verify("second night")
     page = re.sub(r"\s+", " ", (await visitor.get("/condition")).text)
-    assert "1 chuỗi không nguyên vẹn" in page
+    assert "1 chuỗi không nguyên vẹn" in page  # "1 chain is not intact"
     assert "sitting:s-1" in page
 
 
@@ -41,10 +41,10 @@ async def test_a_violated_invariant_is_shown_with_its_repair(visitor, populated)
         connection.execute(text("DELETE FROM tasks WHERE subject LIKE 'round:%'"))
     populated.database.verifications.verify("tonight")
     page = re.sub(r"\s+", " ", (await visitor.get("/condition")).text)
-    assert "Không ai xử lý tiếp được hồ sơ" in page
-    assert "Người vận hành chạy lệnh “suyton repair data”" in page
+    assert "Không ai xử lý tiếp được hồ sơ" in page  # "Nobody can move a case on"
+    assert "Người vận hành chạy lệnh “suyton repair data”" in page  # "The operator runs “suyton repair data”"
     assert "round:2024" not in page
-    assert "Nguyên vẹn" in page
+    assert "Nguyên vẹn" in page  # "All intact"
 
 
 def test_every_remedy_is_worded(app):
@@ -59,7 +59,7 @@ async def test_the_page_has_a_line_for_mail(visitor, populated, monkeypatch):
     await sign_in(visitor, "quan-tri")
     populated.database.emails.record_outage("ConnectionRefusedError")
     page = (await visitor.get("/condition")).text
-    assert "Chưa đặt máy chủ thư" in page
+    assert "Chưa đặt máy chủ thư" in page  # "No mail server is set"
     assert "ConnectionRefusedError" in page
     ready = await visitor.get("/health/ready")
     assert "mail_away" in ready.text

@@ -60,7 +60,7 @@ async def send_list(admin: BrowserUser, what: str, rows: Callable[[list[str]], l
 
 
 def units(_: list[str]) -> list[list[str]]:
-    places = ["Khối trưởng", "Khối phó", "", ""]
+    places = ["Khối trưởng", "Khối phó", "", ""]  # "Bloc leader", "Deputy leader"
     return [[name, "", BLOC, place] for name, place in zip(UNITS, places, strict=True)]
 
 
@@ -93,28 +93,31 @@ async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
                 "keeper_name": "Đinh Quang Minh",
             },
         )
-        await admin.assert_sees("Tỉnh Sơn Hà", "Chưa có đơn vị nào", "Chưa có ai")
+        await admin.assert_sees("Tỉnh Sơn Hà", "Chưa có đơn vị nào", "Chưa có ai")  # "No units yet", "Nobody yet"
 
         await send_list(admin, "units", lambda _: [["Sở Y tế", "", BLOC, ""]])
+        # In English: "nothing is saved yet", "needs exactly one leader and one deputy"
         await admin.assert_sees("chưa ghi gì vào hệ thống", "cần đúng một Khối trưởng và một Khối phó")
+        # In English: "Add units (4)", "Add blocs (1)"
         await send_list(admin, "units", units, "Thêm đơn vị (4)", "Thêm khối thi đua (1)")
-        await admin.assert_sees("4 đơn vị.", "1 khối.", "Chưa có ai")
+        await admin.assert_sees("4 đơn vị.", "1 khối.", "Chưa có ai")  # "4 units.", "1 bloc."
         await send_list(admin, "people", namesakes)
+        # In English: "the login is taken"
         await admin.assert_sees("chưa ghi gì vào hệ thống", "đã có người mang tên đăng nhập “tran.lan”")
-        await send_list(admin, "people", people, f"Thêm người dùng ({4 + SEATS + len(UNITS)})")
-        await admin.assert_sees("Nguyễn Văn I", "Chưa đặt mật khẩu")
+        await send_list(admin, "people", people, f"Thêm người dùng ({4 + SEATS + len(UNITS)})")  # "Add users"
+        await admin.assert_sees("Nguyễn Văn I", "Chưa đặt mật khẩu")  # "No password set"
         await admin.open("/tasks")
         assert "Chưa có ai" not in await admin.text()
 
         await admin.open("/provinces/tinh-son-ha")
         await admin.do("seat_council", {"founding_decision": "12/QĐ-UBND", "chair": "nguyen.van.e"})
-        await admin.assert_sees("Theo 12/QĐ-UBND", "Chủ tịch Hội đồng")
+        await admin.assert_sees("Theo 12/QĐ-UBND", "Chủ tịch Hội đồng")  # "Chair of the council"
 
         await admin.open("/tasks")
-        await admin.follow("Năm thi đua của các khối")
-        await admin.assert_sees("Cán bộ đơn vị, Sở Y tế")
+        await admin.follow("Năm thi đua của các khối")  # "The blocs' year"
+        await admin.assert_sees("Cán bộ đơn vị, Sở Y tế")  # "Unit officer, Department of Health"
         url = await admin.page.locator("code").inner_text()
         leader = await join(second, urlsplit(url).path)
-        await leader.follow("Bắt đầu năm thi đua")
+        await leader.follow("Bắt đầu năm thi đua")  # "Start the year"
         await leader.do("open_round", {"scores_due_at": format_days_ahead(10)})
-        await leader.assert_sees("Đang chấm điểm")
+        await leader.assert_sees("Đang chấm điểm")  # "Being scored"

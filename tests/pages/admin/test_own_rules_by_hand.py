@@ -28,29 +28,33 @@ async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_on
         async with open_browser_as(browser, service.base_url, "so-noi-vu") as office:
             for unit, share in (("so-y-te", "4/5"), ("so-khoa-hoc", "3/4")):
                 await open_rules_of(office, unit)
+                # In English: "at least", "of all members vote"
                 await office.assert_sees(f"ít nhất {share} tổng số thành viên bỏ phiếu")
 
 
 async def set_quorum(keeper: BrowserUser) -> None:
     await keeper.open("/tasks")
-    await keeper.follow("Quy định")
-    await keeper.follow("Đặt quy định riêng")
-    await keeper.follow("Tỷ lệ tham gia")
+    await keeper.follow("Quy định")  # "Rules"
+    await keeper.follow("Đặt quy định riêng")  # "Set an own rule"
+    await keeper.follow("Tỷ lệ tham gia")  # "Turnout"
     form = keeper.page.locator("form#set_rule")
     await form.locator("[name=value]").fill("1/2")
     await form.locator("[name=source]").fill(SOURCE)
-    await form.get_by_label("Có").check()
+    await form.get_by_label("Có").check()  # "Yes"
     await form.locator("button").click()
+    # In English: "A province may set more, but not less"
     await keeper.assert_sees("Tỉnh được đặt mức cao hơn, không được thấp hơn")
     await form.locator("[name=value]").fill("3/4")
     await form.locator("button").click()
+    # In English: "Check before you send", "at least 4/5", "at least 3/4", "opened from now on"
     await keeper.assert_sees("Xem lại trước khi gửi", "ít nhất 4/5", "ít nhất 3/4", "mở từ lúc này")
     await keeper.page.locator("form.last-look button:not([name])").click()
     await keeper.assert_sees("Đặt quy định riêng", SOURCE)
 
 
 async def compare(keeper: BrowserUser) -> None:
-    await keeper.page.locator("#changes ~ ul, ul").get_by_role("link", name="So sánh").click()
+    await keeper.page.locator("#changes ~ ul, ul").get_by_role("link", name="So sánh").click()  # "Compare"
+    # In English: "Compare two rule packs", "3 differences", "at least 4/5", "at least 3/4"
     await keeper.assert_sees("So sánh hai bộ quy định", "3 điểm khác nhau", "ít nhất 4/5", "ít nhất 3/4")
 
 

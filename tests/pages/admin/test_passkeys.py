@@ -55,10 +55,10 @@ class Person:
     async def makes_a_key(self) -> None:
         await self.page.locator("main [name=name]").fill("Điện thoại")
         await self.page.locator("main [name=secret]").fill(PASSWORD)
-        await self.page.get_by_role("button", name="Tạo khóa").click()
+        await self.page.get_by_role("button", name="Tạo khóa").click()  # "Create a passkey"
 
     async def confirms(self) -> None:
-        await self.page.get_by_role("button", name="Xác nhận").click()
+        await self.page.get_by_role("button", name="Xác nhận").click()  # "Confirm"
 
 
 @pytest.fixture
@@ -82,7 +82,7 @@ async def test_the_key_is_asked_for_after_the_password_and_before_an_act_that_bi
     assert "Điện thoại" in await page.get_by_role("main").inner_text()
     await page.context.clear_cookies()
     await person.sign_in()
-    await page.get_by_role("heading", name="Xác nhận bằng khóa").wait_for()
+    await page.get_by_role("heading", name="Xác nhận bằng khóa").wait_for()  # "Confirm with a passkey"
     await page.goto("/tasks")
     assert "/sign-in" in page.url, "the password alone opens nothing"
     await person.sign_in()
@@ -109,11 +109,13 @@ async def test_a_copied_key_and_a_strange_device_are_refused(person, sqlite_data
     await page.context.clear_cookies()
     await person.sign_in()
     await person.confirms()
+    # In English: "The user could not be confirmed"
     await expect(page.get_by_text("Chưa xác nhận được người đăng nhập").first).to_be_visible(timeout=30_000)
 
     await person.device.send("WebAuthn.clearCredentials", {"authenticatorId": person.id})
     await person.sign_in()
     await person.confirms()
+    # In English: "The device did not confirm"
     await expect(page.get_by_text("Thiết bị chưa xác nhận")).to_be_visible(timeout=30_000)
 
 
@@ -122,7 +124,7 @@ async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(per
     page = person.page
     await page.goto("/provinces/bac-kan#demand_keys")
     asking = page.locator("form#demand_keys")
-    for office in ("Văn thư", "Người quản trị"):
+    for office in ("Văn thư", "Người quản trị"):  # "Records clerk", "Administrator"
         await asking.get_by_label(office).check()
     await asking.locator("button.main").click()
     await page.wait_for_url("**/provinces/bac-kan")
@@ -131,8 +133,8 @@ async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(per
 
     await page.context.clear_cookies()
     await person.sign_in("van-thu")
-    await page.get_by_text("Vai trò này cần khóa").wait_for()
-    await page.get_by_role("link", name="Để sau").click()
+    await page.get_by_text("Vai trò này cần khóa").wait_for()  # "This role needs a passkey"
+    await page.get_by_role("link", name="Để sau").click()  # "Later"
     await page.wait_for_url("**/tasks")
     await page.goto("/signing")
     await page.wait_for_url("**/account/keys/new?next=/signing")

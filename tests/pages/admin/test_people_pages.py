@@ -26,10 +26,11 @@ async def test_somebody_is_added_and_joins_by_the_link_on_their_page(visitor):
     assert answer.headers["location"] == "/people/nguyen.thi.lan", answer.text
     page = (await visitor.get("/people/nguyen.thi.lan")).text
     url = urlsplit(page.partition('<code class="code">')[2].partition("</code>")[0]).path
-    assert "Cán bộ đơn vị, Sở Y tế" in read_page(page).text
+    assert "Cán bộ đơn vị, Sở Y tế" in read_page(page).text  # "Unit officer, Department of Health"
     assert "Nguyễn Thị Lan" in (await visitor.get("/people?only=waiting")).text
     for letters in ("/people/invitations?of=nguyen.thi.lan", "/people/invitations/letters"):
         invited = (await open_page(visitor, letters)).text
+        # In English: "To: …, unit officer, Department of Health"
         assert "Kính gửi: Nguyễn Thị Lan, Cán bộ đơn vị, Sở Y tế" in invited
         assert url in invited
 
@@ -38,7 +39,7 @@ async def test_somebody_is_added_and_joins_by_the_link_on_their_page(visitor):
     typed = joining.fields | {"password": CHOSEN, "again": "khác"}
     refused = await visitor.post(joining.action, data=typed)
     assert refused.status_code == 422
-    assert "Hai lần nhập chưa giống nhau" in refused.text
+    assert "Hai lần nhập chưa giống nhau" in refused.text  # "The two passwords do not match"
     assert CHOSEN not in refused.text
     answer = await visitor.post(joining.action, data=typed | {"again": CHOSEN})
     assert answer.status_code == 303
@@ -53,11 +54,12 @@ async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(visitor):
     refused = await visitor.post(form.action, data=form.fields | HOA | {"office": ""})
     assert refused.status_code == 422
     response = await visitor.post(form.action, data=form.fields | HOA)
+    # In English: "is now the Chairman, and leaves this role"
     assert "đang là Chủ tịch UBND tỉnh, thôi giữ vai trò này" in response.text
     confirming = read_page(response.text).form("admit_person")
     done = await visitor.post(confirming.action, data=confirming.fields)
     assert done.headers["location"] == "/people/tran.thi.hoa", done.text
-    assert "Chưa có vai trò nào" in (await visitor.get("/people/chu-tich")).text
+    assert "Chưa có vai trò nào" in (await visitor.get("/people/chu-tich")).text  # "No role yet"
 
 
 async def test_the_leaving_page_counts_tasks_and_names_no_nominee(visitor, populated):
@@ -77,7 +79,7 @@ async def test_the_leaving_page_lists_what_waits_in_each_office(visitor):
     typed = form.fields | {office: "van-thu", "reason": "Nghỉ hưu"}
     assert (await visitor.post(form.action, data=typed)).status_code == 303
     assert "Nghỉ hưu" in (await visitor.get("/people/so-noi-vu")).text
-    assert "Cán bộ cơ quan thường trực" in (await visitor.get("/people/van-thu")).text
+    assert "Cán bộ cơ quan thường trực" in (await visitor.get("/people/van-thu")).text  # "Standing body officer"
 
 
 async def test_one_changes_ones_password_and_is_signed_out_elsewhere(visitor):
@@ -85,18 +87,18 @@ async def test_one_changes_ones_password_and_is_signed_out_elsewhere(visitor):
     elsewhere = dict(visitor.cookies)
     visitor.cookies.clear()
     page = await open_as(visitor, "van-thu", "/account")
-    assert "Nơi khác" in page.text
+    assert "Nơi khác" in page.text  # "Elsewhere"
     form = page.form("change_password")
     typed = form.fields | {"secret": "sai", "password": CHOSEN, "again": CHOSEN}
     refused = await visitor.post(form.action, data=typed)
     assert refused.status_code == 422
-    assert "Mật khẩu hiện tại không đúng" in refused.text
+    assert "Mật khẩu hiện tại không đúng" in refused.text  # "The current password is wrong"
     form = read_page(refused.text).form("change_password")
     typed = form.fields | {"secret": PASSWORD, "password": CHOSEN, "again": CHOSEN}
     answer = await visitor.post(form.action, data=typed)
     assert answer.status_code == 303, answer.text
     page = await open_page(visitor, answer.headers["location"])
-    assert "Đã đổi mật khẩu" in page.text
+    assert "Đã đổi mật khẩu" in page.text  # "Password changed"
     assert "Nơi khác" not in page.text
     visitor.cookies = httpx.Cookies(elsewhere)
     assert (await visitor.get("/account")).status_code == 303
@@ -106,7 +108,7 @@ async def test_a_link_that_never_was_says_what_to_do(visitor):
     for code in ("van-thu.0000", "nobody.0000", "x"):
         answer = await visitor.get(f"/join/{code}")
         assert answer.status_code == 409
-        assert "Hãy nhờ người quản trị cấp liên kết mới" in answer.text
+        assert "Hãy nhờ người quản trị cấp liên kết mới" in answer.text  # "Ask the administrator for a new link"
 
 
 async def test_people_get_all_that_is_stored_about_them_and_nothing_of_others(visitor):

@@ -19,7 +19,7 @@ pytestmark = pytest.mark.slow
 
 PAGE = "/provinces/bac-kan"
 NAME = "Ban Thi đua - Khen thưởng"
-PROPOSED = f"Theo đề nghị của Trưởng ban {NAME}."
+PROPOSED = f"Theo đề nghị của Trưởng ban {NAME}."  # "As proposed by the head of …"
 
 
 @pytest.fixture(scope="module")

@@ -41,7 +41,7 @@ async def test_a_provision_shows_its_source_and_that_nobody_checked_it(visitor):
     await sign_in(visitor, "ban-dan-toc")
     url = f"/rules/{EDITIONS[1].id}/awards/provincial_emulation_flag"
     page = (await visitor.get(url)).text
-    assert "chưa đối chiếu văn bản" in page
+    assert "chưa đối chiếu văn bản" in page  # "not checked against the text"
     assert "Luật 06/2022/QH15" in page
     found = (await visitor.get(f"/api/v1{url}")).json()
     collective = next(one for one in found["prizes"] if one["subject"] == "collective")
@@ -79,5 +79,5 @@ async def test_whoever_administers_the_province_is_offered_its_own_rules_and_nob
         for url in ("/rules/own", "/rules/own/council_ballot.quorum"):
             assert (await visitor.get(url)).status_code == status, (login, url)
         listed = (await visitor.get("/rules")).text
-        assert "Quy định riêng của tỉnh" in listed
+        assert "Quy định riêng của tỉnh" in listed  # "Provincial rules"
         assert ("/rules/own" in listed) == (status == 200)

@@ -18,6 +18,7 @@ async def visitor(registrar, tmp_path):
 
 
 async def test_confirming_the_default_letterhead_ticks_it_off(visitor):
+    # In English: "Checked and confirmed"
     assert "Tỉnh đã xem và xác nhận" not in (await open_as(visitor, "quan-tri", "/tasks")).words
     await submit_through_review(
         visitor, (await open_page(visitor, "/provinces/bac-kan/office")).form("enter_office"), {}
@@ -34,8 +35,10 @@ async def test_a_unit_whose_parent_acts_for_it_needs_no_officer(visitor, registr
 
 
 async def test_the_chairman_is_told_when_no_vice_chairman_may_sign(visitor, registrar):
+    # In English: "No vice-chairman is assigned to sign"
     note, accounts = "Chưa có Phó Chủ tịch nào được phân công ký", registrar.database.accounts
     assert note not in (await open_as(visitor, "chu-tich", "/tasks")).words
     for assignment in accounts.list_signing_assignments("bac-kan"):
+        # In English: "End the responsibility"
         accounts.revoke_assignment(assignment.id, registrar.build_act(registrar.actor("chu-tich"), "Thôi phụ trách"))
     assert note in (await open_page(visitor, "/tasks")).words

@@ -33,9 +33,10 @@ async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(brows
             "rename_unit",
             {"name": "Sở Dân tộc và Tôn giáo", "effective_on": "2025-03-01", "decision_number": "12/NQ-HĐND"},
         )
+        # In English: "Since its founding"
         await officer.assert_sees("Sở Dân tộc và Tôn giáo", "01/03/2025", "12/NQ-HĐND", "Từ khi thành lập")
         await officer.open(CASE)
-        await officer.assert_sees("Sở Dân tộc và Tôn giáo (trước đây là Ban Dân tộc)")
+        await officer.assert_sees("Sở Dân tộc và Tôn giáo (trước đây là Ban Dân tộc)")  # "… (formerly …)"
         await officer.open("/blocs/vhxh")
         await officer.assert_sees("Sở Dân tộc và Tôn giáo")
         await officer.open(ISSUED)
@@ -50,12 +51,12 @@ async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(browser, s
     async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.open("/units/ban-dan-toc")
         await officer.do("merge_unit", ending | {"successor_id": "so-y-te"})
-        await officer.assert_sees("Sáp nhập vào Sở Y tế", "7/NQ-HĐND")
+        await officer.assert_sees("Sáp nhập vào Sở Y tế", "7/NQ-HĐND")  # "Merged into the Department of Health"
         assert await officer.page.locator("form#rename_unit").count() == 0
         await officer.open(CASE)
-        await officer.assert_sees("Sở Y tế (trước đây là Ban Dân tộc)")
+        await officer.assert_sees("Sở Y tế (trước đây là Ban Dân tộc)")  # "… (formerly …)"
         await officer.open("/units/so-y-te")
-        await officer.assert_sees("Kế tục nhiệm vụ của", "Ban Dân tộc")
+        await officer.assert_sees("Kế tục nhiệm vụ của", "Ban Dân tộc")  # "Successor of"
     async with open_browser_as(browser, site, "so-y-te") as successor:
         await successor.open(CASE)
         assert await successor.page.locator("form#withdraw").count() == 1

@@ -144,6 +144,7 @@ async def test_the_form_refuses_another_year_and_lets_the_user_change_it(inline_
     typed = {"subject_kind": "collective", "achievement": "Dập lửa", "achieved_from": DECEMBER, "summary": "Tốt"}
     typed = drop_file_fields(form.untouched) | typed | {"review": "first"}
     refused = await inline_service.visitor.post(form.action, data=typed, files=files)
+    # In English: "falls in the year", "not in the year"
     assert f"thuộc năm {YEAR - 1}, không thuộc năm {YEAR}" in read_page(refused.text).words
     assert 'type="hidden" name="year"' not in refused.text
     sent = await inline_service.visitor.post(form.action, data=typed | {"year": "", "review": ""}, files=files)

@@ -53,7 +53,7 @@ async def test_a_vote_is_not_cast_by_the_click_that_asked_to_check_it(open_as, r
     async with open_as(login, url) as page:
         for yes in await page.locator('.pick [value="yes"]').all():
             await yes.check()
-        review = page.get_by_role("link", name="Xem lại phiếu")
+        review = page.get_by_role("link", name="Xem lại phiếu")  # "Check your vote"
         await assert_takes_only_a_later_click(page, review, page.locator("button.sent"), recorded)
 
 

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.slow
 
 VIETNAMESE = re.compile(r"[àáâãèéêìíòóôõùúýăđĩũơư\u1ea0-\u1ef9]", re.IGNORECASE)
 NAMES = {
-    *("Suy Tôn", "Tiếng Việt", "Bắc Kạn", "Bắc Ninh", "Hà Nội", "Ninh Thuận", "Sở Nội vụ", "Sổ vàng"),
+    *("Suy Tôn", "Tiếng Việt", "Bắc Kạn", "Bắc Ninh", "Hà Nội", "Ninh Thuận", "Sở Nội vụ", "Sổ vàng"),  # "Golden book"
     "Quỹ thi đua, khen thưởng của tỉnh",
     "Quyết định 12/2026/QĐ-UBND Điều 5",
 }

@@ -27,8 +27,8 @@ async def test_an_empty_nomination_of_a_person_names_each_missing_field(recordin
     form = (await open_as(recording_visitor, "so-y-te", url)).form("propose")
     answer = await recording_visitor.post(form.action, data=drop_file_fields(form.untouched | {"review": "first"}))
     _, lines = read_summary(answer.text)
-    assert lines["propose-occupation"].startswith("Nhóm chức vụ: ")
-    assert lines["propose-achievement"].startswith("Tên thành tích: ")
+    assert lines["propose-occupation"].startswith("Nhóm chức vụ: ")  # "Type of position"
+    assert lines["propose-achievement"].startswith("Tên thành tích: ")  # "Name of the achievement"
 
 
 @pytest.mark.exhaustive

@@ -36,7 +36,7 @@ def test_a_score_may_have_a_comma_or_a_point(typed, meant):
     assert build_form(score=typed).parse_score_field("score") == Decimal(meant)
 
 
-@pytest.mark.parametrize("typed", ["", "chín", "9,5,1", "96.5.2", "--1", "NaN", "Infinity", "1e999999"])
+@pytest.mark.parametrize("typed", ["", "chín", "9,5,1", "96.5.2", "--1", "NaN", "Infinity", "1e999999"])  # "nine"
 def test_an_invalid_score_is_reported(typed):
     with pytest.raises(FormError) as error:
         build_form(score=typed).parse_score_field("score")
@@ -70,7 +70,7 @@ def test_a_day_may_be_written_as_people_do():
 
 
 def test_all_that_cannot_be_read_is_named_at_once():
-    typed = build_form(score="chín", until="mai", year="2024")
+    typed = build_form(score="chín", until="mai", year="2024")  # "nine"
     readers = {
         "score": lambda: typed.parse_score_field("score"),
         "year": lambda: typed.parse_whole_number("year"),

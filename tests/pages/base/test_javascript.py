@@ -49,10 +49,10 @@ async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, 
     )
     alert = page.locator("live-case").get_by_role("alert")
     await alert.wait_for()
-    assert "Thẩm định đạt" in await alert.inner_text()
+    assert "Thẩm định đạt" in await alert.inner_text()  # "Passed appraisal"
 
-    await alert.get_by_role("link", name="Xem lại").click()
-    await page.get_by_text("Chờ Hội đồng").first.wait_for()
+    await alert.get_by_role("link", name="Xem lại").click()  # "Review"
+    await page.get_by_text("Chờ Hội đồng").first.wait_for()  # "Awaiting the council"
     assert await reason.input_value() == "Thiếu biên bản"
 
 
@@ -76,7 +76,7 @@ async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, registrar):
         case, NominationAct.RETURN, registrar.build_act(registrar.actor("so-noi-vu"), "Thiếu biên bản")
     )
     await page.goto("/rules")
-    waiting = page.locator("#menu").get_by_role("link", name="Việc của tôi")
+    waiting = page.locator("#menu").get_by_role("link", name="Việc của tôi")  # "My tasks"
     before = await waiting.inner_text()
     registrar.record_nomination_act(
         returned, NominationAct.RESUBMIT, registrar.build_act(registrar.actor("so-van-hoa"))
@@ -88,7 +88,7 @@ async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, registrar):
 @needs_chromium
 async def test_the_keys_that_are_listed_do_what_they_say(page):
     await page.keyboard.press("?")
-    keys = page.get_by_role("dialog", name="Phím tắt")
+    keys = page.get_by_role("dialog", name="Phím tắt")  # "Shortcuts"
     await keys.wait_for()
     await page.keyboard.press("Escape")
     await page.keyboard.press("/")
@@ -120,7 +120,7 @@ async def test_without_script_the_form_says_first_what_happened_meanwhile(regist
     answer = await submit_form(recording_visitor, page.form("return_for_supplement"), typed)
     assert (answer.status_code, recorded.keys) == (422, [])
     page = read_page(answer.text)
-    assert "Thẩm định đạt" in page.text
+    assert "Thẩm định đạt" in page.text  # "Passed appraisal"
     assert "Thiếu biên bản" in page.text
     answer = await submit_form(recording_visitor, page.form("return_for_supplement"), typed)
     assert (answer.status_code, bool(recorded.keys)) == (303, True)

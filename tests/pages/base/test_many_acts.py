@@ -72,7 +72,7 @@ async def test_what_cannot_be_done_is_named_before_and_left_out(recording_visito
     await sign_in(recording_visitor, "so-noi-vu")
     ticked = {"nomination_id": [OPEN, AWARDED], "back": "/nominations?text=a"}
     page = await open_page(recording_visitor, "/many", {"act": "return_for_supplement", **ticked})
-    assert "Trả lại 1 hồ sơ" in page.headings[0]
+    assert "Trả lại 1 hồ sơ" in page.headings[0]  # "Return 1 case"
     assert page.form("return_for_supplement").fields["nomination_id"] == [OPEN]
     assert f"/nominations/{AWARDED}" in page.links
 
@@ -85,7 +85,7 @@ async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(recording
     answer = await recording_visitor.post("/many", data={**form.given, "reason": "Thiếu biên bản"})
     assert answer.status_code == 303
     page = await open_page(recording_visitor, answer.headers["location"])
-    assert "0 xong, 1 chưa được" in page.text
+    assert "0 xong, 1 chưa được" in page.text  # "0 done, 1 failed"
     again = f"/nominations?text=van&nomination_id={OPEN}"
     assert again in page.links
     ticked = (await recording_visitor.get(again)).text

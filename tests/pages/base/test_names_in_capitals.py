@@ -36,9 +36,9 @@ async def test_a_form_asks_whether_it_is_meant_so(recording_visitor, login, addr
     known = {"found_unit": FOUNDED, "admit_person": NEW, "propose": PERSON}.get(act, {})
     answer = await submit_form(recording_visitor, form, {**known, field: typed})
     assert answer.status_code == 422, answer.text
-    assert f"ví dụ “{better}”" in answer.text
+    assert f"ví dụ “{better}”" in answer.text  # "for example"
     answer = await submit_form(recording_visitor, form, {**known, field: better})
-    assert "viết hoa toàn bộ" not in answer.text
+    assert "viết hoa toàn bộ" not in answer.text  # "all in capitals"
 
 
 async def test_an_abbreviation_is_taken_as_it_is(recording_visitor):
@@ -51,8 +51,9 @@ async def test_a_list_names_each_cell_if_capitals_are_not_converted(recording_vi
     form = (await open_as(recording_visitor, "quan-tri", "/lists/people")).form("enter_people")
     workbook = load_workbook(BytesIO((await recording_visitor.get("/lists/people.xlsx")).content))
     page = workbook.worksheets[0]
+    # In English: "Unit officer, Ethnic Affairs"
     page["A4"], page["C4"] = "TRẦN THỊ BÌNH", page["C4"].value or "Cán bộ đơn vị, Ban Dân tộc"
     sent = {"paper:people_list": ("people.xlsx", save_to_bytes(workbook))}
     answer = await submit_form(recording_visitor, form, {"fix_capitals.guess": "yes"}, sent)
     assert answer.status_code == 422
-    assert "A4: Tên đang viết hoa toàn bộ" in read_page(answer.text).words
+    assert "A4: Tên đang viết hoa toàn bộ" in read_page(answer.text).words  # "The name is all in capitals"

@@ -18,7 +18,7 @@ from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
 
-CHANGED = "dữ liệu đã thay đổi sau lần xem trước"
+CHANGED = "dữ liệu đã thay đổi sau lần xem trước"  # "the data changed after the review"
 SOURCE = {"source": "Quyết định 12/2026/QĐ-UBND Điều 5"}
 
 

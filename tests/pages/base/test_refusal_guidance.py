@@ -18,6 +18,7 @@ async def test_the_secretary_is_led_to_convene_the_council(visitor):
 
     auditor = await sign_in_client(visitor, "kiem-toan")
     assert (await auditor.read(f"/nominations/{waiting['id']}"))["next_acts"] == []
+    # In English: "Some cases await the council"
     assert "Có hồ sơ đang chờ Hội đồng" in (await open_as(visitor, "thu-ky", "/tasks")).words
 
 
@@ -35,6 +36,7 @@ async def test_a_hidden_case_stays_unknown_when_its_officer_is_asked_for(visitor
 async def test_an_empty_signature_is_told_which_fields_to_send(visitor):
     signer = await sign_in_client(visitor, "pho-chu-tich")
     problem = (await signer.post_act("/decisions/d-1/signature", {}, language="vi")).json()
+    # In English: "Send exactly one of the two fields"
     assert problem["detail"] == "Hãy gửi đúng một trong hai trường: “secret” hoặc “document”."
 
 

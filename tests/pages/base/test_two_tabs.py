@@ -35,25 +35,25 @@ async def fill_in_ballot(page: Page, choice: str) -> None:
     """Up to the last look before the paper is cast."""
     for line in await page.locator("#cast .item:has(.pick)").all():
         await line.get_by_label(choice, exact=True).check()
-    await page.get_by_role("link", name="Xem lại phiếu").click()
+    await page.get_by_role("link", name="Xem lại phiếu").click()  # "Check your vote"
 
 
 async def submit_ballot(page: Page) -> None:
-    await page.get_by_role("button", name="Bỏ phiếu").click()
+    await page.get_by_role("button", name="Bỏ phiếu").click()  # "Vote"
 
 
 async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(ballot_app, tab):
     other = await tab.context.new_page()
     await other.goto(ballot_app.ballot_path)
-    await fill_in_ballot(tab, "Đồng ý")
-    await fill_in_ballot(other, "Không đồng ý")
+    await fill_in_ballot(tab, "Đồng ý")  # "Agree"
+    await fill_in_ballot(other, "Không đồng ý")  # "Disagree"
     await submit_ballot(tab)
-    assert "Đã bỏ phiếu." in await tab.get_by_role("status").inner_text()
+    assert "Đã bỏ phiếu." in await tab.get_by_role("status").inner_text()  # "Vote cast"
     await submit_ballot(other)
-    assert "đã bỏ phiếu" in await other.get_by_role("alert").inner_text()
+    assert "đã bỏ phiếu" in await other.get_by_role("alert").inner_text()  # "voted on"
     (hashed,) = ballot_app.list_cast_entries()
     for page in (tab, other):
-        receipt = page.locator("aside", has_text="Biên nhận bỏ phiếu của tôi")
+        receipt = page.locator("aside", has_text="Biên nhận bỏ phiếu của tôi")  # "My voting receipts"
         assert hashed.entry.facts["paper"] in (await receipt.text_content() or "")
         assert await page.locator("#cast").count() == 0
     ballot_app.close_and_assert_box_holds(papers=1)
@@ -62,19 +62,19 @@ async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(ball
 
 
 async def test_an_impatient_second_click_sends_the_same_paper(ballot_app, tab):
-    await fill_in_ballot(tab, "Đồng ý")
-    await tab.get_by_role("button", name="Bỏ phiếu").dblclick(no_wait_after=True)
+    await fill_in_ballot(tab, "Đồng ý")  # "Agree"
+    await tab.get_by_role("button", name="Bỏ phiếu").dblclick(no_wait_after=True)  # "Vote"
     await tab.get_by_role("status").wait_for()
     assert await tab.get_by_role("alert").count() == 0
     ballot_app.close_and_assert_box_holds(papers=1)
 
 
 async def test_going_back_to_a_paper_that_was_sent_shows_the_receipt_and_no_paper(ballot_app, tab):
-    await fill_in_ballot(tab, "Đồng ý")
+    await fill_in_ballot(tab, "Đồng ý")  # "Agree"
     await submit_ballot(tab)
     await tab.get_by_role("status").wait_for()
     await tab.go_back()
-    await tab.locator("aside", has_text="Biên nhận bỏ phiếu của tôi").wait_for()
+    await tab.locator("aside", has_text="Biên nhận bỏ phiếu của tôi").wait_for()  # "My voting receipts"
     assert await tab.locator("#cast").count() == 0
     (hashed,) = ballot_app.list_cast_entries()
     assert hashed.entry.facts["paper"] in (await tab.locator("main").text_content() or "")

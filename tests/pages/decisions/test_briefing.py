@@ -36,6 +36,7 @@ def build_objected_publication(registrar):
 
 async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visitor, populated):
     words = (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words
+    # In English: "Bloc 10/10 in favour", "Council 13/15 in favour", "Nothing to note"
     for text in ("Khối 10/10 đồng ý", "Hội đồng 13/15 đồng ý", "Không ghi nhận điều gì"):
         assert text in words
 
@@ -43,6 +44,7 @@ async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visit
     count = PaperCount(ballot_id, now, 13, (), PAPER, "thu-ky", "A", now, Role.COUNCIL_SECRETARY, confirmed_by="b")
     change_state(populated, SittingRow, "s-0", paper_counts=(count,))
     for url in ("/signing?decision_id=d-1", "/decisions/d-1"):
+        # In English: "of the council was entered from paper minutes"
         assert "của Hội đồng nhập từ biên bản giấy" in (await open_page(visitor, url)).words
 
 
@@ -63,7 +65,7 @@ async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(
             words = (await open_page(visitor, f"/decisions/{decision_id}")).words
         queries.append(len(sent))
     assert queries[0] == queries[1]
-    assert words.index("Lò Văn 40, ") < words.index("Số liệu sai") < words.index("37 trường hợp khác")
+    assert words.index("Lò Văn 40, ") < words.index("Số liệu sai") < words.index("37 trường hợp khác")  # "37 others"
     assert words.index("Số liệu sai") < words.index("Lò Văn 2, ")
 
 
@@ -73,7 +75,7 @@ async def test_the_card_shows_what_verify_reports_about_a_case(visitor, populate
     change_state(populated, NominationRow, "d-39-1", kind=CommendationKind.SUDDEN, achieved_from=day, achieved_to=day)
     words = (await open_as(visitor, SIGNER, "/decisions/d-39")).words
     assert "counts in 2020" in words
-    assert "Không ghi nhận điều gì" not in words
+    assert "Không ghi nhận điều gì" not in words  # "Nothing to note"
 
 
 def test_unusual_facts_are_listed_gravest_first(populated):
@@ -125,8 +127,8 @@ async def test_namesakes_differ_on_the_card_in_lists_and_among_accounts(visitor,
         words = (await open_as(visitor, "so-noi-vu", url)).words
         assert "Sở Y tế (1985)" in words, url
         assert "Sở Y tế (1990)" in words, url
-    assert "Lê Minh, Chủ tịch UBND tỉnh" in words
-    assert "Lê Minh, Phó Chủ tịch UBND tỉnh" in words
+    assert "Lê Minh, Chủ tịch UBND tỉnh" in words  # the Chairman
+    assert "Lê Minh, Phó Chủ tịch UBND tỉnh" in words  # the Vice-Chairman
     assert "Lê Minh (Phó Chủ tịch UBND tỉnh)" in (await open_as(visitor, "so-noi-vu", "/decisions/d-33")).words
 
 
@@ -137,7 +139,7 @@ async def test_the_card_shows_a_members_differing_opinion_on_the_case_or_the_who
     change_state(populated, SittingRow, "s-0", differing=differing)
     words = (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words
     assert [text in words for text in said.values()] == [True, True, False]
-    assert "Thành viên Hội đồng có ý kiến khác: Lý Đăng" in words
+    assert "Thành viên Hội đồng có ý kiến khác: Lý Đăng" in words  # "A council member dissented"
 
 
 def store_once_only_draft(registrar, decision_id, name):
@@ -154,6 +156,7 @@ def import_earlier_award(registrar, name, unit_id):
 
 async def test_the_card_warns_of_a_once_only_award_on_a_namesakes_record(visitor, populated):
     store_once_only_draft(populated, "d-34", "Ma Văn Kín")
+    # In English: "May be the same nominee"
     assert "Có thể trùng đối tượng" not in (await open_as(visitor, SIGNER, "/decisions/d-34")).words
     import_earlier_award(populated, "Ma Văn Kín", "ban-dan-toc")
     assert "Có thể trùng đối tượng" in (await open_page(visitor, "/decisions/d-34")).words
@@ -163,7 +166,7 @@ async def test_after_the_signature_the_card_stays_only_if_a_condition_is_not_met
     populated.sign_decision(store_once_only_draft(populated, "d-36", "Hà Thị Yến"))
     assert 'id="briefing"' not in (await open_as(visitor, "so-noi-vu", "/decisions/d-36")).text
     import_earlier_award(populated, "Hà Thị Yến", "so-y-te")
-    assert "Điểm cần cân nhắc" in (await open_page(visitor, "/decisions/d-36")).words
+    assert "Điểm cần cân nhắc" in (await open_page(visitor, "/decisions/d-36")).words  # "To weigh before deciding"
 
 
 async def test_the_card_says_that_a_prize_was_reduced_and_that_none_is_left(visitor, populated, monkeypatch):
@@ -172,12 +175,12 @@ async def test_the_card_says_that_a_prize_was_reduced_and_that_none_is_left(visi
     reduced = replace(recipient, prize_vnd=0, paid_before_vnd=2_340_000)
     change_state(populated, DecisionRow, "d-37", recipients=(reduced,))
     words = (await open_as(visitor, SIGNER, "/decisions/d-37")).words
-    assert "Tiền thưởng bị trừ" in words
-    assert "Quyết định này không kèm tiền thưởng" in words
+    assert "Tiền thưởng bị trừ" in words  # "The prize money is reduced"
+    assert "Quyết định này không kèm tiền thưởng" in words  # "This decision has no prize money"
 
 
 async def test_unchecked_legal_bases_are_put_to_the_drafter_and_not_to_the_signer(visitor):
-    notice = "chưa đối chiếu được với văn bản chính thức"
+    notice = "chưa đối chiếu được với văn bản chính thức"  # "not checked against the official text"
     assert notice in (await open_as(visitor, "so-noi-vu", "/decisions/d-1")).words
     for url in ("/decisions/d-1", "/signing?decision_id=d-1"):
         assert notice not in (await open_as(visitor, SIGNER, url)).words
@@ -190,6 +193,7 @@ async def test_the_card_misses_no_vote_on_a_route_without_one(visitor, monkeypat
         return {id_: replace(one, votes=(), needs_vote=False) for id_, one in load(*arguments).items()}
 
     monkeypatch.setattr(briefings, "load_case_summaries", load_without_votes)
+    # In English: "needs no vote"
     assert "không phải qua bỏ phiếu" in (await open_as(visitor, SIGNER, "/signing?decision_id=d-1")).words
 
 

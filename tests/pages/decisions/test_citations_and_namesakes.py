@@ -25,6 +25,7 @@ from tests.pages.signing_in import open_as, sign_in
 
 pytestmark = pytest.mark.slow
 
+# In English: "Nurse, Department of Health (third person in the list)"
 SECOND = f"{HUONG}, Điều dưỡng, Sở Y tế (Cá nhân thứ 3 trong danh sách)"
 
 
@@ -68,7 +69,7 @@ async def test_one_citation_is_changed_after_a_review(recording_visitor, recorde
 async def test_names_with_the_same_citation_change_together_on_request(recording_visitor, recorded, draft):
     form = read_page((await open_citation(recording_visitor, draft.id, 3)).text).form("word_merit")
     review = await submit_through_review(recording_visitor, form, {"merit": "Đã cứu ba người", "whose": "alike"})
-    assert "Sửa cho 2 tên" in review.words
+    assert "Sửa cho 2 tên" in review.words  # "Edit for 2 names"
     assert "Lò Văn Sử" not in review.words
     assert recorded.last[1].nomination_ids == ("d-20-2", "d-20-3")
 
@@ -111,6 +112,7 @@ async def test_a_correction_names_the_namesake_and_what_it_corrects(recording_vi
     form = read_page(picked.text).form("correct_decision")
     review = await submit_through_review(recording_visitor, form, typed | {"also": ""})
     assert f"{SECOND} → {HOUSING}" in review.words
+    # In English: "Amends the citation in Decision no."
     assert recorded.last[-1].title.startswith("Sửa đổi thành tích trong Quyết định số")
 
 
@@ -146,7 +148,7 @@ async def test_the_changing_paper_and_the_public_check_say_which_namesake(app, v
     )
     await sign_in(visitor, "so-noi-vu")
     paper = read_pdf(await visitor.get(f"/decisions/{change.id}/papers/drawn/draft", follow_redirects=True))
-    assert "Điềudưỡng,SởYtế,cánhânthứ3trongdanhsách" in paper
+    assert "Điềudưỡng,SởYtế,cánhânthứ3trongdanhsách" in paper  # "Nurse, Department of Health, third person in the list"
     change = populated.sign_and_issue(change)
     visitor.cookies.clear()
     assert SECOND in (await open_page(visitor, f"/verify/{change.code}")).words
@@ -158,13 +160,13 @@ async def test_the_changing_paper_and_the_public_check_say_which_namesake(app, v
 async def test_the_minutes_name_the_councils_secretary(visitor, populated):
     await sign_in(visitor, "thu-ky")
     minutes = read_pdf(await visitor.get("/api/v1/sittings/s-0/papers/council_minutes"))
-    assert "Thưký:" + "".join(populated.actor("thu-ky").name.split()) in minutes
+    assert "Thưký:" + "".join(populated.actor("thu-ky").name.split()) in minutes  # "Secretary:"
 
 
 def test_council_members_of_one_name_are_told_apart(registrar):
     accounts = registrar.database.accounts
     for login in ("uy-vien-02", "uy-vien-03"):
-        accounts.save_account(replace(accounts.get_account(login), name=HUONG), "mật khẩu")
+        accounts.save_account(replace(accounts.get_account(login), name=HUONG), "mật khẩu")  # "password"
     accounts.add_appointment("uy-vien-02", Appointment(Role.UNIT_OFFICER, "so-y-te", registrar.now))
     names = [seat.name for seat in accounts.get_council("hoi-dong-tdkt", registrar.now).seats]
     assert [one for one in names if "(" in one] == [f"{HUONG} (Sở Y tế)", f"{HUONG} (uy-vien-03)"]
@@ -194,4 +196,5 @@ async def test_a_draft_cites_no_years_that_the_appraisal_left_unknown(
     granting = Granting(title="Khen", award_id=MERIT, signer_id="chu-tich", nomination_ids=(case.id,))
     (recipient,) = app.state.container.acts.opener.preview_decision(request.actor, granting).recipients
     assert ("(2024, 2025)" in recipient.merit) is is_stated
+    # In English: "For outstanding merit in the work of 2025"
     assert is_stated or recipient.merit == "Đã có thành tích xuất sắc trong công tác năm 2025"

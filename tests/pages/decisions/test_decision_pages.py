@@ -56,7 +56,7 @@ async def test_only_who_may_sign_today_is_offered_as_signer(recording_visitor, p
     page = (await recording_visitor.get("/decisions/d-0")).text
     assert 'value="pho-chu-tich"' in page
     assert 'value="pct-2"' not in page
-    assert "Nông Văn Hai, Phó Chủ tịch UBND tỉnh: chưa được phân công" in page
+    assert "Nông Văn Hai, Phó Chủ tịch UBND tỉnh: chưa được phân công" in page  # "Vice-Chairman: not assigned"
 
 
 async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_submitted_again(recording_visitor, populated):
@@ -67,7 +67,7 @@ async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_submitted_
     populated.record_request(granting, SendBack(populated.actor("pho-chu-tich"), "Sai tên đơn vị"))
     page = await open_as(recording_visitor, "so-noi-vu", "/decisions/d-10")
     assert "Sai tên đơn vị" in page.text
-    assert "ỦY BAN NHÂN DÂN" in page.text, "the paper itself"
+    assert "ỦY BAN NHÂN DÂN" in page.text, "the paper itself"  # "PEOPLE'S COMMITTEE"
     assert "/decisions/new?sent_back=d-10" in page.links
     assert (await recording_visitor.get("/decisions/new?sent_back=d-10")).status_code == 200
 
@@ -79,16 +79,17 @@ async def test_a_drafts_standard_title_follows_the_ticked_cases(recording_visito
     for standard, year in ((stale, "2023"), ("another sentence", "1999")):
         typed = {"title": stale, "standard_title": standard, "signer_id": "pho-chu-tich"}
         await recording_visitor.post(form.action, data=form.untouched | typed)
-        assert f"năm {year}" in repr(recorded.last)
+        assert f"năm {year}" in repr(recorded.last)  # "year"
 
 
 async def test_the_drafter_reads_the_decision_before_it_is_sent(visitor, populated):
     store_draft(populated, "d-51", [("Lò Văn Đọc", "", "Tốt")])  # leaves a case that awaits a decision
     form = (await open_as(visitor, "so-noi-vu", "/decisions/new?nomination_id=d-51-1")).form("draft")
     review = (await open_review(visitor, form, {"signer_id": "pho-chu-tich"})).form("draft")
+    # In English: "PEOPLE'S COMMITTEE", "Submit for signature"
     assert all(words in review.text for words in ("ỦY BAN NHÂN DÂN", "Lò Văn Đọc", "Trình ký"))
     assert review.value("confirms")
-    assert "Mã tra cứu" not in review.text
+    assert "Mã tra cứu" not in review.text  # "Verification code"
 
 
 @pytest.mark.slow

@@ -29,6 +29,7 @@ async def test_a_list_is_signed_in_part_and_changed_by_later_decisions(browser, 
     await cancel(browser, whole_site, decision)
     async with open_browser_as(browser, whole_site, "so-khoa-hoc") as unit:
         await unit.open("/notices")
+        # In English: "was cancelled. Reason: …"
         await unit.assert_sees("Sở Khoa học - Công nghệ", "đã bị hủy bỏ. Lý do: Kết luận 12")
 
 
@@ -43,7 +44,7 @@ async def appraise(browser: Browser, site: str) -> None:
             await officer.open(url)
             await officer.do("pass_appraisal", {"remark": "Đủ hồ sơ"})
             await officer.open(url)  # passing leads on to the next dossier
-            await officer.assert_sees("Chờ trình quyết định")
+            await officer.assert_sees("Chờ trình quyết định")  # "Awaiting a decision"
 
 
 async def draft(browser: Browser, site: str) -> str:
@@ -54,7 +55,7 @@ async def draft(browser: Browser, site: str) -> str:
         for name in UNITS.values():
             await form.get_by_label(name).check()
         await officer.send(form, {"signer_id": "pho-chu-tich"})
-        await officer.assert_sees("Đang ký, ban hành")
+        await officer.assert_sees("Đang ký, ban hành")  # "Being signed and issued"
         decision = officer.page.url.removeprefix(site)
         await officer.open(f"{decision}/recipients")
         await officer.assert_sees(*UNITS.values())
@@ -72,7 +73,7 @@ async def sign_in_part(browser: Browser, site: str, decision: str) -> None:
         await signer.assert_sees("Chờ xác minh thêm")
         await signer.open(decision)
         await signer.do("sign", {"secret": KEY_PASSWORD})
-        await signer.assert_sees("Đã ký, chờ văn thư", "7.590.000")
+        await signer.assert_sees("Đã ký, chờ văn thư", "7.590.000")  # "Signed, awaiting the clerk"
     await issue(browser, site, decision)
 
 
@@ -91,7 +92,7 @@ async def cancel(browser: Browser, site: str, decision: str) -> None:
         await folded.locator("summary").first.click()
         typed = {"reason": "Kết luận 12", "signer_id": "chu-tich", "ground": "false_declaration"}
         await change(officer, "cancel_decision", typed)
-    await sign(browser, site, "Hủy bỏ")
+    await sign(browser, site, "Hủy bỏ")  # "Cancel"
 
 
 async def change(officer: BrowserUser, act: str, typed: dict[str, str]) -> None:
@@ -104,17 +105,17 @@ async def change(officer: BrowserUser, act: str, typed: dict[str, str]) -> None:
     if await ticked.count():
         await ticked.first.check()
     await officer.send(form, typed)
-    await officer.assert_sees("Đang ký, ban hành")
+    await officer.assert_sees("Đang ký, ban hành")  # "Being signed and issued"
 
 
 async def sign(browser: Browser, site: str, kind: str) -> None:
     async with open_browser_as(browser, site, "chu-tich") as chairman:
         await chairman.open("/signing")
         await chairman.assert_sees(kind)
-        await chairman.follow("Dùng công cụ ký khác")
+        await chairman.follow("Dùng công cụ ký khác")  # "Use another signing tool"
         decision = chairman.page.url.removeprefix(site).partition("#")[0]
         await chairman.do("sign", {"secret": KEY_PASSWORD})
-        await chairman.assert_sees("Đã ký, chờ văn thư")
+        await chairman.assert_sees("Đã ký, chờ văn thư")  # "Signed, awaiting the clerk"
     await issue(browser, site, decision)
 
 
@@ -122,4 +123,4 @@ async def issue(browser: Browser, site: str, decision: str) -> None:
     async with open_browser_as(browser, site, "van-thu") as clerk:
         await clerk.open(decision)
         await clerk.do("issue", {"secret": KEY_PASSWORD})
-        await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Bản ban hành (PDF)")
+        await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Bản ban hành (PDF)")  # "Issued", "Issued copy (PDF)"

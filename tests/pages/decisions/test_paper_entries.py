@@ -72,10 +72,11 @@ async def fetch_issued_file(paper_office, draft):
 
 async def test_a_print_keeps_its_version_until_the_draft_changes(paper_office):
     draft, _ = await paper_office.draft("Lý Văn Một")
-    assert "Bản in số 1" in read_pdf_text(await paper_office.print_draft(draft))
+    assert "Bản in số 1" in read_pdf_text(await paper_office.print_draft(draft))  # "Print no. 1"
     assert "Bản in số 1" in read_pdf_text(await paper_office.print_draft(draft))
     await do_act(paper_office.standing, f"{draft}/merits", {"merit": "Đã cứu hai người"})
-    assert "Bản in số 2" in read_pdf_text(await paper_office.print_draft(draft))
+    assert "Bản in số 2" in read_pdf_text(await paper_office.print_draft(draft))  # "Print no. 2"
+    # In English: "Print no."
     assert "Bản in số" not in read_pdf_text((await paper_office.clerk.get(f"{draft}/drawn/draft")).content)
 
 
@@ -173,8 +174,8 @@ async def test_the_public_check_calls_a_replaced_scan_replaced(paper_office, bro
     assert (current["is_replaced"], current["stage"]) == (False, "issued")
     assert current["examination"]["readable"]
     page = read_page((await browser.post("/verify", files={"file": ("x.pdf", build_plain_pdf("nhầm"))})).text)
-    assert page.headings[0].strip() == "Bản quét này đã bị thay thế"
-    assert "trùng khớp" not in page.words
+    assert page.headings[0].strip() == "Bản quét này đã bị thay thế"  # "This scan has been replaced"
+    assert "trùng khớp" not in page.words  # "match"
 
 
 async def test_the_day_is_not_before_the_draft_and_prizes_follow_it(paper_office, live_service):
@@ -218,6 +219,7 @@ async def test_the_signer_is_notified_of_what_is_entered_in_her_name(paper_offic
     await do_act(paper_office.chairman, annulment, WHY)
     restored = await paper_office.clerk.read(draft)
     assert restored["signer_id"] == "pho-chu-tich"
+    # In English: "that entry was cancelled"
     assert "việc ghi đó đã bị hủy" in (await paper_office.client.get(f"/verify/{restored['code']}")).text
     assert (await paper_office.issue(draft))["print_version"] == 1
 
@@ -269,7 +271,7 @@ async def test_after_an_annulment_a_nomination_can_be_appraised_again_and_signed
     await paper_office.wait_for_stage("awarded", returned, signed)
     await do_act(paper_office.chairman, f"{draft}/paper-original/annulment", WHY)
     assert "entry_annulled" in await paper_office.notices(paper_office.signer, draft)
-    await do_act(paper_office.signer, f"{draft}/strikes", {"nomination_id": returned, "reason": "Xem lại"})
+    await do_act(paper_office.signer, f"{draft}/strikes", {"nomination_id": returned, "reason": "Xem lại"})  # "Review"
     await do_act(paper_office.signer, f"{draft}/signature", {"secret": SECRET})
     await do_act(paper_office.clerk, f"{draft}/issue", {"secret": SECRET})
     await paper_office.wait_for_stage("awarded", signed)
@@ -325,7 +327,7 @@ async def test_the_page_of_an_overtaken_draft_offers_only_to_send_it_back(live_s
     async with httpx.AsyncClient(base_url=live_service.base_url, timeout=60) as browser:
         await open_as(browser, "pho-chu-tich", f"/decisions/{late}")
         page = (await browser.get(f"/decisions/{late}")).text
-    assert "Không thể ký dự thảo này" in page
+    assert "Không thể ký dự thảo này" in page  # "This draft cannot be signed"
     assert "/signing?act=sign" not in page
     assert "printed_draft" not in page
     await do_act(paper_office.signer, f"/decisions/{late}/sending-back", WHY)
@@ -400,7 +402,7 @@ async def test_a_cancellation_cites_the_number_that_its_grant_has_now(paper_offi
     await paper_office.issue(grant, number=209)
     await paper_office.wait_for_stage("awarded", case)
     terms = {"nomination_ids": [case], "ground": "later_finding"}
-    title = "Hủy bỏ Quyết định số 209/QĐ-UBND"
+    title = "Hủy bỏ Quyết định số 209/QĐ-UBND"  # "Cancels Decision no. 209"
     on_paper, signed = [
         await draft_change(paper_office, grant, "cancellations", title=title, **terms) for _ in range(2)
     ]
@@ -436,7 +438,7 @@ async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_re
 
     last, first = [
         await draft_change(paper_office, grant, "corrections", names={case: name}, corrections={case: {"post": post}})
-        for name, post in (("Ma Văn Cuối", "Trưởng khoa"), ("Ma Văn Giữa", "Phó khoa"))
+        for name, post in (("Ma Văn Cuối", "Trưởng khoa"), ("Ma Văn Giữa", "Phó khoa"))  # "Head of ward"
     ]
     old_sheet = await paper_office.scan(await paper_office.print_draft(last))
     await do_act(paper_office.signer, f"{last}/preparation", {})
@@ -527,7 +529,7 @@ async def test_the_review_shows_the_scan_beside_names_amount_signer_and_day(pape
     await do_act(paper_office.unit, f"/nominations/{leaves}/withdrawal", {"reason": "Xin rút"})
     refused = await confirm(browser, reviewed)
     assert refused.status_code == 409
-    assert "không còn tên Ma Thị Bảy" in read_page(refused.text).words
+    assert "không còn tên Ma Thị Bảy" in read_page(refused.text).words  # "no longer names Ma Thị Bảy"
 
     new = await paper_office.print_draft(draft)
     form = (await open_page(browser, draft)).form("issue_on_paper")
@@ -553,10 +555,10 @@ async def test_a_number_that_is_taken_is_refused_before_the_comparison(paper_off
 async def test_without_a_print_a_change_during_the_review_is_shown_again(paper_office, browser):
     draft, _ = await paper_office.draft("Ma Văn Tám")
     reviewed = await review(browser, draft, build_plain_pdf("printed elsewhere"), number="808")
-    assert "chưa in bản nào" in read_page(reviewed.text).words
+    assert "chưa in bản nào" in read_page(reviewed.text).words  # "nothing was printed yet"
     await do_act(paper_office.standing, f"{draft}/merits", {"merit": "Đã cứu cả bản"})
     again = await confirm(browser, reviewed)
-    assert "Dự thảo vừa thay đổi" in read_page(again.text).words
+    assert "Dự thảo vừa thay đổi" in read_page(again.text).words  # "The draft has just changed"
     assert (await confirm(browser, again)).status_code == 303
 
 
@@ -570,4 +572,4 @@ async def test_the_signer_confirms_an_annulment_from_her_home_page(paper_office,
     page = await open_page(browser, draft)
     assert WHY["reason"] in page.words
     assert (await submit_form(browser, page.form("annul_entry"), {})).status_code == 303
-    assert "đã bị hủy" in (await open_page(browser, draft)).words
+    assert "đã bị hủy" in (await open_page(browser, draft)).words  # "was cancelled"

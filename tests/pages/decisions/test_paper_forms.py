@@ -50,8 +50,8 @@ def _ballot(registrar: Registrar) -> Ballot:
 async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled_in(visitor, populated):
     await sign_in(visitor, "so-nong-nghiep")
     text = (await visitor.get(f"/ballots/{BALLOT}")).text
-    assert "Mỗi phiếu đồng ý nhiều nhất 1" in text
-    assert "Đánh dấu nhiều nhất 2" in text
+    assert "Mỗi phiếu đồng ý nhiều nhất 1" in text  # "Each paper agrees to at most 1"
+    assert "Đánh dấu nhiều nhất 2" in text  # "Tick at most 2"
     assert Wording.load().format_message("vi", "page.secrecy.sealed") in text, "secrecy is not promised to so few"
     assert text.count('type="radio"') == 9
     assert text.count('type="checkbox"') == 3
@@ -61,14 +61,14 @@ async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled
     given = {name: values[0] for name, values in form.fields.items() if "choice" not in name}
     refused = await visitor.post(form.action, data=given | flags | marks)
     assert refused.status_code == 422
-    assert "chỉ được chọn nhiều nhất 2" in refused.text
+    assert "chỉ được chọn nhiều nhất 2" in refused.text  # "choose at most 2"
     assert refused.text.count("checked") == 6
     again = read_page(refused.text).form("cast")
     given |= {"key": again.value("key")}
     marks.popitem()
     greedy = flags | {f"choice:{unit}.{FLAG}": "yes" for unit in UNITS[:2]}
     refused = await visitor.post(form.action, data=given | greedy | marks)
-    assert "chỉ được chọn nhiều nhất 1" in refused.text
+    assert "chỉ được chọn nhiều nhất 1" in refused.text  # "choose at most 1"
     assert populated.database.ballot_box.turnout(BALLOT).cast == 0
     given |= {"key": read_page(refused.text).form("cast").value("key")}
     answer = await visitor.post(form.action, data=given | flags | marks)
@@ -89,7 +89,7 @@ async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_fill
     before = populated.database.ballot_box.turnout(page.rpartition("/")[2])
     answer = await visitor.post(form.action, data=given | choices | {"unread": "yes"})
     assert answer.status_code == 422
-    assert "Phiếu chưa vào hòm" in answer.text
+    assert "Phiếu chưa vào hòm" in answer.text  # "The paper is not in the box"
     assert answer.text.count("checked") == 1
     assert answer.headers["cache-control"] == "no-store"
     assert populated.database.ballot_box.turnout(page.rpartition("/")[2]) == before
@@ -101,7 +101,7 @@ async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, popu
     answer = await visitor.post(form.action, data=given)
     (candidate,) = populated.database.case_queries.get_round("2024.kinh-te").slate
     assert answer.status_code == 422
-    assert f"{candidate.unit_name}: Hãy chọn một ý kiến." in answer.text
+    assert f"{candidate.unit_name}: Hãy chọn một ý kiến." in answer.text  # "Choose an answer"
     line = f"cast-choice:{candidate.nomination_id}"
     assert f'href="#{line}"' in answer.text
     assert f'id="{line}"' in answer.text
@@ -109,8 +109,8 @@ async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, popu
 
 async def test_a_counted_ballot_says_how_it_adds_up(visitor):
     text = (await open_as(visitor, "ban-dan-toc", "/ballots/2023.vhxh.b1")).text
-    assert "Cách tính" in text
-    assert "cần 5 trong 10 phiếu (ít nhất 1/2), được" in text
+    assert "Cách tính" in text  # "How it is counted"
+    assert "cần 5 trong 10 phiếu (ít nhất 1/2), được" in text  # "needs 5 of 10 votes (at least 1/2), got"
 
 
 async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(recording_visitor, populated, recorded):
@@ -120,8 +120,9 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(r
     again = _to_be_voted_on_again(round_.slate)
     populated.record_and_reload(bloc_round.record_ballot_tally(round_, again, populated.build_act(SYSTEM_ACTOR)))
     page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te")
+    # In English: "Only the tied nominations are voted on again"
     assert "Chỉ bỏ phiếu lại những đề nghị có số phiếu bằng nhau" in page.text
-    assert f"Chỉ có {len(round_.scores)} phiếu kín" in page.text
+    assert f"Chỉ có {len(round_.scores)} phiếu kín" in page.text  # "Only", "secret papers"
     assert "break_tie" not in page.acts
     answer = await submit_form(recording_visitor, page.form("hold_second_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303

@@ -120,7 +120,7 @@ async def test_minutes_state_the_figures_of_the_count(visitor, populated):
     pdf_text = read_pdf_text((await visitor.get(f"{API}/rounds/{ROUND}/papers/bloc_minutes")).content)
     tally = populated.database.case_queries.get_round(ROUND).tally
     assert tally
-    assert f"số phiếu phát ra: {tally.electorate:02}" in pdf_text
+    assert f"số phiếu phát ra: {tally.electorate:02}" in pdf_text  # "papers handed out"
     for line in tally.lines:
         assert line.unit_name in pdf_text
         assert f"{line.yes:02}/{tally.electorate:02}" in pdf_text

@@ -24,13 +24,13 @@ async def test_papers_are_ticked_signed_in_part_and_issued_on_one_confirmation_e
         for box in await chairman.page.locator('[name="listed"]').all():
             await box.set_checked((await box.get_attribute("value")).startswith((first, last)))
         await confirm(chairman, "0000")
-        await chairman.assert_sees("không đúng nên chưa ký")
+        await chairman.assert_sees("không đúng nên chưa ký")  # "is wrong, so nothing was signed"
         await confirm(chairman, KEY_PASSWORD)
         await chairman.page.wait_for_url("**/signing/*")
-        await chairman.assert_sees("Đã ký 2/2 văn bản", "Đã xong")
+        await chairman.assert_sees("Đã ký 2/2 văn bản", "Đã xong")  # "Signed 2 of 2", "Done"
         await chairman.open(f"/signing?decision_id={middle}")
         await chairman.do("send_back", {"reason": "Thử xong"})
-        await chairman.assert_sees("Không có văn bản nào chờ ký")
+        await chairman.assert_sees("Không có văn bản nào chờ ký")  # "Nothing awaits a signature"
     async with open_browser_as(browser, service_after_story.base_url, "van-thu", script=True) as clerk:
         await clerk.open("/signing")
         await clerk.page.locator('[name="publish"]').uncheck()
@@ -38,7 +38,7 @@ async def test_papers_are_ticked_signed_in_part_and_issued_on_one_confirmation_e
         await review_all(clerk)
         await confirm(clerk, KEY_PASSWORD)
         await clerk.page.wait_for_url("**/signing/*")
-        await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Đã xong")
+        await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Đã xong")  # "Issued"
     issued = service_after_story.database.case_queries.find_decisions_by_id([first, last]).values()
     assert {(one.stage, one.is_public) for one in issued} == {(DecisionStage.ISSUED, False)}
 

@@ -23,7 +23,7 @@ async def test_each_person_is_given_what_lies_before_them(recording_visitor):
     records = (await open_as(recording_visitor, "van-thu", "/signing")).form("issue")
     assert records.fields["publish"] == ["yes"]
     page = await open_as(recording_visitor, "so-noi-vu", "/signing")
-    assert "Không có văn bản nào chờ ký" in page.text
+    assert "Không có văn bản nào chờ ký" in page.text  # "Nothing awaits a signature"
 
 
 async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_behalf(recording_visitor):
@@ -33,11 +33,12 @@ async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_
     assert picture.headers["content-type"] == "image/png"
     page_text = page.words
     for expected in (
+        # In English: "Awards the Chairman's certificate of merit to the Department of Education"
         "Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh cho Sở Giáo dục và Đào tạo",
-        "Tiền thưởng kèm theo: 7.590.000 đồng",
-        "cho 1 tập thể, từ Quỹ thi đua, khen thưởng của tỉnh",
-        "Ký thay Chủ tịch Ủy ban nhân dân tỉnh",
-        "Ký văn bản này 7.590.000 đ",
+        "Tiền thưởng kèm theo: 7.590.000 đồng",  # "Prize money: 7,590,000 dong"
+        "cho 1 tập thể, từ Quỹ thi đua, khen thưởng của tỉnh",  # "for 1 collective, from the province's award fund"
+        "Ký thay Chủ tịch Ủy ban nhân dân tỉnh",  # "Signing for the Chairman"
+        "Ký văn bản này 7.590.000 đ",  # "Sign this one, 7,590,000 dong"
     ):
         assert expected in page_text, expected
 
@@ -47,7 +48,7 @@ async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(recording_vis
     names = ["2023.vhxh.ban-dan-toc.provincial_emulation_flag"]
     populated.draft_correction("d-7", "d-0", populated.database.cases.load_nominations(names))
     page = await open_as(recording_visitor, "pho-chu-tich", "/signing")
-    assert "Ký cả 2, xem lại trước 7.590.000 đ" in page.words
+    assert "Ký cả 2, xem lại trước 7.590.000 đ" in page.words  # "Sign both, review first"
     form = (await open_page(recording_visitor, "/signing/all?act=sign")).form("sign")
     listed = {one.partition(":")[0]: one for one in form.untouched["listed"]}
     assert listed.keys() == {"d-1", "d-7"}
@@ -55,11 +56,11 @@ async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(recording_vis
     assert answer.status_code == 422
     assert read_page(answer.text).form("sign").untouched["listed"] == [listed["d-7"]]
     outdated = await submit_form(recording_visitor, form, {"listed": f"d-7:{'0' * 64}", "secret": "x"})
-    assert "đã thay đổi sau khi đọc" in outdated.text
+    assert "đã thay đổi sau khi đọc" in outdated.text  # "changed after it was read"
     assert "leave" not in page.acts
     await recording_visitor.post("/signing/papers/d-1/leaving", data={"csrf": form.value("csrf"), "is_left": "yes"})
     page = await open_page(recording_visitor, "/signing")
-    assert "xem lại trước" not in page.text
+    assert "xem lại trước" not in page.text  # "review first"
     assert page.form("leave").action == "/signing/papers/d-1/leaving", "it can be included again"
 
 
@@ -80,14 +81,14 @@ async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(reco
     typed = {"which": "this", "secret": "x", "words": "0" * 64}
     answer = await submit_form(recording_visitor, form, typed)
     assert answer.status_code == 422
-    assert "đã thay đổi sau khi đọc" in answer.text
+    assert "đã thay đổi sau khi đọc" in answer.text  # "changed after it was read"
 
 
 async def test_a_list_too_long_for_one_page_says_how_many_follow(recording_visitor, monkeypatch):
     monkeypatch.setattr(signing, "MAX_PAPERS_LISTED", 1)
     monkeypatch.setattr(context.PageContext, "user_tasks", property(lambda at: 2 * open_tasks(at)))
     page = await open_as(recording_visitor, "pho-chu-tich", "/signing")
-    assert re.search(r"[1-9]\d* văn bản khác, hạn muộn hơn", page.text)
+    assert re.search(r"[1-9]\d* văn bản khác, hạn muộn hơn", page.text)  # "… more papers, due later"
 
 
 def open_tasks(at: context.PageContext) -> tuple[Task, ...]:
@@ -99,10 +100,10 @@ async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_page_says
     before = app.state.container.database.signing_batches.list_latest_batches("pho-chu-tich")
     form = (await open_as(visitor, "pho-chu-tich", "/signing")).form("sign")
     for typed, status, message in (
-        ({"which": "listed", "secret": "x"}, 422, "Hãy chọn ít nhất một văn bản"),
-        ({"which": "this", "secret": ""}, 422, "Hãy nhập mật khẩu hoặc mã PIN"),
-        ({"secret": "x", "csrf": "forged"}, 422, "đã cũ hoặc không thuộc phiên"),
-        ({"which": "this", "secret": "x"}, 422, "không đúng nên chưa ký"),
+        ({"which": "listed", "secret": "x"}, 422, "Hãy chọn ít nhất một văn bản"),  # "Choose at least one paper"
+        ({"which": "this", "secret": ""}, 422, "Hãy nhập mật khẩu hoặc mã PIN"),  # "Enter the password or PIN"
+        ({"secret": "x", "csrf": "forged"}, 422, "đã cũ hoặc không thuộc phiên"),  # "is outdated or of another session"
+        ({"which": "this", "secret": "x"}, 422, "không đúng nên chưa ký"),  # "is wrong, so nothing was signed"
     ):
         answer = await submit_form(visitor, form, typed)
         assert answer.status_code == status, typed
@@ -119,8 +120,8 @@ async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not
     assert offered == [["stop"]]
     ended = await recording_visitor.get("/signing/ended")
     assert "refresh" not in ended.headers
-    assert "Xong 1, không thực hiện được 1, còn lại 1." in ended.text
-    assert "Việc này chỉ làm được ở bước" in ended.text
+    assert "Xong 1, không thực hiện được 1, còn lại 1." in ended.text  # "1 done, 1 failed, 1 left."
+    assert "Việc này chỉ làm được ở bước" in ended.text  # "This can be done only at the stage"
 
 
 async def test_another_s_batch_is_answered_as_if_it_did_not_exist(visitor):
@@ -139,11 +140,12 @@ async def test_the_title_of_a_hidden_decision_is_not_revealed(visitor, app):
     page = await open_as(visitor, "ban-dan-toc", "/signing/probing")
     assert "/decisions/d-0" in page.links
     assert "/decisions/d-1" not in page.links
-    assert page.text.count("Văn bản ngoài phạm vi được xem") == 1
+    assert page.text.count("Văn bản ngoài phạm vi được xem") == 1  # "A decision you do not have access to"
 
 
 async def test_the_administrator_reads_what_waits_for_a_signer_before_dismissing_them(visitor):
     page = await open_as(visitor, "quan-tri", "/people/pho-chu-tich/leaving")
+    # In English: "Waiting for this very person: Sign a decision"
     assert "Đang chờ chính người này: Ký quyết định (" in page.form("dismiss_person").text
 
 
@@ -151,4 +153,4 @@ async def test_where_other_papers_share_the_register_the_clerk_enters_each_numbe
     monkeypatch.setattr(signing, "has_shared_numbering", lambda *_: True)
     page = await open_as(recording_visitor, "van-thu", "/signing?act=issue&decision_id=d-8")
     assert "/decisions/d-8#number" in page.links
-    assert "Ban hành văn bản này" not in page.text
+    assert "Ban hành văn bản này" not in page.text  # "Issue this one"

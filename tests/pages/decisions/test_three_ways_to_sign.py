@@ -319,33 +319,33 @@ async def check_verification_matches_paper(province: Province, decision: str, pa
         assert found["sha256"] == sha256(paper.file).hexdigest()
     for page in await province.api.get(url), await verify_file(province, "/verify", paper.file):
         text = read_words(page)
-        assert "do tỉnh ban hành và còn hiệu lực" in text
+        assert "do tỉnh ban hành và còn hiệu lực" in text  # "issued by the province and in force"
         assert f"{paper.number}, ngày {paper.day:%d/%m/%Y}" in text
-        assert f"Người ký {paper.signer}" in text
+        assert f"Người ký {paper.signer}" in text  # "Signer"
         assert units_in(text) == paper.units
         assert 'class="late"' not in page.text, "no check on the page has failed"
 
 
 async def compare_certificate(province: Province, decision: str, paper: Paper) -> None:
     text = text_of(await province.download(OFFICER, f"{decision}/drawn/certificate"))
-    assert f"Quyết định số: {paper.number} {format_official_date(paper.day).capitalize()}" in text
-    assert f"KT. CHỦ TỊCH PHÓ CHỦ TỊCH {paper.signer}" in text
+    assert f"Quyết định số: {paper.number} {format_official_date(paper.day).capitalize()}" in text  # "Decision no."
+    assert f"KT. CHỦ TỊCH PHÓ CHỦ TỊCH {paper.signer}" in text  # "FOR THE CHAIRMAN, THE VICE-CHAIRMAN"
     assert units_in(text) == paper.units
 
 
 async def compare_money_table(province: Province, decision: str, paper: Paper) -> None:
     text = text_of(await province.download(OFFICER, f"{decision}/drawn/money_table"))
     assert f"Quyết định số {paper.number} {format_official_date(paper.day)}" in text
-    assert f"Tổng cộng {paper.total} " in text
+    assert f"Tổng cộng {paper.total} " in text  # "Total"
     assert units_in(text) == paper.units
 
 
 async def compare_who_signed(province: Province, paper: Paper) -> None:
     """Ask the history, as the auditor, who signed: it must name the signer and nobody else."""
     await province.sign_in(AUDITOR)
-    question = {"q": f"Ai ký Quyết định số {paper.number}?"}
+    question = {"q": f"Ai ký Quyết định số {paper.number}?"}  # "Who signed Decision no. …"
     text = read_words(await province.browser.get("/history", params=question, follow_redirects=True))
-    assert [name for name, _ in PEOPLE.values() if f"{name} ký" in text] == [paper.signer]
+    assert [name for name, _ in PEOPLE.values() if f"{name} ký" in text] == [paper.signer]  # "signed"
 
 
 async def compare_all(province: Province, decision: str, paper: Paper) -> None:
@@ -373,8 +373,8 @@ async def test_signed_and_sealed_with_itext_under_a_sha1_chain(province, itext):
     refusal = await province.post_act(SIGNER, f"{decision}/signature", {"document": document})
     assert read_problem(refusal) == (422, "weak_digest")
     page_text = read_words(await verify_file(province, "/verify", weak))
-    assert "thuật toán không còn an toàn" in page_text
-    assert "Nội dung đã ký còn nguyên vẹn" in page_text
+    assert "thuật toán không còn an toàn" in page_text  # "the algorithm is no longer safe"
+    assert "Nội dung đã ký còn nguyên vẹn" in page_text  # "The signed content is unchanged"
 
     signed = itext.sign(prepared, keys[SIGNATURE], box, certify=2)
     document = await province.upload(SIGNER, "signed_paper", signed)
@@ -470,5 +470,6 @@ async def test_a_signature_that_turns_out_revoked_gets_no_number_and_is_sent_bac
     for act, body in ("number", {}), ("issue", {"secret": PIN}):
         refusal = await province.post_act(CLERK, f"{decision}/{act}", body)
         assert read_problem(refusal) == (409, "earlier_signature_invalid")
+    # In English: "The certificate is revoked."
     await province.post_act_ok(SIGNER, f"{decision}/sending-back", {"reason": "Chứng thư đã bị thu hồi."})
     assert not (await province.read(CLERK, decision))["number"]

@@ -56,13 +56,14 @@ async def test_an_unknown_file_is_reported_as_unknown(visitor):
     assert (checked["stage"], checked["standing"]) == (None, None)
     assert checked["examination"]["readable"] is False
     page = await visitor.post("/verify", files=unknown_file)
+    # In English: "This file is not in the province's register"
     assert "Tệp này không có trong sổ của tỉnh" in read_page(page.text).text
 
 
 async def test_a_form_without_a_file_says_what_is_missing(visitor):
     page = await visitor.post("/verify", files={"other": ("", b"")})
     assert page.status_code == 422
-    assert "Hãy chọn một tệp PDF" in read_page(page.text).text
+    assert "Hãy chọn một tệp PDF" in read_page(page.text).text  # "Choose a PDF file"
 
 
 async def test_what_was_published_is_listed_and_nothing_else(visitor):
@@ -81,4 +82,4 @@ async def test_a_rate_limited_caller_learns_when_to_retry(visitor, app, monkeypa
     assert int(answers[-1].headers["retry-after"]) == 60
     page = await visitor.get(f"/verify/{ISSUED}")
     assert (page.status_code, page.headers["retry-after"]) == (429, "60")
-    assert "60 giây" in read_page(page.text).text
+    assert "60 giây" in read_page(page.text).text  # "60 seconds"

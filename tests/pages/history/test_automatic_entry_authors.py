@@ -40,6 +40,7 @@ async def test_the_api_reports_who_signed_for_whom_and_under_which_number(visito
 
 @pytest.mark.parametrize(
     ("language", "said"),
+    # In English: "signed for the Chairman"
     [("vi", f"{SIGNER} ký thay Chủ tịch, 01/QĐ-UBND"), ("en", f"Signed by {SIGNER} for the Chairman, 01/QĐ-UBND")],
 )
 async def test_the_audit_log_says_so_in_one_line(visitor, language, said):

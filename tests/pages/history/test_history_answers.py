@@ -30,37 +30,39 @@ async def ask_history(visitor: httpx.AsyncClient, question: str) -> tuple[dict[s
 
 
 @pytest.mark.parametrize(
-    "question", ["Ai đã ký cho Ban Dân tộc năm 2023, thay mặt ai?", "ai da ky cho ban dan toc nam 2023"]
+    # In English: "Who signed for Ethnic Affairs in 2023, on whose behalf?"
+    "question",
+    ["Ai đã ký cho Ban Dân tộc năm 2023, thay mặt ai?", "ai da ky cho ban dan toc nam 2023"],
 )
 async def test_who_signed_for_a_unit_and_on_whose_behalf(visitor, question):
     await sign_in(visitor, "kiem-toan")
     url, page = await ask_history(visitor, question)
     assert url["unit_id"] == ["ban-dan-toc"]
     assert url["year"] == ["2023"]
-    assert "Vi Thị Hoài An ký, thay mặt Lường Minh Khải" in page
+    assert "Vi Thị Hoài An ký, thay mặt Lường Minh Khải" in page  # "… signed on behalf of …"
     assert "Quyết định 01/QĐ-UBND" in page
-    assert "phân công ký thay" in page
+    assert "phân công ký thay" in page  # "signing authority"
     assert "decision:" not in page
-    assert "khớp mã kiểm tra" in page
+    assert "khớp mã kiểm tra" in page  # "matches its hash"
 
 
 async def test_what_was_returned_and_why(visitor):
     await sign_in(visitor, "kiem-toan")
-    _, page = await ask_history(visitor, "Hồ sơ nào bị trả lại?")
-    lines = page.partition("Trong sổ")[2]
-    assert "Hồ sơ Sở Y tế, Bằng khen 2023" in lines
+    _, page = await ask_history(visitor, "Hồ sơ nào bị trả lại?")  # "Which cases were returned?"
+    lines = page.partition("Trong sổ")[2]  # "In the log"
+    assert "Hồ sơ Sở Y tế, Bằng khen 2023" in lines  # "Case of the Department of Health, certificate of merit 2023"
     assert "Thiếu xác nhận thuế" in lines
-    assert "Thẩm định đạt" not in lines
+    assert "Thẩm định đạt" not in lines  # "Passed appraisal"
 
 
 async def test_a_unit_learns_who_signed_its_award_and_nothing_of_others(visitor):
     await sign_in(visitor, "ban-dan-toc")
-    _, page = await ask_history(visitor, "Ai ký cho Ban Dân tộc năm 2023")
-    assert "Vi Thị Hoài An ký" in page
-    assert "Phiên họp Hội đồng" not in page
-    _, page = await ask_history(visitor, "Sở Tài chính năm 2024")
-    assert "Không có hồ sơ nào" in page
-    assert "khớp mã kiểm tra" not in page
+    _, page = await ask_history(visitor, "Ai ký cho Ban Dân tộc năm 2023")  # "Who signed for Ethnic Affairs in 2023"
+    assert "Vi Thị Hoài An ký" in page  # "… signed"
+    assert "Phiên họp Hội đồng" not in page  # "Council sittings"
+    _, page = await ask_history(visitor, "Sở Tài chính năm 2024")  # "Department of Finance in 2024"
+    assert "Không có hồ sơ nào" in page  # "There is no case"
+    assert "khớp mã kiểm tra" not in page  # "matches its hash"
 
 
 async def test_the_same_rows_are_read_from_either_end(visitor):
@@ -68,7 +70,7 @@ async def test_the_same_rows_are_read_from_either_end(visitor):
 
     async def first(order: str) -> str:
         page = await visitor.get("/history", params={"unit_id": "ban-dan-toc", "order": order})
-        return read_page(page.text).text.partition("Trong sổ")[2][:60]
+        return read_page(page.text).text.partition("Trong sổ")[2][:60]  # "In the log"
 
     assert await first("") != await first("oldest")
 
@@ -76,14 +78,14 @@ async def test_the_same_rows_are_read_from_either_end(visitor):
 async def test_the_entries_of_the_page_are_exported_as_csv_and_xlsx(visitor):
     await sign_in(visitor, "kiem-toan")
     params = {"unit_id": "ban-dan-toc", "year": "2023", "act": "signed"}
-    who, act, case = "Vi Thị Hoài An", "Ký văn bản", "Quyết định 01/QĐ-UBND"
+    who, act, case = "Vi Thị Hoài An", "Ký văn bản", "Quyết định 01/QĐ-UBND"  # "Signed"
     page = await open_page(visitor, "/history", params)
-    assert re.search(f"{who} thay mặt .* {act}{case}", page.words)
-    assert " 1 việc, " in page.words
+    assert re.search(f"{who} thay mặt .* {act}{case}", page.words)  # "on behalf of"
+    assert " 1 việc, " in page.words  # "1 act"
 
     text = (await visitor.get("/history.csv", params=params)).content.decode("utf-8-sig")
     heading, line = text.splitlines()
-    assert heading.startswith("Lúc,Người thực hiện,Việc,Hồ sơ,Thay mặt")
+    assert heading.startswith("Lúc,Người thực hiện,Việc,Hồ sơ,Thay mặt")  # "Time,Actor,Act,Case,On behalf of"
     assert f"{who},{act},{case}" in line
 
     workbook = load_workbook(BytesIO((await visitor.get("/history.xlsx", params=params)).content))
@@ -99,10 +101,10 @@ def test_every_deed_is_made_of_tags_that_the_audit_log_knows():
 
 async def test_a_decision_is_found_by_its_number_as_it_is_printed(visitor):
     await sign_in(visitor, "kiem-toan")
-    url, page = await ask_history(visitor, "Ai ký Quyết định số 1/QĐ–UBND?")
+    url, page = await ask_history(visitor, "Ai ký Quyết định số 1/QĐ–UBND?")  # "Who signed Decision no. 1?"
     assert url["chain"][0].startswith("decision:")
     assert "Vi Thị Hoài An" in page
-    for typed in ("Số: 01/QĐ-UBND", "quyết định số 01/qd-ubnd"):
+    for typed in ("Số: 01/QĐ-UBND", "quyết định số 01/qd-ubnd"):  # "No.: 01", "decision no. 01"
         found = await visitor.get("/search", params={"q": typed})
         assert found.headers["location"] == f"/decisions/{url['chain'][0].partition(':')[2]}"
 
@@ -113,14 +115,14 @@ async def test_a_decision_is_found_by_its_number_as_it_is_printed(visitor):
         "Who approved Ban Dân tộc in 2023?",
         "Who approved Ban Dân tộc's flag?",
         "Who appraised and signed Ban Dân tộc?",
-        "Ai thẩm định và ký Ban Dân tộc?",
-        "Đơn vị nào được tặng cờ thi đua năm 2023?",
-        "Ai đã phê duyệt cho Ban Dân tộc năm 2023?",
+        "Ai thẩm định và ký Ban Dân tộc?",  # "Who appraised and signed Ethnic Affairs?"
+        "Đơn vị nào được tặng cờ thi đua năm 2023?",  # "Which unit got the emulation flag in 2023?"
+        "Ai đã phê duyệt cho Ban Dân tộc năm 2023?",  # "Who approved Ethnic Affairs in 2023?"
         "ai duyet ho so cua ban dan toc nam 2023",
-        "Ai duyệt quyết định 01/QĐ-UBND?",
+        "Ai duyệt quyết định 01/QĐ-UBND?",  # "Who approved decision 01?"
         "Ban Dân tộc 2023",
         "01/QĐ-UBND",
-        "Ai phê duyệt Cờ thi đua năm 2023?",
+        "Ai phê duyệt Cờ thi đua năm 2023?",  # "Who approved the emulation flag in 2023?"
     ],
 )
 async def test_who_approved_is_answered_with_the_appraiser_both_votes_and_the_signer(visitor, question):
@@ -128,42 +130,52 @@ async def test_who_approved_is_answered_with_the_appraiser_both_votes_and_the_si
     _, page = await ask_history(visitor, question)
     time = r" · \d\d/\d\d/\d{4} \d\d:\d\d"
     assert re.search(
-        rf"10/10 đồng ý.*Người thẩm địnhĐặng Thu Trà{time}.*13/15 đồng ý.*Người kýVi Thị Hoài An[^·]*{time}", page, re.S
+        # In English: "10/10 in favour … Appraised by …", "13/15 in favour … Signed by …"
+        rf"10/10 đồng ý.*Người thẩm địnhĐặng Thu Trà{time}.*13/15 đồng ý.*Người kýVi Thị Hoài An[^·]*{time}",
+        page,
+        re.S,
     )
 
 
 async def test_what_one_person_approved_is_answered_by_their_own_entries(visitor):
     await sign_in(visitor, "kiem-toan")
     page = await open_page(visitor, "/history?act=approved&account_id=so-noi-vu&year=2023")
-    assert "Đặng Thu Trà duyệt" in page.words
+    assert "Đặng Thu Trà duyệt" in page.words  # "… approved"
+    # In English: "Appraised by"
     assert "Người thẩm định" not in page.words, "the cases' summaries would include what others approved"
 
 
 @pytest.mark.parametrize(
-    "question", ["Who voted against Ban Dân tộc in 2023?", "Ai bỏ phiếu không đồng ý cho Ban Dân tộc năm 2023?"]
+    # In English: "Who voted against Ethnic Affairs in 2023?"
+    "question",
+    ["Who voted against Ban Dân tộc in 2023?", "Ai bỏ phiếu không đồng ý cho Ban Dân tộc năm 2023?"],
 )
 async def test_who_voted_against_is_told_that_the_ballot_is_secret(visitor, question):
     await sign_in(visitor, "kiem-toan")
     _, page = await ask_history(visitor, question)
+    # In English: "A secret ballot does not show who agreed or disagreed"
     assert "Bỏ phiếu kín không cho biết ai đồng ý hay không đồng ý" in page
-    assert "13/15 đồng ý" in page
+    assert "13/15 đồng ý" in page  # "13/15 in favour"
 
 
 @pytest.mark.parametrize(
-    "question", ["Ai bỏ phiếu cho Ban Dân tộc năm 2023?", "Ai ký cho Ban Dân tộc năm 2023, theo phiếu của ai?"]
+    # In English: "Who voted on Ethnic Affairs in 2023?", "Who signed for Ethnic Affairs in 2023, on whose votes?"
+    "question",
+    ["Ai bỏ phiếu cho Ban Dân tộc năm 2023?", "Ai ký cho Ban Dân tộc năm 2023, theo phiếu của ai?"],
 )
 async def test_who_voted_is_answered_with_both_votes(visitor, question):
     await sign_in(visitor, "kiem-toan")
     _, page = await ask_history(visitor, question)
-    assert "10/10 đồng ý" in page
-    assert "13/15 đồng ý, 2 không bỏ phiếu" in page
-    assert "Hội đồng: ai tham gia bỏ phiếu" in page
+    assert "10/10 đồng ý" in page  # "10/10 in favour"
+    assert "13/15 đồng ý, 2 không bỏ phiếu" in page  # "13/15 in favour, 2 did not vote"
+    assert "Hội đồng: ai tham gia bỏ phiếu" in page  # "Council: who voted"
 
 
 async def test_an_empty_result_is_not_stated_as_a_fact(visitor):
     await sign_in(visitor, "so-y-te")
+    # In English: "Who voted on the Department of Finance in 2024?"
     _, page = await ask_history(visitor, "Ai bỏ phiếu cho Sở Tài chính năm 2024?")
-    assert "Không có hồ sơ nào trong phạm vi được xem" in page
+    assert "Không có hồ sơ nào trong phạm vi được xem" in page  # "No case that you may see"
 
 
 async def test_who_got_the_most_counts_a_persons_records_together_and_each_award_once(visitor, populated):
@@ -178,21 +190,25 @@ async def test_who_got_the_most_counts_a_persons_records_together_and_each_award
     )
     people_office.join(first, second)
     await sign_in(visitor, "kiem-toan")
-    for question in ("Ai được khen thưởng nhiều nhất?", "Who got the most?"):
+    for question in ("Ai được khen thưởng nhiều nhất?", "Who got the most?"):  # "Who got the most awards?"
         _, page = await ask_history(visitor, question)
         assert re.search(rf"{NAME}\D+3\s*Vũ Văn Cường\D+2\s*Ban Dân tộc\s*1", page), page
+    # In English: "Who got the most awards in 2020?"
     assert "Vũ Văn Cường" not in (await ask_history(visitor, "Ai được khen nhiều nhất năm 2020?"))[1]
     await sign_in(visitor, "so-van-hoa")
     assert NAME not in (await ask_history(visitor, "Ai được khen thưởng nhiều nhất?"))[1]
 
 
 @pytest.mark.parametrize(
-    "question", ["Có gì bị sửa đổi không?", "Dữ liệu có bị can thiệp không?", "Has anything been altered?"]
+    # In English: "Was anything altered?", "Was the data tampered with?"
+    "question",
+    ["Có gì bị sửa đổi không?", "Dữ liệu có bị can thiệp không?", "Has anything been altered?"],
 )
 async def test_whether_anything_was_altered_is_answered_by_the_last_check(visitor, populated, question):
     last = populated.database.verifications.verify("night")
     await sign_in(visitor, "kiem-toan")
     _, page = await ask_history(visitor, question)
+    # In English: "found that the history", "Nothing was tampered with"
     assert ("phát hiện lịch sử" if last.broken else "Không có gì bị can thiệp") in page
     assert f"{last.began_at.astimezone(HANOI):%H:%M}" in page
 
@@ -207,16 +223,16 @@ async def test_only_the_auditor_starts_a_check(visitor, monkeypatch, login, stat
 
 async def test_a_decision_that_a_unit_sees_in_part_raises_no_alarm(visitor):
     await sign_in(visitor, "ban-dan-toc")
-    _, page = await ask_history(visitor, "Ai ký cho Ban Dân tộc?")
+    _, page = await ask_history(visitor, "Ai ký cho Ban Dân tộc?")  # "Who signed for Ethnic Affairs?"
     assert "Quyết định 01/QĐ-UBND" in page
-    assert "không khớp" not in page
+    assert "không khớp" not in page  # "does not match"
 
 
 @pytest.mark.parametrize(
     ("question", "answer"),
     [
-        ("Ai bỏ phiếu cho quyết định 01/QĐ-UBND?", "10/10 đồng ý"),
-        ("Ai ban hành quyết định 01/QĐ-UBND?", "Triệu Thị Nga ban hành,"),
+        ("Ai bỏ phiếu cho quyết định 01/QĐ-UBND?", "10/10 đồng ý"),  # "Who voted on decision 01?", "10/10 in favour"
+        ("Ai ban hành quyết định 01/QĐ-UBND?", "Triệu Thị Nga ban hành,"),  # "Who issued decision 01?", "… issued"
     ],
 )
 async def test_a_question_is_answered_as_it_was_asked(visitor, question, answer):
@@ -236,4 +252,4 @@ async def test_a_year_among_the_decisions_is_the_award_year(visitor, populated):
 async def test_nobody_is_named_as_having_refused_what_a_vote_decided(visitor):
     await sign_in(visitor, "kiem-toan")
     html = (await visitor.get("/history?act=refused&noun=nomination")).text
-    assert '<p class="sum">Hội đồng không đề nghị khen thưởng</p>' in html
+    assert '<p class="sum">Hội đồng không đề nghị khen thưởng</p>' in html  # "Not recommended by the council"

@@ -36,40 +36,47 @@ def find_link(response, words):
     ("text", "path", "filters", "unused"),
     [
         (
-            "Ai khen ngợi nồng nhiệt Ban Dân tộc năm 2023?",
+            "Ai khen ngợi nồng nhiệt Ban Dân tộc năm 2023?",  # "Who warmly praised Ethnic Affairs in 2023?"
             "/history",
             "unit_id=ban-dan-toc&year=2023",
             ["ngợi nồng nhiệt"],
         ),
+        # In English: "Who signed for Nguyễn Văn Bình?"
         ("Ai ký cho Nguyễn Văn Bình?", "/history", "act=signed", ["Nguyễn Văn Bình"]),
-        ("Ai ký từ năm 2023?", "/history", "act=signed", ["từ năm 2023"]),
+        ("Ai ký từ năm 2023?", "/history", "act=signed", ["từ năm 2023"]),  # "Who signed since 2023?"
         ("Show signatures by month", "/history", "act=signed", ["month"]),
-        ("Ai ký nhiều nhất?", "/history", "act=signed", ["nhiều nhất"]),
+        ("Ai ký nhiều nhất?", "/history", "act=signed", ["nhiều nhất"]),  # "Who signed most?"
+        # In English: "Who signed for the Economy bloc?"
         ("Ai ký cho Khối thi đua Kinh tế?", "/history", "act=signed", ["Khối thi đua Kinh tế"]),
         ("Who signed decision 987/QĐ-UBND?", "/history", "act=signed", ["987/QĐ-UBND"]),
         ("Was a decision signed without a scan?", "/history", "act=signed", ["without", "scan"]),
+        # In English: "Department of Health not returned in 2023", "return"
         ("Sở Y tế không bị trả lại năm 2023", "/history", "unit_id=so-y-te&year=2023", ["không", "trả lại"]),
-        ("Ai đã đăng ký?", "/history", "", ["đăng ký"]),
-        ("Thư ký đã làm gì?", "/history", "role=council_secretary", []),
-        ("Sở Nội vụ đã làm gì?", "/history", "role=standing_officer", []),
+        ("Ai đã đăng ký?", "/history", "", ["đăng ký"]),  # "Who registered?"
+        ("Thư ký đã làm gì?", "/history", "role=council_secretary", []),  # "What did the secretary do?"
+        ("Sở Nội vụ đã làm gì?", "/history", "role=standing_officer", []),  # "What did Home Affairs do?"
         ("Who authorised the vice-chairman?", "/history", "act=assigned", ["vice chairman"]),
         ("Why is Sở Y tế late?", "/exceptions", "kind=late&unit_id=so-y-te", []),
+        # In English: "Was the Department of Health's data tampered with?"
         ("Dữ liệu của Sở Y tế có bị can thiệp không?", "/history", "ask=altered", ["Sở Y tế"]),
-        ("Ai ký trên giấy?", "/exceptions", "kind=on_paper", ["ký"]),
+        ("Ai ký trên giấy?", "/exceptions", "kind=on_paper", ["ký"]),  # "Who signed on paper?", "sign"
         ("Which cases are still open at noon?", "/nominations", "only=open", ["noon"]),
+        # In English: "Which decisions are not signed yet?"
         ("Những quyết định nào chưa được ký?", "/decisions", "stage=in_signing", []),
         ("Which decisions are not signed yet?", "/decisions", "stage=in_signing", []),
-        ("Quyết định nào chưa ban hành?", "/decisions", "only=open", []),
-        ("Hồ sơ nào thẩm định không đạt?", "/history", "act=refused", ["thẩm định"]),
+        ("Quyết định nào chưa ban hành?", "/decisions", "only=open", []),  # "Which decisions are not issued yet?"
+        ("Hồ sơ nào thẩm định không đạt?", "/history", "act=refused", ["thẩm định"]),  # "Which cases failed appraisal?"
         ("Which appraisals were refused?", "/history", "act=refused", ["appraisals"]),
+        # In English: "Which award decisions were there in 2023?"
         ("Năm 2023 có những quyết định khen thưởng nào?", "/decisions", "year=2023", []),
         ("Which decisions are pending?", "/decisions", "only=open", []),
-        ("Ai đang được ủy quyền?", "/history", "act=assigned", ["đang"]),
+        ("Ai đang được ủy quyền?", "/history", "act=assigned", ["đang"]),  # "Who is currently delegated?"
+        # In English: "At which stage is the case of Ethnic Affairs?"
         ("Hồ sơ của Ban Dân tộc đang ở bước nào?", "/history", "unit_id=ban-dan-toc", []),
         ("Which cases are overdue?", "/nominations", "only=late", []),
-        ("Hồ sơ nào đang chờ thẩm định?", "/nominations", "stage=in_appraisal", []),
+        ("Hồ sơ nào đang chờ thẩm định?", "/nominations", "stage=in_appraisal", []),  # "Which cases await appraisal?"
         ("How much prize money was paid in 2023?", "/statistics", "year=2023", []),
-        ("Có hồ sơ nào bị trả lại không, vì sao?", "/history", "act=returned", []),
+        ("Có hồ sơ nào bị trả lại không, vì sao?", "/history", "act=returned", []),  # "Was any case returned, and why?"
         ("Were any scores changed?", "/history", "act=adopted", []),
         ("When was decision No. 01/QĐ-UBND issued?", "/history", "chain=decision:d-0&about=issued", []),
     ],
@@ -82,7 +89,8 @@ async def test_a_search_shows_its_results_under_the_words_that_it_did_not_use(vi
 
 async def test_results_for_an_unknown_nominee_do_not_read_as_an_answer(visitor):
     await sign_in(visitor, "kiem-toan")
-    assert 'class="answer"' in (await search_history(visitor, "Ai ký năm 2023?")).text
+    assert 'class="answer"' in (await search_history(visitor, "Ai ký năm 2023?")).text  # "Who signed in 2023?"
+    # In English: "Who signed for Nguyễn Văn Bình in 2023?"
     found = await search_history(visitor, "Ai ký cho Nguyễn Văn Bình năm 2023?")
     assert 'class="answer"' not in found.text
     assert 'class="card"' not in (await search_history(visitor, "Who approved the Department of Health?")).text
@@ -102,11 +110,13 @@ async def test_the_awards_of_a_period_are_counted_by_the_day_of_their_decision(v
 async def test_who_was_awarded_is_answered_with_the_recipients_and_not_the_signer(visitor):
     await sign_in(visitor, "kiem-toan")
     page = (await visitor.get("/history?act=awarded&since=2020-01-01")).text
+    # In English: "Ethnic Affairs: Emulation flag"
     assert ('class="answer"' in page, "Ban Dân tộc: Cờ thi đua" in page) == (False, True)
 
 
 async def test_who_appraised_includes_an_appraisal_that_did_not_pass(visitor):
     await sign_in(visitor, "kiem-toan")
+    # In English: "Who appraised?"
     assert set(TAGS_BY_ACTION[read_filters(await search_history(visitor, "Ai thẩm định?"))["act"]]) > {
         "standing:nomination:refused"
     }
@@ -114,44 +124,51 @@ async def test_who_appraised_includes_an_appraisal_that_did_not_pass(visitor):
 
 async def test_the_statistics_do_not_take_the_search_for_a_filter(visitor):
     await sign_in(visitor, "kiem-toan")
+    # In English: "Whole province, as of", "Prize money in 2023"
     assert "Toàn tỉnh, tính đến" in (await search_history(visitor, "Tiền thưởng năm 2023")).text
 
 
 async def test_each_filter_of_a_search_can_be_removed(visitor):
     await sign_in(visitor, "kiem-toan")
+    # In English: "Who signed for Ethnic Affairs from … to … xyz"
     found = await search_history(visitor, "Ai ký cho Ban Dân tộc từ 1/3/2023 đến 31/5/2023 xyz")
     remaining = [
         set(dict(parse_qsl(find_link(found, words).partition("?")[2])))
-        for words in ("Đơn vị: Ban Dân tộc", "Việc: Ký", "01/03/2023 – 31/05/2023")
+        for words in ("Đơn vị: Ban Dân tộc", "Việc: Ký", "01/03/2023 – 31/05/2023")  # "Unit: Ethnic Affairs"
     ]
     assert remaining == [{"about", "since", "until"}, {"unit_id", "since", "until"}, {"unit_id", "about"}]
 
 
 @pytest.mark.parametrize(
     ("vietnamese", "english"),
+    # In English: "This year", "Last year", "This month", "Last month"
     [("Năm nay", "this year"), ("Năm ngoái", "last year"), ("Tháng này", "this month"), ("Tháng trước", "last month")],
 )
 async def test_a_recent_period_is_the_same_filter_in_both_languages_and_by_one_click(visitor, vietnamese, english):
     await sign_in(visitor, "kiem-toan")
     clicked = await visitor.get(find_link(await visitor.get("/history?act=signed"), vietnamese))
     assert read_filters(clicked).keys() == {"act", "since", "until"}
-    for text in (f"{vietnamese} ai ký?", f"Who signed {english}?"):
+    for text in (f"{vietnamese} ai ký?", f"Who signed {english}?"):  # "who signed?"
         assert read_filters(await search_history(visitor, text)) == read_filters(clicked)
 
 
 async def test_a_year_without_signatures_lists_none_and_links_to_the_award_year(visitor):
     await sign_in(visitor, "kiem-toan")
+    # In English: "Who signed from 1/1/2023 to 31/12/2023?"
     found = await search_history(visitor, "Ai ký từ 1/1/2023 đến 31/12/2023?")
     assert "Quyết định 01/QĐ-UBND" not in found.text
+    # In English: "See the cases for the year 2023"
     assert "Quyết định 01/QĐ-UBND" in (await visitor.get(find_link(found, "Xem hồ sơ xét cho năm 2023"))).text
 
 
 @pytest.mark.parametrize(
     ("text", "negated", "opposite"),
     [
+        # In English: "Which cases were not returned in 2023?"
         ("Hồ sơ nào không bị trả lại năm 2023?", "không bị trả lại", "/history?year=2023&act=returned"),
         ("Who didn't sign in 2023?", "not sign", "/history?year=2023&act=signed"),
         ("Which units got no award in 2023?", "no award", "/history?year=2023&act=awarded"),
+        # In English: "Which cases of 2023 were not overdue?"
         ("Năm 2023 hồ sơ nào không quá hạn?", "không quá hạn", "/exceptions?kind=late&year=2023"),
         ("All cases of 2023 except Sở Y tế", "except Sở Y tế", "/history?unit_id=so-y-te&year=2023"),
     ],
@@ -159,8 +176,9 @@ async def test_a_year_without_signatures_lists_none_and_links_to_the_award_year(
 async def test_a_negation_that_would_reverse_the_results_is_declined_with_two_ways_on(visitor, text, negated, opposite):
     await sign_in(visitor, "kiem-toan")
     found = await search_history(visitor, text)
-    assert f"không tìm được theo “{negated}”" in found.text
+    assert f"không tìm được theo “{negated}”" in found.text  # "cannot search by"
     assert "<table" not in found.text
+    # In English: "Search for the opposite", "See the cases"
     assert (find_link(found, "Tìm điều ngược lại"), find_link(found, "Xem các hồ sơ")) == (
         opposite,
         "/nominations?year=2023",
@@ -168,7 +186,9 @@ async def test_a_negation_that_would_reverse_the_results_is_declined_with_two_wa
 
 
 @pytest.mark.parametrize(
-    "text", ["Why didn't Sở Y tế get an award in 2023?", "Vì sao Sở Y tế không được khen năm 2023?"]
+    # In English: "Why did the Department of Health get no award in 2023?"
+    "text",
+    ["Why didn't Sở Y tế get an award in 2023?", "Vì sao Sở Y tế không được khen năm 2023?"],
 )
 async def test_why_leads_to_the_explanation_of_the_named_case(visitor, text):
     await sign_in(visitor, "kiem-toan")
@@ -180,6 +200,7 @@ async def test_why_leads_to_the_explanation_of_the_named_case(visitor, text):
     assert read_unused_words(found) == []
 
 
+# In English: "What did Vi Thị Hoài An do?"
 @pytest.mark.parametrize("text", ["What did Vi Thị Hoài An sign?", "Vi Thị Hoài An đã làm gì?"])
 async def test_an_official_is_found_by_name_under_all_their_accounts(visitor, text):
     await sign_in(visitor, "kiem-toan")
@@ -192,11 +213,13 @@ async def test_an_official_is_found_by_name_under_all_their_accounts(visitor, te
 async def test_unused_words_suggest_the_kind_of_entry_that_has_them(visitor):
     await sign_in(visitor, "kiem-toan")
     found = await search_history(visitor, "Which nominations were rejected by the council?")
+    # In English: "Not recommended by the council"
     narrowed = await visitor.get(find_link(found, "Hội đồng không đề nghị khen thưởng"))
     assert read_filters(narrowed) == {"act": "refused", "tag": "council:nomination:not_recommended"}
 
 
 async def test_the_address_of_a_question_that_was_once_declined_now_searches(visitor):
     await sign_in(visitor, "kiem-toan")
+    # In English: "Who signed hastily?"
     found = await visitor.get("/history", params={"question": "Ai ký vội?"}, follow_redirects=True)
-    assert (read_filters(found), read_unused_words(found)) == ({"act": "signed"}, ["vội"])
+    assert (read_filters(found), read_unused_words(found)) == ({"act": "signed"}, ["vội"])  # "hastily"

@@ -39,7 +39,9 @@ async def test_the_signature_and_the_seal_are_two_steps(visitor, populated):
         (signed,) = (one for one in steps if SIGNER in one)
         assert f"{signed_at.astimezone(HANOI):%H:%M}" in signed
         assert any(
-            CLERK in one and "ban hành" in one and f"{issued_at.astimezone(HANOI):%H:%M}" in one for one in steps
+            # In English: "issued"
+            CLERK in one and "ban hành" in one and f"{issued_at.astimezone(HANOI):%H:%M}" in one
+            for one in steps
         )
 
 
@@ -54,9 +56,10 @@ async def test_a_confirmation_is_named_only_to_those_who_may_read_the_record(vis
         records.declare("so-van-hoa", name, fact, None, officer, f"declare-{name}", now)
         records.confirm("so-van-hoa", name, officer, f"confirm-{name}", now)
     for login in ("kiem-toan", "so-van-hoa"):
+        # In English: "confirmed"
         (confirmed,) = (one for one in await read_steps(visitor, login, IN_APPRAISAL) if "xác nhận" in one)
         assert officer.name in confirmed
-        assert "2023: nội bộ đoàn kết" in confirmed
+        assert "2023: nội bộ đoàn kết" in confirmed  # "2023: internal unity"
     others = await read_steps(visitor, "so-y-te", IN_APPRAISAL)
     assert others
     assert not any("xác nhận" in one for one in others)
@@ -72,16 +75,18 @@ async def test_the_audit_log_has_one_row_for_the_votes_of_a_ballot_unless_votes_
     await sign_in(visitor, "kiem-toan")
     for query, is_folded in (("noun=ballot", True), ("act=voted", False)):
         html = (await visitor.get(f"/history?{query}")).text
-        ballots = re.findall(r'Đã bỏ phiếu<br><small class="soft"><a href="([^"]+)"', html)
+        ballots = re.findall(r'Đã bỏ phiếu<br><small class="soft"><a href="([^"]+)"', html)  # "Voted"
         assert ballots
+        # In English: "votes on this page"
         assert (len(ballots) == len(set(ballots))) is ("phiếu trên trang này" in html) is is_folded
 
 
 @pytest.mark.parametrize(
     ("login", "url", "said"),
     [
+        # In English: "The decision's date depends on the council's sitting"
         ("so-van-hoa", IN_APPRAISAL, "Ngày có quyết định tùy thuộc vào phiên họp của Hội đồng"),
-        ("so-giao-duc", f"/nominations/2023.vhxh.so-giao-duc.{MERIT}", "quyết định chậm nhất ngày"),
+        ("so-giao-duc", f"/nominations/2023.vhxh.so-giao-duc.{MERIT}", "quyết định chậm nhất ngày"),  # "decision by"
     ],
 )
 async def test_a_submitter_reads_under_the_title_when_the_decision_is_due(visitor, login, url, said):

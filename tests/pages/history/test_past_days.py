@@ -50,7 +50,7 @@ async def test_a_list_says_of_which_day_it_is_and_offers_no_act(visitor, then, b
     assert "/nominations?stage=honoured" in past.links
     assert "nomination_id" not in past.text
     assert AWARDED not in (await visitor.get(f"/nominations?on={before}")).text
-    for no_day in ("2999-01-01", "hôm qua"):
+    for no_day in ("2999-01-01", "hôm qua"):  # "yesterday"
         assert PAST_DAY_BANNER not in (await visitor.get(f"/nominations?on={no_day}")).text
 
 
@@ -64,8 +64,10 @@ async def test_a_figure_of_a_day_opens_the_list_of_that_day(visitor, then):
 async def test_a_case_on_a_past_day_shows_its_stages_and_history_and_offers_no_act(visitor, then, before):
     page = await open_as(visitor, "so-noi-vu", f"/nominations/{AWARDED}?on={then}")
     assert PAST_DAY_BANNER in page.text
+    # In English: "Proposed", "Bloc endorsement", "Appraisal", "Council", "Submit for signature", "Award"
     for stage in ("Đề nghị", "Khối suy tôn", "Thẩm định", "Hội đồng", "Trình ký", "Khen thưởng"):
         assert re.search(rf"{stage} ?\d\d/\d\d ", page.words), f"{stage} with its day"
+    # In English: "The unit sent a nomination", "Passed appraisal", "Awarded"
     for entry in ("Đơn vị đã đề nghị khen thưởng", "Thẩm định đạt", "Được khen thưởng"):
         assert entry in page.words
     assert "/acts/" not in (await visitor.get(f"/nominations/{AWARDED}?on={then}")).text
@@ -79,7 +81,7 @@ async def test_api_clients_query_a_past_day_with_their_visibility_of_today(visit
     past = (await visitor.get(url, params={"on": then})).json()["items"]
     assert {one["id"]: one["stage"] for one in past} == {one["id"]: one["stage"] for one in every}
     assert (await visitor.get(url, params={"on": before})).json()["items"] == []
-    assert (await visitor.get(url, params={"on": "hôm qua"})).status_code == 422
+    assert (await visitor.get(url, params={"on": "hôm qua"})).status_code == 422  # "yesterday"
     await sign_in(visitor, "so-tai-chinh")
     for queried in (url, f"{url}/{OTHERS}/history", f"{url}/{OTHERS}"):
         answer = await visitor.get(queried, params={"on": then})
@@ -132,7 +134,7 @@ async def test_a_letter_on_a_past_day_does_not_show_the_answer_that_came_since(v
     assert "77/QĐ-TTg" in (await open_as(visitor, "so-noi-vu", "/decisions/letter/recipients")).words
     past = await open_page(visitor, f"/decisions/letter/recipients?on={then}")
     assert "77/QĐ-TTg" not in past.words
-    assert "Đã trình cấp trên" in past.words
+    assert "Đã trình cấp trên" in past.words  # "Submitted to a higher authority"
 
 
 async def test_a_unit_sees_only_the_decisions_that_were_issued_by_that_day(visitor, populated, then):

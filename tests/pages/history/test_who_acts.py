@@ -161,5 +161,6 @@ async def test_the_history_and_the_notices_name_the_parent(visitor, populated):
     case = populated.record_proposal(populated.database.case_queries.get_round("2023.vhxh"), CHILD, FLAG)
     populated.record_request(case, Withdraw(populated.actor(OUTSIDER), "Rút"))
     parent = populated.database.case_queries.get_unit(OUTSIDER).name
+    # In English: "of the parent unit"
     assert f"thuộc đơn vị cấp trên {parent}" in (await open_as(visitor, CHILD, f"/nominations/{case.id}/history")).words
-    assert f"thuộc {parent} đã làm thay" in (await visitor.get("/notices")).text
+    assert f"thuộc {parent} đã làm thay" in (await visitor.get("/notices")).text  # "of", "acted as a substitute"

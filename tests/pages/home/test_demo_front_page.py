@@ -59,7 +59,8 @@ def test_only_suyton_serve_declares_a_demonstration_and_only_for_its_own_provinc
 async def test_each_button_of_the_front_page_signs_in_as_its_role(visitor):
     assert (await visitor.get("/")).headers["location"] == "/demo"
     page = await open_page(visitor, "/demo")
-    assert "Ký" in page.words.partition("Phó Chủ tịch")[2]
+    assert "Ký" in page.words.partition("Phó Chủ tịch")[2]  # "Sign", "Vice-Chairman"
+    # In English: "propose an award of … for a unit"
     assert re.search(r"đề nghị khen thưởng năm \d{4} cho một đơn vị", page.words), "the tour names its own year"
     buttons = [one for one in page.forms if one.action == "/sign-in"]
     assert len({one.value("login") for one in buttons}) == 8
@@ -70,6 +71,7 @@ async def test_each_button_of_the_front_page_signs_in_as_its_role(visitor):
 
 @pytest.mark.usefixtures("demonstration")
 async def test_the_signer_is_told_the_pin(visitor):
+    # In English: "the PIN is"
     assert f"mã PIN là {keys.PASSWORD}" in (await open_as(visitor, "pho-chu-tich", "/signing?decision_id=d-1")).words
 
 

@@ -24,14 +24,14 @@ WAITS_FOR_OFFICE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 @pytest.mark.parametrize(
     ("login", "said"),
     [
-        ("so-noi-vu", "Mở việc gấp nhất"),
-        ("ban-dan-toc", "Đang nhận đề nghị"),
-        ("van-phong", "Quyết định khi số phiếu bằng nhau"),
-        ("pho-chu-tich", "1 quyết định chờ ký"),
-        ("van-thu", "1 quyết định chờ đóng dấu"),
-        ("uy-vien-02", "Phiên họp đang diễn ra và sắp tới"),
-        ("kiem-toan", "Ai đã ký quyết định nào"),
-        ("quan-tri", "Người và vai trò"),
+        ("so-noi-vu", "Mở việc gấp nhất"),  # "Open the most urgent task"
+        ("ban-dan-toc", "Đang nhận đề nghị"),  # "Taking nominations"
+        ("van-phong", "Quyết định khi số phiếu bằng nhau"),  # "Break a tie"
+        ("pho-chu-tich", "1 quyết định chờ ký"),  # "1 decision to sign"
+        ("van-thu", "1 quyết định chờ đóng dấu"),  # "1 decision to seal"
+        ("uy-vien-02", "Phiên họp đang diễn ra và sắp tới"),  # "Current and coming sittings"
+        ("kiem-toan", "Ai đã ký quyết định nào"),  # "Who signed which decision"
+        ("quan-tri", "Người và vai trò"),  # "People and roles"
     ],
 )
 async def test_each_role_comes_home_to_its_own_work(visitor, login, said):
@@ -39,22 +39,22 @@ async def test_each_role_comes_home_to_its_own_work(visitor, login, said):
 
 
 async def test_a_unit_reads_why_its_dossier_came_back(visitor):
-    assert "Bị trả lại: Thiếu xác nhận thuế" in (await open_as(visitor, "so-y-te", "/tasks")).words
+    assert "Bị trả lại: Thiếu xác nhận thuế" in (await open_as(visitor, "so-y-te", "/tasks")).words  # "Returned: …"
 
 
 async def test_the_queue_is_filtered_by_its_url_and_shows_the_case_that_it_names(visitor):
     whole = (await open_as(visitor, "so-noi-vu", "/tasks")).words
-    assert "Xác nhận thông tin" in whole
+    assert "Xác nhận thông tin" in whole  # "Confirm a fact"
     narrowed = f"/tasks?act=pass_appraisal&case=nomination:{WAITS_FOR_OFFICE}"
     one = (await open_page(visitor, narrowed)).words
-    side_panel = one[one.rindex("Đang chờ") :]
+    side_panel = one[one.rindex("Đang chờ") :]  # "Waiting"
     assert "Sở Văn hóa" in one
-    assert "1 giấy tờ" in side_panel
+    assert "1 giấy tờ" in side_panel  # "1 paper"
     assert len(re.findall("Chọn Sở", (await visitor.get("/tasks?act=pass_appraisal")).text)) == 1
 
 
 async def test_a_list_is_found_by_words_without_diacritics_and_sorted_both_ways(visitor):
-    assert "3 đề nghị" in (await open_as(visitor, "so-noi-vu", "/nominations?text=dan+toc")).words
+    assert "3 đề nghị" in (await open_as(visitor, "so-noi-vu", "/nominations?text=dan+toc")).words  # "3 nominations"
     rising = (await open_page(visitor, "/nominations?order=name")).words
     falling = (await open_page(visitor, "/nominations?order=-name")).words
     names = ("Ban Dân tộc, Cờ thi đua", "Trường Cao đẳng")
@@ -78,6 +78,7 @@ async def test_choices_stand_in_the_order_of_the_alphabet(visitor):
     await sign_in(visitor, "so-noi-vu")
     blocs = re.findall(r"Khối thi đua ([^<\n]+)", (await visitor.get("/nominations")).text)
     choices = [one.strip() for one in blocs if one.strip()]
+    # In English: "Economy", "Internal affairs", "Culture and society"
     assert choices == ["Kinh tế", "Nội chính", "Văn hóa - Xã hội"]
 
 
@@ -86,7 +87,7 @@ async def test_a_file_holds_exactly_what_the_list_shows(visitor):
     query = "text=dan+toc&award_id=provincial_emulation_flag"
     as_text = (await visitor.get(f"/nominations.csv?{query}")).content.decode("utf-8-sig")
     rows = list(csv.reader(StringIO(as_text)))
-    assert [row[0] for row in rows] == ["Tập thể, cá nhân", "Ban Dân tộc", "Ban Dân tộc"]
+    assert [row[0] for row in rows] == ["Tập thể, cá nhân", "Ban Dân tộc", "Ban Dân tộc"]  # "Nominee"
     workbook = load_workbook(BytesIO((await visitor.get(f"/nominations.xlsx?{query}")).content))
     assert [[str(cell or "") for cell in row][:5] for row in workbook.worksheets[0].values] == [row[:5] for row in rows]
 
@@ -95,8 +96,8 @@ async def test_a_unit_finds_nothing_that_it_may_not_read(visitor):
     await sign_in(visitor, "so-cong-thuong")
     assert "Ban Dân tộc" not in (await visitor.get("/nominations.csv")).text
     found = (await open_page(visitor, "/search?q=ban+dan+toc")).words
-    assert "Đề nghị 3" not in found
-    assert "Đơn vị 1" in found
+    assert "Đề nghị 3" not in found  # "Nominations 3"
+    assert "Đơn vị 1" in found  # "Units 1"
 
 
 async def test_the_number_of_a_decision_leads_straight_to_it(visitor):
@@ -119,11 +120,12 @@ async def test_a_page_is_bookmarked_under_a_name_with_a_count_and_dropped_again(
     url = "/nominations?only=open&award_id=provincial_emulation_flag"
     form = next(one for one in (await open_page(visitor, url)).forms if one.action == "/links")
     sent = {name: form.value(name) for name in ("csrf", "key", "address")}
-    assert "Lưu trang này" not in (await visitor.get(url)).text.partition('<details class="me">')[0]
-    saved = await visitor.post("/links", data={**sent, "name": "Cờ đang xét"})
+    assert "Lưu trang này" not in (await visitor.get(url)).text.partition('<details class="me">')[0]  # "Save this page"
+    saved = await visitor.post("/links", data={**sent, "name": "Cờ đang xét"})  # "Flags under review"
     assert saved.headers["location"] == url
     page = await visitor.get("/decisions")
-    assert re.search(r'Cờ đang xét<data value="1"', page.text)
+    assert re.search(r'Cờ đang xét<data value="1"', page.text)  # "Flags under review"
+    # In English: "Elsewhere"
     elsewhere = await visitor.post("/links", data={**sent, "address": "https://elsewhere.test/", "name": "Nơi khác"})
     assert elsewhere.headers["location"] == "/"
     for drop in re.findall(r"/links/\d+/drop", (await visitor.get("/links")).text):
@@ -136,7 +138,7 @@ async def test_notices_are_new_until_they_are_looked_at(visitor, populated):
     await visitor.get("/notices")
     case = populated.database.case_queries.get_nomination(FLAG_OF_UNIT)
     replace(populated, now=datetime.now(UTC)).send_notice(case, "nomination_returned", reason="Thiếu chữ ký")
-    assert "Thông báo, 1 mới" in (await visitor.get("/tasks")).text
+    assert "Thông báo, 1 mới" in (await visitor.get("/tasks")).text  # "Notices, 1 new"
     assert 'class="new"' in (await visitor.get("/notices")).text
     assert "Thông báo, 1 mới" not in (await visitor.get("/tasks")).text
     assert 'class="new"' not in (await visitor.get("/notices")).text
@@ -158,7 +160,7 @@ async def test_a_units_home_names_the_day_by_which_a_step_is_due(visitor, popula
         HANOI
     )
     words = (await open_as(visitor, "so-van-hoa", "/tasks")).words
-    assert re.search(f", hạn 0?{due_at.day}/0?{due_at.month}", words)
+    assert re.search(f", hạn 0?{due_at.day}/0?{due_at.month}", words)  # "due"
 
 
 async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, populated):
@@ -167,8 +169,8 @@ async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, popu
     asking = Consult(populated.actor("so-noi-vu"), "so-cong-thuong", "Có vi phạm không?", "Sở CT")
     populated.record_request(case, asking)
     page = (await open_as(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")).words
-    assert "Chờ Sở Công Thương cho ý kiến" in page
-    assert "Mở việc gấp nhất" not in page
+    assert "Chờ Sở Công Thương cho ý kiến" in page  # "Waiting for the opinion of Industry and Trade"
+    assert "Mở việc gấp nhất" not in page  # "Open the most urgent task"
     tasks = (await visitor.get("/api/v1/tasks")).json()["items"]
     assert [one["awaits"] for one in tasks if one["awaits"]] == [["so-cong-thuong"]]
     assert tasks[-1]["subject"] == case.chain

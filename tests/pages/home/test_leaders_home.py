@@ -23,8 +23,9 @@ async def test_adopting_is_the_main_step_also_while_cross_checks_are_missing(pop
         round_ = populated.record_request(round_, SubmitSelfScore(populated.actor(unit), unit, Decimal(95)))
     await sign_in(visitor, LEADER)
     home = (await visitor.get("/tasks")).text
-    assert "Còn 3 đơn vị chưa được chấm chéo" in home
+    assert "Còn 3 đơn vị chưa được chấm chéo" in home  # "3 units are not cross-checked yet"
     assert ("/rounds/2021.noi-chinh/checks" in home, "/rounds/2021.noi-chinh/scores" in home) == (False, True)
     page = (await visitor.get("/rounds/2021.noi-chinh")).text
     assert '<a class="button main stretch" href="/rounds/2021.noi-chinh/scores"' in page
+    # In English: "Adopt the scores"
     assert '<button type="submit" class="main">Chốt điểm' in (await visitor.get("/rounds/2021.noi-chinh/scores")).text

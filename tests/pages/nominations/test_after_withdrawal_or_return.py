@@ -46,7 +46,7 @@ async def test_a_withdrawal_after_the_blocs_vote_can_be_undone_until_the_bloc_re
     path = f"/nominations/{case['id']}"
 
     _, page = await withdraw(visitor, path)
-    assert "Đề nghị lại" not in page.words
+    assert "Đề nghị lại" not in page.words  # "Nominate again"
     assert (await submit_form(visitor, page.form("take_back"), {})).status_code == 303
     assert (await unit.read(path))["stage"] == "acclaimed"
 
@@ -62,7 +62,7 @@ async def test_a_withdrawal_after_the_blocs_vote_can_be_undone_until_the_bloc_re
 async def test_a_withdrawal_from_a_draft_says_that_it_is_final_and_offers_no_undo(anonymous_client, visitor):
     case = await create_nomination_at(anonymous_client, "in_signing")
     review, page = await withdraw(visitor, f"/nominations/{case['id']}")
-    assert "Không rút lại được việc này" in review.words
+    assert "Không rút lại được việc này" in review.words  # "This cannot be undone"
     assert "take_back" not in page.acts
 
 
@@ -82,7 +82,8 @@ async def test_each_new_draft_prints_the_citation_that_was_entered_last(anonymou
 
     async def send_back():
         await signer.post_act_ok(
-            f"/decisions/{(await office.read(path))['decision_id']}/sending-back", {"reason": "Xem lại"}
+            f"/decisions/{(await office.read(path))['decision_id']}/sending-back",
+            {"reason": "Xem lại"},  # "Review"
         )
         await wait_until(lambda: office.read(path), lambda found: found["stage"] == "awaiting_decision")
 
@@ -116,7 +117,7 @@ async def test_the_review_of_a_hold_says_that_the_case_leaves_its_draft(anonymou
     case = await create_nomination_at(anonymous_client, "in_signing")
     form = (await open_as(visitor, STANDING_BODY, f"/nominations/{case['id']}")).form("open_hold")
     review = await open_review(visitor, form, {"cause": "press", "reason": "Báo nêu"})
-    assert "đưa ra khỏi dự thảo" in review.words
+    assert "đưa ra khỏi dự thảo" in review.words  # "removed from the draft"
     assert WORDING.format_message("vi", "stage.office.awaiting_decision") in review.words
 
 
@@ -129,4 +130,4 @@ async def test_the_reason_of_an_amendment_is_not_shown_as_that_of_the_award(anon
         person = await sign_in_client(anonymous_client, login)
         assert (await send_with_retries(person, f"/decisions/{amendment}/{act}", {"secret": SECRET})).is_success
     await wait_until(lambda: office.read(path), lambda found: found["outcome"] == "corrected")
-    assert "Lý do sửa đổi" in (await open_as(visitor, STANDING_BODY, path)).words
+    assert "Lý do sửa đổi" in (await open_as(visitor, STANDING_BODY, path)).words  # "Reason for the amendment"

@@ -40,12 +40,13 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     form = (await open_as(visitor, "quan-tri", "/rules/own/allowance")).form("set_allowance")
     typed = {"name": "Mỗi sở", "award_id": MERIT, "per": "unit", "if_exceeded": "reason", "is_checked": "yes"}
     typed |= {"source": "Quy chế 12", "unit_ids": UNIT, "recipients": "individuals", "review": "first"}
-    assert "số suất hoặc tỷ lệ" in (await submit(visitor, form, **typed)).text
+    assert "số suất hoặc tỷ lệ" in (await submit(visitor, form, **typed)).text  # "a number of places or a share"
     review = await submit_through_review(visitor, form, typed | {"number": "1"})
+    # In English: "at most 1 for each proposing unit; only for the Department of Health"
     assert "nhiều nhất 1 cho mỗi đơn vị đề nghị; chỉ cho Sở Y tế" in review.words
     for url in ("/rules", "/rules/own/allowance.moi-so", f"/rules/2026-10/awards/{MERIT}"):
         check_page_is_whole(page := await open_page(visitor, url), url)
-        assert "nhiều nhất 1 cho mỗi đơn vị" in page.words
+        assert "nhiều nhất 1 cho mỗi đơn vị" in page.words  # "at most 1 for each unit"
 
     officer = await sign_in_client(visitor, UNIT)
     rows = (f"{name}\tBác sĩ\tBằng khen\tTốt" for name in ("Kim Văn Một", "Kim Văn Hai"))
@@ -72,7 +73,7 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     )
 
     page = await open_as(visitor, UNIT, f"/proposals?unit_id={UNIT}&award_id={MERIT}&subject_kind=individual")
-    assert "đã dùng 2/1 suất của đơn vị" in page.words
+    assert "đã dùng 2/1 suất của đơn vị" in page.words  # "used 2 of the unit's 1 places"
     assert "allowance_reason" in page.form("propose").fields
 
     listed = await open_as(visitor, "so-noi-vu", "/allowances")
@@ -80,9 +81,11 @@ async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(v
     (over,) = (await visitor.get("/api/v1/allowances/exceeded", params={"year": YEAR})).json()["items"]
     assert over["reason"]["text"] == "Chống dịch"
     exceptions = (await open_page(visitor, f"/exceptions?kind=over_allowance&year={YEAR}")).words
+    # In English: "2 nominations, and the unit's allowance is 1"
     assert all(text in exceptions for text in ("Kim Văn Hai", "2 đề nghị, hạn mức của đơn vị là 1", "Chống dịch"))
     assert "Kim Văn Một" not in exceptions
     case = await open_page(visitor, f"/nominations/{over['nomination_id']}")
+    # In English: "Over the allowance", "used 2 of 1"
     assert all(text in case.words for text in ("Vượt hạn mức.", "đã dùng 2/1", "Chống dịch"))
     assert "justify_excess" in case.acts
 
@@ -99,6 +102,7 @@ async def test_the_standing_body_sets_and_removes_an_allowance_on_a_movements_pa
 
     proposal = {"unit_id": UNIT, "award_id": MERIT, "kind": "movement", "achievement": movement.name}
     assert "set_movement_allowance" not in (await open_as(visitor, UNIT, url)).acts
+    # In English: "Used 0 of the unit's 2 places"
     assert "Đã dùng 0/2 suất của đơn vị" in (await open_page(visitor, "/proposals", proposal)).words
 
     check_page_is_whole(page := await open_as(visitor, "so-noi-vu", url), url)
@@ -112,22 +116,26 @@ async def test_a_blocs_own_number_of_flags_is_refused_until_the_quota_allows_it(
     source = {"source": "Hướng dẫn A.VI", "is_checked": "no", "review": "first"}
     typed = {"name": "Khối lớn", "award_id": FLAG, "per": "bloc", "bloc_ids": "vhxh", "number": "3"}
     typed |= {"if_exceeded": "refuse", **source}
+    # In English: "an allowance of 3 cannot be reached"
     assert "hạn mức 3 không thể đạt được" in read_page((await submit(visitor, form, **typed)).text).words
 
     quota = (await open_page(visitor, f"/rules/own/bloc_ballot.quota?award_id={FLAG}")).form("set_rule")
     review = await submit_through_review(visitor, quota, {"value": "3", **source})
+    # In English: "the collective that leads a ministry's bloc"
     assert "tập thể dẫn đầu phong trào thi đua của cụm, khối thi đua do Bộ" in review.words
     review = await submit_through_review(visitor, form, typed)
+    # In English: "at most 3 for each bloc; only for the bloc Culture and Society"
     assert "nhiều nhất 3 cho mỗi khối; chỉ cho Khối thi đua Văn hóa - Xã hội" in review.words
 
     change = (await open_page(visitor, f"/rules/own/allowance.khoi-lon?award_id={FLAG}")).form("set_allowance")
     review = await open_review(visitor, change, {"number": "2"})
     for number in (3, 2):
+        # In English: "at most", "for each bloc; only for the bloc Culture and Society"
         assert f"nhiều nhất {number} cho mỗi khối; chỉ cho Khối thi đua Văn hóa - Xã hội" in review.words
-    assert "không thể vượt" in review.words
+    assert "không thể vượt" in review.words  # "cannot be exceeded"
 
 
 async def test_the_set_up_list_names_earlier_awards_and_where_they_are_imported(visitor, populated):
     words = (await open_as(visitor, "quan-tri", "/tasks")).words
-    assert "Khen thưởng trước đây" in words
+    assert "Khen thưởng trước đây" in words  # "Earlier awards"
     assert "/history-imports" in words

@@ -68,8 +68,8 @@ async def test_a_late_answer_replaces_nothing_that_was_entered_since(page, list_
     await posts.get()
     await type_into(page, "post", "Bác sĩ")
     await type_into(page, "achievement", "Cứu người")
-    await wait_for_status(page, "Đang lưu")
-    await wait_for_status(page, "Đã lưu nháp")
+    await wait_for_status(page, "Đang lưu")  # "Saving"
+    await wait_for_status(page, "Đã lưu nháp")  # "Draft saved"
     entered = {"occupation": "worker", "post": "Bác sĩ", "achievement": "Cứu người"}
     assert {name: await page.locator(f"[name={name}]").input_value() for name in entered} == entered
     assert entered.items() <= dict(list_drafts()[0].typed).items()
@@ -80,12 +80,12 @@ async def test_a_late_answer_replaces_nothing_that_was_entered_since(page, list_
 @needs_chromium
 async def test_offline_the_page_says_so_warns_before_leaving_and_saves_later(page, list_drafts):
     await page.locator("[name=summary]").click()  # a browser warns only somebody who has used the page
-    await type_into(page, "summary", "Bản đầu")
-    await wait_for_status(page, "Đã lưu nháp")
+    await type_into(page, "summary", "Bản đầu")  # "First version"
+    await wait_for_status(page, "Đã lưu nháp")  # "Draft saved"
     await page.context.set_offline(True)
-    await type_into(page, "summary", "Bản sau")
+    await type_into(page, "summary", "Bản sau")  # "Later version"
     await choose_files(page, REPORT, report=build_plain_pdf())
-    await wait_for_status(page, "Chưa lưu được")
+    await wait_for_status(page, "Chưa lưu được")  # "Not saved"
     async with page.expect_event("dialog") as warning:
         await page.close(run_before_unload=True)
     assert (await warning.value).type == "beforeunload"
@@ -105,35 +105,35 @@ async def test_a_save_whose_answer_is_lost_is_no_conflict_and_a_lost_session_is_
         await route.abort()
 
     await page.route("**/proposals", lose_answer, times=1)
-    await type_into(page, "summary", "Bản đầu")
-    await wait_for_status(page, "Chưa lưu được")
-    await type_into(page, "summary", "Bản sau")
-    await wait_for_status(page, "Đã lưu nháp")
+    await type_into(page, "summary", "Bản đầu")  # "First version"
+    await wait_for_status(page, "Chưa lưu được")  # "Not saved"
+    await type_into(page, "summary", "Bản sau")  # "Later version"
+    await wait_for_status(page, "Đã lưu nháp")  # "Draft saved"
 
     await page.context.clear_cookies()
-    await type_into(page, "summary", "Bản cuối")
+    await type_into(page, "summary", "Bản cuối")  # "Last version"
     await wait_for_status(page, "Chưa lưu được")
     assert dict(list_drafts()[0].typed)["summary"] == "Bản sau"
-    await page.get_by_role("button", name="Lưu lại").click()
+    await page.get_by_role("button", name="Lưu lại").click()  # "Save again"
     assert "summary" in await page.locator("[name=unsent]").input_value()
 
 
 @pytest.mark.exhaustive
 @needs_chromium
 async def test_an_older_tab_replaces_a_newer_draft_only_when_told_to(page, list_drafts):
-    await type_into(page, "summary", "Bản đầu")
-    await wait_for_status(page, "Đã lưu nháp")
+    await type_into(page, "summary", "Bản đầu")  # "First version"
+    await wait_for_status(page, "Đã lưu nháp")  # "Draft saved"
     newer = await page.context.new_page()
     await newer.goto(page.url)
-    await type_into(newer, "summary", "Bản sau")
+    await type_into(newer, "summary", "Bản sau")  # "Later version"
     await choose_files(newer, REPORT, report=build_plain_pdf())
     await wait_for_status(newer, "Đã lưu nháp")
     saved = list_drafts()
 
     await type_into(page, "post", "Bác sĩ")
-    await wait_for_status(page, "đã được sửa ở thẻ khác")
+    await wait_for_status(page, "đã được sửa ở thẻ khác")  # "was edited in another tab"
     assert list_drafts() == saved
-    await page.get_by_role("button", name="Thay bằng bản này").click()
+    await page.get_by_role("button", name="Thay bằng bản này").click()  # "Replace with this version"
     await wait_for_status(page, "Đã lưu nháp")
     assert {"summary": "Bản đầu", "post": "Bác sĩ"}.items() <= dict(list_drafts()[0].typed).items()
 
@@ -142,10 +142,10 @@ async def test_an_older_tab_replaces_a_newer_draft_only_when_told_to(page, list_
 @needs_chromium
 async def test_files_are_saved_when_chosen_and_a_refused_one_drops_no_other(page, list_drafts):
     await choose_files(page, REPORT, empty=b"", first=build_plain_pdf())
-    await wait_for_status(page, "Đã lưu nháp")
+    await wait_for_status(page, "Đã lưu nháp")  # "Draft saved"
     await type_into(page, "summary", "Cứu ba người")
     await wait_for_status(page, "Đã lưu nháp")
-    await expect(page.locator("#papers")).to_contain_text("Không nhận “empty.pdf”")
+    await expect(page.locator("#papers")).to_contain_text("Không nhận “empty.pdf”")  # "“empty.pdf” is refused"
     await choose_files(page, REPORT, second=build_plain_pdf() + b"\n", third=build_plain_pdf() + b"\n\n")
     await page.get_by_label("second.pdf").uncheck()
     await wait_for_status(page, "Đã lưu nháp")
@@ -188,6 +188,7 @@ async def test_a_returned_dossier_keeps_its_good_files_and_refuses_an_older_tab(
     ]
     files.append((REPORT, ("d.pdf", b"")))
     answer = await visitor.post(newer.action, data=drop_file_fields(newer.untouched) | {"review": "keep"}, files=files)
+    # In English: "… is refused"
     assert all(f"Không nhận “{name}”" in read_page(answer.text).form("resubmit").text for name in ("a.pdf", "d.pdf"))
 
     assert (await submit_form(visitor, older, {"review": "keep"})).status_code == 409

@@ -30,8 +30,9 @@ async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_fix_it(visito
 @pytest.mark.parametrize(
     ("part", "expected"),
     [
-        ("scores", ("95,5", "xếp thứ 3/10")),
-        ("votes", ("10/10 đồng ý", "13/15 đồng ý")),
+        ("scores", ("95,5", "xếp thứ 3/10")),  # "ranked 3rd of 10"
+        ("votes", ("10/10 đồng ý", "13/15 đồng ý")),  # "10/10 in favour", "13/15 in favour"
+        # In English: "Passed appraisal", "under the rules in force"
         ("history", ("Thẩm định đạt", ", áp dụng quy định có hiệu lực")),
     ],
 )
@@ -43,7 +44,7 @@ async def test_each_part_of_a_case_has_its_url(visitor, part, expected):
 
 async def test_only_the_central_bodies_read_the_councils_count(visitor):
     page_text = await read_html_as(visitor, "ban-dan-toc", f"{AWARDED}/votes")
-    assert "10/10 đồng ý" in page_text
+    assert "10/10 đồng ý" in page_text  # "10/10 in favour"
     assert "13/15" not in page_text
 
 
@@ -68,6 +69,7 @@ async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone
 async def test_a_paper_that_cannot_be_opened_leaves_the_page_whole(visitor):
     page = read_page(await read_html_as(visitor, "so-noi-vu", RETURNED))
     handed_in = next(one for one in page.links if one.startswith(f"{RETURNED}?paper=abab"))
+    # In English: "cannot be opened for viewing"
     assert "không mở được để xem" in await read_html_as(visitor, "so-noi-vu", handed_in)
 
 
@@ -77,7 +79,7 @@ async def test_a_paper_that_cannot_be_rendered_leaves_the_page_whole(visitor, ap
 
     monkeypatch.setattr(app.state.container.paper_sources.renderer, "render", refuse)
     page = await read_html_as(visitor, "so-y-te", f"{RETURNED}?paper=achievement_report")
-    assert "Không in được ký tự “🎉”" in page
+    assert "Không in được ký tự “🎉”" in page  # "The character cannot be printed"
     assert read_page(page).form("resubmit").action == f"{RETURNED}/acts/resubmit"
 
 
@@ -85,26 +87,27 @@ async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(visito
     round_, since = "round:2024.vhxh", datetime(2024, 11, 1, tzinfo=UTC)
     others = (
         Task(round_, "cross_check_score", Role.UNIT_OFFICER, "ban-dan-toc", since, title="Sở Y tế"),
-        Task(round_, "submit_self_score", Role.UNIT_OFFICER, "so-y-te", since, title="Khối"),
+        Task(round_, "submit_self_score", Role.UNIT_OFFICER, "so-y-te", since, title="Khối"),  # "Bloc"
     )
     monkeypatch.setattr("api.pages.nominations.view.list_nomination_and_parent_tasks", lambda *_: others)
     monkeypatch.setattr(PageContext, "list_tasks_for_same_acts", lambda *_: others)
     page = await read_html_as(visitor, "ban-dan-toc", f"/nominations/2024.vhxh.ban-dan-toc.{FLAG}")
-    assert "Chấm chéo" not in page
+    assert "Chấm chéo" not in page  # "Cross-check"
     assert "Sở Y tế" not in page
-    assert "Đơn vị chưa phải làm gì" in page
+    assert "Đơn vị chưa phải làm gì" in page  # "The unit has nothing to do yet"
 
 
 async def test_a_case_page_says_no_more_than_it_knows(visitor):
     url = f"/nominations/2023.vhxh.so-van-hoa.{MERIT}"
     await sign_in(visitor, "so-van-hoa")
     html = (await visitor.get(f"{url}/eligibility")).text
+    # In English: "an inspection or a verification"
     hold = next(one for one in html.split("<li>") if "thanh tra hay xác minh" in one)
-    assert "không ghi nhận" in hold
+    assert "không ghi nhận" in hold  # "not recorded"
     assert "#i-yes" not in hold
-    assert re.search(r"<strong>Thẩm định</strong><span[^>]*>hạn \d", html)
-    assert "chưa đối chiếu với văn bản" not in html
-    assert "chưa đối chiếu văn bản" not in (await visitor.get(f"{url}/history")).text
+    assert re.search(r"<strong>Thẩm định</strong><span[^>]*>hạn \d", html)  # "Appraisal, due …"
+    assert "chưa đối chiếu với văn bản" not in html  # "not checked against the text"
+    assert "chưa đối chiếu văn bản" not in (await visitor.get(f"{url}/history")).text  # "not checked against the text"
 
 
 async def test_a_unit_that_owes_the_round_a_score_is_not_told_that_it_has_the_case(visitor, monkeypatch):
@@ -112,4 +115,4 @@ async def test_a_unit_that_owes_the_round_a_score_is_not_told_that_it_has_the_ca
     monkeypatch.setattr(NominationView, "own_tasks", [task])
     await sign_in(visitor, "so-van-hoa")
     page = await visitor.get(f"/nominations/2023.vhxh.so-van-hoa.{MERIT}")
-    assert (page.status_code, "chờ tôi xử lý" in page.text) == (200, False)
+    assert (page.status_code, "chờ tôi xử lý" in page.text) == (200, False)  # "waiting for me"

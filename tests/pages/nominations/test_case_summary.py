@@ -38,7 +38,7 @@ ANSWER = "/history?unit_id={}&year=2023&about=voted"
 PRIZE = 7_590_000
 """What the decision d-0 grants to AWARDED, in đồng."""
 PRINTED_PRIZE = f"{PRIZE:,} đồng".replace(",", ".")
-UNCLEAR = "kết quả xếp loại năm 2022"
+UNCLEAR = "kết quả xếp loại năm 2022"  # "the rating for 2022"
 
 
 def load_summary(app, case):
@@ -71,10 +71,10 @@ async def test_an_award_is_the_same_on_its_page_in_the_answer_and_in_the_case_fi
     decision = populated.database.case_queries.get_decision("d-0")
     counted = populated.database.case_queries.list_chain_entries("ballot:2023.vhxh.b1")[-1].entry.at
     facts = (
-        f"10/10 đồng ý · kiểm phiếu ngày {counted.astimezone(HANOI):%d/%m/%Y}",
-        "13/15 đồng ý, 2 không bỏ phiếu",
+        f"10/10 đồng ý · kiểm phiếu ngày {counted.astimezone(HANOI):%d/%m/%Y}",  # "10/10 in favour · counted on"
+        "13/15 đồng ý, 2 không bỏ phiếu",  # "13/15 in favour, 2 did not vote"
         f"01/QĐ-UBND ngày {decision.dated_on:%d/%m/%Y}",
-        "Vi Thị Hoài An, ký thay Chủ tịch",
+        "Vi Thị Hoài An, ký thay Chủ tịch",  # "signing for the Chairman"
         PRINTED_PRIZE,
         decision.recipients[0].merit,
     )
@@ -93,6 +93,7 @@ async def test_the_signer_reads_the_same_votes_and_unclear_conditions_as_the_aud
         ("kiem-toan", ANSWER.format("so-giao-duc")),
     ):
         words = (await open_as(visitor, login, url)).words
+        # In English: "10/10 in favour · counted on", "13/15 in favour, 2 did not vote"
         for fact in ("10/10 đồng ý · kiểm phiếu ngày", "13/15 đồng ý, 2 không bỏ phiếu", UNCLEAR):
             assert fact in words, url
 
@@ -100,16 +101,16 @@ async def test_the_signer_reads_the_same_votes_and_unclear_conditions_as_the_aud
 async def test_the_councils_ballot_names_the_unclear_conditions(visitor, populated):
     ballot_id = populated.database.case_queries.get_sitting("s-1").ballot_id
     words = (await open_as(visitor, "uy-vien-01", f"/ballots/{ballot_id}")).words
-    assert f"Chưa có căn cứ khi thẩm định: {UNCLEAR}" in words
-    assert "được 10 trong 10 phiếu của khối" in words
-    assert "đều đủ điều kiện" not in words
+    assert f"Chưa có căn cứ khi thẩm định: {UNCLEAR}" in words  # "Not proven at the appraisal"
+    assert "được 10 trong 10 phiếu của khối" in words  # "got 10 of the bloc's 10 votes"
+    assert "đều đủ điều kiện" not in words  # "are all eligible"
 
 
 @pytest.mark.parametrize(("login", "seen"), [("so-giao-duc", [True, False, True]), ("so-y-te", [True, False, False])])
 async def test_a_unit_sees_no_council_vote_and_no_other_units_conditions(visitor, login, seen):
     words = (await open_as(visitor, login, f"/nominations/{TO_SIGN}/history")).words
-    summary = words.partition("Giấy tờ")[0]
-    assert [one in summary for one in ("10/10 đồng ý", "13/15", UNCLEAR)] == seen
+    summary = words.partition("Giấy tờ")[0]  # "Papers"
+    assert [one in summary for one in ("10/10 đồng ý", "13/15", UNCLEAR)] == seen  # "10/10 in favour"
 
 
 async def test_a_vote_accounts_for_every_member(app, populated):
@@ -147,6 +148,7 @@ async def test_the_council_is_told_of_a_condition_that_has_failed_since_the_appr
     records.confirm("ban-dan-toc", "f-warning", office, "confirm-warning", populated.now)
     ballot_id = populated.database.case_queries.get_sitting("s-1").ballot_id
     for url in (f"/ballots/{ballot_id}", f"/nominations/{ON_BALLOT}"):
+        # In English: "To weigh before deciding"
         assert "Điểm cần cân nhắc" in (await open_as(visitor, "uy-vien-01", url)).words, url
     assert "Điểm cần cân nhắc" not in (await open_as(visitor, "so-y-te", f"/nominations/{ON_BALLOT}")).words
 
@@ -160,7 +162,7 @@ async def test_a_long_convening_form_says_that_it_checks_conditions_on_request(v
 
     async def read_warning_and_offer(url):
         words = (await open_as(visitor, "thu-ky", url)).words
-        return "Điểm cần cân nhắc" in words, "Kiểm tra ngay" in words
+        return "Điểm cần cân nhắc" in words, "Kiểm tra ngay" in words  # "To weigh before deciding", "Check now"
 
     assert await read_warning_and_offer("/sittings/new") == (True, False)
     monkeypatch.setattr("api.pages.sittings.MOST_CASES_CHECKED", 0)
@@ -177,7 +179,8 @@ async def test_a_decisions_cover_page_sums_it_up(app, populated):
 
 async def test_a_signed_decision_is_not_said_to_await_its_signature(visitor, populated):
     populated.sign_decision(populated.database.case_queries.get_decision("d-1"))
-    words = (await open_as(visitor, "kiem-toan", f"/nominations/{TO_SIGN}")).words.partition("Giấy tờ")[0]
+    words = (await open_as(visitor, "kiem-toan", f"/nominations/{TO_SIGN}")).words.partition("Giấy tờ")[0]  # "Papers"
+    # In English: "Not issued yet", "Being signed and issued"
     assert ("Chưa ban hành" in words, "Vi Thị Hoài An" in words, "Đang ký, ban hành" in words) == (True, True, False)
 
 
@@ -200,16 +203,17 @@ async def test_the_summary_follows_a_correction_and_a_cancellation(visitor, app,
         "01/QĐ-UBND",
         correction.number,
         cancellation.number,
-        "Đã sửa đổi bằng",
-        "Đã hủy bỏ bằng",
-        f"phải thu hồi {PRINTED_PRIZE}",
+        "Đã sửa đổi bằng",  # "Corrected by"
+        "Đã hủy bỏ bằng",  # "Cancelled by"
+        f"phải thu hồi {PRINTED_PRIZE}",  # "to be recovered"
     )
     asked = await open_as(visitor, "kiem-toan", "/history?chain=decision:d-0&about=cancelled")
     for text in (asked.words, read_cover_page(app, replace(case, stage=NominationStage.IN_RECOVERY))):
         assert [one for one in facts if one not in text] == []
     header, *rows = csv.reader(StringIO((await visitor.get("/decisions.csv")).content.decode("utf-8-sig")))
     cancelled = dict(zip(header, next(one for one in rows if cancellation.number in one), strict=True))
-    assert cancelled["Loại quyết định"] == "Hủy bỏ"
+    assert cancelled["Loại quyết định"] == "Hủy bỏ"  # "Kind of decision", "Cancel"
+    # In English: "Prize money", "Money to be recovered"
     assert (cancelled["Tiền thưởng"], cancelled["Tiền phải thu hồi"]) == ("", str(PRIZE))
 
 
@@ -223,5 +227,5 @@ async def test_an_ended_sitting_marks_who_cast_no_vote_and_calls_its_time_planne
         roll = update(RollRow).where(RollRow.ballot_id == sitting.ballot_id, RollRow.voter_id != "uy-vien-03")
         connection.execute(roll.values(has_voted=True))
     words = (await open_as(visitor, "kiem-toan", "/sittings/s-0/people")).words
-    assert words.count("Không có phiếu có mặt") == 1
-    assert "Triệu tập vào" in words
+    assert words.count("Không có phiếu có mặt") == 1  # "No attendance papers"
+    assert "Triệu tập vào" in words  # "Convened for"

@@ -81,7 +81,7 @@ async def test_only_officers_give_and_get_open_dossiers(client, registrar, stand
 
     await standing_body.post_act_ok(f"{CASE}/officer", {})
     assert "casework" not in str(await unit.read_list("/history"))
-    assert "Người thụ lý" not in (await open_as(client, "so-van-hoa", CASE)).words
+    assert "Người thụ lý" not in (await open_as(client, "so-van-hoa", CASE)).words  # "Officer"
 
 
 async def test_a_dossier_passes_to_a_substitute_and_back_to_the_office(client, registrar, standing_body):
@@ -117,8 +117,9 @@ async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, regi
     for _ in range(2):
         assert (await submit_form(client, page.form("take_dossier"), {})).status_code == 303
     assert len(registrar.database.case_queries.list_chain_entries(f"casework:{ID}")) == 1
+    # In English: "Dossier assigned to an officer"
     assert "Phân công người thụ lý hồ sơ: " in (await open_page(client, f"{CASE}/history")).words
-    assert "Người thụ lý: " in (await open_page(client, "/tasks")).words
+    assert "Người thụ lý: " in (await open_page(client, "/tasks")).words  # "Officer"
     lists = ("/tasks?only=named", "/nominations?officer=mine", "/tasks?only=unassigned")
     for url, is_listed in zip(lists, (True, True, False), strict=True):
         assert any(link.startswith(CASE) for link in (await open_page(client, url)).links) is is_listed, url
@@ -126,7 +127,7 @@ async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, regi
     await colleague.post_act_ok(f"{CASE}/officer", {"instead_of": "so-noi-vu"})
     refused = await submit_form(client, page.form("assign_officer"), {"officer_id": "so-noi-vu"})
     assert refused.status_code == 409
-    assert "đang thụ lý hồ sơ này" in refused.text
+    assert "đang thụ lý hồ sơ này" in refused.text  # "is handling this case"
     assert (
         await submit_form(client, read_page(refused.text).form("assign_officer"), {"officer_id": ""})
     ).status_code == 303
@@ -136,7 +137,7 @@ async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, regi
 
 async def test_a_dossier_of_a_colleague_is_not_said_to_be_with_the_reader(client, standing_body, colleague):
     await colleague.post_act_ok(f"{CASE}/officer", {})
-    assert "chờ tôi xử lý" not in (await open_as(client, "so-noi-vu", CASE)).words
+    assert "chờ tôi xử lý" not in (await open_as(client, "so-noi-vu", CASE)).words  # "waiting for me"
     assert "chờ tôi xử lý" in (await open_as(client, COLLEAGUE, CASE)).words
 
 

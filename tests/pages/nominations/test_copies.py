@@ -17,7 +17,7 @@ from tests.pages.signing_in import open_as
 pytestmark = pytest.mark.slow
 
 SUMMARY = "Năm 2023 xóa 150 nhà tạm, mở 12 lớp học nghề cho 480 người, đưa nước sạch về 9 thôn vùng cao của huyện."
-HINT = "Nên đối chiếu"
+HINT = "Nên đối chiếu"  # "Worth comparing"
 
 
 def build_paper(kind, digit):
@@ -51,6 +51,7 @@ def test_copies_are_found_in_other_units_and_earlier_years(registrar):
 
 
 def test_a_stock_phrase_is_no_copy(registrar):
+    # In English: "Completed the tasks excellently."
     first, _ = (propose(registrar, unit, 2024, "Hoàn thành xuất sắc nhiệm vụ.") for unit in ("so-y-te", "ban-dan-toc"))
     assert list_copies(registrar, first) == set()
 

@@ -20,7 +20,9 @@ async def test_the_case_beside_the_queue_says_why_it_is_due(visitor):
 
 async def test_a_returned_case_says_until_when_and_that_its_clock_stands_still(visitor):
     page = await read_html_as(visitor, "so-noi-vu", f"/nominations/{RETURNED}/history")
+    # In English: "by Suy Tôn's default, because the province has set none"
     assert "theo mức chung của Suy Tôn, vì tỉnh chưa đặt riêng" in page
+    # In English: "The reviewer's deadline is paused because the case was returned"
     assert "Thời hạn của cơ quan xét đang dừng vì hồ sơ đã trả lại" in page
 
 

@@ -77,7 +77,7 @@ async def test_a_third_other_document_joins_the_first_two_and_each_can_be_remove
     assert (await anonymous_client.post(form.action, data=data, files=third)).status_code == 303
     assert "khac-1.pdf" not in [one["name"] for one in (await unit.read(returned))["dossier"]]
     for tab in ("", "/history"):
-        assert "Tệp đã gỡ" in (await open_page(anonymous_client, returned + tab)).words
+        assert "Tệp đã gỡ" in (await open_page(anonymous_client, returned + tab)).words  # "File removed"
     await return_dossier(anonymous_client, await unit.read(returned))
     words = (await open_page(anonymous_client, returned)).words
     assert [f"khac-{n}.pdf" in words for n in (1, 2, 3)] == [False, True, True]
@@ -113,7 +113,7 @@ async def test_a_correction_removes_a_post_that_is_emptied_and_asks_for_an_empti
     form = (await open_as(anonymous_client, OFFICE, url)).form("correct_decision")
     picked = await anonymous_client.post(form.action, data=form.untouched | {"also": id_})
     form = read_page(picked.text).form("correct_decision")
-    typed = {f"post:{id_}": "", "reason": "Không giữ chức vụ", "signer_id": "pho-chu-tich"}
+    typed = {f"post:{id_}": "", "reason": "Không giữ chức vụ", "signer_id": "pho-chu-tich"}  # "Holds no office"
     nameless = await anonymous_client.post(form.action, data=form.untouched | typed | {f"name:{id_}": ""})
     assert nameless.status_code == 422
     confirmation = (await open_review(anonymous_client, form, typed)).form("correct_decision")

@@ -11,7 +11,7 @@ pytestmark = pytest.mark.slow
 
 CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 PAGE, JSON = f"/nominations/{CASE}", f"/api/v1/nominations/{CASE}"
-WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"
+WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"  # "Some matters are being verified"
 
 
 async def test_the_unit_reads_the_reason_of_a_hold_and_not_that_it_was_denounced(populated, visitor):
@@ -22,8 +22,8 @@ async def test_the_unit_reads_the_reason_of_a_hold_and_not_that_it_was_denounced
         pages = [(await visitor.get(f"{PAGE}{part}")).text for part in ("", "/history")]
         answers = [(await visitor.get(f"{JSON}{part}")).text for part in ("", "/history")]
         assert WHY in read_page(pages[0]).text
-        assert "Kết luận việc tạm dừng" in read_page(pages[0]).text
-        assert "đang thẩm định" not in read_page(pages[0]).text
-        assert all(("tố cáo" in one) is is_central for one in pages)
+        assert "Kết luận việc tạm dừng" in read_page(pages[0]).text  # "The hold ended"
+        assert "đang thẩm định" not in read_page(pages[0]).text  # "in appraisal"
+        assert all(("tố cáo" in one) is is_central for one in pages)  # "denunciation"
         for one in answers:
             assert ('"complaint"' in one.replace('"complaint":', "")) is is_central, one

@@ -50,9 +50,10 @@ async def test_the_case_opens_on_the_new_report_and_counts_no_earlier_version(vi
     page = await open_as(visitor, "pho-khoi", f"/nominations/{case.id}")
     assert "The new file" in page.words
     assert "The old file" not in page.words
+    # In English: "To add: Achievement report", "Achievement report (new)"
     for text in ("Thiếu số liệu", "Cần bổ sung: Báo cáo thành tích", "Đã thêm số liệu", "Báo cáo thành tích (mới)"):
         assert text in page.words
-    assert f"Giấy tờ {len({one.kind for one in case.dossier})}" in page.words
+    assert f"Giấy tờ {len({one.kind for one in case.dossier})}" in page.words  # "Papers"
     earlier = f"/nominations/{case.id}?paper={files['old'].sha256[:12]}"
     assert earlier in page.links
     assert "The old file" in (await open_as(visitor, "pho-khoi", earlier)).words
@@ -81,7 +82,7 @@ async def test_a_reworded_summary_is_pointed_out(visitor, populated):
     case = populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Sai số liệu"))
     populated.record_request(case, Resubmit(populated.actor("bao-hiem"), summary="Giúp 200 trẻ em."))
     words = (await open_as(visitor, "pho-khoi", f"/nominations/{case.id}")).words
-    assert "Nội dung đã sửa: tóm tắt thành tích" in words
+    assert "Nội dung đã sửa: tóm tắt thành tích" in words  # "Changed: the summary of achievements"
     assert "Giúp 200 trẻ em." in words
 
 
@@ -91,10 +92,10 @@ async def test_a_paper_that_is_asked_for_again_is_not_missing_and_a_new_file_say
     case = send_again(populated, "cao-dang", (files["old"],))
     populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Sai số liệu", (REPORT,)))
     page = await open_as(visitor, "cao-dang", f"/nominations/{case.id}")
-    assert "Thiếu Báo cáo thành tích" not in page.words
+    assert "Thiếu Báo cáo thành tích" not in page.words  # "The achievement report is missing"
     form, upload = page.form("resubmit"), {f"paper:{REPORT}": ("b.pdf", build_plain_pdf(), "application/pdf")}
     answer = await visitor.post(form.action, data=drop_file_fields(form.untouched) | {"review": "look"}, files=upload)
-    assert "sẽ thay cho a.txt: b.pdf" in read_page(answer.text).words
+    assert "sẽ thay cho a.txt: b.pdf" in read_page(answer.text).words  # "will replace a.txt"
     assert f'name="remove" value="{REPORT}' not in answer.text
 
 
@@ -102,5 +103,5 @@ async def test_a_returned_dossier_is_not_called_complete_and_says_who_settles_it
     case = send_again(populated, "so-van-hoa")
     populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu số liệu"))
     page = await open_as(visitor, "so-van-hoa", f"/nominations/{case.id}")
-    assert f"Đủ {len(case.dossier)} giấy tờ" not in page.words
-    assert "Cán bộ thẩm định sẽ xác nhận" in page.words
+    assert f"Đủ {len(case.dossier)} giấy tờ" not in page.words  # "All … papers are there"
+    assert "Cán bộ thẩm định sẽ xác nhận" in page.words  # "The appraiser will confirm"

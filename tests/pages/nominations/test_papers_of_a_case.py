@@ -54,6 +54,7 @@ async def test_the_photos_of_one_paper_are_numbered(visitor, app, populated):
     sent = populated.build_act(populated.actor("so-van-hoa"), "", *pages)
     populated.record_nomination_act(returned, NominationAct.RESUBMIT, sent, dossier=(*returned.dossier, *pages))
     words = (await open_as(visitor, "so-noi-vu", f"/nominations/{case.id}")).words
+    # In English: "Submission letter 1/2", "Submission letter 2/2"
     assert ("Tờ trình 1/2" in words, "Tờ trình 2/2" in words) == (True, True)
 
 
@@ -75,11 +76,11 @@ async def test_a_long_scan_shows_its_last_page_and_names_those_that_it_leaves_ou
     writer.write(file)
     page = await open_uploaded_report(registrar, tmp_path, file.getvalue(), "application/pdf")
     assert any(link.endswith("?page=120") for link in page.links)
-    assert "120 trang. Các trang từ 91 đến 110 không hiện" in page.words
+    assert "120 trang. Các trang từ 91 đến 110 không hiện" in page.words  # "120 pages. Pages 91 to 110 are not shown"
 
 
 async def test_a_long_text_in_utf_16_is_readable_and_says_that_it_is_cut(registrar, tmp_path):
     content = ("Báo cáo thành tích. " * 6000).encode("utf-16")
     page = await open_uploaded_report(registrar, tmp_path, content, "text/plain")
     assert "Báo cáo thành tích. Báo" in page.words
-    assert "chỉ hiện phần đầu" in page.words
+    assert "chỉ hiện phần đầu" in page.words  # "only the beginning is shown"

@@ -51,7 +51,7 @@ async def find_form_url(visitor, name):
     start = await open_as(visitor, UNIT, "/proposals")
     occasion = next(one for form in start.forms for one in form.fields.get("occasion", ()) if "sudden" in one)
     page = await open_page(visitor, "/proposals", {"subject_name": name, "occasion": occasion})
-    assert "Còn thiếu" in page.words
+    assert "Còn thiếu" in page.words  # "Still missing"
     return next(link for link in page.links if "ground_id" in link and f"={MERIT}" in link)
 
 
@@ -65,7 +65,7 @@ async def test_declared_facts_and_the_citation_reach_the_appraiser_once(visitor,
     form = (await open_page(visitor, await find_form_url(visitor, "Lò Thị Mơ"))).form("propose")
     ticks = {name: "yes" for name in form.fields if name.startswith("fact:attestation")}
     review = read_page((await send_form(visitor, form, ticks | {"merit": f" {OWN_MERIT}\n"})).text)
-    assert "được xác nhận Đủ điều kiện" in review.words.replace("nhậnĐủ", "nhận Đủ")
+    assert "được xác nhận Đủ điều kiện" in review.words.replace("nhậnĐủ", "nhận Đủ")  # "is confirmed, Eligible"
     for _ in range(2):
         assert (await visitor.post(form.action, data=review.form("propose").fields)).status_code == 303
     (case,) = proposed.values()
@@ -108,8 +108,9 @@ async def test_an_unchanged_citation_follows_the_form(visitor):
     url = await find_form_url(visitor, "Lò Thị Na")
     form = (await open_page(visitor, url)).form("propose")
     again = read_page((await send_form(visitor, form, {"review": "look"})).text).form("propose")
+    # In English: "For outstanding sudden merit: …"
     assert again.untouched["merit"][0] == "Đã lập thành tích xuất sắc đột xuất: Cứu người"
-    assert "Tải tờ trình soạn sẵn để ký (Word)" in again.text
+    assert "Tải tờ trình soạn sẵn để ký (Word)" in again.text  # "Download the prepared submission letter to sign"
 
 
 @pytest.mark.slow
@@ -170,14 +171,14 @@ async def test_long_service_does_not_ask_for_a_foreigners_contribution(visitor):
     start = await open_as(visitor, UNIT, "/proposals")
     occasion = next(one for form in start.forms for one in form.fields.get("occasion", ()) if "long_service" in one)
     page = await open_page(visitor, "/proposals", {"subject_name": "Lò Văn Lâu", "occasion": occasion})
-    assert "đóng góp vào sự phát triển của tỉnh" in page.words.lower()
+    assert "đóng góp vào sự phát triển của tỉnh" in page.words.lower()  # "contribution to the province’s development"
 
 
 @pytest.mark.slow
 async def test_changing_the_award_keeps_the_nominee_the_text_and_the_files(visitor, populated):
     url = await find_form_url(visitor, "Lò Văn Đổi")
     form = (await open_page(visitor, url)).form("propose")
-    assert "Thôn văn hóa" not in (await visitor.get(url.replace("sudden", "merit"))).text
+    assert "Thôn văn hóa" not in (await visitor.get(url.replace("sudden", "merit"))).text  # "Cultural hamlet"
     answer = await send_form(visitor, replace(form, action="/proposals?award_id=letter_of_praise"), {"review": "look"})
     moved = read_page(answer.text).form("propose")
     wanted = {"award_id": "letter_of_praise", "subject_name": "Lò Văn Đổi", "subject_kind": "individual"}
@@ -194,13 +195,13 @@ async def test_a_unit_is_offered_no_hamlets_title_and_told_what_waits_for_its_bl
     fitting = html.partition('id="fitting"')[2].partition("</section>")[0]
     assert "award_id=advanced_labour_collective" in fitting
     assert "cultural_village" not in fitting
-    assert re.search("Chỉ xét qua khối thi đua.*Bằng khen", fitting)
+    assert re.search("Chỉ xét qua khối thi đua.*Bằng khen", fitting)  # "Only through a bloc … Certificate of merit"
 
 
 @pytest.mark.slow
 async def test_no_verdict_is_given_before_a_name(visitor):
     url = f"/proposals?unit_id={UNIT}&award_id={MERIT}&kind=sudden&subject_kind=individual"
-    assert "Chưa đủ căn cứ để kết luận" not in (await open_as(visitor, UNIT, url)).words
+    assert "Chưa đủ căn cứ để kết luận" not in (await open_as(visitor, UNIT, url)).words  # "Not proven yet"
     assert "Chưa đủ căn cứ để kết luận" in (await open_page(visitor, f"{url}&subject_name=Lò Văn Tên")).words
 
 
@@ -208,10 +209,11 @@ async def test_no_verdict_is_given_before_a_name(visitor):
 async def test_an_unclear_rescue_may_be_sent_and_is_not_dated_to_the_whole_year(visitor, proposed):
     form = (await open_page(visitor, await find_form_url(visitor, "Lò Văn Ngày"))).form("propose")
     review = read_page((await send_form(visitor, form, {})).text)
-    assert "Chưa đủ căn cứ để kết luận. Có thể gửi ngay." in review.words
+    assert "Chưa đủ căn cứ để kết luận. Có thể gửi ngay." in review.words  # "Not proven yet. It can be sent now."
     await visitor.post(form.action, data=review.form("propose").fields)
     (case,) = proposed.values()
     assert format_achievement_period(case) == ""
+    # In English: "the unit gave no date"
     assert "đơn vị không ghi ngày" in (await open_page(visitor, f"/nominations/{case.id}/history")).words
 
 
@@ -224,6 +226,7 @@ async def test_each_occasion_is_offered_once_beside_one_year_and_older_links_sti
         links = (await open_page(visitor, "/proposals", params)).links
         assert any("ground_id" in link and f"year={year}&" in link and "kind=sudden" in link for link in links)
     closed = await open_page(visitor, "/proposals", {"occasion": "sudden", "year": "2024"})
+    # In English: "takes no nominations for 2024. Years still open:"
     assert f"không nhận đề nghị cho năm 2024. Năm còn nhận: {year}" in closed.words
 
 
@@ -232,4 +235,4 @@ async def test_a_rounds_link_opens_the_award_that_any_unit_can_get_and_folds_the
     await open_as(visitor, "so-y-te", "/tasks")
     answer = await visitor.get("/rounds/2024.vhxh/proposal", follow_redirects=True)
     assert answer.url.params["award_id"] == MERIT
-    assert "<details><summary>Đổi hình thức" in answer.text
+    assert "<details><summary>Đổi hình thức" in answer.text  # "Change the award"

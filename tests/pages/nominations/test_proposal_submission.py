@@ -29,7 +29,7 @@ async def test_a_movement_is_proposed_with_its_first_and_last_day(recording_visi
 
 async def test_initiatives_are_asked_for_where_a_condition_looks_at_them(recording_visitor, recorded):
     form = await open_proposal_form(recording_visitor, "provincial_emulation_fighter", "merit")
-    assert "Sáng kiến đưa ra xét" in form.text
+    assert "Sáng kiến đưa ra xét" in form.text  # "Initiatives to count"
     person = {"subject_name": "Hoàng Thị B", "initiatives": ["sk-1", "sk-2"]}
     person |= {"occupation": "worker", "summary": "Giỏi"}
     answer = await submit_proposal_form(recording_visitor, form, person)
@@ -78,7 +78,7 @@ async def test_everything_missing_is_reported_at_once_and_the_proposal_is_review
     assert "#propose-summary" in refused.links
     assert "“🎉”" in refused.text
     review_page = read_page((await submit_proposal_form(recording_visitor, form, person, files)).text)
-    assert review_page.headings == ["Xem lại trước khi gửi"]
+    assert review_page.headings == ["Xem lại trước khi gửi"]  # "Check before you send"
     for typed in ("Bà Hoàng Thị Lan, Y tá, Trạm xá", "Chống lũ", "Cứu người"):
         assert typed in review_page.text
     assert not recorded.last
@@ -120,7 +120,7 @@ async def test_a_proposal_that_is_left_waits_at_home_as_it_was(recording_visitor
     again = (await open_page(recording_visitor, place)).form("propose")
     assert again.value("subject_name") == "Hoàng Thị Lan"
     assert "Cứu người" in again.text
-    assert "Chưa điền" not in again.text
+    assert "Chưa điền" not in again.text  # "Not filled in"
 
 
 async def test_a_persons_year_of_merit_goes_past_the_ballot_of_the_bloc(recording_visitor, recorded):
@@ -152,8 +152,8 @@ async def test_a_namesake_at_another_workplace_is_asked_about(recording_visitor,
 
     typed |= {"address": "Trạm Hai", "birth": "8/3/1985"}
     asked = await submit_proposal_form(recording_visitor, form, typed)
-    assert (asked.status_code, "Hãy chọn đúng đối tượng" in asked.text) == (422, True)
-    [new_id] = re.findall(r'<option value="(\w+)" *>Đối tượng khác', asked.text)
+    assert (asked.status_code, "Hãy chọn đúng đối tượng" in asked.text) == (422, True)  # "Choose the right nominee"
+    [new_id] = re.findall(r'<option value="(\w+)" *>Đối tượng khác', asked.text)  # "Somebody else"
     for answer in ("lan", new_id):
         assert (await submit_proposal_form(recording_visitor, form, {**typed, "same_as": answer})).status_code == 303
         sent = recorded.last[2]

@@ -24,7 +24,7 @@ PASS = f"{CASE}/acts/pass_appraisal"
 
 
 def count_unproven(words):
-    return int(re.search(r"(\d+) điều kiện chưa có căn cứ", words)[1])
+    return int(re.search(r"(\d+) điều kiện chưa có căn cứ", words)[1])  # "… unproven conditions"
 
 
 def list_facts(populated):
@@ -58,15 +58,16 @@ async def test_passing_confirms_a_ticked_condition_and_a_second_click_adds_nothi
 
 async def test_the_form_names_the_next_step_and_says_when_the_remark_may_stay_empty(visitor):
     page, _ = await tick_first_condition(visitor)
-    assert "Hồ sơ được trình Hội đồng." in page.words
+    assert "Hồ sơ được trình Hội đồng." in page.words  # "The case goes to the council"
+    # In English: "Leave empty if every condition is proven"
     assert "Để trống nếu mọi điều kiện đã có căn cứ" in page.form("pass_appraisal").text
-    assert "bắt buộc khi" not in page.form("pass_appraisal").text
+    assert "bắt buộc khi" not in page.form("pass_appraisal").text  # "required when"
 
 
 async def test_passing_many_names_the_next_step_and_needs_no_remark_for_unticked_cases(visitor):
     await open_as(visitor, "so-noi-vu", CASE)
     answer = await visitor.get("/many", params={"act": "pass_appraisal", "nomination_id": CASE.rpartition("/")[2]})
-    assert "chuyển sang bước: Hội đồng." in answer.text
+    assert "chuyển sang bước: Hội đồng." in answer.text  # "moves on to: Council."
     assert "required" not in re.search('<textarea[^>]*name="remark"[^>]*>', answer.text)[0]
 
 
@@ -74,7 +75,7 @@ async def test_a_pass_that_lacks_its_remark_confirms_nothing_and_keeps_the_ticks
     _, fields = await tick_first_condition(visitor)
     before = list_facts(populated)
     answer = await visitor.post(PASS, data=fields)
-    assert "ghi lý do vẫn kết luận đạt" in answer.text
+    assert "ghi lý do vẫn kết luận đạt" in answer.text  # "give the reason for passing it anyway"
     assert re.search(r'name="fact:attestation:[^"]+" value="yes" checked', answer.text)
     assert (list_facts(populated), passes.await_count) == (before, 0)
 

@@ -34,17 +34,18 @@ async def test_the_unit_reads_why_its_case_is_in_the_bloc(visitor):
     await sign_in(visitor, "ban-dan-toc")
     page = await visitor.get(f"/nominations/{IN_BLOC}")
     assert 'aria-current="step"' in page.text
-    assert "Tự chấm điểm" in page.text
+    assert "Tự chấm điểm" in page.text  # "Enter the unit's self-score"
     why = f"/nominations/{IN_BLOC}/explain"
     assert why in read_page(page.text).links
     for url in (why, f"/nominations/{IN_BLOC}/history"):
-        assert ", áp dụng quy định có hiệu lực" in (await visitor.get(url)).text
+        assert ", áp dụng quy định có hiệu lực" in (await visitor.get(url)).text  # "under the rules in force"
 
 
 async def test_a_finished_case_says_how_it_ended_and_nothing_of_steps_and_places(visitor):
     await sign_in(visitor, "kiem-toan")
     page = read_page((await visitor.get(f"/nominations/{AWARDED}")).text)
-    assert "Vì sao" not in page.words
+    assert "Vì sao" not in page.words  # "Why"
+    # In English: "How the case ended"
     assert "Hồ sơ kết thúc thế nào" in (await visitor.get(f"/nominations/{AWARDED}/explain")).text
 
 
@@ -61,10 +62,10 @@ async def test_a_hidden_case_explains_nothing(visitor):
 async def test_a_case_names_whose_paper_or_opinion_it_waits_for(visitor, populated, tail):
     await sign_in(visitor, "so-noi-vu")
     cases = (await visitor.get("/api/v1/nominations")).json()["items"]
-    for stage, act in (("in_council", "Cho ý kiến"), ("in_ballot", "Bỏ phiếu")):
+    for stage, act in (("in_council", "Cho ý kiến"), ("in_ballot", "Bỏ phiếu")):  # "Give an opinion", "Vote"
         case = next(one["id"] for one in cases if one["stage"] == stage)
         page_html = (await visitor.get(f"/nominations/{case}{tail}")).text
-        assert f"Việc của họ: {act}" in page_html, stage
+        assert f"Việc của họ: {act}" in page_html, stage  # "Their task:"
 
 
 @pytest.mark.parametrize(

@@ -175,7 +175,7 @@ async def test_the_ticks_of_a_pass_that_is_refused_do_not_count_and_stay_in_the_
 async def test_the_history_and_the_audit_log_show_that_ticks_have_lapsed(desk):
     await desk.tick_all()
     desk.undo()
-    assert "không còn hiệu lực" in (await open_page(desk.visitor, f"{desk.url}/history")).words
+    assert "không còn hiệu lực" in (await open_page(desk.visitor, f"{desk.url}/history")).words  # "is no longer valid"
     chain, database = f"subject:{desk.id}", desk.registrar.database
     with database.engine.connect() as connection:
         stored = compute_state_hashes(connection, [chain])[chain]

@@ -20,7 +20,7 @@ from tests.factories.registrar import FILE
 from tests.pages.decisions.stored_drafts import FLOOD, HUONG, SIGNER, change_state, store_draft
 from tests.pages.signing_in import open_as
 
-CHANGED = "Điểm cần cân nhắc: Năm 2023 có thời gian đang chịu kỷ luật"
+CHANGED = "Điểm cần cân nhắc: Năm 2023 có thời gian đang chịu kỷ luật"  # "To weigh: under discipline during 2023"
 
 
 def store_record(registrar, record_id, earlier_id="", fact=None):
@@ -98,5 +98,7 @@ async def test_a_record_names_its_conflicts_to_the_standing_body_alone(visitor, 
     store_once_only_draft(populated, "d-43", 2)
     store_record(populated, "d-43-person-2", "d-43-person-1")
     page = await open_as(visitor, "so-noi-vu", "/subjects/d-43-person-1")
+    # In English: "is given only once, and the nominee has another nomination"
     assert page.words.count("chỉ tặng một lần và đối tượng còn một đề nghị khác") == 2
+    # In English: "These cannot all stand"
     assert "Nội dung mâu thuẫn" not in (await open_as(visitor, "so-y-te", "/subjects/d-43-person-1")).words

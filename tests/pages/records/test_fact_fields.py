@@ -99,8 +99,8 @@ def test_a_share_that_is_none_is_refused_by_its_field(value):
 SAID: list[tuple[Fact, str]] = [
     (Attestation(2022, "conduct", holds=False), "Đúng: Không"),
     (Share(2022, "advanced_worker", Ratio(21, 30)), "21/30"),
-    (Honour("title", 2022, initiatives=("sk-1", "sk-2")), "Sáng kiến: sk-1, sk-2"),
-    (Honour("title", 2022, cancelled=True), "Đã hủy: Có"),
+    (Honour("title", 2022, initiatives=("sk-1", "sk-2")), "Sáng kiến: sk-1, sk-2"),  # "Initiatives: sk-1, sk-2"
+    (Honour("title", 2022, cancelled=True), "Đã hủy: Có"),  # "Cancelled: Yes"
 ]
 
 

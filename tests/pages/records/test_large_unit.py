@@ -40,7 +40,7 @@ def people(populated):
             id_, last = f"p{number:03}", YEAR - 1 - number % 3
             person = {"kind": SubjectKind.INDIVIDUAL, "unit_id": UNIT, "standing_body_id": "so-noi-vu"}
             session.add(SubjectRow(id=id_, name=f"Lê Thị {number % 7}", earlier_id="p000" * (number == 2), **person))
-            name = "Chiến sĩ thi đua cơ sở" if number == 6 else TITLE
+            name = "Chiến sĩ thi đua cơ sở" if number == 6 else TITLE  # "Grassroots emulation fighter"
             session.add_all(build_honour_row(id_, Honour(name, year, imported_from="ab")) for year in (last - 1, last))
         session.add(build_honour_row("p003", Honour(TITLE, YEAR - 1, cancelled=True), FactStanding.ANNULLED))
 

@@ -132,7 +132,7 @@ async def test_a_person_of_another_unit_is_proposed_on_their_own_record_which_st
     answers = [(await client.read(url))["answer"] for client in (record_keepers.standing, record_keepers.culture)]
     assert answers == ["not_eligible", "cannot_tell"]
     [finding] = (await record_keepers.culture.read(url))["findings"]
-    assert "chỉ cơ quan thường trực" in finding["sentence"].lower()
+    assert "chỉ cơ quan thường trực" in finding["sentence"].lower()  # "only the standing body"
     by_id = {"subject_id": own.subject_id, "home_unit_id": "so-y-te", "subject_kind": "individual"}
     assert read_problem(await record_keepers.send(record_keepers.culture, "Khác", **by_id)) == (404, "unknown")
 
@@ -257,8 +257,9 @@ async def test_the_appraiser_alone_is_told_that_another_unit_proposes_one_name_f
     first = await record_keepers.propose(record_keepers.health, **person)
     second = await record_keepers.propose(record_keepers.culture, **person | {"subject_name": "Trieu Van Duc"})
     url = f"/nominations/{second.id}"
+    # In English: "a namesake", "is also nominated"
     assert f"trùng tên ({first.unit_name}) cũng đang được đề nghị" in (await open_as(visitor, "so-noi-vu", url)).words
-    assert "trùng tên" not in (await open_as(visitor, "so-van-hoa", url)).words
+    assert "trùng tên" not in (await open_as(visitor, "so-van-hoa", url)).words  # "namesake"
     asked = {"subject_kind": "individual", "subject_name": "Trieu Van Duc", "ask_about_namesakes": True}
     assert (
         read_problem(await record_keepers.send(record_keepers.health, "Chữa cháy", **asked))[1] == "possible_namesake"
@@ -290,7 +291,7 @@ async def test_an_award_imported_before_it_was_created_counts_for_its_holder_and
     record_keepers, person, app, visitor
 ):
     importer = HistoryImporter(visitor, record_keepers.standing, record_keepers.database, app.state.container.store)
-    name, title = person["subject_name"], "Công dân ưu tú"
+    name, title = person["subject_name"], "Công dân ưu tú"  # "Distinguished citizen"
     rows = f"{name}|1960|Sở Y tế|2020|{title}||||", f"{name}|1965|UBND huyện Ba Bể cũ|2021|{title}||||"
     status = await importer.import_rows(*rows)
     award = {"name_vi": title, "category": "emulation_title", "subjects": ["individual"], "kinds": ["sudden"]}
@@ -308,6 +309,7 @@ async def test_an_award_imported_before_it_was_created_counts_for_its_holder_and
     holder = await record_keepers.propose(record_keepers.health, **person, birth="1960")
     honoured = await record_keepers.standing.read_list("/honours", unit_id="so-y-te", award_id=nominee["award_id"])
     assert honoured[-1]["subject_id"] == holder.subject_id
+    # In English: "Add"
     assert "Thêm" not in str(
         (await record_keepers.standing.post_act_ok("/history-imports/preview", {"pasted": build_pasted_table(*rows)}))[
             "changes"
@@ -323,6 +325,7 @@ async def test_an_award_imported_before_it_was_created_counts_for_its_holder_and
     )
     [unplaced] = await record_keepers.standing.read_list(f"/history-imports/{status['id']}/records-to-review")
     assert (unplaced["namesake"]["id"], [unplaced["subject"]]) == (moved.subject_id, for_office["possible_duplicates"])
+    # In English: "the former Ba Bể district"
     assert "UBND huyện Ba Bể cũ" in (await open_as(visitor, "so-noi-vu", f"/nominations/{moved.id}")).words
     details = {"workplace": "", "birth": "1966", "staff_number": ""}
     await record_keepers.standing.post_act_ok(f"/subjects/{moved.subject_id}/details", details)

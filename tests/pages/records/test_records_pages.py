@@ -19,6 +19,7 @@ def list_confirm_and_strike_forms(page: PageRead) -> list[FormRead]:
 
 async def test_a_unit_sees_what_it_declared_and_may_only_declare_more(visitor):
     page = await open_as(visitor, "ban-dan-toc", RECORD)
+    # In English: "excellent performance", "Struck out", "Closed years"
     for expected in ("21/30", "hoàn thành xuất sắc nhiệm vụ", "Đã gạch", "Năm đã chốt", "2022"):
         assert expected in page.text
     assert list_confirm_and_strike_forms(page) == []
@@ -48,7 +49,7 @@ async def test_a_record_is_not_shown_to_the_bloc(visitor):
 async def test_the_case_of_a_unit_shows_it_the_verdict_and_leads_to_its_record(visitor):
     case = "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"
     page = await open_as(visitor, "ban-dan-toc", f"{case}/eligibility")
-    assert "điều kiện chưa có căn cứ" in page.text
+    assert "điều kiện chưa có căn cứ" in page.text  # "unproven conditions"
     assert RECORD in page.links
 
 
@@ -60,6 +61,7 @@ async def test_whoever_reads_of_a_disciplinary_measure_is_named_to_the_unit(visi
     for reader in ("kiem-toan", subject):
         await open_as(visitor, reader, f"/subjects/{subject}")
     page = await open_as(visitor, subject, f"/subjects/{subject}")
+    # In English: "People outside the unit who read the discipline section"
     readers = page.text.partition("Người ngoài đơn vị đã xem mục kỷ luật")[2]
     assert "Mạc Văn Lâm" in readers
     assert "Huỳnh Thanh Tâm" not in readers.partition("Khai")[0]

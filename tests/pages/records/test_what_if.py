@@ -154,7 +154,9 @@ async def test_every_award_may_be_tried_on_the_page(visitor):
 
 
 @pytest.mark.parametrize(
-    ("field", "typed"), [("rating:2023", "superb"), ("hold", "rain"), ("year", "hai nghìn"), ("award_id", "none")]
+    # In English: "two thousand"
+    ("field", "typed"),
+    [("rating:2023", "superb"), ("hold", "rain"), ("year", "hai nghìn"), ("award_id", "none")],
 )
 async def test_the_page_names_the_field_it_cannot_read_and_keeps_the_rest(visitor, field, typed):
     await sign_in(visitor, "ban-dan-toc")

@@ -80,7 +80,7 @@ async def test_the_totals_and_ranks_follow_what_is_typed(recording_visitor):
             f"rank:{UNIT_WITH_CHECKED_SHEET}",
         )
     ] == ["100", "1", "2"]
-    assert found["faults"] == {f"points:{UNIT_WITHOUT_SHEET}:I.1": "Hãy nhập từ 0 đến 60."}
+    assert found["faults"] == {f"points:{UNIT_WITHOUT_SHEET}:I.1": "Hãy nhập từ 0 đến 60."}  # "Enter 0 to 60."
 
 
 @pytest.mark.parametrize("points", ["188", "-1"])

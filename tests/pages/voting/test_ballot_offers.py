@@ -16,7 +16,7 @@ async def test_a_round_without_nominations_says_so_and_offers_no_ballot(visitor,
     populated.database.organisation.save_bloc_year(BlocYear("kinh-te", 2023, *members[:2], members))
     populated.score_round(populated.open_round("kinh-te", 2023, "so-tai-chinh"), "so-tai-chinh")
     page = await open_as(visitor, "so-tai-chinh", "/rounds/2023.kinh-te")
-    assert "Chưa có đề nghị nào để bỏ phiếu" in page.words
+    assert "Chưa có đề nghị nào để bỏ phiếu" in page.words  # "There are no nominations to vote on"
     assert page.acts & {"open_ballot", "report_round"} == {"report_round"}
     html = (await visitor.get("/rounds/2023.kinh-te")).text
     assert "/paper-count" not in html

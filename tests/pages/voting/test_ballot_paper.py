@@ -22,9 +22,10 @@ async def test_a_paper_says_who_wins_with_how_many_votes_and_leaves_the_rest_to_
     ballot_app = await start_open_ballot(sqlite_database, tmp_path)
     async with httpx.AsyncClient(transport=httpx.ASGITransport(ballot_app.app), base_url="http://test") as voter:
         words = (await open_as(voter, "so-y-te", ballot_app.ballot_path)).words
+    # In English: "any number of nominations. The 2 with most votes are chosen. Each needs 5 of 10"
     assert "bao nhiêu đề nghị cũng được. 2 đề nghị nhiều phiếu nhất được chọn. Mỗi đề nghị cần 5 trong 10" in words
     assert STANDARD_CITATION not in words
-    assert "Xem lại phiếuBỏ phiếu kín" in words
+    assert "Xem lại phiếuBỏ phiếu kín" in words  # "Check your vote, Secret ballot"
 
 
 @pytest.mark.parametrize("leaves_out", [False, True])
@@ -32,10 +33,10 @@ async def test_a_councils_paper_says_if_fewer_votes_may_be_enough(visitor, popul
     monkeypatch.setattr(Rulebook, "leaves_out_silent_members", lambda *_: leaves_out)
     voter = populated.database.case_queries.get_ballot_view("s-1.b1").turnout.awaited[0]
     words = (await open_as(visitor, voter.id, "/ballots/s-1.b1")).words
-    assert re.search(r"đề nghị cần \d+ trong \d+ phiếu", words)
-    assert ("có thể cần ít hơn" in words) is leaves_out
+    assert re.search(r"đề nghị cần \d+ trong \d+ phiếu", words)  # "a nomination needs … of … votes"
+    assert ("có thể cần ít hơn" in words) is leaves_out  # "may need fewer"
 
 
 async def test_a_cases_explanation_gives_the_votes_that_its_count_needed(visitor):
     words = (await open_as(visitor, "so-noi-vu", f"/nominations/2023.vhxh.so-lao-dong.{MERIT}/history")).words
-    assert "Đề nghị cần 5 trong 10 phiếu" in words
+    assert "Đề nghị cần 5 trong 10 phiếu" in words  # "A nomination needs 5 of 10 votes"

@@ -27,9 +27,10 @@ async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_agai
     page = (await open_as(visitor, "ban-dan-toc", COUNT)).words
     published = populated.database.ballot_box.published(BALLOT)
     voters = len(published.ballot.roll)
+    # In English: "in favour + 0 against + 0 abstained + 0 did not vote"
     assert f"{voters} đồng ý + 0 không đồng ý + 0 không có ý kiến + 0 không bỏ phiếu" in page
-    assert f"Các phiếu đã mở ({voters})" in page
-    assert "Mọi điều đều khớp." in page
+    assert f"Các phiếu đã mở ({voters})" in page  # "Opened papers"
+    assert "Mọi điều đều khớp." in page  # "Everything agrees"
     assert not [one for one in published.sealed if one not in page]
     assert f"suyton verify count {BALLOT}.count.json" in page
     assert count_file.hash_count_text(count_file.serialize_published_count(published)) in page
@@ -47,9 +48,11 @@ async def test_a_voter_finds_the_paper_of_their_receipt_but_not_an_invented_one(
     (receipt,) = (await visitor.get("/api/v1/receipts")).json()["items"]
     paper = receipt["paper"]
     page = await open_page(visitor, f"{COUNT}?paper={paper}")
-    assert f"Phiếu có mã {paper} nằm trong hòm." in page.words
+    assert f"Phiếu có mã {paper} nằm trong hòm." in page.words  # "The paper with the code", "is in the box."
     missing = await visitor.get(COUNT, params={"paper": "<b>ab</b>"})
+    # In English: "No paper in the box has the code …"
     assert "Không có phiếu nào mang mã &lt;b&gt;ab&lt;/b&gt; trong hòm." in missing.text
+    # In English: "in the box.", "was in the box when"
     assert "trong hòm." not in (await visitor.get(COUNT)).text.replace("nằm trong hòm khi", "")
 
 
@@ -96,7 +99,7 @@ def test_a_voter_is_given_all_receipts_however_many(populated):
 
 
 async def test_receipts_beyond_those_on_the_page_are_not_lost(visitor, monkeypatch):
-    older = "Biên nhận cũ hơn"
+    older = "Biên nhận cũ hơn"  # "Older receipts"
     assert older not in (await open_as(visitor, "ban-dan-toc", "/receipts")).text
     monkeypatch.setattr("api.pages.rounds.ballots.RECEIPTS_SHOWN", 0)
     assert older in (await open_page(visitor, "/receipts")).text
@@ -105,7 +108,7 @@ async def test_receipts_beyond_those_on_the_page_are_not_lost(visitor, monkeypat
 
 @pytest.mark.parametrize("login", ["so-noi-vu", "kiem-toan", "quan-tri", "chu-tich"])
 async def test_who_has_cast_no_paper_has_no_receipt(visitor, login):
-    assert "Chưa gửi phiếu nào." in (await open_as(visitor, login, "/receipts")).words
+    assert "Chưa gửi phiếu nào." in (await open_as(visitor, login, "/receipts")).words  # "You have not voted yet"
     assert (await visitor.get("/api/v1/receipts")).json()["items"] == []
 
 

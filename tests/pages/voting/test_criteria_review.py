@@ -37,7 +37,7 @@ def adopted(populated):
     ):
         round_ = there.record_request(round_, act)
     with pytest.raises(NothingToDispute):
-        there.record_request(round_, DisputeCheck(there.actor(second), second, "Không khác", "A"))
+        there.record_request(round_, DisputeCheck(there.actor(second), second, "Không khác", "A"))  # "No difference"
     there.record_request(round_, AdoptSheets(leader, 1, tuple(map(FinalSheet, POINTS))))
 
 

@@ -23,11 +23,11 @@ async def test_an_entered_opinion_can_be_removed_or_replaced(recording_visitor, 
     secretary, member = populated.actor("thu-ky"), "uy-vien-14"
     page = await open_as(recording_visitor, "thu-ky", "/sittings/s-1")
     assert "remove_opinion" not in page.acts
-    assert "đã rút" not in page.text
+    assert "đã rút" not in page.text  # "withdrawn"
     page = await open_as(recording_visitor, "thu-ky", f"/sittings/s-1/opinion?member={member}")
-    assert "Có thể xóa ý kiến này" in page.words
-    assert "không thể sửa" not in page.words
-    assert "Xem lại phiếu" not in page.words
+    assert "Có thể xóa ý kiến này" in page.words  # "This opinion can be removed"
+    assert "không thể sửa" not in page.words  # "cannot be changed"
+    assert "Xem lại phiếu" not in page.words  # "Check your vote"
     entry = RecordOpinion(secretary, member, {}, build_document("written_opinion"), rest=Choice.YES)
     populated.record_request(populated.database.case_queries.get_sitting("s-1"), entry)
 
@@ -36,5 +36,5 @@ async def test_an_entered_opinion_can_be_removed_or_replaced(recording_visitor, 
     assert recorded.last == ("s-1", RemoveOpinion(secretary, member, "Ghi nhầm"))
 
     page = await open_as(recording_visitor, member, "/sittings/s-1/opinion")
-    assert "sẽ thay thế ý kiến đó" in page.text
+    assert "sẽ thay thế ý kiến đó" in page.text  # "will replace that opinion"
     assert "give_opinion" in page.acts

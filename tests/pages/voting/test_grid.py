@@ -63,6 +63,7 @@ async def test_the_score_table_grows_by_what_is_pasted(page):
     await page.goto(f"/rounds/{ROUND_WITH_TABLE}/score-table")
     rows = page.locator("tbody tr")
     before = await rows.count()
+    # Điểm trừ: penalty
     await rows.last.locator("input").first.evaluate(PASTE, "X.1\tX\tMột\t5\tĐiểm trừ\tx\nX.2\tX\tHai\t7")
     await expect(rows).to_have_count(before + 2)  # and a blank one to go on in
     added = rows.nth(before - 1).locator("select")

@@ -35,11 +35,11 @@ async def read_marks(page):
 
 
 async def test_a_paper_with_a_blank_line_cannot_be_sent_until_the_voter_marks_it(ballot_app, tab):
-    await tab.get_by_role("link", name="Xem lại phiếu").click()
-    await expect(tab.get_by_text("Hãy trả lời các mục này")).to_be_visible()
+    await tab.get_by_role("link", name="Xem lại phiếu").click()  # "Check your vote"
+    await expect(tab.get_by_text("Hãy trả lời các mục này")).to_be_visible()  # "Answer these items"
     await expect(tab.locator("button.sent")).to_be_hidden()
 
-    await tab.get_by_role("link", name="Sửa phiếu").click()
+    await tab.get_by_role("link", name="Sửa phiếu").click()  # "Change the vote"
     await tab.locator("button.rest").dblclick(delay=120)
     assert (await read_marks(tab), ballot_app.list_cast_entries()) == (["no", "yes", "yes"], [])
 
@@ -59,7 +59,7 @@ async def test_marks_survive_a_dossier_and_a_reload_but_stay_in_their_tab(ballot
 
 async def test_marks_pass_to_no_other_account(ballot_app, tab):
     await tab.locator("button.rest").click()
-    await tab.get_by_role("link", name="Xem lại phiếu").click()
+    await tab.get_by_role("link", name="Xem lại phiếu").click()  # "Check your vote"
     await tab.context.clear_cookies()
     await sign_in_browser(await tab.context.new_page(), "so-van-hoa")
     await tab.locator("button.sent").click()
@@ -69,7 +69,7 @@ async def test_marks_pass_to_no_other_account(ballot_app, tab):
 
 async def test_marks_survive_a_paper_that_did_not_reach_the_server(ballot_app, tab):
     await tab.locator("button.rest").click()
-    await tab.get_by_role("link", name="Xem lại phiếu").click()
+    await tab.get_by_role("link", name="Xem lại phiếu").click()  # "Check your vote"
     await tab.route("**/papers", lambda route: route.abort())
     async with tab.expect_event("load"):  # the browser's error page
         await tab.locator("button.sent").click()
@@ -79,7 +79,7 @@ async def test_marks_survive_a_paper_that_did_not_reach_the_server(ballot_app, t
 
 async def test_a_vote_that_was_cast_leaves_nothing_in_the_browser(ballot_app, tab):
     await tab.locator("button.rest").click()
-    await tab.get_by_role("link", name="Xem lại phiếu").click()
+    await tab.get_by_role("link", name="Xem lại phiếu").click()  # "Check your vote"
     await tab.locator("button.sent").click()
     await tab.get_by_role("status").wait_for()
     await tab.wait_for_load_state()

@@ -66,6 +66,7 @@ def test_the_unit_is_told_beforehand_that_its_bloc_may_vote_earlier(registrar, c
 
 async def test_the_dossiers_page_and_task_say_so_too(cases, visitor):
     for url in ("/tasks", f"/nominations/{cases[1].id}"):
+        # In English: "The bloc may vote before the supplement is due"
         assert "Khối có thể bỏ phiếu trước hạn bổ sung" in (await open_as(visitor, "so-van-hoa", url)).words
 
 
@@ -79,9 +80,9 @@ async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(
     assert 'name="review" value="first"' in (await recording_visitor.get(f"/rounds/{round_.id}")).text
     form = (await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}")).form("report_round")
     review = (await open_review(recording_visitor, form, {})).words
-    assert f"{cases[1].unit_name} không có trên phiếu, nên sẽ dừng" in review
-    assert f"Khối suy tôn {cases[0].unit_name}" in review
-    assert ("Chưa đính kèm tệp" in review, recorded.last) == (True, ())
+    assert f"{cases[1].unit_name} không có trên phiếu, nên sẽ dừng" in review  # "is not on the ballot, so it will stop"
+    assert f"Khối suy tôn {cases[0].unit_name}" in review  # "Bloc endorsement"
+    assert ("Chưa đính kèm tệp" in review, recorded.last) == (True, ())  # "No file is attached"
 
 
 def test_a_dossier_is_open_until_its_deadline(registrar, round_, cases):
@@ -94,7 +95,7 @@ async def test_the_leader_sees_the_open_dossier_and_must_say_why_the_bloc_goes_o
     round_, cases, recording_visitor, recorded
 ):
     page = await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}")
-    assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words
+    assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words  # "may supplement its dossier"
     refused = await submit_form(recording_visitor, page.form("open_ballot"), {})
     assert (refused.status_code, recorded.last) == (422, ())
 
@@ -117,7 +118,7 @@ async def test_going_on_is_an_exception_and_the_unit_is_told(registrar, round_, 
     opened = registrar.record_request(round_, opening)
 
     page = await open_as(visitor, "kiem-toan", "/exceptions?kind=skipped")
-    assert f"không được đưa lên phiếu: {cases[1].unit_name}" in page.words
+    assert f"không được đưa lên phiếu: {cases[1].unit_name}" in page.words  # "is not put on the ballot"
     assert reason in page.words
     (told,) = (
         one for one in RoundNotices(round_, registrar.now).list_for_act(opening, opened) if one.code == "ballot_missed"
@@ -127,13 +128,14 @@ async def test_going_on_is_an_exception_and_the_unit_is_told(registrar, round_, 
 
 
 async def test_the_unit_is_no_longer_shown_a_deadline_that_the_vote_has_overtaken(registrar, round_, cases, visitor):
-    due = f"hạn {cases[1].clock.due_at.astimezone(HANOI):%d/%m}"
+    due = f"hạn {cases[1].clock.due_at.astimezone(HANOI):%d/%m}"  # "due"
     urls = ("/tasks", f"/nominations/{cases[1].id}")
     for url in urls:
         assert due in (await open_as(visitor, "so-van-hoa", url)).words
     registrar.open_bloc_ballot(round_, LEADER, cases[:1])
     for url in urls:
         words = (await open_as(visitor, "so-van-hoa", url)).words
+        # In English: "Not on the bloc's ballot"
         assert (due in words.lower(), "Không có trên phiếu của khối" in words) == (False, True)
 
 
@@ -141,7 +143,7 @@ async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(
     registrar, round_, cases, recording_visitor, recorded
 ):
     page = await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}/paper-count")
-    assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words
+    assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words  # "may supplement its dossier"
     count = {"held_at": "2023-12-15T09:00", "ballot_papers": "10", f"yes:{cases[0].id}": "10"}
     assert (await submit_form(recording_visitor, page.form("enter_paper_count"), count)).status_code == 422
     await submit_form(recording_visitor, page.form("enter_paper_count"), count | {"reason": "Đã họp"})
@@ -156,4 +158,5 @@ async def test_a_vote_on_every_dossier_is_no_exception(registrar, round_, cases,
     registrar.record_request(
         round_, OpenBallot(registrar.actor(LEADER), registrar.now + timedelta(days=1), nominations=cases[:1])
     )
+    # In English: "is not put on the ballot"
     assert "không được đưa lên phiếu" not in (await open_as(visitor, "kiem-toan", "/exceptions?kind=skipped")).words

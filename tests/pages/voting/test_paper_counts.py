@@ -34,8 +34,8 @@ from tests.pages.voting.results import pass_on_results
 from tests.support.papers.plain_papers import build_plain_pdf
 
 IN_APPRAISAL = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
-MARK = "không kiểm phiếu lại được"
-ANNULLED = "Kết quả đã bị hủy"
+MARK = "không kiểm phiếu lại được"  # "cannot be recounted"
+ANNULLED = "Kết quả đã bị hủy"  # "The result was annulled"
 SCAN = {"paper:ballot_minutes": ("bien-ban.pdf", build_plain_pdf(), "application/pdf")}
 
 
@@ -83,7 +83,7 @@ async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visit
     for page in (url, f"{url}/ballots", f"{url}/papers", f"/nominations/{case.id}/votes"):
         assert MARK in (await open_page(visitor, page)).text, page
 
-    assert f"{units} phiếu đồng ý" in (await open_page(visitor, url)).words
+    assert f"{units} phiếu đồng ý" in (await open_page(visitor, url)).words  # "votes in favour"
 
     populated.record_system_acts(case, NominationAct.PLACE_ON_SLATE)
     pass_on_results(populated, round_outcomes.list_acts_on_count(round_, tally))
@@ -97,7 +97,7 @@ async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visit
 async def test_while_a_ballot_is_open_here_the_page_says_what_to_do(recording_visitor):
     page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te/paper-count")
     assert "enter_paper_count" not in page.acts
-    assert "Đang có cuộc bỏ phiếu trên hệ thống" in page.text
+    assert "Đang có cuộc bỏ phiếu trên hệ thống" in page.text  # "An online vote is in progress"
 
 
 def store_appraised(registrar, case_id, unit_name):
@@ -184,4 +184,4 @@ async def test_nobody_arrives_ticked_and_a_vote_before_the_convened_day_is_point
     populated.record_request(sitting, build_council_entry(populated, sitting, held_at))
     for login, path in (("thu-ky", ""), ("so-noi-vu", "/paper-count")):
         page = await open_as(visitor, login, f"/sittings/{name}{path}")
-        assert ("sớm hơn ngày họp" in page.words) is bool(days_early)
+        assert ("sớm hơn ngày họp" in page.words) is bool(days_early)  # "earlier than the day of the sitting"

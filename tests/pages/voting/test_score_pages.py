@@ -22,10 +22,11 @@ async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor
     await sign_in(visitor, UNIT_WITH_CHECKED_SHEET)
     answer = await visitor.get(f"/rounds/{ROUND}/sheets/{UNIT_WITH_CHECKED_SHEET}")
     text = read_page(answer.text).text
+    # In English: "Cross-check: One target was late"
     for expected in ("Chấm chéo: Một chỉ tiêu chậm", "minh-chung.pdf", "98,5", "99"):
         assert expected in text, expected
     entry = (await visitor.get(f"/rounds/{ROUND}/history")).text
-    assert "tiêu chí I.1" in entry
+    assert "tiêu chí I.1" in entry  # "criterion I.1"
     assert "58 → 57,5: Một chỉ tiêu chậm" in entry
 
 
@@ -41,9 +42,10 @@ async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populat
 
 async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_are_placed(visitor):
     text = (await open_as(visitor, LEADER_LOGIN, f"/rounds/{ROUND}/scores")).text
+    # In English: "The province's flag: only the unit that tops the scores"
     assert "Cờ thi đua của Ủy ban nhân dân tỉnh: chỉ đơn vị đứng đầu bảng điểm" in text
-    assert "danh sách bỏ phiếu (Luật 06/2022/QH15 Điều 26 khoản 1" in text
-    assert "Khi bằng tổng điểm: đồng hạng." in text
+    assert "danh sách bỏ phiếu (Luật 06/2022/QH15 Điều 26 khoản 1" in text  # "the ballot's list (Law …, Article 26(1)"
+    assert "Khi bằng tổng điểm: đồng hạng." in text  # "With equal totals: the same rank."
 
 
 async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_there(visitor):
@@ -62,8 +64,8 @@ async def test_the_big_screen_shows_what_differs_and_offers_nothing(visitor):
     answer = await visitor.get(f"/rounds/{ROUND}/scores?wall=1")
     page = read_page(answer.text)
     assert answer.headers["refresh"]
-    assert "Nhiệm vụ chuyên môn" in page.text
-    assert "Xây dựng Đảng" not in page.text
+    assert "Nhiệm vụ chuyên môn" in page.text  # "Professional tasks"
+    assert "Xây dựng Đảng" not in page.text  # "Party building"
     assert not [form for form in page.forms if "/rounds/" in form.action]
 
 
@@ -119,13 +121,14 @@ async def test_an_unreadable_missing_or_forged_upload_is_refused_and_fills_nothi
     files = {"file": ("phieu.xlsx", b"%PDF-1.7")}
     answer = await recording_visitor.post(form.action, data=data, files=files)
     assert answer.status_code == 422
-    assert "Tệp không phải bảng tính đọc được" in answer.text
+    assert "Tệp không phải bảng tính đọc được" in answer.text  # "The file is not a readable spreadsheet"
     assert read_page(answer.text).form("submit_self_sheet").value("points:I.1") == build_self_score(0)["I.1"], (
         "as saved before"
     )
     none = await recording_visitor.post(form.action, data=data)
-    assert (none.status_code, "Hãy chọn một tệp" in none.text) == (422, True)
+    assert (none.status_code, "Hãy chọn một tệp" in none.text) == (422, True)  # "Choose a file"
     forged = await recording_visitor.post(form.action, data=data | {"csrf": "x"}, files=files)
+    # In English: "does not belong to this session"
     assert (forged.status_code, "không thuộc phiên đăng nhập" in forged.text) == (422, True)
 
 
@@ -138,7 +141,7 @@ async def test_the_leaders_links_are_in_the_order_of_the_work(visitor):
 async def test_the_leader_is_not_led_to_adopt_scores_that_are_missing(visitor):
     home = await open_as(visitor, "pho-khoi", "/tasks")
     assert "/rounds/2024.vhxh/scores" not in home.links
-    assert "đơn vị tự chấm, đến" in home.words
+    assert "đơn vị tự chấm, đến" in home.words  # "units have scored themselves, until"
 
 
 async def test_while_scores_are_awaited_adopting_is_offered_only_on_request(visitor):
@@ -156,6 +159,7 @@ async def test_a_pasted_table_fills_in_the_limit_of_its_bonuses(visitor):
     assert read_page(answer.text).form("adopt_score_table").value("bonus_maximum") == "7"
 
 
+# In English: "Professional tasks"
 @pytest.mark.parametrize(("maximum", "first"), [(100, "Nhiệm vụ mới"), (40, "Nhiệm vụ chuyên môn")])
 async def test_a_whole_pasted_table_replaces_the_rows_and_a_part_is_added(visitor, maximum, first):
     form = (await open_as(visitor, LEADER_LOGIN, f"/rounds/{ROUND}/score-table")).form("adopt_score_table")
@@ -165,10 +169,11 @@ async def test_a_whole_pasted_table_replaces_the_rows_and_a_part_is_added(visito
 
 async def test_scores_that_all_agree_are_shown_without_a_word_of_differences(visitor):
     for query in ("", "?wall=1"):
+        # In English: "differ"
         assert "khác nhau" not in (await open_as(visitor, "so-y-te", f"/rounds/2024.vhxh/scores{query}")).words
 
 
 async def test_an_empty_sheet_does_not_speak_of_replacing_one(visitor):
     page = await open_as(visitor, UNIT_WITHOUT_SHEET, f"/rounds/{ROUND}/sheets/{UNIT_WITHOUT_SHEET}")
-    assert "Nhập điểm từng tiêu chí" in page.words
-    assert "thay phiếu cũ" not in page.words
+    assert "Nhập điểm từng tiêu chí" in page.words  # "Enter the points for each criterion"
+    assert "thay phiếu cũ" not in page.words  # "replaces the earlier sheet"

@@ -44,35 +44,36 @@ async def adopt_the_table(browser: Browser, site: str) -> None:
         await leader.open("/blocs/noi-chinh")
         await leader.do("open_round", {"year": "2022", "scores_due_at": format_days_ahead(5)})
         await leader.open(f"/rounds/{ROUND}")
-        await leader.follow("Thông qua tiêu chí chấm điểm")
-        await leader.page.get_by_text("Lấy từ bảng tính", exact=True).click()
+        await leader.follow("Thông qua tiêu chí chấm điểm")  # "Adopt the criteria"
+        await leader.page.get_by_text("Lấy từ bảng tính", exact=True).click()  # "Take from a spreadsheet"
         file = {"name": "bang-diem.csv", "mimeType": "text/csv", "buffer": TABLE.encode()}
         await leader.page.locator("main [type=file]").set_input_files(file)
-        await leader.page.get_by_role("button", name="Đọc vào bảng").click()
-        await leader.page.get_by_text("Bỏ qua dòng tổng cộng").wait_for()
+        await leader.page.get_by_role("button", name="Đọc vào bảng").click()  # "Read into the table"
+        await leader.page.get_by_text("Bỏ qua dòng tổng cộng").wait_for()  # "Skipped the row of the total"
         await leader.do("adopt_score_table", {"bonus_maximum": "5"})
         await leader.open(f"/rounds/{ROUND}/score-table")
-        await leader.assert_sees("Bản 1.")
+        await leader.assert_sees("Bản 1.")  # "Version 1."
+        # In English: "Professional tasks"
         assert await leader.page.locator('[name="name:0"]').input_value() == "Nhiệm vụ chuyên môn"
 
 
 async def fill_from_a_file(browser: Browser, site: str, folder: Path) -> None:
     async with open_browser_as(browser, site, UNIT) as unit:
         # Other tests may have left it the same task for another year.
-        tasks = unit.page.get_by_role("main").get_by_role("link", name="Tự chấm điểm")
+        tasks = unit.page.get_by_role("main").get_by_role("link", name="Tự chấm điểm")  # "Enter the unit's self-score"
         await tasks.and_(unit.page.locator(f'[href*="{ROUND}"]')).first.click()
         async with unit.page.expect_download() as download:
-            await unit.follow("Tải phiếu (XLSX)")
+            await unit.follow("Tải phiếu (XLSX)")  # "Download the sheet"
         taken = folder / (await download.value).suggested_filename
         await (await download.value).save_as(taken)
         assert taken.name == f"{ROUND}-{UNIT}.xlsx"
         await unit.open(SHEET)
         await choose(unit, fill_workbook(taken, {"E4": 61, "E5": "=40"}))
         text = await unit.page.locator("#file-faults").inner_text()
-        assert "Phiếu chấm!E4: Tiêu chí I.1 nhận điểm từ 0 đến 60" in text
-        assert "Phiếu chấm!E5: là công thức" in text
+        assert "Phiếu chấm!E4: Tiêu chí I.1 nhận điểm từ 0 đến 60" in text  # "Criterion I.1 takes 0 to 60 points"
+        assert "Phiếu chấm!E5: là công thức" in text  # "is a formula"
         await choose(unit, fill_workbook(taken, {"E4": 58.5, "E5": "39,5", "E6": 2, "F6": "Cờ Chính phủ"}))
-        await unit.assert_sees("Đã đọc tệp", "Tổng 100")
+        await unit.assert_sees("Đã đọc tệp", "Tổng 100")  # "File read", "Total 100"
         await unit.do("submit_self_sheet", {"paper:evidence:I.1": "minh-chung.pdf"})
         await unit.assert_sees("Tổng 100", "minh-chung.pdf")
 
@@ -101,11 +102,12 @@ async def cross_check(browser: Browser, site: str) -> None:
         await checker.open(SHEET)
         lower = {"points:I.1": "57,5", "reason:I.1": "Một chỉ tiêu chậm"}
         await checker.do("cross_check_sheet", lower)
-        await checker.assert_sees("Tổng 99")
+        await checker.assert_sees("Tổng 99")  # "Total 99"
     async with open_browser_as(browser, site, UNIT) as unit:
         await unit.open(f"/rounds/{ROUND}")
         await unit.do("dispute_check", {"criterion": "I.1", "reason": "Chỉ tiêu đã được gia hạn"})
         await unit.open(f"/rounds/{ROUND}/scores")
+        # In English: "The unit explains: …"
         await unit.assert_sees("Một chỉ tiêu chậm", "Đơn vị giải trình: Chỉ tiêu đã được gia hạn")
 
 
@@ -117,10 +119,10 @@ async def adopt(browser: Browser, site: str) -> None:
             await unit.do("submit_self_sheet", points)
     async with open_browser_as(browser, site, LEADER) as leader:
         await leader.open(f"/rounds/{ROUND}")
-        await leader.follow("Chốt điểm")
+        await leader.follow("Chốt điểm")  # "Adopt the scores"
         change = {f"points:{UNIT}:I.2": "39", f"reason:{UNIT}": "Hội nghị trừ nửa điểm"}
         await leader.send(leader.page.locator("form#adopt_scores"), change)
-        await leader.assert_sees("Đã thông qua điểm")
+        await leader.assert_sees("Đã thông qua điểm")  # "Scores adopted"
 
 
 async def check_three_sheets_shown(browser: Browser, site: str) -> None:
@@ -128,4 +130,4 @@ async def check_three_sheets_shown(browser: Browser, site: str) -> None:
         await unit.open(SHEET)
         total = unit.page.locator("tfoot tr")
         assert (await total.inner_text()).split()[2:6] == ["105", "100", "99", "98,5"]
-        await unit.assert_sees("Hội nghị thông qua: Hội nghị trừ nửa điểm")
+        await unit.assert_sees("Hội nghị thông qua: Hội nghị trừ nửa điểm")  # "Adopted by the conference: …"

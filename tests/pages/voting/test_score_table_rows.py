@@ -19,7 +19,7 @@ from suyton.domain.round.score_table import Criterion, CriterionKind
 from tests.adapters.spreadsheets.office_lists import build_table_file
 from tests.factories.sheets import FIVE_CRITERIA_TABLE
 
-KINDS = index_criterion_kinds([("bonus", "Điểm thưởng")])
+KINDS = index_criterion_kinds([("bonus", "Điểm thưởng")])  # "Bonus"
 
 
 def test_a_table_is_adopted_again_from_its_own_rows():
@@ -30,6 +30,7 @@ def test_a_table_is_adopted_again_from_its_own_rows():
 
 
 def test_lines_of_a_spreadsheet_become_rows():
+    # Điểm thưởng: bonus
     rows = parse_pasted_criteria("A\tI\tChuyên môn\t60\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x\n").rows
     assert [parse_criterion_row(row, KINDS) for row in rows] == [
         Criterion("A", "Chuyên môn", "I", Decimal(60)),
@@ -37,6 +38,7 @@ def test_lines_of_a_spreadsheet_become_rows():
     ]
 
 
+# nhiều: many, which is no number, lạ: strange, which is no kind
 @pytest.mark.parametrize("line", ["Tên|nhiều", "A|I|Tên|1|lạ", "A|I|Tên|nhiều"])
 def test_a_row_that_cannot_be_read_is_named(line):
     (row,) = parse_pasted_criteria(line).rows
@@ -50,20 +52,20 @@ def test_a_line_with_too_many_cells_is_refused():
 
 
 OF_A_BLOC = [
-    ["BẢNG CHẤM ĐIỂM THI ĐUA NĂM 2026"],
-    ["TT", "Nội dung", "Điểm tối đa", "Điểm tự chấm"],
+    ["BẢNG CHẤM ĐIỂM THI ĐUA NĂM 2026"],  # "SCORE TABLE 2026"
+    ["TT", "Nội dung", "Điểm tối đa", "Điểm tự chấm"],  # "Content", "Maximum", "Self-score"
     ["I", "Nhiệm vụ chính trị", 60],
     [1, "Kế hoạch năm", 40],
     [1.1, "Đúng tiến độ", 27.5],
     [1.2, "Đúng dự toán", 12.5],
-    [2, "Cải cách\nhành chính", "20 điểm"],
-    ["-", "Xếp loại tốt", 20],
-    ["-", "Xếp loại khá", 15],
+    [2, "Cải cách\nhành chính", "20 điểm"],  # "20 points"
+    ["-", "Xếp loại tốt", 20],  # "Rated good"
+    ["-", "Xếp loại khá", 15],  # "Rated fair"
     ["II. Xây dựng Đảng"],
     [1, "Sinh hoạt chi bộ", 40],
-    ["III", "Điểm thưởng", 5],
+    ["III", "Điểm thưởng", 5],  # "Bonus"
     [1, "Có sáng kiến", 3],
-    ["", "Tổng điểm", 105],
+    ["", "Tổng điểm", 105],  # "Total"
 ]
 
 
@@ -81,8 +83,8 @@ def test_a_table_is_read_as_its_bloc_wrote_it(way):
         Criterion("I.1.1", "Đúng tiến độ", "Nhiệm vụ chính trị", Decimal("27.5")),
         Criterion("I.1.2", "Đúng dự toán", "Nhiệm vụ chính trị", Decimal("12.5")),
         Criterion("I.2", "Cải cách hành chính", "Nhiệm vụ chính trị", Decimal(20)),
-        Criterion("II.1", "Sinh hoạt chi bộ", "Xây dựng Đảng", Decimal(40)),
-        Criterion("III.1", "Có sáng kiến", "Điểm thưởng", Decimal(3), CriterionKind.BONUS),
+        Criterion("II.1", "Sinh hoạt chi bộ", "Xây dựng Đảng", Decimal(40)),  # "Party building"
+        Criterion("III.1", "Có sáng kiến", "Điểm thưởng", Decimal(3), CriterionKind.BONUS),  # "Bonus"
     ]
     assert [one.why for one in read.passed] == ["grade", "grade", "part_points", "total"]
 

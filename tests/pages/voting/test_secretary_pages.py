@@ -17,7 +17,7 @@ from tests.pages.signing_in import open_as, sign_in
 
 pytestmark = pytest.mark.slow
 
-EARLY = "Chưa đến giờ triệu tập"
+EARLY = "Chưa đến giờ triệu tập"  # "The sitting's time has not come"
 
 
 def change_sitting(populated, sitting_id, key, **changes):
@@ -69,4 +69,5 @@ async def test_a_members_next_task_names_its_sitting(visitor):
     await sign_in(visitor, "uy-vien-01")
     visitor.cookies.set(RECEIPT_COOKIE, "voter:ballot:cast.1.0123456789ab.ballot:other")
     page = await open_page(visitor, "/sittings")
+    # In English: "Also waiting: Vote, council sitting of …"
     assert "Việc khác đang chờ: Bỏ phiếu, Phiên họp Hội đồng ngày" in page.words

@@ -54,6 +54,7 @@ async def test_attendance_starts_unticked_and_needs_only_the_ticks(recording_vis
 async def test_a_sitting_is_not_postponed_because_nobody_was_ticked(recording_visitor):
     form = (await open_as(recording_visitor, "thu-ky", "/sittings/s-3")).form("record_presence")
     answer = await recording_visitor.post(form.action, data=form.untouched | {"present": []})
+    # In English: "Nobody is ticked as present"
     assert (answer.status_code, "Chưa đánh dấu ai có mặt" in answer.text) == (422, True)
 
 
@@ -90,11 +91,12 @@ async def test_the_wall_display_reloads_until_all_is_counted(visitor):
     await sign_in(visitor, "thu-ky")
     live = await visitor.get("/sittings/s-1/wall")
     assert live.headers["refresh"] == "15"
-    assert "0/13 thành viên đã bỏ phiếu" in read_page(live.text).text
+    assert "0/13 thành viên đã bỏ phiếu" in read_page(live.text).text  # "0 of 13 members have voted"
     assert "refresh" not in (await visitor.get("/sittings/s-6/wall")).headers
 
 
 async def test_a_sitting_says_what_its_count_waits_for(visitor, populated):
+    # In English: "The votes are counted after 1 more opinion"
     meeting, waits = populated.database.case_queries.get_sitting("s-1"), "Phiếu được kiểm khi nhận thêm 1 ý kiến"
     assert waits not in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
     populated.cast_yes_votes(meeting.ballot_id, meeting.agenda, meeting.present)
@@ -114,7 +116,7 @@ async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, p
     secretary, in_three_days = populated.actor("thu-ky"), populated.now + timedelta(days=3)
     populated.record_request(meeting, Postpone(secretary, in_three_days, "Chờ đủ hồ sơ"))
     page = await open_as(visitor, "thu-ky", "/sittings/s-3")
-    assert "Muốn họp sớm hơn, hãy đổi lịch" in page.text
+    assert "Muốn họp sớm hơn, hãy đổi lịch" in page.text  # "To meet earlier, reschedule"
     offered = {form.action.rpartition("/")[2] for form in page.forms}
     assert "postpone" in offered
     assert "record_presence" not in offered
@@ -123,13 +125,13 @@ async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, p
 async def test_the_confirmation_of_a_cancellation_says_which_sitting(recording_visitor):
     form = (await open_as(recording_visitor, "thu-ky", "/sittings/s-3")).form("cancel")
     review = await open_review(recording_visitor, form, {"reason": "Hoãn"})
-    assert re.search(r"Hồ sơ\W*Phiên họp.{0,20} \d\d?/\d\d?/\d{4}", review.words)
+    assert re.search(r"Hồ sơ\W*Phiên họp.{0,20} \d\d?/\d\d?/\d{4}", review.words)  # "Case … Sitting …"
 
 
 async def test_the_wall_display_shows_the_votes_of_each_nomination(visitor, populated):
     (line, *_) = populated.database.case_queries.get_sitting("s-2").tally.lines
     words = (await open_as(visitor, "thu-ky", "/sittings/s-2/wall")).words
-    assert re.search(f"{line.unit_name} Bằng khen {line.yes}/15", words)
+    assert re.search(f"{line.unit_name} Bằng khen {line.yes}/15", words)  # "Certificate of merit"
 
 
 @pytest.mark.slow
@@ -147,7 +149,7 @@ async def test_the_opening_of_a_vote_can_be_undone_only_until_somebody_votes(reg
 async def test_a_sitting_is_titled_by_its_time_and_its_groups_have_no_numbers(visitor, sitting_id):
     await sign_in(visitor, "thu-ky")
     html = (await visitor.get(f"/sittings/{sitting_id}")).text
-    assert re.search(r"<h1>Phiên họp ngày [^<]*\d:\d\d[^<]*</h1>", html)
+    assert re.search(r"<h1>Phiên họp ngày [^<]*\d:\d\d[^<]*</h1>", html)  # "Sitting of …"
     groups = [re.sub("<.*?>", "", one) for one in re.findall('scope="rowgroup".*?>(.*?)</th>', html, re.DOTALL)]
     assert groups
     assert not re.search(r"\d", "".join(groups))

@@ -13,6 +13,7 @@ pytestmark = pytest.mark.slow
 
 BLOC_BALLOT = "/ballots/2024.kinh-te.b1"
 COUNTED = {"tied", "concluded", "reported"}
+# In English: "1 of 4 units has voted. Votes are taken until …"
 AWAITED = r"1/4 đơn vị đã bỏ phiếu\. Nhận phiếu đến \d\d:\d\d (thứ \S+|Chủ Nhật) \d\d/\d\d/\d{4}\."
 
 
@@ -24,6 +25,7 @@ async def test_the_bloc_reads_how_many_units_are_awaited_and_until_when(visitor,
 
 async def test_the_council_reads_how_many_members_are_awaited(visitor):
     page = await open_as(visitor, "thu-ky", "/sittings/s-1")
+    # In English: "0 of 13 members have voted. Votes are taken until"
     assert "0/13 thành viên đã bỏ phiếu. Nhận phiếu đến " in page.words
 
 
@@ -40,7 +42,7 @@ async def test_a_closed_box_stands_still(visitor):
     await sign_in(visitor, "truong-khoi")
     live = await visitor.get("/ballots/2023.vhxh.b1/turnout")
     assert "refresh" not in live.headers
-    assert "Đã kết thúc bỏ phiếu" in read_page(live.text).text
+    assert "Đã kết thúc bỏ phiếu" in read_page(live.text).text  # "Voting has ended"
 
 
 async def test_the_turnout_does_not_exist_for_an_outsider(visitor):
@@ -51,8 +53,8 @@ async def test_the_turnout_does_not_exist_for_an_outsider(visitor):
 
 async def test_what_a_written_opinion_says_is_not_shown_while_the_box_is_open(visitor):
     page = (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
-    assert "nội dung được công bố khi kiểm phiếu" in page
-    assert not [opinion_text for opinion_text in ("Đồng ý", "Nhất trí") if opinion_text in page]
+    assert "nội dung được công bố khi kiểm phiếu" in page  # "the content is published at the count"
+    assert not [opinion_text for opinion_text in ("Đồng ý", "Nhất trí") if opinion_text in page]  # "Agree"
     voting, counted = [(await open_page(visitor, f"/history?chain=sitting:s-{nth}")).words for nth in (1, 2)]
     vote = re.compile("(?<!sự )đồng ý", re.IGNORECASE)  # “sự đồng ý” is consent, among the filters
     assert not vote.search(voting)
@@ -89,10 +91,11 @@ async def test_no_answer_holds_a_choice_or_a_partial_total_while_the_box_is_open
 async def test_a_sitting_voted_item_by_item_leads_to_the_count_of_each(visitor):
     page = await open_as(visitor, "thu-ky", "/sittings/s-6")
     (url,) = [link for link in page.links if re.fullmatch(r"/ballots/s-6.*/count", link)]
-    assert "Mọi điều đều khớp" in (await open_page(visitor, url)).words
+    assert "Mọi điều đều khớp" in (await open_page(visitor, url)).words  # "Everything agrees"
 
 
 async def test_the_ballot_says_that_its_count_waits_for_written_opinions(visitor, populated):
     ballot_id = populated.database.case_queries.get_sitting("s-1").ballot_id
     page = await open_as(visitor, "thu-ky", f"/ballots/{ballot_id}")
+    # In English: "still awaiting written opinions (2 absent members"
     assert "còn chờ ý kiến bằng văn bản (2 thành viên vắng mặt" in page.words

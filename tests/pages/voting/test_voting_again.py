@@ -60,7 +60,7 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
     held = registrar.record_and_reload(hold.validate_and_apply(round_, registrar.build_act(leader), rules))
     void_ballot(registrar, held)
     page = await open_page(recording_visitor, "/rounds/2024.kinh-te")
-    assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text
+    assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text  # "The ballot is invalid: only 1 of …"
     assert "report_round" in page.acts
     answer = await submit_form(recording_visitor, page.form("hold_second_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
@@ -78,8 +78,9 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(rec
     back = registrar.record_request(made, AnswerComplaint(office, upheld=True, reason="Đúng là sai"))
     home = (await recording_visitor.get("/tasks")).text
     assert f'href="{REPORTED}"' in home
-    assert "Bỏ phiếu bổ sung" in home
+    assert "Bỏ phiếu bổ sung" in home  # "Supplementary ballot"
     page = await open_page(recording_visitor, REPORTED)
+    # In English: "The bloc holds a supplementary ballot only on"
     assert f"Khối bỏ phiếu bổ sung riêng về {back.title}" in page.text
     answer = await submit_form(recording_visitor, page.form("open_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
@@ -95,5 +96,5 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(rec
     void = void_ballot(registrar, opened)
     assert (void.stage, void.tally) == (RoundStage.COUNTED, round_.tally)
     page = await open_page(recording_visitor, REPORTED)
-    assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text
+    assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text  # "The ballot is invalid: only 1 of …"
     assert {"open_ballot", "report_round"} <= {*page.acts}

@@ -21,19 +21,20 @@ async def test_a_unit_registers_in_february_and_sees_in_december_what_it_reached
         await leader.open("/blocs/noi-chinh")
         plan = {"year": "2025", "plan": "Dẫn đầu về chuyển đổi số.", "paper:year_plan": "ke-hoach.pdf"}
         await leader.do("launch_year", plan)
-        await leader.assert_sees("Dẫn đầu về chuyển đổi số.", "ke-hoach.pdf", "chưa đăng ký")
+        await leader.assert_sees("Dẫn đầu về chuyển đổi số.", "ke-hoach.pdf", "chưa đăng ký")  # "not registered"
     async with open_browser_as(browser, site, "thanh-tra") as unit:
-        assert "Đăng ký thi đua" in await unit.tasks()
+        assert "Đăng ký thi đua" in await unit.tasks()  # "Register for the year"
         await unit.follow("Đăng ký thi đua")
         aims = {"award_ids": "provincial_emulation_flag", "targets": "100% kết luận đúng hạn."}
         await unit.do("register", aims)
+        # In English: "Emulation flag", "has not proposed"
         await unit.assert_sees("100% kết luận đúng hạn.", "Cờ thi đua", "chưa đề nghị")
     async with open_browser_as(browser, site, "van-phong") as leader:
         await leader.open(ROUND)
         await leader.do("review_year", {"findings": "Một đơn vị chậm tiến độ."})
         await leader.assert_sees("Một đơn vị chậm tiến độ.")
         await leader.do("open_scoring", {"scores_due_at": format_days_ahead(5)})
-        await leader.assert_sees("Đang chấm điểm")
+        await leader.assert_sees("Đang chấm điểm")  # "Being scored"
     async with open_browser_as(browser, site, "thanh-tra") as unit:
         await unit.open(f"{ROUND}/proposal?unit_id=thanh-tra&award_id=provincial_emulation_flag")
         papers = {
@@ -41,4 +42,4 @@ async def test_a_unit_registers_in_february_and_sees_in_december_what_it_reached
         }
         await unit.send(unit.page.locator("main form"), {"summary": "Đạt mọi chỉ tiêu."} | papers)
         await unit.open(f"{ROUND}/plan")
-        await unit.assert_sees("100% kết luận đúng hạn.", "Tại khối, chờ bình xét")
+        await unit.assert_sees("100% kết luận đúng hạn.", "Tại khối, chờ bình xét")  # "In the bloc, awaiting review"

@@ -95,7 +95,7 @@ def test_a_sheets_name_gives_the_year(sqlite_database):
     for title in ("Năm 2023", "NH 2023-2024", "KT 2025"):
         book.copy_worksheet(book.active).title = title
     assert list_awards(preview_import(sqlite_database, book)) == [f"Huệ CSTĐCS {year}" for year in range(2022, 2026)]
-    book.copy_worksheet(book.active).title = "Bổ sung"
+    book.copy_worksheet(book.active).title = "Bổ sung"  # "Supplement"
     assert not preview_import(sqlite_database, book).preview.is_ready
 
 
@@ -201,15 +201,16 @@ def test_two_decisions_of_one_year_are_two_awards(sqlite_database):
 @pytest.mark.parametrize(
     ("award", "body", "number", "stored"),
     [
-        ("Bằng khen", "UBND tỉnh", "", "BK"),
-        ("BK", "Tỉnh", "", "BK"),
-        ("Bằng khen", "Chủ tịch tỉnh", "5/QĐ-UBND", "BK"),
+        ("Bằng khen", "UBND tỉnh", "", "BK"),  # "Provincial People's Committee"
+        ("BK", "Tỉnh", "", "BK"),  # "Province"
+        ("Bằng khen", "Chủ tịch tỉnh", "5/QĐ-UBND", "BK"),  # "The province's chairman"
+        # In English: "The provincial chairman's certificate of merit for fighting the epidemic"
         ("Bằng khen của Chủ tịch UBND tỉnh Bắc Kạn về thành tích chống dịch", "", "", "BK"),
-        ("Bằng khen", "Thủ tướng Chính phủ", "", "BKTTg"),
-        ("Bằng khen", "", "88/QĐ-TTg", "BKTTg"),
-        ("Chiến sĩ thi đua", "Cơ sở", "", "CSTĐCS"),
-        ("Chiến sĩ thi đua", "Cấp tỉnh", "", "CSTĐT"),
-        ("CSTĐ cơ sở", "Bộ Y tế", "1/QĐ-BYT", "CSTĐCS"),
+        ("Bằng khen", "Thủ tướng Chính phủ", "", "BKTTg"),  # "Prime Minister"
+        ("Bằng khen", "", "88/QĐ-TTg", "BKTTg"),  # TTg: Prime Minister
+        ("Chiến sĩ thi đua", "Cơ sở", "", "CSTĐCS"),  # "Emulation fighter", "Grassroots"
+        ("Chiến sĩ thi đua", "Cấp tỉnh", "", "CSTĐT"),  # "Provincial level"
+        ("CSTĐ cơ sở", "Bộ Y tế", "1/QĐ-BYT", "CSTĐCS"),  # "Ministry of Health"
     ],
 )
 def test_the_body_decides_which_award_it_is(sqlite_database, award, body, number, stored):
@@ -222,10 +223,14 @@ def test_the_body_decides_which_award_it_is(sqlite_database, award, body, number
 @pytest.mark.parametrize(
     ("text", "name"),
     [
+        # In English: "Certificate of merit – Ministry of Health"
         ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|Bằng khen|Bộ Y tế", "Bằng khen – Bộ Y tế"),
+        # In English: "Commemorative medal – Ministry of Health"
         ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|Kỷ niệm chương|Bộ Y tế", "Kỷ niệm chương – Bộ Y tế"),
         ("Họ tên|Năm|Danh hiệu|Quyết định\nLê Văn An|2021|Bằng khen|5/QĐ-BYT của Bộ Y tế", "Bằng khen – Bộ Y tế"),
+        # In English: "The provincial Party committee's certificate of merit"
         ("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|Bằng khen của Tỉnh ủy", "Bằng khen của Tỉnh ủy"),
+        # In English: "Certificate of merit – Ministry"
         ("Họ tên|Năm|Khen thưởng cấp Bộ\nLê Văn An|2021|Bằng khen", "Bằng khen – Bộ"),
         ("STT|Họ tên|Năm|Danh hiệu\nI|Bộ Y tế\n1|Lê Văn An|2021|Bằng khen", "Bằng khen – Bộ Y tế"),
         ("Danh sách được Bộ Y tế tặng Bằng khen năm 2021\nSTT|Họ tên\n1|Lê Văn An", "Bằng khen – Bộ Y tế"),
@@ -241,13 +246,19 @@ def test_the_award_of_a_body_that_is_plainly_not_the_province_is_guessed_to_keep
 @pytest.mark.parametrize(
     ("text", "asked"),
     [
+        # another province's committee
         ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|BK|UBND tỉnh Thái Nguyên", "BK – UBND tỉnh Thái Nguyên"),
+        # the province's award, but the ministry as its issuer
         ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|BK UBND tỉnh|Bộ Y tế", "BK UBND tỉnh – Bộ Y tế"),
+        # Bộ, ngành, tỉnh: ministry, sector or province
         ("Họ tên|Năm|Danh hiệu|Cấp khen\nLê Văn An|2021|BK|Bộ, ngành, tỉnh", "BK – Bộ, ngành, tỉnh"),
+        # LĐLĐ: the labour federation
         ("Họ tên|Năm|Danh hiệu|Số QĐ\nLê Văn An|2021|Bằng khen|77/QĐ-LĐLĐ", "Bằng khen – LĐLĐ"),
+        # BYT: Ministry of Health
         ("Họ tên|Năm|Danh hiệu|Số QĐ\nLê Văn An|2021|BK UBND tỉnh|5/QĐ-BYT", "BK UBND tỉnh – BYT"),
+        # BYT: Ministry of Health
         ("Họ tên|Năm|Danh hiệu|Ghi chú\nLê Văn An|2021|Bằng khen|Theo QĐ 5/QĐ-BYT\n|||x\n|||y", "Bằng khen – BYT"),
-        ("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|Công dân Comute", "Công dân Comute"),
+        ("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|Công dân Comute", "Công dân Comute"),  # an unknown title
     ],
 )
 def test_another_bodys_award_is_asked_about_and_can_keep_its_name(sqlite_database, text, asked):
@@ -262,6 +273,7 @@ def test_a_certificate_without_a_body_is_only_guessed_to_be_the_provinces(sqlite
 
 
 def test_an_award_that_the_rules_lack_has_the_name_that_the_title_quotes(sqlite_database):
+    # the title is "Meritorious Artist"; the person is a musician of the theatre Nhà hát Then
     text = "DANH SÁCH CÁ NHÂN ĐƯỢC TẶNG DANH HIỆU “NGHỆ SĨ ƯU TÚ” NĂM 2015\nSTT|Họ và tên\n1|Lê Văn An (Anh Thư)¶Nhạc công, Nhà hát Then"
     checked = preview_import(sqlite_database, text)
     assert list_awards(checked)[0].casefold() == "an nghệ sĩ ưu tú 2015"
@@ -279,12 +291,12 @@ def test_revoked_awards_and_remarks_are_skipped_and_named(sqlite_database):
         Vi Văn Thắng|2021||Giấy khen
         Triệu Thị Mến|2021||Giấy khen|Thu hồi đất đúng hạn""")
     book.active["D7"].font = Font(strike=True)
-    answers = {"remark": {"Thu hồi đất đúng hạn": "take"}}
+    answers = {"remark": {"Thu hồi đất đúng hạn": "take"}}  # "Recovered land on time"
     checked = preview_import(sqlite_database, book, answers)
     assert list_awards(checked) == ["Mến GK 2021"]
     rows = checked.preview.tables[0].rows[1:]
     assert [row.reason for row in rows] == ["revoked", "revoked", "no_award", "", "no_award", "revoked", ""]
-    assert rows[3].left_out == ["Nghỉ thai sản"]
+    assert rows[3].left_out == ["Nghỉ thai sản"]  # "Maternity leave"
     assert "Ghi chú" in checked.preview.warnings[0]
     ticked = preview_import(sqlite_database, book, answers, tables=(TableMapping(rows={3: True}),))
     assert list_awards(ticked) == ["Khải BK 2021", "Mến GK 2021"]
@@ -292,6 +304,7 @@ def test_revoked_awards_and_remarks_are_skipped_and_named(sqlite_database):
 
 
 def test_a_revocation_beside_several_awards_asks_which(sqlite_database):
+    # the note says that the award of 2022 was revoked
     text = "Họ và tên|2021|2022|Ghi chú\nNông Thị Huệ|LĐTT|LĐTT|Năm 2022 đã thu hồi"
     (_, first), (_, second) = list_open_questions(preview_import(sqlite_database, text))
     checked = preview_import(sqlite_database, text, {"award": {first: "advanced_worker", second: "-"}})
@@ -299,7 +312,7 @@ def test_a_revocation_beside_several_awards_asks_which(sqlite_database):
 
 
 def test_a_rating_that_is_not_understood_stops_its_rows_until_one_answer(sqlite_database):
-    unclear = "Hoàn thành nhiệm vụ nhưng còn hạn chế về năng lực"
+    unclear = "Hoàn thành nhiệm vụ nhưng còn hạn chế về năng lực"  # "Completed the tasks, but with limited ability"
     text = f"Họ và tên|Năm|Xếp loại\nNông Thị Huệ|2018|{unclear}\nMa Văn Khải|2018|{unclear}"
     assert preview_import(sqlite_database, text).preview.row_counts["needs_choice"] == 2
     changes = list_changes(preview_import(sqlite_database, text, {"rating": {unclear: "completed"}}))
@@ -308,7 +321,7 @@ def test_a_rating_that_is_not_understood_stops_its_rows_until_one_answer(sqlite_
 
 @pytest.mark.parametrize("table", ["Xếp loại\n1|Lê Văn An|HTTNV", "Danh hiệu\n1|Lê Văn An"])
 def test_the_titles_award_is_that_of_rows_which_name_none(sqlite_database, table):
-    text = f"Danh sách Lao động tiên tiến năm 2021\nSTT|Họ tên|{table}"
+    text = f"Danh sách Lao động tiên tiến năm 2021\nSTT|Họ tên|{table}"  # "List of advanced workers in 2021"
     assert list_awards(preview_import(sqlite_database, text)) == ["An LĐTT 2021"]
 
 
@@ -322,13 +335,13 @@ def test_a_word_files_title_applies_to_its_tables_until_another_title(sqlite_dat
     document = docx.Document()
     captions = {
         "An": [
-            "DANH SÁCH KHEN THƯỞNG",
-            "NĂM HỌC 2022 - 2023",
-            "(Kèm theo Quyết định số 11/QĐ-SYT ngày 20/6/2023)",
+            "DANH SÁCH KHEN THƯỞNG",  # "LIST OF AWARDS"
+            "NĂM HỌC 2022 - 2023",  # "SCHOOL YEAR 2022 - 2023"
+            "(Kèm theo Quyết định số 11/QĐ-SYT ngày 20/6/2023)",  # "Annex to Decision 11 of 20 June 2023"
             "I. LĐTT",
         ],
         "Ba": ["II. Chiến sĩ thi đua cơ sở"],
-        "Tư": ["DANH SÁCH GIẤY KHEN NĂM 2024"],
+        "Tư": ["DANH SÁCH GIẤY KHEN NĂM 2024"],  # "LIST OF LETTERS OF PRAISE IN 2024"
     }
     for name, lines in captions.items():
         for line in lines:
@@ -341,6 +354,7 @@ def test_a_word_files_title_applies_to_its_tables_until_another_title(sqlite_dat
 
 
 def test_a_title_gives_initiatives_their_scope_and_decision(sqlite_database):
+    # In English: "Grassroots initiatives of 2023, annex to Decision 630"
     title = "DANH SÁCH SÁNG KIẾN CẤP CƠ SỞ NĂM 2023\n(Kèm theo Quyết định số 630/QĐ-SYT ngày 05/11/2023)"
     [change] = list_changes(
         preview_import(sqlite_database, f"{title}\nSTT|Họ tên|Tên sáng kiến\n1|Lê Văn An|Sổ điện tử")
@@ -350,7 +364,7 @@ def test_a_title_gives_initiatives_their_scope_and_decision(sqlite_database):
 
 
 def test_a_row_whose_award_is_left_out_counts_as_skipped(sqlite_database):
-    text = "Họ tên|Năm|Danh hiệu\nLê Văn An|2021|Loại A\nLê Văn Ba|2021|LĐTT"
+    text = "Họ tên|Năm|Danh hiệu\nLê Văn An|2021|Loại A\nLê Văn Ba|2021|LĐTT"  # Loại A: grade A
     preview = preview_import(sqlite_database, text, {"award": {"Loại A": "-"}}).preview
     assert (preview.recipients, preview.row_counts["skipped"]) == ({"people": 1}, 1)
 
@@ -367,9 +381,12 @@ def test_the_first_page_has_a_row_for_every_open_question(sqlite_database):
 
 
 @pytest.mark.parametrize(
-    "remark", ["Không đạt", "Chưa đủ điều kiện", "Bị loại", "Đề nghị, chưa có QĐ", "Khong du phieu"]
+    # In English: "Not passed", "Not eligible", "Rejected", "Proposed, no decision yet"
+    "remark",
+    ["Không đạt", "Chưa đủ điều kiện", "Bị loại", "Đề nghị, chưa có QĐ", "Khong du phieu"],
 )
 def test_a_remark_that_puts_a_row_in_doubt_is_asked_about(sqlite_database, remark):
+    # Đã nghỉ hưu: retired
     text = f"Họ tên|Năm|Danh hiệu|Kết quả\nLê Văn An|2021|LĐTT|{remark}\nLê Văn Ba|2021|LĐTT|Đã nghỉ hưu"
     assert list_open_questions(preview_import(sqlite_database, text)) == [("remark", remark)]
     answered = (preview_import(sqlite_database, text, {"remark": {remark: one}}) for one in ("-", "take"))
@@ -377,6 +394,7 @@ def test_a_remark_that_puts_a_row_in_doubt_is_asked_about(sqlite_database, remar
 
 
 def test_each_year_that_a_title_lists_can_be_chosen(sqlite_database):
+    # In English: "List of advanced workers in 2021, 2022 and 2023"
     text = "Danh sách Lao động tiên tiến năm 2021, 2022 và 2023\nSTT|Họ tên\n1|Lê Văn An"
     [question] = [one for one in preview_import(sqlite_database, text).preview.questions if one.field == "year"]
     assert [one.value for one in question.options] == ["2021", "2022", "2023", "-"]

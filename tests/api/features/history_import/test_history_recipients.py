@@ -27,7 +27,7 @@ def list_births(checked):
 )
 def test_namesakes_are_told_apart_by_a_birth_in_any_spelling(sqlite_database, births):
     rows = (["Hoàng Thị Lan", birth, "Sở Y tế", 2023, "CSTĐCS"] for birth in births)
-    content = build_xlsx(["Họ và tên", "Ngày sinh", "Đơn vị công tác", "Năm", "Danh hiệu"], *rows)
+    content = build_xlsx(["Họ và tên", "Ngày sinh", "Đơn vị công tác", "Năm", "Danh hiệu"], *rows)  # "Date of birth"
     assert list_births(preview_import(sqlite_database, content)) == ["1975-04-16", "1990-08-15"]
 
 
@@ -54,12 +54,14 @@ def test_the_order_of_day_and_month_is_decided_for_the_whole_column(sqlite_datab
 
 def test_a_stored_date_keeps_its_day_beside_dates_typed_with_the_month_first(sqlite_database):
     rows = ["Lê Văn An", "4/16/1975", 2020, "LĐTT"], ["Lê Văn Ba", date(1990, 8, 3), 2020, "LĐTT"]
-    content = build_xlsx(["Họ tên", "Ngày sinh", "Năm", "Danh hiệu"], *rows)
+    content = build_xlsx(["Họ tên", "Ngày sinh", "Năm", "Danh hiệu"], *rows)  # "Date of birth"
     assert list_births(preview_import(sqlite_database, content)) == ["1975-04-16", "1990-08-03"]
 
 
 @pytest.mark.parametrize(
-    "headings", ["STT|Họ và tên|Năm sinh||Năm|Danh hiệu\n||Nam|Nữ", "STT|Ho ten|Nam sinh||Nam|Danh hieu\n||Nam|Nu"]
+    # Năm sinh: year of birth, under Nam (male) or Nữ (female)
+    "headings",
+    ["STT|Họ và tên|Năm sinh||Năm|Danh hiệu\n||Nam|Nữ", "STT|Ho ten|Nam sinh||Nam|Danh hieu\n||Nam|Nu"],
 )
 @pytest.mark.parametrize("second", ["1980|", "|1980"])
 def test_births_under_male_and_female_are_not_years_of_awards(sqlite_database, headings, second):
@@ -70,6 +72,7 @@ def test_births_under_male_and_female_are_not_years_of_awards(sqlite_database, h
 
 
 def test_a_birth_may_have_three_columns(sqlite_database):
+    # the birth date is split into day, month and year
     text = "STT|Họ và tên|Ngày tháng năm sinh|||Năm|Danh hiệu\n||Ngày|Tháng|Năm\n1|Lê Văn An|16|4|1975|2023|LĐTT"
     checked = preview_import(sqlite_database, build_book(text, "C1:E1"))
     assert (list_births(checked), list_awards(checked)) == (["1975-04-16"], ["An LĐTT 2023"])
@@ -101,7 +104,7 @@ def test_a_unit_is_the_same_with_and_without_its_parent(sqlite_database):
     assert list_records(preview_import(sqlite_database, f"Họ tên|Đơn vị|Năm|Danh hiệu\n{rows}")) == ["Lê Văn An|||bv"]
 
 
-@pytest.mark.parametrize(("workplace", "unit"), [("So Y te", "y-te"), ("Sở Y tệ", "bac-kan")])
+@pytest.mark.parametrize(("workplace", "unit"), [("So Y te", "y-te"), ("Sở Y tệ", "bac-kan")])  # Sở Y tế, misspelt
 def test_a_unit_is_guessed_without_its_accents_but_not_with_other_accents(sqlite_database, workplace, unit):
     checked = preview_import(sqlite_database, f"Họ tên|Đơn vị|Năm|Danh hiệu\nLê Văn An|{workplace}|2022|LĐTT")
     assert (list_changes(checked)[0].subject.unit_id, list_guesses(checked)) == (unit, [("unit", workplace)])
@@ -110,9 +113,9 @@ def test_a_unit_is_guessed_without_its_accents_but_not_with_other_accents(sqlite
 @pytest.mark.parametrize(
     ("heading", "first", "second"),
     [
-        ("Giới tính", "Nam|2022", "Nữ|2023"),
-        ("Số CCCD", "0601|2022", "0602|2023"),
-        ("Chức vụ", "Bác sĩ|2022", "Lái xe|2022"),
+        ("Giới tính", "Nam|2022", "Nữ|2023"),  # "Sex"
+        ("Số CCCD", "0601|2022", "0602|2023"),  # "Citizen id"
+        ("Chức vụ", "Bác sĩ|2022", "Lái xe|2022"),  # "Doctor", "Driver"
     ],
 )
 def test_namesakes_whose_rows_contradict_each_other_are_asked_about(sqlite_database, heading, first, second):
@@ -123,7 +126,9 @@ def test_namesakes_whose_rows_contradict_each_other_are_asked_about(sqlite_datab
 
 
 @pytest.mark.parametrize(
-    ("heading", "first", "second"), [("Chức vụ", "Bác sĩ", "Trưởng khoa"), ("Tổ", "A", "B"), ("Năm sinh", "1975", "")]
+    # In English: "Head of ward", "Team", "Year of birth"
+    ("heading", "first", "second"),
+    [("Chức vụ", "Bác sĩ", "Trưởng khoa"), ("Tổ", "A", "B"), ("Năm sinh", "1975", "")],
 )
 def test_rows_that_differ_otherwise_are_marked_as_one_person(sqlite_database, heading, first, second):
     text = f"Họ tên|Đơn vị|{heading}|Năm|Danh hiệu\nLê Văn An|Sở Y tế|{first}|2022|LĐTT\nLê Văn An|Sở Y tế|{second}|2023|LĐTT"
@@ -131,9 +136,12 @@ def test_rows_that_differ_otherwise_are_marked_as_one_person(sqlite_database, he
     assert (len(list_records(checked)), checked.preview.row_counts["guessed"]) == (1, 2)
 
 
+# In English: "Name of the collective", "Name of the collective or person"
 @pytest.mark.parametrize("heading", ["Tên tập thể", "Tên tập thể, cá nhân"])
 def test_an_enterprise_is_no_person(sqlite_database, heading):
+    # In English: "Nà Pài tea factory", "Khuổi Lừa paper mill", "Bản Mới theatre", "Nà Pài forestry"
     names = "Xí nghiệp Chè Nà Pài", "Nhà máy Giấy Khuổi Lừa", "Nhà hát Then Bản Mới", "Lâm trường Nà Pài"
+    # In English: "Excellent labour collective"
     text = "\n".join((f"{heading}|Năm|Danh hiệu", *(f"{name}|2024|Tập thể lao động xuất sắc" for name in names)))
     assert [change.subject.kind != "individual" for change in list_changes(preview_import(sqlite_database, text))] == [
         True
@@ -142,6 +150,7 @@ def test_an_enterprise_is_no_person(sqlite_database, heading):
 
 def test_a_name_that_may_be_a_persons_or_a_collectives_is_asked_about(sqlite_database):
     text = "Tên tập thể, cá nhân|Năm|Danh hiệu\nVườn quốc gia Ba Bể|2024|Giấy khen"
+    # In English: "Ba Bể national park"
     assert list_open_questions(preview_import(sqlite_database, text)) == [("subject_kind", "Vườn quốc gia Ba Bể")]
     answered = preview_import(sqlite_database, text, {"subject_kind": {"Vườn quốc gia Ba Bể": "collective"}})
     by_heading = preview_import(sqlite_database, text.replace(", cá nhân", ""))
@@ -149,7 +158,9 @@ def test_a_name_that_may_be_a_persons_or_a_collectives_is_asked_about(sqlite_dat
 
 
 @pytest.mark.parametrize(
-    "cell", ["ThS. Lèng Văn Chí¶DS. Ma Thị Xuân", "Ông Lê Văn Ba¶Bà Hà Thị Tư", "Lê Văn Ba, Bác sĩ; Hà Thị Tư, Kế toán"]
+    # two people, each with a degree, two people, each with a post
+    "cell",
+    ["ThS. Lèng Văn Chí¶DS. Ma Thị Xuân", "Ông Lê Văn Ba¶Bà Hà Thị Tư", "Lê Văn Ba, Bác sĩ; Hà Thị Tư, Kế toán"],
 )
 def test_a_second_person_in_a_cell_is_no_post(sqlite_database, cell):
     text = f"Họ tên|Năm|Danh hiệu\n{cell}|2021|LĐTT"
@@ -161,9 +172,9 @@ def test_a_post_that_names_an_office_is_not_read_as_another_workplace(sqlite_dat
     lines = (
         "Đơn vị: Sở Y tế",
         "STT|Họ tên|Chức vụ|Năm|Danh hiệu",
-        "1|Lê Văn An|Chuyên viên|2021|LĐTT",
-        "1|Lê Văn An|Chánh Văn phòng|2022|LĐTT",
-        "1|Lê Văn An|Chánh Thanh tra|2023|LĐTT",
+        "1|Lê Văn An|Chuyên viên|2021|LĐTT",  # Chuyên viên: officer
+        "1|Lê Văn An|Chánh Văn phòng|2022|LĐTT",  # chief of staff
+        "1|Lê Văn An|Chánh Thanh tra|2023|LĐTT",  # chief inspector
     )
     [person] = [change.subject for change in list_changes(preview_import(sqlite_database, "\n".join(lines)))]
     assert (person.name, person.birth, person.workplace, person.unit_id) == ("Lê Văn An", "", "", "y-te")

@@ -12,7 +12,7 @@ from tests.api.features.history_import.history_lists import (
     preview_import,
 )
 
-COURT = "Tòa án nhân dân tối cao"
+COURT = "Tòa án nhân dân tối cao"  # "Supreme People's Court"
 ROW = "Họ tên|Năm|Danh hiệu|{}\nLê Văn An|2011|{}"
 TITLE = "Danh sách {}\nSTT|Họ tên|Năm\n1|Lê Văn An|2011"
 PEOPLE = "Họ và tên, chức vụ, đơn vị công tác|Năm|Danh hiệu\n"
@@ -31,7 +31,9 @@ def list_skipped_texts(checked):
         ROW.format("Số, ngày quyết định", f"Bằng khen|12 của {COURT} ngày 19/01/2012"),
         ROW.format("Số, ngày quyết định", f"Bằng khen|12 của {COURT}"),
         ROW.format("Số, ngày quyết định", f"Bằng khen|{COURT}"),
+        # In English: "Decision 12 on awards, of …"
         ROW.format("Số, ngày quyết định", f"Bằng khen|QĐ 12 về việc khen thưởng của {COURT}"),
+        # v/v khen thưởng: regarding awards
         ROW.format("Số, ngày quyết định", f"Bằng khen|12/QĐ-KT v/v khen thưởng; {COURT}"),
         ROW.format("Số, ngày quyết định", f"Bằng khen|12/QĐ-KT tháng 1/2012 {COURT}"),
         ROW.format("Ngày quyết định", f"Bằng khen|19/01/2012 của {COURT}"),
@@ -49,16 +51,17 @@ def test_what_stands_beside_a_decisions_number_and_date_is_its_body(sqlite_datab
 @pytest.mark.parametrize(
     "text",
     [
-        ROW.format("Ghi chú", f"Bằng khen đột xuất của {COURT}"),
-        ROW.format("Ghi chú", f"Bằng khen chuyên đề {COURT}"),
+        ROW.format("Ghi chú", f"Bằng khen đột xuất của {COURT}"),  # "Sudden-merit certificate of …"
+        ROW.format("Ghi chú", f"Bằng khen chuyên đề {COURT}"),  # "Thematic certificate of merit …"
+        # In English: "Certificate for judicial merit, given by …"
         ROW.format("Ghi chú", f"Bằng khen về thành tích xét xử do {COURT} tặng"),
         ROW.format("Ghi chú", f"Danh hiệu “Bằng khen” của {COURT}"),
         ROW.format("Ghi chú", f"Bằng khen|của {COURT}"),
         ROW.format("Ghi chú", f"Bằng khen|Theo QĐ số 12 ngày 19/01/2012 của {COURT}\n|||x\n|||y"),
         ROW.format("Quyết định|Cơ quan ban hành", f"Bằng khen|12/QĐ-KT của {COURT}|UBND tỉnh"),
         ROW.format("Quyết định", f"Bằng khen (QĐ 12/QĐ-KT của UBND tỉnh)|12/QĐ-KT của {COURT}"),
-        TITLE.format(f"cá nhân được {COURT} tặng Bằng khen"),
-        TITLE.format(f"cá nhân được tặng “Bằng khen” của {COURT}"),
+        TITLE.format(f"cá nhân được {COURT} tặng Bằng khen"),  # "people to whom … gave a certificate of merit"
+        TITLE.format(f"cá nhân được tặng “Bằng khen” của {COURT}"),  # "people given the certificate of merit of …"
         TITLE.format(f"Bằng khen\n(Kèm theo Quyết định số … ngày … của {COURT})"),
     ],
 )
@@ -67,9 +70,10 @@ def test_an_unknown_body_is_never_taken_for_the_province(sqlite_database, text):
     assert (field, COURT in asked) == ("award", True)
 
 
+# In English: "the people's health", "the development of Bắc Kạn"
 @pytest.mark.parametrize(("motto", "is_own"), [("sức khỏe nhân dân", False), ("sự phát triển tỉnh Bắc Kạn", True)])
 def test_a_medal_is_guessed_to_be_the_provinces_only_if_its_motto_says_so(sqlite_database, motto, is_own):
-    name = f"Kỷ niệm chương Vì {motto}"
+    name = f"Kỷ niệm chương Vì {motto}"  # "Medal for …"
     [change] = list_changes(preview_import(sqlite_database, ROW.format("Ghi chú", name)))
     assert change.honours[0].award_id == ("commemorative_medal" if is_own else name)
 
@@ -83,12 +87,13 @@ def test_an_award_that_any_body_gives_keeps_an_unknown_one(sqlite_database, cell
 @pytest.mark.parametrize(
     ("headings", "cells", "skipped"),
     [
-        ("Quyết định", "LĐTT|12/QĐ-SYT về việc bổ sung", "bổ sung"),
-        ("Ghi chú", "Bằng khen của UBND tỉnh 2 lần", "2 lần"),
+        ("Quyết định", "LĐTT|12/QĐ-SYT về việc bổ sung", "bổ sung"),  # "supplement"
+        ("Ghi chú", "Bằng khen của UBND tỉnh 2 lần", "2 lần"),  # "twice"
+        # In English: "merit in fighting the epidemic"
         ("Ghi chú", "Bằng khen UBND tỉnh về thành tích chống dịch", "thành tích chống dịch"),
         ("Ghi chú", "Giấy khen về thành tích chống dịch", "thành tích chống dịch"),
         ("Số QĐ", "LĐTT (QĐ 12/QĐ-SYT)|34/QĐ-SYT", "12/QĐ-SYT"),
-        ("Số QĐ", "LĐTT|Thông báo số 12/TB-SYT", "Thông báo"),
+        ("Số QĐ", "LĐTT|Thông báo số 12/TB-SYT", "Thông báo"),  # "Notice"
         ("Số QĐ|Khen thưởng|Số QĐ", "LĐTT|||34/QĐ-SYT", "34/QĐ-SYT"),
     ],
 )
@@ -108,11 +113,11 @@ def test_a_persons_cell_with_stage_names_or_the_family_name_doan_needs_no_answer
     ("typed", "unit"),
     [
         ("Vi Thị Nhàn", "y-te"),
-        ("Vi Thị Nhàn, Kế toán", "y-te"),
+        ("Vi Thị Nhàn, Kế toán", "y-te"),  # Kế toán: accountant
         ("Bà Vi Thị Nhàn, Kế toán, Sở Tài chính", "tai-chinh"),
     ],
 )
-@pytest.mark.parametrize("written", ["Vi Thị Nhàn (mới, bổ sung)", "Vi Thi Nh4n"])
+@pytest.mark.parametrize("written", ["Vi Thị Nhàn (mới, bổ sung)", "Vi Thi Nh4n"])  # mới, bổ sung: new, added
 def test_a_typed_name_replaces_only_the_name(sqlite_database, written, typed, unit):
     cell = f"Bà {written}, Kế toán, Sở Y tế"
     text = f"Đơn vị: Thanh tra tỉnh\n{PEOPLE}{cell}|2023|LĐTT"
@@ -130,9 +135,9 @@ def test_each_of_several_typed_names_keeps_its_own_workplace(sqlite_database):
     ("cells", "typed"),
     [
         (("Vi Thị Nhàn (Thu Nhàn, Hồng Nhàn), Sở Y tế", "Vi Thị Nhàn (Mai Nhàn, Kim Nhàn), Sở Y tế"), ""),
-        (("Vi Thị Nhàn (lớn), Sở Y tế", "Vi Thị Nhàn (bé), Sở Y tế"), "Vi Thị Nhàn"),
+        (("Vi Thị Nhàn (lớn), Sở Y tế", "Vi Thị Nhàn (bé), Sở Y tế"), "Vi Thị Nhàn"),  # lớn: the elder, bé: the younger
         (("Vi Thị Nhàn (bé), Sở Y tế", "Vi Thị Nhàn, Sở Y tế"), "Vi Thị Nhàn"),
-        (("Khoa Nhi (cơ sở 1)", "Khoa Nhi (cơ sở 2)"), "Khoa Nhi"),
+        (("Khoa Nhi (cơ sở 1)", "Khoa Nhi (cơ sở 2)"), "Khoa Nhi"),  # "Paediatrics (site 1)", "Paediatrics (site 2)"
     ],
 )
 def test_rows_whose_name_cells_differ_are_not_merged_without_asking(sqlite_database, cells, typed):
@@ -144,6 +149,7 @@ def test_rows_whose_name_cells_differ_are_not_merged_without_asking(sqlite_datab
 
 
 def test_a_workplace_after_the_post_is_kept_though_no_word_list_knows_it(sqlite_database):
+    # In English: "Actor, Nà Pài film studio", "Actor, deputy Party secretary"
     cells = "Diễn viên, Hãng phim Nà Pài", "Diễn viên, Phó Bí thư"
     text = PEOPLE + "\n".join(
         f"Bà Vi Thị {name}, {cell}|2023|LĐTT" for name, cell in zip(("Na", "Mơ"), cells, strict=True)
@@ -161,6 +167,7 @@ def test_a_period_with_one_decision_is_guessed_to_be_one_award_of_its_last_year(
     assert list_open_questions(preview_import(sqlite_database, f"{text}; 34/QĐ-SYT")) == [("year", "1996 – 2006")]
 
 
+# In English: "revoked by", "corrected in"
 @pytest.mark.parametrize(("remark", "numbers"), [("đã thu hồi theo", []), ("đính chính tại", ["22/QĐ-UBND"])])
 def test_a_decision_that_revokes_or_corrects_an_award_is_no_second_award(sqlite_database, remark, numbers):
     cell = f"22/QĐ-UBND ngày 10/01/2012 ({remark} QĐ 300/QĐ-UBND)"

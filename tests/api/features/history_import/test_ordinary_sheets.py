@@ -65,6 +65,7 @@ def test_a_sheet_of_proposals(monkeypatch, language, sheet, values, guesses):
     assert [bool(guess) for *_, guess in asked] == [True] * guesses, asked
 
 
+# In English: "Yes", "No"
 @pytest.mark.parametrize(("cell", "name"), [("x", ""), ("Có", ""), ("Không", ""), ("Sổ điện tử", "Sổ điện tử")])
 def test_a_tick_or_a_denial_is_no_initiative_of_a_proposal(cell, name):
     sheet = f"Họ và tên|Chức vụ|Danh hiệu|Thành tích|Sáng kiến\nLê Văn An|Chuyên viên|CSTĐCS|Số hóa hồ sơ|{cell}"

@@ -23,12 +23,13 @@ SPELLINGS = {
 MINISTRY, UNKNOWN = list(SPELLINGS)[-2:]
 SYMBOLS = dict(zip(SPELLINGS, ("SYT", "SYT", "UBND", "TTg", "BYT", "KT"), strict=True))
 UNKNOWN_BODIES = (
+    # In English: "Supreme People's Court"
     *("Tòa án nhân dân tối cao", "Thanh tra Chính phủ", "Ngân hàng Nhà nước", "Đại học Thái Nguyên"),
     *("Tập đoàn Điện lực (EVN)", "Hãng phim Nà Pài"),
 )
-BRACKETS = "(Thu Lan)", "(Thu Lan, Hồng Lan)", "(Trường Giang)", "(nghệ danh: Mai Lan; Kim Lan)"
+BRACKETS = "(Thu Lan)", "(Thu Lan, Hồng Lan)", "(Trường Giang)", "(nghệ danh: Mai Lan; Kim Lan)"  # "(stage names: …)"
 STRAY_WORDS = (
-    "{} Xoài",
+    "{} Xoài",  # xoài (mango) is a word that no list explains
     "{} (Xoài)",
     "{} (xoài, ổi)",
     "{}, xoài",
@@ -88,7 +89,7 @@ class ListWriter:
         self.body, self.brackets = random.choice(UNKNOWN_BODIES), random.choice(BRACKETS)
 
     def head(self, *headings):
-        headings = ("STT", "Họ và tên", "Ngày sinh", "Đơn vị công tác", *headings)
+        headings = ("STT", "Họ và tên", "Ngày sinh", "Đơn vị công tác", *headings)  # "Date of birth"
         return list(headings if self.has_accents else map(fold_for_search, headings))
 
     def write_person(self, fact):
@@ -137,7 +138,7 @@ class ListWriter:
             cells = (separator.join(self.write_award(fact) for fact in own if fact.year == year) for year in years)
             yield [
                 *self.write_person(own[0]),
-                *(cell or self.random.choice((None, "-", "Không xét")) for cell in cells),
+                *(cell or self.random.choice((None, "-", "Không xét")) for cell in cells),  # "Not considered"
             ]
 
     def write_awards_across(self, facts):
@@ -152,7 +153,7 @@ class ListWriter:
 
     def write_one_cell(self, facts):
         style = self.random.choice(("{award} năm {year}", "{year}: {award}", "{award} ({year})"))
-        yield self.head("Thành tích khen thưởng")
+        yield self.head("Thành tích khen thưởng")  # "Achievements and awards"
         for _, group in groupby(facts, lambda fact: fact.birth):
             own = list(group)
             texts = (style.format(award=self.write_award(fact), year=fact.year) for fact in own)

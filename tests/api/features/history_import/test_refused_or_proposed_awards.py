@@ -26,6 +26,7 @@ UNDER_A_TITLE = "{}\nSTT|Họ và tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐT
 
 def test_each_heading_that_is_no_grant_is_asked_about_once(sqlite_database):
     asked = list_open_questions(preview_import(sqlite_database, THREE_COLUMNS))
+    # In English: "Title registered for", "Title proposed"
     assert asked == [("remark", "Danh hiệu đăng ký"), ("remark", "Danh hiệu đề nghị")]
     checked = preview_import(sqlite_database, THREE_COLUMNS, {"remark": {text: "-" for _, text in asked}})
     assert list_awards(checked) == ["An LĐTT 2021", "Ba LĐTT 2021"]
@@ -42,11 +43,12 @@ def test_a_column_whose_field_the_user_has_chosen_is_not_asked_about(sqlite_data
 @pytest.mark.parametrize(
     "title",
     [
-        "DANH SÁCH ĐỀ NGHỊ KHEN THƯỞNG",
+        "DANH SÁCH ĐỀ NGHỊ KHEN THƯỞNG",  # "LIST OF PROPOSED AWARDS"
+        # In English: "People with merit in flood relief who were not awarded"
         "Danh sách cá nhân có thành tích trong phòng chống lụt bão không được khen thưởng",
-        "(Kèm theo Tờ trình số 45/TTr-SYT ngày 10/12/2021)",
-        "DỰ THẢO",
-        "DANH SÁCH THU HỒI BẰNG KHEN",
+        "(Kèm theo Tờ trình số 45/TTr-SYT ngày 10/12/2021)",  # "Annex to Submission 45"
+        "DỰ THẢO",  # "DRAFT"
+        "DANH SÁCH THU HỒI BẰNG KHEN",  # "LIST OF REVOKED CERTIFICATES OF MERIT"
         "Danh sach dang ky thi dua",
     ],
 )
@@ -59,15 +61,22 @@ def test_a_title_that_is_no_grant_is_asked_about(sqlite_database, title):
 @pytest.mark.parametrize(
     "title",
     [
+        # a letterhead with the national motto
         "UBND TỈNH BẮC KẠN¶SỞ GIÁO DỤC VÀ ĐÀO TẠO||CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM¶Độc lập - Tự do - Hạnh phúc",
-        "TRƯỜNG THPT CHỢ ĐỒN||Chợ Đồn, ngày 5 tháng 1 năm 2022",
+        "TRƯỜNG THPT CHỢ ĐỒN||Chợ Đồn, ngày 5 tháng 1 năm 2022",  # a school's letterhead with a date
+        # In English: "Annex 2: summary of the staff's awards in 2020 - 2025"
         "Phụ lục 2\nBẢNG TỔNG HỢP KẾT QUẢ THI ĐUA, KHEN THƯỞNG CỦA CÁN BỘ, CÔNG CHỨC, VIÊN CHỨC GIAI ĐOẠN 2020 - 2025",
+        # In English: "People awarded for outstanding merit in fighting the epidemic"
         "DANH SÁCH CÁ NHÂN CÓ THÀNH TÍCH XUẤT SẮC TRONG CÔNG TÁC PHÒNG, CHỐNG DỊCH ĐÃ ĐƯỢC KHEN THƯỞNG",
+        # In English: "Awards of the movement “For the poor”"
         "Danh sách khen thưởng phong trào thi đua “Cả nước chung tay vì người nghèo”",
+        # In English: "Issued with Decision 12 of the Director of Health"
         "(Ban hành kèm theo Quyết định số 12/QĐ-SYT ngày 10/12/2021 của Giám đốc Sở Y tế tỉnh Bắc Kạn)",
+        # an annex to a decision whose number and date are blank
         "(Kèm theo Quyết định số      /QĐ-UBND ngày    tháng    năm 2021 của Chủ tịch UBND tỉnh)",
+        # In English: "As proposed by the Director of Home Affairs in Submission 45"
         "Theo đề nghị của Giám đốc Sở Nội vụ tại Tờ trình số 45/TTr-SNV",
-        "SỔ THEO DÕI KHEN THƯỞNG\nĐơn vị: Hạt Kiểm lâm Ba Bể",
+        "SỔ THEO DÕI KHEN THƯỞNG\nĐơn vị: Hạt Kiểm lâm Ba Bể",  # "Register of awards. Unit: Ba Bể forest rangers"
         "Danh sach khen thuong cua So Tu phap",
     ],
 )
@@ -78,7 +87,10 @@ def test_a_letterhead_and_the_title_of_a_grant_need_no_answer(sqlite_database, t
 @pytest.mark.parametrize(
     "cell",
     [
+        # In English: "Proposed for a certificate of merit", "LĐTT (being submitted)", "Letter of praise (put off to
+        # next year)"
         *("Đề nghị tặng Bằng khen", "LĐTT (đang trình)", "Giấy khen (để sang năm sau)"),
+        # In English: "Labour Order, third class (awaiting the central government)"
         "Huân chương Lao động hạng Ba (chờ Trung ương)",
     ],
 )
@@ -108,23 +120,28 @@ def test_other_words_beside_an_award_are_shown_and_can_be_answered(sqlite_databa
 @pytest.mark.parametrize(
     ("headings", "cells", "asked"),
     [
+        # In English: "Proposed", "Certificate of merit → Proposed"
         ("Bằng khen UBND tỉnh", "Đề nghị", ("award", "Bằng khen UBND tỉnh → Đề nghị")),
-        ("Danh hiệu", "Đề nghị: LĐTT, Giấy khen", ("remark", "Đề nghị: LĐTT, Giấy khen")),
-        ("Tự xếp loại", "HTXSNV", ("remark", "Tự xếp loại")),
+        ("Danh hiệu", "Đề nghị: LĐTT, Giấy khen", ("remark", "Đề nghị: LĐTT, Giấy khen")),  # "Proposed: …"
+        ("Tự xếp loại", "HTXSNV", ("remark", "Tự xếp loại")),  # "Self-rating"
+        # In English: "E-register (under review)"
         ("Tên sáng kiến|Phạm vi", "Sổ điện tử (đang xét)|Cơ sở", ("remark", "Sổ điện tử (đang xét)")),
-        ("Danh hiệu|Số QĐ", "LĐTT|Chờ ký", ("remark", "Chờ ký")),
-        ("Danh hiệu|Số QĐ", "LĐTT|45/TTr-SYT", ("remark", "45/TTr-SYT")),
-        ("Danh hiệu|Ghi chú", "LĐTT|Dự kiến", ("remark", "Dự kiến")),
+        ("Danh hiệu|Số QĐ", "LĐTT|Chờ ký", ("remark", "Chờ ký")),  # "Awaiting signature"
+        ("Danh hiệu|Số QĐ", "LĐTT|45/TTr-SYT", ("remark", "45/TTr-SYT")),  # TTr: a submission, not a decision
+        ("Danh hiệu|Ghi chú", "LĐTT|Dự kiến", ("remark", "Dự kiến")),  # "Planned"
+        # In English: "The unit asked to withdraw"
         ("Danh hiệu|Số QĐ|Ghi chú", "LĐTT|1/QĐ-SYT|Đơn vị xin rút", ("remark", "Đơn vị xin rút")),
-        ("Danh hiệu|Ghi chú", "LĐTT|Hoãn sang năm sau", ("remark", "Hoãn sang năm sau")),
-        ("Danh hiệu|Ghi chú", "LĐTT|Tạm hoãn công nhận", ("remark", "Tạm hoãn công nhận")),
+        ("Danh hiệu|Ghi chú", "LĐTT|Hoãn sang năm sau", ("remark", "Hoãn sang năm sau")),  # "Postponed to next year"
+        ("Danh hiệu|Ghi chú", "LĐTT|Tạm hoãn công nhận", ("remark", "Tạm hoãn công nhận")),  # "Recognition suspended"
+        # In English: "Removed from the list"
         ("Danh hiệu|Ghi chú", "LĐTT|Đưa ra khỏi danh sách", ("remark", "Đưa ra khỏi danh sách")),
+        # In English: "Awaiting the inspection's findings"
         ("Danh hiệu|Ghi chú", "LĐTT|Chờ kết luận thanh tra", ("remark", "Chờ kết luận thanh tra")),
-        ("Danh hiệu|Lý do", "LĐTT|Ko đạt", ("remark", "Ko đạt")),
-        ("Danh hiệu|Tình trạng", "LĐTT|Để lại", ("remark", "Để lại")),
-        ("Danh hiệu|Đã duyệt", "LĐTT|Không", ("remark", "Đã duyệt: Không")),
-        ("Danh hiệu|Tỉnh duyệt", "LĐTT|Không", ("remark", "Tỉnh duyệt: Không")),
-        ("Danh hiệu|Không đạt", "LĐTT|x", ("remark", "Không đạt: x")),
+        ("Danh hiệu|Lý do", "LĐTT|Ko đạt", ("remark", "Ko đạt")),  # "Not passed"
+        ("Danh hiệu|Tình trạng", "LĐTT|Để lại", ("remark", "Để lại")),  # "Held over"
+        ("Danh hiệu|Đã duyệt", "LĐTT|Không", ("remark", "Đã duyệt: Không")),  # "Approved: No"
+        ("Danh hiệu|Tỉnh duyệt", "LĐTT|Không", ("remark", "Tỉnh duyệt: Không")),  # "Approved by the province: No"
+        ("Danh hiệu|Không đạt", "LĐTT|x", ("remark", "Không đạt: x")),  # "Not passed: x"
     ],
 )
 def test_any_cell_of_a_row_can_put_its_award_in_doubt(sqlite_database, headings, cells, asked):
@@ -137,18 +154,21 @@ def test_each_remark_is_listed_once_however_many_there_are(sqlite_database):
     rows = [f"Lê Văn An|{1995 + number % 25}|LĐTT|Cặp số {number % 60}" for number in range(120)]
     text = "\n".join(["Họ tên|Năm|Danh hiệu|Ghi chú", *rows, "Lê Văn Ba|2021|LĐTT|Để lại năm sau"])
     checked = preview_import(sqlite_database, text)
-    assert list_open_questions(checked) == [("remark", "Để lại năm sau")]
+    assert list_open_questions(checked) == [("remark", "Để lại năm sau")]  # "Held over to next year"
+    # In English: "Folder no."
     assert {text for field, text in list_guesses(checked) if field == "remark"} == {f"Cặp số {n}" for n in range(60)}
 
 
 @pytest.mark.parametrize(
     ("lines", "text"),
     [
-        ("Ghi chú\n1|Lê Văn An|2021|LĐTT\n2|Lê Văn Ba|2021|LĐTT|Vượt tỷ lệ", "Vượt tỷ lệ"),
+        ("Ghi chú\n1|Lê Văn An|2021|LĐTT\n2|Lê Văn Ba|2021|LĐTT|Vượt tỷ lệ", "Vượt tỷ lệ"),  # "Over the quota"
         ("Ghi chú\n1|Lê Văn An|2021|LĐTT\n2|Lê Văn Ba|2021|LĐTT|Vượt tỷ lệ", "Ghi chú: …"),
+        # Vòng hai: second round; Ko đạt: not passed, "Not passed"
         ("Vòng hai\n1|Lê Văn An|2021|LĐTT\n2|Lê Văn Ba|2021|LĐTT|Ko đạt", "Ko đạt"),
+        # In English: "Reserve rating"
         ("Xếp loại dự phòng\n1|Lê Văn An|2021|LĐTT\n2|Lê Văn Ba|2021||Hoàn thành tốt nhiệm vụ", "Xếp loại dự phòng"),
-        ("Ghi chú\n1|Lê Văn An|2021|LĐTT\nII|Còn để ngỏ\n2|Lê Văn Ba|2021|LĐTT", "Còn để ngỏ"),
+        ("Ghi chú\n1|Lê Văn An|2021|LĐTT\nII|Còn để ngỏ\n2|Lê Văn Ba|2021|LĐTT", "Còn để ngỏ"),  # "Still open"
     ],
 )
 def test_a_text_that_does_not_stop_the_list_can_still_leave_its_rows_out(sqlite_database, lines, text):
@@ -158,12 +178,13 @@ def test_a_text_that_does_not_stop_the_list_can_still_leave_its_rows_out(sqlite_
 
 
 def test_a_group_row_that_postpones_its_rows_stops_them(sqlite_database):
-    group = "Các trường hợp để lại năm sau"
+    group = "Các trường hợp để lại năm sau"  # "Cases held over to next year"
     text = f"STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\nII|{group}\n1|Lê Văn Ba|2021|LĐTT"
     assert list_open_questions(preview_import(sqlite_database, text)) == [("remark", group)]
 
 
 def test_the_preview_lists_what_each_title_gives_and_takes_corrections(sqlite_database):
+    # In English: "LETTERS OF PRAISE GIVEN IN 2021", "Annex to Decision 5 of 20 December 2021"
     title, annex = "DANH SÁCH TẶNG GIẤY KHEN NĂM 2021", "(Kèm theo Quyết định số 5/QĐ-SYT ngày 20/12/2021)"
     text = f"SỞ Y TẾ||Độc lập - Tự do - Hạnh phúc\n{title}\n{annex}\nSTT|Họ tên\n1|Lê Văn An\nII|Đợt sau\n1|Lê Văn Ba"
     titles = preview_import(sqlite_database, text).preview.titles
@@ -171,7 +192,7 @@ def test_the_preview_lists_what_each_title_gives_and_takes_corrections(sqlite_da
         ("SỞ Y TẾ", 2, ["title_section"]),
         (title, 2, ["title_award", "title_year"]),
         (annex, 2, ["title_decision_number"]),
-        ("Đợt sau", 1, []),
+        ("Đợt sau", 1, []),  # "Later batch"
     ]
     answers = {
         "title_section": {"SỞ Y TẾ": "Sở Tài chính"},
@@ -185,23 +206,26 @@ def test_the_preview_lists_what_each_title_gives_and_takes_corrections(sqlite_da
 
 
 def test_an_award_can_be_given_to_a_title_that_names_none(sqlite_database):
-    text = "BẢNG VÀNG THI ĐUA 2021\nSTT|Họ tên|Đơn vị\n1|Lê Văn An|Sở Y tế"
+    text = "BẢNG VÀNG THI ĐUA 2021\nSTT|Họ tên|Đơn vị\n1|Lê Văn An|Sở Y tế"  # the title is "Roll of honour 2021"
     (title,) = preview_import(sqlite_database, text).preview.titles
     assert list_awards(preview_import(sqlite_database, text, {"title_award": {title.text: "LĐTT"}})) == ["An LĐTT 2021"]
 
 
 def test_the_achievement_under_a_title_gives_the_year(sqlite_database):
+    # In English: "Letters of praise, for outstanding merit in 2023"
     titles = "DANH SÁCH TẶNG GIẤY KHEN\nĐã có thành tích xuất sắc trong thực hiện nhiệm vụ năm 2023"
     assert list_awards(preview_import(sqlite_database, f"{titles}\nSTT|Họ tên\n1|Lê Văn An")) == ["An GK 2023"]
 
 
 def test_an_empty_outcome_is_asked_about_if_another_row_has_passed(sqlite_database):
-    text = "Họ tên|Năm|Danh hiệu|Kết quả\nLê Văn An|2021|LĐTT|Đạt\nLê Văn Ba|2021|LĐTT"
+    text = "Họ tên|Năm|Danh hiệu|Kết quả\nLê Văn An|2021|LĐTT|Đạt\nLê Văn Ba|2021|LĐTT"  # Kết quả: result; Đạt: passed
+    # In English: "Result: –"
     assert list_awards(preview_import(sqlite_database, text, {"remark": {"Kết quả: –": "-"}})) == ["An LĐTT 2021"]
 
 
 @pytest.mark.parametrize(
     ("granted", "pending", "text"),
+    # In English: "Already awarded", "Still open", "Being proposed:"
     [("A|Đã được khen", "B|Còn để ngỏ", "Còn để ngỏ"), ("", "Đang đề nghị:", "Đang đề nghị:")],
 )
 def test_a_group_row_puts_only_its_own_rows_in_doubt(sqlite_database, granted, pending, text):
@@ -213,18 +237,18 @@ def test_a_group_row_puts_only_its_own_rows_in_doubt(sqlite_database, granted, p
 def test_a_sheets_name_and_a_note_below_the_table_can_put_it_in_doubt(sqlite_database):
     table = "STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT"
     book = build_book(table)
-    book.active.title = "Đăng ký"
+    book.active.title = "Đăng ký"  # "Registered for"
     assert list_open_questions(preview_import(sqlite_database, book)) == [("remark", "Đăng ký")]
-    note = "Ghi chú: đây là danh sách dự kiến"
+    note = "Ghi chú: đây là danh sách dự kiến"  # "Note: this is a planned list"
     assert list_open_questions(preview_import(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
-    note = "Ghi chú: các danh hiệu năm 2021 chưa có quyết định"
+    note = "Ghi chú: các danh hiệu năm 2021 chưa có quyết định"  # "Note: the titles of 2021 have no decision yet"
     assert list_guesses(preview_import(sqlite_database, f"{table}\n{note}")) == [("remark", note)]
 
 
 def build_word_file(table, below):
     """Build a Word file with a table, a paragraph below it, and the table of a signature block."""
     document = docx.Document()
-    for text in (table, "Nơi nhận:|GIÁM ĐỐC"):
+    for text in (table, "Nơi nhận:|GIÁM ĐỐC"):  # "Recipients:|DIRECTOR"
         rows = split_table(text)
         grid = document.add_table(len(rows), len(rows[0]))
         for row, texts in zip(grid.rows, rows, strict=True):
@@ -238,9 +262,11 @@ def build_word_file(table, below):
 @pytest.mark.parametrize(
     ("row", "note"),
     [
+        # In English: "The province has not signed this one's decision."
         ("Lê Văn Ba|2021|LĐTT (*)", "(*) Trường hợp này tỉnh chưa ký quyết định."),
+        # In English: "Note: revoked by Decision 90."
         ("Lê Văn Ba (*)|2021|LĐTT", "Ghi chú: (*) Đã bị thu hồi theo Quyết định số 90/QĐ-UBND."),
-        ("Lê Văn Ba**|2021|LĐTT", "** Để sang đợt sau"),
+        ("Lê Văn Ba**|2021|LĐTT", "** Để sang đợt sau"),  # "Put off to the next batch"
     ],
 )
 def test_a_footnote_puts_only_the_rows_with_its_mark_in_doubt(sqlite_database, build, row, note):
@@ -253,11 +279,13 @@ def test_a_footnote_puts_only_the_rows_with_its_mark_in_doubt(sqlite_database, b
 @pytest.mark.parametrize(
     ("below", "is_asked"),
     [
-        ("Ghi chú: Danh sách trên mới là dự thảo", True),
+        ("Ghi chú: Danh sách trên mới là dự thảo", True),  # "Note: the list above is only a draft"
+        # In English: "The department asks the Chairman to consider these awards."
         ("Sở Y tế kính đề nghị Chủ tịch UBND tỉnh xem xét, khen thưởng./.", True),
+        # In English: "Article 2. The chief of staff asks the units to carry out this decision."
         ("Điều 2. Chánh Văn phòng đề nghị các đơn vị thi hành Quyết định này./.", False),
-        ("Danh sách này có 01 cá nhân.", False),
-        ("II. Danh sách đề nghị khen thưởng", False),
+        ("Danh sách này có 01 cá nhân.", False),  # "This list has 1 person."
+        ("II. Danh sách đề nghị khen thưởng", False),  # "II. List of proposed awards"
     ],
 )
 def test_the_text_below_a_word_table_can_put_it_in_doubt(sqlite_database, below, is_asked):
@@ -273,18 +301,19 @@ def test_another_award_in_a_rows_remark_is_shown(sqlite_database):
 
 def test_a_row_without_a_tick_in_a_column_of_approvals_is_a_guess(sqlite_database):
     text = "Họ tên|Năm|Danh hiệu|UBND tỉnh tặng\nLê Văn An|2021|LĐTT|x\nLê Văn Ba|2021|LĐTT"
+    # In English: "Given by the province: –"
     assert list_guesses(preview_import(sqlite_database, text)) == [("remark", "UBND tỉnh tặng: –")]
 
 
 def test_the_header_of_the_printed_page_can_put_the_table_in_doubt(sqlite_database):
     book = build_book("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|LĐTT")
-    book.active.oddHeader.center.text, book.active.oddHeader.center.size = "DỰ THẢO", 14
+    book.active.oddHeader.center.text, book.active.oddHeader.center.size = "DỰ THẢO", 14  # "DRAFT"
     assert list_open_questions(preview_import(sqlite_database, book)) == [("remark", "DỰ THẢO")]
 
 
 def test_a_comment_on_a_cell_puts_its_row_in_doubt(sqlite_database):
     book = build_book("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|LĐTT\nLê Văn Ba|2021|LĐTT")
-    book.active["C3"].comment = Comment("Không được duyệt", "Hà")
+    book.active["C3"].comment = Comment("Không được duyệt", "Hà")  # "Not approved"
     assert list_awards(preview_import(sqlite_database, book, {"remark": {"Không được duyệt": "-"}})) == ["An LĐTT 2021"]
 
 

@@ -70,7 +70,7 @@ async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ou
     await unit.post_act_ok("/nominations", await unit.build_sudden_proposal(UNIT, "Cứu đập"), 201)
     case = taken.json()["chain"].removeprefix("nomination:")
     where = f"/nominations/{case}"
-    held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}
+    held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}  # "Discipline is being considered."
     await office.post_act_ok(f"{where}/holds", held)
     small = SmallPortal()
     async with serve_app(small.app) as url:
@@ -98,7 +98,7 @@ async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ou
         assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "5"
     received = [one for one in small.progress if one["MaHoSo"] == NUMBER]
     assert [one["TrangThai"] for one in received] == ["4", "5"]
-    assert "kỷ luật" not in str(received), "what the office notes on the way is not told"
+    assert "kỷ luật" not in str(received), "what the office notes on the way is not told"  # "discipline"
     assert back["reason"] not in str(received)
     with pytest.raises(PortalUnavailable):
         await asyncio.to_thread(portal.tell, place)
@@ -134,9 +134,9 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         assert [paper.kind for paper in entry.attachments] == [*KINDS]
         place = await report_all(portal, place)
         refused = {one["MaHoSo"]: one["NoiDungXuLy"] for one in small.progress}
-        assert "Báo cáo thành tích" in refused["H03-2"]
-        assert "chương trình" in refused["H03-3"]
-        assert "chưa thuộc khối thi đua nào" in refused["H03-4"]
+        assert "Báo cáo thành tích" in refused["H03-2"]  # "Achievement report"
+        assert "chương trình" in refused["H03-3"]  # "program"
+        assert "chưa thuộc khối thi đua nào" in refused["H03-4"]  # "belongs to no bloc yet"
         standing = [one["TrangThaiHoSo"] for one in small.dossiers.values()]
         assert standing == ["4", "3", "3", "3", "1", "1"]
         waits = {"H03-5": "unknown, noun: unit, id: G22.9", "H03-6": "ValidationError"}

@@ -181,7 +181,7 @@ async def test_whoever_may_choose_their_name_there_is_nobody_here_until_they_tie
     register_at_provider(issuer, "citizen", preferred_username="chu-tich", name="Ai đó")
     refused = await visitor.get(await sign_in_at_provider(visitor, "citizen", "vneid"))
     assert refused.status_code == 401
-    assert "chưa liên kết với ai" in refused.text
+    assert "chưa liên kết với ai" in refused.text  # "not linked to anybody"
 
     register_at_provider(issuer, "lan", preferred_username="van-thu")
     await visitor.get(await sign_in_at_provider(visitor, "lan"))

@@ -51,6 +51,7 @@ async def test_a_rating_is_recorded_once_with_its_source(client, staff):
     assert (fact["source"], fact["standing"]) == ("/can-bo 2024-1", "declared")
     async with httpx.AsyncClient(base_url=client.base_url, timeout=30) as browser:
         await sign_in(browser, "so-noi-vu")
+        # In English: "According to another system"
         assert "Theo hệ thống khác: /can-bo 2024-1" in (await browser.get(f"/subjects/{UNIT}")).text
     other = RATING | {"subject_id": UNIT, "content": {"year": 2024, "level": "good"}}
     changed = await send_event(staff, "unit:fact:declared", "2024-1", other)
@@ -92,7 +93,7 @@ async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_reported(cli
     unit = await sign_in_client(client, UNIT)
     proposal = await unit.build_sudden_proposal(UNIT, "Bắt cướp")
     case = {"nomination_id": await unit.open_case("/nominations", proposal)}
-    held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}
+    held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}  # "Discipline is being considered."
     opened = await send_event(standing_system, "standing:hold:opened", "kl-1", case | held)
     assert opened.status_code == 200, opened.text
     (hold,) = (await unit.read(f"/nominations/{case['nomination_id']}"))["holds"]

@@ -94,10 +94,11 @@ async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visito
     assert read_problem(await publish(unit)) == (403, "not_authorised")
     assert read_problem(await publish(standing_body)) == (422, "consent_withdrawn")
     page = await open_as(visitor, "so-noi-vu", f"{HERE}/edit")
-    assert "đã rút lại sự đồng ý: Hà Thị Na" in page.text
+    assert "đã rút lại sự đồng ý: Hà Thị Na" in page.text  # "has withdrawn consent"
     assert "remark" in page.form("publish_exemplar").fields
+    # In English: "The photo and phone number were removed"
     assert (await publish(standing_body, remark="Đã bỏ ảnh và số điện thoại")).is_success
-    refused = await standing_body.post_act(f"{HERE}/correction", METHOD | {"reason": "Thêm"})
+    refused = await standing_body.post_act(f"{HERE}/correction", METHOD | {"reason": "Thêm"})  # "Add"
     assert read_problem(refused) == (409, "consent_missing")
     assert "1.240" in (await visitor.get(HERE)).text
     await unit.post_act_ok(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
@@ -106,10 +107,10 @@ async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visito
 
 async def test_a_unit_that_applies_a_model_is_told_when_it_is_hidden(visitor, unit):
     await unit.post_act_ok(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
-    assert "không còn" in (await open_as(visitor, UNIT_WITHOUT_SHEET, "/notices")).words
+    assert "không còn" in (await open_as(visitor, UNIT_WITHOUT_SHEET, "/notices")).words  # "no longer"
     for url in (HERE, f"{HERE}/uptake"):
         answer = await visitor.get(url)
-        assert (answer.status_code, "không còn được công khai" in answer.text) == (404, True)
+        assert (answer.status_code, "không còn được công khai" in answer.text) == (404, True)  # "is no longer public"
     await open_as(visitor, "so-y-te", "/notices")
     assert "không còn được công khai" not in (await visitor.get(HERE)).text
 
@@ -266,7 +267,7 @@ async def test_forgetting_leaves_no_word_name_or_file(visitor, app, registrar, s
     registrar.database.verifications.verify("night", store, "")
     assert not store.has(picture["sha256"])
     await sign_in(visitor, "so-noi-vu")
-    assert "Đã hủy nội dung" in (await visitor.get(f"{HERE}/edit")).text
+    assert "Đã hủy nội dung" in (await visitor.get(f"{HERE}/edit")).text  # "Content destroyed"
 
 
 @pytest.mark.parametrize(("language", "typed"), [("vi", "1.240,125"), ("en", "1,240.125")])
@@ -288,12 +289,13 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(v
     assert "104%" in page.text
     form = page.form("review_movement")
     sent = form.untouched | {"honours": [], "findings": "Tốt", "exemplary": "ban-dan-toc"}
-    assert "phải được khen thưởng trước" in (await visitor.post(form.action, data=sent)).text
+    assert "phải được khen thưởng trước" in (await visitor.post(form.action, data=sent)).text  # "must be awarded first"
     sent["honours"] = "ban-dan-toc"
     assert (await visitor.post(form.action, data=sent)).status_code == 303
     ended = (await open_page(visitor, f"/movements/{MOVEMENT}")).words
-    assert ("Hết nhận đăng ký" in page.words, "Hết nhận đăng ký" in ended) == (True, False)
+    assert ("Hết nhận đăng ký" in page.words, "Hết nhận đăng ký" in ended) == (True, False)  # "Registration has closed"
     assert list_open_tasks(registrar, f"movement:{MOVEMENT}") == {("nominate_for_movement", "ban-dan-toc")}
+    # In English: "Online files rose from 310 to 1,240; waiting fell from 4.5 to 2 days."
     summary = "Số hồ sơ trực tuyến tăng từ 310 hồ sơ lên 1.240 lượt; giảm chờ từ 4,5 xuống còn 2 ngày."
     case = store_awarded_nomination(registrar, kind=CommendationKind.MOVEMENT, achievement_id=MOVEMENT, summary=summary)
     assert list_open_tasks(registrar, f"movement:{MOVEMENT}") == set()
@@ -313,6 +315,7 @@ async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason
     own = await sign_in_client(visitor, "so-giao-duc")
     assert await own.read_list("/exemplars/suggestions", year=2023) == []
     await sign_in(visitor, "so-noi-vu")
+    # In English: "4.5 points above the average"
     assert "hơn mức trung bình 4,5 điểm" in (await visitor.get("/exemplars/new?year=2023")).text
 
 

@@ -11,6 +11,7 @@ from tests.factories.history_imports import finish_running_imports
 from tests.support.invariants import list_violations
 
 HEADINGS = "Họ và tên|Năm sinh|Đơn vị công tác|Năm|Danh hiệu|Số quyết định|Ngày ký|Cơ quan quyết định|Xếp loại"
+# In English: "Certificate of merit – Huế University"
 ANSWERS = {"mapping": {"answers": {"award": {"Bằng khen – Đại học Huế": "Bằng khen – Đại học Huế"}}}}
 
 

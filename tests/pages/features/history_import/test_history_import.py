@@ -44,6 +44,7 @@ async def test_a_list_makes_marked_records_that_eligibility_uses(importer):
     awards = [
         (await importer.standing_body.read("/statistics/imported-awards", year=year))["awards"] for year in (2019, 2020)
     ]
+    # In English: "Certificate of merit – Huế University", "Meritorious Doctor"
     assert awards == [{"Bằng khen – Đại học Huế": 1}, {"Thầy thuốc Ưu tú": 1}]
     to_review = f"/history-imports/{status['id']}/records-to-review"
     apart, unplaced = await importer.standing_body.read_list(to_review)
@@ -54,6 +55,7 @@ async def test_a_list_makes_marked_records_that_eligibility_uses(importer):
     }
     assert await importer.standing_body.read(to_review, page_size=1, page=1) == {"items": [apart], "next_cursor": ""}
     assert (apart["subject"]["workplace"], apart["namesake"]["id"]) == ("Trạm Y tế Nam Mẫu", hue["subject"]["id"])
+    # In English: "the former Ba Bể district"
     assert (unplaced["subject"]["workplace"], unplaced["subject"]["unit_id"]) == ("UBND huyện Ba Bể cũ", "bac-kan")
     importer.assert_log_is_intact()
 
@@ -133,8 +135,11 @@ async def test_only_the_standing_body_imports_and_units_read_only_their_own_reco
         ("Hà Văn Tư||Sở Y tế|2999|LĐTT||||", "D3: “2999” is no year"),
         ("Hà Văn Tư||Sở Y tế|2020|LĐTT||31/02/2021||", "G3: “31/02/2021” is no past day"),
         ("Hà Văn Tư||Sở Y tế|2024|LĐTT||05/01/2019||", "G3: The decision of 05/01/2019 is older"),
+        # Cờ thi đua: a flag, which is for collectives
         ("Hà Văn Tư||Sở Y tế|2024|Cờ thi đua||||", "E3: This award is not given to"),
+        # a reprimand
         ("Hà Văn Tư||Sở Y tế|2024|Kỷ luật khiển trách||||", "E3: “Kỷ luật khiển trách” is a disciplinary"),
+        # the rating "good"
         ("Nông Thị Huệ|1985|Sở Y tế|2021|||||Hoàn thành tốt", "I3: This year already has another rating"),
     ],
 )
@@ -156,11 +161,11 @@ async def test_a_workbook_is_imported_and_undone_on_the_page(importer):
     typed = {"review": "first", "complete_from": "2021", "complete_to": "2022"}
     answer = await client.post(form.action, data=form.untouched | typed, files=file)
     form = read_page(answer.text).form("import_history")
-    assert "3 người, 1 tập thể, 1 dòng cần chọn" in form.text
+    assert "3 người, 1 tập thể, 1 dòng cần chọn" in form.text  # "3 people, 1 collective, 1 row needs a choice"
     answers = [text.removeprefix("award:") if "Đại học Huế" in text else "" for text in form.untouched["question"]]
     answer = await client.post(form.action, data=form.untouched | {"review": "first", "answer": answers})
     form = read_page(answer.text).form("import_history")
-    assert "Thêm 6 khen thưởng" in form.text
+    assert "Thêm 6 khen thưởng" in form.text  # "Add 6 awards"
     changed = await client.post(form.action, data=form.untouched | {"complete_from": "2020"})
     assert changed.status_code == 422
     first, second = [await client.post(form.action, data=form.untouched) for _ in range(2)]
@@ -173,12 +178,12 @@ async def test_a_workbook_is_imported_and_undone_on_the_page(importer):
     [_, unplaced] = importer.database.history_imports.list_records_to_review(progress.case, 0, 9)
     marked = here, f"/subjects/{unplaced.subject.id}", "/prospects?unit_id=so-y-te&year=2023"
     for path in marked:
-        assert f"đã nhập #{progress.case.file.sha256[:8]}" in (await client.get(path)).text, path
-    assert "Thầy thuốc Ưu tú" in (await client.get("/statistics?year=2020")).text
+        assert f"đã nhập #{progress.case.file.sha256[:8]}" in (await client.get(path)).text, path  # "imported #"
+    assert "Thầy thuốc Ưu tú" in (await client.get("/statistics?year=2020")).text  # "Meritorious Doctor"
     form = (await open_page(client, here)).form("undo_history_import")
     assert (await client.post(form.action, data=form.untouched | {"reason": "Gửi nhầm"})).status_code == 303
     finish_running_imports(importer.database, importer.store)
-    assert "Đã hoàn tác" in (await client.get(here)).text
+    assert "Đã hoàn tác" in (await client.get(here)).text  # "Undone"
     assert (await client.get("/history")).status_code == 200
 
 

@@ -78,7 +78,7 @@ def list_long_rows(count):
 
 
 async def test_every_row_of_a_long_list_can_be_found(importer):
-    rows = [*list_long_rows(150), *["Lê Văn An|2020|Không xét"] * 130]
+    rows = [*list_long_rows(150), *["Lê Văn An|2020|Không xét"] * 130]  # Không xét: not considered
     body = {"pasted": build_pasted_table(*rows, headings="Họ và tên|Năm|Danh hiệu")}
 
     async def list_numbers(**wanted):
@@ -118,7 +118,7 @@ async def test_a_long_list_is_checked_in_another_process_while_its_page_shows_pr
             await asyncio.sleep(0.5)
             page = await importer.client.get(answer.headers["location"])
     form = read_page(page.text).form("import_history")
-    assert "Thêm 70 khen thưởng" in form.text
+    assert "Thêm 70 khen thưởng" in form.text  # "Add 70 awards"
     assert (await importer.client.post(form.action, data=form.untouched)).status_code == 303
     finish_running_imports(importer.database, importer.store)
     assert importer.database.history_imports.list_imports("bac-kan")[0].facts_added == 70
@@ -153,7 +153,7 @@ async def test_an_earlier_import_is_read_again_compared_undone_and_imported_agai
     await sign_in(importer.client, "so-noi-vu")
     again = "/history-imports?again=h-old"
     assert again in (await importer.client.get("/history-imports/h-old")).text
-    assert "hãy hoàn tác lần nhập trước" in (await importer.client.get(again)).text
+    assert "hãy hoàn tác lần nhập trước" in (await importer.client.get(again)).text  # "undo the earlier import"
 
     await importer.undo({"id": "h-old"})
     form = (await open_page(importer.client, again)).form("import_history")
@@ -184,7 +184,7 @@ async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_
     }
     people = {SubjectIdentity(unit, SubjectKind.INDIVIDUAL, name, ""): one for (unit, name), one in stored.items()}
     store_import(importer, pasted, [HistoryRow(who, (one,)) for who, one in people.items()])
-    kept = "Bằng khen – Tòa án tối cao"
+    kept = "Bằng khen – Tòa án tối cao"  # "Certificate of merit – Supreme Court"
     body = {"pasted": pasted, "mapping": {"answers": {"award": {kept: kept}}}}
 
     preview = await importer.standing_body.post_act_ok(PREVIEW, body)
@@ -208,7 +208,9 @@ async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_
 
 async def test_reading_again_starts_from_the_imports_years_and_without_its_choices(importer):
     pasted = build_pasted_table(
-        "Lò Thanh Long|16/04/1975|Sở Y tế|2020|LĐTT", headings="Họ tên|Mốc|Đơn vị|Năm|Danh hiệu"
+        # Mốc (milestone) is no known heading
+        "Lò Thanh Long|16/04/1975|Sở Y tế|2020|LĐTT",
+        headings="Họ tên|Mốc|Đơn vị|Năm|Danh hiệu",
     )
     mapping = {"tables": [{"columns": {"B": "birth"}}]}
     status = await importer.import_rows(pasted=pasted, mapping=mapping, complete_from=2019, complete_to=2020)
@@ -229,6 +231,7 @@ async def test_a_text_that_is_answered_as_a_letter_of_praise_is_not_its_deciding
 
 
 async def test_an_initiative_that_was_recognised_in_two_scopes_has_both_and_is_offered_once(importer):
+    # In English: "Grassroots level", "Provincial level"
     rows = (f"Lò Thanh Long|Sở Y tế|2023|Sổ điện tử|{scope}" for scope in ("Cấp cơ sở", "Cấp tỉnh"))
     status = await importer.import_rows(
         pasted=build_pasted_table(*rows, headings="Họ tên|Đơn vị|Năm|Tên sáng kiến|Cấp công nhận")

@@ -15,6 +15,7 @@ from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
 
+# unknown headings, three departments and a total
 UNITS = "Kê\tGọi là\nSở Ngoại vụ\tNgV\nSở Du lịch\tDL\nSở GDĐT\nTổng cộng: 3"
 
 
@@ -86,7 +87,7 @@ async def test_the_api_previews_and_imports_with_a_mapping(client_without_tempor
 
 async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(client_without_temporal):
     admin = await sign_in_client(client_without_temporal, "quan-tri")
-    body = {"pasted": "STT\tTên đơn vị\nI\tKhối phía Bắc\t01 đơn vị\n1\tUBND xã Nà Pán"}
+    body = {"pasted": "STT\tTên đơn vị\nI\tKhối phía Bắc\t01 đơn vị\n1\tUBND xã Nà Pán"}  # a section row names the bloc
     preview = (await admin.post_act("/lists/units/preview", body)).json()
     changes = [(change["label"][:15], change["names"]) for change in preview["changes"]]
     assert changes == [("Add 1 unit", "UBND xã Nà Pán"), ("Blocs not added", "Khối phía Bắc")]
@@ -94,8 +95,11 @@ async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(client_with
 
 
 async def test_titles_and_remarks_stand_above_the_button_and_are_corrected_in_one_pass(recording_visitor, recorded):
+    # In English: "Proposed for a letter of praise", "Held over to next year"
     title, refusal = "Đề nghị tặng Giấy khen", "Để lại năm sau"
+    # Vượt tỷ lệ: over the quota
     rows = ["Tổ bếp\tNấu ăn ngon\tMới lập", "Tổ xe\tLái xe an toàn\tVượt tỷ lệ", f"Tổ vườn\tVườn đẹp\t{refusal}"]
+    # In English: "Collective, Achievement, The council's conclusion"
     pasted = "\n".join([title, "Tên tập thể\tThành tích\tKết luận của Hội đồng", *rows])
     await sign_in(recording_visitor, UNIT)
     form = (await open_page(recording_visitor, "/proposals/list")).form("propose")
@@ -106,14 +110,18 @@ async def test_titles_and_remarks_stand_above_the_button_and_are_corrected_in_on
     ]
     assert order == sorted(order)
     form = read_page(page.text).form("propose")
+    # In English: "Newly founded", "Over the quota"
     assert (form.untouched["taken"], form.untouched["taken.asked"]) == ([title, "Mới lập", "Vượt tỷ lệ"], [refusal])
 
     answers = [
-        "Tập thể lao động tiên tiến" if one.startswith("title_award_id") else "" for one in form.untouched["question"]
+        # In English: "Advanced labour collective"
+        "Tập thể lao động tiên tiến" if one.startswith("title_award_id") else ""
+        for one in form.untouched["question"]
     ]
     changes = {"taken": [title, "Mới lập"], "answer": answers, "review": "first"}
     form = read_page((await recording_visitor.post(form.action, data=form.untouched | changes)).text).form("propose")
     assert form.untouched["taken"] == [title, "Mới lập"]
+    # In English: "1 collective"
     assert ("1 tập thể" in form.text, "Tập thể lao động tiên tiến" in form.untouched["answer"]) == (True, True)
 
 
@@ -121,10 +129,11 @@ async def test_answers_given_once_complete_all_proposals(recording_visitor, reco
     officer = await sign_in_client(recording_visitor, UNIT)
     rows = ["HÀ VĂN BA\tĐầu bếp\tBan A", "HÀ VĂN BA\tĐầu bếp\tBan B"]
     rows += ["Tổ bếp\t\tBan A", "Tổ bếp\t\tBan B"]
+    # In English: "Proposed for a letter of praise"
     body = {"pasted": "\n".join(["Đề nghị tặng Giấy khen", "Họ tên\tChức vụ\tĐơn vị", *rows])}
     preview = (await officer.post_act("/lists/proposals/preview", body)).json()
     asked = {(one["field"], one["text"], one["rows"]) for one in preview["questions"] if not one["guess"]}
-    assert asked == {("occupation", "Đầu bếp", 2), ("summary", "", 4)}
+    assert asked == {("occupation", "Đầu bếp", 2), ("summary", "", 4)}  # "Cook"
     answers = {"occupation": {"Đầu bếp": "worker"}, "summary": {"": "Nấu ăn ngon"}}
     body["mapping"] = {"answers": answers, "fix_capitals": True}
     assert read_problem(await officer.post_act("/lists/proposals", body)) == (422, "dossier_incomplete")
@@ -135,7 +144,7 @@ async def test_answers_given_once_complete_all_proposals(recording_visitor, reco
     first, second = [(await officer.post_act("/lists/proposals", body, key="once")).json() for _ in "12"]
     assert (len(first["done"]), first, len(recorded.keys)) == (4, second, 4)
     assert await officer.read(f"/list-imports/{first['id']}") == first
-    assert sorted(recorded.sent) == ["Hà Văn Ba", "Tổ bếp"]
+    assert sorted(recorded.sent) == ["Hà Văn Ba", "Tổ bếp"]  # "Kitchen team"
 
 
 async def test_a_file_that_was_read_without_its_formatting_says_so(client_without_temporal):
@@ -143,12 +152,13 @@ async def test_a_file_that_was_read_without_its_formatting_says_so(client_withou
     form = (await open_page(client_without_temporal, "/lists/units")).form("enter_units")
     file = "a.xls", set_xls_flags({0xE0: (1, 0x7F)})  # every style names an unknown font
     form = await submit(client_without_temporal, form, {"review": "first"}, **{"paper:units_list": file})
-    assert "chỉ đọc được giá trị" in form.text
+    assert "chỉ đọc được giá trị" in form.text  # "only the value can be read"
 
 
 async def test_abbreviated_names_of_known_units_are_asked_about(client_without_temporal):
     admin = await sign_in_client(client_without_temporal, "quan-tri")
     similar = ["Văn phòng UBND tỉnh", "Thanh tra tỉnh Bắc Kạn", "Đài PT-TH tỉnh", "SYT", "Sở Nông nghiệp & PTNT"]
+    # In English: "Unit name"
     pasted = "\n".join(["Tên đơn vị", *similar, "Sở Tài nguyên", "Sở Thủy lợi", "Thanh tra thành phố Bắc Kạn"])
     preview = (await admin.post_act("/lists/units/preview", {"pasted": pasted})).json()
     assert [one["text"] for one in preview["questions"]] == similar
@@ -166,15 +176,16 @@ async def test_names_are_corrected_on_the_page(client_without_temporal):
         return read_page(answer.text).form("enter_people")
 
     document = docx.Document()
+    # In English: "Lê An and Lê Ba"
     for cell, text in zip(document.add_table(2, 1).columns[0].cells, ["Họ tên", "Lê An và Lê Ba"], strict=True):
         cell.text = text
     form = await update({}, **{"paper:people_list": ("bang.docx", save_document(document))})
-    assert "Bảng 1, ô A2: “Lê An và Lê Ba”" in form.text
+    assert "Bảng 1, ô A2: “Lê An và Lê Ba”" in form.text  # "Table 1, cell A2"
     assert "#1" not in form.text, "the table's internal name"
 
     form = await update({"pasted": "Họ tên\tVai trò\nLê An và Lê Ba\tỦy viên\nTS. HÀ VĂN TƯ\tỦy viên"})
     assert "kept" not in form.untouched, "the pasted cells replace the uploaded file"
-    assert "Danh sách ghi “TS. HÀ VĂN TƯ”" in form.text
+    assert "Danh sách ghi “TS. HÀ VĂN TƯ”" in form.text  # "The list says …"
 
     # Split the cell with two names, and leave the other questions unanswered.
     form = await update({"answer": ["Lê An; Lê Ba" if "Lê Ba" in one else "" for one in form.untouched["question"]]})
@@ -182,7 +193,7 @@ async def test_names_are_corrected_on_the_page(client_without_temporal):
         assert name_and_login in form.text
 
     form = await update({"fix_capitals": []})  # untick the box
-    assert "A3: Tên đang viết hoa toàn bộ" in form.text
+    assert "A3: Tên đang viết hoa toàn bộ" in form.text  # "The name is all in capitals"
 
 
 async def test_a_repeated_nominee_is_named_with_the_first_row(recording_visitor):
@@ -238,6 +249,7 @@ async def test_a_person_whose_login_would_be_anothers_is_asked_for_one(client_wi
 
 async def test_an_unknown_parent_is_guessed_or_asked_and_a_short_name_that_stays_is_named(client_without_temporal):
     admin = await sign_in_client(client_without_temporal, "quan-tri")
+    # In English: "Unit name, Short name, Parent"
     rows = "Tên đơn vị\tTên viết tắt\tTrực thuộc", "Trạm Một\t\tSo Y te", "Trạm Hai\t\tSở YT", "Sở Tài chính\tTiền"
     body = {"pasted": "\n".join(rows)}
     preview = await admin.post_act_ok("/lists/units/preview", body)

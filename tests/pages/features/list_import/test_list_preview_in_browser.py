@@ -25,7 +25,7 @@ async def preview_twelve(page):
     file = {"name": "a.xlsx", "mimeType": "application/octet-stream", "buffer": content}
     await page.locator('[name="paper:proposal_list"]').set_input_files(file)
     await page.locator("button.main[value=first]").click()
-    await expect(page.locator("#answer")).to_have_text("12 người, 3 dòng cần chọn")
+    await expect(page.locator("#answer")).to_have_text("12 người, 3 dòng cần chọn")  # "12 people, 3 rows need a choice"
 
 
 async def test_twelve_people_and_their_columns_fit_in_1350_pixels_and_are_answered_in_their_rows(browser, live_site):
@@ -35,6 +35,7 @@ async def test_twelve_people_and_their_columns_fit_in_1350_pixels_and_are_answer
         for position in range(3):
             await page.locator(".list-rows .needs_choice").nth(position).locator("select").select_option("worker")
         await page.locator("button.main[value=first]").click()
+        # In English: "12 people, nothing more to choose"
         await expect(page.locator("#answer")).to_have_text("12 người, không cần chọn thêm")
 
 

@@ -78,7 +78,7 @@ async def test_a_row_that_somebody_else_proposed_since_the_preview_refuses_the_c
     await officer.post_act_ok(LISTS, await build_body(officer, "Kim Văn Hai|Bác sĩ||Bằng khen|b"))
     assert read_problem(await officer.post_act(LISTS, body)) == (409, "list_changed")
     page = read_page((await officer.client.post(form.action, data=form.untouched)).text)
-    assert "khác lần xem trước" in page.text
+    assert "khác lần xem trước" in page.text  # "differs from the preview"
     assert list(stored.sent) == ["Kim Văn Hai"]
 
     answers = [await officer.client.post(form.action, data=page.form("propose").untouched) for _ in "12"]
@@ -98,7 +98,7 @@ async def test_only_the_steps_that_a_confirmation_did_itself_may_be_missing(clie
         return await create_units(self, actor, key, units, decision_number)
 
     async def build_confirmation(*names):
-        body = {"pasted": "\n".join(("Tên đơn vị", *names))}
+        body = {"pasted": "\n".join(("Tên đơn vị", *names))}  # "Unit name"
         return body | {"confirms": (await admin.post_act_ok("/lists/units/preview", body))["confirms"]}
 
     monkeypatch.setattr(UnitActs, "create_units", create_or_fail)
@@ -110,6 +110,7 @@ async def test_only_the_steps_that_a_confirmation_did_itself_may_be_missing(clie
 
 
 async def test_a_namesake_with_another_post_or_workplace_is_asked_about_once(officer, stored):
+    # a nurse, a driver, elsewhere
     nurse, driver = "Triệu Mùi Pham|Điều dưỡng|TTYT Ba Bể", "Triệu Mùi Pham|Lái xe|TTYT Pác Nặm"
     await officer.post_act_ok(LISTS, await build_body(officer, f"{nurse}|Bằng khen|a"))
     rows = f"{driver}|Giấy khen|a", f"{driver}|Bằng khen|a"
@@ -135,16 +136,17 @@ async def test_a_namesake_with_another_post_or_workplace_is_asked_about_once(off
 
 async def test_a_collective_is_not_proposed_on_the_record_of_a_person(officer):
     await officer.post_act_ok(LISTS, await build_body(officer, "Lò Ban|Lái xe||Bằng khen|a"))
-    shown = await preview(officer, "Lò Ban|||Tập thể lao động xuất sắc|a")
+    shown = await preview(officer, "Lò Ban|||Tập thể lao động xuất sắc|a")  # an award for collectives
     assert "Lò Ban is on record as" in shown["errors"][0]
 
 
 @pytest.mark.parametrize(
     ("row", "year", "error"),
     [
+        # a driver, for an award for collectives
         ("Lò Văn Trượt|Lái xe||Tập thể lao động xuất sắc|a", YEAR, "This award is only for"),
-        ("Khoa Dược|||CSTĐ cấp tỉnh|a", YEAR, "This award is only for"),
-        ("Sở Y tế|||Cờ thi đua|a", YEAR, f"is not accepting nominations for {YEAR}"),
+        ("Khoa Dược|||CSTĐ cấp tỉnh|a", YEAR, "This award is only for"),  # a ward, for an award for people
+        ("Sở Y tế|||Cờ thi đua|a", YEAR, f"is not accepting nominations for {YEAR}"),  # the emulation flag
         ("Sở Y tế|||Bằng khen|a", YEAR, f"is not accepting nominations for {YEAR}"),
         ("Mã Văn Vòng|Bác sĩ||CSTĐ cấp tỉnh|a", 2024, ""),
         ("Khoa Dược|||Tập thể lao động xuất sắc|a", 2024, ""),
@@ -167,7 +169,8 @@ async def test_the_preview_warns_of_another_year_and_of_a_missing_summary(office
     async def list_warnings(title, rows=complete):
         return (await preview(officer, pasted=f"{title}\n{rows}"))["warnings"]
 
-    assert "2024" in (await list_warnings("DANH SÁCH ĐỀ NGHỊ KHEN THƯỞNG NĂM 2024"))[0]
+    assert "2024" in (await list_warnings("DANH SÁCH ĐỀ NGHỊ KHEN THƯỞNG NĂM 2024"))[0]  # "PROPOSED AWARDS OF 2024"
+    # In English: "List for the school year …", a place and date, "Under the Law of 2022"
     for title in (f"Danh sách năm học {YEAR - 1}-{YEAR}", "Bắc Kạn, ngày 5 tháng 1 năm 2024", "Theo Luật năm 2022"):
         assert not await list_warnings(title), title
     assert "one summary" in (await list_warnings("", "Họ và tên\tHình thức\nMã Văn Vòng\tGiấy khen"))[0]
@@ -189,6 +192,7 @@ async def preview_table(officer, *lines, **fields):
 
 
 async def test_the_preview_names_every_filled_column_that_is_not_read(officer):
+    # In English: "Home town"
     for heading, cell, count in (("Họ và tên", "cư", 1), ("Khác", "La Văn Cư", 1), ("Quê", "Ba Bể", 1), ("Quê", "", 0)):
         shown = await preview_table(officer, f"{HEADINGS}|{heading}", f"La Văn An|Lái xe||Giấy khen|a|{cell}")
         assert ["not stored: F" in warning for warning in shown["warnings"]] == [True] * count
@@ -196,11 +200,12 @@ async def test_the_preview_names_every_filled_column_that_is_not_read(officer):
 
 async def test_namesakes_in_a_list_are_told_apart_by_birth_or_post(officer):
     for heading, first, second, details in (
-        ("Năm sinh|Chức vụ", "1970|Hộ lý", "1992|Hộ lý", ["1970", "1992"]),
+        ("Năm sinh|Chức vụ", "1970|Hộ lý", "1992|Hộ lý", ["1970", "1992"]),  # "Year of birth|Post"
+        # In English: "Date of birth|Post"
         ("Ngày, tháng, năm sinh|Chức vụ", "01/02/1970|Hộ lý", "3.4.1970|Hộ lý", ["01/02/1970", "03/04/1970"]),
-        ("Nam|Nữ|Chức vụ", "1970||Hộ lý", "|05/06/1992|Hộ lý", ["1970", "05/06/1992"]),
-        ("Mã số cán bộ|Chức vụ", "A1|Hộ lý", "A2|Hộ lý", ["A1", "A2"]),
-        ("Năm sinh|Chức vụ", "|Hộ lý", "|Lái xe", ["Hộ lý", "Lái xe"]),
+        ("Nam|Nữ|Chức vụ", "1970||Hộ lý", "|05/06/1992|Hộ lý", ["1970", "05/06/1992"]),  # "Male|Female|Post"
+        ("Mã số cán bộ|Chức vụ", "A1|Hộ lý", "A2|Hộ lý", ["A1", "A2"]),  # "Staff number|Post"
+        ("Năm sinh|Chức vụ", "|Hộ lý", "|Lái xe", ["Hộ lý", "Lái xe"]),  # "Orderly", "Driver"
         ("Năm sinh|Chức vụ", "1970|Hộ lý", "01/02/1970|Hộ lý", []),
     ):
         rows = (f"Lý Thị Hoa|{cells}|Giấy khen|a" for cells in (first, second))

@@ -22,7 +22,7 @@ pytestmark = pytest.mark.slow
 
 LIST = "/proposals/list?kind=merit"
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
-FIGHTER = "Chiến sĩ thi đua cấp tỉnh"
+FIGHTER = "Chiến sĩ thi đua cấp tỉnh"  # "Provincial emulation fighter"
 NAMES = [f"Nguyễn Văn {initial}{rhyme}" for initial in "BCHLMNSV" for rhyme in ("an", "ao", "inh", "ong", "ung")]
 
 
@@ -65,7 +65,7 @@ async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_o
     preview = await preview_list(
         recording_visitor, await download_and_fill_list(recording_visitor, write_forty_people), *papers
     )
-    assert "Gửi 40 đề nghị" in preview.text
+    assert "Gửi 40 đề nghị" in preview.text  # "Send 40 nominations"
     assert not recorded.sent
 
     data = drop_file_fields(preview.form("propose").untouched)
@@ -82,7 +82,7 @@ async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_o
 async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(recording_visitor, recorded):
     def write_six_errors(page: Worksheet) -> None:
         write_forty_people(page)
-        page["D5"] = "Huân chương tự đặt"
+        page["D5"] = "Huân chương tự đặt"  # "Made-up medal"
         page["E6"] = None
         page["C11"] = None
         page["A8"] = NAMES[3]
@@ -96,7 +96,7 @@ async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(recording
     for cell in ("D5", "E6", "C11", "A8", "D9", "A10"):
         assert re.search(rf"!{cell}[:;]", preview.text), cell
     again = await recording_visitor.post("/proposals/list", data=preview.form("propose").untouched)
-    assert "6 dòng cần chọn" in again.text
+    assert "6 dòng cần chọn" in again.text  # "6 rows need a choice"
     assert not recorded.sent
 
 
@@ -130,9 +130,9 @@ async def test_a_units_row_enters_the_blocs_open_round_and_a_persons_row_does_no
     await sign_in(recording_visitor, "so-y-te")
     award = "Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh"
     content = build_xlsx(
-        ["Họ và tên", "Đối tượng", "Chức vụ", "Hình thức khen thưởng", "Tóm tắt thành tích"],
-        ["Nông Thị Huệ", "Cá nhân", "Chuyên viên", award, "Hoàn thành xuất sắc nhiệm vụ"],
-        ["Sở Y tế", "Tập thể", None, award, "Dẫn đầu khối"],
+        ["Họ và tên", "Đối tượng", "Chức vụ", "Hình thức khen thưởng", "Tóm tắt thành tích"],  # "Nominee"
+        ["Nông Thị Huệ", "Cá nhân", "Chuyên viên", award, "Hoàn thành xuất sắc nhiệm vụ"],  # "Individual"
+        ["Sở Y tế", "Tập thể", None, award, "Dẫn đầu khối"],  # "Collective"
     )
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
     shown = await preview_list(recording_visitor, content, *papers, address=f"{LIST}&year=2024")
@@ -144,6 +144,8 @@ async def test_a_units_row_enters_the_blocs_open_round_and_a_persons_row_does_no
 
 async def test_the_preview_names_the_missing_papers(recording_visitor):
     await sign_in(recording_visitor, UNIT)
+    # In English: "Driver"
     content = build_xlsx(["Họ và tên", "Chức vụ", "Hình thức", "Thành tích"], ["La Văn An", "Lái xe", FIGHTER, "Tốt"])
     preview = await preview_list(recording_visitor, content, "submission_letter")
+    # In English: "Missing papers: Achievement report…; Minutes"
     assert re.search("Còn thiếu giấy tờ: Báo cáo thành tích[^;]*; Biên bản", preview.text)

@@ -183,7 +183,7 @@ async def test_page_export_and_api_say_what_was_undone_and_by_whom(visitor, popu
     page = await open_as(visitor, "kiem-toan", f"/exceptions?year={AWARD_YEAR}&kind=undone")
     export = (await visitor.get(f"/exceptions.csv?year={AWARD_YEAR}&kind=undone")).text
     for text in (page.words, export):
-        assert f"Việc bị rút lại: Thẩm định không đạt, do {name} làm" in text
+        assert f"Việc bị rút lại: Thẩm định không đạt, do {name} làm" in text  # "Undone act: Failed appraisal, by"
         assert "Bấm nhầm" in text
     items = (await visitor.get(f"/api/v1/exceptions{query}")).json()["items"]
     assert [one["undoes"]["tag"] for one in items] == ["standing:nomination:appraised", "standing:nomination:refused"]
@@ -197,8 +197,9 @@ async def test_page_export_and_api_say_what_was_undone_and_by_whom(visitor, popu
 async def test_an_exception_that_was_undone_is_marked(visitor, populated, kind):
     page = await open_as(visitor, "kiem-toan", f"/exceptions?year={AWARD_YEAR}&kind={kind}")
     assert "Đã xem bản giấy" in page.words
+    # In English: "The appraiser is an officer of the nominee’s own unit"
     assert "Người thẩm định là cán bộ của đơn vị đề nghị" in page.words
-    assert f"{populated.actor('so-noi-vu').name} đã rút lại lúc" in page.words
+    assert f"{populated.actor('so-noi-vu').name} đã rút lại lúc" in page.words  # "undid it at"
 
 
 @pytest.mark.parametrize("login", ["so-giao-duc", "truong-khoi", "quan-tri"])
@@ -211,30 +212,33 @@ async def test_only_the_central_offices_may_read_them(visitor, login):
 async def test_the_audit_log_marks_an_undone_refusal_even_if_the_undo_is_filtered_out(visitor):
     await sign_in(visitor, "kiem-toan")
     for url in ("/history", "/history.csv"):
-        assert "đã rút lại lúc" in (await visitor.get(url, params={"act": "refused"})).text
+        assert "đã rút lại lúc" in (await visitor.get(url, params={"act": "refused"})).text  # "undid it at"
+        # In English: "Undone act: Failed appraisal"
         assert "Việc bị rút lại: Thẩm định không đạt" in (await visitor.get(url, params={"act": "undone"})).text
     case = await open_page(visitor, f"/nominations/2023.vhxh.{UNDONE}.{FLAG}/history")
     assert "Việc bị rút lại: Thẩm định không đạt" in case.words
 
 
 ANSWERS = {
-    "Việc nào đã bị rút lại, do ai?": "/exceptions?kind=undone",
+    "Việc nào đã bị rút lại, do ai?": "/exceptions?kind=undone",  # "What was undone, and by whom?"
     "viec nao da bi rut lai": "/exceptions?kind=undone",
     "What was undone, and by whom?": "/exceptions?kind=undone",
-    "Hồ sơ nào quá hạn?": "/exceptions?kind=late",
+    "Hồ sơ nào quá hạn?": "/exceptions?kind=late",  # "Which cases are overdue?"
     "ho so nao cua so y te qua han nam 2024": "/exceptions?kind=late&year=2024&unit_id=so-y-te",
     "Which cases were late?": "/exceptions?kind=late",
-    "Hồ sơ nào quá hạn mức?": "/exceptions?kind=over_allowance",
-    "Ai làm thay?": "/exceptions?kind=substitute",
-    "Việc nào được ghi hộ?": "/exceptions?kind=on_paper",
-    "Hồ sơ nào chưa đủ căn cứ?": "/exceptions?kind=against_record",
-    "Quyết định nào đã được sửa đổi?": "/exceptions?kind=corrected",
-    "Năm 2023 có ngoại lệ nào?": "/exceptions?year=2023",
+    "Hồ sơ nào quá hạn mức?": "/exceptions?kind=over_allowance",  # "Which cases are over the allowance?"
+    "Ai làm thay?": "/exceptions?kind=substitute",  # "Who acted as a substitute?"
+    "Việc nào được ghi hộ?": "/exceptions?kind=on_paper",  # "What was entered for somebody else?"
+    "Hồ sơ nào chưa đủ căn cứ?": "/exceptions?kind=against_record",  # "Which cases are unproven?"
+    "Quyết định nào đã được sửa đổi?": "/exceptions?kind=corrected",  # "Which decisions were corrected?"
+    "Năm 2023 có ngoại lệ nào?": "/exceptions?year=2023",  # "Which exceptions were there in 2023?"
+    # In English: "What was undone on 4/3/2026?"
     "Việc nào bị rút lại ngày 4/3/2026?": "/exceptions?kind=undone&since=2026-03-04&until=2026-03-04",
-    "Hồ sơ nào bị trả lại để sửa?": "/history?act=returned",
-    "Ai rút hồ sơ?": "/history?act=withdrawn",
-    "Ai ký 1?": "/history?about=signed&chain=decision:d-0",
+    "Hồ sơ nào bị trả lại để sửa?": "/history?act=returned",  # "Which cases were returned for correction?"
+    "Ai rút hồ sơ?": "/history?act=withdrawn",  # "Who withdrew a case?"
+    "Ai ký 1?": "/history?about=signed&chain=decision:d-0",  # "Who signed 1?"
 }
+# In English: "What was undone?", "Which cases are overdue?"
 UNIT_ANSWERS = {"Việc nào bị rút lại?": "/history?act=undone", "Hồ sơ nào quá hạn?": "/nominations?only=late"}
 
 
@@ -255,7 +259,7 @@ async def test_a_period_lists_only_the_exceptions_of_its_days(visitor):
     page = await open_page(
         visitor, "/exceptions", {"kind": "undone", "since": f"{YEAR}-03-04", "until": f"{YEAR}-03-05"}
     )
-    assert f"Ngoại lệ từ 04/03/{YEAR} đến 05/03/{YEAR}" in page.words
+    assert f"Ngoại lệ từ 04/03/{YEAR} đến 05/03/{YEAR}" in page.words  # "Exceptions from 04/03", "to 05/03"
     assert "Bấm nhầm" in page.words
     assert f"06/03/{YEAR}" not in page.words
 
@@ -324,5 +328,6 @@ async def test_a_year_on_a_page_is_that_of_the_cases_and_not_that_of_the_acts(vi
 async def test_an_award_year_has_its_sittings_ballots_and_decisions(visitor):
     log = (await open_as(visitor, "kiem-toan", f"/history?year={AWARD_YEAR}&act=signed")).words
     assert "Quyết định 01/QĐ-UBND" in log
+    # In English: "Round 2024"
     assert "Kỳ xét 2024" not in (await open_page(visitor, f"/history?year={AWARD_YEAR}&act=voted")).words
     assert "Quyết định 01/QĐ-UBND" not in (await open_page(visitor, f"/history?year={YEAR - 2}&act=signed")).words

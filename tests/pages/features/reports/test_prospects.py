@@ -49,7 +49,7 @@ async def test_a_unit_sees_what_it_and_its_people_are_due_for_and_what_lacks(vis
     page = await open_as(visitor, UNIT, "/prospects")
     assert "Bác sĩ Lan" in page.text
     assert "Sở Y tế" in page.text
-    assert "sáng kiến" in page.text
+    assert "sáng kiến" in page.text  # "initiative"
     fighter = f"/proposals?year={YEAR}&unit_id={UNIT}&award_id=provincial_emulation_fighter"
     (url,) = (link for link in page.links if link.startswith(fighter))
     form = (await open_page(visitor, url)).form("propose")
@@ -84,11 +84,11 @@ async def test_nobody_sees_whom_another_unit_might_put_forward(visitor):
 async def test_whoever_has_waited_longest_for_an_award_stands_first(visitor):
     """The list covers a unit and its people, and can be exported."""
     await sign_in(visitor, "so-noi-vu")
-    assert "Ai chưa được khen?" in (await visitor.get("/units")).text
+    assert "Ai chưa được khen?" in (await visitor.get("/units")).text  # "Who has no award yet?"
     url = f"/honours?unit_id={UNIT}&award_id=grassroots_emulation_fighter&since={YEAR - 1}"
     text = (await open_page(visitor, url)).text
-    lacking, _, others = text.partition("Đã có, lâu nhất xếp trước")
-    assert "Chưa có từ năm" in lacking
+    lacking, _, others = text.partition("Đã có, lâu nhất xếp trước")  # "Awarded before, longest ago first"
+    assert "Chưa có từ năm" in lacking  # "None since"
     assert "Bác sĩ Lan" in others
     table = await visitor.get(url.replace("/honours?", "/honours.csv?"))
     assert "Bác sĩ Lan" in table.text

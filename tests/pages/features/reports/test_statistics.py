@@ -33,7 +33,7 @@ async def test_every_figure_opens_the_list_that_it_counts(visitor, asked):
     assert len(figures) > 5
     for url, count in figures.items():
         listed = (await open_page(visitor, url.replace("&amp;", "&"))).text
-        assert f"{count} đề nghị" in listed, url
+        assert f"{count} đề nghị" in listed, url  # "nominations"
 
 
 @pytest.fixture(scope="module")
@@ -59,14 +59,15 @@ async def test_four_figures_come_first_and_agree_with_their_lists(visitor, login
     await sign_in(visitor, login)
     page = (await visitor.get(f"/statistics?year=2023{asked}")).text
     totals = read_totals(page)
+    # In English: "Awards", "Prize money", "Open cases", "Overdue cases"
     assert list(totals) == ["Lượt khen thưởng", "Tiền thưởng", "Hồ sơ đang xét", "Hồ sơ quá hạn"]
-    assert ("Toàn tỉnh" in page) == (login == "so-noi-vu" and not asked)
+    assert ("Toàn tỉnh" in page) == (login == "so-noi-vu" and not asked)  # "Whole province"
     assert totals["Lượt khen thưởng"][0] == str(awards)
     money, url = totals.pop("Tiền thưởng")
-    assert money.split() == ["7.020.000" if awards else "0", "đ"]
+    assert money.split() == ["7.020.000" if awards else "0", "đ"]  # the sign of the dong
     assert (await visitor.get(url)).text.count(f"{money}<") == 2 * awards, "the sum, and its only row"
     for count, url in totals.values():
-        assert f" {count} đề nghị" in (await open_page(visitor, url)).words, url
+        assert f" {count} đề nghị" in (await open_page(visitor, url)).words, url  # "nominations"
 
 
 def test_a_case_is_overdue_if_its_own_page_shows_an_overdue_task(populated):
@@ -87,7 +88,7 @@ def test_a_case_is_overdue_if_its_own_page_shows_an_overdue_task(populated):
 async def test_a_past_day_claims_no_number_of_overdue_cases(visitor):
     await sign_in(visitor, "kiem-toan")
     page = await visitor.get("/statistics?on=2025-06-30")
-    assert read_totals(page.text)["Hồ sơ quá hạn"] == ("–", "/exceptions?kind=late")
+    assert read_totals(page.text)["Hồ sơ quá hạn"] == ("–", "/exceptions?kind=late")  # "Overdue cases"
 
 
 async def test_the_decisions_that_are_not_issued_can_be_listed(visitor):
@@ -99,12 +100,13 @@ async def test_the_decisions_that_are_not_issued_can_be_listed(visitor):
 
 async def test_a_year_without_awards_stays_on_the_axis(visitor):
     words = (await open_as(visitor, "so-noi-vu", "/statistics?year=2023")).words
-    axis = words.partition("Khen thưởng qua các năm ")[2]
+    axis = words.partition("Khen thưởng qua các năm ")[2]  # "Awards over the years"
     assert re.match(r"\d \d{4} 0 \d{4} ", axis)
 
 
 async def test_recipients_and_commendations_have_their_own_headings_and_no_zeros_are_about_models(visitor):
     words = (await open_as(visitor, "so-noi-vu", "/statistics?year=2023")).words
+    # In English: "By nominee: Collective … By kind: Merit"
     assert re.search("Theo đối tượng Tập thể .* Theo loại hình khen thưởng Công trạng", words)
     assert 'class="gains"' not in (await visitor.get("/statistics?year=2023")).text
 
@@ -114,7 +116,7 @@ async def test_the_honours_can_be_exported(visitor):
     text = (await visitor.get("/statistics.csv?year=2023")).content.decode("utf-8-sig")
     heading, row = csv.reader(StringIO(text))
     assert heading[0] == "Năm"
-    assert row[2:4] == ["Ban Dân tộc", "Cờ thi đua của Ủy ban nhân dân tỉnh"]
+    assert row[2:4] == ["Ban Dân tộc", "Cờ thi đua của Ủy ban nhân dân tỉnh"]  # "The province's emulation flag"
     workbook = load_workbook(BytesIO((await visitor.get("/statistics.xlsx?year=2023")).content))
     assert [str(cell) for cell in list(workbook.worksheets[0].values)[1]] == row
 
@@ -137,10 +139,10 @@ async def test_a_time_under_a_day_is_not_drawn(visitor, app, monkeypatch, days, 
     await sign_in(visitor, "so-noi-vu")
     chart = (await visitor.get("/statistics")).text.partition('aria-labelledby="pace"')[2].partition("</section>")[0]
     assert chart.count("<rect") == drawn
-    assert not re.search(r"\b0(,\d)? ngày", chart)
+    assert not re.search(r"\b0(,\d)? ngày", chart)  # "0 days"
 
 
 async def test_an_award_keeps_its_colour_whatever_its_share(visitor):
     await sign_in(visitor, "so-noi-vu")
     page = (await visitor.get("/statistics?year=2023&award_id=provincial_emulation_flag")).text
-    assert re.search(r'class="flag"/></svg> Cờ thi đua', page)
+    assert re.search(r'class="flag"/></svg> Cờ thi đua', page)  # "Emulation flag"

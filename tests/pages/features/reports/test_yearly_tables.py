@@ -28,7 +28,7 @@ async def test_every_figure_opens_the_cases_that_it_counts(visitor):
     assert len(figures) > 5
     for url, count in figures:
         listed = (await open_page(visitor, url)).text
-        assert f"{count} đề nghị" in listed, url
+        assert f"{count} đề nghị" in listed, url  # "nominations"
 
 
 @pytest.mark.parametrize(
@@ -71,20 +71,21 @@ async def test_the_table_can_be_exported_and_signed(visitor):
     await sign_in(visitor, "so-noi-vu")
     total = FIGURE.findall((await visitor.get(PROVINCE)).text)[0][1]
     workbook = load_workbook(BytesIO((await visitor.get(PROVINCE.replace("?", ".xlsx?"))).content))
-    assert list(workbook.worksheets[0].values)[1][:3] == ("Tổng số", "01", int(total))
+    assert list(workbook.worksheets[0].values)[1][:3] == ("Tổng số", "01", int(total))  # "Total"
     paper = await visitor.get(PROVINCE.replace("?", ".pdf?"))
     assert paper.content.startswith(b"%PDF")
 
 
 async def test_a_table_names_its_period_where_it_is_linked_and_when_it_is_empty(visitor):
     await sign_in(visitor, "so-noi-vu")
+    # In English: "from 01/12/2019 to 30/11/2020"
     period, url = "từ ngày 01/12/2019 đến ngày 30/11/2020", "/statistics/tables/0603?year=2020"
     statistics, empty = await open_page(visitor, "/statistics?year=2020"), await open_page(visitor, url)
     assert url in statistics.links
     assert period in statistics.words
-    assert f"không có số liệu {period}" in empty.words
+    assert f"không có số liệu {period}" in empty.words  # "no data"
     assert not re.search(r"060\d 20\d\d", empty.words), "the tables' numbers stand apart from the years"
-    assert "không có số liệu" not in (await open_page(visitor, PROVINCE)).words
+    assert "không có số liệu" not in (await open_page(visitor, PROVINCE)).words  # "no data"
 
 
 async def test_a_unit_has_no_table_of_the_province(visitor):
