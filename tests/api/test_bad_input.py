@@ -85,7 +85,7 @@ async def test_a_refusal_whose_lookup_fails_is_answered_with_that_failure(standi
             assert read_problem(await standing_body.post_act("/decisions/d/sending-back", {"reason": "Sai"})) == problem
 
 
-async def test_an_error_page_that_cannot_reach_the_database_says_so(client_without_temporal, monkeypatch):
+async def test_an_error_page_reports_an_unreachable_database(client_without_temporal, monkeypatch):
     monkeypatch.setattr("api.pages.base.error_page.build_page_context", fail_with(OUTAGE))
     page = await client_without_temporal.get("/nothing")
     assert (page.status_code, "<html" in page.text) == (503, True)
@@ -99,7 +99,7 @@ async def test_a_panic_of_a_library_is_a_problem_document_with_the_request_id(st
     assert answer.headers["X-Request-ID"]
 
 
-async def test_an_idempotency_key_that_is_too_long_is_not_only_called_missing(standing_body):
+async def test_an_overlong_idempotency_key_is_reported_as_too_long(standing_body):
     answer = await standing_body.post_act("/nominations/n/withdrawal", {"reason": "Sai"}, key="k" * 201)
     assert (read_problem(answer), "too long" in answer.json()["detail"]) == ((400, "idempotency_key_missing"), True)
 
@@ -135,5 +135,5 @@ async def test_an_unknown_field_is_answered_with_the_known_ones(standing_body):
     assert "remark" in answer.json()["detail"].partition("has the fields:")[2]
 
 
-async def test_a_chain_in_place_of_an_id_is_not_only_called_misspelt(standing_body):
+async def test_a_chain_id_in_place_of_a_case_id_gets_a_specific_hint(standing_body):
     assert "without “round:”" in (await standing_body.post_act("/rounds/round:2023.vhxh/report", {})).json()["detail"]

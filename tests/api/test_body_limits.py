@@ -70,7 +70,7 @@ def send_without_end(address: str, path: str, *headers: str) -> tuple[str, int]:
     return answer.decode("utf-8", "replace"), sent
 
 
-async def test_a_file_without_end_is_answered_and_cut_off(server_url, tmp_path):
+async def test_an_endless_upload_is_answered_and_cut_off(server_url, tmp_path):
     async with httpx.AsyncClient(base_url=server_url, timeout=60) as client:
         token = (await sign_in_client(client, "ban-dan-toc")).headers["Authorization"]
     answer, sent = await asyncio.to_thread(send_without_end, server_url, f"{API}/documents", f"Authorization: {token}")
@@ -154,7 +154,7 @@ async def test_a_trickle_is_cut_off_but_a_slow_connection_is_read_to_the_end(ser
     assert answer.startswith("HTTP/1.1 422 ")
 
 
-async def test_whoever_sends_a_little_too_much_reads_the_answer(server_url):
+async def test_a_client_that_sends_slightly_too_much_can_read_the_refusal(server_url):
     longer = b"%PDF-" + b"x" * ((UPLOAD_LIMIT_MB + 1) * BYTES_PER_MB)
     async with httpx.AsyncClient(base_url=server_url, timeout=60) as client:
         unit = await sign_in_client(client, "ban-dan-toc")
@@ -175,7 +175,7 @@ async def test_whoever_sends_a_little_too_much_reads_the_answer(server_url):
         (f"{API}/nominations", False, 1, "request_too_large"),
     ],
 )
-def test_each_request_has_the_limit_of_what_it_may_carry(path, with_files, megabytes, code):
+def test_each_kind_of_request_has_its_own_size_limit(path, with_files, megabytes, code):
     allowed = get_body_size_limit(path, with_files, 50)
     assert (allowed.limit_mb, allowed.code) == (megabytes, code)
 
@@ -189,7 +189,7 @@ def build_multipart_form(chars: int, headers: str = "") -> bytes:
 
 
 @pytest.mark.parametrize("charset", ["punycode", "unicode_escape", "idna", "undefined", "latin-1", '"PunyCode"'])
-async def test_a_form_in_another_encoding_is_refused_before_it_is_read(client_without_temporal, charset):
+async def test_a_form_in_another_encoding_is_refused_unread(client_without_temporal, charset):
     """Decoding this input as punycode blocked the whole service for 38 seconds."""
     for language, words in {"vi": "bảng mã UTF-8", "en": "in UTF-8 only"}.items():  # "UTF-8 encoding"
         answer = await client_without_temporal.post(

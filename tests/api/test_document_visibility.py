@@ -51,7 +51,7 @@ async def upload_evidence(client: httpx.AsyncClient) -> tuple[ApiClient, Json]:
     return unit, (await unit.upload("Quyết định.pdf", "evidence", PROOF)).json()
 
 
-async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(client_without_temporal):
+async def test_a_file_outside_any_case_is_visible_only_to_its_uploader_and_auditors(client_without_temporal):
     unit, _ = await upload_evidence(client_without_temporal)
     assert (await unit.get(DOCUMENT_URL)).content == PROOF
     assert (await (await sign_in_client(client_without_temporal, "kiem-toan")).get(DOCUMENT_URL)).content == PROOF
@@ -60,7 +60,7 @@ async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(clien
         assert read_problem(await outsider.get(DOCUMENT_URL)) == (404, "unknown"), login
 
 
-async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(client_without_temporal):
+async def test_a_file_on_a_record_is_visible_to_the_records_readers(client_without_temporal):
     unit, reference = await upload_evidence(client_without_temporal)
     await unit.post_act_ok(f"{UNIT}/facts", RATING | {"evidence": reference}, 201)
     assert (await (await sign_in_client(client_without_temporal, "so-noi-vu")).get(DOCUMENT_URL)).content == PROOF
@@ -70,7 +70,7 @@ async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(cl
         assert read_problem(await outsider.get(DOCUMENT_URL)) == (404, "unknown"), login
 
 
-async def test_naming_anothers_file_is_no_way_to_read_it(client_without_temporal):
+async def test_citing_another_users_file_gives_no_access_to_the_file(client_without_temporal):
     _, reference = await upload_evidence(client_without_temporal)
     thief = await sign_in_client(client_without_temporal, "so-y-te")
     named = await thief.post_act("/subjects/so-y-te/facts", RATING | {"evidence": reference})
@@ -78,7 +78,7 @@ async def test_naming_anothers_file_is_no_way_to_read_it(client_without_temporal
     assert read_problem(await thief.get(DOCUMENT_URL)) == (404, "unknown")
 
 
-async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(client_without_temporal):
+async def test_citing_another_users_file_in_a_hidden_field_gives_no_access(client_without_temporal):
     _, reference = await upload_evidence(client_without_temporal)
     page = await open_as(client_without_temporal, "so-y-te", "/subjects/so-y-te")
     form = next(one for one in page.forms if one.fields.get("fact_kind") == ["rating"])
@@ -90,7 +90,7 @@ async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(client_wi
     assert (await client_without_temporal.get(url)).status_code == 404
 
 
-async def test_a_page_gives_a_file_to_nobody_else_either(client_without_temporal):
+async def test_the_pages_refuse_another_users_file_too(client_without_temporal):
     await upload_evidence(client_without_temporal)
     url = DOCUMENT_URL.replace("/documents/", "/papers/")
     await sign_in(client_without_temporal, "ban-dan-toc")
@@ -119,7 +119,7 @@ async def test_a_page_gives_a_file_to_nobody_else_either(client_without_temporal
     ],
     ids=lambda given: given.account_id if isinstance(given, Actor) else None,
 )
-def test_a_dossier_is_for_those_who_read_the_nomination(sqlite_database, reader, may):
+def test_a_dossier_is_visible_to_the_readers_of_its_nomination(sqlite_database, reader, may):
     set_up_province(sqlite_database)
     step = build_proposal_step()
     consultation = Consultation("c-1", "bao-hiem", "Bảo hiểm xã hội", "Có nợ không?", NOW, add_to_now(days=5))
@@ -128,7 +128,7 @@ def test_a_dossier_is_for_those_who_read_the_nomination(sqlite_database, reader,
     assert visibility.can_read_file(reader, PAPER.sha256, NOW) is may
 
 
-def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issued(sqlite_database):
+def test_an_issued_decisions_paper_is_visible_to_every_account(sqlite_database):
     set_up_province(sqlite_database)
     repository, unit = sqlite_database.cases, build_officer("so-tai-chinh")
     visibility = FileAccess(HeldFiles(), sqlite_database)
@@ -156,7 +156,7 @@ def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issu
     ],
     ids=lambda given: given.account_id if isinstance(given, Actor) else None,
 )
-def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(sqlite_database, reader, may):
+def test_evidence_on_a_record_is_visible_to_every_officer_of_its_unit(sqlite_database, reader, may):
     set_up_province(sqlite_database)
     colleague = build_actor_with_roles("dong-nghiep", (Role.UNIT_OFFICER, "ban-dan-toc"))
     rating = Rating(2022, RatingLevel.EXCELLENT)
@@ -165,7 +165,7 @@ def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(sqlite_
     assert visibility.can_read_file(reader, PAPER.sha256, NOW) is may
 
 
-def test_a_file_on_a_hidden_entry_is_hidden_with_it(sqlite_database):
+def test_a_file_on_a_hidden_entry_is_hidden_too(sqlite_database):
     set_up_province(sqlite_database)
     letter = replace(PAPER, sha256="c" * 64)
     case = store_nomination(sqlite_database, NominationStage.IN_APPRAISAL)

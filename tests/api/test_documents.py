@@ -13,7 +13,7 @@ from tests.support.papers.plain_papers import build_plain_pdf
 MEGABYTE = 1024 * 1024
 
 
-async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(client_without_temporal, unit):
+async def test_a_document_is_returned_unchanged_and_never_as_a_web_page(client_without_temporal, unit):
     content = "Báo cáo thành tích".encode()  # "Achievement report"
     stored = await unit.upload("../../Báo cáo.TXT", "achievement_report", content)
     assert stored.status_code == 201, stored.text
@@ -29,7 +29,7 @@ async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(client_w
     assert fetched.headers["x-content-type-options"] == "nosniff"
 
 
-async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(unit):
+async def test_a_web_page_named_as_a_pdf_is_refused_by_its_content(unit):
     content = b"<html><script>alert(1)</script>"
     refused = await unit.upload("bao-cao.pdf", "achievement_report", content)
     assert read_problem(refused) == (422, "file_kind_refused")
@@ -49,7 +49,7 @@ async def test_a_document_over_the_limit_is_refused(unit):
     assert longer.json()["facts"] == {"limit": str(UPLOAD_LIMIT_MB)}
 
 
-async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(client_without_temporal):
+async def test_a_body_far_over_the_limit_is_cut_off_during_the_upload(client_without_temporal):
     # No file, so that the store's own limit is not what answers; and no word of its length.
     async def body() -> AsyncIterator[bytes]:
         for _ in range(UPLOAD_LIMIT_MB * 6):
@@ -60,7 +60,7 @@ async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(client_with
     assert read_problem(answer) == (413, "request_too_large")
 
 
-async def test_documents_are_for_those_who_have_signed_in(client_without_temporal, unit):
+async def test_documents_require_signing_in(client_without_temporal, unit):
     url = f"{API}/documents/{'0' * 64}"
     assert read_problem(await client_without_temporal.get(url)) == (401, "not_signed_in")
     assert read_problem(await unit.get(f"/documents/{'0' * 64}")) == (404, "unknown")
@@ -78,7 +78,7 @@ async def test_while_the_virus_scanner_is_unavailable_nothing_is_accepted(sqlite
     assert not (tmp_path / "documents").exists()
 
 
-async def test_an_account_hands_in_so_much_until_cases_use_it(sqlite_database, tmp_path):
+async def test_an_accounts_unused_uploads_have_a_quota(sqlite_database, tmp_path):
     half = build_plain_pdf(size=MEGABYTE // 2)
     set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path, upload_unused_mb=1)

@@ -50,7 +50,7 @@ def repack_workbook(content, change, **more):
     return out.getvalue()
 
 
-async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(admin_session, sqlite_database):
+async def test_a_long_workbook_without_declared_dimensions_is_imported_whole(admin_session, sqlite_database):
     names = [f"Trường Tiểu học số {nth}" for nth in range(1600)]
     whole = build_table_file(UNIT_HEADINGS, *([one] for one in names))
     answer = await upload_list(admin_session, repack_workbook(whole, lambda part: re.sub(b"<dimension.*?>", b"", part)))
@@ -110,14 +110,14 @@ async def test_the_template_sent_back_leaves_nothing_out(admin_session, language
         (["Sở Ngoại vụ", None, "Trưởng khối"], 422, "chưa ghi khối thi đua"),  # "Bloc leader", "names no bloc"
     ],
 )
-async def test_a_row_in_doubt_founds_no_unit(admin_session, sqlite_database, row, status, said):
+async def test_a_doubtful_row_creates_no_unit(admin_session, sqlite_database, row, status, said):
     before = read_unit_names(sqlite_database)
     answer = await upload_list(admin_session, build_table_file(UNIT_HEADINGS, row))
     assert (answer.status_code, said in answer.text) == (status, True)
     assert read_unit_names(sqlite_database) == before
 
 
-async def test_a_bloc_is_known_wherever_its_tone_stands(admin_session):
+async def test_a_bloc_is_recognised_with_either_placing_of_its_tone_mark(admin_session):
     bloc = "Khối thi đua Văn hoá - Xã hội"
     rows = ["Sở Y tế", bloc, "Khối trưởng"], ["Ban Dân tộc", bloc, "Khối phó"]  # "Bloc leader", "Deputy leader"
     page_html = (await upload_list(admin_session, build_table_file(UNIT_HEADINGS, *rows), review="first")).text
@@ -126,7 +126,7 @@ async def test_a_bloc_is_known_wherever_its_tone_stands(admin_session):
 
 
 @pytest.mark.completes("/lists/{what}")
-async def test_who_would_leave_a_bloc_is_named_beforehand(admin_session):
+async def test_the_preview_names_the_units_that_would_leave_a_bloc(admin_session):
     # In English: "Bloc leader", "Deputy leader"
     rows = [["Trường A", "Khối Trường", "Khối trưởng"], ["Trường B", "Khối Trường", "Khối phó"]]
     assert (
@@ -154,7 +154,7 @@ async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused
     assert (as_known_unit.status_code, "Đã có đơn vị viết tắt" in as_known_unit.text) == (200, False)
 
 
-async def test_a_login_is_shown_as_the_spreadsheet_stored_it(admin_session):
+async def test_a_login_is_shown_as_stored_in_the_spreadsheet(admin_session):
     listed = build_table_file(
         # In English: "Account", "Role", "Unit officer, Department of Health"
         ["Họ và tên", "Tài khoản", "Vai trò"],
@@ -163,7 +163,7 @@ async def test_a_login_is_shown_as_the_spreadsheet_stored_it(admin_session):
     assert "Trần Văn Số (912345678)" in (await upload_list(admin_session, listed, what="people", review="first")).text
 
 
-async def test_a_list_with_a_name_that_no_paper_can_show_enters_nothing(admin_session, sqlite_database):
+async def test_a_list_with_an_unprintable_name_imports_nothing(admin_session, sqlite_database):
     answer = await upload_list(admin_session, build_table_file(UNIT_HEADINGS, ["Sở Ngoại vụ"], ["Sở Vui vẻ 😀"]))
     assert answer.status_code == 422
     assert "A3: Không in được ký tự “😀”" in read_page(answer.text).words  # "The character cannot be printed"
@@ -245,7 +245,7 @@ async def test_a_repeated_row_does_not_stop_a_list_of_people(admin_session, sqli
     assert {"duong.hai", "duong.ba"} <= sqlite_database.people.list_taken_logins()
 
 
-async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(admin_session, sqlite_database, monkeypatch):
+async def test_an_interrupted_import_is_finished_by_confirming_again(admin_session, sqlite_database, monkeypatch):
     form = await preview(
         admin_session,
         ["Dương Văn Hai", "duong.hai", OFFICER],

@@ -12,7 +12,7 @@ from tests.api.callers import API, read_problem
 from tests.fixtures.province import PASSWORD
 
 
-async def test_an_export_too_many_must_be_retried_later(client_without_temporal):
+async def test_an_export_over_the_concurrency_limit_must_be_retried_later(client_without_temporal):
     transport = client_without_temporal._transport
     assert isinstance(transport, httpx.ASGITransport)
     container: Container = cast(FastAPI, transport.app).state.container
@@ -28,7 +28,7 @@ async def test_an_export_too_many_must_be_retried_later(client_without_temporal)
         assert (await client_without_temporal.get(path)).status_code == 200
 
 
-async def test_a_year_of_the_archive_is_one_that_there_can_be(client_without_temporal, auditor):
+async def test_the_archive_refuses_an_impossible_year(client_without_temporal, auditor):
     for path in ("/provinces/bac-kan/archive", "/provinces/bac-kan/archive/package"):
         for year in (0, -1):
             assert read_problem(await auditor.get(path, year=year)) == (422, "request_invalid")

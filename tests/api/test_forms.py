@@ -34,7 +34,7 @@ async def test_a_password_in_another_encoding_is_not_called_wrong(client_without
         ([("other", ("a.txt", b"text"))] * 101, "more than 100 files"),
     ],
 )
-async def test_a_proposal_is_refused_for_what_is_really_wrong(unit, parts, told):
+async def test_a_proposal_sent_as_a_form_is_refused_for_its_real_fault(unit, parts, told):
     sent = [("award_id", (None, MERIT)), ("kind", (None, "sudden")), *parts]
     headers = unit.headers | {"Idempotency-Key": make_unique_key(), "Accept-Language": "en"}
     answer = await unit.client.post(f"{API}/nominations", files=sent, headers=headers)

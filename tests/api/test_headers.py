@@ -57,11 +57,11 @@ async def test_over_https_the_session_cookie_has_a_name_no_other_host_can_set(ov
     assert (await over_https.get(f"{API}/me")).status_code == 401
 
 
-async def test_without_https_nobody_is_told_to_use_it(client_without_temporal):
+async def test_plain_http_sends_no_hsts_header(client_without_temporal):
     assert "strict-transport-security" not in (await client_without_temporal.get("/sign-in")).headers
 
 
-async def test_an_answer_to_a_defect_is_as_guarded_as_any(over_https, monkeypatch):
+async def test_a_server_error_has_the_same_security_headers_as_other_responses(over_https, monkeypatch):
     def broken(*_: object) -> None:
         raise ZeroDivisionError
 
@@ -77,7 +77,7 @@ async def test_an_answer_to_a_defect_is_as_guarded_as_any(over_https, monkeypatc
 @pytest.mark.parametrize(
     ("asked", "led_to"), [("/tasks/?year=2024", "/tasks?year=2024"), (f"{API}/me/", f"{API}/me"), ("//evil.test/", "/")]
 )
-async def test_the_host_that_a_request_names_decides_no_redirect(client_without_temporal, asked, led_to):
+async def test_the_host_header_does_not_affect_redirects(client_without_temporal, asked, led_to):
     request = httpx.Request("GET", f"http://service.test{asked}", headers={"Host": "evil.test"})
     answer = await client_without_temporal.send(request)
     assert answer.is_redirect

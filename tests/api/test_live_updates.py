@@ -86,7 +86,7 @@ async def test_a_task_whose_number_was_given_early_and_came_late_is_delivered_on
     assert delivered == [tasks[1], tasks[0]]
 
 
-async def test_whoever_opens_ever_more_pages_is_notified_on_the_newest():
+async def test_a_user_with_too_many_open_pages_is_notified_on_the_newest():
     changes = ChangeWatcher(cast(ChangeQueries, Register()))
     readers = [changes.stream_updates(OFFICER, {}) for _ in range(live_updates.MAX_STREAMS_PER_USER + 2)]
     waiting = []

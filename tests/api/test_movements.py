@@ -34,7 +34,7 @@ async def test_the_standing_body_launches_a_movement_and_units_join_it(
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
-async def test_a_unit_is_put_forward_for_a_movement_by_its_name(standing_body, sqlite_database):
+async def test_a_unit_is_proposed_for_a_movement_by_the_movements_name(standing_body, sqlite_database):
     await standing_body.post_act("/movements", LAUNCH)
     (deed,) = sqlite_database.case_queries.list_unit_achievements("ban-dan-toc")
     assert (deed.id, deed.name) == ("chuyen-doi-so-2026-2030", LAUNCH["name"])

@@ -162,7 +162,7 @@ def test_every_table_of_descriptions_is_named_after_a_schema_or_a_class(describe
     assert load_description_tables().keys() - classes - titles == {"any", "path", "query", "header", "form"}
 
 
-def test_error_responses_stand_once(described):
+def test_error_responses_are_defined_once(described):
     for name, operation in list_operations(described):
         assert "problem+json" not in str(operation["responses"]), name
 

@@ -16,14 +16,14 @@ def test_every_collection_takes_a_page_size_and_a_cursor():
 
 
 @pytest.mark.parametrize("path", ["/units", "/honours"])
-async def test_the_pages_of_a_collection_add_up_to_it(auditor, path):
+async def test_the_pages_of_a_collection_add_up_to_the_whole(auditor, path):
     first = await auditor.read(path, page_size=2)
     second = await auditor.read(path, page_size=3, cursor=first["next_cursor"])
     assert (len(first["items"]), len(second["items"])) == (2, 3)
     assert first["items"] + second["items"] == (await auditor.read_list(path))[:5]
 
 
-async def test_limit_still_sets_the_size_unless_page_size_does(auditor):
+async def test_limit_sets_the_page_size_unless_page_size_is_given(auditor):
     for path in ("/history", "/events"):
         assert len(await auditor.read_list(path, limit=1)) == 1
         assert len(await auditor.read_list(path, page_size=1)) == 1
@@ -35,7 +35,7 @@ async def test_a_page_size_beyond_the_largest_gives_the_largest(auditor, monkeyp
     assert len(await auditor.read_list("/history", page_size=500)) == 1
 
 
-async def test_a_collection_that_came_whole_still_does(auditor):
+async def test_a_collection_that_earlier_releases_did_not_page_comes_whole_by_default(auditor):
     whole = await auditor.read("/units", limit=1)
     assert (len(whole["items"]) > 1, whole["next_cursor"]) == (True, "")
     assert await auditor.read("/units", page_size=len(whole["items"])) == whole

@@ -62,7 +62,7 @@ def cost(service, monkeypatch):
 
 
 @pytest.mark.slow
-async def test_the_commonest_requests_cost_no_more_than_they_did(anonymous_client, cost):
+async def test_the_commonest_requests_stay_within_their_limits_of_statements_and_threads(anonymous_client, cost):
     unit, office = (
         await sign_in_client(anonymous_client, "so-y-te"),
         await sign_in_client(anonymous_client, "so-noi-vu"),

@@ -61,7 +61,9 @@ def add_cases(database: Database, numbers: range) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("login", LISTS)
-async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(sqlite_database, tmp_path, login, monkeypatch):
+async def test_a_list_of_thirty_rows_runs_no_more_statements_than_a_list_of_one(
+    sqlite_database, tmp_path, login, monkeypatch
+):
     # A province's own rules are read anew after some seconds, which a busy machine takes here.
     monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
     set_up_province(sqlite_database)

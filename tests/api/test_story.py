@@ -10,7 +10,7 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.mark.timeout(300)
-async def test_the_story_comes_out_as_the_article_says_and_playing_it_again_does_nothing(service_after_story):
+async def test_the_demonstration_story_has_the_expected_outcome_and_a_replay_does_nothing(service_after_story):
     entries = len(list(service_after_story.database.case_queries.list_chain_entries("round:2023.vhxh")))
     again: list[str] = []
     await asyncio.sleep(2)  # the player tells old acts by the Date header, which can lag that much

@@ -17,7 +17,7 @@ async def send_return(caller: httpx.AsyncClient, case: str, typed: Json) -> http
     return await caller.post(form.action, data=form.fields | typed, follow_redirects=True)
 
 
-async def test_the_receipt_of_a_wrong_return_takes_it_back(anonymous_client, service):
+async def test_a_mistaken_return_is_undone_from_its_receipt(anonymous_client, service):
     case = await propose_sudden_award(anonymous_client, UNITS[0], "Cứu nạn")
     await sign_in(anonymous_client, "so-noi-vu")
     done = await send_return(anonymous_client, case, {"reason": "Thiếu biên bản"})
@@ -47,7 +47,7 @@ async def test_many_acts_are_taken_back_together(anonymous_client, service):
     assert {read_stage(service, one) for one in cases} == {"in_appraisal"}
 
 
-async def test_what_one_wrote_last_is_chosen_instead_of_typed(anonymous_client, service):
+async def test_a_reason_that_the_user_wrote_recently_is_offered_as_a_choice(anonymous_client, service):
     first, second = [await propose_sudden_award(anonymous_client, unit, "Vượt lũ") for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
     await send_return(anonymous_client, first, {"reason": "Thiếu chữ ký"})
@@ -58,7 +58,7 @@ async def test_what_one_wrote_last_is_chosen_instead_of_typed(anonymous_client, 
         assert service.database.case_queries.get_nomination(case).reason == "Thiếu chữ ký"
 
 
-async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(anonymous_client, service):
+async def test_a_mistaken_act_is_found_among_the_recent_acts_and_undone_there(anonymous_client, service):
     case = await propose_sudden_award(anonymous_client, UNITS[0], "Hộ đê trong đêm")
     await sign_in(anonymous_client, "so-noi-vu")
     await send_return(anonymous_client, case, {"reason": "Thiếu biên bản"})  # reads the receipt

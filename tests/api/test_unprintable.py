@@ -18,7 +18,7 @@ NAMED = [
 ]  # fmt: skip
 
 
-async def test_a_name_that_no_paper_can_show_is_refused_wherever_it_is_entered(standing_body, admin):
+async def test_an_unprintable_name_is_refused_in_every_kind_of_input(standing_body, admin):
     for number, (login, path, body) in enumerate(NAMED):
         caller = standing_body if login == "so-noi-vu" else admin
         for typed, refusal in (

@@ -23,7 +23,7 @@ async def test_no_template_is_read_once_the_application_is_warm(sqlite_database,
         assert (await visitor.get("http://pages.test/sign-in")).status_code == 200
 
 
-def test_a_template_is_compiled_again_when_it_changed_or_nothing_can_be_cached(tmp_path):
+def test_a_template_is_compiled_again_after_a_change_or_without_a_cache(tmp_path):
     def render(source, folder):
         cache = CompiledTemplates()
         cache.directory = folder

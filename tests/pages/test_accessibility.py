@@ -105,7 +105,7 @@ async def test_the_layout_check_finds_each_kind_of_fault(browser, site, html, fa
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-async def test_a_refused_form_and_the_last_look_are_whole_and_have_the_focus_where_it_helps(browser, site, language):
+async def test_a_refused_form_and_a_review_page_are_accessible_and_set_the_focus(browser, site, language):
     async with open_window(browser, site, script=True) as page:
         await page.context.add_cookies([{"name": "language", "value": language, "url": site}])
         await sign_in_browser(page, "so-noi-vu")

@@ -37,7 +37,7 @@ from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
 
-async def test_an_act_goes_on_to_the_case_and_shows_its_receipt_once(recording_visitor, recorded, populated):
+async def test_an_act_redirects_to_the_case_and_shows_its_receipt_once(recording_visitor, recorded, populated):
     page = await open_as(recording_visitor, "ban-dan-toc", f"/nominations/{FLAG}")
     answer = await submit_form(recording_visitor, page.form("withdraw"), {"reason": "Xin rút"})
     assert (answer.status_code, answer.headers["location"]) == (303, f"/nominations/{FLAG}")
@@ -47,7 +47,7 @@ async def test_an_act_goes_on_to_the_case_and_shows_its_receipt_once(recording_v
     assert "mã kiểm tra abababababab" not in (await recording_visitor.get(f"/nominations/{FLAG}")).text  # "hash …"
 
 
-async def test_a_form_sent_twice_carries_the_same_key_and_another_form_another(recording_visitor, recorded):
+async def test_a_form_sent_twice_has_one_key_and_another_form_has_another_key(recording_visitor, recorded):
     page = await open_as(recording_visitor, "ban-dan-toc", f"/nominations/{FLAG}")
     for _ in range(2):
         await submit_form(recording_visitor, page.form("withdraw"), {"reason": "Xin rút"})
@@ -63,7 +63,7 @@ def get_sign_in_form(answer: httpx.Response) -> FormRead:
     return door
 
 
-async def test_a_form_that_found_its_session_ended_comes_back_after_signing_in(recording_visitor, recorded, populated):
+async def test_a_form_sent_after_the_session_ended_is_restored_after_signing_in(recording_visitor, recorded, populated):
     url = f"/nominations/{FLAG}"
     page = await open_as(recording_visitor, "ban-dan-toc", url)
     recording_visitor.cookies.clear()
@@ -123,7 +123,7 @@ async def test_every_wrong_field_is_marked_and_listed_with_a_link(recording_visi
     assert answer.text.count('aria-invalid="true"') == 1
 
 
-async def test_a_grave_act_is_shown_once_more_before_it_is_recorded(recording_visitor, recorded):
+async def test_a_grave_act_is_reviewed_before_being_recorded(recording_visitor, recorded):
     page = await open_as(recording_visitor, "so-noi-vu", f"/nominations/{APPRAISED}")
     typed = {"ground": "standards", "reason": "Thiếu <số liệu>", "review": "first"}
     answer = await submit_form(recording_visitor, page.form("refuse"), typed)
@@ -142,7 +142,7 @@ async def test_a_grave_act_is_shown_once_more_before_it_is_recorded(recording_vi
     assert recorded.keys == [page.form("refuse").value("key")]
 
 
-async def test_an_act_may_lead_on_to_the_next_case_which_names_the_one_done(recording_visitor, recorded):
+async def test_an_act_may_lead_to_the_next_case_whose_page_names_the_finished_one(recording_visitor, recorded):
     page = await open_as(recording_visitor, "so-noi-vu", f"/nominations/{APPRAISED}")
     onward = {"reason": "Thiếu biên bản", "onward": "/tasks"}
     answer = await submit_form(recording_visitor, page.form("return_for_supplement"), onward)
@@ -163,7 +163,7 @@ async def test_the_paper_sent_says_yes_no_or_abstain_for_each_candidate(recordin
     assert "Phiếu chưa đủ" in answer.text  # "The paper is incomplete"
 
 
-async def test_nobody_is_shown_a_paper_who_has_voted_or_may_not(recording_visitor):
+async def test_voters_who_have_voted_and_non_voters_see_no_ballot_paper(recording_visitor):
     for login in ("so-xay-dung", "kiem-toan"):
         page = await open_as(recording_visitor, login, "/ballots/2024.kinh-te.b1")
         assert [form.action for form in page.forms if "papers" in form.action] == []
@@ -227,7 +227,7 @@ async def test_an_act_that_asks_for_no_papers_takes_none(recording_visitor, reco
     assert recorded.keys == []
 
 
-async def test_a_paper_that_is_none_is_refused_on_the_page_and_nothing_is_sent(recording_visitor, recorded):
+async def test_a_program_uploaded_as_a_paper_is_refused_and_nothing_is_sent(recording_visitor, recorded):
     url = f"/rounds/{ROUND}/proposal?unit_id=so-y-te&award_id=provincial_emulation_flag"
     await sign_in(recording_visitor, "so-y-te")
     assert 'accept=".txt,.rtf,.doc,.docx' in (await recording_visitor.get(url)).text
@@ -243,7 +243,7 @@ async def test_a_paper_that_is_none_is_refused_on_the_page_and_nothing_is_sent(r
 
 
 @pytest.mark.parametrize(("login", "page", "typed", "request_"), FORM_EXAMPLES)
-async def test_each_form_asks_its_request(recording_visitor, recorded, populated, login, page, typed, request_):
+async def test_each_form_sends_its_request(recording_visitor, recorded, populated, login, page, typed, request_):
     form = (await open_as(recording_visitor, login, page)).form(get_form_name(request_))
     answer = await submit_form(recording_visitor, form, typed)
     assert answer.status_code == 303, answer.text
@@ -251,14 +251,16 @@ async def test_each_form_asks_its_request(recording_visitor, recorded, populated
 
 
 @pytest.mark.parametrize(("login", "page", "act", "typed", "asked"), OTHERS)
-async def test_each_form_of_another_act_asks_its_method(recording_visitor, recorded, login, page, act, typed, asked):
+async def test_each_form_without_a_request_class_calls_its_service_method(
+    recording_visitor, recorded, login, page, act, typed, asked
+):
     answer = await submit_form(recording_visitor, (await open_as(recording_visitor, login, page)).form(act), typed)
     assert answer.status_code == 303, answer.text
     name, *given = asked
     assert recorded.last == (name, login, *given)
 
 
-async def test_the_chairman_assigns_a_vice_chairman_and_takes_it_back(visitor, populated):
+async def test_the_chairman_assigns_a_vice_chairman_and_ends_the_assignment(visitor, populated):
     page = await open_as(visitor, "chu-tich", "/assignments")
     before = {one.id for one in populated.database.accounts.list_signing_assignments("bac-kan")}
     form = page.form("assign")
@@ -294,7 +296,7 @@ async def test_only_whoever_chairs_is_offered_to_break_a_tie(recording_visitor):
         assert ("break_tie" in page.acts) is offered
 
 
-async def test_a_form_that_is_saved_is_there_again_until_it_is_sent(recording_visitor, recorded):
+async def test_a_saved_form_is_restored_until_submitted(recording_visitor, recorded):
     url = f"/nominations/{APPRAISED}"
     page = await open_as(recording_visitor, "so-noi-vu", url)
     typed = {"reason": "Thiếu biên bản", "review": "keep"}

@@ -41,7 +41,7 @@ def put(registrar, like, **fields):
     return case.id
 
 
-async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(registrar, visitor):
+async def test_the_convening_form_lists_every_case_that_awaits_the_council(registrar, visitor):
     waiting = {*add_people(registrar, NominationStage.AWAITING_COUNCIL)}
     form = (await open_as(visitor, "thu-ky", "/sittings/new")).form("convene")
     assert waiting <= {*form.untouched["nomination_id"]}
@@ -54,7 +54,7 @@ async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(regis
         ("decisions", NominationStage.AWAITING_DECISION, "draft"),
     ],
 )
-async def test_what_was_ticked_in_a_list_is_ticked_on_the_form_however_much_waits_before_it(
+async def test_a_case_ticked_in_a_list_is_ticked_on_the_form_however_long_the_queue(
     registrar, visitor, monkeypatch, page, stage, act
 ):
     monkeypatch.setattr("api.pages.base.nomination_filter.MAX_NOMINATIONS_PER_CASE", 2)
@@ -71,7 +71,7 @@ async def test_a_form_takes_as_many_names_as_the_api_does(recording_visitor, rec
     assert list(recorded.last[-1].nomination_ids) == names
 
 
-async def test_a_round_shows_all_that_was_proposed_in_it(registrar, visitor):
+async def test_a_round_shows_all_its_nominations(registrar, visitor):
     proposed = add_people(registrar, NominationStage.IN_BLOC)
     page = await open_as(visitor, "pho-khoi", "/rounds/2024.vhxh")
     assert {f"/nominations/{one}" for one in proposed} <= {*page.links}
@@ -126,7 +126,7 @@ async def test_an_act_on_many_says_how_many_are_left_for_another_time(registrar,
 
 
 @pytest.mark.parametrize("address", ["/nominations.csv", "/history.csv"])
-async def test_a_file_that_ends_before_its_list_says_so(visitor, monkeypatch, address):
+async def test_a_truncated_export_is_marked_as_truncated(visitor, monkeypatch, address):
     await sign_in(visitor, "kiem-toan")
     whole = (await visitor.get(address)).text.splitlines()
     assert "thu hẹp bộ lọc" not in whole[-1]  # "narrow the filter"

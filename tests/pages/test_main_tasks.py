@@ -202,7 +202,7 @@ async def test_a_dossier_refused_by_mistake_is_brought_back_in_3_clicks(browser,
     await do_act_as(live_service, "so-tu-phap", f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
 
 
-async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(browser, live_service):
+async def test_a_unit_enters_one_decision_for_all_its_nominees_in_2_clicks(browser, live_service):
     fields = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
     async with open_api_client(live_service, "so-khoa-hoc") as unit:
         fields |= {"dossier": await unit.upload_dossier()}

@@ -23,7 +23,7 @@ EVERY_TAB = ("ban-dan-toc", "so-cong-thuong", "y-kien-bao-hiem", "so-noi-vu")
 """One of each sight reads those of every case; the others read each once."""
 
 
-def test_the_walk_goes_with_every_role_there_is():
+def test_the_tested_logins_cover_every_role():
     officers = {officer.account.login: officer for officer in read_province_file(BAC_KAN).officers}
     walked = {held.role for login in LOGINS for held in officers[login].appointments}
     known = {held.role for officer in officers.values() for held in officer.appointments}
@@ -35,7 +35,7 @@ def test_the_walk_goes_with_every_role_there_is():
 @pytest.mark.parametrize(
     ("language", "login"), [pytest.param(*walk, marks=WALK_MARKS.get(walk, pytest.mark.exhaustive)) for walk in WALKS]
 )
-async def test_every_page_a_person_is_led_to_is_whole(visitor, login, language):
+async def test_every_linked_page_is_well_formed(visitor, login, language):
     visitor.cookies.set("language", language)
     await sign_in(visitor, login)
     seen: set[str] = set()
@@ -86,7 +86,7 @@ def sort_of(url: str, *, distinguish_cases: bool) -> str:
     return re.sub(r"=[^&]*", "", url)
 
 
-async def test_what_is_hidden_is_answered_as_if_it_did_not_exist(visitor):
+async def test_a_hidden_page_is_answered_as_not_found(visitor):
     await sign_in(visitor, "so-cong-thuong")
     for hidden in (
         "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag",

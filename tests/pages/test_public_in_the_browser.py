@@ -95,7 +95,7 @@ async def type_and_read(page: Page, language: Language, code: str) -> str:
     return await read(page)
 
 
-async def test_a_code_is_typed_and_shows_what_has_become_of_the_paper(phone, counter):
+async def test_a_typed_code_shows_the_papers_current_status(phone, counter):
     page, language = phone
     listed = counter.listed
     for decision, becomes in (

@@ -11,7 +11,7 @@ def entry(role, stage_to="in_appraisal"):
     return Entry("nomination:n", "k", "tag", at, "a", "A", role, "", "in_appraisal", stage_to)
 
 
-def test_only_what_the_process_does_within_the_stage_is_skipped():
+def test_only_automatic_changes_within_a_stage_are_skipped():
     clock = entry("process")
     assert advance_past_automatic_entries(3, [clock, clock]) == 5
     assert advance_past_automatic_entries(3, [clock, entry("standing_officer"), clock]) == 4

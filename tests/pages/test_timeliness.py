@@ -20,7 +20,7 @@ pytestmark = pytest.mark.slow
 SUDDEN, APPRAISAL = CommendationKind.SUDDEN, NominationStage.IN_APPRAISAL
 
 
-def test_a_stay_is_late_by_its_limit_unless_the_case_was_held(populated):
+def test_a_stage_that_exceeds_its_limit_is_late_unless_the_case_was_held(populated):
     came, soon, late = (datetime(2026, *day, 3, tzinfo=UTC) for day in ((6, 1), (6, 8), (7, 13)))
     case = replace(
         populated.database.case_queries.get_nomination(AWARDED), achieved_to=date(2026, 5, 30), decided_at=None
@@ -40,7 +40,7 @@ async def test_only_visible_cases_are_timed(visitor):
         assert any("vhxh" in one["id"] for one in timeliness["longest"]) == bool(timed)
 
 
-async def test_a_sudden_deed_stands_first_though_it_is_due_last_and_not_the_newest(populated, visitor, monkeypatch):
+async def test_a_sudden_deed_is_listed_first_even_if_due_last_and_not_the_newest(populated, visitor, monkeypatch):
     there, unit = populated, populated.actor("ban-dan-toc")
     blank = replace(
         there.database.case_queries.get_nomination(AWARDED),

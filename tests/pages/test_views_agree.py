@@ -35,7 +35,7 @@ def merge(registrar, unit_id, successor_id, days_after_award):
 @pytest.mark.parametrize(
     ("first", "second", "credited"), [(1, 2, "ban-dan-toc"), (0, 1, "so-y-te"), (-2, -1, "so-van-hoa")]
 )
-def test_statistics_credit_the_unit_that_carried_on_at_the_decision(registrar, first, second, credited):
+def test_statistics_credit_the_units_successor_at_the_time_of_the_decision(registrar, first, second, credited):
     merge(registrar, "ban-dan-toc", "so-y-te", first)
     merge(registrar, "so-y-te", "so-van-hoa", second)
     for unit_id in ("", "ban-dan-toc", "so-y-te", "so-van-hoa"):
@@ -52,7 +52,7 @@ async def test_the_list_behind_a_successors_figure_has_the_award(visitor, popula
     assert any(AWARDED in one for one in (await open_page(visitor, link)).links)
 
 
-async def test_the_list_of_decisions_cites_the_grant_as_it_is_now(visitor, populated):
+async def test_the_list_of_decisions_cites_the_grants_current_number(visitor, populated):
     queries = populated.database.case_queries
     draft = populated.draft_correction("d-9", "d-0", (queries.get_nomination(AWARDED),))
     with populated.database.engine.begin() as connection:

@@ -108,7 +108,7 @@ def asks_for_key(answer: httpx.Response) -> bool:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("noun", PLACES)
-async def test_an_act_asks_for_the_passkey_on_its_page_as_it_does_by_the_api(session_user, noun):
+async def test_a_binding_act_requires_the_passkey_on_its_page_and_in_the_api(session_user, noun):
     acts = [one for one in list_acts(noun) if one not in SHEET_REQUESTS]
     binds = acts[0].procedure.binds
     for ago, is_required, some in ((31, binds, acts), (1, False, acts[:1])):
@@ -120,7 +120,7 @@ async def test_an_act_asks_for_the_passkey_on_its_page_as_it_does_by_the_api(ses
             assert answers == (is_required, is_required), (get_request_name(one), by_api.text)
 
 
-async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(session_user):
+async def test_a_password_link_is_shown_only_to_an_administrator_who_passes_the_passkey_check(session_user):
     session_user.age_passkey_check(timedelta(0))
     assert (await session_user.post_act("/people", NEW)).status_code == 201
     url = f"{API}/people/{NEW['login']}/link"
@@ -146,7 +146,7 @@ async def test_a_token_that_only_reads_gets_no_link(client_without_temporal):
     assert read_problem(await reader.get(path)) == (403, "token_reads_only")
 
 
-async def test_the_first_key_asks_for_the_password_and_ends_what_it_alone_had_opened(
+async def test_adding_the_first_passkey_requires_the_password_and_ends_password_only_sessions(
     client_without_temporal, sqlite_database, monkeypatch
 ):
     before = await sign_in_client(client_without_temporal, KEEPER["login"])

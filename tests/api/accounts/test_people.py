@@ -40,7 +40,7 @@ async def read_invitation_link(keeper: ApiClient) -> str:
 
 
 @pytest.mark.completes("/join/{code}")
-async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
+async def test_a_new_user_chooses_a_password_and_acts_in_the_assigned_role(
     client_without_temporal, admin, sqlite_database
 ):
     await admin.post_act_ok_twice("/people", LAN, 201)
@@ -76,7 +76,7 @@ async def test_a_renewed_password_ends_the_old_one_and_every_session(client_with
     assert await choose_password(client_without_temporal, await read_invitation_link(admin), PASSWORD + " mới") == 303
 
 
-async def test_offices_are_given_and_end_and_who_has_left_does_nothing(client_without_temporal, admin):
+async def test_roles_are_granted_and_ended_and_a_dismissed_user_cannot_act(client_without_temporal, admin):
     await admin.post_act("/people", LAN)
     clerk = {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01"}
     await admin.post_act_ok(f"{LAN_PATH}/offices", clerk)
@@ -101,7 +101,7 @@ async def test_offices_are_given_and_end_and_who_has_left_does_nothing(client_wi
     assert not lan["has_password"]
 
 
-async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(admin, sqlite_database):
+async def test_a_user_with_a_leaving_date_hands_each_role_to_a_successor(admin, sqlite_database):
     """Both accounts get an audit entry. A mistake can be undone before and after that day."""
     await admin.post_act("/people", LAN)
     now = datetime.now(UTC)
@@ -126,7 +126,7 @@ async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(admin,
     assert sqlite_database.people.get_person(LAN["login"]).closes_at is None
 
 
-async def test_a_new_chairman_takes_the_place_of_the_one_before(admin, sqlite_database):
+async def test_a_new_chairman_replaces_the_previous_chairman(admin, sqlite_database):
     today = datetime.now(HANOI).date()
     chairs = {**LAN, "office": "chairman/bac-kan", "begins_on": f"{today}", "replaces": "chu-tich"}
     await admin.post_act_ok("/people", chairs, 201)
@@ -160,7 +160,7 @@ async def test_only_an_administrator_manages_accounts(client_without_temporal, a
     assert read_problem(await other.post_act(f"{LAN_PATH}/access", WHY)) == (404, "unknown")
 
 
-async def test_one_changes_ones_own_password_with_the_present_one(client_without_temporal, unit):
+async def test_a_user_changes_their_password_by_giving_the_current_one(client_without_temporal, unit):
     wrong = {"password": "không phải", "new_password": PASSWORD}
     assert read_problem(await unit.post_act("/me/password", wrong)) == (401, "sign_in_refused")
     present = {"password": "suyton-demo", "new_password": "ban-dan-toc-2026"}
@@ -196,7 +196,7 @@ async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(unit,
     assert read_problem(await unit.post_act("/blocs", {"name": "x"}))[0] == 403
 
 
-async def test_the_only_administrator_who_lost_everything_gets_in_by_a_command(
+async def test_a_locked_out_sole_administrator_regains_access_by_a_command(
     client_without_temporal, sqlite_url, tmp_path, capsys
 ):
     variables = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": str(tmp_path)}

@@ -23,7 +23,7 @@ def read_retry_seconds(limit: RateLimit, address: str) -> int:
     return 0
 
 
-def test_after_the_burst_a_caller_waits_as_long_as_told_and_no_longer():
+def test_after_the_burst_a_caller_waits_exactly_the_announced_time():
     clock = Clock()
     limit = RateLimit(3, 10.0, clock)
     assert [read_retry_seconds(limit, "a") for _ in range(4)] == [0, 0, 0, 10]
@@ -33,7 +33,7 @@ def test_after_the_burst_a_caller_waits_as_long_as_told_and_no_longer():
     assert [read_retry_seconds(limit, "a") for _ in range(2)] == [0, 10]
 
 
-def test_one_caller_does_not_use_up_anothers_questions():
+def test_one_caller_does_not_use_up_another_callers_limit():
     limit = RateLimit(1, 10.0, Clock())
     callers = ("192.0.2.1", "192.0.2.2", "192.0.2.1")
     assert [read_retry_seconds(limit, one) for one in callers] == [0, 0, 10]
@@ -47,7 +47,7 @@ def test_a_long_rest_does_not_gather_more_than_the_burst():
     assert [read_retry_seconds(limit, "a") for _ in range(3)] == [0, 0, 1]
 
 
-def test_only_so_many_callers_are_remembered():
+def test_the_number_of_remembered_callers_is_bounded():
     limit = RateLimit(1, 1_000.0, Clock())
     for one in range(MAX_TRACKED_CALLERS + 500):
         read_retry_seconds(limit, f"caller-{one}")

@@ -38,7 +38,7 @@ async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(c
     assert done.status_code == 201, done.text
 
 
-async def test_signing_out_ends_the_session_in_the_records_too(client_without_temporal):
+async def test_signing_out_ends_the_session_in_the_database_too(client_without_temporal):
     opened = await client_without_temporal.post(f"{API}/session", json=UNIT)
     cookie = client_without_temporal.cookies["suyton_session"]
     headers = {"X-CSRF-Token": opened.json()["csrf"]}
@@ -48,7 +48,7 @@ async def test_signing_out_ends_the_session_in_the_records_too(client_without_te
 
 
 @pytest.mark.parametrize("login", ["BAN-DAN-TOC", " Ban-Dan-Toc "])
-async def test_a_login_opens_in_capitals_too(client_without_temporal, login):
+async def test_a_login_is_accepted_in_capitals_too(client_without_temporal, login):
     opened = await client_without_temporal.post(f"{API}/session", json=UNIT | {"login": login})
     assert opened.status_code == 201
 
@@ -104,7 +104,7 @@ async def test_after_some_wrong_passwords_even_the_right_one_must_wait(client_wi
     assert (await client_without_temporal.post(f"{API}/session", json=other)).status_code == 201
 
 
-async def test_guesses_at_the_same_instant_are_no_more_than_one_after_another(client_without_temporal):
+async def test_concurrent_password_guesses_have_the_same_limit_as_sequential_ones(client_without_temporal):
     assert await send_wrong_passwords(client_without_temporal, 60) == {401: HEARD, 429: 60 - HEARD}
 
 
@@ -114,7 +114,7 @@ async def test_right_passwords_are_not_counted(client_without_temporal):
     assert {answer.status_code for answer in await asyncio.gather(*tries)} == {201}
 
 
-async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(client_without_temporal, monkeypatch):
+async def test_a_slow_password_check_blocks_no_other_request(client_without_temporal, monkeypatch):
     """Forty at once took every thread of the service, and 2.4 GB."""
     over, checked = threading.Event(), []
 
@@ -136,13 +136,13 @@ async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(client
         await asyncio.gather(*tries)
 
 
-async def test_guessing_here_locks_nobody_out_elsewhere(client_without_temporal):
+async def test_guessing_from_one_address_does_not_lock_out_other_addresses(client_without_temporal):
     await send_wrong_passwords(client_without_temporal, HEARD)
     elsewhere = open_client_from("198.51.100.7", client_without_temporal)
     assert (await elsewhere.post("/sign-in", data=UNIT)).status_code == 303
 
 
-async def test_the_addresses_of_one_ipv6_subnet_guess_as_one(client_without_temporal):
+async def test_the_addresses_of_one_ipv6_subnet_share_one_limit_on_guesses(client_without_temporal):
     neighbours = [open_client_from(f"2001:db8::{one:x}", client_without_temporal) for one in range(HEARD + 1)]
     statuses = [await send_wrong_passwords(one) for one in neighbours]
     assert statuses == [{401: 1}] * HEARD + [{429: 1}]
@@ -162,7 +162,7 @@ async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in
     assert await send_wrong_passwords(own, HEARD + 1) == {401: HEARD, 429: 1}, "a stolen browser guesses as slowly"
 
 
-async def test_a_browser_is_known_for_its_own_account_alone(client_without_temporal):
+async def test_a_known_browser_is_trusted_only_for_its_own_account(client_without_temporal):
     assert (await client_without_temporal.post("/sign-in", data=UNIT)).status_code == 303
     chairman = {"login": "chu-tich", "password": "no"}
     for one in range(5):
@@ -172,7 +172,7 @@ async def test_a_browser_is_known_for_its_own_account_alone(client_without_tempo
     assert (await client_without_temporal.post(f"{API}/session", json=chairman)).status_code == 429
 
 
-async def test_one_address_does_not_try_everybodys_password(client_without_temporal):
+async def test_one_address_cannot_guess_the_passwords_of_many_accounts(client_without_temporal):
     names = [{"login": f"nobody-{one}", "password": "no"} for one in range(41)]
     answers = [await client_without_temporal.post(f"{API}/session", json=one) for one in names]
     assert [one.status_code for one in answers] == [401] * 40 + [429]

@@ -28,7 +28,7 @@ async def fetch_appointments(person: ApiClient) -> list[Json]:
     return (await person.read("/me"))["appointments"]
 
 
-async def test_a_substitute_acts_under_both_names_until_the_other_is_back(
+async def test_a_substitute_acts_under_both_names_until_the_absent_person_returns(
     client_without_temporal, standing_body, auditor, admin
 ):
     other = await sign_in_client(client_without_temporal, "so-y-te")
@@ -57,7 +57,9 @@ async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_
     assert [one["facts"].get("in_place_of") for one in entries if ":absence:" in one["tag"]] == [None, None]
 
 
-async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(client_without_temporal, admin):
+async def test_a_substitute_gains_neither_roles_that_the_absent_person_lacks_nor_personal_duties(
+    client_without_temporal, admin
+):
     for alone in ("chu-tich", "pho-chu-tich", "uy-vien-06", "kiem-toan"):
         refused = await admin.post_act(f"/people/{alone}/absences", ABSENCE)
         assert read_problem(refused) == (409, "nothing_to_pass_on"), alone
@@ -139,7 +141,7 @@ async def test_the_absent_person_is_told_that_the_substitute_leaves(client_witho
     assert (await standing_body.read_list("/notices"))[0]["code"] == "substitute_lost"
 
 
-async def test_a_substitute_becomes_an_administrator_only_after_that_duty(admin):
+async def test_a_substitute_can_become_an_administrator_only_after_the_substitution_ends(admin):
     await admin.post_act_ok("/people/so-noi-vu/absences", ABSENCE)
     office = {"office": "administrator/bac-kan", "begins_on": TODAY.isoformat()}
     assert read_problem(await admin.post_act("/people/so-y-te/offices", office)) == (409, "stands_in")

@@ -52,7 +52,7 @@ def back_up(sqlite_url, tmp_path):
 
 
 @pytest.mark.slow
-async def test_a_failed_backup_is_mailed_once_and_again_only_if_it_recurs(notices, back_up, sqlite_database):
+async def test_a_failed_backup_is_mailed_once_and_again_only_after_a_new_failure(notices, back_up, sqlite_database):
     long_ago = datetime(2020, 1, 1, tzinfo=UTC)
     sqlite_database.emails.save_preferences(EmailPreferences("quan-tri", "an@example.vn", "en", long_ago))
     mornings = (SmtpMailer(sqlite_database).deliver(MONDAY + timedelta(days)) for days in range(5))
@@ -64,7 +64,7 @@ async def test_a_failed_backup_is_mailed_once_and_again_only_if_it_recurs(notice
     assert (back_up("a-file"), await notices(), next(mornings)) == (2, ["backup_failed"], 1)
 
 
-async def test_the_notice_leads_to_the_cause_which_the_public_does_not_see(app, notices, back_up):
+async def test_the_notice_links_to_the_failures_cause_which_is_not_public(app, notices, back_up):
     back_up("a-file")
     await notices()
     async with open_http_client(app) as visitor:
@@ -113,7 +113,7 @@ async def test_a_nightly_check_that_breaks_off_or_finds_damage_is_noticed(notice
     assert "book_broken" not in await notices()
 
 
-def test_every_finding_of_these_jobs_has_a_notice(app):
+def test_every_finding_of_the_backup_and_nightly_jobs_has_a_notice(app):
     source = inspect.getsource(ServiceHealth.check_audit_log) + inspect.getsource(ServiceHealth.check_backups)
     codes = {*re.findall(r'Trouble\("(\w+)"', source), *(f"{job}_failed" for job in Job)}
     wording = app.state.container.wording

@@ -174,7 +174,7 @@ async def test_only_a_newer_paper_restores_what_the_chairman_revoked(clerk, sqli
     await clerk.post_act_ok("/assignments", signer | {"paper": newer}, 201)
 
 
-async def test_the_office_may_enter_again_what_it_ended_itself(clerk):
+async def test_the_office_may_enter_again_an_assignment_that_the_office_ended(clerk):
     body = ASSIGNMENT_BODY | {"paper": await upload_assignment_paper(clerk, -30)}
     id_ = await clerk.open_case("/assignments", body)
     await clerk.post_act_ok(f"/assignments/{id_}/revocation", {"reason": "Sai ngày", "from_start": True})
@@ -217,7 +217,7 @@ async def test_the_chairman_voids_a_false_entry_whose_period_is_over(client_with
     assert read_problem(await clerk.post_act("/assignments", body)) == (409, "assignment_revoked")
 
 
-async def test_what_the_chairman_gave_himself_is_not_voided(client_without_temporal):
+async def test_an_assignment_that_the_chairman_gave_himself_cannot_be_voided(client_without_temporal):
     chairman = await sign_in_client(client_without_temporal, "chu-tich")
     path = f"/assignments/{await chairman.open_case('/assignments', ASSIGNMENT_BODY)}/revocation"
     voiding = {"reason": "Nhầm", "from_start": True}

@@ -67,7 +67,7 @@ async def test_a_renewed_authoritys_list_leaves_the_old_keys_list_in_use(admin, 
     assert sorted(map(datetime.fromisoformat, filter(None, listed))) == [SECOND, THIRD]
 
 
-async def test_a_list_replaces_only_an_older_one_of_its_scope_and_kind(admin, authority, places):
+async def test_a_revocation_list_replaces_only_an_older_one_of_the_same_scope_and_kind(admin, authority, places):
     of_authorities = x509.IssuingDistributionPoint(None, None, False, True, None, False, False)
     for at in FIRST, THIRD:
         await upload_authorities(
@@ -82,21 +82,21 @@ async def test_a_list_replaces_only_an_older_one_of_its_scope_and_kind(admin, au
         assert read_problem(await upload_authority(admin, older)) == (409, "revocations_older")
 
 
-async def test_of_two_lists_of_one_second_the_higher_number_is_newer(admin, authority):
+async def test_of_two_revocation_lists_of_the_same_second_the_higher_number_is_newer(admin, authority):
     older = authority.build_crl()
     authority.revoke(authority.issue("A"), VALID_FROM)
     await upload_authorities(admin, authority.build_crl())
     assert read_problem(await upload_authority(admin, older)) == (409, "revocations_older")
 
 
-async def test_a_list_that_no_entered_authority_signed_replaces_and_revokes_nothing(admin, authority):
+async def test_a_revocation_list_from_an_unknown_authority_replaces_and_revokes_nothing(admin, authority):
     issued, namesake = authority.issue("A"), Authority.root("Gốc")
     namesake.revoke(issued, VALID_FROM)
     await upload_authorities(admin, authority.build_crl(FIRST), namesake.build_crl(THIRD), authority.build_crl(SECOND))
     assert await link_certificate(admin, issued) == "good"
 
 
-async def test_a_list_entered_before_its_authority_is_replaced_afterwards(admin, places):
+async def test_a_revocation_list_uploaded_before_its_authority_can_be_replaced_afterwards(admin, places):
     authority = Authority.root("Gốc")
     await upload_authorities(admin, authority.build_crl(FIRST), authority.own.der, authority.build_crl(SECOND))
     assert len(places("crls/")) == 1
@@ -113,7 +113,7 @@ async def test_a_revocation_outlasts_its_uploaded_list(admin, authority, places,
     assert (await link_certificate(admin, issued), len(places("crls/"))) == (REVOKED, 1)
 
 
-async def test_a_list_stored_by_a_release_counts_until_its_successor_replaces_it(admin, sqlite_database, places):
+async def test_a_revocation_list_stored_by_an_earlier_release_counts_until_replaced(admin, sqlite_database, places):
     old, new = Authority.root("CA"), Authority.root("CA")
     good, revoked, successor = old.issue("A"), old.issue("B"), old.build_crl(THIRD)
     old.revoke(revoked, VALID_FROM)
@@ -181,7 +181,7 @@ async def test_an_authority_may_renew_with_another_kind_of_key(admin, authority,
     assert len(places("crls/")) == 2
 
 
-async def test_the_list_of_another_key_neither_clears_nor_revokes_a_certificate(admin, authority):
+async def test_the_revocation_list_of_another_key_neither_clears_nor_revokes_a_certificate(admin, authority):
     old, new = authority.create_sub_authority("CA"), authority.create_sub_authority("CA")
     same_serial = old.issue("A")
     new.revoke(same_serial, VALID_FROM)
@@ -194,7 +194,7 @@ async def test_the_list_of_another_key_neither_clears_nor_revokes_a_certificate(
 
 
 @pytest.mark.parametrize("arrives", ["with its successor", "after its successor"])
-async def test_a_list_that_never_comes_into_use_still_revokes(admin, arrives):
+async def test_a_revocation_list_that_never_becomes_current_still_revokes(admin, arrives):
     root = Authority.root("Gốc")
     issued, bundle = root.issue("A"), root.own.pem + pem.armor("X509 CRL", root.build_crl(SECOND))
     root.revoke(issued, VALID_FROM)
@@ -223,7 +223,7 @@ async def test_a_file_may_begin_with_a_byte_order_mark(admin):
     assert await link_certificate(admin, root.issue("A")) == "good"
 
 
-async def test_a_list_that_is_dated_ahead_is_refused(admin, authority, places):
+async def test_a_revocation_list_dated_in_the_future_is_refused(admin, authority, places):
     answer = await upload_authority(admin, authority.build_crl(datetime.now(UTC) + timedelta(hours=2)))
     assert (read_problem(answer), places("crls/")) == ((422, "authority_unreadable"), [])
     assert "tương lai" in answer.json()["detail"]  # "future"

@@ -22,7 +22,7 @@ def _encode_pem(issued: IssuedCertificate) -> str:
     return issued.certificate.public_bytes(Encoding.PEM).decode()
 
 
-async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(client_without_temporal, sqlite_database):
+async def test_an_administrator_cannot_bind_a_certificate_in_another_province(client_without_temporal, sqlite_database):
     province.load_province_file(sqlite_database, path=Path("tests/pages/cao_bang.toml"))
     issued = Authority.root("CA thử nghiệm").issue("Khóa của người khác")
     keeper = await sign_in_client(client_without_temporal, "quan-tri")
@@ -90,7 +90,7 @@ async def test_binding_names_what_is_missing_until_the_certificate_can_sign(admi
     assert again["problem"]["code"] == "certificate_revoked"
 
 
-async def test_a_certificate_may_be_bound_before_it_is_valid_but_not_after(admin):
+async def test_a_future_certificate_can_be_bound_but_an_expired_one_cannot(admin):
     authority, now = Authority.root("CA thử nghiệm"), datetime.now(UTC)
     early = authority.issue("A", valid_from=now + timedelta(days=9))
     late = authority.issue("B", valid_to=now - timedelta(days=9))
@@ -99,7 +99,7 @@ async def test_a_certificate_may_be_bound_before_it_is_valid_but_not_after(admin
     assert read_problem(refused) == (409, "certificate_expired")
 
 
-async def test_a_certificate_bound_without_its_file_gets_it_by_binding_again(admin, sqlite_database):
+async def test_binding_a_certificate_again_supplies_its_missing_file(admin, sqlite_database):
     issued, now = Authority.root("CA thử nghiệm").issue("Người ký cũ"), datetime.now(UTC)
     bound = BoundCertificate("chu-tich", "bac-kan", issued.described, now)
     first = sqlite_database.certificates.bind(bound, actor("quan-tri"), "earlier", now)
@@ -118,7 +118,7 @@ def refresher(client_without_temporal):
     return next(one for one in running if isinstance(one, RevocationRefresher))
 
 
-async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(admin, standing_body, refresher):
+async def test_revocations_are_fetched_only_while_online_revocation_is_turned_on(admin, standing_body, refresher):
     switch, status = "/provinces/bac-kan/revocation-fetching", "/certificates/revocation-fetching"
     assert read_problem(await standing_body.post_act(switch, {"is_fetching": True})) == (403, "not_authorised")
     assert (await standing_body.get(status)).status_code == 404

@@ -43,7 +43,9 @@ async def test_a_units_changes_are_taken_back_from_the_last_to_the_first(standin
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
-async def test_a_planned_merger_has_not_ended_the_unit_and_is_moved_by_page(standing_body, client_without_temporal):
+async def test_a_planned_merger_leaves_the_unit_active_and_can_be_rescheduled_on_the_page(
+    standing_body, client_without_temporal
+):
     await standing_body.post_act_ok(f"{UNIT}/merger", build_ending(60, successor_id="so-tu-phap"))
     await standing_body.post_act_ok(f"{UNIT}/spelling", {"name": "Sở Y Tế"})
     await standing_body.post_act_ok(f"{UNIT}/parent", {"parent_id": "so-tu-phap"})
@@ -115,7 +117,7 @@ async def test_a_final_act_says_so_on_its_review_page(standing_body, client_with
     assert next(iter(typed.values())) in review.words
 
 
-async def test_a_draft_for_a_unit_that_the_officer_has_left_says_why_it_does_not_open(admin, client_without_temporal):
+async def test_a_saved_draft_for_the_officers_former_unit_explains_the_refusal_to_open(admin, client_without_temporal):
     url = "/proposals?unit_id=so-y-te&award_id=provincial_certificate_of_merit&kind=sudden&draft_id=1"
     assert "Không thể lập" not in (await open_as(client_without_temporal, "so-y-te", url)).words  # "Cannot create"
     await admin.post_act_ok(

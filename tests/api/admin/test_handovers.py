@@ -43,7 +43,7 @@ def create_case_sent_to_state(database: Database, unit_id: str) -> Nomination:
 
 @pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:'count' is passed as positional:DeprecationWarning:bagit")  # on Python 3.13
-async def test_what_ended_in_a_year_is_packed_checked_and_taken(
+async def test_a_years_closed_cases_are_packed_verified_and_handed_to_the_archive(
     client_without_temporal, unit, admin, sqlite_database, tmp_path
 ):
     there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2025), ENDED)

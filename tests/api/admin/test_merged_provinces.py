@@ -52,7 +52,7 @@ def create_appraised_case(database: Database, unit_id: str, province_id: str) ->
     return samples.store_nomination(database, stage, unit_id, province_id=province_id, **pack)
 
 
-async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(provinces, tmp_path):
+async def test_open_cases_are_decided_by_the_successor_province(provinces, tmp_path):
     cases = [
         create_appraised_case(provinces, "so-y-te", "bac-kan").id,
         create_appraised_case(provinces, "cb-y-te", "cao-bang").id,
@@ -91,7 +91,7 @@ def test_the_central_bodies_work_for_the_merged_province_too(provinces, tmp_path
     assert not former.holds(Role.STANDING_OFFICER, "cb-noi-vu", AFTER)
 
 
-def test_a_province_is_merged_once_nothing_is_left_to_sign(provinces, tmp_path):
+def test_a_province_can_be_merged_only_when_nothing_is_left_to_sign(provinces, tmp_path):
     with pytest.raises(DataFileFault, match="Allowed: cao-bang"):
         merge(provinces, tmp_path, into="thai-nguyen")
     with pytest.raises(DataFileFault, match="lies ahead"):

@@ -60,7 +60,7 @@ async def test_an_award_is_created_and_changed_on_the_rules_page(client_without_
     assert (await browser.get("/rules/own-award")).status_code == 404
 
 
-async def test_the_medal_is_named_and_no_other_award_of_the_state(admin, client_without_temporal):
+async def test_a_province_can_name_the_commemorative_medal_but_no_other_state_award(admin, client_without_temporal):
     async def read_medal_page():
         return (await open_as(client_without_temporal, "so-y-te", "/rules/2026-10")).words
 

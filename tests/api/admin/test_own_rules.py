@@ -37,7 +37,7 @@ HELD = {
 """Of each role somebody who holds it."""
 
 
-async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(admin, sqlite_database):
+async def test_a_repeated_request_sets_a_rule_once_and_the_rule_can_be_removed(admin, sqlite_database):
     plain = [one["id"] for one in await admin.read_list("/rules")]
     await admin.post_act_ok_twice(f"{PROVINCE_PATH}/rules", QUORUM)
     assert read_problem(await admin.post_act(f"{PROVINCE_PATH}/rules", QUORUM)) == (409, "already_so")
@@ -70,7 +70,7 @@ async def test_a_rule_sent_twice_at_once_gets_one_receipt(admin, monkeypatch):
     assert [await admin.post_act_ok(f"{PROVINCE_PATH}/rules", QUORUM, key=key)] == receipts
 
 
-async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(admin):
+async def test_a_rule_below_the_legal_minimum_is_refused_with_the_clause_in_either_language(admin):
     below = QUORUM | {"value": ["1/2"]}
     for language, words in (("vi", "không được thấp hơn"), ("en", "not for less")):  # "must not be lower"
         answer = await admin.post_act(f"{PROVINCE_PATH}/rules", below, language=language)
@@ -81,7 +81,7 @@ async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(a
 
 
 @pytest.mark.parametrize("role", sorted({*HELD} - {Role.ADMINISTRATOR}))
-async def test_no_other_role_sets_rules_and_each_may_read_them(client_without_temporal, sqlite_database, role):
+async def test_other_roles_may_read_the_rules_but_not_set_them(client_without_temporal, sqlite_database, role):
     someone = await sign_in_client(client_without_temporal, HELD[role])
     for path, body in ACTS.items():
         assert read_problem(await someone.post_act(PROVINCE_PATH + path, body)) == (403, "not_authorised"), path

@@ -30,18 +30,18 @@ def build_officer(ending=None):
     return Actor("a", "A", (HELD, *derive_child_unit_roles([HELD], units)))
 
 
-def test_an_officer_acts_for_all_units_below_until_their_own_is_dissolved():
+def test_an_officer_acts_for_all_child_units_until_their_own_unit_is_dissolved():
     assert build_officer().scopes(Role.UNIT_OFFICER, NOW) == ("top", "mid", "low")
     assert build_officer(UnitEnding(NOW.date(), "1")).scopes(Role.UNIT_OFFICER, NOW) == ("top",)
 
 
-def test_an_inherited_role_is_still_known_as_such_in_a_workflow():
+def test_an_inherited_role_is_still_marked_as_inherited_in_a_workflow():
     converter = DATA_CONVERTER.payload_converter
     (received,) = converter.from_payloads(converter.to_payloads([build_officer()]), [Actor])
     assert received.without_inherited_roles().scopes(Role.UNIT_OFFICER, NOW) == ("top",)
 
 
-def test_a_parent_has_no_vote_for_a_unit_under_it():
+def test_a_parent_has_no_vote_for_its_child_unit():
     ballot = replace(
         build_ballot(RulePacks.load().select_rulebook_for_year(2023)), roll=(Voter("mid", ""), Voter("top", ""))
     )
@@ -84,7 +84,7 @@ async def test_the_list_of_units_sets_parents(client_without_temporal):
     assert (await admin.post_act_ok("/lists/units/preview", build_body(*rows)))["confirms"] == []
 
 
-async def test_a_parent_has_no_say_for_its_child_in_their_round_and_nominates_its_own_in_its_own_name(
+async def test_a_parent_cannot_act_for_its_child_in_a_shared_round_and_nominates_only_in_its_own_name(
     client_without_temporal, sqlite_database
 ):
     there = Registrar(sqlite_database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))

@@ -31,7 +31,7 @@ POSTS = {
 }
 
 
-async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_database, tmp_path):
+async def test_the_first_setup_link_creates_the_province_only_once(sqlite_database, tmp_path):
     sqlite_database.migrate()
     now = datetime.now(UTC)
     link = sqlite_database.credentials.get_or_create_first_admin_link(now)
@@ -49,11 +49,11 @@ async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_databa
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
-async def test_nobody_begins_a_second_province(admin):
+async def test_a_second_province_cannot_be_created(admin):
     assert read_problem(await admin.post_act("/provinces", NEW)) == (403, "not_authorised")
 
 
-async def test_posts_go_to_members_and_are_lost_with_the_seat(admin):
+async def test_council_posts_go_to_members_and_are_lost_with_the_seat(admin):
     outsider = POSTS | {"chair": "van-thu"}
     assert read_problem(await admin.post_act(COUNCIL, outsider)) == (422, "not_a_council_member")
     await admin.post_act_ok(COUNCIL, POSTS)
@@ -76,7 +76,7 @@ CONTINUED = {"symbol": "QĐ-UBND", "number": 948, "reason": "Sổ giấy đã đ
 ACTS: dict[str, Json] = {OFFICE: NAMED, f"{TEMPLATES}/end": {"draft": "decision"}, NUMBERS: CONTINUED}
 
 
-async def test_an_administrator_says_what_stands_on_papers(admin, sqlite_database):
+async def test_an_administrator_sets_the_office_details_printed_on_papers(admin, sqlite_database):
     before = await admin.read(OFFICE)
     assert (before["today"]["standing_name"], before["own"]["standing_name"]) == ("Sở Nội vụ", "")
     await admin.post_act_ok_twice(OFFICE, NAMED)
@@ -89,7 +89,7 @@ async def test_an_administrator_says_what_stands_on_papers(admin, sqlite_databas
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
-async def test_a_series_goes_on_from_the_register_on_paper(admin, sqlite_database):
+async def test_decision_numbers_continue_from_the_paper_register(admin, sqlite_database):
     assert (await admin.read(NUMBERS))["QĐ-UBND"] == 1
     assert read_problem(await admin.post_act(NUMBERS, CONTINUED | {"reason": ""})) == (422, "reason_missing")
     assert read_problem(await admin.post_act(NUMBERS, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
@@ -107,7 +107,9 @@ async def test_a_series_goes_on_from_the_register_on_paper(admin, sqlite_databas
 @pytest.mark.parametrize(
     "login", ["so-noi-vu", "thu-ky", "chu-tich", "pho-chu-tich", "kiem-toan", "so-y-te", "van-thu"]
 )
-async def test_nobody_else_changes_papers_and_the_clerk_only_their_numbers(client_without_temporal, login):
+async def test_other_roles_cannot_change_office_details_and_the_clerk_changes_only_the_numbering(
+    client_without_temporal, login
+):
     other = await sign_in_client(client_without_temporal, login)
     for path, body in ACTS.items():
         answer = await other.post_act(path, body)
@@ -132,7 +134,7 @@ async def test_drafts_are_made_from_the_provinces_own_template(admin):
     await admin.post_act_ok(f"{TEMPLATES}/end", {"draft": "submission_letter"})
 
 
-async def test_a_province_founded_under_the_name_of_a_demonstration_is_none(sqlite_database, tmp_path):
+async def test_a_real_province_with_the_demonstrations_name_is_not_a_demonstration(sqlite_database, tmp_path):
     now = datetime.now(UTC)
     link = sqlite_database.credentials.get_or_create_first_admin_link(now)
     sqlite_database.credentials.set_password_by_link(link.code, "con mèo ngủ trên mái nhà", now)

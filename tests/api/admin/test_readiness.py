@@ -52,7 +52,7 @@ def read_troubles(answer: httpx.Response) -> dict[str, str]:
     return {one["code"]: one["said"] for one in answer.json()["troubles"]}
 
 
-async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, monkeypatch):
+async def test_a_healthy_service_reports_no_troubles_and_a_missing_worker_is_reported(tmp_path, monkeypatch):
     # Its certificates are plain ones, of no authority.
     monkeypatch.setattr(service_health, "has_trusted_issuer_with_crl", lambda *_: True)
     async with running_dev_server() as server:
@@ -87,7 +87,7 @@ async def test_an_unresponsive_temporal_blocks_no_queries(sqlite_database, tmp_p
     assert time.monotonic() - began < 20
 
 
-async def test_workers_that_are_given_no_work_are_no_workers(sqlite_database, tmp_path, monkeypatch):
+async def test_workers_whose_version_is_not_current_are_reported(sqlite_database, tmp_path, monkeypatch):
     async def upgraded_too_early(*_: object, **__: object) -> list[WorkerStatus]:
         return [WorkerStatus("7@new", NOW, gets_tasks=False)]
 
@@ -147,7 +147,7 @@ async def test_dossiers_that_wait_for_the_public_service_portal_are_reported(sql
     assert named == ("nomination:x: DongBoHoSoMC: error_code 99", "H03-5: unknown, noun: unit")
 
 
-async def test_polling_often_costs_the_database_nothing(sqlite_database, tmp_path, monkeypatch):
+async def test_frequent_readiness_polls_cause_no_extra_database_queries(sqlite_database, tmp_path, monkeypatch):
     monkeypatch.setattr(service_health, "CACHE_SECONDS", 600)
     queries: list[str] = []
     event.listen(
@@ -170,7 +170,7 @@ async def test_a_process_is_ready_on_the_schema_of_a_later_version(sqlite_databa
     assert (answer.status_code, answer.json()["register"]) == (200, "ok")
 
 
-async def test_an_older_worker_is_named_unless_an_upgrade_has_just_stopped_it(sqlite_database, tmp_path, monkeypatch):
+async def test_an_older_worker_is_reported_unless_just_stopped_by_an_upgrade(sqlite_database, tmp_path, monkeypatch):
     async def find_codes(*workers):
         monkeypatch.setattr(service_health, "list_worker_statuses", AsyncMock(return_value=workers))
         monkeypatch.setattr(service_health, "sample_keys_in_use", AsyncMock(return_value=set()))
@@ -185,7 +185,7 @@ async def test_an_older_worker_is_named_unless_an_upgrade_has_just_stopped_it(sq
     assert await find_codes(stopped, current) == await find_codes(current, newer) == {}
 
 
-async def test_a_stale_list_column_is_no_broken_audit_log(sqlite_database, tmp_path):
+async def test_a_stale_list_column_is_not_reported_as_a_broken_audit_log(sqlite_database, tmp_path):
     sqlite_database.cases.record_nomination(samples.build_proposal_step())
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("UPDATE nominations SET sort_name = 'other', derived_by = ''"))
@@ -224,7 +224,7 @@ async def test_a_read_only_database_is_named_and_serves_readers(postgres_server,
     assert "Promote it" in read_troubles(answer)["register_read_only"]
 
 
-def test_authorities_in_a_store_that_does_not_answer_are_a_trouble(sqlite_database, tmp_path):
+def test_an_unresponsive_store_of_authorities_is_reported(sqlite_database, tmp_path):
     uploads = Mock(side_effect=StoreUnavailable())
     health = service_health.ServiceHealth(
         build_test_settings(tmp_path), sqlite_database, None, get_mirrored_folder=uploads

@@ -44,7 +44,7 @@ async def test_a_mistyped_name_is_fixed_without_a_decision(standing_body, admin,
 
 
 @pytest.mark.parametrize("renamed_before", [False, True])
-async def test_mending_todays_name_leaves_one_that_is_to_come(standing_body, sqlite_database, renamed_before):
+async def test_correcting_todays_name_keeps_a_future_name(standing_body, sqlite_database, renamed_before):
     here, ahead = "/units/so-y-te", TODAY + timedelta(days=9)
     if renamed_before:
         await standing_body.post_act_ok(f"{here}/names", NAME, 201)
@@ -65,7 +65,7 @@ async def test_mending_todays_name_leaves_one_that_is_to_come(standing_body, sql
         ("/blocs/vhxh/years/2025/leaders", LEADERS, STRANGERS - {"quan-tri"}),
     ],
 )
-async def test_only_the_standing_body_enters_a_change_and_each_once(
+async def test_only_the_standing_body_changes_a_unit_and_a_repeated_request_counts_once(
     client_without_temporal, standing_body, address, body, strangers
 ):
     for login in sorted(strangers):
@@ -90,7 +90,7 @@ async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_na
     assert listed["ban-dan-toc"] == "Sở Dân tộc và Tôn giáo"
 
 
-async def test_changes_that_cannot_be_are_refused_by_name(standing_body):
+async def test_each_impossible_change_of_a_unit_has_its_own_error_code(standing_body):
     here = "/units/ban-dan-toc"
     itself = {**MERGER, "successor_id": "ban-dan-toc"}
     assert read_problem(await standing_body.post_act(f"{here}/merger", itself)) == (422, "merger_cycle")
@@ -107,7 +107,7 @@ async def test_changes_that_cannot_be_are_refused_by_name(standing_body):
     assert read_problem(await standing_body.post_act("/units/cao-dang/merger", into_ended)) == (409, "unit_merged")
 
 
-async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(client_without_temporal, standing_body):
+async def test_an_ended_unit_cannot_propose_and_is_told_its_successor(client_without_temporal, standing_body):
     await standing_body.post_act("/units/ban-dan-toc/merger", MERGER)
     await standing_body.post_act("/units/cao-dang/dissolution", DISSOLUTION)
     merged = await sign_in_client(client_without_temporal, "ban-dan-toc")
@@ -147,7 +147,7 @@ async def test_a_years_round_is_opened_by_that_years_leaders_alone(
     assert (await standing_body.read("/rounds/2024.vhxh"))["stage"] == "scoring"
 
 
-async def test_the_next_year_takes_over_the_members_that_still_are(standing_body):
+async def test_the_next_year_takes_over_the_members_that_still_exist(standing_body):
     await standing_body.post_act("/units/cao-dang/dissolution", DISSOLUTION)
     path = "/blocs/vhxh/years/2025/leaders"
     alike = {"leader_unit_id": "so-y-te", "deputy_unit_id": "so-y-te"}
@@ -163,7 +163,7 @@ async def test_the_next_year_takes_over_the_members_that_still_are(standing_body
     assert "cao-dang" in years[2024]["member_unit_ids"]
 
 
-async def test_a_round_opens_over_the_members_that_still_are_under_their_names_of_today(sqlite_database):
+async def test_a_round_opens_with_the_active_members_under_their_current_names(sqlite_database):
     set_up_province(sqlite_database)
     office = sqlite_database.accounts.get_actor("so-noi-vu")
     now = datetime.now(UTC)
@@ -181,7 +181,7 @@ async def test_a_round_opens_over_the_members_that_still_are_under_their_names_o
     ]
 
 
-async def test_a_unit_that_its_twin_request_creates_meanwhile_gets_the_same_receipt(
+async def test_two_concurrent_requests_to_create_a_unit_get_the_same_receipt(
     standing_body, sqlite_database, monkeypatch
 ):
     body, key = {"name": "Sở Mới", "kind": "department", "decision_number": "5/QĐ-UBND"}, make_unique_key()

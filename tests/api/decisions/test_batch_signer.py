@@ -90,18 +90,20 @@ def list_item_standings(batch: SigningBatch) -> list[ItemStanding]:
     return [one.standing for one in batch.items]
 
 
-async def test_all_are_done_in_order_each_under_a_key_of_its_own(signer, signing_acts, sqlite_database):
+async def test_a_batch_signs_its_decisions_in_order_each_under_its_own_idempotency_key(
+    signer, signing_acts, sqlite_database
+):
     batch = await wait_for_batch_end(sqlite_database, await start_batch(signer))
     assert batch.get_status_at(datetime.now(UTC)) is SigningBatchStatus.FINISHED
     assert signing_acts.calls == [("chu-tich", f"{batch.id}:{decision_id}", decision_id, PIN) for decision_id in LIST]
 
 
-async def test_issuing_says_whether_to_publish(signer, signing_acts, sqlite_database):
+async def test_an_issuing_batch_passes_on_the_choice_to_publish(signer, signing_acts, sqlite_database):
     await wait_for_batch_end(sqlite_database, await start_batch(signer, BatchAct.ISSUE))
     assert signing_acts.calls[0][1].endswith(":d-1:False")
 
 
-async def test_one_that_is_refused_says_why_and_the_others_are_done(signer, signing_acts, sqlite_database):
+async def test_a_refused_decision_reports_its_reason_and_the_batch_continues(signer, signing_acts, sqlite_database):
     async def second_refused(decision_id: str) -> None:
         if decision_id == "d-2":
             raise WrongStage(act="sign", stage="lapsed")
@@ -124,7 +126,9 @@ async def test_a_wrong_secret_is_tried_once(signer, signing_acts, sqlite_databas
     assert batch.get_status_at(datetime.now(UTC)) is SigningBatchStatus.STOPPED
 
 
-async def test_a_stop_lets_the_one_in_hand_be_finished_and_begins_no_other(signer, signing_acts, sqlite_database):
+async def test_stopping_a_batch_finishes_the_current_decision_and_begins_no_other(
+    signer, signing_acts, sqlite_database
+):
     in_hand, stop_requested = asyncio.Event(), asyncio.Event()
 
     async def slow(_: str) -> None:
@@ -142,7 +146,7 @@ async def test_a_stop_lets_the_one_in_hand_be_finished_and_begins_no_other(signe
     assert (batch.done_decision_ids, batch.pending_decision_ids) == (("d-1",), ("d-2", "d-3"))
 
 
-async def test_a_closing_service_finishes_the_one_in_hand_and_no_other(signer, signing_acts, sqlite_database):
+async def test_a_shutdown_finishes_the_current_decision_and_begins_no_other(signer, signing_acts, sqlite_database):
     in_hand, go_on = asyncio.Event(), asyncio.Event()
 
     async def slow(_: str) -> None:
@@ -196,7 +200,7 @@ async def test_a_defect_ends_the_batch_and_its_message_is_not_logged(
     assert logged == [f"batch.failed {batch.id} RuntimeError"]
 
 
-async def test_sent_twice_it_runs_once(signer, signing_acts, sqlite_database):
+async def test_a_batch_that_is_sent_twice_runs_once(signer, signing_acts, sqlite_database):
     first, again = await asyncio.gather(start_batch(signer), start_batch(signer))
     assert first.id == again.id
     await wait_for_batch_end(sqlite_database, first)
@@ -239,7 +243,7 @@ async def test_the_signers_authority_is_read_again_for_each_decision(signer, sig
     assert [given in actor.appointments for actor in signing_acts.actors] == [False, True, True]
 
 
-async def test_a_service_that_stops_lets_go_of_its_batches(sqlite_database, tmp_path, monkeypatch):
+async def test_a_stopping_service_shuts_down_its_batch_signer(sqlite_database, tmp_path, monkeypatch):
     closed: list[BatchSigner] = []
 
     async def close(signer: BatchSigner) -> None:

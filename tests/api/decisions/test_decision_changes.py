@@ -48,7 +48,7 @@ async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_grant
     assert read_problem(await standing_body.post_act(f"{here}/cancellations", nobody)) == (403, "no_live_assignment")
 
 
-async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(service_after_story, anonymous_client):
+async def test_a_correction_is_a_draft_that_can_be_reassigned_and_sent_back(service_after_story, anonymous_client):
     standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
     decision = await find_issued_grant(standing_body)
     named = decision["recipients"][0]["nomination_id"]
@@ -74,7 +74,7 @@ async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(se
     assert (await standing_body.read(f"/nominations/{named}"))["stage"] == "awarded"
 
 
-async def test_what_is_signed_or_issued_while_it_is_sent_again_does_not_stand_in_its_own_way(
+async def test_a_retry_that_races_with_its_own_signature_or_issue_is_not_refused(
     service_after_story, anonymous_client, monkeypatch
 ):
     standing_body = await sign_in_client(anonymous_client, "so-noi-vu")

@@ -50,7 +50,7 @@ async def test_a_units_decision_may_precede_its_nomination_but_not_the_achieveme
     await unit.post_act_ok_twice(path, number | {"decided_on": f"{LAST_YEAR}-03-01"})
 
 
-async def test_a_units_decision_for_many_has_the_same_check(anonymous_client, service):
+async def test_a_units_decision_for_many_nominees_must_not_precede_the_achievement(anonymous_client, service):
     case = await propose_worker(await sign_in_client(anonymous_client, UNIT), "Mã Thị Bích")
     typed = {"number": "12/QĐ-SKHCN", "decided_on": f"{LAST_YEAR - 1}-12-20"}
     page = await send_in_bulk(anonymous_client, UNIT, "record_unit_decision", case, typed)

@@ -91,7 +91,7 @@ async def test_no_view_shows_struck_names_or_internal_reasons(client_without_tem
     assert all(secret in "".join(responses["kiem-toan"].values()) for secret in SECRETS)
 
 
-def test_queries_hide_them_for_every_caller(database):
+def test_queries_hide_struck_names_and_internal_reasons_for_every_caller(database):
     queries = database.case_queries
     visibility = compute_visibility(queries, OUTSIDER, NOW)
     entries = queries.list_chain_entries("decision:d-1", visibility)
@@ -106,7 +106,7 @@ def test_a_replaced_or_annulled_scan_is_for_the_central_bodies(database):
     assert all(files.can_read_file(samples.STANDING_OFFICER, one.sha256, NOW) for one in scans)
 
 
-def test_a_past_day_shows_neither(database):
+def test_a_past_day_shows_neither_struck_names_nor_internal_reasons(database):
     first, second = (database.case_queries.with_past_day(DAY + timedelta(days)) for days in (0, 1))
     visibility, clerk_visibility = (compute_visibility(database.case_queries, one, NOW) for one in (OUTSIDER, CLERK))
     assert get_visible_decision(first, clerk_visibility, "d-1").issued_paper == ANNULLED

@@ -13,7 +13,7 @@ from tests.api.callers import API, read_problem
 FILE = {"file": ("a.pdf", b"%PDF-1.7", "application/pdf")}
 
 
-async def test_of_fifty_files_at_once_few_are_examined_and_the_others_must_retry_later(
+async def test_of_fifty_concurrent_file_checks_few_run_and_the_others_must_retry_later(
     client_without_temporal, monkeypatch
 ):
     over, examined = threading.Event(), threading.Semaphore(0)

@@ -103,7 +103,7 @@ def list_alt_texts(answer: RenderedFile) -> str:
         (replace(CODED, kind=DecisionKind.CORRECT), {"certificate", "certificate_overprint"}),
     ],
 )
-def test_only_an_issued_grant_has_papers_by_what_it_grants(decision, papers):
+def test_only_an_issued_grant_has_papers_and_they_depend_on_its_award(decision, papers):
     assert {one.value for one in list_renderable_decision_papers(build_paper_sources(), decision)} == papers
 
 
@@ -115,7 +115,7 @@ def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind):
     assert "Bà Nguyễn Thị Phượng Huyền" in text
 
 
-def test_a_certificate_says_where_it_can_be_verified():
+def test_a_certificate_shows_where_to_verify_the_award():
     kind = DecisionPaper.CERTIFICATE
     coded = of_decisions.render_decision_pdf(build_paper_sources(), "d", kind, CLERK)
     assert "https://thidua.example.vn/verify/7K3M9QXT2ABC" in list_alt_texts(coded)
@@ -131,7 +131,7 @@ def test_a_draft_is_hidden_outside_the_central_bodies():
         )
 
 
-def test_only_who_prints_them_is_offered_certificates_and_gets_them():
+def test_only_the_offices_that_print_certificates_are_offered_them_and_get_them():
     assert set(list_papers_for_reader(build_paper_sources(), CODED, CLERK)) == set(
         list_renderable_decision_papers(build_paper_sources(), CODED)
     )
@@ -156,7 +156,9 @@ def find_issued_merit(played: Service) -> Decision:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["certificate", "certificate_overprint"])
-async def test_only_who_prints_them_gets_certificates_over_http(service_after_story, anonymous_client, kind):
+async def test_only_the_offices_that_print_certificates_download_them_over_http(
+    service_after_story, anonymous_client, kind
+):
     merit = find_issued_merit(service_after_story)
     path = f"/decisions/{merit.id}/drawn/{kind}"
     for login in ("so-noi-vu", "van-thu", merit.signer_id):
@@ -179,7 +181,7 @@ async def test_a_certificate_says_for_what_its_recipient_is_honoured(service_aft
 
 
 @pytest.mark.slow
-async def test_a_page_leads_to_certificates_only_for_who_prints_them(service_after_story):
+async def test_a_page_links_to_certificates_only_for_the_offices_that_print_them(service_after_story):
     merit = find_issued_merit(service_after_story)
     page = f"/decisions/{merit.id}"
     for login, offered in (("van-thu", True), ("kiem-toan", False)):
@@ -236,7 +238,7 @@ def test_a_notice_gives_the_share_by_the_rules_of_its_round():
     assert "1/3 (33,33%)" in text
 
 
-def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
+def test_a_letter_bears_the_units_name_at_the_time_of_the_proposal():
     renamed = Unit("so-y-te", "Sở Y tế và Dân số", "Sở YT&DS")
     sources = build_paper_sources(get_unit=lambda _: renamed)
     kind = NominationPaper.SUBMISSION_LETTER
@@ -247,7 +249,7 @@ def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
 
 
 @pytest.mark.parametrize("draft", [GRANT, FORWARD, CORRECT, CANCEL], ids=lambda one: one.kind)
-def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
+def test_a_draft_can_be_read_as_a_paper_before_signing(draft):
     sources = build_paper_sources(draft)
     assert list_papers_for_reader(sources, draft, OTHER) == (DecisionPaper.DRAFT, DecisionPaper.PRINTED_DRAFT)
     rendered = of_decisions.render_decision_pdf(sources, draft.id, DecisionPaper.DRAFT, OTHER)
@@ -261,7 +263,7 @@ def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
         of_decisions.render_decision_pdf(sources, draft.id, DecisionPaper.DRAFT, outside)
 
 
-def test_there_is_no_draft_to_read_once_it_is_signed():
+def test_a_signed_decision_has_no_draft_paper():
     signed = replace(CODED, stage=DecisionStage.SIGNED)
     assert list_papers_for_reader(build_paper_sources(signed), signed, CLERK) == ()
     with pytest.raises(DocumentUnavailable):

@@ -50,7 +50,9 @@ def list_item_results(batch: Json) -> list[tuple[str, str]]:
     return [(one["standing"], one["error"]) for one in batch["items"]]
 
 
-async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(service_after_story, anonymous_client):
+async def test_a_batch_is_signed_and_issued_and_a_refusal_affects_only_its_own_decision(
+    service_after_story, anonymous_client
+):
     chairman, clerk = (
         await sign_in_client(anonymous_client, "chu-tich"),
         await sign_in_client(anonymous_client, "van-thu"),
@@ -89,7 +91,7 @@ async def test_sending_back_is_an_exception_only_after_the_signature(service_aft
     assert listed & {f"decision:{signed}", f"decision:{unsigned}"} == {f"decision:{signed}"}
 
 
-async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_else(
+async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_cannot_be_reused(
     service_after_story, anonymous_client
 ):
     chairman, key = await sign_in_client(anonymous_client, "chu-tich"), make_unique_key()
@@ -101,7 +103,7 @@ async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_
     assert read_problem(other) == (409, "idempotency_key_reused")
 
 
-async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(service_after_story, anonymous_client):
+async def test_only_the_user_who_began_a_batch_can_see_and_stop_the_batch(service_after_story, anonymous_client):
     chairman = await sign_in_client(anonymous_client, "chu-tich")
     begun = (await chairman.post_act("/signing-batches", build_batch_body(["d-none"]))).json()
     for login in ("pho-chu-tich", "van-thu", "kiem-toan", "ban-dan-toc"):
@@ -134,7 +136,7 @@ async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(service_after
     assert (await chairman.read(f"/decisions/{drafts[0]}"))["stage"] == "in_signing"
 
 
-async def test_what_is_sent_is_looked_at_before_a_batch_begins(service_after_story, anonymous_client):
+async def test_a_batch_request_is_validated_before_the_batch_begins(service_after_story, anonymous_client):
     chairman = await sign_in_client(anonymous_client, "chu-tich")
     for wrong in (build_batch_body([]), build_batch_body(["d-1"], "strike"), {"act": "sign"}):
         assert read_problem(await chairman.post_act("/signing-batches", wrong)) == (422, "request_invalid")

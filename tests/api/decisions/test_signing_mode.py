@@ -134,7 +134,9 @@ async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificate
     assert "Chọn cách ký quyết định" in history.text  # "Chose how decisions are signed"
 
 
-async def test_only_the_administrator_chooses_and_until_then_both_ways_work(client_without_temporal, admin, unit):
+async def test_only_the_administrator_chooses_the_signing_mode_and_the_default_allows_both(
+    client_without_temporal, admin, unit
+):
     clerk = await sign_in_client(client_without_temporal, CLERK)
     view = await clerk.read(MODE)
     assert (view["signing_mode"], view["chosen_at"]) == ("both", None)
@@ -180,7 +182,7 @@ async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
     assert issued.index("drawn/money_table") < issued.index("Các bản khác")  # "Other copies"
 
 
-async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province, live_service):
+async def test_the_clerks_email_names_the_draft_to_print_and_its_deadline(province, live_service):
     await province.choose("paper")
     live_service.database.emails.save_preferences(
         EmailPreferences(CLERK, "van-thu@example.vn", "vi", datetime.now(UTC))
@@ -193,7 +195,7 @@ async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province
     assert "ký tay, rồi ghi văn bản đã ký" in message.text  # "sign by hand, then enter the signed paper"
 
 
-async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
+async def test_a_province_that_signs_digitally_refuses_a_paper_signature_on_a_new_draft(province):
     await province.choose("digital")
     draft = await province.draft(UNCERTIFIED)
     assert await province.tasks(CLERK, draft) == []
@@ -208,7 +210,7 @@ async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
     assert not [one for one in links if "printed_draft" in one or "#issue_on_paper" in one]
 
 
-async def test_drafts_under_way_go_on_after_a_change(province):
+async def test_existing_drafts_continue_after_the_signing_mode_changes(province):
     await province.choose("both")
     signed, printed = await province.draft(CERTIFIED), await province.draft(CERTIFIED)
     await province.post_act_ok(CERTIFIED, f"{signed}/signature", {"secret": SECRET})
@@ -229,7 +231,7 @@ async def test_drafts_under_way_go_on_after_a_change(province):
 
 
 @pytest.mark.usefixtures("no_keys")
-async def test_with_both_a_signer_without_a_certificate_is_led_to_paper(province, live_service):
+async def test_where_both_modes_are_allowed_a_signer_without_a_certificate_is_led_to_paper(province, live_service):
     await province.choose("both")
     draft = await province.draft(UNCERTIFIED)
     assert await province.tasks(CLERK, draft) == ["issue_on_paper"]

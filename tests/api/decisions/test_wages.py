@@ -22,7 +22,7 @@ PAPERS = ("submission_letter", "achievement_report", "achievement_confirmation")
 
 @pytest.mark.timeout(600)
 @pytest.mark.completes("/signing/papers/{decision_id}/reading")
-async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed(tmp_path):
+async def test_a_decisions_prizes_follow_the_current_base_wage_until_the_signature(tmp_path):
     """By hand: 3, 1.5 and 2.25 times the wage, rounded up to ten thousand.
 
     At 2,530,000: 3 x 7,590,000 + 3 x 3,800,000 + 5,700,000 = 39,870,000.

@@ -200,7 +200,7 @@ async def test_events_and_the_case_file_name_the_signer(anonymous_client, servic
     assert f"(Người ký: {SIGNER})" in capsys.readouterr().out  # "Signer"
 
 
-async def test_an_officials_name_means_the_nominee_after_for(anonymous_client, service):
+async def test_an_officials_name_after_the_word_for_is_read_as_a_nominee(anonymous_client, service):
     clerk = service.database.accounts.get_account("van-thu").name
     await enter_paper(anonymous_client, service, "so-giao-duc", clerk)
     await sign_in(anonymous_client, "kiem-toan")

@@ -35,7 +35,7 @@ async def read_whole_feed(caller: ApiClient, after: int = 0, **params: object) -
         reached = batch["reached"]
 
 
-async def test_a_follower_from_the_start_has_all_that_the_database_has(auditor, sqlite_database):
+async def test_a_follower_from_the_start_gets_every_stored_event(auditor, sqlite_database):
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
     events, reached = await read_whole_feed(auditor, limit=2)
@@ -113,7 +113,7 @@ async def follower(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[A
         yield await sign_in_client(caller, "kiem-toan")
 
 
-async def test_many_wait_without_a_connection_and_are_notified_at_once(follower, sqlite_database):
+async def test_many_followers_wait_without_a_database_connection_and_are_notified_at_once(follower, sqlite_database):
     before = sqlite_database.audit_order.assign_and_get_last_position()
     waiting = [asyncio.create_task(follower.get("/events", after=before, wait=30)) for _ in range(MAX_STREAMS_PER_USER)]
     await asyncio.sleep(1)
@@ -130,7 +130,7 @@ async def test_many_wait_without_a_connection_and_are_notified_at_once(follower,
     assert nothing.json() == {"items": [], "reached": before + 1}
 
 
-async def test_a_stream_that_broke_off_goes_on_where_it_was(follower, sqlite_database):
+async def test_a_broken_stream_resumes_at_its_last_position(follower, sqlite_database):
     before = sqlite_database.audit_order.assign_and_get_last_position()
     samples.propose(sqlite_database, UNITS[0])
     *_, first = await read_streamed_events(follower, before + 1)
@@ -155,9 +155,7 @@ async def read_streamed_events(caller: ApiClient, count: int, **headers: str) ->
     return received
 
 
-async def test_a_client_that_leaves_a_stream_while_it_catches_up_is_no_internal_error(
-    follower, sqlite_database, caplog
-):
+async def test_a_disconnect_while_a_stream_catches_up_is_no_internal_error(follower, sqlite_database, caplog):
     for unit_id in UNITS:
         samples.propose(sqlite_database, unit_id)
     caplog.set_level("INFO", "suyton.requests")

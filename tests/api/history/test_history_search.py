@@ -47,7 +47,7 @@ KNOWN = {
         ("", {}, 0),
     ],
 )
-def test_a_question_is_understood(question, meant, year):
+def test_a_question_is_parsed_into_its_filters(question, meant, year):
     assert parse_search(question, KNOWN, ("unit",)).values == meant | ({"year": str(year)} if year else {})
 
 
@@ -97,14 +97,14 @@ TODAY = date(2026, 12, 24)  # a Thursday
         ("signed last week", date(2026, 12, 14), date(2026, 12, 20)),
     ],
 )
-def test_days_are_understood_and_no_longer_a_year(question, since, until):
+def test_a_date_or_period_is_parsed_as_days_and_not_as_an_award_year(question, since, until):
     found = parse_search(question, KNOWN, today=TODAY).values
     assert (found.get("period", "/"), found.get("year")) == (f"{since or ''}/{until or ''}", None)
 
 
 # In English: "last 6 months of the year", "third quarter", "July"
 @pytest.mark.parametrize("question", ["6 tháng cuối năm", "quý 3", "tháng 7"])
-def test_days_without_a_year_are_the_latest_that_have_begun(question):
+def test_a_period_without_a_year_is_the_latest_one_that_has_begun(question):
     assert parse_search(question, KNOWN, today=date(2027, 3, 1)).values["period"].startswith("2026-07-01/")
 
 
@@ -136,6 +136,6 @@ def test_a_decision_is_searched_for_by_its_number_as_printed(question):
         ("Ai ký, ai trả lại", ("ký",)),  # "Who signed, who returned", "sign"
     ],
 )
-def test_no_word_is_dropped_in_silence(question, unknown):
+def test_every_unused_word_of_a_question_is_reported(question, unknown):
     fillers = [("", one) for one in ("ai", "đã", "cho", "trong")]  # a particle of the past tense
     assert parse_search(question, {**KNOWN, FILLER: fillers}, ("unit",), TODAY).list_phrases() == unknown

@@ -25,7 +25,7 @@ def witness_state(tmp_path: Path) -> WitnessState:
     return WitnessState.load_or_create(tmp_path / "witness", "noivu.example.vn", [str(LOG)])
 
 
-async def test_a_third_party_sees_the_log_grow_and_keeps_what_it_saw(service, witness_state, tmp_path):
+async def test_a_third_party_can_verify_that_the_log_only_grows(service, witness_state, tmp_path):
     seen = await asyncio.to_thread(witness_state.fetch_and_cosign_checkpoint, f"{service.base_url}/log")
     assert seen.size > 0
     assert seen.note.verify_and_get_signing_time(LOG)

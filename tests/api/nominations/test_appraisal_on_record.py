@@ -59,7 +59,7 @@ async def test_each_office_is_offered_only_the_answers_that_it_may_give(anonymou
         assert offered == [f"/api/v1{where}/consultations/{own}/answer"]
 
 
-async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struck(anonymous_client):
+async def test_a_pending_matter_on_record_blocks_an_appraisal_until_the_fact_is_struck(anonymous_client):
     unit, body = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, "so-noi-vu")
     where = await propose_for_appraisal(unit, "Cứu hộ trong lũ")
     matter = {"kind": "hold", "content": {"cause": "inspection", "since": TODAY.isoformat()}}
@@ -77,7 +77,7 @@ async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struc
     await body.post_act_ok(f"{where}/appraisal", {"remark": "Đã xem bản giấy"}, key="same")
 
 
-async def test_one_deed_typed_otherwise_is_the_same_deed(anonymous_client):
+async def test_a_deed_in_another_case_or_spacing_is_the_same_deed(anonymous_client):
     unit = await sign_in_client(anonymous_client, UNIT)
     proposal = await unit.build_sudden_proposal(UNIT, "Chữa cháy rừng")
     deed = proposal.pop("achievement")

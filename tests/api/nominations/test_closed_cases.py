@@ -80,7 +80,7 @@ CLOSED = [
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize(("login", "path", "body", "expected"), CLOSED)
-async def test_a_closed_case_refuses_by_role_first_and_by_stage_then(
+async def test_a_closed_case_checks_the_role_first_and_the_stage_second(
     service_after_story, anonymous_client, login, path, body, expected
 ):
     person = await sign_in_client(anonymous_client, login)
@@ -94,7 +94,7 @@ async def test_a_bloc_has_one_round_a_year(service_after_story, anonymous_client
     assert read_problem(await leader.post_act("/rounds", again)) == (409, "round_exists")
 
 
-async def test_lists_take_only_cases_that_are_ready(service_after_story, anonymous_client):
+async def test_sittings_and_decisions_take_only_nominations_that_are_ready(service_after_story, anonymous_client):
     secretary = await sign_in_client(anonymous_client, "thu-ky")
     sitting = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(1), "nomination_ids": []}
     assert read_problem(await secretary.post_act("/sittings", sitting)) == (422, "no_candidates")
@@ -108,7 +108,9 @@ async def test_lists_take_only_cases_that_are_ready(service_after_story, anonymo
     assert read_problem(await unit.post_act("/decisions", draft)) == (403, "not_authorised")
 
 
-async def test_a_body_is_only_convened_over_what_its_route_gives_it(service_after_story, anonymous_client):
+async def test_a_body_is_convened_only_for_nominations_whose_route_includes_that_body(
+    service_after_story, anonymous_client
+):
     there = Registrar(service_after_story.database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     queries = service_after_story.database.case_queries
     proposed = queries.list_nominations(NominationFilter(round_id="2023.vhxh"), limit=200).items
@@ -148,7 +150,7 @@ async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(service_
     assert read_problem(await outsider.get("/ballots/2023.vhxh.b1")) == (404, "unknown")
 
 
-async def test_sittings_and_drafts_are_the_centres_own(service_after_story, anonymous_client):
+async def test_sittings_and_drafts_are_visible_only_to_the_central_bodies(service_after_story, anonymous_client):
     known = await find_sitting_and_decision_ids(service_after_story)
     unit = await sign_in_client(anonymous_client, "ban-dan-toc")
     assert await unit.read_list("/sittings") == []
@@ -165,7 +167,7 @@ async def test_sittings_and_drafts_are_the_centres_own(service_after_story, anon
     assert (await unit.read(draft))["stage"] == "issued"
 
 
-async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(service_after_story, anonymous_client):
+async def test_an_exported_case_can_be_verified_without_the_service(service_after_story, anonymous_client):
     decision = (await find_sitting_and_decision_ids(service_after_story))["decision"]
     auditor, unit = (
         await sign_in_client(anonymous_client, "kiem-toan"),

@@ -9,7 +9,7 @@ pytestmark = pytest.mark.slow
 UNIT = "so-thong-tin"
 
 
-async def test_a_dossier_received_under_an_earlier_pack_is_judged_by_it_until_the_day_is_put_right(anonymous_client):
+async def test_a_dossier_is_judged_by_the_rule_pack_of_its_day_of_receipt_until_that_day_is_corrected(anonymous_client):
     unit, office = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, "so-noi-vu")
     proposal = await unit.build_sudden_proposal(UNIT, "Cứu người năm trước") | {"achieved_from": "2023-11-01"}
     case = f"/nominations/{await unit.open_case('/nominations', proposal | {'year': 2023})}"

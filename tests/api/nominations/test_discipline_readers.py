@@ -101,7 +101,7 @@ async def test_whoever_is_shown_no_measure_is_not_logged(anonymous_client, servi
     assert (answer.status_code, take_readers(service.database, awarded["subject"])) == (200, set())
 
 
-async def test_an_officer_who_confirmed_a_measure_is_logged_when_their_recent_acts_show_it(anonymous_client, service):
+async def test_an_officer_is_logged_as_a_reader_when_their_recent_acts_show_a_measure(anonymous_client, service):
     case = await propose_person(anonymous_client, "in_appraisal")
     record_facts(service.database, case["subject_id"], Discipline("warning", date(case["year"] - 1, 1, 1), None))
     office = await sign_in_client(anonymous_client, OFFICE)
@@ -150,7 +150,9 @@ async def test_a_suggestion_that_rests_on_a_year_with_a_measure_logs_its_reader(
     assert take_readers(sqlite_database, UNIT) == {MEMBER}
 
 
-async def test_a_record_in_a_temporal_payload_logs_the_auditor(client_without_temporal, sqlite_database, dev_server):
+async def test_decoding_a_temporal_payload_with_a_record_logs_the_auditor(
+    client_without_temporal, sqlite_database, dev_server
+):
     record_facts(sqlite_database, UNIT, Discipline("warning", date(2023, 8, 1), None))
     (payload,) = dev_server.client.data_converter.payload_converter.to_payloads(
         [{"record": sqlite_database.subject_records.record(UNIT)}]

@@ -87,7 +87,7 @@ def test_a_fact_that_a_rule_looked_at_is_described_in_the_readers_words(used):
     assert SAID[used] in translate_fact_used_by_rule(Wording.load(), "vi", used)
 
 
-async def test_a_unit_is_not_told_that_somebody_has_denounced_it(client_without_temporal, standing_body, case):
+async def test_a_unit_is_not_told_of_a_denunciation(client_without_temporal, standing_body, case):
     record = "/subjects/ban-dan-toc"
     matter = {"kind": "hold", "content": {"cause": "complaint", "since": "2023-05-01"}}
     await standing_body.post_act(f"{record}/facts", matter)

@@ -45,20 +45,20 @@ async def test_routes_that_require_a_token_explain_how_to_get_one(client_without
         ({"award_id": LABOUR, "is_posthumous": True}, "particular_unfit", "Posthumous award"),
     ],
 )
-async def test_each_refusal_names_what_lacks(client_without_temporal, sent, refused, told):
+async def test_each_refusal_names_what_is_missing(client_without_temporal, sent, refused, told):
     unit = await sign_in_client(client_without_temporal, "so-y-te")
     answer = await unit.post_act("/nominations", sent)
     assert read_problem(answer)[1] == refused
     assert told in answer.text  # the sentence says names, the facts beside it the codes to send
 
 
-async def test_who_speaks_for_no_unit_is_asked_for_which(standing_body):
+async def test_a_caller_without_a_unit_is_asked_to_name_one(standing_body):
     answer = await standing_body.post_act("/nominations", {"award_id": LABOUR})
     assert read_problem(answer) == (422, "unit_needed")
     assert answer.json()["concerns"] == ["unit_id"]
 
 
-async def test_an_award_and_its_papers_are_enough(anonymous_client):
+async def test_a_proposal_needs_only_an_award_and_its_papers(anonymous_client):
     """As one form; sent again, in whichever form, it is the same act."""
     unit = await sign_in_client(anonymous_client, "so-giao-duc")
     papers = {kind: (f"{kind}.pdf", build_plain_pdf(kind)) for kind in KINDS}
@@ -74,7 +74,7 @@ async def test_an_award_and_its_papers_are_enough(anonymous_client):
     assert {one["kind"] for one in case["dossier"]} == set(KINDS)
 
 
-async def test_a_person_is_put_forward_by_name(anonymous_client):
+async def test_a_person_is_proposed_by_name(anonymous_client):
     unit = await sign_in_client(anonymous_client, "so-giao-duc")
     printed = {"honorific": "mr", "post": "Bác sĩ", "address": "Bệnh viện tỉnh"}
     proposed = {"award_id": "advanced_worker", "subject_name": "Nguyễn Văn A", **printed}

@@ -11,7 +11,7 @@ from tests.support.papers.plain_papers import build_plain_pdf
 pytestmark = pytest.mark.slow
 
 
-async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothing(anonymous_client, service):
+async def test_one_form_returns_many_cases_and_a_second_submission_changes_nothing(anonymous_client, service):
     cases = [await propose_sudden_award(anonymous_client, unit) for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "return_for_supplement", "nomination_id": cases}
@@ -26,7 +26,7 @@ async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothin
         assert tags.count("standing:nomination:returned") == 1
 
 
-async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(anonymous_client, service):
+async def test_a_units_decision_is_entered_once_for_all_its_nominees(anonymous_client, service):
     unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
     fields = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
     cases = []
@@ -47,7 +47,7 @@ async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(anon
     assert [one.kind for one in last.attachments] == ["award_decision"]
 
 
-async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(anonymous_client, service):
+async def test_passing_many_cases_with_unproven_conditions_asks_for_one_reason_first(anonymous_client, service):
     cases = [await propose_sudden_award(anonymous_client, unit, "Cứu rừng") for unit in UNITS]
     await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "pass_appraisal", "nomination_id": cases}

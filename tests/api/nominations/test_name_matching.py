@@ -78,7 +78,7 @@ async def test_a_units_kind_is_set_by_whoever_manages_units(client_without_tempo
     assert read_problem(await unit.post_act("/nominations", title)) == (422, "dossier_incomplete")
 
 
-async def test_two_units_at_work_have_two_abbreviations(standing_body):
+async def test_two_active_units_cannot_share_an_abbreviation(standing_body):
     school = {"name": "Trường Chuyên", "short_name": "sở y tế", "decision_number": "1"}
     refused = await standing_body.post_act("/units", school)
     assert read_problem(refused) == (409, "short_name_taken")
@@ -86,7 +86,7 @@ async def test_two_units_at_work_have_two_abbreviations(standing_body):
     await standing_body.post_act_ok("/units", {**school, "short_name": "THPT C"}, 201)
 
 
-async def test_a_unit_aims_at_what_its_kind_is_given(unit, sqlite_database):
+async def test_a_unit_registers_only_for_awards_that_its_kind_can_get(unit, sqlite_database):
     step = samples.build_open_round_step(2023)
     rules, line = load_rule_packs().select_rulebook_for_year(2023), replace(step.state.scores[0], unit_id="ban-dan-toc")
     pack_fields = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}

@@ -57,7 +57,7 @@ class Program:
                 assert (await user.post_act(case + kind.endpoint.path, dict(kind.example))).is_client_error, act
 
 
-async def test_each_case_lists_what_is_due_and_then_what_else_is_accepted(anonymous_client):
+async def test_each_case_lists_its_due_acts_first_and_then_its_other_possible_acts(anonymous_client):
     client, program, office = anonymous_client, Program(anonymous_client), "so-noi-vu"
     found = await create_nomination_at(client, "in_bloc")
     case, round_ = f"/nominations/{found['id']}", f"/rounds/{found['round_id']}"
@@ -107,7 +107,7 @@ async def test_each_case_lists_what_is_due_and_then_what_else_is_accepted(anonym
     await program.check_other_acts_are_refused("van-thu", decision)
 
 
-async def test_the_short_list_says_what_each_summary_says(anonymous_client):
+async def test_the_list_of_nominations_agrees_with_each_summary(anonymous_client):
     client = anonymous_client
     readers = [await sign_in_client(client, login) for login in ("so-noi-vu", UNIT)]
 

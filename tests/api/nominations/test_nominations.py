@@ -76,7 +76,7 @@ async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service
         ({"ground_id": "none"}, "ground_unknown", ("Thành tích",)),
     ],
 )
-async def test_a_refusal_names_what_there_is_in_words(client, given, refusal, words):
+async def test_a_refusal_lists_the_allowed_values_in_words_and_not_as_codes(client, given, refusal, words):
     unit = await sign_in_client(client, "so-y-te")
     body = await build_proposal(unit, "so-y-te", "provincial_certificate_of_merit") | given
     answer = await unit.post_act("/nominations", body, language="vi")
@@ -114,7 +114,7 @@ async def test_a_reused_key_is_refused_with_other_content_and_returns_its_receip
     assert (await unit.post_act("/nominations", body, key=key)).json() == first.json()
 
 
-async def test_an_act_without_a_key_is_not_done(client):
+async def test_an_act_without_an_idempotency_key_is_refused(client):
     unit = await sign_in_client(client, "so-van-hoa")
     body = await build_proposal(unit, "so-van-hoa")
     answer = await client.post("/api/v1/nominations", json=body, headers=unit.headers)
@@ -164,7 +164,7 @@ async def test_an_invalid_proposal_is_refused_with_its_own_error_code(client, lo
     assert read_problem(await unit.post_act("/nominations", body)) == expected
 
 
-async def test_a_paper_that_was_never_handed_in_is_refused(client):
+async def test_a_paper_that_was_never_uploaded_is_refused(client):
     unit = await sign_in_client(client, "so-van-hoa")
     body = await build_proposal(unit, "so-van-hoa")
     body["dossier"][0]["sha256"] = "0" * 64
@@ -172,7 +172,7 @@ async def test_a_paper_that_was_never_handed_in_is_refused(client):
 
 
 @pytest.mark.slow
-async def test_a_case_is_read_only_by_those_to_whom_it_is_visible(client):
+async def test_a_case_is_read_only_by_those_who_may_see_the_case(client):
     unit = await sign_in_client(client, "so-khoa-hoc")
     body = await build_proposal(unit, "so-khoa-hoc")
     await unit.post_act_ok("/nominations", body, 201)
@@ -210,7 +210,7 @@ async def test_a_list_is_given_in_pages_that_miss_nothing(client):
     assert read_problem(await reader.get("/history", limit=0)) == (422, "request_invalid")
 
 
-async def test_scores_are_refused_by_name(client):
+async def test_invalid_scores_are_refused_with_their_own_error_codes(client):
     unit = await sign_in_client(client, "ban-dan-toc")
     path = f"/rounds/{ROUND}/self-scores"
     for body, expected in (
@@ -233,7 +233,7 @@ async def test_outside_a_bloc_the_year_must_have_begun(client):
     assert read_problem(ahead) == (422, "year_ahead")
 
 
-async def test_the_workflow_of_a_case_reports_where_it_stands(client):
+async def test_the_workflow_of_a_case_reports_its_status(client):
     unit, outsider = await sign_in_client(client, "bao-hiem"), await sign_in_client(client, "so-tai-chinh")
     sent = await unit.post_act("/nominations", await build_proposal(unit, "bao-hiem"))
     where = f"{sent.headers['location'].removeprefix(API)}/workflow"
@@ -248,7 +248,7 @@ async def test_the_workflow_of_a_case_reports_where_it_stands(client):
     assert bloc["status"]["stage"] == "scoring"
 
 
-async def test_the_database_reports_where_a_case_stands_if_its_workflow_cannot(client, monkeypatch):
+async def test_the_database_reports_a_cases_status_if_its_workflow_cannot(client, monkeypatch):
     unit = await sign_in_client(client, "bao-hiem")
     sent = await unit.post_act("/nominations", await build_proposal(unit, "bao-hiem", FLAG))
     paths = f"{sent.headers['location'].removeprefix(API)}/workflow", f"/rounds/{ROUND}/workflow"

@@ -28,7 +28,7 @@ def read_docx_text(word: bytes) -> str:
     return "\n".join(one.text for one in docx.Document(io.BytesIO(word)).paragraphs)
 
 
-async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(anonymous_client):
+async def test_the_form_generates_the_letter_and_the_report_from_the_typed_values(anonymous_client):
     await sign_in(anonymous_client, "so-khoa-hoc")
     params = {name: PROPOSAL_BODY[name] for name in ("award_id", "unit_id", "kind")}
     page = (await anonymous_client.get("/proposals", params=params)).text
@@ -40,7 +40,7 @@ async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(anonymo
     assert "Đưa 40 người qua lũ" in read_docx_text(given.content)
 
 
-async def test_an_api_client_gets_them_without_a_dossier(anonymous_client):
+async def test_an_api_client_gets_the_letter_and_the_report_without_a_dossier(anonymous_client):
     unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
     letter = await unit.post_act("/nominations/drafts/submission_letter", PROPOSAL_BODY)
     assert "kính đề nghị" in read_docx_text(letter.content)  # "respectfully proposes"
@@ -90,7 +90,7 @@ async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evide
 
 
 @pytest.mark.parametrize("kind", ["a" * 1500, "a\x7fb"])
-async def test_a_form_names_no_kind_of_paper_that_json_could_not(client_without_temporal, kind):
+async def test_a_form_accepts_only_the_kinds_of_paper_that_json_accepts(client_without_temporal, kind):
     unit = await sign_in_client(client_without_temporal, "so-khoa-hoc")
     headers = unit.headers | {"Idempotency-Key": make_unique_key()}
     files = {kind: ("a.pdf", build_plain_pdf("A paper"))}

@@ -18,7 +18,7 @@ async def build_proposal(unit: ApiClient, unit_id: str) -> Json:
     return await unit.build_sudden_proposal(unit_id, "Cứu người") | person
 
 
-async def test_a_person_put_forward_has_a_record_that_their_unit_manages(anonymous_client):
+async def test_a_proposed_person_has_a_record_that_their_unit_manages(anonymous_client):
     unit, other = await sign_in_client(anonymous_client, "bao-hiem"), await sign_in_client(anonymous_client, "cao-dang")
     assert read_problem(await unit.get(f"/subjects/{PERSON}")) == (404, "unknown")
     before = {one["id"] for one in await unit.read_list("/subjects", unit_id="bao-hiem")}

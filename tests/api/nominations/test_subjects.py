@@ -58,7 +58,7 @@ async def test_an_invalid_fact_is_refused_by_its_field(unit, field):
     assert refused.json()["facts"]["field"] == field
 
 
-async def test_nobody_speaks_for_another_unit_or_reads_its_record(client_without_temporal):
+async def test_nobody_declares_facts_for_another_unit_or_reads_its_record(client_without_temporal):
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
         outsider = await sign_in_client(client_without_temporal, login)
         assert read_problem(await outsider.post_act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login
@@ -66,7 +66,7 @@ async def test_nobody_speaks_for_another_unit_or_reads_its_record(client_without
         assert read_problem(await outsider.get("/subjects", unit_id="ban-dan-toc")) == (404, "unknown")
 
 
-async def test_a_subject_a_fact_and_a_paper_must_be_there(standing_body):
+async def test_an_unknown_subject_fact_or_paper_is_refused(standing_body):
     assert read_problem(await standing_body.get("/subjects/nobody")) == (404, "unknown")
     assert read_problem(await standing_body.post_act("/subjects/nobody/facts", RATING)) == (404, "unknown")
     assert read_problem(await standing_body.post_act(f"{UNIT}/facts/f-0/confirm", {})) == (404, "unknown")

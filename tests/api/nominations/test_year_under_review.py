@@ -66,7 +66,7 @@ async def test_a_proposal_without_a_year_is_for_the_open_year_unless_its_dates_s
 
 
 @pytest.mark.slow
-async def test_of_two_open_rounds_a_proposal_and_a_list_take_that_of_the_open_year(january):
+async def test_of_two_open_rounds_a_proposal_and_a_list_take_the_round_of_the_open_year(january):
     people_office, client = january
     for year in (2026, 2027):
         people_office.database.organisation.save_bloc_year(
@@ -89,7 +89,7 @@ async def test_the_api_reads_the_open_year_by_default(january):
     assert due == await unit.read_list("/prospects", year=2026) != await unit.read_list("/prospects", year=2027)
 
 
-async def test_form_and_list_question_merit_of_the_year_that_has_just_begun(january):
+async def test_form_and_list_warn_of_merit_claimed_for_the_year_that_has_just_begun(january):
     _, client = january
     unit = await sign_in_client(client, UNIT)
     await sign_in(client, UNIT)

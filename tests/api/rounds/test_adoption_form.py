@@ -54,14 +54,14 @@ async def read_finals(bloc):
     [(1, "chốt điểm trước hạn"), (5 / 86_400, "không được xếp hạng")],
     indirect=["scored"],
 )
-async def test_a_silent_units_column_is_adopted_before_and_after_the_deadline(scored, note):
+async def test_a_unit_without_a_self_score_gets_its_score_adopted_before_and_after_the_deadline(scored, note):
     form = await wait_until(lambda: open_form(scored), lambda found: note in found.text)
     for _ in range(2):  # a double click
         assert (await submit_adoption_form(scored, form, SILENT_COLUMN)).status_code == 303
     assert await read_finals(scored) == {UNIT: (98, 1), LEADER: (95.5, 2), DEPUTY: (95.5, 2)}
 
 
-async def test_a_correction_needs_one_reason_for_a_unit_and_is_told_in_vietnamese_figures(scored):
+async def test_a_correction_needs_one_reason_per_unit_and_is_announced_with_decimal_commas(scored):
     await submit_adoption_form(scored, await open_form(scored), SILENT_COLUMN)
     form = await open_form(scored, "?correct=1")
     typed = {f"points:{DEPUTY}:A": "57", f"points:{DEPUTY}:B": "39", f"reason:{DEPUTY}": "Cộng nhầm"}
@@ -76,7 +76,7 @@ async def test_a_correction_needs_one_reason_for_a_unit_and_is_told_in_vietnames
     assert "95,5 → 96). Lý do: Cộng nhầm" in (await open_as(scored.province.client, DEPUTY, "/notices")).words
 
 
-async def test_a_sheet_that_arrives_while_the_form_is_open_is_shown_before_it_is_adopted(scored):
+async def test_a_sheet_that_arrives_while_the_form_is_open_is_shown_before_the_adoption(scored):
     form = await open_form(scored)
     await send_sheet(scored, DEPUTY, first="60")
     refused = await submit_adoption_form(scored, form, SILENT_COLUMN)
@@ -87,7 +87,7 @@ async def test_a_sheet_that_arrives_while_the_form_is_open_is_shown_before_it_is
     assert await read_finals(scored) == {DEPUTY: (100, 1), UNIT: (98, 2), LEADER: (95.5, 3)}
 
 
-async def test_a_draft_comes_back_over_newer_sheets_and_ends_with_the_adoption(scored):
+async def test_a_saved_grid_is_restored_over_newer_sheets_and_deleted_by_the_adoption(scored):
     assert (
         await submit_adoption_form(scored, await open_form(scored), SILENT_COLUMN | {"review": "keep"})
     ).status_code == 303
@@ -101,7 +101,7 @@ async def test_a_draft_comes_back_over_newer_sheets_and_ends_with_the_adoption(s
     assert draft_link not in (await open_page(scored.province.client, "/tasks")).links
 
 
-async def test_after_an_undo_the_grid_has_what_the_adoption_had(scored):
+async def test_after_an_undo_the_grid_shows_the_adopted_values(scored):
     typed = SILENT_COLUMN | {f"points:{DEPUTY}:A": "57", f"reason:{DEPUTY}": "Cộng nhầm", "remark": "Nhất trí"}
     await submit_adoption_form(scored, await open_form(scored), typed)
     await scored.post_act_ok("taking-back", {})
@@ -133,7 +133,7 @@ async def test_the_draft_of_a_correction_is_offered_by_its_name_until_the_vote_h
     ("url", "words"),
     [("{round}/scores", "Hội nghị chấm"), ("/notices", "đơn vị 98 điểm. Lý do: Hội nghị chấm")],
 )
-async def test_a_silent_unit_reads_why_it_got_its_score(scored, url, words):
+async def test_a_unit_without_a_self_score_reads_the_reason_for_its_score(scored, url, words):
     await submit_adoption_form(scored, await open_form(scored), SILENT_COLUMN)
     assert words in (await open_as(scored.province.client, UNIT, url.format(round=scored.path))).words
 

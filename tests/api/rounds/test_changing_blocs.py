@@ -211,13 +211,13 @@ async def test_each_change_of_the_closing_time_reaches_the_voters_even_if_the_ti
 
 
 @pytest.mark.parametrize("name", ["Tập thể Sở Tư pháp", "tap the CB, CCVC so tu phap tinh Bac Kan (tap the)"])
-async def test_a_unit_under_another_wording_is_the_unit_itself_and_goes_to_its_bloc(bloc, own_province, name):
+async def test_a_collective_that_is_the_unit_under_another_wording_goes_through_its_bloc(bloc, own_province, name):
     case = await own_province.propose(UNIT, award_id=MERIT, kind="merit", subject_kind="collective", subject_name=name)
     found = await bloc.office.read(case)
     assert (found["subject_id"], found["round_id"], found["stage"]) == ("", get_id(bloc.path), "in_bloc")
 
 
-async def test_a_parent_cannot_nominate_the_unit_under_it_as_a_collective_of_its_own(own_province):
+async def test_a_parent_cannot_nominate_its_child_unit_as_its_own_collective(own_province):
     await own_province.office.post_act_ok(f"/units/{UNIT}/parent", {"parent_id": "so-y-te"})
     nominee = {"subject_kind": "collective", "subject_name": "Tập thể Sở Tư pháp"}
     answer = await own_province.send_proposal("so-y-te", award_id=MERIT, kind="merit", **nominee)

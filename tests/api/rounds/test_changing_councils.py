@@ -90,7 +90,7 @@ async def test_verify_reports_a_sitting_that_a_former_member_attended(own_provin
     ]
 
 
-async def test_a_time_that_recurs_is_announced_again_and_a_lost_notice_is_found_and_sent(own_province):
+async def test_a_recurring_closing_time_is_announced_again_and_a_lost_notice_is_resent(own_province):
     _, sitting = await convene(own_province)
     twelfth, fourteenth = format_days_ahead(12), format_days_ahead(14)
     for meets_at in (twelfth, fourteenth, twelfth):
@@ -128,7 +128,7 @@ async def test_the_former_signer_is_told_of_a_reassignment(own_province):
     assert (await list_notice_codes(await own_province.sign_in("pho-chu-tich"), decision))[0] == "no_longer_to_sign"
 
 
-async def test_a_hold_between_signature_and_seal_is_told_that_the_draft_can_be_sent_back(own_province):
+async def test_a_hold_between_signature_and_seal_is_refused_with_advice_to_send_the_draft_back(own_province):
     case = await create_nomination_at(own_province.client, "in_signing")
     signer = await own_province.sign_in("pho-chu-tich")
     await do_with_retries(signer, f"/decisions/{case['decision_id']}/signature", {"secret": SECRET})
@@ -193,7 +193,7 @@ async def test_the_signer_and_the_auditor_see_that_the_appraiser_is_of_the_nomin
     assert listed["details"]["own_unit"] == "Sở Y tế"
 
 
-async def test_the_clerk_is_warned_of_a_signer_who_has_left_and_the_auditor_sees_it(own_province, monkeypatch):
+async def test_the_clerk_and_the_auditor_are_warned_of_a_signer_who_has_left(own_province, monkeypatch):
     decision = "/decisions/" + (await create_nomination_at(own_province.client, "in_signing"))["decision_id"]
     await do_with_retries(await own_province.sign_in("pho-chu-tich"), f"{decision}/signature", {"secret": SECRET})
     # In English: "has left office"

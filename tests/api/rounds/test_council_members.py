@@ -116,7 +116,7 @@ async def test_a_vote_on_paper_may_be_older_than_the_accounts_of_the_members(cou
 # --- a tie ---
 
 
-async def test_a_tie_is_the_task_of_whoever_may_break_it(council):
+async def test_a_tie_is_a_task_for_the_member_who_may_break_ties(council):
     sitting, ids = await council.open_vote_on_one_place(MEMBERS)
     await council.name_chair(MEMBERS[7], *VICE_CHAIRS)
     await council.vote(sitting, MEMBERS)
@@ -166,7 +166,7 @@ async def test_the_minutes_state_the_turnout_of_each_ballot(council):
 
 
 @pytest.mark.parametrize("vote_by", ["one_paper", "item_by_item"])
-async def test_the_letter_alone_gives_the_vote_at_one_sitting_and_nothing_else(council, vote_by):
+async def test_a_stand_in_letter_gives_a_vote_at_one_sitting_and_nothing_else(council, vote_by):
     here, elsewhere = await council.nominate("so-tu-phap", "so-y-te")
     sitting, other = await council.convene([here], vote_by=vote_by), await council.convene([elsewhere])
     form = (await open_as(council.province.client, SECRETARY, sitting)).form("record_stand_in")

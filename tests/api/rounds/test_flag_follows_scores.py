@@ -72,7 +72,7 @@ async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_
     assert "đề nghị khen thưởng 01 trường hợp" in minutes  # "proposes 1 award"
 
 
-async def test_the_hold_of_a_former_leader_can_be_cleared_only_once_it_leads_again(bloc):
+async def test_the_hold_of_a_former_leader_can_be_cleared_only_when_that_unit_leads_again(bloc):
     former = await report_first_leader(bloc)
     await correct_score(bloc, 98)
     path = f"{former}/holds/{(await read_hold(bloc, former))['id']}/conclusion"
@@ -122,7 +122,7 @@ async def test_the_runner_up_gets_the_flag_when_the_top_scorer_is_dissolved(bloc
     assert (await advance_nomination(own_province.client, get_id(runner_up), "awarded"))["stage"] == "awarded"
 
 
-async def test_the_leader_hears_of_a_resent_dossier_and_opens_the_ballot_only_on_those_it_names(bloc, own_province):
+async def test_the_leader_hears_of_a_resent_dossier_and_opens_the_ballot_only_on_named_candidates(bloc, own_province):
     seen, resent = await bloc.propose(DEPUTY, MERIT), await bloc.propose(UNIT, MERIT)
     await bloc.score(SCORES)
     await bloc.adopt(SCORES)
@@ -134,7 +134,7 @@ async def test_the_leader_hears_of_a_resent_dossier_and_opens_the_ballot_only_on
     assert (await bloc.post_act_ok("ballot", opening, status=409))["code"] == "candidates_changed"
 
 
-async def test_the_page_opens_the_ballot_only_on_the_candidates_that_it_showed(bloc, own_province):
+async def test_the_page_opens_the_ballot_only_on_the_candidates_shown(bloc, own_province):
     await bloc.propose(DEPUTY, MERIT)
     await bloc.score(SCORES)
     await bloc.adopt(SCORES)
@@ -283,7 +283,7 @@ async def test_a_fresh_ballot_after_a_vote_on_paper_gets_minutes(bloc):
     assert (await bloc.office.get(minutes)).is_success
 
 
-async def test_a_former_leader_is_not_submitted_to_the_chairman_and_hears_when_it_leads_again(bloc, own_province):
+async def test_a_former_leader_is_not_submitted_to_the_chairman_and_is_notified_on_leading_again(bloc, own_province):
     former = await report_first_leader(bloc)
     sitting = (
         "/sittings/"

@@ -77,7 +77,7 @@ async def test_before_the_count_there_is_nothing_to_read(ballot_app, client):
 
 
 @pytest.mark.parametrize("login", ["so-cong-thuong", "quan-tri"])
-async def test_an_outsider_learns_not_even_that_there_is_such_a_ballot(ballot_app, client, login):
+async def test_an_outsider_cannot_learn_that_the_ballot_exists(ballot_app, client, login):
     await vote_and_count(ballot_app, client)
     outsider = await sign_in_client(client, login)
     assert read_problem(await outsider.get(f"{ballot_app.ballot_path}/count")) == (404, "unknown")

@@ -162,6 +162,6 @@ async def check_three_sheets_shown(unit: ApiClient, proof: Json) -> None:
     assert mine["cross"]["lines"][0]["reason"] == "Một chỉ tiêu chậm"
 
 
-async def test_the_sheets_of_another_bloc_are_as_if_they_did_not_exist(client):
+async def test_the_sheets_of_another_bloc_are_not_found(client):
     outsider = await sign_in_client(client, "so-y-te")
     assert read_problem(await outsider.get(f"{ROUND}/sheets")) == (404, "unknown")

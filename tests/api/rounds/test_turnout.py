@@ -87,7 +87,7 @@ class Members:
         return self.left
 
 
-async def test_a_sitting_is_signalled_once_who_has_left_and_who_is_back():
+async def test_a_sitting_is_signalled_once_when_a_member_leaves_or_returns():
     members, heard = Members({"sitting:s": ("uv-1",)}), []
 
     class Sitting:
@@ -105,7 +105,7 @@ async def test_a_sitting_is_signalled_once_who_has_left_and_who_is_back():
     assert heard == [("voters_left", ("uv-1",)), ("voters_left", ())]
 
 
-async def test_a_workflow_that_has_gone_needs_no_update():
+async def test_a_missing_workflow_gets_no_turnout_update():
     outbox = Outbox([build_turnout_update(1, "a", 1)])
     temporal = FakeTemporal(RPCStatusCode.NOT_FOUND)
     await build_relay(outbox, temporal).send_outbox_batch()

@@ -62,9 +62,7 @@ def decode_payload(payload: Json) -> Any:
     return json.loads(base64.b64decode(payload["data"]))
 
 
-async def test_an_auditor_reads_what_is_encrypted_and_what_has_lost_its_key_stays_unreadable(
-    codec_client, keys, tmp_path
-):
+async def test_an_auditor_decodes_encrypted_payloads_unless_their_key_is_lost(codec_client, keys, tmp_path):
     (own,) = (await encrypt_payloads(keys))["payloads"]
     (foreign,) = (await encrypt_payloads(read_keys(tmp_path, "lost.keys")))["payloads"]
     headers = (await sign_in_client(codec_client, "kiem-toan")).headers
@@ -116,12 +114,12 @@ def test_every_field_of_a_request_that_holds_a_choice_is_marked():
 
 
 @pytest.mark.parametrize("data", [b"", b"no", b"\xff", b'"\\ud800"', b"[" * 100_000], ids=lambda data: str(data[:9]))
-async def test_a_plain_payload_that_is_no_json_comes_back_as_it_was(codec_client, data):
+async def test_a_plain_payload_that_is_not_json_is_returned_unchanged(codec_client, data):
     body = MessageToDict(Payloads(payloads=[Payload(metadata={"encoding": b"json/plain"}, data=data)]))
     assert await decode(codec_client, body) == body["payloads"][0]
 
 
-async def test_nobody_else_reads_it(codec_client, keys):
+async def test_other_roles_cannot_decode_payloads(codec_client, keys):
     body = await encrypt_payloads(keys)
     assert read_problem(await codec_client.post("/codec/decode", json=body)) == (401, "not_signed_in")
     for login in ("ban-dan-toc", "so-noi-vu", "quan-tri"):
@@ -130,7 +128,7 @@ async def test_nobody_else_reads_it(codec_client, keys):
         assert read_problem(answer) == (404, "not_found")
 
 
-async def test_a_browser_lets_only_the_temporal_ui_call_and_only_this_route(codec_client, keys):
+async def test_cors_allows_only_the_temporal_ui_and_only_this_route(codec_client, keys):
     credentials = {"login": "kiem-toan", "password": PASSWORD}
     assert (await codec_client.post("/api/v1/session", json=credentials)).status_code == 201
     asking = {"Access-Control-Request-Method": "POST", "Access-Control-Request-Headers": "content-type,x-namespace"}
@@ -147,7 +145,7 @@ async def test_a_browser_lets_only_the_temporal_ui_call_and_only_this_route(code
     assert answer.headers["access-control-allow-credentials"] == "true"
 
 
-async def test_what_is_no_payload_is_refused(codec_client):
+async def test_an_invalid_payload_is_refused(codec_client):
     headers = (await sign_in_client(codec_client, "kiem-toan")).headers
     for body in (b"", b"[1]", b'{"payloads": "x"}', b"\xff"):
         answer = await codec_client.post("/codec/decode", content=body, headers=headers)

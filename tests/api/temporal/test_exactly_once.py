@@ -51,7 +51,7 @@ async def fetch_own_receipts(voter: ApiClient, ballot_app: OpenBallotApp) -> lis
     return await voter.read_list("/receipts", ballot_id=ballot_app.ballot.id)
 
 
-async def test_a_paper_sent_again_is_the_same_paper(ballot_app, client):
+async def test_a_ballot_paper_sent_again_counts_once(ballot_app, client):
     voter, key = await sign_in_client(client, VOTER), make_unique_key()
     where = f"{ballot_app.ballot_path}/papers"
     first = await voter.post_act(where, build_vote(ballot_app), key=key)
@@ -64,7 +64,7 @@ async def test_a_paper_sent_again_is_the_same_paper(ballot_app, client):
     assert set(opened.choices.values()) == {Choice.YES}
 
 
-async def test_a_paper_sent_many_times_at_once_is_one_paper(ballot_app, client):
+async def test_a_ballot_paper_sent_many_times_at_once_counts_once(ballot_app, client):
     voter, key = await sign_in_client(client, VOTER), make_unique_key()
     sending = (voter.post_act(f"{ballot_app.ballot_path}/papers", build_vote(ballot_app), key=key) for _ in range(8))
     answers = await asyncio.gather(*sending)
@@ -83,7 +83,7 @@ async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_fi
     ballot_app.close_and_assert_box_holds(papers=1)
 
 
-async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_its_receipt(ballot_app, monkeypatch):
+async def test_a_ballot_paper_whose_response_was_lost_is_counted_and_a_retry_gives_its_receipt(ballot_app, monkeypatch):
     committed, hung_up = asyncio.Event(), asyncio.Event()
     acts: Acts = ballot_app.app.state.container.acts
     cast = acts.votes.cast_vote
@@ -112,7 +112,7 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
     ballot_app.close_and_assert_box_holds(papers=1)
 
 
-async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(ballot_app):
+async def test_a_ballot_paper_cut_off_in_transit_is_not_counted_and_can_be_sent_again(ballot_app):
     async with serve_app(ballot_app.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
         voter, key = await sign_in_client(line, VOTER), make_unique_key()
         request = _build_raw_request(voter, f"{API}{ballot_app.ballot_path}/papers", build_vote(ballot_app), key)
@@ -124,7 +124,7 @@ async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(ballot
     ballot_app.close_and_assert_box_holds(papers=1)
 
 
-async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_both(ballot_app, client):
+async def test_a_ballot_paper_that_races_with_the_closing_is_either_counted_or_refused(ballot_app, client):
     voters = [await sign_in_client(client, voter) for voter in ballot_app.voters]
 
     one_is_in = asyncio.Event()
@@ -150,7 +150,7 @@ async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_bot
     assert sorted(one["paper"] for one in held) == sorted(one["paper"] for one in taken)
 
 
-async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(ballot_app, client):
+async def test_a_non_voter_can_neither_cast_a_paper_nor_get_a_receipt(ballot_app, client):
     for expected, logins in {
         (403, "not_on_roll"): ("so-noi-vu", "chu-tich", "kiem-toan"),
         (404, "unknown"): ("quan-tri", "so-cong-thuong"),
@@ -163,9 +163,7 @@ async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(ballot_app
     ballot_app.close_and_assert_box_holds(papers=0)
 
 
-async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_in_its_own_way(
-    service, anonymous_client
-):
+async def test_a_retry_that_races_with_its_own_opening_of_a_case_is_not_refused(service, anonymous_client):
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
     year = BlocYear("noi-chinh", 2022, units[0], units[1], units)
     service.database.organisation.save_bloc_year(year)

@@ -21,7 +21,7 @@ def build_candidature(chain_length, last="x", **more):
 
 
 @pytest.mark.parametrize(("length", "attempt", "suffix"), [(255, 1, ""), (253, 2, "~2")])
-def test_an_id_that_fits_is_built_as_ever(length, attempt, suffix):
+def test_an_id_that_fits_is_not_shortened(length, attempt, suffix):
     candidature = build_candidature(length, attempt=attempt)
     assert candidature.nomination_id == f"{START}{candidature.subject_id}{suffix}"
 

@@ -43,7 +43,7 @@ def begun_waits(monkeypatch):
     return begun
 
 
-async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
+async def test_a_client_that_never_waits_can_issue_and_cancel_a_long_decision(
     service, anonymous_client, begun_waits, monkeypatch
 ):
     """Each list has ``NAMES`` nominations, and stops after signalling the first ``BATCH`` until it is released.
@@ -127,7 +127,7 @@ async def test_an_act_waits_only_while_the_placing_advances(monkeypatch, counts,
     assert await placing.wait_for_nomination_updates(iter(counts).__next__) is is_placed
 
 
-async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(service, anonymous_client, monkeypatch):
+async def test_a_waiting_act_is_not_sent_if_its_caller_was_dismissed_meanwhile(service, anonymous_client, monkeypatch):
     container = service.app.state.container
     ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], 1)
     secretary, administrator = [await sign_in_client(anonymous_client, one) for one in ("thu-ky", "quan-tri")]

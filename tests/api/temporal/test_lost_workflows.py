@@ -40,7 +40,7 @@ async def test_an_act_on_a_case_whose_workflow_was_ended_by_mistake_is_done(serv
     assert service.database.case_queries.get_round(name).scores_due_at == datetime.fromisoformat(MORE_TIME["until"])
 
 
-async def test_many_who_meet_the_same_gap_start_one_workflow(service, anonymous_client):
+async def test_concurrent_acts_on_a_lost_case_start_one_workflow(service, anonymous_client):
     leader = await sign_in_client(anonymous_client, UNITS[0])
     name = await open_own_round(service, leader, 2018)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
@@ -52,7 +52,9 @@ async def test_many_who_meet_the_same_gap_start_one_workflow(service, anonymous_
     assert len(service.database.case_queries.list_chain_entries(f"round:{name}")) == 2
 
 
-async def test_a_refusal_is_not_repeated_to_its_key_once_another_case_has_removed_its_cause(service, anonymous_client):
+async def test_a_refused_act_succeeds_under_the_same_key_once_another_case_has_removed_the_cause(
+    service, anonymous_client
+):
     leader, unit = [await sign_in_client(anonymous_client, one) for one in (UNITS[0], UNITS[2])]
     name = await open_own_round(service, leader, 2021)
     finals = [{"unit_id": one, "score": 90 + place} for place, one in enumerate(UNITS)]
@@ -89,7 +91,9 @@ async def test_a_list_that_names_a_lost_case_must_be_retried_later(service, anon
     assert read_problem(await secretary.post_act("/sittings", sitting)) == (409, "nomination_not_ready")
 
 
-async def test_a_case_that_temporal_has_rolled_back_does_not_deny_what_it_has_forgotten(service, anonymous_client):
+async def test_a_case_that_temporal_has_rolled_back_does_not_refuse_acts_from_its_stale_state(
+    service, anonymous_client
+):
     leader = await sign_in_client(anonymous_client, UNITS[0])
     path = f"/rounds/{await open_own_round(service, leader, 2020)}"
     for unit in UNITS:

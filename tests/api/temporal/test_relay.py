@@ -30,7 +30,7 @@ class RelayOverFakeDatabase:
         return [call.args[0].receiver for call in self.repairs.deliver.await_args_list]
 
 
-async def test_the_wait_doubles_while_nothing_is_taken():
+async def test_the_relays_wait_doubles_while_no_message_is_taken():
     post = RelayOverFakeDatabase(stuck=1)
     assert [number for number in range(20) if await post.run_pass()] == [2, 4, 8, 16]
     assert post.repairs.restart_if_lost.await_count == 3

@@ -20,6 +20,6 @@ from suyton.domain.errors import TemporalUnavailable
         (RPCStatusCode.PERMISSION_DENIED, TemporalUnavailable),
     ],
 )
-def test_only_what_may_pass_is_answered_with_try_again(status, told):
+def test_only_a_transient_temporal_error_is_answered_with_try_again(status, told):
     with pytest.raises(told), translate_temporal_errors():
         raise RPCError("words of another version of the server", status, b"")

@@ -41,9 +41,7 @@ async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(s
     assert len(service.database.case_queries.list_chain_entries(f"round:{build_round_id('kinh-te', 2024)}")) == 1
 
 
-async def test_the_latest_act_is_answered_from_the_audit_log_only_once_others_have_followed_it(
-    service, anonymous_client, tmp_path
-):
+async def test_the_latest_act_is_answered_from_the_audit_log_only_after_later_acts(service, anonymous_client, tmp_path):
     # A year of this test's own, of people on whose desks no other test looks for its own work.
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
     service.database.organisation.save_bloc_year(BlocYear("kinh-te", YEAR, units[0], units[1], units))

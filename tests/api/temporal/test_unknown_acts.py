@@ -85,7 +85,7 @@ class NeverAnswers:
         await workflow.wait_condition(lambda: False)
 
 
-async def test_a_service_that_stops_while_it_waits_for_temporal_does_stop(dev_server):
+async def test_a_service_can_stop_while_waiting_for_temporal(dev_server):
     """Temporal's client calls a cancelled wait a time-out, after which one would go on."""
     client, chain = dev_server.client, f"sitting:{uuid4()}"
     async with Worker(client, task_queue=chain, workflows=[NeverAnswers]):

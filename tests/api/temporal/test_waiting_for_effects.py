@@ -7,7 +7,7 @@ from sqlalchemy.exc import OperationalError
 from api.services.temporal import placing
 
 
-async def test_the_wait_lasts_while_there_is_progress_and_ends_when_it_stalls(monkeypatch):
+async def test_the_wait_for_effects_lasts_during_progress_and_ends_on_a_stall(monkeypatch):
     count = Mock(side_effect=[3, 3, 2, 2, 1, 1, 1, 0])
     monkeypatch.setattr(placing, "monotonic", lambda: count.call_count * 2)
     monkeypatch.setattr(placing, "POLL_SECONDS", 0)

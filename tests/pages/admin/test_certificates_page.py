@@ -48,7 +48,7 @@ async def test_a_signers_certificate_is_bound_from_its_file_and_ended(visitor):
     assert [form for form in page.forms if issued.fingerprint in form.action] == []
 
 
-async def test_signing_is_tried_on_a_page_of_no_value(visitor, populated):
+async def test_a_signer_can_test_signing_on_a_sample_page(visitor, populated):
     """By the PIN of a key that the service reaches, or with the page signed elsewhere."""
     bind_plain(populated.database)
     for login, field in (("pho-chu-tich", "Signature"), ("van-thu", "Seal")):
@@ -124,7 +124,7 @@ async def test_the_administrator_turns_online_revocation_on_and_sees_each_source
     assert "Xác nhận OCSP đến" in page.text  # "OCSP confirmation valid until"
 
 
-async def test_nobody_else_finds_the_page(visitor):
+async def test_only_the_administrator_can_open_the_certificates_page(visitor):
     for login in ("chu-tich", "kiem-toan", "so-noi-vu"):
         visitor.cookies.clear()
         await sign_in(visitor, login)

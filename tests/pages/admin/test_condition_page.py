@@ -12,7 +12,7 @@ from tests.pages.signing_in import sign_in
 pytestmark = pytest.mark.slow
 
 
-async def test_auditors_and_administrators_find_it_and_nobody_else_does(visitor):
+async def test_only_auditors_and_administrators_can_open_the_condition_page(visitor):
     for login, sees in {"kiem-toan": True, "quan-tri": True, "so-noi-vu": False}.items():
         visitor.cookies.clear()
         await sign_in(visitor, login)
@@ -20,7 +20,7 @@ async def test_auditors_and_administrators_find_it_and_nobody_else_does(visitor)
         assert (await visitor.get("/condition")).status_code == (200 if sees else 404), login
 
 
-async def test_each_night_stands_there_with_what_was_found(visitor, populated):
+async def test_each_nightly_check_is_listed_with_its_findings(visitor, populated):
     await sign_in(visitor, "kiem-toan")
     assert "Chưa có lần kiểm tra nào" in (await visitor.get("/condition")).text  # "No check has run yet"
     assert f"Phiên bản {VERSION}" in (await visitor.get("/condition")).text  # "Version"

@@ -15,7 +15,7 @@ SOURCE = "Quyết định 12/2026/QĐ-UBND Điều 5"
 
 @needs_chromium
 @pytest.mark.timeout(300)
-async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_one_does_not(browser, tmp_path):
+async def test_a_new_quorum_applies_to_the_next_nomination_and_not_to_an_older_one(browser, tmp_path):
     async with (
         running_dev_server() as server,
         run_service(server.client, tmp_path) as service,

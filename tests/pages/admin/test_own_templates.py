@@ -90,7 +90,7 @@ async def test_the_other_papers_are_rendered_by_our_templates(visitor):
     assert (await visitor.get(f"{API}/decisions/d-1/drafts/decision")).status_code == 200
 
 
-async def test_an_office_that_cannot_be_read_is_named_with_its_key(visitor, own):
+async def test_unreadable_office_details_are_reported_with_their_key(visitor, own):
     (own / "offices" / "bac-kan.toml").write_text('province_id = "bac-kan"', "utf-8")
     problem = (await visitor.get(f"{API}/{ROUND}/papers/vote_count_record")).json()
     assert problem["code"] == "template_failed"

@@ -77,7 +77,7 @@ async def person(browser: Browser, site: str) -> AsyncIterator[Person]:
 
 
 @pytest.mark.completes("/prove", "/sign-in/key")
-async def test_the_key_is_asked_for_after_the_password_and_before_an_act_that_binds(person, sqlite_database):
+async def test_the_passkey_is_asked_for_after_the_password_and_before_a_binding_act(person, sqlite_database):
     page = person.page
     assert "Điện thoại" in await page.get_by_role("main").inner_text()
     await page.context.clear_cookies()
@@ -120,7 +120,7 @@ async def test_a_copied_key_and_a_strange_device_are_refused(person, sqlite_data
 
 
 @pytest.mark.completes("/account/keys")
-async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(person, sqlite_database):
+async def test_a_user_whose_role_needs_a_passkey_must_create_one_before_any_binding_act(person, sqlite_database):
     page = person.page
     await page.goto("/provinces/bac-kan#demand_keys")
     asking = page.locator("form#demand_keys")

@@ -48,7 +48,7 @@ async def test_somebody_is_added_and_joins_by_the_link_on_their_page(visitor):
     assert (await visitor.get(url)).status_code == 409
 
 
-async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(visitor):
+async def test_making_somebody_chairman_needs_an_explicit_choice_and_a_review(visitor):
     form = (await open_as(visitor, "quan-tri", "/people")).form("admit_person")
     assert form.fields["office"] == [""], "nobody is given an office by default"
     refused = await visitor.post(form.action, data=form.fields | HOA | {"office": ""})
@@ -82,7 +82,7 @@ async def test_the_leaving_page_lists_what_waits_in_each_office(visitor):
     assert "Cán bộ cơ quan thường trực" in (await visitor.get("/people/van-thu")).text  # "Standing body officer"
 
 
-async def test_one_changes_ones_password_and_is_signed_out_elsewhere(visitor):
+async def test_a_password_change_signs_the_user_out_elsewhere(visitor):
     await sign_in(visitor, "van-thu")
     elsewhere = dict(visitor.cookies)
     visitor.cookies.clear()
@@ -104,7 +104,7 @@ async def test_one_changes_ones_password_and_is_signed_out_elsewhere(visitor):
     assert (await visitor.get("/account")).status_code == 303
 
 
-async def test_a_link_that_never_was_says_what_to_do(visitor):
+async def test_an_unknown_invitation_link_says_what_to_do(visitor):
     for code in ("van-thu.0000", "nobody.0000", "x"):
         answer = await visitor.get(f"/join/{code}")
         assert answer.status_code == 409

@@ -34,7 +34,7 @@ async def site(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -
 
 @pytest.mark.exhaustive
 @needs_chromium
-async def test_a_new_name_is_seen_on_papers_and_then_stands_on_the_next_decision(browser, site):
+async def test_a_new_office_name_is_previewed_and_then_printed_on_the_next_decision(browser, site):
     draft = "/decisions/d-1"
     async with (
         open_browser_as(browser, site, "quan-tri") as keeper,
@@ -66,7 +66,7 @@ async def test_other_central_roles_read_what_is_printed_on_papers(site, login):
             assert not acts & {"enter_office", "use_template", "drop_template"}
 
 
-async def test_units_have_no_business_there(site):
+async def test_a_unit_cannot_open_the_office_details(site):
     async with httpx.AsyncClient(base_url=site) as visitor:
         await sign_in(visitor, "so-y-te")
         for part in ("office", "templates", "numbers", *(f"drafts/{one}" for one in DraftPaper)):

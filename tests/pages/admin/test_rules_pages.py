@@ -37,7 +37,7 @@ async def test_every_award_of_every_pack_answers_as_json(visitor):
         assert all(one["source"] for one in answer.json()["provisions"]), url
 
 
-async def test_a_provision_shows_its_source_and_that_nobody_checked_it(visitor):
+async def test_a_provision_shows_its_source_and_is_marked_as_unchecked(visitor):
     await sign_in(visitor, "ban-dan-toc")
     url = f"/rules/{EDITIONS[1].id}/awards/provincial_emulation_flag"
     page = (await visitor.get(url)).text

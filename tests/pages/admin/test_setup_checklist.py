@@ -17,7 +17,7 @@ async def visitor(registrar, tmp_path):
         yield client
 
 
-async def test_confirming_the_default_letterhead_ticks_it_off(visitor):
+async def test_confirming_the_default_letterhead_completes_that_checklist_item(visitor):
     # In English: "Checked and confirmed"
     assert "Tỉnh đã xem và xác nhận" not in (await open_as(visitor, "quan-tri", "/tasks")).words
     await submit_through_review(

@@ -25,7 +25,7 @@ async def site(registrar: Registrar, tmp_path: Path) -> AsyncIterator[str]:
         yield url
 
 
-async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(browser, site):
+async def test_a_renamed_units_case_shows_the_former_name(browser, site):
     async with open_browser_as(browser, site, "so-noi-vu") as officer:
         await officer.open("/units")
         await officer.follow("Ban Dân tộc")
@@ -45,7 +45,7 @@ async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(brows
         assert "Sở Dân tộc và Tôn giáo" not in text
 
 
-async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(browser, site, registrar):
+async def test_a_merged_unit_names_its_successor_and_offers_no_form(browser, site, registrar):
     yesterday = (registrar.now.astimezone(HANOI).date() - timedelta(days=1)).isoformat()
     ending = {"effective_on": yesterday, "decision_number": "7/NQ-HĐND"}
     async with open_browser_as(browser, site, "so-noi-vu") as officer:

@@ -104,7 +104,7 @@ def inline_service(monkeypatch, visitor, populated, app):
 # --- the year ------------------------------------------------------------------------------------
 
 
-async def test_a_deed_counts_in_the_year_in_which_it_ended(inline_service):
+async def test_a_deed_counts_in_the_year_of_its_end(inline_service):
     assert (await inline_service.propose(achieved_from=DECEMBER)).year == YEAR - 1
     assert (await inline_service.propose(achieved_from=DECEMBER, achieved_to=f"{YEAR}-01-01")).year == YEAR
     assert (await inline_service.propose()).year == get_this_year()
@@ -112,7 +112,7 @@ async def test_a_deed_counts_in_the_year_in_which_it_ended(inline_service):
     assert await inline_service.refuse(achieved_from=str(TODAY), year=YEAR - 1) == "year_contradicts_dates"
 
 
-async def test_a_school_years_merit_counts_in_the_year_in_which_it_ends(inline_service):
+async def test_a_school_years_merit_counts_in_the_year_of_its_end(inline_service):
     merit = {"kind": "merit", "achievement": None, "subject_kind": "individual", "subject_name": "Lô Văn Học"}
     merit |= {"achieved_from": f"{YEAR - 2}-09-01", "achieved_to": f"{YEAR - 1}-05-31"}
     assert await inline_service.refuse(**merit, year=YEAR - 2) == "year_contradicts_dates"
@@ -136,7 +136,7 @@ async def test_an_earlier_years_allowance_needs_a_date_in_that_year(inline_servi
     assert (await inline_service.propose(**letter, achieved_from=DECEMBER)).year == YEAR - 1
 
 
-async def test_the_form_refuses_another_year_and_lets_the_user_change_it(inline_service):
+async def test_the_form_refuses_another_year_and_lets_the_user_change_the_year(inline_service):
     url = f"/proposals?year={YEAR}&unit_id={UNIT}&award_id={MERIT}&kind=sudden"
     form = (await open_as(inline_service.visitor, UNIT, url)).form("propose")
     papers = ("submission_letter", "achievement_report", "selection_minutes", "achievement_confirmation")
@@ -201,7 +201,7 @@ async def test_a_movement_cannot_be_left_by_another_name_or_period(inline_servic
     assert inline_service.list_repairs(case) == [remedies.PROPOSE_AGAIN]
 
 
-async def test_a_case_that_named_a_movement_before_it_was_entered_does_not_escape_its_allowance(inline_service):
+async def test_a_case_that_named_a_movement_before_its_launch_counts_against_the_allowance(inline_service):
     then = {"kind": "movement", "achieved_from": "2019-01-01", "achieved_to": "2020-06-30"}
     case = await inline_service.propose(**then, achievement="Phong trào Dân vận khéo 2020")
     plan = {"name": "Dân vận khéo", "begins_on": "2019-01-01", "ends_on": "2020-06-30", "plan": "Kế hoạch"}
@@ -278,7 +278,7 @@ async def test_rules_that_the_previous_release_switched_are_reported_and_restore
     assert inline_service.list_repairs(case) == []
 
 
-async def test_the_appraisal_is_due_from_the_day_of_receipt_until_the_dossier_comes_back(inline_service):
+async def test_the_appraisal_deadline_runs_from_the_day_of_receipt_until_a_resubmission(inline_service):
     day = TODAY - timedelta(days=90)
     case = await inline_service.receive(await inline_service.propose(achieved_from=str(day)), day)
     rules = inline_service.rulebooks.of(case)

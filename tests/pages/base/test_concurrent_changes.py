@@ -30,7 +30,7 @@ ADOPTED = entry("bloc:score:adopted", Role.BLOC_LEADER, "vhxh", moves=True)
         ("propose", ADOPTED, False),
     ],
 )
-def test_an_act_waits_only_for_what_may_change_a_persons_mind(act, happened, is_told):
+def test_only_a_relevant_concurrent_change_blocks_an_act(act, happened, is_told):
     assert find_conflicting_entry(act, [happened], OFFICER, AT) == (happened if is_told else None)
 
 

@@ -49,7 +49,7 @@ async def assert_takes_only_a_later_click(page, first, final, recorded):
 @pytest.mark.parametrize(
     ("login", "url"), [("so-cong-thuong", "/ballots/2024.kinh-te.b1"), ("uy-vien-14", "/sittings/s-1/opinion")]
 )
-async def test_a_vote_is_not_cast_by_the_click_that_asked_to_check_it(open_as, recorded, login, url):
+async def test_a_double_click_on_review_does_not_cast_the_vote(open_as, recorded, login, url):
     async with open_as(login, url) as page:
         for yes in await page.locator('.pick [value="yes"]').all():
             await yes.check()
@@ -57,7 +57,7 @@ async def test_a_vote_is_not_cast_by_the_click_that_asked_to_check_it(open_as, r
         await assert_takes_only_a_later_click(page, review, page.locator("button.sent"), recorded)
 
 
-async def test_a_review_page_is_not_passed_by_the_click_that_opened_it(open_as, recorded):
+async def test_a_double_click_does_not_skip_the_review_page(open_as, recorded):
     async with open_as("so-van-hoa", f"/nominations/{CASE}#withdraw") as page:
         await page.locator("#withdraw [name=reason]").fill("Đề nghị lại năm sau")
         first, final = page.locator('#withdraw [value="first"]'), page.locator("form.last-look button.main")

@@ -30,7 +30,7 @@ ON_PAPERS = {"/provinces/bac-kan/office", "/provinces/bac-kan/templates"}
 
 
 @pytest.mark.parametrize("login", PAGES)
-async def test_no_sentence_of_ours_is_vietnamese(visitor, populated, login):
+async def test_an_english_page_has_no_vietnamese_interface_text(visitor, populated, login):
     visitor.headers["Accept-Language"] = "en"
     if login != "-":
         await sign_in(visitor, login)

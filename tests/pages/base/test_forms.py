@@ -57,11 +57,11 @@ def test_a_time_is_taken_as_vietnam_time():
         ("2026-12-31", datetime(2026, 12, 31, 16, 59, tzinfo=UTC)),
     ],
 )
-def test_a_time_may_be_written_as_people_do_and_a_day_alone_lasts_to_its_end(typed, meant):
+def test_a_time_is_accepted_in_common_formats_and_a_bare_day_means_its_end(typed, meant):
     assert build_form(until=typed).parse_datetime("until") == meant
 
 
-def test_a_day_may_be_written_as_people_do():
+def test_a_day_is_accepted_in_common_formats():
     for typed in ("5/1/2024", "05.01.2024", "2024-01-05"):
         assert build_form(on=typed).parse_date("on") == date(2024, 1, 5)
     with pytest.raises(FormError) as error:
@@ -69,7 +69,7 @@ def test_a_day_may_be_written_as_people_do():
     assert (error.value.code, error.value.field) == ("day_unreadable", "on")
 
 
-def test_all_that_cannot_be_read_is_named_at_once():
+def test_all_unreadable_fields_are_reported_at_once():
     typed = build_form(score="chín", until="mai", year="2024")  # "nine"
     readers = {
         "score": lambda: typed.parse_score_field("score"),
@@ -88,7 +88,7 @@ def test_an_invalid_time_is_reported(typed):
     assert error.value.code == "time_unreadable"
 
 
-def test_a_form_without_the_sessions_token_is_not_from_here():
+def test_a_form_without_the_sessions_csrf_token_is_refused():
     build_form(csrf="abc").check_csrf_and_text_limits("abc")
     for wrong in ("", "abd", "abcd"):
         with pytest.raises(FormError):
@@ -117,7 +117,7 @@ def test_a_form_without_a_key_is_refused():
         _ = build_form().idempotency_key
 
 
-def test_files_are_read_with_the_kind_of_paper_they_are_and_empty_fields_left_out():
+def test_uploads_are_read_with_their_kind_of_paper_and_empty_fields_are_left_out():
     chosen = UploadFile(io.BytesIO(b"x"), filename="tờ trình.pdf")
     empty = UploadFile(io.BytesIO(b""), filename="")
     fields = FormData([("paper:submission_letter", chosen), ("paper:other", empty)])

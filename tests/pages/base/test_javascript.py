@@ -86,7 +86,7 @@ async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, registrar):
 
 @pytest.mark.exhaustive
 @needs_chromium
-async def test_the_keys_that_are_listed_do_what_they_say(page):
+async def test_the_listed_keyboard_shortcuts_work(page):
     await page.keyboard.press("?")
     keys = page.get_by_role("dialog", name="Phím tắt")  # "Shortcuts"
     await keys.wait_for()

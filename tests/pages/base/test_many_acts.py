@@ -46,7 +46,7 @@ def make_many_acts(*case_ids: str) -> BulkAct:
     return BulkAct("m1", "so-noi-vu", "return_for_supplement", case_ids, "/nominations", NOW)
 
 
-async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(database):
+async def test_each_case_gets_its_own_result_and_a_second_submission_does_nothing(database):
     fake_acts = FakeActs()
     doer = BulkActRunner(database.user_data)
 
@@ -68,7 +68,7 @@ async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(data
         database.user_data.get_bulk_act("thu-ky", "m1")
 
 
-async def test_what_cannot_be_done_is_named_before_and_left_out(recording_visitor):
+async def test_cases_that_cannot_take_the_act_are_named_in_the_review_and_left_out(recording_visitor):
     await sign_in(recording_visitor, "so-noi-vu")
     ticked = {"nomination_id": [OPEN, AWARDED], "back": "/nominations?text=a"}
     page = await open_page(recording_visitor, "/many", {"act": "return_for_supplement", **ticked})
@@ -77,7 +77,7 @@ async def test_what_cannot_be_done_is_named_before_and_left_out(recording_visito
     assert f"/nominations/{AWARDED}" in page.links
 
 
-async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(recording_visitor, recorded):
+async def test_refused_cases_stay_ticked_in_their_list(recording_visitor, recorded):
     await sign_in(recording_visitor, "so-noi-vu")
     url = "/many?act=return_for_supplement&back=/nominations%3Ftext%3Dvan&nomination_id=" + OPEN
     form = (await open_page(recording_visitor, url)).form("return_for_supplement")
@@ -92,7 +92,7 @@ async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(recording
     assert ticked.count("checked") == 1
 
 
-async def test_a_list_of_its_own_is_opened_with_them_ticked(recording_visitor):
+async def test_a_bulk_act_with_its_own_form_opens_with_the_chosen_cases_ticked(recording_visitor):
     await sign_in(recording_visitor, "so-noi-vu")
     for act, page in (("convene", "/sittings/new?"), ("draft", "/decisions/new?award_id=")):
         answer = await recording_visitor.get("/many", params={"act": act, "nomination_id": OPEN})

@@ -28,7 +28,7 @@ def test_a_role_has_two_to_six_entries(role):
     assert 2 <= len(build_for(role).work) <= 6
 
 
-def test_entries_of_a_second_role_that_do_not_fit_are_looked_up():
+def test_surplus_entries_of_a_second_role_go_under_look_up():
     menu = build_for(Role.STANDING_OFFICER, Role.ADMINISTRATOR)
     assert list_addresses(menu.work) == list_addresses(build_for(Role.STANDING_OFFICER).work)
     assert "/people" in list_addresses(menu.look_up)

@@ -31,7 +31,7 @@ FOUNDED = {"decision_number": "1/QĐ-UBND", "kind": "department"}
         (UNIT, MEDAL, "propose", "subject_name", "NGUYỄN VĂN AN", "Nguyễn Văn An"),
     ],
 )
-async def test_a_form_asks_whether_it_is_meant_so(recording_visitor, login, address, act, field, typed, better):
+async def test_a_form_asks_to_confirm_a_name_in_capitals(recording_visitor, login, address, act, field, typed, better):
     form = (await open_as(recording_visitor, login, address)).form(act)
     known = {"found_unit": FOUNDED, "admit_person": NEW, "propose": PERSON}.get(act, {})
     answer = await submit_form(recording_visitor, form, {**known, field: typed})
@@ -41,7 +41,7 @@ async def test_a_form_asks_whether_it_is_meant_so(recording_visitor, login, addr
     assert "viết hoa toàn bộ" not in answer.text  # "all in capitals"
 
 
-async def test_an_abbreviation_is_taken_as_it_is(recording_visitor):
+async def test_an_abbreviation_in_capitals_is_accepted(recording_visitor):
     form = (await open_as(recording_visitor, "so-noi-vu", "/units")).form("found_unit")
     answer = await submit_form(recording_visitor, form, FOUNDED | {"name": "VNPT CMC"})
     assert answer.status_code == 303, answer.text

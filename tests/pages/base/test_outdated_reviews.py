@@ -111,7 +111,7 @@ async def test_changes_to_a_decision_are_reviewed_again_if_a_name_was_corrected(
         assert "(đúng)" in await confirm_after_change(recording_visitor, outdated)
 
 
-async def test_a_leaving_is_refused_if_the_account_got_another_role(visitor, populated, today):
+async def test_a_dismissal_is_refused_if_the_account_got_another_role_after_the_review(visitor, populated, today):
     form = (await open_as(visitor, "quan-tri", "/people/so-tu-phap/leaving")).form("dismiss_person")
     keeper = await sign_in_client(visitor, "quan-tri")
     given = {"office": "records_clerk/bac-kan", "begins_on": str(today)}

@@ -23,7 +23,7 @@ async def test_the_secretary_is_led_to_convene_the_council(visitor):
 
 
 @pytest.mark.parametrize("path", ["/nominations?officer=mine", "/nominations?officer=unassigned", f"{CASE}/officer"])
-async def test_a_unit_is_told_that_it_cannot_see_who_has_a_dossier(visitor, path):
+async def test_a_unit_is_told_that_the_officer_of_a_dossier_is_hidden(visitor, path):
     unit = await sign_in_client(visitor, "so-van-hoa")
     assert read_problem(await visitor.get(f"/api/v1{path}", headers=unit.headers)) == (403, "officer_hidden")
 

@@ -49,7 +49,7 @@ async def test_the_card_shows_both_votes_and_says_when_one_came_from_paper(visit
 
 
 @pytest.mark.slow
-async def test_a_long_decision_begins_with_its_unusual_names_at_no_more_queries(visitor, populated, monkeypatch):
+async def test_a_long_decision_lists_its_unusual_names_first_without_extra_queries(visitor, populated, monkeypatch):
     monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
     queries, sizes = [], {"d-31": 2, "d-32": 40}
     for decision_id, size in sizes.items():
@@ -104,7 +104,7 @@ def test_unusual_facts_are_listed_gravest_first(populated):
     ]
 
 
-def test_a_namesake_gets_the_first_detail_of_their_own():
+def test_a_namesake_is_labelled_with_the_first_distinguishing_detail():
     names = {"a": HUONG, "b": HUONG.lower(), "c": HUONG, "d": "Lò Văn Sử"}
     details = {"a": ("Trạm A", "1985"), "b": ("Trạm A", "1990"), "c": ("Trạm B", "1985"), "d": ("Trạm A", "")}
     assert tell_namesakes_apart(names, details) == {
@@ -186,7 +186,7 @@ async def test_unchecked_legal_bases_are_put_to_the_drafter_and_not_to_the_signe
         assert notice not in (await open_as(visitor, SIGNER, url)).words
 
 
-async def test_the_card_misses_no_vote_on_a_route_without_one(visitor, monkeypatch):
+async def test_the_card_reports_no_missing_vote_on_a_route_without_a_vote(visitor, monkeypatch):
     load = briefings.load_case_summaries
 
     def load_without_votes(*arguments):

@@ -82,7 +82,9 @@ async def test_a_wrong_citation_is_refused_before_the_review(recording_visitor, 
     assert not recorded.keys
 
 
-async def test_only_the_standing_body_gets_the_form_and_only_of_a_draft(recording_visitor, draft, issued):
+async def test_the_citation_form_is_offered_only_to_the_standing_body_and_only_for_a_draft(
+    recording_visitor, draft, issued
+):
     for login, one in (("van-thu", draft), ("so-noi-vu", issued)):
         page = await open_as(recording_visitor, login, f"/decisions/{one.id}/citations?chosen={one.id}-1")
         assert "word_merit" not in page.acts
@@ -104,7 +106,7 @@ async def test_the_signer_can_tell_whom_to_strike(recording_visitor, draft):
     assert SECOND in page.form("strike_recipient").text
 
 
-async def test_a_correction_names_the_namesake_and_what_it_corrects(recording_visitor, recorded, issued):
+async def test_a_correction_names_the_namesake_and_the_corrected_detail(recording_visitor, recorded, issued):
     page = await open_as(recording_visitor, "so-noi-vu", f"/decisions/{issued.id}/corrections")
     assert SECOND in page.words
     picked = await submit_form(recording_visitor, page.form("correct_decision"), {"also": "d-21-3", "review": ""})

@@ -32,13 +32,13 @@ async def test_the_signer_leaves_out_one_of_several_names(recording_visitor, rec
     assert "strike_recipient" not in acts
 
 
-async def test_a_draft_is_not_offered_to_the_signer_who_has_it(recording_visitor):
+async def test_a_draft_cannot_be_reassigned_to_its_current_signer(recording_visitor):
     form = (await open_as(recording_visitor, "so-noi-vu", "/decisions/d-1")).form("reassign")
     (signers,) = [one.options for one in form.controls if one.name == "signer_id"]
     assert signers == ["", "chu-tich"]
 
 
-async def test_a_draft_that_names_nobody_any_more_can_still_be_read(recording_visitor, populated):
+async def test_a_draft_whose_names_were_all_removed_can_still_be_read(recording_visitor, populated):
     draft = populated.database.case_queries.get_decision("d-1")
     withdrawn = populated.build_act(SYSTEM_ACTOR, "Đơn vị rút")
     lapsed = populated.record_and_reload(strike_nomination(draft, draft.recipients[0].nomination_id, withdrawn))
@@ -82,7 +82,7 @@ async def test_a_drafts_standard_title_follows_the_ticked_cases(recording_visito
         assert f"năm {year}" in repr(recorded.last)  # "year"
 
 
-async def test_the_drafter_reads_the_decision_before_it_is_sent(visitor, populated):
+async def test_the_drafter_reviews_the_decision_before_submitting(visitor, populated):
     store_draft(populated, "d-51", [("Lò Văn Đọc", "", "Tốt")])  # leaves a case that awaits a decision
     form = (await open_as(visitor, "so-noi-vu", "/decisions/new?nomination_id=d-51-1")).form("draft")
     review = (await open_review(visitor, form, {"signer_id": "pho-chu-tich"})).form("draft")

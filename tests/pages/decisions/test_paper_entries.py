@@ -131,7 +131,7 @@ async def test_the_copy_for_digital_signing_counts_as_a_print(paper_office):
     assert read_problem(await paper_office.enter(draft, **scan)) == (409, "draft_changed")
 
 
-async def test_reading_a_changed_draft_does_not_make_it_the_last_print(paper_office):
+async def test_reading_a_changed_draft_does_not_count_as_a_print(paper_office):
     draft, _ = await paper_office.draft("Lý Văn Đọc")
     scan = await paper_office.scan(await paper_office.print_draft(draft), shows_footer=False)
     await do_act(paper_office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
@@ -178,7 +178,7 @@ async def test_the_public_check_calls_a_replaced_scan_replaced(paper_office, bro
     assert "trùng khớp" not in page.words  # "match"
 
 
-async def test_the_day_is_not_before_the_draft_and_prizes_follow_it(paper_office, live_service):
+async def test_the_signing_day_cannot_precede_the_draft_and_determines_the_prizes(paper_office, live_service):
     draft, _ = await paper_office.draft("Lý Văn Tám", signer_id="chu-tich")
     scan = await paper_office.upload(build_plain_pdf("tám"), "quet.pdf")
     assert read_problem(await paper_office.enter(draft, scan=scan, signed_on=format_day_ahead(-1))) == (
@@ -316,7 +316,7 @@ async def test_a_corrected_name_reaches_other_drafts_and_the_record_takes_nobody
     await do_act(paper_office.unit, "/nominations", proposal | {"subject_name": "Hà Thị Sáu"})
 
 
-async def test_the_page_of_an_overtaken_draft_offers_only_to_send_it_back(live_service, paper_office):
+async def test_the_page_of_an_outdated_draft_offers_only_sending_back(live_service, paper_office):
     grant, (case,) = await paper_office.draft("Hà Văn Chín")
     await paper_office.issue(grant)
     await paper_office.wait_for_stage("awarded", case)
@@ -423,7 +423,7 @@ async def test_a_cancellation_cites_the_number_that_its_grant_has_now(paper_offi
     assert (issued["refers_to_number"], issued["title"]) == ("213/QĐ-UBND", title.replace("209", "213"))
 
 
-async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_replaces(paper_office):
+async def test_corrections_apply_in_the_order_of_issue_and_each_names_the_replaced_text(paper_office):
     grant, (case,) = await paper_office.draft("Ma Văn Đầu")
     await paper_office.issue(grant)
     await paper_office.wait_for_stage("awarded", case)

@@ -47,7 +47,7 @@ def _ballot(registrar: Registrar) -> Ballot:
     )
 
 
-async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled_in(visitor, populated):
+async def test_a_ballot_paper_states_its_limits_and_keeps_its_marks_when_refused(visitor, populated):
     await sign_in(visitor, "so-nong-nghiep")
     text = (await visitor.get(f"/ballots/{BALLOT}")).text
     assert "Mỗi phiếu đồng ý nhiều nhất 1" in text  # "Each paper agrees to at most 1"
@@ -79,7 +79,7 @@ async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled
     assert marked == [Choice.YES, Choice.YES, Choice.NO]
 
 
-async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_filled_in(visitor, populated):
+async def test_a_ballot_paper_sent_without_its_review_comes_back_filled_in(visitor, populated):
     """Enter in a field presses the form's first button, which does not cast the paper."""
     page = "/ballots/2024.kinh-te.b1"
     form = (await open_as(visitor, "so-cong-thuong", page)).form("cast")
@@ -107,13 +107,15 @@ async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, popu
     assert f'id="{line}"' in answer.text
 
 
-async def test_a_counted_ballot_says_how_it_adds_up(visitor):
+async def test_a_counted_ballot_shows_its_arithmetic(visitor):
     text = (await open_as(visitor, "ban-dan-toc", "/ballots/2023.vhxh.b1")).text
     assert "Cách tính" in text  # "How it is counted"
     assert "cần 5 trong 10 phiếu (ít nhất 1/2), được" in text  # "needs 5 of 10 votes (at least 1/2), got"
 
 
-async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(recording_visitor, populated, recorded):
+async def test_with_a_second_ballot_due_the_leader_is_offered_that_ballot_and_no_tie_break(
+    recording_visitor, populated, recorded
+):
     round_ = populated.database.case_queries.get_round("2024.kinh-te")
     rivals = (Candidate(f"n-{one.unit_id}", one.unit_id, one.unit_name, MERIT) for one in round_.scores[-2:])
     round_ = replace(round_, slate=(*round_.slate, *rivals))  # three for two places
@@ -130,7 +132,7 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(r
     assert recorded.last == (round_.id, of_round.HoldSecondBallot(leader, SOON_UTC))
 
 
-async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(
+async def test_with_a_second_ballot_due_only_the_sittings_chair_is_offered_that_ballot(
     recording_visitor, populated, recorded
 ):
     meeting = replace(populated.database.case_queries.get_sitting("s-2"), stage=SittingStage.VOTING, tally=None)

@@ -59,7 +59,7 @@ FILES = {PDF: b"%PDF-", DOCX: b"PK"}
         (f"/decisions/{DRAFT}", {"drawn/draft", "drawn/printed_draft", "drafts/decision"}),
     ],
 )
-async def test_a_page_leads_to_the_papers_that_there_are(visitor, page, papers):
+async def test_a_page_links_to_the_papers_that_exist(visitor, page, papers):
     links = set((await open_as(visitor, "so-noi-vu", page)).links)
     for opened in [
         one for one in links if one.startswith(f"{page}?paper=") or one in {f"{page}/papers", f"{page}/minutes"}
@@ -170,7 +170,7 @@ async def test_an_outsider_gets_no_paper_from_the_pages_either(visitor, address)
         f"/nominations/{FLAG_OF}/notices/notice_of_non_award",
     ],
 )
-async def test_a_paper_that_there_is_not_yet_is_called_by_its_name(visitor, address):
+async def test_a_paper_that_does_not_exist_yet_is_named_in_the_error(visitor, address):
     await sign_in(visitor, "so-noi-vu")
     answer = await visitor.get(f"{API}{address}")
     assert (answer.status_code, answer.json()["code"]) == (404, "not_drawn")
@@ -211,7 +211,7 @@ async def test_the_page_of_fields_marks_the_bases_that_were_not_confirmed(visito
     assert page_text.count("not checked against the text") == len(open_ones) > 0
 
 
-async def test_the_template_in_use_is_there_to_begin_another_from(visitor):
+async def test_the_current_template_can_be_downloaded_as_a_starting_point(visitor):
     await sign_in(visitor, "ban-dan-toc")
     for url in (f"{API}/drafts/decision/template", "/drafts/decision/papers/template"):
         answer = await visitor.get(url)

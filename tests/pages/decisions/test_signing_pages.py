@@ -16,7 +16,7 @@ NOW = datetime.now(UTC)
 
 
 @pytest.mark.slow
-async def test_each_person_is_given_what_lies_before_them(recording_visitor):
+async def test_signer_clerk_and_standing_body_each_see_only_their_own_papers_to_sign(recording_visitor):
     signer = (await open_as(recording_visitor, "pho-chu-tich", "/signing")).form("sign")
     assert signer.fields["here"] == ["d-1"]
     assert "publish" not in signer.fields
@@ -26,7 +26,7 @@ async def test_each_person_is_given_what_lies_before_them(recording_visitor):
     assert "Không có văn bản nào chờ ký" in page.text  # "Nothing awaits a signature"
 
 
-async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_behalf(recording_visitor):
+async def test_the_signing_page_shows_the_paper_its_recipients_its_sum_and_on_whose_behalf(recording_visitor):
     page = await open_as(recording_visitor, "pho-chu-tich", "/signing?act=sign&decision_id=d-1")
     assert "/decisions/d-1/papers/drawn/draft" in page.links
     picture = await recording_visitor.get("/decisions/d-1/papers/drawn/draft?page=1")
@@ -76,7 +76,7 @@ async def test_the_choice_on_publishing_carries_over_into_a_batch_and_a_refused_
         assert read_page(answer.text).form("issue").untouched["publish"] == ticked
 
 
-async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(recording_visitor):
+async def test_a_paper_that_changed_while_its_page_was_open_is_not_signed(recording_visitor):
     form = (await open_as(recording_visitor, "pho-chu-tich", "/signing")).form("sign")
     typed = {"which": "this", "secret": "x", "words": "0" * 64}
     answer = await submit_form(recording_visitor, form, typed)
@@ -96,7 +96,7 @@ def open_tasks(at: context.PageContext) -> tuple[Task, ...]:
 
 
 @pytest.mark.slow
-async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_page_says_so(visitor, app):
+async def test_no_batch_begins_without_a_paper_or_the_right_pin_and_the_page_says_why(visitor, app):
     before = app.state.container.database.signing_batches.list_latest_batches("pho-chu-tich")
     form = (await open_as(visitor, "pho-chu-tich", "/signing")).form("sign")
     for typed, status, message in (
@@ -112,7 +112,7 @@ async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_page_says
     assert app.state.container.database.signing_batches.list_latest_batches("pho-chu-tich") == before
 
 
-async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not(recording_visitor):
+async def test_the_page_of_a_running_batch_refreshes_and_that_of_an_ended_batch_does_not(recording_visitor):
     await sign_in(recording_visitor, "pho-chu-tich")
     running = await recording_visitor.get("/signing/running")
     assert running.headers["refresh"] == "2"
@@ -124,7 +124,7 @@ async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not
     assert "Việc này chỉ làm được ở bước" in ended.text  # "This can be done only at the stage"
 
 
-async def test_another_s_batch_is_answered_as_if_it_did_not_exist(visitor):
+async def test_another_users_batch_is_not_found(visitor):
     form = (await open_as(visitor, "pho-chu-tich", "/signing/running")).form("stop")
     await sign_in(visitor, "chu-tich")
     assert (await visitor.get("/signing/running")).status_code == 404

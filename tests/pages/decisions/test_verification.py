@@ -27,12 +27,12 @@ async def test_the_code_of_an_issued_paper_shows_what_the_paper_says(visitor):
 
 
 @pytest.mark.parametrize("typed", ["7k3m-9qxt-24n0", "7K3M 9QXT 24NO", " 7k3m9qxt24no "])
-async def test_a_code_is_read_as_people_type_it(visitor, typed):
+async def test_a_verification_code_is_accepted_in_common_spellings(visitor, typed):
     answer = await visitor.get("/verify", params={"code": typed})
     assert (answer.status_code, answer.headers["location"]) == (303, f"/verify/{ISSUED}")
 
 
-async def test_a_draft_is_answered_as_what_there_is_not(visitor):
+async def test_a_drafts_code_is_answered_as_unknown(visitor):
     pages = [await visitor.get(f"/verify/{code}") for code in (DRAFT, NOTHING)]
     assert [page.status_code for page in pages] == [404, 404]
     texts = [page.text.replace(DRAFT[-1], "").replace(NOTHING[-1], "") for page in pages]

@@ -43,7 +43,7 @@ async def test_the_api_reports_who_signed_for_whom_and_under_which_number(visito
     # In English: "signed for the Chairman"
     [("vi", f"{SIGNER} ký thay Chủ tịch, 01/QĐ-UBND"), ("en", f"Signed by {SIGNER} for the Chairman, 01/QĐ-UBND")],
 )
-async def test_the_audit_log_says_so_in_one_line(visitor, language, said):
+async def test_the_audit_log_names_signer_and_number_in_one_line(visitor, language, said):
     await sign_in(visitor, "kiem-toan")
     await visitor.post("/language", data={"language": language, "next": "/"})
     page = await open_page(visitor, "/history?act=awarded")
@@ -73,7 +73,7 @@ def test_a_council_member_is_not_said_to_vote_on_their_own_behalf(populated):
     assert actors.format_represented_party(for_absent).startswith(SIGNER)
 
 
-def test_a_page_of_lines_costs_one_question_more(populated):
+def test_naming_the_authors_costs_one_more_query_per_page(populated):
     queries = populated.database.case_queries
     with capture_statements(populated.database.engine) as sent:
         lines = queries.list_audit_entries(HistoryFilter(noun="nomination"), limit=100).items

@@ -34,7 +34,7 @@ async def ask_history(visitor: httpx.AsyncClient, question: str) -> tuple[dict[s
     "question",
     ["Ai đã ký cho Ban Dân tộc năm 2023, thay mặt ai?", "ai da ky cho ban dan toc nam 2023"],
 )
-async def test_who_signed_for_a_unit_and_on_whose_behalf(visitor, question):
+async def test_the_history_answers_who_signed_for_a_unit_and_on_whose_behalf(visitor, question):
     await sign_in(visitor, "kiem-toan")
     url, page = await ask_history(visitor, question)
     assert url["unit_id"] == ["ban-dan-toc"]
@@ -46,7 +46,7 @@ async def test_who_signed_for_a_unit_and_on_whose_behalf(visitor, question):
     assert "khớp mã kiểm tra" in page  # "matches its hash"
 
 
-async def test_what_was_returned_and_why(visitor):
+async def test_the_history_answers_what_was_returned_and_why(visitor):
     await sign_in(visitor, "kiem-toan")
     _, page = await ask_history(visitor, "Hồ sơ nào bị trả lại?")  # "Which cases were returned?"
     lines = page.partition("Trong sổ")[2]  # "In the log"
@@ -65,7 +65,7 @@ async def test_a_unit_learns_who_signed_its_award_and_nothing_of_others(visitor)
     assert "khớp mã kiểm tra" not in page  # "matches its hash"
 
 
-async def test_the_same_rows_are_read_from_either_end(visitor):
+async def test_both_sort_orders_give_the_same_rows(visitor):
     await sign_in(visitor, "kiem-toan")
 
     async def first(order: str) -> str:
@@ -94,12 +94,12 @@ async def test_the_entries_of_the_page_are_exported_as_csv_and_xlsx(visitor):
     assert cells[1:4] == (who, act, case)
 
 
-def test_every_deed_is_made_of_tags_that_the_audit_log_knows():
+def test_every_searchable_act_consists_of_known_audit_tags():
     known = {key.removeprefix("tag.") for key in Wording.load().sentences["vi"]}
     assert {tag for tags in TAGS_BY_ACTION.values() for tag in tags} - known == set()
 
 
-async def test_a_decision_is_found_by_its_number_as_it_is_printed(visitor):
+async def test_a_decision_is_found_by_its_printed_number(visitor):
     await sign_in(visitor, "kiem-toan")
     url, page = await ask_history(visitor, "Ai ký Quyết định số 1/QĐ–UBND?")  # "Who signed Decision no. 1?"
     assert url["chain"][0].startswith("decision:")
@@ -125,7 +125,7 @@ async def test_a_decision_is_found_by_its_number_as_it_is_printed(visitor):
         "Ai phê duyệt Cờ thi đua năm 2023?",  # "Who approved the emulation flag in 2023?"
     ],
 )
-async def test_who_approved_is_answered_with_the_appraiser_both_votes_and_the_signer(visitor, question):
+async def test_asking_who_approved_gives_the_appraiser_both_votes_and_the_signer(visitor, question):
     await sign_in(visitor, "kiem-toan")
     _, page = await ask_history(visitor, question)
     time = r" · \d\d/\d\d/\d{4} \d\d:\d\d"
@@ -137,7 +137,7 @@ async def test_who_approved_is_answered_with_the_appraiser_both_votes_and_the_si
     )
 
 
-async def test_what_one_person_approved_is_answered_by_their_own_entries(visitor):
+async def test_asking_what_one_person_approved_gives_their_own_entries(visitor):
     await sign_in(visitor, "kiem-toan")
     page = await open_page(visitor, "/history?act=approved&account_id=so-noi-vu&year=2023")
     assert "Đặng Thu Trà duyệt" in page.words  # "… approved"
@@ -150,7 +150,7 @@ async def test_what_one_person_approved_is_answered_by_their_own_entries(visitor
     "question",
     ["Who voted against Ban Dân tộc in 2023?", "Ai bỏ phiếu không đồng ý cho Ban Dân tộc năm 2023?"],
 )
-async def test_who_voted_against_is_told_that_the_ballot_is_secret(visitor, question):
+async def test_asking_who_voted_against_says_that_the_ballot_is_secret(visitor, question):
     await sign_in(visitor, "kiem-toan")
     _, page = await ask_history(visitor, question)
     # In English: "A secret ballot does not show who agreed or disagreed"
@@ -163,7 +163,7 @@ async def test_who_voted_against_is_told_that_the_ballot_is_secret(visitor, ques
     "question",
     ["Ai bỏ phiếu cho Ban Dân tộc năm 2023?", "Ai ký cho Ban Dân tộc năm 2023, theo phiếu của ai?"],
 )
-async def test_who_voted_is_answered_with_both_votes(visitor, question):
+async def test_asking_who_voted_gives_both_votes(visitor, question):
     await sign_in(visitor, "kiem-toan")
     _, page = await ask_history(visitor, question)
     assert "10/10 đồng ý" in page  # "10/10 in favour"
@@ -178,7 +178,7 @@ async def test_an_empty_result_is_not_stated_as_a_fact(visitor):
     assert "Không có hồ sơ nào trong phạm vi được xem" in page  # "No case that you may see"
 
 
-async def test_who_got_the_most_counts_a_persons_records_together_and_each_award_once(visitor, populated):
+async def test_asking_who_got_the_most_counts_joined_records_together_and_each_award_once(visitor, populated):
     people_office = PeopleOffice(populated.database, populated.rulebook, populated.now)
     people_office.build_act = populated.build_act  # so that no idempotency key is used twice
     people_office.import_facts(Honour(MERIT, 2018), Honour(MERIT, 2019))
@@ -204,7 +204,7 @@ async def test_who_got_the_most_counts_a_persons_records_together_and_each_award
     "question",
     ["Có gì bị sửa đổi không?", "Dữ liệu có bị can thiệp không?", "Has anything been altered?"],
 )
-async def test_whether_anything_was_altered_is_answered_by_the_last_check(visitor, populated, question):
+async def test_asking_about_tampering_gives_the_last_integrity_check(visitor, populated, question):
     last = populated.database.verifications.verify("night")
     await sign_in(visitor, "kiem-toan")
     _, page = await ask_history(visitor, question)
@@ -235,7 +235,7 @@ async def test_a_decision_that_a_unit_sees_in_part_raises_no_alarm(visitor):
         ("Ai ban hành quyết định 01/QĐ-UBND?", "Triệu Thị Nga ban hành,"),  # "Who issued decision 01?", "… issued"
     ],
 )
-async def test_a_question_is_answered_as_it_was_asked(visitor, question, answer):
+async def test_the_answer_names_the_act_that_the_question_asks_about(visitor, question, answer):
     await sign_in(visitor, "kiem-toan")
     assert answer in (await ask_history(visitor, question))[1]
 

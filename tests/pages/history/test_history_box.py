@@ -81,7 +81,7 @@ def find_link(response, words):
         ("When was decision No. 01/QĐ-UBND issued?", "/history", "chain=decision:d-0&about=issued", []),
     ],
 )
-async def test_a_search_shows_its_results_under_the_words_that_it_did_not_use(visitor, text, path, filters, unused):
+async def test_a_search_lists_its_unused_words_above_the_results(visitor, text, path, filters, unused):
     await sign_in(visitor, "kiem-toan")
     found = await search_history(visitor, text)
     assert (found.url.path, read_filters(found), read_unused_words(found)) == (path, dict(parse_qsl(filters)), unused)
@@ -107,14 +107,14 @@ async def test_the_awards_of_a_period_are_counted_by_the_day_of_their_decision(v
     assert [(one.url.path, AWARDED in one.text) for one in found] == [("/nominations", True), ("/nominations", False)]
 
 
-async def test_who_was_awarded_is_answered_with_the_recipients_and_not_the_signer(visitor):
+async def test_asking_who_was_awarded_gives_the_recipients_and_not_the_signer(visitor):
     await sign_in(visitor, "kiem-toan")
     page = (await visitor.get("/history?act=awarded&since=2020-01-01")).text
     # In English: "Ethnic Affairs: Emulation flag"
     assert ('class="answer"' in page, "Ban Dân tộc: Cờ thi đua" in page) == (False, True)
 
 
-async def test_who_appraised_includes_an_appraisal_that_did_not_pass(visitor):
+async def test_asking_who_appraised_includes_a_failed_appraisal(visitor):
     await sign_in(visitor, "kiem-toan")
     # In English: "Who appraised?"
     assert set(TAGS_BY_ACTION[read_filters(await search_history(visitor, "Ai thẩm định?"))["act"]]) > {
@@ -173,7 +173,7 @@ async def test_a_year_without_signatures_lists_none_and_links_to_the_award_year(
         ("All cases of 2023 except Sở Y tế", "except Sở Y tế", "/history?unit_id=so-y-te&year=2023"),
     ],
 )
-async def test_a_negation_that_would_reverse_the_results_is_declined_with_two_ways_on(visitor, text, negated, opposite):
+async def test_a_negated_question_is_declined_and_offers_two_alternative_searches(visitor, text, negated, opposite):
     await sign_in(visitor, "kiem-toan")
     found = await search_history(visitor, text)
     assert f"không tìm được theo “{negated}”" in found.text  # "cannot search by"
@@ -190,7 +190,7 @@ async def test_a_negation_that_would_reverse_the_results_is_declined_with_two_wa
     "text",
     ["Why didn't Sở Y tế get an award in 2023?", "Vì sao Sở Y tế không được khen năm 2023?"],
 )
-async def test_why_leads_to_the_explanation_of_the_named_case(visitor, text):
+async def test_a_why_question_leads_to_the_explanation_of_the_named_case(visitor, text):
     await sign_in(visitor, "kiem-toan")
     found = await search_history(visitor, text)
     case = find_link(found, "Sở Y tế: ?\\w+")
@@ -218,7 +218,7 @@ async def test_unused_words_suggest_the_kind_of_entry_that_has_them(visitor):
     assert read_filters(narrowed) == {"act": "refused", "tag": "council:nomination:not_recommended"}
 
 
-async def test_the_address_of_a_question_that_was_once_declined_now_searches(visitor):
+async def test_the_question_parameter_of_an_older_url_runs_a_search(visitor):
     await sign_in(visitor, "kiem-toan")
     # In English: "Who signed hastily?"
     found = await visitor.get("/history", params={"question": "Ai ký vội?"}, follow_redirects=True)

@@ -41,7 +41,7 @@ def before(populated: Registrar) -> str:
     return f"{(populated.now - timedelta(days=7)).astimezone(HANOI):%Y-%m-%d}"
 
 
-async def test_a_list_says_of_which_day_it_is_and_offers_no_act(visitor, then, before):
+async def test_a_list_of_a_past_day_names_its_day_and_offers_no_act(visitor, then, before):
     now = await open_as(visitor, "so-noi-vu", "/nominations?stage=honoured")
     past = await open_page(visitor, f"/nominations?stage=honoured&on={then}")
     assert PAST_DAY_BANNER in past.text
@@ -88,9 +88,7 @@ async def test_api_clients_query_a_past_day_with_their_visibility_of_today(visit
         assert OTHERS not in answer.text.replace(queried, "") or answer.status_code == 404
 
 
-async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_what_came_since(
-    visitor, populated, then, before
-):
+async def test_a_round_a_sitting_and_a_decision_on_a_past_day_omit_later_events(visitor, populated, then, before):
     today, queries = copy(populated), populated.database.case_queries
     today.now += timedelta(days=5)
     scoring = SubmitSelfScore(today.actor("so-y-te"), "so-y-te", Decimal("88.5"))
@@ -144,7 +142,7 @@ async def test_a_unit_sees_only_the_decisions_that_were_issued_by_that_day(visit
     assert (await visitor.get(f"/decisions/d-1?on={then}")).status_code == 404
 
 
-async def test_units_bear_the_names_of_then_and_those_founded_since_are_left_out(visitor, populated, then):
+async def test_a_past_day_shows_units_under_their_names_of_that_day_and_omits_later_units(visitor, populated, then):
     units, office, now = populated.database.units, populated.actor("so-noi-vu"), populated.now
     today = now.astimezone(HANOI).date()
     units.rename_unit("so-xay-dung", UnitName("Sở Xây dựng và Giao thông", today, "9/NQ"), office, "n", now)

@@ -56,7 +56,7 @@ def list_actor_violations(registrar):
     return [(one.invariant, one.subject) for one in found if one.invariant in {"two_accounts", "visibility"}]
 
 
-def test_a_unit_is_notified_when_its_parent_is_set_acts_for_it_and_is_removed(province_registrar):
+def test_a_unit_is_notified_when_its_parent_is_set_or_acts_or_is_removed(province_registrar):
     round_ = province_registrar.open_round("vhxh", 2023, "truong-khoi")
     set_parent(province_registrar, OUTSIDER)
     province_registrar.record_request(round_, SubmitSelfScore(province_registrar.actor(OUTSIDER), CHILD, Decimal(90)))
@@ -110,7 +110,7 @@ def test_in_a_shared_round_a_parent_has_no_task_and_its_earlier_acts_are_reporte
 
 
 @needs_postgresql
-def test_postgresql_finds_the_same(postgres_url, tmp_path):
+def test_postgresql_reports_the_same_acts_of_a_parent(postgres_url, tmp_path):
     with open_test_database(tmp_path, postgres_url) as database:
         check_tasks_and_acts_of_parents(Registrar.begin(database))
 

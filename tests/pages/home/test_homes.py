@@ -34,7 +34,7 @@ WAITS_FOR_OFFICE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
         ("quan-tri", "Người và vai trò"),  # "People and roles"
     ],
 )
-async def test_each_role_comes_home_to_its_own_work(visitor, login, said):
+async def test_each_roles_home_page_shows_its_own_work(visitor, login, said):
     assert said in (await open_as(visitor, login, "/tasks")).words
 
 
@@ -42,7 +42,7 @@ async def test_a_unit_reads_why_its_dossier_came_back(visitor):
     assert "Bị trả lại: Thiếu xác nhận thuế" in (await open_as(visitor, "so-y-te", "/tasks")).words  # "Returned: …"
 
 
-async def test_the_queue_is_filtered_by_its_url_and_shows_the_case_that_it_names(visitor):
+async def test_the_queue_is_filtered_by_its_url_and_shows_the_selected_case(visitor):
     whole = (await open_as(visitor, "so-noi-vu", "/tasks")).words
     assert "Xác nhận thông tin" in whole  # "Confirm a fact"
     narrowed = f"/tasks?act=pass_appraisal&case=nomination:{WAITS_FOR_OFFICE}"
@@ -92,7 +92,7 @@ async def test_a_file_holds_exactly_what_the_list_shows(visitor):
     assert [[str(cell or "") for cell in row][:5] for row in workbook.worksheets[0].values] == [row[:5] for row in rows]
 
 
-async def test_a_unit_finds_nothing_that_it_may_not_read(visitor):
+async def test_a_units_search_finds_no_hidden_case(visitor):
     await sign_in(visitor, "so-cong-thuong")
     assert "Ban Dân tộc" not in (await visitor.get("/nominations.csv")).text
     found = (await open_page(visitor, "/search?q=ban+dan+toc")).words
@@ -100,13 +100,13 @@ async def test_a_unit_finds_nothing_that_it_may_not_read(visitor):
     assert "Đơn vị 1" in found  # "Units 1"
 
 
-async def test_the_number_of_a_decision_leads_straight_to_it(visitor):
+async def test_searching_for_a_decisions_number_opens_that_decision(visitor):
     await sign_in(visitor, "ban-dan-toc")
     answer = await visitor.get("/search", params={"q": "01/qd-ubnd"})
     assert answer.headers["location"] == "/decisions/d-0"
 
 
-async def test_a_mistyped_url_shows_what_there_is(visitor):
+async def test_a_mistyped_url_offers_the_existing_pages(visitor):
     await sign_in(visitor, "so-noi-vu")
     answer = await visitor.get("/nominations/2023.vhxh.ban-dan-toc.co")
     assert answer.status_code == 404
@@ -163,7 +163,7 @@ async def test_a_units_home_names_the_day_by_which_a_step_is_due(visitor, popula
     assert re.search(f", hạn 0?{due_at.day}/0?{due_at.month}", words)  # "due"
 
 
-async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, populated):
+async def test_a_case_that_waits_for_an_agency_is_no_task_of_the_standing_body(visitor, populated):
     """It is listed last and says who is awaited, also as a task in the API."""
     case = populated.database.case_queries.get_nomination(WAITS_FOR_OFFICE)
     asking = Consult(populated.actor("so-noi-vu"), "so-cong-thuong", "Có vi phạm không?", "Sở CT")

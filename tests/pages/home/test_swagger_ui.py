@@ -21,7 +21,7 @@ def list_operations(document):
     return [spec for methods in document["paths"].values() for spec in methods.values()]
 
 
-async def test_it_opens_on_the_route_in_order_and_has_every_operation_besides(client_without_temporal):
+async def test_swagger_ui_lists_the_ordinary_route_first_and_then_every_operation(client_without_temporal):
     route, every = [(await client_without_temporal.get(f"/docs/{name}.json")).json() for name in ("route", "all")]
     validate(route)
     shown = [
@@ -43,7 +43,7 @@ async def test_every_operation_has_one_of_the_listed_tags_and_no_tag_is_empty(cl
 @pytest.mark.parametrize(
     ("path", "target"), [("/docs", "/docs"), ("/docs?q=withdraw", "/docs"), ("/docs/propose", "/docs?all")]
 )
-async def test_a_released_address_of_the_manual_redirects_to_it(client_without_temporal, path, target):
+async def test_an_older_url_of_the_manual_redirects_to_swagger_ui(client_without_temporal, path, target):
     answer = await client_without_temporal.get(API + path)
     assert (answer.status_code, answer.headers["location"]) == (307, target)
 
@@ -66,7 +66,7 @@ async def test_the_page_has_the_strict_content_policy_of_all_others(client_witho
     assert docs == other
 
 
-async def test_its_sign_in_needs_the_password_and_gives_a_token_that_expires(client_without_temporal):
+async def test_swagger_uis_sign_in_needs_the_password_and_gives_an_expiring_token(client_without_temporal):
     form = {"grant_type": "password", "username": "kiem-toan"}
     assert (await client_without_temporal.post(TOKEN_PATH, data=form | {"password": "wrong"})).status_code == 401
     token = (await client_without_temporal.post(TOKEN_PATH, data=form | {"password": PASSWORD})).json()["access_token"]

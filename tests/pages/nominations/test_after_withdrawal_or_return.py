@@ -59,7 +59,7 @@ async def test_a_withdrawal_after_the_blocs_vote_can_be_undone_until_the_bloc_re
     assert read_problem(again) == (409, "wrong_stage")
 
 
-async def test_a_withdrawal_from_a_draft_says_that_it_is_final_and_offers_no_undo(anonymous_client, visitor):
+async def test_a_withdrawal_from_a_draft_is_marked_as_final_and_offers_no_undo(anonymous_client, visitor):
     case = await create_nomination_at(anonymous_client, "in_signing")
     review, page = await withdraw(visitor, f"/nominations/{case['id']}")
     assert "Không rút lại được việc này" in review.words  # "This cannot be undone"
@@ -104,7 +104,7 @@ async def test_each_new_draft_prints_the_citation_that_was_entered_last(anonymou
     assert await draft_again() == "Đã dập cháy"
 
 
-async def test_the_office_is_told_that_a_dossier_it_received_is_withdrawn_and_back(anonymous_client):
+async def test_the_standing_body_is_notified_when_a_received_dossier_is_withdrawn_and_restored(anonymous_client):
     case = await create_nomination_at(anonymous_client, "in_appraisal")
     office, unit = [await sign_in_client(anonymous_client, one) for one in (STANDING_BODY, UNIT)]
     await unit.post_act_ok(f"/nominations/{case['id']}/withdrawal", {"reason": "Nhầm"})

@@ -111,7 +111,7 @@ async def test_the_standing_body_sets_and_removes_an_allowance_on_a_movements_pa
     assert populated.database.movements.get_movement(movement.id).allowances == ()
 
 
-async def test_a_blocs_own_number_of_flags_is_refused_until_the_quota_allows_it(visitor, populated):
+async def test_a_blocs_own_number_of_flags_is_refused_while_above_the_quota(visitor, populated):
     form = (await open_as(visitor, "quan-tri", "/rules/own/allowance")).form("set_allowance")
     source = {"source": "Hướng dẫn A.VI", "is_checked": "no", "review": "first"}
     typed = {"name": "Khối lớn", "award_id": FLAG, "per": "bloc", "bloc_ids": "vhxh", "number": "3"}

@@ -99,7 +99,7 @@ async def test_offline_the_page_says_so_warns_before_leaving_and_saves_later(pag
 
 @pytest.mark.exhaustive
 @needs_chromium
-async def test_a_save_whose_answer_is_lost_is_no_conflict_and_a_lost_session_is_no_save(page, list_drafts):
+async def test_a_lost_response_to_a_save_is_no_conflict_and_a_lost_session_is_not_shown_as_saved(page, list_drafts):
     async def lose_answer(route: Route) -> None:
         await route.fetch()
         await route.abort()

@@ -75,7 +75,7 @@ def _further(registrar: Registrar) -> list[Nomination]:
     ]
 
 
-def test_no_stage_is_forgotten():
+def test_the_table_of_awaited_people_covers_every_stage():
     assert {*OPEN} == {*_S} - CLOSED_STAGES - {_S.NEW}
 
 

@@ -21,7 +21,7 @@ AWARDED = f"/nominations/2023.vhxh.ban-dan-toc.{FLAG}"
 RETURNED = f"/nominations/2023.vhxh.so-y-te.{MERIT}"
 
 
-async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_fix_it(visitor):
+async def test_the_unit_reads_why_its_case_was_returned_and_gets_a_link_to_correct_the_dossier(visitor):
     page = read_page(await read_html_as(visitor, "so-y-te", RETURNED))
     assert "Thiếu xác nhận thuế" in page.text
     assert page.form("resubmit").action == f"{RETURNED}/acts/resubmit"
@@ -49,7 +49,7 @@ async def test_only_the_central_bodies_read_the_councils_count(visitor):
 
 
 @pytest.mark.slow
-async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone(visitor, app, populated):
+async def test_an_uploaded_file_is_shown_as_a_rendered_picture_and_served_only_as_a_download(visitor, app, populated):
     scan = io.BytesIO()
     Image.new("RGB", (300, 400), "white").save(scan, "JPEG")
     scan.seek(0)
@@ -83,7 +83,7 @@ async def test_a_paper_that_cannot_be_rendered_leaves_the_page_whole(visitor, ap
     assert read_page(page).form("resubmit").action == f"{RETURNED}/acts/resubmit"
 
 
-async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(visitor, monkeypatch):
+async def test_a_units_case_page_hides_the_tasks_of_others(visitor, monkeypatch):
     round_, since = "round:2024.vhxh", datetime(2024, 11, 1, tzinfo=UTC)
     others = (
         Task(round_, "cross_check_score", Role.UNIT_OFFICER, "ban-dan-toc", since, title="Sở Y tế"),
@@ -97,7 +97,7 @@ async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(visito
     assert "Đơn vị chưa phải làm gì" in page  # "The unit has nothing to do yet"
 
 
-async def test_a_case_page_says_no_more_than_it_knows(visitor):
+async def test_a_case_page_claims_nothing_that_is_not_recorded(visitor):
     url = f"/nominations/2023.vhxh.so-van-hoa.{MERIT}"
     await sign_in(visitor, "so-van-hoa")
     html = (await visitor.get(f"{url}/eligibility")).text
@@ -110,7 +110,7 @@ async def test_a_case_page_says_no_more_than_it_knows(visitor):
     assert "chưa đối chiếu văn bản" not in (await visitor.get(f"{url}/history")).text  # "not checked against the text"
 
 
-async def test_a_unit_that_owes_the_round_a_score_is_not_told_that_it_has_the_case(visitor, monkeypatch):
+async def test_a_unit_that_owes_a_self_score_is_not_shown_as_holding_the_case(visitor, monkeypatch):
     task = Task("round:2023.vhxh", "submit_score", Role.UNIT_OFFICER, "so-van-hoa", datetime.now(UTC))
     monkeypatch.setattr(NominationView, "own_tasks", [task])
     await sign_in(visitor, "so-van-hoa")

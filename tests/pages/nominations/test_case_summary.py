@@ -153,7 +153,7 @@ async def test_the_council_is_told_of_a_condition_that_has_failed_since_the_appr
     assert "Điểm cần cân nhắc" not in (await open_as(visitor, "so-y-te", f"/nominations/{ON_BALLOT}")).words
 
 
-async def test_a_long_convening_form_says_that_it_checks_conditions_on_request(visitor, populated, monkeypatch):
+async def test_a_long_convening_form_checks_conditions_only_on_request(visitor, populated, monkeypatch):
     records, office = populated.database.subject_records, populated.actor("so-noi-vu")
     populated.database.rulebooks.save_rulebooks([populated.rulebook], populated.now)
     measure = Discipline("warning", date(2023, 6, 1))
@@ -170,7 +170,7 @@ async def test_a_long_convening_form_says_that_it_checks_conditions_on_request(v
     assert await read_warning_and_offer("/sittings/new?check=true") == (True, False)
 
 
-async def test_a_decisions_cover_page_sums_it_up(app, populated):
+async def test_a_decisions_cover_page_has_its_summary(app, populated):
     cover = read_cover_page(app, populated.database.case_queries.get_decision("d-0"))
     assert [
         one for one in ("01/QĐ-UBND ngày", "Ban Dân tộc", "Vi Thị Hoài An", PRINTED_PRIZE) if one not in cover
@@ -217,7 +217,7 @@ async def test_the_summary_follows_a_correction_and_a_cancellation(visitor, app,
     assert (cancelled["Tiền thưởng"], cancelled["Tiền phải thu hồi"]) == ("", str(PRIZE))
 
 
-async def test_the_agenda_warns_of_what_the_ballot_does(visitor, populated):
+async def test_the_agenda_shows_the_same_warnings_as_the_ballot(visitor, populated):
     assert UNCLEAR in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
 
 

@@ -107,7 +107,7 @@ async def test_the_dossier_of_an_officer_who_leaves_is_unassigned(admin, standin
     assert ID in await list_ids(standing_body, "unassigned")
 
 
-async def test_an_office_of_one_is_not_asked(client):
+async def test_an_office_with_one_officer_is_not_asked_to_assign_dossiers(client):
     assert "take_dossier" not in (await open_as(client, "so-noi-vu", CASE)).acts
 
 

@@ -14,11 +14,11 @@ SIGNING = RULEBOOK.signing_limit_working_days.citation.source
 RETURNED = "2023.vhxh.so-y-te.provincial_certificate_of_merit"
 
 
-async def test_the_case_beside_the_queue_says_why_it_is_due(visitor):
+async def test_the_case_beside_the_queue_shows_the_clause_of_its_deadline(visitor):
     assert f"theo {APPRAISAL}" in await read_html_as(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")
 
 
-async def test_a_returned_case_says_until_when_and_that_its_clock_stands_still(visitor):
+async def test_a_returned_case_shows_its_deadline_and_that_the_review_clock_is_paused(visitor):
     page = await read_html_as(visitor, "so-noi-vu", f"/nominations/{RETURNED}/history")
     # In English: "by Suy Tôn's default, because the province has set none"
     assert "theo mức chung của Suy Tôn, vì tỉnh chưa đặt riêng" in page

@@ -63,7 +63,7 @@ async def test_fields_that_the_unit_empties_on_the_page_are_empty_on_the_case_an
     assert service.database.subject_records.subject(case.subject_id).workplace == ""
 
 
-async def test_a_program_leaves_a_field_unchanged_by_an_empty_value_and_empties_it_by_erase(unit, returned):
+async def test_an_api_client_keeps_a_field_by_an_empty_value_and_clears_a_field_by_erase(unit, returned):
     await unit.post_act_ok_twice(f"{returned}/resubmission", {"post": "", "merit": "", "erase": ["merit"]})
     case = await unit.read(returned)
     assert (case["particulars"]["post"], case["merit"]) == ("Bác sĩ", "")
@@ -94,7 +94,7 @@ async def test_a_removed_file_is_an_earlier_version_until_the_removal_is_undone(
     assert (await unit.read(returned))["dossier"] == before["dossier"]
 
 
-async def test_the_last_current_file_of_a_required_paper_goes_only_for_a_new_one(anonymous_client, unit, returned):
+async def test_the_last_file_of_a_required_paper_can_only_be_replaced(anonymous_client, unit, returned):
     async def upload_report(text):
         return (await unit.upload("bao-cao.pdf", "achievement_report", build_plain_pdf(text))).json()
 
@@ -124,7 +124,7 @@ async def test_a_correction_removes_a_post_that_is_emptied_and_asks_for_an_empti
     await wait_until(lambda: office.read(f"/nominations/{id_}"), lambda found: found["particulars"]["post"] == "")
 
 
-async def test_a_unit_sees_its_headcount_in_a_movement_and_can_empty_it(anonymous_client, service, unit):
+async def test_a_unit_sees_and_can_clear_its_headcount_in_a_movement(anonymous_client, service, unit):
     launch = {
         "name": f"Phong trào {make_name()}",
         "begins_on": format_day_ahead(),

@@ -14,7 +14,7 @@ PAGE, JSON = f"/nominations/{CASE}", f"/api/v1/nominations/{CASE}"
 WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"  # "Some matters are being verified"
 
 
-async def test_the_unit_reads_the_reason_of_a_hold_and_not_that_it_was_denounced(populated, visitor):
+async def test_the_unit_reads_the_reason_of_a_hold_but_not_the_denunciation(populated, visitor):
     case, office = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
     populated.record_request(case, OpenHold(office, HoldCause.COMPLAINT, WHY, NOTE))
     for login, is_central in (("so-noi-vu", True), ("so-van-hoa", False)):

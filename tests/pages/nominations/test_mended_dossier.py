@@ -86,7 +86,7 @@ async def test_a_reworded_summary_is_pointed_out(visitor, populated):
     assert "Giúp 200 trẻ em." in words
 
 
-async def test_a_paper_that_is_asked_for_again_is_not_missing_and_a_new_file_says_what_it_replaces(
+async def test_a_paper_requested_again_is_not_called_missing_and_a_new_file_names_the_replaced_one(
     visitor, populated, files
 ):
     case = send_again(populated, "cao-dang", (files["old"],))

@@ -15,7 +15,7 @@ CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 OBJECTION = "Bà Hoa: số liệu chưa đúng"
 
 
-async def test_a_name_stands_on_the_public_page_while_it_may_be_objected_to(populated, visitor):
+async def test_a_name_is_on_the_public_page_during_the_objection_period(populated, visitor):
     case, office = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
     assert case.unit_name not in (await open_page(visitor, "/published")).text
     with_publication = replace(case, publication=Publication(30))

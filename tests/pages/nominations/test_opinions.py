@@ -15,7 +15,7 @@ CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 BODY = "Ban Thường vụ Tỉnh ủy"
 
 
-async def test_the_pages_name_the_body_whose_opinion_is_awaited_and_offer_to_enter_it(populated, visitor):
+async def test_the_pages_name_the_body_whose_opinion_is_awaited_and_offer_the_form(populated, visitor):
     case, office = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
     rules = replace(populated.rulebook, awards=(replace(populated.rulebook.award(case.award_id), opinions=((BODY,),)),))
     case = replace(case, route=(Station.BLOC, Station.APPRAISAL, Station.OPINIONS, Station.DECISION))

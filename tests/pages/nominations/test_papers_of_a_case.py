@@ -16,7 +16,7 @@ AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 REPORT = f"/api/v1/nominations/{AWARDED}/papers/achievement_report"
 
 
-async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(visitor, populated):
+async def test_the_report_for_an_award_does_not_list_that_award_as_received(visitor, populated):
     held = populated.database.subject_records.record("ban-dan-toc").honours
     assert [one.decision_number for one in held] == ["01/QĐ-UBND"]
     await sign_in(visitor, "kiem-toan")
@@ -69,7 +69,7 @@ async def open_uploaded_report(registrar, folder, content, media_type):
         return await open_as(visitor, "so-noi-vu", f"/nominations/{returned.id}")
 
 
-async def test_a_long_scan_shows_its_last_page_and_names_those_that_it_leaves_out(registrar, tmp_path):
+async def test_a_long_scan_shows_its_last_page_and_names_the_omitted_pages(registrar, tmp_path):
     writer, file = pypdf.PdfWriter(), io.BytesIO()
     for _ in range(120):
         writer.add_blank_page(595, 842)
@@ -79,7 +79,7 @@ async def test_a_long_scan_shows_its_last_page_and_names_those_that_it_leaves_ou
     assert "120 trang. Các trang từ 91 đến 110 không hiện" in page.words  # "120 pages. Pages 91 to 110 are not shown"
 
 
-async def test_a_long_text_in_utf_16_is_readable_and_says_that_it_is_cut(registrar, tmp_path):
+async def test_a_long_text_in_utf_16_is_readable_and_marked_as_truncated(registrar, tmp_path):
     content = ("Báo cáo thành tích. " * 6000).encode("utf-16")
     page = await open_uploaded_report(registrar, tmp_path, content, "text/plain")
     assert "Báo cáo thành tích. Báo" in page.words

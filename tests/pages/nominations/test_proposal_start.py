@@ -136,7 +136,7 @@ async def test_each_nominee_has_a_draft_of_their_own(visitor, populated, propose
 
 
 @pytest.mark.slow
-async def test_the_api_takes_a_citation_and_a_resubmission_changes_it(visitor, populated, proposed):
+async def test_the_api_takes_a_citation_and_a_resubmission_changes_the_citation(visitor, populated, proposed):
     unit = await sign_in_client(visitor, UNIT)
     body = await unit.build_sudden_proposal(UNIT, "Chở đò")
     assert read_problem(await unit.post_act("/nominations", body | {"merit": "a" * 251})) == (422, "merit_too_long")

@@ -96,7 +96,7 @@ async def test_an_invalid_date_is_reported_on_the_form(recording_visitor, record
     assert not recorded.last
 
 
-async def test_from_home_a_unit_proposes_itself_in_three_clicks(recording_visitor, recorded):
+async def test_a_unit_proposes_itself_from_its_home_page_in_three_clicks(recording_visitor, recorded):
     home = await open_as(recording_visitor, "so-y-te", "/tasks")
     first = next(link for link in home.links if link.endswith("/proposal"))
     form = read_page((await recording_visitor.get(first, follow_redirects=True)).text).form("propose")
@@ -110,7 +110,7 @@ async def test_from_home_a_unit_proposes_itself_in_three_clicks(recording_visito
     assert answer.headers["location"].startswith("/nominations/2024.vhxh.so-y-te.")
 
 
-async def test_a_proposal_that_is_left_waits_at_home_as_it_was(recording_visitor, recorded):
+async def test_an_abandoned_proposal_is_restored_from_the_home_page(recording_visitor, recorded):
     form = await open_proposal_form(recording_visitor, "provincial_certificate_of_merit", "sudden")
     person = {"subject_kind": "individual", "subject_name": "Hoàng Thị Lan", "review": "keep"}
     place = (await submit_proposal_form(recording_visitor, form, {**person, "summary": "Cứu người"})).headers[
@@ -123,7 +123,7 @@ async def test_a_proposal_that_is_left_waits_at_home_as_it_was(recording_visitor
     assert "Chưa điền" not in again.text  # "Not filled in"
 
 
-async def test_a_persons_year_of_merit_goes_past_the_ballot_of_the_bloc(recording_visitor, recorded):
+async def test_a_persons_yearly_merit_skips_the_blocs_ballot(recording_visitor, recorded):
     """The form in the bloc is for the unit, and leads to the one for its people."""
     await sign_in(recording_visitor, "so-y-te")
     params = {"unit_id": "so-y-te", "award_id": "provincial_certificate_of_merit"}

@@ -135,7 +135,7 @@ async def test_a_contrary_declaration_is_shown_and_not_overridden(visitor, popul
     assert records.file("so-van-hoa").facts == before
 
 
-async def test_a_click_on_a_page_from_before_a_mending_confirms_nothing(visitor, populated):
+async def test_a_page_opened_before_the_dossier_was_corrected_confirms_nothing(visitor, populated):
     _, fields = await tick_first_condition(visitor)
     case = populated.database.case_queries.get_nomination(CASE.rpartition("/")[2])
     case = populated.record_request(case, ReturnForSupplement(populated.actor("so-noi-vu"), "Thiếu số liệu"))

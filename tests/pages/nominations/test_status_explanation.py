@@ -41,7 +41,7 @@ async def test_the_unit_reads_why_its_case_is_in_the_bloc(visitor):
         assert ", áp dụng quy định có hiệu lực" in (await visitor.get(url)).text  # "under the rules in force"
 
 
-async def test_a_finished_case_says_how_it_ended_and_nothing_of_steps_and_places(visitor):
+async def test_a_finished_case_shows_its_outcome_and_no_steps_or_places(visitor):
     await sign_in(visitor, "kiem-toan")
     page = read_page((await visitor.get(f"/nominations/{AWARDED}")).text)
     assert "Vì sao" not in page.words  # "Why"
@@ -59,7 +59,7 @@ async def test_a_hidden_case_explains_nothing(visitor):
 
 
 @pytest.mark.parametrize("tail", ["", "/history"])
-async def test_a_case_names_whose_paper_or_opinion_it_waits_for(visitor, populated, tail):
+async def test_a_case_names_whose_paper_or_opinion_is_awaited(visitor, populated, tail):
     await sign_in(visitor, "so-noi-vu")
     cases = (await visitor.get("/api/v1/nominations")).json()["items"]
     for stage, act in (("in_council", "Cho ý kiến"), ("in_ballot", "Bỏ phiếu")):  # "Give an opinion", "Vote"

@@ -79,7 +79,7 @@ async def test_two_cases_that_turn_out_to_be_of_one_person_are_not_both_signed(p
 
 
 @pytest.mark.slow
-async def test_drafter_and_signer_read_why_a_record_no_longer_fits(visitor, populated):
+async def test_drafter_and_signer_read_why_a_changed_record_fails_a_condition(visitor, populated):
     populated.database.rulebooks.save_rulebooks([populated.rulebook], populated.now)
     store_draft(populated, "d-42", [(HUONG, "", FLOOD)])
     store_record(populated, "d-42-person-1")

@@ -89,7 +89,7 @@ def test_two_units_may_give_their_initiatives_one_name():
 
 
 @pytest.mark.parametrize("value", ["", "21", "a/b", "31/30", "1/0"])
-def test_a_share_that_is_none_is_refused_by_its_field(value):
+def test_an_invalid_share_is_refused_by_its_field(value):
     typed = TYPED[FactKind.SHARE] | {"value": value}
     with pytest.raises(FactInvalid) as refusal:
         parse_fact(FactKind.SHARE, build_fact_content(FactKind.SHARE, typed, UNIT))
@@ -105,7 +105,7 @@ SAID: list[tuple[Fact, str]] = [
 
 
 @pytest.mark.parametrize(("fact", "words"), SAID)
-def test_a_fact_is_described_with_what_matters_in_it(fact, words):
+def test_a_fact_is_described_by_its_significant_fields(fact, words):
     assert words in format_fact(build_reader("vi"), get_fact_kind(fact), fact)
 
 

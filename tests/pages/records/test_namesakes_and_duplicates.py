@@ -287,7 +287,7 @@ async def test_a_proposer_does_not_read_the_verdict_on_another_units_record_in_t
         assert ["rating:2022" in text for text in texts] == [True, is_told]
 
 
-async def test_an_award_imported_before_it_was_created_counts_for_its_holder_and_warns_of_namesakes(
+async def test_an_award_imported_before_its_creation_counts_for_its_holder_and_warns_of_namesakes(
     record_keepers, person, app, visitor
 ):
     importer = HistoryImporter(visitor, record_keepers.standing, record_keepers.database, app.state.container.store)

@@ -33,7 +33,7 @@ async def test_a_unit_declares_a_rating_and_the_standing_body_confirms_it(browse
         await body.assert_sees("Năm đã chốt (mọi thông tin đã có): 2021")  # "Closed years (all facts are in): 2021"
 
 
-async def test_a_form_that_says_the_impossible_comes_back_as_it_was_typed(browser, site):
+async def test_a_form_with_impossible_dates_comes_back_as_typed(browser, site):
     async with open_browser_as(browser, site, UNIT) as unit:
         await unit.open(f"/subjects/{UNIT}")
         form = unit.page.locator("form#declare-discipline")

@@ -17,7 +17,7 @@ def list_confirm_and_strike_forms(page: PageRead) -> list[FormRead]:
     return [form for form in page.forms if form.action.endswith(("/confirm", "/strike"))]
 
 
-async def test_a_unit_sees_what_it_declared_and_may_only_declare_more(visitor):
+async def test_a_unit_sees_its_declared_facts_and_may_only_declare_more(visitor):
     page = await open_as(visitor, "ban-dan-toc", RECORD)
     # In English: "excellent performance", "Struck out", "Closed years"
     for expected in ("21/30", "hoàn thành xuất sắc nhiệm vụ", "Đã gạch", "Năm đã chốt", "2022"):
@@ -46,7 +46,7 @@ async def test_a_record_is_not_shown_to_the_bloc(visitor):
     assert (await visitor.get(f"{case}/eligibility")).status_code == 404
 
 
-async def test_the_case_of_a_unit_shows_it_the_verdict_and_leads_to_its_record(visitor):
+async def test_a_unit_sees_the_verdict_on_its_case_and_a_link_to_its_record(visitor):
     case = "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"
     page = await open_as(visitor, "ban-dan-toc", f"{case}/eligibility")
     assert "điều kiện chưa có căn cứ" in page.text  # "unproven conditions"

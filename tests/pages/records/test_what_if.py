@@ -49,7 +49,7 @@ async def query_api(visitor: httpx.AsyncClient, body: Json) -> httpx.Response:
     return await visitor.post("/api/v1/what-if", json=body, headers=headers)
 
 
-async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_papers(visitor, populated):
+async def test_a_claim_whose_facts_all_hold_is_eligible_and_names_its_pack_ground_and_papers(visitor, populated):
     before = populated.database.case_queries.count_audit_chains()
     found = (await query_api(visitor, BODY)).json()
     assert found["verdict"]["answer"] == "eligible"
@@ -61,7 +61,7 @@ async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_pa
     assert populated.database.case_queries.count_audit_chains() == before
 
 
-async def test_a_missing_fact_leaves_the_answer_open_and_names_what_would_change_it(visitor):
+async def test_a_missing_fact_leaves_the_verdict_open_and_is_named(visitor):
     body = {**BODY, "facts": {**FACTS, "ratings": FACTS["ratings"][:1]}}
     verdict = (await query_api(visitor, body)).json()["verdict"]
     assert verdict["answer"] == "cannot_tell"
@@ -70,7 +70,7 @@ async def test_a_missing_fact_leaves_the_answer_open_and_names_what_would_change
     assert all(one["source"] for one in verdict["findings"])
 
 
-async def test_a_fact_that_is_against_it_makes_it_not_eligible(visitor):
+async def test_a_contrary_fact_makes_the_claim_ineligible(visitor):
     held = {**FACTS, "holds": [{"cause": "inspection", "since": "2024-03-01"}]}
     verdict = (await query_api(visitor, {**BODY, "facts": held})).json()["verdict"]
     assert verdict["answer"] == "not_eligible"
@@ -105,7 +105,7 @@ async def test_what_no_rule_covers_is_refused_with_its_reason(visitor, change, c
     assert (answer.status_code, answer.json()["code"]) == (422, code)
 
 
-async def test_nobody_who_is_not_signed_in_may_ask(visitor):
+async def test_a_what_if_query_requires_signing_in(visitor):
     assert (await visitor.post("/api/v1/what-if", json=BODY)).status_code == 401
     assert (await visitor.get("/what-if")).status_code == 303
 
@@ -158,7 +158,7 @@ async def test_every_award_may_be_tried_on_the_page(visitor):
     ("field", "typed"),
     [("rating:2023", "superb"), ("hold", "rain"), ("year", "hai nghìn"), ("award_id", "none")],
 )
-async def test_the_page_names_the_field_it_cannot_read_and_keeps_the_rest(visitor, field, typed):
+async def test_the_page_names_the_unreadable_field_and_keeps_the_rest(visitor, field, typed):
     await sign_in(visitor, "ban-dan-toc")
     answer = await visitor.get("/what-if", params={**GOOD, field: typed})
     assert answer.status_code == 422
@@ -180,7 +180,7 @@ async def test_what_is_on_record_need_not_be_typed_again(visitor):
     check_page_is_whole(read_page(page.text), "/what-if")
 
 
-async def test_the_record_of_another_unit_is_not_tried_on(visitor):
+async def test_a_what_if_query_cannot_use_another_units_record(visitor):
     answer = await query_api(visitor, {**BODY, "subject_id": "so-y-te"})
     assert (answer.status_code, answer.json()["code"]) == (404, "unknown")
     await sign_in(visitor, "ban-dan-toc")

@@ -15,7 +15,7 @@ STANDARD_CITATION = "Đã hoàn thành xuất sắc nhiệm vụ năm 2023"
 
 
 @pytest.mark.slow
-async def test_a_paper_says_who_wins_with_how_many_votes_and_leaves_the_rest_to_its_review(
+async def test_a_ballot_paper_says_how_many_votes_win_and_leaves_the_details_to_its_review(
     sqlite_database, tmp_path, monkeypatch
 ):
     monkeypatch.setattr(case_summaries, "_find_proposed_merit", lambda *_: STANDARD_CITATION)

@@ -36,7 +36,7 @@ async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_agai
     assert count_file.hash_count_text(count_file.serialize_published_count(published)) in page
 
 
-async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(visitor):
+async def test_the_downloadable_count_can_be_recounted(visitor):
     await sign_in(visitor, "ban-dan-toc")
     (link,) = [one for one in (await open_page(visitor, COUNT)).links if "/api/" in one]
     answer = await visitor.get(link)
@@ -57,7 +57,7 @@ async def test_a_voter_finds_the_paper_of_their_receipt_but_not_an_invented_one(
 
 
 @pytest.mark.parametrize("login", ["so-cong-thuong", "quan-tri"])
-async def test_nobody_else_reads_the_count(visitor, login):
+async def test_outsiders_cannot_read_the_count(visitor, login):
     await sign_in(visitor, login)
     for url in (COUNT, f"/api/v1{COUNT}"):
         assert (await visitor.get(url)).status_code == 404
@@ -107,7 +107,7 @@ async def test_receipts_beyond_those_on_the_page_are_not_lost(visitor, monkeypat
 
 
 @pytest.mark.parametrize("login", ["so-noi-vu", "kiem-toan", "quan-tri", "chu-tich"])
-async def test_who_has_cast_no_paper_has_no_receipt(visitor, login):
+async def test_a_user_who_has_not_voted_has_no_receipt(visitor, login):
     assert "Chưa gửi phiếu nào." in (await open_as(visitor, login, "/receipts")).words  # "You have not voted yet"
     assert (await visitor.get("/api/v1/receipts")).json()["items"] == []
 

@@ -41,7 +41,7 @@ def adopted(populated):
     there.record_request(round_, AdoptSheets(leader, 1, tuple(map(FinalSheet, POINTS))))
 
 
-async def test_each_criterion_is_weighed_by_what_it_did(visitor):
+async def test_the_review_shows_each_criterions_effect_on_the_scores(visitor):
     parting, argued, alike = await (await sign_in_client(visitor, "thanh-tra")).read(HERE)
     assert [one["advice"] for one in (parting, argued, alike)] == ["keep", "change", "drop"]
     assert (parting["lowest"], parting["highest"], alike["moves"]) == ("40", "55", [])

@@ -34,7 +34,7 @@ async def read_marks(page):
     return [await one.get_attribute("value") for one in await page.locator(".pick :checked").all()]
 
 
-async def test_a_paper_with_a_blank_line_cannot_be_sent_until_the_voter_marks_it(ballot_app, tab):
+async def test_a_ballot_paper_cannot_be_sent_while_a_line_is_blank(ballot_app, tab):
     await tab.get_by_role("link", name="Xem lại phiếu").click()  # "Check your vote"
     await expect(tab.get_by_text("Hãy trả lời các mục này")).to_be_visible()  # "Answer these items"
     await expect(tab.locator("button.sent")).to_be_hidden()

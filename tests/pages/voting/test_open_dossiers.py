@@ -70,7 +70,7 @@ async def test_the_dossiers_page_and_task_say_so_too(cases, visitor):
         assert "Khối có thể bỏ phiếu trước hạn bổ sung" in (await open_as(visitor, "so-van-hoa", url)).words
 
 
-async def test_the_report_is_reviewed_with_what_it_ends_and_what_it_lacks(
+async def test_the_review_of_the_report_names_the_nominations_that_end_and_the_missing_papers(
     registrar, round_, cases, recording_visitor, recorded
 ):
     voting = registrar.open_bloc_ballot(round_, LEADER, cases[:1])
@@ -91,7 +91,7 @@ def test_a_dossier_is_open_until_its_deadline(registrar, round_, cases):
     assert list_returned_dossiers_missing_vote(round_, cases, registrar.rulebook, due_at + timedelta(seconds=1)) == ()
 
 
-async def test_the_leader_sees_the_open_dossier_and_must_say_why_the_bloc_goes_on(
+async def test_the_leader_sees_the_open_dossier_and_must_give_a_reason_to_vote_early(
     round_, cases, recording_visitor, recorded
 ):
     page = await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}")
@@ -105,7 +105,7 @@ async def test_the_leader_sees_the_open_dossier_and_must_say_why_the_bloc_goes_o
     assert recorded.last[1].reason == "Hội nghị đã định ngày"
 
 
-async def test_without_an_open_dossier_the_form_can_be_sent_as_it_is(registrar, round_, recording_visitor, recorded):
+async def test_without_an_open_dossier_the_form_needs_no_reason(registrar, round_, recording_visitor, recorded):
     registrar.record_proposal(round_, "so-y-te", MERIT)
     page = await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}")
     await submit_form(recording_visitor, page.form("open_ballot"), {})
@@ -113,7 +113,9 @@ async def test_without_an_open_dossier_the_form_can_be_sent_as_it_is(registrar, 
 
 
 @pytest.mark.parametrize("reason", ["Hội nghị đã định ngày", ""])
-async def test_going_on_is_an_exception_and_the_unit_is_told(registrar, round_, cases, visitor, reason):
+async def test_voting_despite_an_open_dossier_is_an_exception_and_the_unit_is_notified(
+    registrar, round_, cases, visitor, reason
+):
     opening = OpenBallot(registrar.actor(LEADER), registrar.now + timedelta(days=1), nominations=cases, reason=reason)
     opened = registrar.record_request(round_, opening)
 
@@ -127,7 +129,7 @@ async def test_going_on_is_an_exception_and_the_unit_is_told(registrar, round_, 
     assert tell(told).endswith(f"Reason: {reason}" if reason else "when the bloc reports.")
 
 
-async def test_the_unit_is_no_longer_shown_a_deadline_that_the_vote_has_overtaken(registrar, round_, cases, visitor):
+async def test_the_unit_sees_no_supplement_deadline_after_the_vote(registrar, round_, cases, visitor):
     due = f"hạn {cases[1].clock.due_at.astimezone(HANOI):%d/%m}"  # "due"
     urls = ("/tasks", f"/nominations/{cases[1].id}")
     for url in urls:

@@ -94,7 +94,7 @@ async def test_a_blocs_count_is_shown_to_the_second_person_and_then_marked(visit
         assert '"annulled"' in (await visitor.get(f"/api/v1{path}")).text, path
 
 
-async def test_while_a_ballot_is_open_here_the_page_says_what_to_do(recording_visitor):
+async def test_during_an_online_ballot_the_paper_count_page_says_what_to_do(recording_visitor):
     page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te/paper-count")
     assert "enter_paper_count" not in page.acts
     assert "Đang có cuộc bỏ phiếu trên hệ thống" in page.text  # "An online vote is in progress"
@@ -157,7 +157,7 @@ async def test_an_annulled_result_is_marked_on_its_sitting_and_left_out_of_the_s
     assert ("Văn hóa" in text, "Nhầm" in text) == (True, False)
 
 
-async def test_a_councils_vote_is_not_older_than_the_achievements_that_it_judged(populated, app):
+async def test_a_councils_vote_cannot_precede_the_achievements(populated, app):
     case = store_appraised(populated, "early", "Sở Y tế")
     sitting, _ = populated.convene("s-early", [case])
 
@@ -173,7 +173,9 @@ async def test_a_councils_vote_is_not_older_than_the_achievements_that_it_judged
 
 @pytest.mark.slow
 @pytest.mark.parametrize("days_early", [0, 6])
-async def test_nobody_arrives_ticked_and_a_vote_before_the_convened_day_is_pointed_out(visitor, populated, days_early):
+async def test_attendance_starts_unticked_and_a_vote_before_the_convened_day_gets_a_warning(
+    visitor, populated, days_early
+):
     name = f"early-{days_early}"
     sitting, _ = populated.convene(name, [store_appraised(populated, name, "Sở Y tế")])
     form = (await open_as(visitor, "thu-ky", f"/sittings/{name}/paper-count")).form("enter_paper_count")

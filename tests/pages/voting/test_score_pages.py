@@ -40,7 +40,7 @@ async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populat
     assert "Một chỉ tiêu chậm 60 58 57,5" in " ".join(text.split())
 
 
-async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_are_placed(visitor):
+async def test_the_round_says_which_award_needs_the_first_place_and_how_ties_are_ranked(visitor):
     text = (await open_as(visitor, LEADER_LOGIN, f"/rounds/{ROUND}/scores")).text
     # In English: "The province's flag: only the unit that tops the scores"
     assert "Cờ thi đua của Ủy ban nhân dân tỉnh: chỉ đơn vị đứng đầu bảng điểm" in text
@@ -48,7 +48,7 @@ async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_ar
     assert "Khi bằng tổng điểm: đồng hạng." in text  # "With equal totals: the same rank."
 
 
-async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_there(visitor):
+async def test_the_scores_page_shows_each_difference_with_its_reason_and_the_adoption_form(visitor):
     await sign_in(visitor, LEADER_LOGIN)
     for earlier in ("adoption", "sheet-adoption"):
         answer = await visitor.get(f"/rounds/{ROUND}/{earlier}")
@@ -79,12 +79,12 @@ async def test_the_big_screen_shows_what_differs_and_offers_nothing(visitor):
         ("kiem-toan", UNIT_WITH_CHECKED_SHEET, set()),
     ],
 )
-async def test_only_who_may_fill_or_check_a_sheet_is_offered_to(visitor, login, unit, forms):
+async def test_a_sheets_forms_are_offered_only_to_its_unit_and_its_checker(visitor, login, unit, forms):
     page = await open_as(visitor, login, f"/rounds/{ROUND}/sheets/{unit}")
     assert {form.value("act") for form in page.forms if "/rounds/" in form.action} == forms
 
 
-async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(recording_visitor, recorded):
+async def test_an_uploaded_score_sheet_fills_the_form_and_is_sent_only_on_submission(recording_visitor, recorded):
     here = f"/rounds/{ROUND}/sheets/{UNIT_WITH_CHECKED_SHEET}"
     await sign_in(recording_visitor, UNIT_WITH_CHECKED_SHEET)
     taken = await recording_visitor.get(f"{here}/file")
@@ -167,13 +167,13 @@ async def test_a_whole_pasted_table_replaces_the_rows_and_a_part_is_added(visito
     assert read_page(answer.text).form("adopt_score_table").value("name:0") == first
 
 
-async def test_scores_that_all_agree_are_shown_without_a_word_of_differences(visitor):
+async def test_scores_that_all_agree_are_shown_without_a_note_on_differences(visitor):
     for query in ("", "?wall=1"):
         # In English: "differ"
         assert "khác nhau" not in (await open_as(visitor, "so-y-te", f"/rounds/2024.vhxh/scores{query}")).words
 
 
-async def test_an_empty_sheet_does_not_speak_of_replacing_one(visitor):
+async def test_an_empty_sheet_does_not_mention_replacing_an_earlier_one(visitor):
     page = await open_as(visitor, UNIT_WITHOUT_SHEET, f"/rounds/{ROUND}/sheets/{UNIT_WITHOUT_SHEET}")
     assert "Nhập điểm từng tiêu chí" in page.words  # "Enter the points for each criterion"
     assert "thay phiếu cũ" not in page.words  # "replaces the earlier sheet"

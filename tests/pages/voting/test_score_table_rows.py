@@ -74,7 +74,7 @@ def copied(rows):
 
 
 @pytest.mark.parametrize("way", ["file", "pasted", "pasted without headings"])
-def test_a_table_is_read_as_its_bloc_wrote_it(way):
+def test_a_score_table_is_read_in_the_blocs_own_layout(way):
     if way == "file":
         read = read_criteria(BytesIO(build_table_file(*OF_A_BLOC)))
     else:
@@ -112,5 +112,5 @@ def test_a_code_that_stands_twice_is_named_with_its_rows():
     assert error.value.facts == {"code": "1", "rows": "1, 3"}
 
 
-def test_a_typed_thousand_is_not_one_point():
+def test_a_number_with_a_thousands_separator_is_not_read_as_one_point():
     assert (parse_score("1.000"), parse_score("9.125")) == (1000, Decimal("9.125"))

@@ -24,7 +24,7 @@ FORM_OF_RELEASE = {"present": [], "seat": [*TICKED["present"], "uy-vien-14"], "a
 
 
 @pytest.mark.parametrize("ticks", [TICKED, FORM_OF_RELEASE])
-async def test_those_ticked_are_present(recording_visitor, recorded, populated, ticks):
+async def test_the_ticked_members_are_recorded_as_present(recording_visitor, recorded, populated, ticks):
     form = (await open_as(recording_visitor, "thu-ky", "/sittings/s-3")).form("record_presence")
     typed = ticks | {"closes_at": SOON, "postpone_to": SOON}
     typed |= {"guests": "Bà Khách, Báo tỉnh", "place": "Phòng họp số 1", "tellers": "Lê Văn Xem"}
@@ -58,7 +58,7 @@ async def test_a_sitting_is_not_postponed_because_nobody_was_ticked(recording_vi
     assert (answer.status_code, "Chưa đánh dấu ai có mặt" in answer.text) == (422, True)
 
 
-async def test_lists_name_a_sitting_by_its_time_and_say_what_it_is_about(visitor, populated):
+async def test_lists_name_a_sitting_by_its_time_and_agenda(visitor, populated):
     (item,) = populated.database.case_queries.get_sitting("s-3").agenda
     await sign_in(visitor, "thu-ky")
     for url in ("/tasks", "/sittings"):
@@ -68,7 +68,7 @@ async def test_lists_name_a_sitting_by_its_time_and_say_what_it_is_about(visitor
 
 
 @pytest.mark.parametrize("asked", ["", f"?nomination_id={WAITING}"])
-async def test_a_sitting_is_called_by_one_press(recording_visitor, recorded, asked):
+async def test_a_sitting_is_convened_with_one_click(recording_visitor, recorded, asked):
     await sign_in(recording_visitor, "thu-ky")
     page = (await recording_visitor.get(f"/sittings/new{asked}")).text
     assert f'value="{WAITING}" checked' in page
@@ -78,7 +78,7 @@ async def test_a_sitting_is_called_by_one_press(recording_visitor, recorded, ask
     assert recorded.last[2].nomination_ids == (WAITING,)
 
 
-async def test_what_is_held_is_not_offered(recording_visitor, populated):
+async def test_a_held_nomination_is_not_offered_for_the_agenda(recording_visitor, populated):
     await sign_in(recording_visitor, "thu-ky")
     office, case = populated.actor("so-noi-vu"), populated.database.case_queries.get_nomination(WAITING)
     held = populated.record_request(case, OpenHold(office, HoldCause.PRESS, "Báo nêu"))
@@ -103,7 +103,7 @@ async def test_a_sitting_says_what_its_count_waits_for(visitor, populated):
     assert waits in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
 
 
-async def test_a_task_at_a_sitting_says_which_one(populated):
+async def test_a_task_names_its_sitting(populated):
     """Two sittings of one council are told apart by when they meet."""
     meeting = populated.database.case_queries.get_sitting("s-3")
     (task,) = populated.database.case_queries.list_case_tasks(meeting.chain)
@@ -111,7 +111,7 @@ async def test_a_task_at_a_sitting_says_which_one(populated):
     assert meeting.council_name in meeting.name != meeting.council_name
 
 
-async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, populated):
+async def test_attendance_is_not_asked_for_before_the_day_of_the_sitting(visitor, populated):
     meeting = populated.database.case_queries.get_sitting("s-3")
     secretary, in_three_days = populated.actor("thu-ky"), populated.now + timedelta(days=3)
     populated.record_request(meeting, Postpone(secretary, in_three_days, "Chờ đủ hồ sơ"))

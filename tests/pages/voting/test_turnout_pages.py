@@ -29,7 +29,7 @@ async def test_the_council_reads_how_many_members_are_awaited(visitor):
     assert "0/13 thành viên đã bỏ phiếu. Nhận phiếu đến " in page.words
 
 
-async def test_the_live_page_reloads_and_bears_no_paper(visitor):
+async def test_the_live_page_reloads_and_has_no_ballot_paper(visitor):
     await sign_in(visitor, "so-cong-thuong")
     live = await visitor.get(f"{BLOC_BALLOT}/turnout")
     assert live.headers["refresh"] == "15"
@@ -38,7 +38,7 @@ async def test_the_live_page_reloads_and_bears_no_paper(visitor):
     assert "refresh" not in (await visitor.get(BLOC_BALLOT)).headers
 
 
-async def test_a_closed_box_stands_still(visitor):
+async def test_the_page_of_a_closed_ballot_does_not_reload(visitor):
     await sign_in(visitor, "truong-khoi")
     live = await visitor.get("/ballots/2023.vhxh.b1/turnout")
     assert "refresh" not in live.headers

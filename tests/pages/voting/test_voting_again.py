@@ -34,9 +34,7 @@ def void_ballot(registrar: Registrar, round_: BlocRound) -> BlocRound:
     return registrar.record_and_reload(bloc_round.record_ballot_tally(round_, tally, act))
 
 
-async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(
-    recording_visitor, populated, recorded
-):
+async def test_the_leader_repeats_a_second_ballot_that_missed_its_quorum(recording_visitor, populated, recorded):
     registrar, leader = populated, populated.actor("so-tai-chinh")
     round_ = registrar.database.case_queries.get_round("2024.kinh-te")
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)

@@ -14,7 +14,7 @@ UNITS = ("thanh-tra", "so-tu-phap", "van-phong")
 
 @needs_chromium
 @pytest.mark.timeout(300)
-async def test_a_unit_registers_in_february_and_sees_in_december_what_it_reached(browser, service):
+async def test_a_unit_registers_in_february_and_sees_its_results_in_december(browser, service):
     site = service.base_url
     service.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2025, "van-phong", "thanh-tra", UNITS))
     async with open_browser_as(browser, site, "van-phong") as leader:

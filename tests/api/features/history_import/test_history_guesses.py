@@ -53,20 +53,22 @@ def check_with(database, text, setting=SETTING, complete_years=range(0)):
         ("Số công văn", "12/SYT-VP"),  # "Letter number"
     ],
 )
-def test_grounds_replace_neither_the_award_nor_the_decision_of_the_title(sqlite_database, headings, cells):
+def test_a_column_of_past_merits_replaces_neither_the_award_nor_the_decision_of_the_title(
+    sqlite_database, headings, cells
+):
     checked = preview_import(sqlite_database, build_table(headings, cells, TITLE, DECISION))
     assert list_awards(checked) == [f"An BK 2022 {DECIDED}"]
     assert cells.split("|")[0][:15] in checked.preview.warnings[0]
     assert checked.corrections == SavedMapping()
 
 
-def test_grounds_do_not_replace_the_award_of_a_group_row(sqlite_database):
+def test_a_column_of_past_merits_does_not_replace_the_award_of_a_group_row(sqlite_database):
     # the section is a letter of praise; the summary of merit mentions LĐTT
     text = "STT|Họ và tên|Tóm tắt thành tích\nI|Giấy khen năm 2022\n1|Lê Văn An|LĐTT năm 2021"
     assert list_awards(preview_import(sqlite_database, text)) == ["An GK 2022"]
 
 
-def test_the_user_can_have_a_column_of_grounds_read(sqlite_database):
+def test_the_user_can_choose_to_import_a_column_of_past_merits(sqlite_database):
     text = build_table("Thành tích", "LĐTT năm 2021", TITLE)
     assert list_awards(preview_import(sqlite_database, text)) == ["An BK 2022"]
     chosen = (TableMapping(columns={"C": "award"}),)
@@ -208,7 +210,7 @@ def test_a_year_with_a_sign_of_discipline_cannot_be_closed(sqlite_database, head
 # In English: "Grassroots emulation fighter", "Lowered to grassroots emulation fighter"
 @pytest.mark.parametrize("result", ["Chiến sĩ thi đua cơ sở", "Hạ xuống Chiến sĩ thi đua cơ sở"])
 @pytest.mark.parametrize("is_in_title", [False, True])
-def test_the_award_in_a_column_of_results_is_guessed_to_be_the_rows(sqlite_database, result, is_in_title):
+def test_an_award_in_a_column_of_results_is_guessed_to_be_that_rows_award(sqlite_database, result, is_in_title):
     proposed = "Chiến sĩ thi đua cấp tỉnh"  # "Provincial emulation fighter"
     title, heading, cell = (proposed, "Đơn vị", "Sở Y tế") if is_in_title else ("khen thưởng", "Danh hiệu", proposed)
     text = build_table(f"{heading}|Kết quả", f"{cell}|{result}", f"Danh sách {title} năm 2022")

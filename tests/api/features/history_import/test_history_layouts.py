@@ -99,7 +99,7 @@ def test_a_sheets_name_gives_the_year(sqlite_database):
     assert not preview_import(sqlite_database, book).preview.is_ready
 
 
-def test_an_award_merged_over_years_and_people_is_each_ones(sqlite_database):
+def test_an_award_in_merged_cells_applies_to_each_year_and_person(sqlite_database):
     book = build_book("STT|Họ và tên|2022|2023\n1|Nông Thị Huệ|LĐTT\n2|Ma Văn Khải", "C2:D3")
     expected = [f"{name} LĐTT {year}" for name in ("Huệ", "Khải") for year in (2022, 2023)]
     assert list_awards(preview_import(sqlite_database, book)) == expected
@@ -156,7 +156,7 @@ DECISION_LAYOUTS = {
 
 
 @pytest.mark.parametrize("layout", DECISION_LAYOUTS)
-def test_a_decision_is_read_wherever_it_stands(sqlite_database, layout):
+def test_a_decision_is_read_from_any_column_or_cell(sqlite_database, layout):
     assert list_awards(preview_import(sqlite_database, DECISION_LAYOUTS[layout])) == [
         "Huệ BK 2019 123/QĐ-UBND 2020-01-05"
     ]
@@ -213,7 +213,7 @@ def test_two_decisions_of_one_year_are_two_awards(sqlite_database):
         ("CSTĐ cơ sở", "Bộ Y tế", "1/QĐ-BYT", "CSTĐCS"),  # "Ministry of Health"
     ],
 )
-def test_the_body_decides_which_award_it_is(sqlite_database, award, body, number, stored):
+def test_the_deciding_body_determines_the_award(sqlite_database, award, body, number, stored):
     checked = preview_import(
         sqlite_database, f"Họ tên|Năm|Danh hiệu|Cấp khen|Số QĐ\nLê Văn An|2021|{award}|{body}|{number}"
     )
@@ -272,7 +272,7 @@ def test_a_certificate_without_a_body_is_only_guessed_to_be_the_provinces(sqlite
     assert (list_guesses(checked), checked.preview.tables[0].rows[1].state) == ([("award", "Bằng khen")], "guessed")
 
 
-def test_an_award_that_the_rules_lack_has_the_name_that_the_title_quotes(sqlite_database):
+def test_an_award_unknown_to_the_rules_gets_the_name_quoted_in_the_title(sqlite_database):
     # the title is "Meritorious Artist"; the person is a musician of the theatre Nhà hát Then
     text = "DANH SÁCH CÁ NHÂN ĐƯỢC TẶNG DANH HIỆU “NGHỆ SĨ ƯU TÚ” NĂM 2015\nSTT|Họ và tên\n1|Lê Văn An (Anh Thư)¶Nhạc công, Nhà hát Then"
     checked = preview_import(sqlite_database, text)
@@ -303,7 +303,7 @@ def test_revoked_awards_and_remarks_are_skipped_and_named(sqlite_database):
     assert ticked.preview.tables[0].rows[2].reason == "revoked"  # or else the page's next request drops the tick
 
 
-def test_a_revocation_beside_several_awards_asks_which(sqlite_database):
+def test_a_revocation_beside_several_awards_asks_which_award_was_revoked(sqlite_database):
     # the note says that the award of 2022 was revoked
     text = "Họ và tên|2021|2022|Ghi chú\nNông Thị Huệ|LĐTT|LĐTT|Năm 2022 đã thu hồi"
     (_, first), (_, second) = list_open_questions(preview_import(sqlite_database, text))
@@ -311,7 +311,7 @@ def test_a_revocation_beside_several_awards_asks_which(sqlite_database):
     assert list_awards(checked) == ["Huệ LĐTT 2021"]
 
 
-def test_a_rating_that_is_not_understood_stops_its_rows_until_one_answer(sqlite_database):
+def test_an_unknown_rating_blocks_its_rows_until_the_user_answers_once(sqlite_database):
     unclear = "Hoàn thành nhiệm vụ nhưng còn hạn chế về năng lực"  # "Completed the tasks, but with limited ability"
     text = f"Họ và tên|Năm|Xếp loại\nNông Thị Huệ|2018|{unclear}\nMa Văn Khải|2018|{unclear}"
     assert preview_import(sqlite_database, text).preview.row_counts["needs_choice"] == 2
@@ -320,12 +320,12 @@ def test_a_rating_that_is_not_understood_stops_its_rows_until_one_answer(sqlite_
 
 
 @pytest.mark.parametrize("table", ["Xếp loại\n1|Lê Văn An|HTTNV", "Danh hiệu\n1|Lê Văn An"])
-def test_the_titles_award_is_that_of_rows_which_name_none(sqlite_database, table):
+def test_rows_without_an_award_take_the_award_of_the_title(sqlite_database, table):
     text = f"Danh sách Lao động tiên tiến năm 2021\nSTT|Họ tên|{table}"  # "List of advanced workers in 2021"
     assert list_awards(preview_import(sqlite_database, text)) == ["An LĐTT 2021"]
 
 
-def test_a_second_line_without_name_and_year_is_guessed_to_have_those_of_the_first(sqlite_database):
+def test_a_line_without_name_and_year_is_guessed_to_continue_the_line_above(sqlite_database):
     checked = preview_import(sqlite_database, "STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\n|||Giấy khen")
     assert list_awards(checked) == ["An LĐTT 2021", "An GK 2021"]
     assert list_guesses(checked) == [("no_name", "Name of the person or collective"), ("year", "2021")]

@@ -31,7 +31,7 @@ def test_namesakes_are_told_apart_by_a_birth_in_any_spelling(sqlite_database, bi
     assert list_births(preview_import(sqlite_database, content)) == ["1975-04-16", "1990-08-15"]
 
 
-def test_a_birth_that_is_not_understood_stops_its_row_until_it_is_typed_or_left_out(sqlite_database):
+def test_an_unreadable_birth_date_blocks_its_row_until_corrected_or_left_out(sqlite_database):
     text = "Họ và tên|Ngày sinh|Năm|Danh hiệu\nHoàng Thị Lan|31/02/75|2023|LĐTT"
     assert list_open_questions(preview_import(sqlite_database, text)) == [("birth", "31/02/75")]
     answered = [preview_import(sqlite_database, text, {"birth": {"31/02/75": one}}) for one in ("28/2/1975", "-", "?x")]
@@ -130,7 +130,7 @@ def test_namesakes_whose_rows_contradict_each_other_are_asked_about(sqlite_datab
     ("heading", "first", "second"),
     [("Chức vụ", "Bác sĩ", "Trưởng khoa"), ("Tổ", "A", "B"), ("Năm sinh", "1975", "")],
 )
-def test_rows_that_differ_otherwise_are_marked_as_one_person(sqlite_database, heading, first, second):
+def test_rows_with_compatible_details_are_marked_as_one_person(sqlite_database, heading, first, second):
     text = f"Họ tên|Đơn vị|{heading}|Năm|Danh hiệu\nLê Văn An|Sở Y tế|{first}|2022|LĐTT\nLê Văn An|Sở Y tế|{second}|2023|LĐTT"
     checked = preview_import(sqlite_database, text)
     assert (len(list_records(checked)), checked.preview.row_counts["guessed"]) == (1, 2)
@@ -138,7 +138,7 @@ def test_rows_that_differ_otherwise_are_marked_as_one_person(sqlite_database, he
 
 # In English: "Name of the collective", "Name of the collective or person"
 @pytest.mark.parametrize("heading", ["Tên tập thể", "Tên tập thể, cá nhân"])
-def test_an_enterprise_is_no_person(sqlite_database, heading):
+def test_an_enterprise_is_not_read_as_a_person(sqlite_database, heading):
     # In English: "Nà Pài tea factory", "Khuổi Lừa paper mill", "Bản Mới theatre", "Nà Pài forestry"
     names = "Xí nghiệp Chè Nà Pài", "Nhà máy Giấy Khuổi Lừa", "Nhà hát Then Bản Mới", "Lâm trường Nà Pài"
     # In English: "Excellent labour collective"
@@ -162,7 +162,7 @@ def test_a_name_that_may_be_a_persons_or_a_collectives_is_asked_about(sqlite_dat
     "cell",
     ["ThS. Lèng Văn Chí¶DS. Ma Thị Xuân", "Ông Lê Văn Ba¶Bà Hà Thị Tư", "Lê Văn Ba, Bác sĩ; Hà Thị Tư, Kế toán"],
 )
-def test_a_second_person_in_a_cell_is_no_post(sqlite_database, cell):
+def test_a_second_person_in_a_cell_is_not_read_as_a_post(sqlite_database, cell):
     text = f"Họ tên|Năm|Danh hiệu\n{cell}|2021|LĐTT"
     [(field, asked)] = list_open_questions(preview_import(sqlite_database, text))
     assert len(list_records(preview_import(sqlite_database, text, {field: {asked: "Lê Văn Ba; Hà Thị Tư"}}))) == 2
@@ -180,7 +180,7 @@ def test_a_post_that_names_an_office_is_not_read_as_another_workplace(sqlite_dat
     assert (person.name, person.birth, person.workplace, person.unit_id) == ("Lê Văn An", "", "", "y-te")
 
 
-def test_male_beside_female_is_no_year_even_without_a_heading_above_them(sqlite_database):
+def test_columns_for_male_and_female_are_not_read_as_years_even_without_a_heading(sqlite_database):
     text = "Danh sách Lao động tiên tiến năm 2023\nSTT|Họ và tên|Nam|Nữ\n1|Hoàng Minh Anh|1975"
     checked = preview_import(sqlite_database, text)
     assert (list_births(checked), list_awards(checked)) == (["1975"], ["Anh LĐTT 2023"])

@@ -40,7 +40,7 @@ def list_skipped_texts(checked):
         TITLE.format(f"Bằng khen\n(Kèm theo Quyết định số 12/QĐ-KT ngày 19/01/2012 của {COURT})"),
     ],
 )
-def test_what_stands_beside_a_decisions_number_and_date_is_its_body(sqlite_database, text):
+def test_text_beside_a_decisions_number_and_date_is_read_as_the_deciding_body(sqlite_database, text):
     asked = f"Bằng khen – {COURT}"
     assert list_open_questions(preview_import(sqlite_database, text)) == [("award", asked)]
     [change] = list_changes(preview_import(sqlite_database, text, {"award": {asked: asked}}))
@@ -79,7 +79,7 @@ def test_a_medal_is_guessed_to_be_the_provinces_only_if_its_motto_says_so(sqlite
 
 
 @pytest.mark.parametrize("cells", [f"Giấy khen {COURT}", f"Giấy khen|QĐ 12 của {COURT}", f"CSTĐCS|QĐ 12 ({COURT})"])
-def test_an_award_that_any_body_gives_keeps_an_unknown_one(sqlite_database, cells):
+def test_an_award_that_any_body_may_give_keeps_an_unknown_body(sqlite_database, cells):
     [change] = list_changes(preview_import(sqlite_database, ROW.format("Quyết định", cells)))
     assert change.honours[0].decided_by == COURT
 
@@ -148,7 +148,7 @@ def test_rows_whose_name_cells_differ_are_not_merged_without_asking(sqlite_datab
     assert [len(list_records(one)) for one in answered] == [1, 2]
 
 
-def test_a_workplace_after_the_post_is_kept_though_no_word_list_knows_it(sqlite_database):
+def test_an_unfamiliar_workplace_after_the_post_is_kept(sqlite_database):
     # In English: "Actor, Nà Pài film studio", "Actor, deputy Party secretary"
     cells = "Diễn viên, Hãng phim Nà Pài", "Diễn viên, Phó Bí thư"
     text = PEOPLE + "\n".join(

@@ -39,14 +39,16 @@ def describe_facts(change):
     yield from (f"{who} {one.level} {one.year}" for one in change.ratings)
 
 
-def test_every_sheet_of_the_file_is_tried():
+def test_every_sheet_of_the_sample_file_is_tested():
     assert len([*list_sheets("awards"), *list_sheets("proposals")]) == TEXT.count("== ") >= 60
 
 
 @pytest.mark.slow
 @in_both_languages
 @pytest.mark.parametrize(("sheet", "values", "guesses"), list(list_sheets("awards")))
-def test_a_sheet_of_earlier_awards(sqlite_database, language, sheet, values, guesses):
+def test_an_ordinary_sheet_of_earlier_awards_gives_the_expected_values(
+    sqlite_database, language, sheet, values, guesses
+):
     checked = preview_import(sqlite_database, build_csv(sheet), setting=replace(SETTING, language=language))
     assert sorted(fact for change in list_changes(checked) for fact in describe_facts(change)) == values
     assert checked.preview.is_ready
@@ -56,7 +58,7 @@ def test_a_sheet_of_earlier_awards(sqlite_database, language, sheet, values, gue
 @pytest.mark.slow
 @in_both_languages
 @pytest.mark.parametrize(("sheet", "values", "guesses"), list(list_sheets("proposals")))
-def test_a_sheet_of_proposals(monkeypatch, language, sheet, values, guesses):
+def test_an_ordinary_sheet_of_proposals_gives_the_expected_values(monkeypatch, language, sheet, values, guesses):
     monkeypatch.setattr(list_reading.CONTEXT, "say", lambda key: list_reading.WORDING.format_message(language, key))
     filled = list_reading.parse_book("proposals", build_book(sheet))
     rows = (row.split("|") for row in list_reading.pick_fields(filled, "subject_name award_id"))

@@ -24,7 +24,7 @@ THREE_COLUMNS = """
 UNDER_A_TITLE = "{}\nSTT|Họ và tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT"
 
 
-def test_each_heading_that_is_no_grant_is_asked_about_once(sqlite_database):
+def test_each_heading_that_does_not_state_a_grant_is_asked_about_once(sqlite_database):
     asked = list_open_questions(preview_import(sqlite_database, THREE_COLUMNS))
     # In English: "Title registered for", "Title proposed"
     assert asked == [("remark", "Danh hiệu đăng ký"), ("remark", "Danh hiệu đề nghị")]
@@ -52,7 +52,7 @@ def test_a_column_whose_field_the_user_has_chosen_is_not_asked_about(sqlite_data
         "Danh sach dang ky thi dua",
     ],
 )
-def test_a_title_that_is_no_grant_is_asked_about(sqlite_database, title):
+def test_a_title_that_does_not_state_a_grant_is_asked_about(sqlite_database, title):
     text = UNDER_A_TITLE.format(title)
     assert list_open_questions(preview_import(sqlite_database, text)) == [("remark", title)]
     assert list_awards(preview_import(sqlite_database, text, {"remark": {title: "take"}})) == ["An LĐTT 2021"]
@@ -177,7 +177,7 @@ def test_a_text_that_does_not_stop_the_list_can_still_leave_its_rows_out(sqlite_
     assert len(list_changes(preview_import(sqlite_database, sheet, {"remark": {text: "-"}}))) == 1
 
 
-def test_a_group_row_that_postpones_its_rows_stops_them(sqlite_database):
+def test_a_group_row_that_postpones_awards_blocks_the_rows_below(sqlite_database):
     group = "Các trường hợp để lại năm sau"  # "Cases held over to next year"
     text = f"STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT\nII|{group}\n1|Lê Văn Ba|2021|LĐTT"
     assert list_open_questions(preview_import(sqlite_database, text)) == [("remark", group)]
@@ -234,7 +234,7 @@ def test_a_group_row_puts_only_its_own_rows_in_doubt(sqlite_database, granted, p
     assert list_awards(checked) == ["An LĐTT 2021"]
 
 
-def test_a_sheets_name_and_a_note_below_the_table_can_put_it_in_doubt(sqlite_database):
+def test_a_sheets_name_or_a_note_below_the_table_can_put_the_table_in_doubt(sqlite_database):
     table = "STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT"
     book = build_book(table)
     book.active.title = "Đăng ký"  # "Registered for"
@@ -288,7 +288,7 @@ def test_a_footnote_puts_only_the_rows_with_its_mark_in_doubt(sqlite_database, b
         ("II. Danh sách đề nghị khen thưởng", False),  # "II. List of proposed awards"
     ],
 )
-def test_the_text_below_a_word_table_can_put_it_in_doubt(sqlite_database, below, is_asked):
+def test_the_text_below_a_word_table_can_put_the_table_in_doubt(sqlite_database, below, is_asked):
     file = build_word_file("STT|Họ tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐTT", below)
     assert list_open_questions(preview_import(sqlite_database, file)) == [("remark", below)] * is_asked
 

@@ -54,7 +54,7 @@ async def report_all(portal: PublicServicePortal, position: int = 0) -> int:
     return position
 
 
-async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ours(
+async def test_the_portal_is_notified_of_each_step_of_dossiers_filed_there_or_here(
     service, anonymous_client, tmp_path, monkeypatch
 ):
     unit, office = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, STANDING)
@@ -104,7 +104,7 @@ async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ou
         await asyncio.to_thread(portal.tell, place)
 
 
-async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(service, anonymous_client, tmp_path):
+async def test_a_portal_dossier_is_proposed_once_or_is_answered_or_left_waiting(service, anonymous_client, tmp_path):
     small, container, office = (
         SmallPortal(),
         service.app.state.container,

@@ -90,7 +90,7 @@ async def sign_in_at_provider(visitor: httpx.AsyncClient, subject: str, through:
     return str(consent.headers["location"])
 
 
-async def test_the_provinces_own_people_sign_in_and_hold_what_their_directory_says(visitor, issuer, sqlite_database):
+async def test_the_provinces_own_people_sign_in_and_get_the_roles_of_their_directory(visitor, issuer, sqlite_database):
     register_at_provider(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     answer = await visitor.get(await sign_in_at_provider(visitor, "u1", next="/decisions"))
     assert answer.headers["location"] == "/decisions", answer.text
@@ -141,7 +141,7 @@ async def test_claims_that_the_token_omits_are_fetched(visitor, issuer, sqlite_d
         ({}, False, True),
     ],
 )
-async def test_an_absent_claim_ends_the_role_unless_it_was_withheld(
+async def test_an_absent_claim_ends_the_role_unless_the_provider_withheld_the_claim(
     visitor, issuer, sqlite_database, monkeypatch, claims, userinfo_answers, is_kept
 ):
     ask = openid._fetch_json
@@ -163,7 +163,7 @@ async def test_an_absent_claim_ends_the_role_unless_it_was_withheld(
     assert (clerk_office.valid_to is None) is is_kept
 
 
-async def test_a_key_that_nobody_here_can_read_refuses_nobody(visitor, issuer, monkeypatch):
+async def test_an_unreadable_key_of_the_provider_blocks_no_sign_in(visitor, issuer, monkeypatch):
     plain = openid._fetch_json
 
     def with_another(address: str, *more: Any) -> Any:
@@ -177,7 +177,7 @@ async def test_a_key_that_nobody_here_can_read_refuses_nobody(visitor, issuer, m
     assert answer.status_code == 303, answer.text
 
 
-async def test_whoever_may_choose_their_name_there_is_nobody_here_until_they_tie_it(visitor, issuer):
+async def test_a_self_chosen_name_at_the_provider_signs_nobody_in_until_linked_to_an_account(visitor, issuer):
     register_at_provider(issuer, "citizen", preferred_username="chu-tich", name="Ai đó")
     refused = await visitor.get(await sign_in_at_provider(visitor, "citizen", "vneid"))
     assert refused.status_code == 401

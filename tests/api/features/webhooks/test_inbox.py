@@ -73,7 +73,7 @@ async def test_a_rating_is_recorded_once_with_its_source(client, staff):
         ),
     ],
 )
-async def test_what_refuses_the_act_refuses_the_event(staff, type_, data, refused):
+async def test_an_event_is_refused_for_the_same_reasons_as_its_act(staff, type_, data, refused):
     assert read_problem(await send_event(staff, type_, make_unique_key(), data)) == refused
 
 
@@ -89,7 +89,7 @@ async def test_nobody_signs_in_to_a_service_account(client, staff):
     assert read_problem(await keeper.get("/people/phan-mem-can-bo/link")) == (404, "unknown")
 
 
-async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_reported(client, standing_system):
+async def test_another_system_opens_and_closes_a_hold_and_strikes_its_own_report(client, standing_system):
     unit = await sign_in_client(client, UNIT)
     proposal = await unit.build_sudden_proposal(UNIT, "Bắt cướp")
     case = {"nomination_id": await unit.open_case("/nominations", proposal)}

@@ -53,7 +53,7 @@ async def test_administrators_alone_manage_subscriptions(client_without_temporal
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
-async def test_what_has_not_arrived_is_searched_and_sent_again(admin, sqlite_database):
+async def test_undelivered_events_can_be_listed_and_sent_again(admin, sqlite_database):
     now = datetime.now(UTC)
     begun = (await admin.post_act("/subscriptions", WANTED)).json()
     id_ = begun["chain"].partition(":")[2]
@@ -78,7 +78,7 @@ async def test_what_has_not_arrived_is_searched_and_sent_again(admin, sqlite_dat
     assert [one.place for one in due] == [0, 7], "the next of the case waits behind the first"
 
 
-async def test_the_task_to_resend_lasts_as_long_as_an_event_waits_for_it(admin, sqlite_database):
+async def test_the_task_to_resend_lasts_while_an_event_is_undelivered(admin, sqlite_database):
     id_, store, now = await admin.open_case("/subscriptions", WANTED), sqlite_database.subscriptions, datetime.now(UTC)
     fail_every_attempt(store, id_, OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x"))
     (task,) = await admin.read_list("/tasks")
@@ -86,7 +86,7 @@ async def test_the_task_to_resend_lasts_as_long_as_an_event_waits_for_it(admin, 
     assert await admin.read_list("/tasks") == [task]
 
 
-async def test_a_receiver_that_leaves_takes_the_task_to_resend_with_it(admin, sqlite_database):
+async def test_ending_a_subscription_ends_its_task_to_resend(admin, sqlite_database):
     id_, store, now = await admin.open_case("/subscriptions", WANTED), sqlite_database.subscriptions, datetime.now(UTC)
     fail_every_attempt(store, id_, OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x"))
     store.record_receiver_answer(id_, SubscriptionAct.LEAVE, now)

@@ -105,7 +105,7 @@ async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visito
     assert (await visitor.get(PUBLIC)).status_code == 404, "she can withdraw again"
 
 
-async def test_a_unit_that_applies_a_model_is_told_when_it_is_hidden(visitor, unit):
+async def test_a_unit_that_applies_a_model_is_notified_when_the_model_is_hidden(visitor, unit):
     await unit.post_act_ok(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
     assert "không còn" in (await open_as(visitor, UNIT_WITHOUT_SHEET, "/notices")).words  # "no longer"
     for url in (HERE, f"{HERE}/uptake"):
@@ -157,7 +157,7 @@ async def test_a_photo_declared_as_a_pdf_loses_its_metadata_too(visitor, standin
     assert (response.status_code, b"was taken" in response.content) == (200, False)
 
 
-async def test_a_proof_is_for_the_unit_that_reported_it_and_the_central_bodies(registrar, unit, taker):
+async def test_a_proof_is_visible_to_the_reporting_unit_and_the_central_bodies(registrar, unit, taker):
     proof = await taker.upload_paper("uptake_proof")
     await taker.post_act_ok(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     url = f"/documents/{proof['sha256']}"
@@ -195,7 +195,7 @@ async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, regist
     assert read_problem(refused) == (409, "not_awarded")
 
 
-async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, registrar, standing_body, unit, taker):
+async def test_a_result_is_public_and_counted_after_its_confirmation(visitor, registrar, standing_body, unit, taker):
     async def public_and_counted():
         year = registrar.database.case_queries.get_exemplar(MODEL).published_on.year
         counts = await standing_body.read("/statistics/exemplars", year=year)
@@ -244,7 +244,7 @@ def test_a_unit_is_reminded_once_and_not_before_its_time(registrar):
 
 
 @pytest.mark.parametrize("way", ["with its dossier", "on request"])
-async def test_forgetting_leaves_no_word_name_or_file(visitor, app, registrar, standing_body, way):
+async def test_erasing_a_model_leaves_no_text_name_or_file(visitor, app, registrar, standing_body, way):
     photo, place = BytesIO(), Image.Exif()
     place[0x010E] = "where it was taken"
     Image.new("RGB", (80, 60)).save(photo, "JPEG", exif=place)
@@ -306,7 +306,7 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(v
     assert list_open_tasks(registrar, model.chain) == {("write_exemplar", "ban-dan-toc")}
 
 
-async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason(visitor, registrar, standing_body):
+async def test_outstanding_units_are_suggested_to_the_central_bodies_with_the_reason(visitor, registrar, standing_body):
     case = registrar.database.case_queries.get_nomination(f"2023.vhxh.so-giao-duc.{MERIT}")
     registrar.record_system_acts(case, NominationAct.AWARD, decision_number="9/QĐ-UBND", decided_at=registrar.now)
     [found] = await standing_body.read_list("/exemplars/suggestions", year=2023)

@@ -204,7 +204,7 @@ async def test_a_fact_imported_while_records_are_joined_stays_with_the_one_that_
     assert [records.record(id_).known_years for id_ in (kept, duplicate)] == [set(), {2021}]
 
 
-async def test_an_undo_leaves_what_a_later_list_has_too_as_that_lists(importer):
+async def test_an_undo_keeps_the_facts_that_a_later_import_also_has(importer):
     rows = [f"Nông Thị Huệ|1985|Sở Y tế|{year}|LĐTT||||" for year in (2019, 2020, 2021)]
     first = await importer.import_rows(*rows, complete_from=2019, complete_to=2021)
     records, hue = importer.database.subject_records, importer.find_hue()

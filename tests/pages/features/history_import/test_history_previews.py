@@ -164,7 +164,7 @@ async def test_an_earlier_import_is_read_again_compared_undone_and_imported_agai
     assert (await importer.standing_body.post_act_ok(PREVIEW, {"again": newest.case.id}))["differences"] == []
 
 
-async def test_what_version_1_2_dropped_is_reported_when_the_list_is_sent_again_and_mended_by_an_undo(importer):
+async def test_data_that_version_1_2_dropped_is_reported_on_a_new_import_and_restored_after_an_undo(importer):
     pasted = build_pasted_table(
         "Lê Văn An, Sở Y tế|2011|Bằng khen|QĐ 12 của Tòa án tối cao",
         "Lê Văn Ba, Sở Y tế|2011|LĐTT|QĐ 13 của Trạm Nà Pài",

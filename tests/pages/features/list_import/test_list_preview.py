@@ -147,7 +147,7 @@ async def test_answers_given_once_complete_all_proposals(recording_visitor, reco
     assert sorted(recorded.sent) == ["Hà Văn Ba", "Tổ bếp"]  # "Kitchen team"
 
 
-async def test_a_file_that_was_read_without_its_formatting_says_so(client_without_temporal):
+async def test_the_preview_warns_of_a_file_read_without_its_formatting(client_without_temporal):
     await sign_in(client_without_temporal, "quan-tri")
     form = (await open_page(client_without_temporal, "/lists/units")).form("enter_units")
     file = "a.xls", set_xls_flags({0xE0: (1, 0x7F)})  # every style names an unknown font
@@ -203,7 +203,7 @@ async def test_a_repeated_nominee_is_named_with_the_first_row(recording_visitor)
     assert error.startswith("A3: “Khoa Dược” is already in A2")
 
 
-async def test_list_and_form_choose_the_same_ground_and_the_list_can_change_it(recording_visitor):
+async def test_list_and_form_choose_the_same_ground_and_the_list_can_override_the_choice(recording_visitor):
     unit, award = await sign_in_client(recording_visitor, UNIT), "provincial_certificate_of_merit"
     rows = (f"{name}\tBác sĩ\tBằng khen\tTốt" for name in ("Lò Văn An", "Lò Văn Ba"))
     body = {"pasted": "\n".join(("Họ tên\tChức vụ\tHình thức đề nghị\tTóm tắt thành tích", *rows))}

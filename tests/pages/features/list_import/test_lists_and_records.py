@@ -158,7 +158,7 @@ async def test_a_row_takes_the_route_of_a_single_proposal_or_is_told_why_not(off
     assert error in "".join(shown["errors"])
 
 
-async def test_an_award_of_another_kind_of_commendation_is_named_as_such(officer):
+async def test_an_award_of_another_kind_of_commendation_is_reported_as_such(officer):
     shown = await preview(officer, "Mã Văn Vòng|Bác sĩ||CSTĐ cấp tỉnh|a", kind="sudden", achievement_name="Cứu người")
     assert "Choose another type of commendation" in shown["errors"][0]
 

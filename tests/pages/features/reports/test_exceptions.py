@@ -83,7 +83,7 @@ def map_missed_deadlines(late):
     return {one.chain.split(".")[2]: one for one in late if one.due_at == build_time_in_march(10, 17)}
 
 
-def test_a_step_is_late_if_it_was_done_after_the_hour_or_is_still_open(populated):
+def test_a_step_is_late_if_done_or_still_open_after_its_deadline(populated):
     assert map_missed_deadlines(list_late(populated, build_time_in_march(10, 12))) == {}
     missed = map_missed_deadlines(list_late(populated, build_time_in_march(20)))
     ends = {unit: one.ended_on for unit, one in missed.items()}
@@ -93,7 +93,7 @@ def test_a_step_is_late_if_it_was_done_after_the_hour_or_is_still_open(populated
 
 
 @needs_postgresql
-def test_postgresql_finds_the_same(postgres_url, tmp_path):
+def test_postgresql_finds_the_same_late_steps(postgres_url, tmp_path):
     with open_test_database(tmp_path, postgres_url) as database:
         registrar = Registrar.begin(database)
         record_exceptions(registrar, registrar.open_round("vhxh", 2023, "truong-khoi"))
@@ -112,7 +112,7 @@ def test_only_what_is_still_overdue_is_carried_into_the_next_year(populated):
     assert set(map_missed_deadlines(late)) == {OVERDUE}
 
 
-def test_a_late_dossier_names_who_accepted_it(populated):
+def test_a_late_dossier_names_the_officer_who_accepted_the_delay(populated):
     (one,) = (one for one in list_late(populated, build_time_in_march(20)) if one.source == "late_dossier")
     assert (one.at, one.due_at, one.by, one.reason) == (
         build_time_in_march(2),
@@ -203,7 +203,7 @@ async def test_an_exception_that_was_undone_is_marked(visitor, populated, kind):
 
 
 @pytest.mark.parametrize("login", ["so-giao-duc", "truong-khoi", "quan-tri"])
-async def test_only_the_central_offices_may_read_them(visitor, login):
+async def test_only_the_central_offices_may_read_the_exceptions(visitor, login):
     await sign_in(visitor, login)
     for url in ("/exceptions", "/exceptions.csv", "/api/v1/exceptions", "/api/v1/exceptions/counts"):
         assert (await visitor.get(url)).status_code == 403
@@ -248,7 +248,7 @@ def split_url(url):
 
 
 @pytest.mark.parametrize(("login", "answers"), [("kiem-toan", ANSWERS), ("so-y-te", UNIT_ANSWERS)])
-async def test_a_question_leads_to_the_page_that_answers_it(visitor, login, answers):
+async def test_a_question_leads_to_the_page_with_its_answer(visitor, login, answers):
     await sign_in(visitor, login)
     found = {one: (await visitor.get("/history", params={"q": one})).headers["location"] for one in answers}
     assert {one: split_url(url) for one, url in found.items()} == {one: split_url(url) for one, url in answers.items()}
@@ -296,7 +296,7 @@ async def test_the_auditors_home_leads_to_the_exceptions(visitor):
         ("office:higher_decision:refused", "awarded", {}, {"on_paper", "corrected"}),
     ],
 )
-def test_an_act_is_listed_under_the_kinds_that_it_declares(registrar, tag, stage, facts, kinds):
+def test_an_act_is_listed_under_its_declared_kinds_of_exception(registrar, tag, stage, facts, kinds):
     case = registrar.record_proposal(registrar.database.case_queries.get_round("2023.vhxh"), UNDONE, FLAG)
     request = Withdraw(registrar.actor(UNDONE), "Rút")
     step = request.validate_and_apply(

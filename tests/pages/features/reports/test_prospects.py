@@ -45,7 +45,7 @@ def history(populated: Registrar) -> None:
         records.confirm(subject, name, body, f"c-{name}", populated.now)
 
 
-async def test_a_unit_sees_what_it_and_its_people_are_due_for_and_what_lacks(visitor):
+async def test_a_unit_sees_the_awards_within_reach_and_what_is_missing(visitor):
     page = await open_as(visitor, UNIT, "/prospects")
     assert "Bác sĩ Lan" in page.text
     assert "Sở Y tế" in page.text

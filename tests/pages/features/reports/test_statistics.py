@@ -26,7 +26,7 @@ FIGURE = re.compile(r'<a href="(/nominations\?[^"]+)"[^>]*>(\d+)</a>')
 
 
 @pytest.mark.parametrize("asked", ["", "?year=2023&bloc_id=vhxh"])
-async def test_every_figure_opens_the_list_that_it_counts(visitor, asked):
+async def test_every_figure_links_to_the_list_of_its_cases(visitor, asked):
     await sign_in(visitor, "so-noi-vu")
     page = (await visitor.get(f"/statistics{asked}")).text
     figures = dict(FIGURE.findall(page))

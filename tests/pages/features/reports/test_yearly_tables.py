@@ -22,7 +22,7 @@ YEAR = (datetime.now(HANOI) + timedelta(days=31)).year
 PROVINCE = f"/statistics/tables/0603?year={YEAR}"
 
 
-async def test_every_figure_opens_the_cases_that_it_counts(visitor):
+async def test_every_figure_links_to_its_cases(visitor):
     await sign_in(visitor, "so-noi-vu")
     figures = FIGURE.findall((await visitor.get(PROVINCE)).text)
     assert len(figures) > 5
@@ -76,7 +76,7 @@ async def test_the_table_can_be_exported_and_signed(visitor):
     assert paper.content.startswith(b"%PDF")
 
 
-async def test_a_table_names_its_period_where_it_is_linked_and_when_it_is_empty(visitor):
+async def test_a_tables_link_and_an_empty_table_name_the_period(visitor):
     await sign_in(visitor, "so-noi-vu")
     # In English: "from 01/12/2019 to 30/11/2020"
     period, url = "từ ngày 01/12/2019 đến ngày 30/11/2020", "/statistics/tables/0603?year=2020"
