@@ -30,10 +30,10 @@ async def admin_session(client_without_temporal):
     return client_without_temporal
 
 
-async def upload_list(keeper, content, name="don-vi.xlsx", what="units", **more):
-    form = (await open_page(keeper, f"/lists/{what}")).form(f"enter_{what}")
+async def upload_list(admin, content, name="don-vi.xlsx", what="units", **more):
+    form = (await open_page(admin, f"/lists/{what}")).form(f"enter_{what}")
     files = {f"paper:{what}_list": (name, content)}
-    return await keeper.post(f"/lists/{what}", data={**form.fields, **more}, files=files)
+    return await admin.post(f"/lists/{what}", data={**form.fields, **more}, files=files)
 
 
 def read_unit_names(database):
@@ -173,7 +173,7 @@ async def test_a_list_with_an_unprintable_name_imports_nothing(admin_session, sq
 
 
 PEOPLE_HEADINGS = ["Họ và tên", "Tài khoản", "Vai trò"]  # "Account", "Role"
-OFFICER = "Cán bộ đơn vị, Sở Y tế"  # "Unit officer, Department of Health"
+OFFICER_ROLE_TEXT = "Cán bộ đơn vị, Sở Y tế"  # "Unit officer, Department of Health"
 
 
 async def preview(admin_session, *rows):
@@ -183,19 +183,21 @@ async def preview(admin_session, *rows):
 
 async def test_a_known_login_under_another_name_is_an_error_that_names_its_owner(admin_session):
     answer = await upload_list(
-        admin_session, build_table_file(PEOPLE_HEADINGS, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people"
+        admin_session,
+        build_table_file(PEOPLE_HEADINGS, ["Sằm Văn Quý", "so-van-hoa", OFFICER_ROLE_TEXT]),
+        what="people",
     )
     assert (answer.status_code, "là của Hoàng Thu Giang" in answer.text) == (422, True)  # "belongs to Hoàng Thu Giang"
     twice = build_table_file(
-        PEOPLE_HEADINGS, ["Nông Thị Lan", "lan.nt", OFFICER], ["Nguyễn Thị Lan", "lan.nt", OFFICER]
+        PEOPLE_HEADINGS, ["Nông Thị Lan", "lan.nt", OFFICER_ROLE_TEXT], ["Nguyễn Thị Lan", "lan.nt", OFFICER_ROLE_TEXT]
     )
     # In English: "belongs to Nông Thị Lan"
     assert "là của Nông Thị Lan" in (await upload_list(admin_session, twice, what="people")).text
 
 
 async def test_a_plan_that_changed_since_its_preview_is_shown_again(admin_session, sqlite_database):
-    form = await preview(admin_session, ["Nông Thị Lan", "lan.nt", OFFICER])
-    assert f"Nông Thị Lan (lan.nt): {OFFICER}" in form.text
+    form = await preview(admin_session, ["Nông Thị Lan", "lan.nt", OFFICER_ROLE_TEXT])
+    assert f"Nông Thị Lan (lan.nt): {OFFICER_ROLE_TEXT}" in form.text
     # In English: "Unit officer, Ethnic Affairs"
     other = build_table_file(PEOPLE_HEADINGS, ["Nông Thị Lan", "lan.nt", "Cán bộ đơn vị, Ban Dân tộc"])
     assert (await upload_list(admin_session, other, what="people")).status_code == 303
@@ -213,7 +215,7 @@ async def test_a_person_who_left_is_named_before_anybody_is_added(admin_session,
     leaving = DismissPerson(administrator, "Nghỉ hưu")
     person = sqlite_database.people.get_person("so-van-hoa")
     sqlite_database.people.apply_request(person, leaving, "leaves", datetime.now(UTC), None)
-    rows = ["Dương Văn Hai", "duong.hai", OFFICER], [person.name, person.login, OFFICER]
+    rows = ["Dương Văn Hai", "duong.hai", OFFICER_ROLE_TEXT], [person.name, person.login, OFFICER_ROLE_TEXT]
     answer = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
     # In English: "the account … is closed"
     assert "B3: tài khoản “so-van-hoa” của Hoàng Thu Giang đã đóng" in read_page(answer.text).words
@@ -222,7 +224,7 @@ async def test_a_person_who_left_is_named_before_anybody_is_added(admin_session,
 
 async def test_a_role_for_oneself_is_refused_before_anybody_is_added(admin_session, sqlite_database):
     own_name = sqlite_database.people.get_person("quan-tri").name
-    rows = ["Dương Văn Hai", "duong.hai", OFFICER], [own_name, "quan-tri", OFFICER]
+    rows = ["Dương Văn Hai", "duong.hai", OFFICER_ROLE_TEXT], [own_name, "quan-tri", OFFICER_ROLE_TEXT]
     answer = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
     # In English: "Nobody changes their own account"
     assert "C3: Không ai tự thay đổi tài khoản của mình" in read_page(answer.text).words
@@ -231,7 +233,7 @@ async def test_a_role_for_oneself_is_refused_before_anybody_is_added(admin_sessi
 
 async def test_a_login_outside_the_province_is_refused_without_its_owner(admin_session, sqlite_database):
     sqlite_database.accounts.save_account(Account("noi-khac", "noi-khac", "Lý Nơi Khác"), None)
-    rows = ["Dương Văn Hai", "duong.hai", OFFICER], ["Sằm Văn Quý", "noi-khac", OFFICER]
+    rows = ["Dương Văn Hai", "duong.hai", OFFICER_ROLE_TEXT], ["Sằm Văn Quý", "noi-khac", OFFICER_ROLE_TEXT]
     answer = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people")
     assert "B3: Đã có người dùng tên đăng nhập “noi-khac”" in read_page(answer.text).words  # "The login is taken"
     assert "Lý Nơi Khác" not in answer.text
@@ -239,8 +241,8 @@ async def test_a_login_outside_the_province_is_refused_without_its_owner(admin_s
 
 
 async def test_a_repeated_row_does_not_stop_a_list_of_people(admin_session, sqlite_database):
-    twice = ["Dương Văn Hai", "duong.hai", OFFICER]
-    listed = build_table_file(PEOPLE_HEADINGS, twice, twice, ["Dương Văn Ba", "duong.ba", OFFICER])
+    twice = ["Dương Văn Hai", "duong.hai", OFFICER_ROLE_TEXT]
+    listed = build_table_file(PEOPLE_HEADINGS, twice, twice, ["Dương Văn Ba", "duong.ba", OFFICER_ROLE_TEXT])
     assert (await upload_list(admin_session, listed, what="people")).status_code == 303
     assert {"duong.hai", "duong.ba"} <= sqlite_database.people.list_taken_logins()
 
@@ -248,8 +250,8 @@ async def test_a_repeated_row_does_not_stop_a_list_of_people(admin_session, sqli
 async def test_an_interrupted_import_is_finished_by_confirming_again(admin_session, sqlite_database, monkeypatch):
     form = await preview(
         admin_session,
-        ["Dương Văn Hai", "duong.hai", OFFICER],
-        ["Dương Văn Ba", "duong.ba", OFFICER],
+        ["Dương Văn Hai", "duong.hai", OFFICER_ROLE_TEXT],
+        ["Dương Văn Ba", "duong.ba", OFFICER_ROLE_TEXT],
         ["Dương Văn Hai", "duong.hai", "Cán bộ đơn vị, Ban Dân tộc"],  # "Unit officer, Ethnic Affairs"
     )
     run = ImportStep.run

@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from tests.api.accounts.new_accounts import joined
+from tests.api.accounts.new_accounts import create_service_account
 from tests.api.callers import make_unique_key, read_problem, sign_in_client
 from tests.api.nominations.proposals import UNITS, propose_sudden_award, read_stage
 from tests.pages.page_reading import open_page, open_review, read_page
@@ -19,7 +19,7 @@ QUESTION = {"agency_id": "so-tai-chinh", "question": "Có nợ thuế không?", 
 @pytest.fixture(scope="module")
 async def colleague(service):
     async with httpx.AsyncClient(base_url=service.base_url, timeout=60) as client:
-        yield await joined(client, "dong-nghiep", "standing_officer/so-noi-vu")
+        yield await create_service_account(client, "dong-nghiep", "standing_officer/so-noi-vu")
 
 
 async def submit_and_follow(caller, form, **typed):

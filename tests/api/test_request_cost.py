@@ -63,25 +63,25 @@ def cost(service, monkeypatch):
 
 @pytest.mark.slow
 async def test_the_commonest_requests_stay_within_their_limits_of_statements_and_threads(anonymous_client, cost):
-    unit, office = (
+    unit, standing_body = (
         await sign_in_client(anonymous_client, "so-y-te"),
         await sign_in_client(anonymous_client, "so-noi-vu"),
     )
     await unit.read("/tasks")
-    first_use = await office.get("/me")
+    first_use = await standing_body.get("/me")
     # The first proposal stores the rules that it names.
     await unit.open_case("/nominations", await unit.build_sudden_proposal("so-y-te", "Giữ trạm xá"))
     proposal = await unit.post_act("/nominations", await unit.build_sudden_proposal("so-y-te", "Giữ kho thuốc"))
     case = f"/nominations/{proposal.json()['chain'].partition(':')[2]}"
     answers = {
         "first use of a token": first_use,
-        "who am I": await office.get("/me"),
+        "who am I": await standing_body.get("/me"),
         "upload": await unit.upload("a.txt", "other", b"a paper"),
         "proposal": proposal,
         "a case, by its unit": await unit.get(case),
-        "a case, by the office": await office.get(case),
-        "tasks": await office.get("/tasks"),
-        "act": await office.post_act(f"{case}/return", {"reason": "Thiếu xác nhận"}),
+        "a case, by the office": await standing_body.get(case),
+        "tasks": await standing_body.get("/tasks"),
+        "act": await standing_body.post_act(f"{case}/return", {"reason": "Thiếu xác nhận"}),
     }
     for name, answer in answers.items():
         (statements, trips), (most_statements, most_trips) = cost(answer), MOST[name]

@@ -12,7 +12,7 @@ from tests.factories.registrar import Registrar
 
 
 @dataclass(frozen=True)
-class OnTheList:
+class PublishedDecisions:
     """Issued decisions by what has become of them, and one that is not issued."""
 
     standing: Decision
@@ -21,13 +21,13 @@ class OnTheList:
     unknown_code: str = "7K3M9QXT24NZ"
 
 
-def published(registrar: Registrar, store: DocumentStore, pdf: bytes) -> OnTheList:
+def publish_decisions(registrar: Registrar, store: DocumentStore, pdf: bytes) -> PublishedDecisions:
     """Over a populated province: ``pdf`` is the paper of the decision that stands."""
     queries = registrar.database.case_queries
     paper = store.put(BytesIO(pdf), "application/pdf", "quyet-dinh.pdf", "issued")
     standing = registrar.sign_and_issue(queries.get_decision("d-1"), paper)
     registrar.number_and_issue(replace(queries.get_decision("d-8"), code="7K3M9QXT24N8"))
-    return OnTheList(standing, queries.get_decision("d-0"), _cancelled(registrar))
+    return PublishedDecisions(standing, queries.get_decision("d-0"), _cancelled(registrar))
 
 
 def _cancelled(registrar: Registrar) -> Decision:

@@ -16,7 +16,7 @@ from tests.adapters.documents.signing.kit import SigningKit
 from tests.fixtures.browser import open_window, serve_app
 from tests.fixtures.service import NO_SERVER, build_application, build_test_settings
 from tests.pages import populated_folders
-from tests.pages.published_papers import OnTheList, published
+from tests.pages.published_papers import PublishedDecisions, publish_decisions
 from tests.support.not_run import needs_chromium
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]
@@ -33,24 +33,24 @@ class Counter:
     """The public site: its URL, what is on its list, and the signing kit that signed it."""
 
     address: str
-    listed: OnTheList
+    listed: PublishedDecisions
     desk: SigningKit
 
 
 @pytest.fixture(scope="module")
-def public_app(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastAPI, OnTheList, SigningKit]]:
+def public_app(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastAPI, PublishedDecisions, SigningKit]]:
     """Return the application over a province with published papers, without Temporal."""
     folder = tmp_path_factory.mktemp("public")
     kit = SigningKit(folder / "desk")
     settings = replace(build_test_settings(folder), trust_dir=kit.folder / "trust")
     with populated_folders.create_populated_province(folder) as there:
-        listed = published(there, build_document_store(settings), kit.sealed)
+        listed = publish_decisions(there, build_document_store(settings), kit.sealed)
         client = asyncio.run(connect(NO_SERVER, lazy=True))
         yield build_application(settings, there.database, client), listed, kit
 
 
 @pytest.fixture(scope="module")
-async def counter(public_app: tuple[FastAPI, OnTheList, SigningKit]) -> AsyncIterator[Counter]:
+async def counter(public_app: tuple[FastAPI, PublishedDecisions, SigningKit]) -> AsyncIterator[Counter]:
     app, listed, kit = public_app
     async with serve_app(app) as url:
         yield Counter(url, listed, kit)

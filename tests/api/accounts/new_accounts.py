@@ -7,13 +7,13 @@ import httpx
 from tests.api.callers import API, ApiClient, read_problem, sign_in_client
 
 
-async def joined(client: httpx.AsyncClient, login: str, office: str, **fields: str) -> ApiClient:
+async def create_service_account(client: httpx.AsyncClient, login: str, office: str, **fields: str) -> ApiClient:
     """Return a client for a service account that the administrator has created."""
-    keeper = await sign_in_client(client, "quan-tri")
+    admin = await sign_in_client(client, "quan-tri")
     today = datetime.now(UTC).date().isoformat()
     person = {"login": login, "name": "Phần mềm quản lý cán bộ", "office": office}
-    await keeper.post_act_ok("/people", person | {"begins_on": today}, 201)
-    link = (await keeper.read(f"/people/{login}/link"))["address"]
+    await admin.post_act_ok("/people", person | {"begins_on": today}, 201)
+    link = (await admin.read(f"/people/{login}/link"))["address"]
     given = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **fields})
     assert given.status_code == 201, given.text
     again = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "khác"})

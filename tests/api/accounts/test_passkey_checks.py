@@ -19,8 +19,8 @@ from tests.api.callers import API, ApiClient, Json, make_unique_key, read_proble
 from tests.factories.act_samples import list_acts
 from tests.fixtures.province import PASSWORD
 
-KEEPER = {"login": "quan-tri", "password": PASSWORD}
-NEW = {"login": "sap-den", "name": "Người Sắp Đến", "office": "chairman/bac-kan", "begins_on": "2026-01-01"}
+ADMIN_CREDENTIALS = {"login": "quan-tri", "password": PASSWORD}
+NEW_PERSON = {"login": "sap-den", "name": "Người Sắp Đến", "office": "chairman/bac-kan", "begins_on": "2026-01-01"}
 HELD = {Role.CHAIRMAN: "bac-kan", Role.RECORDS_CLERK: "bac-kan", Role.STANDING_OFFICER: "so-noi-vu"}
 
 
@@ -58,10 +58,10 @@ def typed(value: object) -> str:
 async def session_user(client_without_temporal: httpx.AsyncClient, sqlite_database: Database) -> SessionUser:
     for role, scope in HELD.items():
         held = Appointment(role, scope, samples.LONG_AGO)
-        sqlite_database.accounts.add_appointment(KEEPER["login"], held)
+        sqlite_database.accounts.add_appointment(ADMIN_CREDENTIALS["login"], held)
     item = samples.store_nomination(sqlite_database, NominationStage.AWAITING_DECISION)
     sqlite_database.cases.record_decision(samples.build_draft_step((item,)))
-    opened = await client_without_temporal.post(f"{API}/session", json=KEEPER)
+    opened = await client_without_temporal.post(f"{API}/session", json=ADMIN_CREDENTIALS)
     now = datetime.now(UTC)
     with sqlite_database.engine.begin() as connection:
         connection.execute(
@@ -122,10 +122,10 @@ async def test_a_binding_act_requires_the_passkey_on_its_page_and_in_the_api(ses
 
 async def test_a_password_link_is_shown_only_to_an_administrator_who_passes_the_passkey_check(session_user):
     session_user.age_passkey_check(timedelta(0))
-    assert (await session_user.post_act("/people", NEW)).status_code == 201
-    url = f"{API}/people/{NEW['login']}/link"
+    assert (await session_user.post_act("/people", NEW_PERSON)).status_code == 201
+    url = f"{API}/people/{NEW_PERSON['login']}/link"
     link = (await session_user.client.get(url)).json()["address"]
-    pages = ("/people?only=waiting", f"/people/{NEW['login']}")
+    pages = ("/people?only=waiting", f"/people/{NEW_PERSON['login']}")
     assert all([link in (await session_user.client.get(page)).text for page in pages])
     session_user.age_passkey_check(timedelta(minutes=31))
     assert read_problem(await session_user.client.get(url)) == (403, "key_needed")
@@ -136,21 +136,21 @@ async def test_a_password_link_is_shown_only_to_an_administrator_who_passes_the_
 
 
 async def test_a_token_that_only_reads_gets_no_link(client_without_temporal):
-    body = KEEPER | {"name": "bảng", "reads_only": True}
+    body = ADMIN_CREDENTIALS | {"name": "bảng", "reads_only": True}
     answer = await client_without_temporal.post(f"{API}/tokens", json=body)
     reader = ApiClient(client_without_temporal, answer.json()["token"])
-    keeper = await sign_in_client(client_without_temporal, KEEPER["login"])
-    await keeper.post_act("/people", NEW)
-    path = f"/people/{NEW['login']}/link"
-    assert (await keeper.get(path)).status_code == 200
+    admin = await sign_in_client(client_without_temporal, ADMIN_CREDENTIALS["login"])
+    await admin.post_act("/people", NEW_PERSON)
+    path = f"/people/{NEW_PERSON['login']}/link"
+    assert (await admin.get(path)).status_code == 200
     assert read_problem(await reader.get(path)) == (403, "token_reads_only")
 
 
 async def test_adding_the_first_passkey_requires_the_password_and_ends_password_only_sessions(
     client_without_temporal, sqlite_database, monkeypatch
 ):
-    before = await sign_in_client(client_without_temporal, KEEPER["login"])
-    opened = await client_without_temporal.post(f"{API}/session", json=KEEPER)
+    before = await sign_in_client(client_without_temporal, ADMIN_CREDENTIALS["login"])
+    opened = await client_without_temporal.post(f"{API}/session", json=ADMIN_CREDENTIALS)
     made = SimpleNamespace(credential_id=b"1", credential_public_key=b"", sign_count=0)
     monkeypatch.setattr(webauthn, "verify_registration_response", lambda **_: made)
     typed = {"csrf": opened.json()["csrf"], "name": "Điện thoại", "credential": "{}"}
@@ -158,6 +158,6 @@ async def test_adding_the_first_passkey_requires_the_password_and_ends_password_
         await client_without_temporal.get("/account/keys/new")
         answer = await client_without_temporal.post("/account/keys", data=typed | {"secret": secret})
         assert answer.status_code == status, answer.text
-    assert sqlite_database.passkeys.has_passkey(KEEPER["login"])
+    assert sqlite_database.passkeys.has_passkey(ADMIN_CREDENTIALS["login"])
     assert read_problem(await before.get("/me")) == (401, "not_signed_in")
     assert (await client_without_temporal.get(f"{API}/me")).status_code == 200

@@ -35,8 +35,8 @@ async def request_token(client: httpx.AsyncClient, password: str) -> httpx.Respo
     return await client.post(f"{API}/tokens", json=credentials)
 
 
-async def read_invitation_link(keeper: ApiClient) -> str:
-    return (await keeper.read(f"{LAN_PATH}/link"))["address"]
+async def read_invitation_link(admin: ApiClient) -> str:
+    return (await admin.read(f"{LAN_PATH}/link"))["address"]
 
 
 @pytest.mark.completes("/join/{code}")

@@ -3,11 +3,11 @@
 from tests.api.callers import make_unique_key
 
 
-async def upload_authorities(keeper, *files):
+async def upload_authorities(admin, *files):
     for content in files:
-        answer = await keeper.client.post(
+        answer = await admin.client.post(
             "/api/v1/certificates/authorities",
             files={"file": ("ca.cer", content)},
-            headers=keeper.headers | {"Idempotency-Key": make_unique_key()},
+            headers=admin.headers | {"Idempotency-Key": make_unique_key()},
         )
         assert answer.status_code == 201, answer.text

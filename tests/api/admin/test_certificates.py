@@ -25,10 +25,10 @@ def _encode_pem(issued: IssuedCertificate) -> str:
 async def test_an_administrator_cannot_bind_a_certificate_in_another_province(client_without_temporal, sqlite_database):
     province.load_province_file(sqlite_database, path=Path("tests/pages/cao_bang.toml"))
     issued = Authority.root("CA thử nghiệm").issue("Khóa của người khác")
-    keeper = await sign_in_client(client_without_temporal, "quan-tri")
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
     for holder in ("cb-moi-viec", "seal:cao-bang"):
         body = {"holder": holder, "certificate": _encode_pem(issued)}
-        assert read_problem(await keeper.post_act("/certificates", body)) == (404, "unknown"), holder
+        assert read_problem(await admin.post_act("/certificates", body)) == (404, "unknown"), holder
         assert sqlite_database.certificates.bound_to(holder, datetime.now(UTC)) == ()
 
 
@@ -42,28 +42,28 @@ async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(cli
         nobody = body | {"holder": "nobody"}
         assert read_problem(await person.post_act("/certificates", nobody)) == (403, "not_authorised"), login
         assert await person.read_list("/certificates") == []
-    keeper = await sign_in_client(client_without_temporal, "quan-tri")
-    assert read_problem(await keeper.post_act("/certificates", body | {"holder": "nobody"}))[0] == 404
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
+    assert read_problem(await admin.post_act("/certificates", body | {"holder": "nobody"}))[0] == 404
     unread = body | {"certificate": "-----BEGIN CERTIFICATE-----"}
-    assert read_problem(await keeper.post_act("/certificates", unread)) == (422, "certificate_unreadable")
-    await keeper.post_act_ok_twice("/certificates", body, 201)
-    taken = await keeper.post_act("/certificates", body)
+    assert read_problem(await admin.post_act("/certificates", unread)) == (422, "certificate_unreadable")
+    await admin.post_act_ok_twice("/certificates", body, 201)
+    taken = await admin.post_act("/certificates", body)
     assert read_problem(taken) == (409, "certificate_taken")
     assert taken.json()["facts"]["holder"] == "pho-chu-tich"
     assert "pho-chu-tich" not in taken.json()["detail"], "people have names"
-    listed = await keeper.read_list("/certificates")
+    listed = await admin.read_list("/certificates")
     assert issued.fingerprint in {one["certificate"]["fingerprint"] for one in listed}
 
     why = {"reason": "Mất thiết bị"}
     signer = await sign_in_client(client_without_temporal, "pho-chu-tich")
     assert read_problem(await signer.post_act(ending, why)) == (403, "not_authorised")
-    assert read_problem(await keeper.post_act(ending, {"reason": " "})) == (422, "reason_missing")
-    await keeper.post_act_ok(ending, why)
-    assert read_problem(await keeper.post_act(ending, why)) == (409, "wrong_stage")
+    assert read_problem(await admin.post_act(ending, {"reason": " "})) == (422, "reason_missing")
+    await admin.post_act_ok(ending, why)
+    assert read_problem(await admin.post_act(ending, why)) == (409, "wrong_stage")
 
 
-async def find_problem(keeper, issued):
-    listed = await keeper.read_list("/certificates")
+async def find_problem(admin, issued):
+    listed = await admin.read_list("/certificates")
     (own,) = (one for one in listed if one["certificate"]["fingerprint"] == issued.fingerprint)
     return own["problem"] and own["problem"]["facts"].get("cause", own["problem"]["code"])
 

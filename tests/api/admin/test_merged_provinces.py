@@ -65,8 +65,8 @@ async def test_open_cases_are_decided_by_the_successor_province(provinces, tmp_p
     with pytest.raises(NotAuthorised):
         await openings.open_case(provinces.accounts.get_actor(drafter.account_id), "k1", granting)
     merge(provinces, tmp_path)
-    office = provinces.accounts.get_actor(drafter.account_id)
-    await openings.open_case(office, "k1", granting)
+    standing_body = provinces.accounts.get_actor(drafter.account_id)
+    await openings.open_case(standing_body, "k1", granting)
     # Its number comes from the series of the province that it names.
     assert temporal.case.decision.province_id == "cao-bang"
     assert len(temporal.case.decision.recipients) == 2
@@ -83,10 +83,10 @@ async def test_units_and_blocs_go_on_under_the_successor_province(provinces, tmp
 
 def test_the_central_bodies_work_for_the_merged_province_too(provinces, tmp_path):
     merge(provinces, tmp_path)
-    office = provinces.accounts.get_actor(EVERYTHING_THERE)
-    assert office.holds(Role.STANDING_OFFICER, "so-noi-vu", AFTER)
-    assert not office.holds(Role.STANDING_OFFICER, "so-noi-vu", AFTER - timedelta(days=2))
-    assert compute_visibility(provinces.case_queries, office, AFTER).everything
+    standing_body = provinces.accounts.get_actor(EVERYTHING_THERE)
+    assert standing_body.holds(Role.STANDING_OFFICER, "so-noi-vu", AFTER)
+    assert not standing_body.holds(Role.STANDING_OFFICER, "so-noi-vu", AFTER - timedelta(days=2))
+    assert compute_visibility(provinces.case_queries, standing_body, AFTER).everything
     former = provinces.accounts.get_actor("so-noi-vu")
     assert not former.holds(Role.STANDING_OFFICER, "cb-noi-vu", AFTER)
 

@@ -82,35 +82,35 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
         logins = ("quan-tri", "so-y-te", "so-noi-vu", "chu-tich", "van-thu")
-        keeper, unit, office, signer, clerk = [await sign_in_client(client, one) for one in logins]
+        admin, unit, standing_body, signer, clerk = [await sign_in_client(client, one) for one in logins]
         await save_award(browser, "/rules/own-award", TYPED)
         year = datetime.now(HANOI).year
         proposal = {"award_id": AWARD, "subject_name": "Lê Thị Hạnh", "dossier": await unit.upload_dossier()}
         ids = [await unit.open_case("/nominations", proposal | {"year": one}) for one in (year, year - 1)]
         first, second = (f"/nominations/{one}" for one in ids)
         # In English: "has another open nomination"
-        assert "đang có đề nghị khác" in (await office.get(f"{second}/eligibility")).text
+        assert "đang có đề nghị khác" in (await standing_body.get(f"{second}/eligibility")).text
         passing = {"remark": "Đủ hồ sơ"}
-        await do_with_retries(office, f"{first}/appraisal", passing)
-        assert "never_held.passed" in (await do_with_retries(office, f"{second}/appraisal", passing, 409)).text
+        await do_with_retries(standing_body, f"{first}/appraisal", passing)
+        assert "never_held.passed" in (await do_with_retries(standing_body, f"{second}/appraisal", passing, 409)).text
 
-        await keeper.post_act_ok(RULES, SOURCE | {"rule": "retired", "award_id": AWARD, "value": ["yes"]})
+        await admin.post_act_ok(RULES, SOURCE | {"rule": "retired", "award_id": AWARD, "value": ["yes"]})
         late = await unit.post_act("/nominations", proposal | {"subject_name": "Hà Văn Nam", "year": year})
         assert read_problem(late) == (422, "award_retired")
 
         body = {"title": "Tặng danh hiệu", "award_id": AWARD, "signer_id": "chu-tich"}
-        draft = "/decisions/" + await office.open_case("/decisions", body | {"nomination_ids": ids[:1]})
+        draft = "/decisions/" + await standing_body.open_case("/decisions", body | {"nomination_ids": ids[:1]})
         await do_with_retries(signer, f"{draft}/preparation", {})
         await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET})
         await do_with_retries(clerk, f"{draft}/issue", {"secret": SECRET})
-        table = " ".join(read_pdf_text((await office.get(f"{draft}/drawn/money_table")).content).split())
+        table = " ".join(read_pdf_text((await standing_body.get(f"{draft}/drawn/money_table")).content).split())
         assert NAME in table
         assert "20.000.000" in table
         assert "Mức lương cơ sở:" not in table  # "Base wage"
 
-        assert "#v(9)" in read_pdf_text((await office.get(f"{draft}/drawn/certificate")).content).lower()
-        issued = await office.read(draft)
-        record = "/subjects/" + (await office.read(first))["subject_id"]
+        assert "#v(9)" in read_pdf_text((await standing_body.get(f"{draft}/drawn/certificate")).content).lower()
+        issued = await standing_body.read(draft)
+        record = "/subjects/" + (await standing_body.read(first))["subject_id"]
         await sign_in(browser, "so-noi-vu")
         for url in (first, draft, "/nominations", "/decisions", "/statistics", record, f"/verify/{issued['code']}"):
             words = (await open_page(browser, url)).words

@@ -70,36 +70,36 @@ async def test_council_posts_go_to_members_and_are_lost_with_the_seat(admin):
     assert len(left) == len(seats) - 1
 
 
-OFFICE, TEMPLATES, NUMBERS = (f"/provinces/bac-kan/{one}" for one in ("office", "templates", "numbers"))
+OFFICE_PATH, TEMPLATES_PATH, NUMBERS_PATH = (f"/provinces/bac-kan/{one}" for one in ("office", "templates", "numbers"))
 NAMED = {"standing_name": "Ban Thi đua - Khen thưởng"}
 CONTINUED = {"symbol": "QĐ-UBND", "number": 948, "reason": "Sổ giấy đã đến số 947"}
-ACTS: dict[str, Json] = {OFFICE: NAMED, f"{TEMPLATES}/end": {"draft": "decision"}, NUMBERS: CONTINUED}
+ACTS: dict[str, Json] = {OFFICE_PATH: NAMED, f"{TEMPLATES_PATH}/end": {"draft": "decision"}, NUMBERS_PATH: CONTINUED}
 
 
 async def test_an_administrator_sets_the_office_details_printed_on_papers(admin, sqlite_database):
-    before = await admin.read(OFFICE)
+    before = await admin.read(OFFICE_PATH)
     assert (before["today"]["standing_name"], before["own"]["standing_name"]) == ("Sở Nội vụ", "")
-    await admin.post_act_ok_twice(OFFICE, NAMED)
-    after = await admin.read(OFFICE)
+    await admin.post_act_ok_twice(OFFICE_PATH, NAMED)
+    after = await admin.read(OFFICE_PATH)
     assert after["own"] == before["own"] | NAMED
     assert after["today"]["standing_symbol"] == "BTĐKT"
     for wrong, why in (({"standing_symbol": "b t"}, "symbol_faulty"), ({"standing_name": "Sở 漢"}, "sign_unprintable")):
-        assert read_problem(await admin.post_act(OFFICE, wrong)) == (422, why)
-    assert await admin.read(OFFICE) == after
+        assert read_problem(await admin.post_act(OFFICE_PATH, wrong)) == (422, why)
+    assert await admin.read(OFFICE_PATH) == after
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
 
 
 async def test_decision_numbers_continue_from_the_paper_register(admin, sqlite_database):
-    assert (await admin.read(NUMBERS))["QĐ-UBND"] == 1
-    assert read_problem(await admin.post_act(NUMBERS, CONTINUED | {"reason": ""})) == (422, "reason_missing")
-    assert read_problem(await admin.post_act(NUMBERS, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
-    await admin.post_act_ok(NUMBERS, CONTINUED)
-    assert await admin.read(NUMBERS) == {"QĐ-UBND": 948, "TTr-UBND": 1, "Sổ vàng": 1}  # "Golden book"
+    assert (await admin.read(NUMBERS_PATH))["QĐ-UBND"] == 1
+    assert read_problem(await admin.post_act(NUMBERS_PATH, CONTINUED | {"reason": ""})) == (422, "reason_missing")
+    assert read_problem(await admin.post_act(NUMBERS_PATH, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
+    await admin.post_act_ok(NUMBERS_PATH, CONTINUED)
+    assert await admin.read(NUMBERS_PATH) == {"QĐ-UBND": 948, "TTr-UBND": 1, "Sổ vàng": 1}  # "Golden book"
     given = NumberSeries("bac-kan", datetime.now(HANOI).year, "QĐ-UBND")
     with Transactions(sqlite_database.engine).open_write_session() as session:
         assert [allocate_number(session, given, one) for one in ("d-1", "d-2")] == [948, 949]
-    assert read_problem(await admin.post_act(NUMBERS, CONTINUED)) == (409, "number_taken")
-    await admin.post_act_ok(NUMBERS, CONTINUED | {"number": 947})
+    assert read_problem(await admin.post_act(NUMBERS_PATH, CONTINUED)) == (409, "number_taken")
+    await admin.post_act_ok(NUMBERS_PATH, CONTINUED | {"number": 947})
     with Transactions(sqlite_database.engine).open_write_session() as session:
         assert [allocate_number(session, given, one) for one in ("d-3", "d-4")] == [947, 950]
 
@@ -113,7 +113,7 @@ async def test_other_roles_cannot_change_office_details_and_the_clerk_changes_on
     other = await sign_in_client(client_without_temporal, login)
     for path, body in ACTS.items():
         answer = await other.post_act(path, body)
-        if (login, path) == ("van-thu", NUMBERS):
+        if (login, path) == ("van-thu", NUMBERS_PATH):
             assert answer.status_code == 200, answer.text
         else:
             assert read_problem(answer) == (403, "not_authorised"), path
@@ -126,12 +126,12 @@ async def test_drafts_are_made_from_the_provinces_own_template(admin):
     document.save(made)
     stored = await admin.upload("mau.docx", "draft_template", made.getvalue())
     body = {"draft": "submission_letter", "template": stored.json()}
-    await admin.post_act_ok(TEMPLATES, body)
+    await admin.post_act_ok(TEMPLATES_PATH, body)
     # A decision has no summary: the same file is no template for it.
-    refused = await admin.post_act(TEMPLATES, body | {"draft": "decision"})
+    refused = await admin.post_act(TEMPLATES_PATH, body | {"draft": "decision"})
     assert read_problem(refused) == (409, "template_failed")
     assert "summary" in refused.json()["facts"]["problem"]
-    await admin.post_act_ok(f"{TEMPLATES}/end", {"draft": "submission_letter"})
+    await admin.post_act_ok(f"{TEMPLATES_PATH}/end", {"draft": "submission_letter"})
 
 
 async def test_a_real_province_with_the_demonstrations_name_is_not_a_demonstration(sqlite_database, tmp_path):

@@ -165,12 +165,12 @@ async def test_the_next_year_takes_over_the_members_that_still_exist(standing_bo
 
 async def test_a_round_opens_with_the_active_members_under_their_current_names(sqlite_database):
     set_up_province(sqlite_database)
-    office = sqlite_database.accounts.get_actor("so-noi-vu")
+    standing_body = sqlite_database.accounts.get_actor("so-noi-vu")
     now = datetime.now(UTC)
     ending = UnitEnding(TODAY - timedelta(days=1), "9/QĐ-UBND")
-    sqlite_database.units.merge_or_dissolve("so-cong-thuong", ending, office, "end", now)
+    sqlite_database.units.merge_or_dissolve("so-cong-thuong", ending, standing_body, "end", now)
     ahead = UnitEnding(TODAY + timedelta(days=9), "10/QĐ-UBND")
-    sqlite_database.units.merge_or_dissolve("so-xay-dung", ahead, office, "end", now)
+    sqlite_database.units.merge_or_dissolve("so-xay-dung", ahead, standing_body, "end", now)
     temporal, openings = intercept_openings(sqlite_database)
     leader = sqlite_database.accounts.get_actor("so-tai-chinh")
     await openings.open_case(leader, "k1", YearWithScores("kinh-te", 2024, now + timedelta(days=9)))

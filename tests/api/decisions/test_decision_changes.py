@@ -105,18 +105,18 @@ def _stale_then_current(early: Iterator[bool], before: object, query: Callable[.
 
 
 async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(service_after_story, anonymous_client):
-    office, clerk = (
+    standing_body, clerk = (
         await sign_in_client(anonymous_client, "so-noi-vu"),
         await sign_in_client(anonymous_client, "van-thu"),
     )
-    decision = await find_issued_grant(office)
+    decision = await find_issued_grant(standing_body)
     corrections = {decision["recipients"][0]["nomination_id"]: {"merit": "Đã cứu người"}}
     body = MISPRINT | {"signer_id": "pho-chu-tich", "corrections": corrections}
-    draft = await office.open_case(f"/decisions/{decision['id']}/corrections", body)
+    draft = await standing_body.open_case(f"/decisions/{decision['id']}/corrections", body)
     here = f"/decisions/{draft}"
     scan = (await clerk.upload("quet.pdf", "paper_original", build_plain_pdf("scan"))).json()
     entry = {"number": 4127, "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
-    assert read_problem(await office.post_act(f"{here}/paper-original", entry)) == (403, "not_authorised")
+    assert read_problem(await standing_body.post_act(f"{here}/paper-original", entry)) == (403, "not_authorised")
     for wrong, refusal in (
         ({"signed_on": format_days_ahead(2)[:10]}, (422, "day_ahead")),
         ({"signed_on": "2001-01-01"}, (403, "no_live_assignment")),

@@ -33,16 +33,16 @@ async def rename_signer(client, name):
 
 async def test_a_name_that_is_corrected_after_drafting_is_on_the_draft_the_print_and_the_issued_decision(client):
     case, name = await create_nomination_at(client, "in_signing"), "Vi Thị Hoài Ân"
-    path, office = f"/decisions/{case['decision_id']}", await sign_in_client(client, "so-noi-vu")
+    path, standing_body = f"/decisions/{case['decision_id']}", await sign_in_client(client, "so-noi-vu")
     await rename_signer(client, name)
     for paper in ("draft", "printed_draft"):
-        assert name in read_pdf_text((await office.get(f"{path}/drawn/{paper}")).content)
+        assert name in read_pdf_text((await standing_body.get(f"{path}/drawn/{paper}")).content)
     assert name in (await open_as(client, "so-noi-vu", f"{path}/history")).words
     client.cookies.clear()
     await advance_nomination(client, case["id"], "awarded")
-    assert (await office.read(path))["signer_name"] == name
-    assert name in read_pdf_text((await office.get(f"{path}/drawn/certificate")).content)
-    assert name in (await office.get(f"/nominations/{case['id']}/summary")).text
+    assert (await standing_body.read(path))["signer_name"] == name
+    assert name in read_pdf_text((await standing_body.get(f"{path}/drawn/certificate")).content)
+    assert name in (await standing_body.get(f"/nominations/{case['id']}/summary")).text
 
 
 async def test_a_file_that_was_prepared_under_the_former_name_must_be_prepared_again(client):

@@ -34,14 +34,14 @@ async def test_a_decisions_prizes_follow_the_current_base_wage_until_the_signatu
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as client,
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
-        keeper, office = await sign_in_client(client, "quan-tri"), await sign_in_client(client, "so-noi-vu")
+        admin, standing_body = await sign_in_client(client, "quan-tri"), await sign_in_client(client, "so-noi-vu")
         signer, clerk = await sign_in_client(client, "chu-tich"), await sign_in_client(client, "van-thu")
-        await enter_wage(keeper, "2530000")
+        await enter_wage(admin, "2530000")
         cases = await propose(await sign_in_client(client, "so-y-te"))
         for case in cases:
-            await do_with_retries(office, f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
+            await do_with_retries(standing_body, f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
         body = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": "chu-tich"}
-        submitted = await do_with_retries(office, "/decisions", body | {"nomination_ids": cases}, 201)
+        submitted = await do_with_retries(standing_body, "/decisions", body | {"nomination_ids": cases}, 201)
         draft = "/decisions/" + submitted.json()["chain"].removeprefix("decision:")
 
         await sign_in(browser, "chu-tich")
@@ -51,7 +51,7 @@ async def test_a_decisions_prizes_follow_the_current_base_wage_until_the_signatu
         assert "39.870.000 đ" in read_words(form)
         await note_read(browser, id_, form)
 
-        await enter_wage(keeper, "2750000")
+        await enter_wage(admin, "2750000")
         page = await open_page(browser, "/signing")
         # In English: "the base wage changed from 2,530,000 to 2,750,000 dong"
         assert "mức lương cơ sở đổi từ 2.530.000 thành 2.750.000 đồng" in read_words(page)
@@ -63,11 +63,11 @@ async def test_a_decisions_prizes_follow_the_current_base_wage_until_the_signatu
         await note_read(browser, id_, form)
         await do_with_retries(signer, f"{draft}/signature", {"secret": SECRET})
 
-        await enter_wage(keeper, "2900000")
+        await enter_wage(admin, "2900000")
         await do_with_retries(clerk, f"{draft}/issue", {"secret": SECRET})
-        paid = await office.read(draft)
+        paid = await standing_body.read(draft)
         assert paid["total_vnd"] == 43_330_000
-        table = await office.get(f"{draft}/drawn/money_table")
+        table = await standing_body.get(f"{draft}/drawn/money_table")
         table_text = read_pdf_text(table.content)
         for sum_vnd in ("8.250.000", "4.130.000", "6.190.000", "43.330.000", "2.750.000"):
             assert sum_vnd in table_text
@@ -83,7 +83,7 @@ async def note_read(browser: httpx.AsyncClient, decision_id: str, form: FormRead
     assert noted.status_code == 303, noted.text
 
 
-async def enter_wage(keeper: ApiClient, vnd: str) -> None:
+async def enter_wage(admin: ApiClient, vnd: str) -> None:
     today = datetime.now(HANOI).date()
     wage: Json = {
         "rule": "money.base_wage",
@@ -91,8 +91,8 @@ async def enter_wage(keeper: ApiClient, vnd: str) -> None:
         "source": "Nghị định về mức lương cơ sở",
         "is_checked": False,
     }
-    await keeper.post_act_ok("/provinces/bac-kan/rules", wage)
-    await keeper.get("/rules")  # pages ask for the rules now and then; this has them asked now
+    await admin.post_act_ok("/provinces/bac-kan/rules", wage)
+    await admin.get("/rules")  # pages ask for the rules now and then; this has them asked now
 
 
 async def propose(unit: ApiClient) -> list[str]:

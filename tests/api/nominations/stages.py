@@ -43,12 +43,12 @@ async def advance_nomination(client, case_id, stage, *, draft=None):
         "awaiting_decision": lambda client, case: _draft_decision(client, case, draft or {}),
         "in_signing": _sign_and_issue,
     }
-    office, path = await sign_in_client(client, STANDING_BODY), f"/nominations/{case_id}"
-    case = await office.read(path)
+    standing_body, path = await sign_in_client(client, STANDING_BODY), f"/nominations/{case_id}"
+    case = await standing_body.read(path)
     while (current := case["stage"]) != stage:
         assert current in steps, f"the route of {case_id} ends at {current} and does not pass {stage}"
         await steps[current](client, case)
-        case = await wait_until(lambda: office.read(path), lambda found: found["stage"] != current)
+        case = await wait_until(lambda: standing_body.read(path), lambda found: found["stage"] != current)
     return case
 
 

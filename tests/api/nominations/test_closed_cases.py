@@ -160,8 +160,8 @@ async def test_sittings_and_drafts_are_visible_only_to_the_central_bodies(servic
 
     person = {"subject_kind": "individual", "occupation": "worker", "subject_name": "Lục Văn Thảo"}
     case = await create_nomination_at(anonymous_client, "in_signing", "ban-dan-toc", **person)
-    draft, office = f"/decisions/{case['decision_id']}", await sign_in_client(anonymous_client, "so-noi-vu")
-    assert (await office.get(draft)).status_code == 200
+    draft, standing_body = f"/decisions/{case['decision_id']}", await sign_in_client(anonymous_client, "so-noi-vu")
+    assert (await standing_body.get(draft)).status_code == 200
     assert read_problem(await unit.get(draft)) == (404, "unknown")
     await advance_nomination(anonymous_client, case["id"], "awarded")
     assert (await unit.read(draft))["stage"] == "issued"

@@ -17,7 +17,7 @@ from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
 
-MEMBER, OFFICE, AUDITOR = "uy-vien-01", "so-noi-vu", "kiem-toan"
+MEMBER, STANDING_BODY, AUDITOR = "uy-vien-01", "so-noi-vu", "kiem-toan"
 
 
 def take_readers(database, subject_id: str) -> set[str]:
@@ -29,11 +29,11 @@ def take_readers(database, subject_id: str) -> set[str]:
 
 
 def record_facts(database, subject_id: str, *facts) -> None:
-    office, now = database.accounts.get_actor(OFFICE), datetime.now(UTC)
+    standing_body, now = database.accounts.get_actor(STANDING_BODY), datetime.now(UTC)
     for fact in facts:
         id_ = make_unique_key()
-        database.subject_records.declare(subject_id, id_, fact, None, office, f"d{id_}", now)
-        database.subject_records.confirm(subject_id, id_, office, f"c{id_}", now)
+        database.subject_records.declare(subject_id, id_, fact, None, standing_body, f"d{id_}", now)
+        database.subject_records.confirm(subject_id, id_, standing_body, f"c{id_}", now)
 
 
 async def propose_person(client, stage: str):
@@ -52,9 +52,9 @@ async def awarded(service):
             f"/subjects/{subject}/facts", measure | {"evidence": await unit.upload_paper("other")}, 201
         )
         await advance_nomination(client, id_, "awarded")
-        office = await sign_in_client(client, OFFICE)
-        events = (await office.read("/events", after=0, case=f"nomination:{id_}"))["items"]
-        facts = (await office.read("/events", after=0, case=f"subject:{subject}", type="declared"))["items"]
+        standing_body = await sign_in_client(client, STANDING_BODY)
+        events = (await standing_body.read("/events", after=0, case=f"nomination:{id_}"))["items"]
+        facts = (await standing_body.read("/events", after=0, case=f"subject:{subject}", type="declared"))["items"]
     places = {"proposal": events[0]["place"], "award": events[-1]["place"], "fact": facts[-1]["place"]}
     return {"case": id_, "subject": subject, "year": case["year"], **places}
 
@@ -104,27 +104,27 @@ async def test_whoever_is_shown_no_measure_is_not_logged(anonymous_client, servi
 async def test_an_officer_is_logged_as_a_reader_when_their_recent_acts_show_a_measure(anonymous_client, service):
     case = await propose_person(anonymous_client, "in_appraisal")
     record_facts(service.database, case["subject_id"], Discipline("warning", date(case["year"] - 1, 1, 1), None))
-    office = await sign_in_client(anonymous_client, OFFICE)
+    standing_body = await sign_in_client(anonymous_client, STANDING_BODY)
     take_readers(service.database, case["subject_id"])
-    await office.read("/recent-acts")
-    assert take_readers(service.database, case["subject_id"]) == {OFFICE}
+    await standing_body.read("/recent-acts")
+    assert take_readers(service.database, case["subject_id"]) == {STANDING_BODY}
 
 
 async def test_a_refusal_that_names_a_measure_logs_its_reader(anonymous_client, service):
-    case, office = (
+    case, standing_body = (
         await propose_person(anonymous_client, "in_appraisal"),
-        await sign_in_client(anonymous_client, OFFICE),
+        await sign_in_client(anonymous_client, STANDING_BODY),
     )
     record_facts(service.database, case["subject_id"], Discipline("warning", date(case["year"] - 1, 1, 1), None))
     assert (
-        read_problem(await office.post_act(f"/nominations/{case['id']}/appraisal", {"remark": "Đạt"}))[1]
+        read_problem(await standing_body.post_act(f"/nominations/{case['id']}/appraisal", {"remark": "Đạt"}))[1]
         == "not_eligible"
     )
-    assert take_readers(service.database, case["subject_id"]) == {OFFICE}
+    assert take_readers(service.database, case["subject_id"]) == {STANDING_BODY}
 
-    await sign_in(anonymous_client, OFFICE)
+    await sign_in(anonymous_client, STANDING_BODY)
     await anonymous_client.get("/many", params={"act": "pass_appraisal", "nomination_id": case["id"]})
-    assert take_readers(service.database, case["subject_id"]) == {OFFICE}
+    assert take_readers(service.database, case["subject_id"]) == {STANDING_BODY}
 
 
 async def test_a_summary_that_asks_about_the_time_after_a_measure_logs_its_reader(anonymous_client, service):

@@ -66,10 +66,12 @@ async def test_a_unit_that_has_voted_is_told_who_has_not(anonymous_client):
 
 
 async def test_a_consulted_agency_finds_the_case_in_the_audit_log(anonymous_client):
-    office, agency = [await sign_in_client(anonymous_client, login) for login in ("so-noi-vu", "y-kien-bao-hiem")]
+    standing_body, agency = [
+        await sign_in_client(anonymous_client, login) for login in ("so-noi-vu", "y-kien-bao-hiem")
+    ]
     case_id = (await create_nomination_at(anonymous_client, "in_appraisal"))["id"]
     assert await agency.read_list("/history", nomination_id=case_id) == []
-    await office.post_act_ok(
+    await standing_body.post_act_ok(
         f"/nominations/{case_id}/consultations", {"agency_id": "bao-hiem", "question": "Có nợ không?"}
     )
     own = await agency.read_list(f"/nominations/{case_id}/history")

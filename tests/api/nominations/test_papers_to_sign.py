@@ -64,7 +64,7 @@ async def test_a_draft_shows_no_record_of_another_unit(client_without_temporal, 
 
 
 async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evidence_is_noted(anonymous_client, service):
-    unit, office = (
+    unit, standing_body = (
         await sign_in_client(anonymous_client, "so-khoa-hoc"),
         await sign_in_client(anonymous_client, "so-noi-vu"),
     )
@@ -78,7 +78,7 @@ async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evide
     evidence = DocumentReference(**(await unit.upload_dossier())[0])
     database.subject_records.declare(subject, "measure", measure, evidence, body, "d", long_ago)
     database.subject_records.confirm(subject, "measure", body, "c", long_ago)
-    for reader in (unit, office):
+    for reader in (unit, standing_body):
         assert (await reader.get(f"/nominations/{case}/drafts/achievement_report")).is_success
     assert [who for _, who in database.user_data.list_discipline_record_readers(subject)] == ["so-noi-vu"]
     for login, url in {

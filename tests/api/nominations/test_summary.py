@@ -54,24 +54,24 @@ async def test_each_reader_gets_what_the_page_shows_them(english, login, sees_co
 
 
 async def test_an_open_case_says_who_must_act_and_marks_what_was_undone(english):
-    unit, office = await sign_in_client(english, "so-y-te"), await sign_in_client(english, "so-noi-vu")
+    unit, standing_body = await sign_in_client(english, "so-y-te"), await sign_in_client(english, "so-noi-vu")
     proposed = await unit.post_act_ok(
         "/nominations", await unit.build_sudden_proposal("so-y-te", "Cấp cứu tại chỗ"), 201
     )
     path = f"/nominations/{proposed['id']}"
-    await office.post_act_ok(f"{path}/return", {"reason": "Thiếu chữ ký"})
+    await standing_body.post_act_ok(f"{path}/return", {"reason": "Thiếu chữ ký"})
     summary = await unit.read(f"{path}/summary")
     assert (summary["reason"], summary["decision"], summary["bloc_vote"]) == ("Thiếu chữ ký", None, None)
     assert [(one["action"], one["who"]) for one in summary["waiting_for"]] == [("resubmit", ["Sở Y tế"])]
 
-    await office.post_act_ok(f"{path}/taking-back", {})
+    await standing_body.post_act_ok(f"{path}/taking-back", {})
     summary = await unit.read(f"{path}/summary")
     assert [one["is_undone"] for one in summary["history"]] == [False, True, False]
     (awaited,) = summary["waiting_for"]
     assert (awaited["action"], awaited["who"], awaited["is_late"]) == ("pass_appraisal", ["Sở Nội vụ"], False)
     assert awaited["due_at"] == (await unit.read(path))["due_at"]
 
-    await office.post_act_ok(f"{path}/appraisal", {"remark": "Đã xem bản giấy"})
+    await standing_body.post_act_ok(f"{path}/appraisal", {"remark": "Đã xem bản giấy"})
     summary, page = await unit.read(f"{path}/summary"), (await open_as(english, "so-y-te", path)).words
     assert (summary["achievement"], summary["results"]) == ("Cấp cứu tại chỗ", (await unit.read(path))["summary"])
     assert summary["decision_forecast"] in page

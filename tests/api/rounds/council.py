@@ -16,25 +16,27 @@ class Council:
     def __init__(self, province):
         self.province, self.office = province, province.office
 
-    async def administer(self, path, body):
+    async def post_as_administrator(self, path, body):
         await (await self.province.sign_in("quan-tri")).post_act_ok(path, body)
 
     async def set_rule(self, rule, value, award_id=""):
         body = {"rule": rule, "value": [value], "award_id": award_id, "source": "Quy chế", "is_checked": True}
-        await self.administer("/provinces/bac-kan/rules", body)
+        await self.post_as_administrator("/provinces/bac-kan/rules", body)
 
     async def appoint(self, login, begins_on=""):
-        await self.administer(
+        await self.post_as_administrator(
             f"/people/{login}/offices", {"office": MEMBER_ROLE, "begins_on": begins_on or format_today()}
         )
 
     async def relieve(self, *logins):
         for login in logins:
-            await self.administer(f"/people/{login}/relief", {"office": MEMBER_ROLE, "reason": "Chuyển công tác"})
+            await self.post_as_administrator(
+                f"/people/{login}/relief", {"office": MEMBER_ROLE, "reason": "Chuyển công tác"}
+            )
 
     async def name_chair(self, chair, *vice_chairs):
         posts = {"founding_decision": "99/QĐ-UBND", "chair": chair, "vice_chairs": vice_chairs}
-        await self.administer("/provinces/bac-kan/council", posts)
+        await self.post_as_administrator("/provinces/bac-kan/council", posts)
 
     async def nominate(self, *unit_ids):
         cases = [await create_nomination_at(self.province.client, "awaiting_council", one) for one in unit_ids]
@@ -47,7 +49,7 @@ class Council:
     async def list_seats(self, sitting):
         return [one["account_id"] for one in (await self.office.read(sitting))["seats"]]
 
-    async def record_letter(self, sitting, member_id, account_id):
+    async def record_stand_in(self, sitting, member_id, account_id):
         paper = await self.office.upload_paper("stand_in_appointment")
         letter = {"member_id": member_id, "account_id": account_id, "number": "1/GUQ", "dated_on": format_today()}
         return await self.office.post_act(f"{sitting}/stand-ins", letter | {"paper": paper})
@@ -61,19 +63,19 @@ class Council:
             body = {"choices": choices or {}, "rest": "yes"}
             await do_with_retries(await self.province.sign_in(login), path, body, status)
 
-    async def answer(self, sitting, logins, choices=None):
+    async def give_written_opinions(self, sitting, logins, choices=None):
         for login in logins:
             body = {"choices": choices or {}, "rest": "yes"}
             await do_with_retries(await self.province.sign_in(login), f"{sitting}/opinions", body)
 
-    async def enter_count(self, sitting, nomination_ids, held_at, present):
+    async def enter_paper_count(self, sitting, nomination_ids, held_at, present):
         body = {"held_at": held_at, "ballot_papers": len(present), "present": present}
         body["votes"] = [{"nomination_id": one, "yes": len(present)} for one in nomination_ids]
         return await self.office.post_act(
             f"{sitting}/paper-counts", body | {"minutes": await self.office.upload_paper("ballot_minutes")}
         )
 
-    async def confirm_count(self, sitting):
+    async def confirm_paper_count(self, sitting):
         ballot_id = (await self.office.read(sitting))["paper_counts"][-1]["ballot_id"]
         await do_with_retries(
             await self.province.sign_in(SECRETARY), f"{sitting}/paper-counts/{ballot_id}/confirmation", {}

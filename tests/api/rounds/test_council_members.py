@@ -60,15 +60,15 @@ async def test_a_count_from_paper_has_the_members_of_the_day_of_the_vote(council
 
     form = (await open_as(council.province.client, SECRETARY, f"{sitting}/paper-count")).form("enter_paper_count")
     assert CHAIR in str(form)
-    refusal = await council.enter_count(sitting, ids, held_at, [OUTSIDER, *MEMBERS[1:]])
+    refusal = await council.enter_paper_count(sitting, ids, held_at, [OUTSIDER, *MEMBERS[1:]])
     assert read_problem(refusal) == (422, "not_a_seat")
     assert get_name(council, OUTSIDER) in refusal.json()["detail"]
-    assert (await council.enter_count(sitting, ids, held_at, MEMBERS)).is_success
+    assert (await council.enter_paper_count(sitting, ids, held_at, MEMBERS)).is_success
     await council.province.post_act_ok(
         f"{sitting}/postponement", {"meets_at": format_days_ahead(3), "reason": "Chờ xác nhận"}
     )
     assert "confirm_paper_count" in (await open_as(council.province.client, SECRETARY, f"{sitting}/paper-count")).acts
-    await council.confirm_count(sitting)
+    await council.confirm_paper_count(sitting)
 
     minutes = await council.office.read(f"{sitting}/minutes")
     assert (sorted(one["account_id"] for one in minutes["present"]), minutes["absent"]) == (MEMBERS, [])
@@ -81,8 +81,8 @@ async def test_a_count_from_paper_has_the_chair_of_that_day_and_a_member_whose_a
     held_at = format_now()
     await council.name_chair(MEMBERS[6])
     sitting = await council.convene(ids)
-    assert (await council.enter_count(sitting, ids, held_at, MEMBERS)).is_success
-    await council.confirm_count(sitting)
+    assert (await council.enter_paper_count(sitting, ids, held_at, MEMBERS)).is_success
+    await council.confirm_paper_count(sitting)
     assert [one["account_id"] for one in (await council.office.read(f"{sitting}/minutes"))["chaired_by"]] == [
         MEMBERS[5]
     ]
@@ -91,16 +91,16 @@ async def test_a_count_from_paper_has_the_chair_of_that_day_and_a_member_whose_a
     await council.relieve(LEAVER)
     await council.appoint(OUTSIDER, "2025-01-01")
     sitting = await council.convene(ids)
-    assert (await council.enter_count(sitting, ids, held_at, [*STAYING, OUTSIDER])).is_success
-    await council.confirm_count(sitting)
+    assert (await council.enter_paper_count(sitting, ids, held_at, [*STAYING, OUTSIDER])).is_success
+    await council.confirm_paper_count(sitting)
     assert sorted(await council.list_seats(sitting)) == [OUTSIDER, *STAYING]
 
 
 async def test_a_member_who_later_stands_in_was_still_a_member_at_an_earlier_vote(council):
     (ids, other), held_at = [await council.nominate(one) for one in ("so-tu-phap", "so-y-te")], format_now()
     await council.relieve(LEAVER)
-    assert (await council.record_letter(await council.convene(other), CHAIR, LEAVER)).is_success
-    assert (await council.enter_count(await council.convene(ids), ids, held_at, MEMBERS)).is_success
+    assert (await council.record_stand_in(await council.convene(other), CHAIR, LEAVER)).is_success
+    assert (await council.enter_paper_count(await council.convene(ids), ids, held_at, MEMBERS)).is_success
 
 
 async def test_a_vote_on_paper_may_be_older_than_the_accounts_of_the_members(council):
@@ -108,8 +108,8 @@ async def test_a_vote_on_paper_may_be_older_than_the_accounts_of_the_members(cou
     with council.province.database.engine.begin() as connection:
         connection.execute(update(AppointmentRow).filter_by(role="council_member").values(valid_from=datetime.now(UTC)))
     sitting = await council.convene(ids)
-    assert (await council.enter_count(sitting, ids, held_at, STAYING)).is_success
-    await council.confirm_count(sitting)
+    assert (await council.enter_paper_count(sitting, ids, held_at, STAYING)).is_success
+    await council.confirm_paper_count(sitting)
     assert sorted(await council.list_seats(sitting)) == MEMBERS
 
 
@@ -143,7 +143,7 @@ async def test_a_tie_is_a_task_for_the_member_who_may_break_ties(council):
 
 async def test_the_minutes_state_the_turnout_of_each_ballot(council):
     sitting, ids = await council.open_vote_on_one_place(STAYING, second_ballots=1)
-    await council.answer(sitting, [LEAVER])
+    await council.give_written_opinions(sitting, [LEAVER])
     await council.vote(sitting, STAYING)
     await council.wait_for_stage(sitting, "tied")
     await council.relieve(CHAIR)
@@ -151,7 +151,7 @@ async def test_the_minutes_state_the_turnout_of_each_ballot(council):
     vice_chair = await council.province.sign_in(VICE_CHAIRS[0])
     await do_with_retries(vice_chair, f"{sitting}/second-ballot", {"closes_at": format_days_ahead(1)})
     await council.province.post_act_ok(f"{sitting}/presence-correction", {"present": MEMBERS[1:13]})
-    await council.answer(sitting, MEMBERS[13:], {ids[1]: "no"})
+    await council.give_written_opinions(sitting, MEMBERS[13:], {ids[1]: "no"})
     await council.vote(sitting, MEMBERS[1:13], {ids[1]: "no"})
     await council.wait_for_stage(sitting, "concluded")
     minutes = await council.read_minutes(sitting)
@@ -211,7 +211,7 @@ async def test_a_stand_in_letter_gives_a_vote_at_one_sitting_and_nothing_else(co
 async def test_a_stand_in_whose_letter_has_lapsed_reads_nothing(council, ending):
     ids = await council.nominate("so-tu-phap")
     sitting = await council.convene(ids)
-    await council.record_letter(sitting, LEAVER, OUTSIDER)
+    await council.record_stand_in(sitting, LEAVER, OUTSIDER)
     stand_in = await council.province.sign_in(OUTSIDER)
     assert (await stand_in.get(sitting)).is_success
     if ending == "member_left":
@@ -220,7 +220,7 @@ async def test_a_stand_in_whose_letter_has_lapsed_reads_nothing(council, ending)
         await (
             council.province.post_act_ok(f"{sitting}/taking-back")
             if ending == "undone"
-            else council.record_letter(sitting, LEAVER, OTHER)
+            else council.record_stand_in(sitting, LEAVER, OTHER)
         )
         assert await list_notice_codes(stand_in, sitting) == ["stand_in_released"]
         await open_as(council.province.client, OUTSIDER, "/notices")
@@ -232,7 +232,7 @@ async def test_a_former_member_who_stands_in_does_not_get_back_their_vote_at_ano
     sitting, other = await council.convene([here]), await council.convene([elsewhere])
     await council.open_vote(other, MEMBERS)
     await council.relieve(LEAVER)
-    assert (await council.record_letter(sitting, MEMBERS[5], LEAVER)).is_success
+    assert (await council.record_stand_in(sitting, MEMBERS[5], LEAVER)).is_success
     await council.vote(other, [LEAVER], status=404)
     assert await (await council.province.sign_in(LEAVER)).read_list("/tasks") == []
     assert "Hội đồng" in (await open_as(council.province.client, LEAVER, "/tasks")).words  # "Council"
@@ -242,8 +242,8 @@ async def test_a_role_that_was_given_for_standing_in_gives_no_seat_but_a_later_a
     await council.appoint(OUTSIDER)
     here, elsewhere = await council.nominate("so-tu-phap", "so-y-te")
     sitting, other = await council.convene([here]), await council.convene([elsewhere])
-    assert read_problem(await council.record_letter(sitting, LEAVER, MEMBERS[5])) == (422, "stand_in_has_seat")
-    assert (await council.record_letter(sitting, LEAVER, OUTSIDER)).is_success
+    assert read_problem(await council.record_stand_in(sitting, LEAVER, MEMBERS[5])) == (422, "stand_in_has_seat")
+    assert (await council.record_stand_in(sitting, LEAVER, OUTSIDER)).is_success
     assert await council.list_seats(sitting) == await council.list_seats(other) == MEMBERS
     await council.relieve(OUTSIDER)
     assert len((await council.office.read(sitting))["stand_ins"]) == 1
@@ -256,7 +256,7 @@ async def test_a_role_that_was_entered_in_advance_for_the_day_of_the_sitting_giv
     tomorrow = datetime.now(HANOI).date() + timedelta(days=1)
     await council.appoint(OUTSIDER, tomorrow.isoformat())
     assert (
-        await council.record_letter(await council.convene(await council.nominate("so-y-te")), LEAVER, OUTSIDER)
+        await council.record_stand_in(await council.convene(await council.nominate("so-y-te")), LEAVER, OUTSIDER)
     ).is_success
     found = council.province.database.accounts.get_council_for_sitting("hoi-dong-tdkt", start_of_day(tomorrow))
     assert [one.account_id for one in found.list_seats(Station.COUNCIL)] == MEMBERS
@@ -272,7 +272,7 @@ async def test_a_stand_in_that_was_logged_only_by_name_has_no_seat_at_another_si
     monkeypatch.setattr(SqlCaseRepository, "record_sitting", record_as_1_3_0)
     sitting, other = [await council.convene([one]) for one in await council.nominate("so-tu-phap", "so-y-te")]
     await council.appoint(OUTSIDER)
-    await council.record_letter(sitting, LEAVER, OUTSIDER)
+    await council.record_stand_in(sitting, LEAVER, OUTSIDER)
     assert await council.list_seats(other) == MEMBERS
     await council.relieve(OUTSIDER)
     assert (await (await council.province.sign_in(OUTSIDER)).get(sitting)).is_success

@@ -55,12 +55,12 @@ async def test_a_client_that_never_waits_can_issue_and_cancel_a_long_decision(
     container = service.app.state.container
     ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], NAMES)
     logins = ("thu-ky", "so-noi-vu", "pho-chu-tich", "van-thu", UNIT)
-    secretary, office, signer, clerk, unit = [await sign_in_client(anonymous_client, one) for one in logins]
+    secretary, standing_body, signer, clerk, unit = [await sign_in_client(anonymous_client, one) for one in logins]
 
     async def send_while_held(path, held_act, next_act):
         """Send ``next_act``, assert that it waits, release the list's ``held_act``, and return the result."""
         progress = {"placed": BATCH, "total": NAMES}
-        await wait_until(lambda: office.read(f"{path}/placing"), lambda now: now == progress)
+        await wait_until(lambda: standing_body.read(f"{path}/placing"), lambda now: now == progress)
         before, sent = len(begun_waits), asyncio.create_task(next_act)
         await wait_until(lambda: len(begun_waits) > before or sent.done())
         assert not sent.done(), sent.result()
@@ -78,7 +78,7 @@ async def test_a_client_that_never_waits_can_issue_and_cancel_a_long_decision(
     receipt = await secretary.post_act_ok_twice("/sittings", body, 201)
     sitting = f"/sittings/{receipt['chain'].partition(':')[2]}"
     assert begun_waits == []
-    await wait_until(lambda: office.read(f"{sitting}/placing"), lambda now: now["placed"] == BATCH)
+    await wait_until(lambda: standing_body.read(f"{sitting}/placing"), lambda now: now["placed"] == BATCH)
     await assert_page_shows_progress(service, sitting)
     assert read_problem(await unit.get(f"{sitting}/placing")) == (404, "unknown")
 
@@ -93,21 +93,21 @@ async def test_a_client_that_never_waits_can_issue_and_cancel_a_long_decision(
     await wait_until(lambda: secretary.read(sitting), lambda now: now["stage"] == "concluded")
 
     body = {"award_id": MERIT, "title": "Tặng", "nomination_ids": ids, "signer_id": "pho-chu-tich"}
-    grant = f"/decisions/{await send_while_held(sitting, A.RECOMMEND, office.open_case('/decisions', body))}"
-    await wait_until(lambda: office.read(f"{grant}/placing"), lambda now: now["placed"] == BATCH)
+    grant = f"/decisions/{await send_while_held(sitting, A.RECOMMEND, standing_body.open_case('/decisions', body))}"
+    await wait_until(lambda: standing_body.read(f"{grant}/placing"), lambda now: now["placed"] == BATCH)
     await assert_page_shows_progress(service, grant)
     await send_while_held(grant, A.PLACE_ON_DECISION, sign_and_issue(grant))
     assert read_problem(await unit.get(f"{grant}/placing")) == (404, "unknown")
 
     body = {"title": "Hủy", "signer_id": "pho-chu-tich", "nomination_ids": ids, "reason": "Sai"}
-    cancelling = office.open_case(f"{grant}/cancellations", body | {"ground": "false_declaration"})
+    cancelling = standing_body.open_case(f"{grant}/cancellations", body | {"ground": "false_declaration"})
     cancellation = f"/decisions/{await send_while_held(grant, A.AWARD, cancelling)}"
     await sign_and_issue(cancellation)
 
-    last = (await office.read(cancellation))["recipients"][-1]["nomination_id"]
+    last = (await standing_body.read(cancellation))["recipients"][-1]["nomination_id"]
     recovery = {"artefact_returned": True, "money_returned_vnd": 0, "reason": "Biên bản số 3"}
-    await send_while_held(cancellation, A.CANCEL, office.post_act_ok(f"/nominations/{last}/recovery", recovery))
-    assert await office.read(f"{cancellation}/placing") == {"placed": NAMES, "total": NAMES}
+    await send_while_held(cancellation, A.CANCEL, standing_body.post_act_ok(f"/nominations/{last}/recovery", recovery))
+    assert await standing_body.read(f"{cancellation}/placing") == {"placed": NAMES, "total": NAMES}
 
 
 async def assert_page_shows_progress(service, path):

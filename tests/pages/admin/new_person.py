@@ -4,7 +4,7 @@ from datetime import datetime
 
 from suyton.domain.calendar import HANOI
 
-NEW = {
+NEW_PERSON = {
     "login": "nguyen.thi.lan",
     "name": "Nguyễn Thị Lan",
     "office": "unit_officer/so-y-te",

@@ -32,30 +32,30 @@ async def test_a_new_quorum_applies_to_the_next_nomination_and_not_to_an_older_o
                 await office.assert_sees(f"ít nhất {share} tổng số thành viên bỏ phiếu")
 
 
-async def set_quorum(keeper: BrowserUser) -> None:
-    await keeper.open("/tasks")
-    await keeper.follow("Quy định")  # "Rules"
-    await keeper.follow("Đặt quy định riêng")  # "Set an own rule"
-    await keeper.follow("Tỷ lệ tham gia")  # "Turnout"
-    form = keeper.page.locator("form#set_rule")
+async def set_quorum(admin: BrowserUser) -> None:
+    await admin.open("/tasks")
+    await admin.follow("Quy định")  # "Rules"
+    await admin.follow("Đặt quy định riêng")  # "Set an own rule"
+    await admin.follow("Tỷ lệ tham gia")  # "Turnout"
+    form = admin.page.locator("form#set_rule")
     await form.locator("[name=value]").fill("1/2")
     await form.locator("[name=source]").fill(SOURCE)
     await form.get_by_label("Có").check()  # "Yes"
     await form.locator("button").click()
     # In English: "A province may set more, but not less"
-    await keeper.assert_sees("Tỉnh được đặt mức cao hơn, không được thấp hơn")
+    await admin.assert_sees("Tỉnh được đặt mức cao hơn, không được thấp hơn")
     await form.locator("[name=value]").fill("3/4")
     await form.locator("button").click()
     # In English: "Check before you send", "at least 4/5", "at least 3/4", "opened from now on"
-    await keeper.assert_sees("Xem lại trước khi gửi", "ít nhất 4/5", "ít nhất 3/4", "mở từ lúc này")
-    await keeper.page.locator("form.last-look button:not([name])").click()
-    await keeper.assert_sees("Đặt quy định riêng", SOURCE)
+    await admin.assert_sees("Xem lại trước khi gửi", "ít nhất 4/5", "ít nhất 3/4", "mở từ lúc này")
+    await admin.page.locator("form.last-look button:not([name])").click()
+    await admin.assert_sees("Đặt quy định riêng", SOURCE)
 
 
-async def compare(keeper: BrowserUser) -> None:
-    await keeper.page.locator("#changes ~ ul, ul").get_by_role("link", name="So sánh").click()  # "Compare"
+async def compare(admin: BrowserUser) -> None:
+    await admin.page.locator("#changes ~ ul, ul").get_by_role("link", name="So sánh").click()  # "Compare"
     # In English: "Compare two rule packs", "3 differences", "at least 4/5", "at least 3/4"
-    await keeper.assert_sees("So sánh hai bộ quy định", "3 điểm khác nhau", "ít nhất 4/5", "ít nhất 3/4")
+    await admin.assert_sees("So sánh hai bộ quy định", "3 điểm khác nhau", "ít nhất 4/5", "ít nhất 3/4")
 
 
 async def open_rules_of(office: BrowserUser, unit: str) -> None:

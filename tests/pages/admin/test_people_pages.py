@@ -10,19 +10,19 @@ import pytest
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from tests.fixtures.province import PASSWORD
-from tests.pages.admin.new_person import NEW
+from tests.pages.admin.new_person import NEW_PERSON
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, open_http_client
 
 CHOSEN = "con mèo ngủ trên mái nhà"
-HOA = NEW | {"login": "tran.thi.hoa", "name": "Trần Thị Hoa", "office": "chairman/bac-kan"}
+HOA = NEW_PERSON | {"login": "tran.thi.hoa", "name": "Trần Thị Hoa", "office": "chairman/bac-kan"}
 
 
 @pytest.mark.slow
 async def test_somebody_is_added_and_joins_by_the_link_on_their_page(visitor):
     form = (await open_as(visitor, "quan-tri", "/people")).form("admit_person")
-    answer = await visitor.post(form.action, data=form.fields | NEW)
+    answer = await visitor.post(form.action, data=form.fields | NEW_PERSON)
     assert answer.headers["location"] == "/people/nguyen.thi.lan", answer.text
     page = (await visitor.get("/people/nguyen.thi.lan")).text
     url = urlsplit(page.partition('<code class="code">')[2].partition("</code>")[0]).path

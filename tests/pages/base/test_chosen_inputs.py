@@ -268,9 +268,9 @@ async def test_a_day_of_receipt_changes_only_the_national_rules_and_can_be_chang
 
 async def test_rules_that_the_previous_release_switched_are_reported_and_restored(inline_service):
     case = await propose_before_own_award_changes(inline_service, "Giải thưởng Phja Bjoóc")
-    office, day = inline_service.registrar.actor("so-noi-vu"), date(2024, 3, 5)
+    standing_body, day = inline_service.registrar.actor("so-noi-vu"), date(2024, 3, 5)
     rules = inline_service.rulebooks.in_force("bac-kan").select_rulebook_for_case(CommendationKind.SUDDEN, 2024, day)
-    inline_service.store(case, SetDayOfReceipt(office, day, "Sổ văn bản đến", rules), "switch")
+    inline_service.store(case, SetDayOfReceipt(standing_body, day, "Sổ văn bản đến", rules), "switch")
     (repair,) = inline_service.list_repairs(case)
     assert "enters the day of receipt again" in repair
     assert (await inline_service.receive(case, day)).route == case.route
@@ -322,7 +322,7 @@ def build_paper_result(act, source, held_at):
 async def test_the_council_does_not_vote_before_the_bloc_on_entry_or_confirmation(inline_service, app):
     bloc_voted_at = datetime(2024, 12, 15, 9, tzinfo=HANOI)
     sitting, case = convene_after_bloc_vote(inline_service, "so-van-hoa", bloc_voted_at)
-    secretary, office = inline_service.registrar.actor("thu-ky"), inline_service.registrar.actor("so-noi-vu")
+    secretary, standing_body = inline_service.registrar.actor("thu-ky"), inline_service.registrar.actor("so-noi-vu")
     present, now = tuple(seat.account_id for seat in sitting.voting), datetime.now(UTC)
 
     async def apply(request):
@@ -338,7 +338,7 @@ async def test_the_council_does_not_vote_before_the_bloc_on_entry_or_confirmatio
         await apply(early)
     sitting = early.validate_and_apply(sitting, early.to_act("old", now), inline_service.registrar.rulebook).state
     with pytest.raises(DayTooEarly, match="bloc_vote"):
-        await apply(ConfirmPaperCount(office, sitting.paper_counts[0].ballot_id))
+        await apply(ConfirmPaperCount(standing_body, sitting.paper_counts[0].ballot_id))
 
     pass_on_results(
         inline_service.registrar, [(case.id, build_paper_result(NominationAct.RECOMMEND, sitting.chain, early.held_at))]

@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from tests.pages.admin.new_person import NEW
+from tests.pages.admin.new_person import NEW_PERSON
 from tests.pages.files import save_to_bytes
 from tests.pages.page_reading import read_page, submit_form
 from tests.pages.signing_in import open_as
@@ -33,7 +33,7 @@ FOUNDED = {"decision_number": "1/QĐ-UBND", "kind": "department"}
 )
 async def test_a_form_asks_to_confirm_a_name_in_capitals(recording_visitor, login, address, act, field, typed, better):
     form = (await open_as(recording_visitor, login, address)).form(act)
-    known = {"found_unit": FOUNDED, "admit_person": NEW, "propose": PERSON}.get(act, {})
+    known = {"found_unit": FOUNDED, "admit_person": NEW_PERSON, "propose": PERSON}.get(act, {})
     answer = await submit_form(recording_visitor, form, {**known, field: typed})
     assert answer.status_code == 422, answer.text
     assert f"ví dụ “{better}”" in answer.text  # "for example"

@@ -51,26 +51,26 @@ async def test_a_rule_is_reviewed_again_if_a_colleague_has_set_it_meanwhile(visi
     rule = {"rule": "council_ballot.quorum", **SOURCE}
     url = "/rules/own/council_ballot.quorum"
     reviewed = await open_review_form(visitor, "quan-tri", url, "set_rule", value="3/4", is_checked="yes", **rule)
-    keeper = await sign_in_client(visitor, "quan-tri")
-    await keeper.post_act_ok("/provinces/bac-kan/rules", rule | {"value": ["9/10"], "is_checked": True})
+    admin = await sign_in_client(visitor, "quan-tri")
+    await admin.post_act_ok("/provinces/bac-kan/rules", rule | {"value": ["9/10"], "is_checked": True})
     assert "9/10" in await confirm_after_change(visitor, reviewed)
 
 
 async def test_office_details_are_reviewed_again_if_a_colleague_has_changed_them(visitor):
     url = "/provinces/bac-kan/office"
     reviewed = await open_review_form(visitor, "quan-tri", url, "enter_office", standing_name="Ban Thi đua")
-    keeper = await sign_in_client(visitor, "quan-tri")
-    await keeper.post_act_ok("/provinces/bac-kan/office", {"standing_name": "Phòng Thi đua"})
+    admin = await sign_in_client(visitor, "quan-tri")
+    await admin.post_act_ok("/provinces/bac-kan/office", {"standing_name": "Phòng Thi đua"})
     await confirm_after_change(visitor, reviewed)
-    assert (await keeper.read(url))["own"]["standing_name"] == "Ban Thi đua"
+    assert (await admin.read(url))["own"]["standing_name"] == "Ban Thi đua"
 
 
 async def test_a_merger_is_reviewed_again_if_its_successor_was_renamed(visitor, today):
     form = (await open_as(visitor, "so-noi-vu", "/units/bao-hiem")).form("merge_unit")
     ending = {"effective_on": str(today), "decision_number": "7/NQ", "successor_id": "so-y-te"}
     first_review = await open_review(visitor, form, ending)
-    office, new_name = await sign_in_client(visitor, "so-noi-vu"), "Sở Y tế và Dân số"
-    await office.post_act_ok("/units/so-y-te/spelling", {"name": new_name})
+    standing_body, new_name = await sign_in_client(visitor, "so-noi-vu"), "Sở Y tế và Dân số"
+    await standing_body.post_act_ok("/units/so-y-te/spelling", {"name": new_name})
 
     second_review = await confirm_after_change(visitor, first_review.form("merge_unit"))
     assert new_name not in first_review.words
@@ -80,9 +80,9 @@ async def test_a_merger_is_reviewed_again_if_its_successor_was_renamed(visitor, 
 async def test_an_appointment_is_reviewed_again_if_the_office_has_a_new_holder(visitor, populated, today):
     given = {"office": "chairman/bac-kan", "begins_on": str(today + timedelta(30))}
     reviewed = await open_review_form(visitor, "quan-tri", "/people/uy-vien-02", "appoint", review="", **given)
-    keeper = await sign_in_client(visitor, "quan-tri")
+    admin = await sign_in_client(visitor, "quan-tri")
     sooner = {"begins_on": str(today + timedelta(20)), "replaces": "chu-tich"}
-    await keeper.post_act_ok("/people/so-van-hoa/offices", given | sooner)
+    await admin.post_act_ok("/people/so-van-hoa/offices", given | sooner)
     assert populated.actor("so-van-hoa").name in await confirm_after_change(visitor, reviewed)
 
 
@@ -95,8 +95,10 @@ async def test_a_proposal_is_reviewed_again_if_its_unit_was_renamed(recording_vi
     papers = [one.removeprefix("#propose-") for one in lacking if "#propose-paper:" in one]
     files = dict.fromkeys(papers, ("a.pdf", build_plain_pdf(), "application/pdf"))
     reviewed = read_page((await submit_proposal_form(recording_visitor, form, typed, files)).text).form("propose")
-    office = populated.actor("so-noi-vu")
-    populated.database.units.correct_name_spelling("ban-dan-toc", "Ban Dân tộc tỉnh", "", office, "k", populated.now)
+    standing_body = populated.actor("so-noi-vu")
+    populated.database.units.correct_name_spelling(
+        "ban-dan-toc", "Ban Dân tộc tỉnh", "", standing_body, "k", populated.now
+    )
     assert "Ban Dân tộc tỉnh" in await confirm_after_change(recording_visitor, reviewed)
 
 
@@ -113,9 +115,9 @@ async def test_changes_to_a_decision_are_reviewed_again_if_a_name_was_corrected(
 
 async def test_a_dismissal_is_refused_if_the_account_got_another_role_after_the_review(visitor, populated, today):
     form = (await open_as(visitor, "quan-tri", "/people/so-tu-phap/leaving")).form("dismiss_person")
-    keeper = await sign_in_client(visitor, "quan-tri")
+    admin = await sign_in_client(visitor, "quan-tri")
     given = {"office": "records_clerk/bac-kan", "begins_on": str(today)}
-    await keeper.post_act_ok("/people/so-tu-phap/offices", given)
+    await admin.post_act_ok("/people/so-tu-phap/offices", given)
     leaving = {"last_day": str(today + timedelta(9)), "reason": "Nghỉ hưu"}
     refused = await send(visitor, form, **leaving)
     assert refused.status_code == 409

@@ -46,11 +46,11 @@ async def live_service(tmp_path_factory):
 @pytest.fixture(scope="module")
 async def paper_office(live_service):
     async with httpx.AsyncClient(base_url=live_service.base_url, timeout=60) as client:
-        keeper = await sign_in_client(client, "quan-tri")
+        admin = await sign_in_client(client, "quan-tri")
         for vnd, since in (("2000000", format_day_ahead(-5)), ("2750000", format_day_ahead())):
             wage = {"rule": "money.base_wage", "value": [vnd, since], "source": "Nghị định"}
-            await keeper.post_act_ok("/provinces/bac-kan/rules", wage | {"is_checked": False})
-        await keeper.get("/rules")
+            await admin.post_act_ok("/provinces/bac-kan/rules", wage | {"is_checked": False})
+        await admin.get("/rules")
         yield await PaperOffice.sign_in(client)
 
 

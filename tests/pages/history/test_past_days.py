@@ -114,17 +114,17 @@ async def test_a_round_a_sitting_and_a_decision_on_a_past_day_omit_later_events(
 
 
 async def test_a_letter_on_a_past_day_does_not_show_the_answer_that_came_since(visitor, populated, then):
-    office, queries = populated.actor("so-noi-vu"), populated.database.case_queries
+    standing_body, queries = populated.actor("so-noi-vu"), populated.database.case_queries
     case = queries.list_nominations(NominationFilter(stages=(NominationStage.AWAITING_COUNCIL,))).items[0]
     case = populated.record_system_acts(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0")
     terms = {"kind": DecisionKind.FORWARD, "recipients": build_recipients((case,))}
     letter = populated.record_request(
-        blank_decision("letter", case.award_id, "Tờ trình", populated.now, **terms), Draft(office)
+        blank_decision("letter", case.award_id, "Tờ trình", populated.now, **terms), Draft(standing_body)
     )
     case = populated.record_system_acts(case, NominationAct.PLACE_ON_DECISION, decision_id=letter.id)
     populated.sign_and_issue(letter)
     case = populated.record_system_acts(case, NominationAct.FORWARD)
-    answer = Act("answer", office, populated.now)
+    answer = Act("answer", standing_body, populated.now)
     populated.record_nomination_act(
         case, NominationAct.RECORD_HIGHER_DECISION, answer, decision_number="77/QĐ-TTg", decided_at=answer.at
     )
@@ -143,10 +143,10 @@ async def test_a_unit_sees_only_the_decisions_that_were_issued_by_that_day(visit
 
 
 async def test_a_past_day_shows_units_under_their_names_of_that_day_and_omits_later_units(visitor, populated, then):
-    units, office, now = populated.database.units, populated.actor("so-noi-vu"), populated.now
+    units, standing_body, now = populated.database.units, populated.actor("so-noi-vu"), populated.now
     today = now.astimezone(HANOI).date()
-    units.rename_unit("so-xay-dung", UnitName("Sở Xây dựng và Giao thông", today, "9/NQ"), office, "n", now)
-    units.create_units([Unit("so-moi", "Sở Mới")], "10/NQ", office, "f", now)
+    units.rename_unit("so-xay-dung", UnitName("Sở Xây dựng và Giao thông", today, "9/NQ"), standing_body, "n", now)
+    units.create_units([Unit("so-moi", "Sở Mới")], "10/NQ", standing_body, "f", now)
     await sign_in(visitor, "so-noi-vu")
     present, past = [(await visitor.get(f"/units?on={day}")).text for day in ("", then)]
     for since in ("Sở Xây dựng và Giao thông", "Sở Mới"):

@@ -18,7 +18,7 @@ from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, open_http_client
 
 FLAG_OF_UNIT = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
-WAITS_FOR_OFFICE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+IN_APPRAISAL = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 
 
 @pytest.mark.parametrize(
@@ -45,7 +45,7 @@ async def test_a_unit_reads_why_its_dossier_came_back(visitor):
 async def test_the_queue_is_filtered_by_its_url_and_shows_the_selected_case(visitor):
     whole = (await open_as(visitor, "so-noi-vu", "/tasks")).words
     assert "Xác nhận thông tin" in whole  # "Confirm a fact"
-    narrowed = f"/tasks?act=pass_appraisal&case=nomination:{WAITS_FOR_OFFICE}"
+    narrowed = f"/tasks?act=pass_appraisal&case=nomination:{IN_APPRAISAL}"
     one = (await open_page(visitor, narrowed)).words
     side_panel = one[one.rindex("Đang chờ") :]  # "Waiting"
     assert "Sở Văn hóa" in one
@@ -156,16 +156,14 @@ async def test_new_notices_are_marked_on_the_second_page_too(visitor, populated)
 
 
 async def test_a_units_home_names_the_day_by_which_a_step_is_due(visitor, populated):
-    due_at = populated.database.case_queries.list_case_tasks(f"nomination:{WAITS_FOR_OFFICE}")[0].until.astimezone(
-        HANOI
-    )
+    due_at = populated.database.case_queries.list_case_tasks(f"nomination:{IN_APPRAISAL}")[0].until.astimezone(HANOI)
     words = (await open_as(visitor, "so-van-hoa", "/tasks")).words
     assert re.search(f", hạn 0?{due_at.day}/0?{due_at.month}", words)  # "due"
 
 
 async def test_a_case_that_waits_for_an_agency_is_no_task_of_the_standing_body(visitor, populated):
     """It is listed last and says who is awaited, also as a task in the API."""
-    case = populated.database.case_queries.get_nomination(WAITS_FOR_OFFICE)
+    case = populated.database.case_queries.get_nomination(IN_APPRAISAL)
     asking = Consult(populated.actor("so-noi-vu"), "so-cong-thuong", "Có vi phạm không?", "Sở CT")
     populated.record_request(case, asking)
     page = (await open_as(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")).words

@@ -12,5 +12,5 @@ async def read_html_as(visitor: httpx.AsyncClient, login: str, url: str) -> str:
     return answer.text
 
 
-ID = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
-CASE = f"/nominations/{ID}"
+CASE_ID = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+CASE = f"/nominations/{CASE_ID}"

@@ -68,30 +68,32 @@ async def test_a_withdrawal_from_a_draft_is_marked_as_final_and_offers_no_undo(a
 
 async def test_the_office_ends_a_returned_dossier_on_its_page(anonymous_client, visitor):
     path = f"/nominations/{(await create_nomination_at(anonymous_client, 'in_appraisal'))['id']}"
-    office = await sign_in_client(anonymous_client, STANDING_BODY)
-    assert (await office.post_act(f"{path}/return", {"reason": "Thiếu báo cáo"})).is_success
+    standing_body = await sign_in_client(anonymous_client, STANDING_BODY)
+    assert (await standing_body.post_act(f"{path}/return", {"reason": "Thiếu báo cáo"})).is_success
     form = (await open_as(visitor, STANDING_BODY, path)).form("refuse")
     await submit_through_review(visitor, form, {"reason": "Không bổ sung", "ground": "dossier"})
-    assert (await office.read(path))["stage"] == "refused"
+    assert (await standing_body.read(path))["stage"] == "refused"
 
 
 async def test_each_new_draft_prints_the_citation_that_was_entered_last(anonymous_client, visitor):
     case = await create_nomination_at(anonymous_client, "in_signing")
-    office, unit, signer = [await sign_in_client(anonymous_client, one) for one in (STANDING_BODY, UNIT, "chu-tich")]
+    standing_body, unit, signer = [
+        await sign_in_client(anonymous_client, one) for one in (STANDING_BODY, UNIT, "chu-tich")
+    ]
     path = f"/nominations/{case['id']}"
 
     async def send_back():
         await signer.post_act_ok(
-            f"/decisions/{(await office.read(path))['decision_id']}/sending-back",
+            f"/decisions/{(await standing_body.read(path))['decision_id']}/sending-back",
             {"reason": "Xem lại"},  # "Review"
         )
-        await wait_until(lambda: office.read(path), lambda found: found["stage"] == "awaiting_decision")
+        await wait_until(lambda: standing_body.read(path), lambda found: found["stage"] == "awaiting_decision")
 
     async def draft_again():
         draft_id = (await advance_nomination(anonymous_client, case["id"], "in_signing"))["decision_id"]
-        return (await office.read(f"/decisions/{draft_id}"))["recipients"][0]["merit"]
+        return (await standing_body.read(f"/decisions/{draft_id}"))["recipients"][0]["merit"]
 
-    await office.post_act_ok(f"/decisions/{case['decision_id']}/merits", {"merit": "Đã cứu rừng"})
+    await standing_body.post_act_ok(f"/decisions/{case['decision_id']}/merits", {"merit": "Đã cứu rừng"})
     await send_back()
     assert "Đã cứu rừng" in (await open_as(visitor, STANDING_BODY, path)).words
     assert await draft_again() == "Đã cứu rừng"
@@ -99,17 +101,17 @@ async def test_each_new_draft_prints_the_citation_that_was_entered_last(anonymou
     assert await draft_again() == "Đã cứu rừng"
 
     await send_back()
-    await office.post_act_ok(f"{path}/return", {"reason": "Sửa thành tích"})
+    await standing_body.post_act_ok(f"{path}/return", {"reason": "Sửa thành tích"})
     await unit.post_act_ok(f"{path}/resubmission", {"merit": "Đã dập cháy"})
     assert await draft_again() == "Đã dập cháy"
 
 
 async def test_the_standing_body_is_notified_when_a_received_dossier_is_withdrawn_and_restored(anonymous_client):
     case = await create_nomination_at(anonymous_client, "in_appraisal")
-    office, unit = [await sign_in_client(anonymous_client, one) for one in (STANDING_BODY, UNIT)]
+    standing_body, unit = [await sign_in_client(anonymous_client, one) for one in (STANDING_BODY, UNIT)]
     await unit.post_act_ok(f"/nominations/{case['id']}/withdrawal", {"reason": "Nhầm"})
     assert (await send_with_retries(unit, f"/nominations/{case['id']}/taking-back", {})).is_success
-    notices = await office.read_list("/notices")
+    notices = await standing_body.read_list("/notices")
     assert [one["code"] for one in notices[:2]] == ["act_taken_back", "nomination_withdrawn"]
 
 
@@ -123,11 +125,11 @@ async def test_the_review_of_a_hold_says_that_the_case_leaves_its_draft(anonymou
 
 async def test_the_reason_of_an_amendment_is_not_shown_as_that_of_the_award(anonymous_client, visitor):
     case = await create_nomination_at(anonymous_client, "awarded")
-    office, path = await sign_in_client(anonymous_client, STANDING_BODY), f"/nominations/{case['id']}"
+    standing_body, path = await sign_in_client(anonymous_client, STANDING_BODY), f"/nominations/{case['id']}"
     body = {"signer_id": "pho-chu-tich", "title": "Sửa đổi", "reason": "Sai tên", "names": {case["id"]: "Sở Mới"}}
-    amendment = await office.open_case(f"/decisions/{case['decision_id']}/corrections", body)
+    amendment = await standing_body.open_case(f"/decisions/{case['decision_id']}/corrections", body)
     for login, act in (("pho-chu-tich", "signature"), ("van-thu", "issue")):
         person = await sign_in_client(anonymous_client, login)
         assert (await send_with_retries(person, f"/decisions/{amendment}/{act}", {"secret": SECRET})).is_success
-    await wait_until(lambda: office.read(path), lambda found: found["outcome"] == "corrected")
+    await wait_until(lambda: standing_body.read(path), lambda found: found["outcome"] == "corrected")
     assert "Lý do sửa đổi" in (await open_as(visitor, STANDING_BODY, path)).words  # "Reason for the amendment"

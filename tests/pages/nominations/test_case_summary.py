@@ -141,11 +141,11 @@ async def test_the_ballot_shows_the_units_own_summary(visitor, populated):
 
 
 async def test_the_council_is_told_of_a_condition_that_has_failed_since_the_appraisal(visitor, populated):
-    records, office = populated.database.subject_records, populated.actor("so-noi-vu")
+    records, standing_body = populated.database.subject_records, populated.actor("so-noi-vu")
     populated.database.rulebooks.save_rulebooks([populated.rulebook], populated.now)
     measure = Discipline("warning", date(2023, 6, 1))
-    records.declare("ban-dan-toc", "f-warning", measure, PAPER, office, "declare-warning", populated.now)
-    records.confirm("ban-dan-toc", "f-warning", office, "confirm-warning", populated.now)
+    records.declare("ban-dan-toc", "f-warning", measure, PAPER, standing_body, "declare-warning", populated.now)
+    records.confirm("ban-dan-toc", "f-warning", standing_body, "confirm-warning", populated.now)
     ballot_id = populated.database.case_queries.get_sitting("s-1").ballot_id
     for url in (f"/ballots/{ballot_id}", f"/nominations/{ON_BALLOT}"):
         # In English: "To weigh before deciding"
@@ -154,11 +154,11 @@ async def test_the_council_is_told_of_a_condition_that_has_failed_since_the_appr
 
 
 async def test_a_long_convening_form_checks_conditions_only_on_request(visitor, populated, monkeypatch):
-    records, office = populated.database.subject_records, populated.actor("so-noi-vu")
+    records, standing_body = populated.database.subject_records, populated.actor("so-noi-vu")
     populated.database.rulebooks.save_rulebooks([populated.rulebook], populated.now)
     measure = Discipline("warning", date(2023, 6, 1))
-    records.declare("so-lao-dong", "f-waiting", measure, PAPER, office, "declare-waiting", populated.now)
-    records.confirm("so-lao-dong", "f-waiting", office, "confirm-waiting", populated.now)
+    records.declare("so-lao-dong", "f-waiting", measure, PAPER, standing_body, "declare-waiting", populated.now)
+    records.confirm("so-lao-dong", "f-waiting", standing_body, "confirm-waiting", populated.now)
 
     async def read_warning_and_offer(url):
         words = (await open_as(visitor, "thu-ky", url)).words

@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import read_problem, sign_in_client
-from tests.pages.nominations.case_pages import CASE, ID
+from tests.pages.nominations.case_pages import CASE, CASE_ID
 from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as
 from tests.support.in_process import build_app, open_http_client
@@ -51,8 +51,8 @@ def list_notice_codes(registrar, login):
 async def test_a_dossier_is_given_taken_over_and_released(registrar, standing_body, colleague):
     before = await standing_body.read(CASE), await standing_body.read(f"{CASE}/history")
     await standing_body.post_act_ok(f"{CASE}/officer", {"officer_id": COLLEAGUE})
-    assert (await list_ids(colleague, "mine"), await list_ids(standing_body, "mine")) == ([ID], [])
-    assert ID not in await list_ids(standing_body, "unassigned")
+    assert (await list_ids(colleague, "mine"), await list_ids(standing_body, "mine")) == ([CASE_ID], [])
+    assert CASE_ID not in await list_ids(standing_body, "unassigned")
 
     assert read_problem(await standing_body.post_act(f"{CASE}/officer", {})) == (409, "dossier_taken")
     await standing_body.post_act_ok(f"{CASE}/officer", {"instead_of": COLLEAGUE})
@@ -60,7 +60,7 @@ async def test_a_dossier_is_given_taken_over_and_released(registrar, standing_bo
     assert list_notice_codes(registrar, "so-noi-vu") == []
 
     await standing_body.post_act_ok(f"{CASE}/officer-release", {})
-    assert ID in await list_ids(standing_body, "unassigned")
+    assert CASE_ID in await list_ids(standing_body, "unassigned")
     history = await standing_body.read_list(f"{CASE}/officer/history")
     assert [one["entry"]["facts"].get("officer") for one in history] == [COLLEAGUE, "so-noi-vu", None]
     # Stale forms and undo go by the case's own revision and entries.
@@ -92,11 +92,11 @@ async def test_a_dossier_passes_to_a_substitute_and_back_to_the_office(client, r
         "/people/so-noi-vu/absences", {"substitute": "so-y-te", "reason": "Nghỉ phép"} | days
     )
     substitute = await sign_in_client(client, "so-y-te")
-    assert await list_ids(substitute, "mine") == [ID]
+    assert await list_ids(substitute, "mine") == [CASE_ID]
 
     await substitute.post_act_ok(f"{CASE}/officer", {"instead_of": "so-noi-vu"})
     await standing_body.post_act_ok("/people/so-noi-vu/absences/end", {})
-    assert ID in await list_ids(standing_body, "unassigned")
+    assert CASE_ID in await list_ids(standing_body, "unassigned")
     await standing_body.post_act_ok(f"{CASE}/officer", {})
 
 
@@ -104,7 +104,7 @@ async def test_the_dossier_of_an_officer_who_leaves_is_unassigned(admin, standin
     await colleague.post_act_ok(f"{CASE}/officer", {})
     await admin.post_act_ok(f"/people/{COLLEAGUE}/dismissal", {"reason": "Chuyển công tác"})
     assert (await standing_body.read(f"{CASE}/officer"))["officer"] is None
-    assert ID in await list_ids(standing_body, "unassigned")
+    assert CASE_ID in await list_ids(standing_body, "unassigned")
 
 
 async def test_an_office_with_one_officer_is_not_asked_to_assign_dossiers(client):
@@ -116,7 +116,7 @@ async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, regi
     page = await open_as(client, "so-noi-vu", CASE)
     for _ in range(2):
         assert (await submit_form(client, page.form("take_dossier"), {})).status_code == 303
-    assert len(registrar.database.case_queries.list_chain_entries(f"casework:{ID}")) == 1
+    assert len(registrar.database.case_queries.list_chain_entries(f"casework:{CASE_ID}")) == 1
     # In English: "Dossier assigned to an officer"
     assert "Phân công người thụ lý hồ sơ: " in (await open_page(client, f"{CASE}/history")).words
     assert "Người thụ lý: " in (await open_page(client, "/tasks")).words  # "Officer"
@@ -131,8 +131,8 @@ async def test_a_dossier_is_taken_on_its_page_and_filters_the_lists(client, regi
     assert (
         await submit_form(client, read_page(refused.text).form("assign_officer"), {"officer_id": ""})
     ).status_code == 303
-    assert ID in await list_ids(colleague, "unassigned")
-    assert "Sở Văn hóa" in (await open_as(client, "kiem-toan", f"/history?chain=casework:{ID}")).words
+    assert CASE_ID in await list_ids(colleague, "unassigned")
+    assert "Sở Văn hóa" in (await open_as(client, "kiem-toan", f"/history?chain=casework:{CASE_ID}")).words
 
 
 async def test_a_dossier_of_a_colleague_is_not_said_to_be_with_the_reader(client, standing_body, colleague):

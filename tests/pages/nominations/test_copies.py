@@ -79,9 +79,9 @@ async def test_only_the_appraiser_gets_the_hint_and_may_still_pass(visitor, copi
 
 
 async def test_the_api_gives_the_hint_to_the_standing_body_alone(visitor, copied_case):
-    office, unit = [await sign_in_client(visitor, login) for login in ("so-noi-vu", "so-y-te")]
+    standing_body, unit = [await sign_in_client(visitor, login) for login in ("so-noi-vu", "so-y-te")]
     path = f"/nominations/{copied_case.id}/possible-copies"
-    (hint,) = await office.read_list(path)
+    (hint,) = await standing_body.read_list(path)
     assert "ban-dan-toc" in hint["nomination_id"]
     assert hint["has_same_summary"]
     assert read_problem(await unit.get(path)) == (403, "not_authorised")

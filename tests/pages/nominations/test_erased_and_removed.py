@@ -12,7 +12,7 @@ from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 
-UNIT, OFFICE = "so-y-te", "so-noi-vu"
+UNIT, STANDING_BODY = "so-y-te", "so-noi-vu"
 TEXTS = {"honorific": "ms", "post": "Bác sĩ", "address": "Trạm y tế Sai", "merit": "Đã cứu nhầm người"}
 
 
@@ -27,7 +27,7 @@ def make_name():
 
 async def return_dossier(client, case):
     path = f"/nominations/{case['id']}"
-    await do_act(await sign_in_client(client, OFFICE), f"{path}/return", {"reason": "Sai thông tin"})
+    await do_act(await sign_in_client(client, STANDING_BODY), f"{path}/return", {"reason": "Sai thông tin"})
     return path
 
 
@@ -88,7 +88,7 @@ async def test_a_removed_file_is_an_earlier_version_until_the_removal_is_undone(
     wrong = identify(before, "other")
     await unit.post_act_ok_twice(f"{returned}/resubmission", {"remove": [wrong]})
     earlier = f"{returned}?paper={wrong.partition(':')[2][:12]}"
-    assert earlier in (await open_as(anonymous_client, OFFICE, returned)).links
+    assert earlier in (await open_as(anonymous_client, STANDING_BODY, returned)).links
     await open_page(anonymous_client, earlier)
     await unit.post_act_ok(f"{returned}/taking-back", {})
     assert (await unit.read(returned))["dossier"] == before["dossier"]
@@ -110,7 +110,7 @@ async def test_the_last_file_of_a_required_paper_can_only_be_replaced(anonymous_
 async def test_a_correction_removes_a_post_that_is_emptied_and_asks_for_an_emptied_name(anonymous_client):
     case = await nominate_person(anonymous_client, "awarded")
     url, id_ = f"/decisions/{case['decision_id']}/corrections", case["id"]
-    form = (await open_as(anonymous_client, OFFICE, url)).form("correct_decision")
+    form = (await open_as(anonymous_client, STANDING_BODY, url)).form("correct_decision")
     picked = await anonymous_client.post(form.action, data=form.untouched | {"also": id_})
     form = read_page(picked.text).form("correct_decision")
     typed = {f"post:{id_}": "", "reason": "Không giữ chức vụ", "signer_id": "pho-chu-tich"}  # "Holds no office"
@@ -120,8 +120,10 @@ async def test_a_correction_removes_a_post_that_is_emptied_and_asks_for_an_empti
     draft = (await anonymous_client.post(confirmation.action, data=confirmation.untouched)).headers["location"]
     await do_act(await sign_in_client(anonymous_client, "pho-chu-tich"), f"{draft}/signature", {"secret": SECRET})
     await do_act(await sign_in_client(anonymous_client, "van-thu"), f"{draft}/issue", {"secret": SECRET})
-    office = await sign_in_client(anonymous_client, OFFICE)
-    await wait_until(lambda: office.read(f"/nominations/{id_}"), lambda found: found["particulars"]["post"] == "")
+    standing_body = await sign_in_client(anonymous_client, STANDING_BODY)
+    await wait_until(
+        lambda: standing_body.read(f"/nominations/{id_}"), lambda found: found["particulars"]["post"] == ""
+    )
 
 
 async def test_a_unit_sees_and_can_clear_its_headcount_in_a_movement(anonymous_client, service, unit):
@@ -131,7 +133,7 @@ async def test_a_unit_sees_and_can_clear_its_headcount_in_a_movement(anonymous_c
         "ends_on": format_day_ahead(90),
         "plan": "Thi đua",
     }
-    id_ = await do_act(await sign_in_client(anonymous_client, OFFICE), "/movements", launch)
+    id_ = await do_act(await sign_in_client(anonymous_client, STANDING_BODY), "/movements", launch)
     joining = {"unit_id": UNIT, "award_ids": [MERIT], "targets": "Đúng hạn", "headcount": 25}
     await unit.post_act_ok(f"/movements/{id_}/registrations", joining)
     form = (await open_as(anonymous_client, UNIT, f"/movements/{id_}")).form("join_movement")

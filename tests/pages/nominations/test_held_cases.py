@@ -15,8 +15,8 @@ WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"  # "S
 
 
 async def test_the_unit_reads_the_reason_of_a_hold_but_not_the_denunciation(populated, visitor):
-    case, office = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
-    populated.record_request(case, OpenHold(office, HoldCause.COMPLAINT, WHY, NOTE))
+    case, standing_body = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
+    populated.record_request(case, OpenHold(standing_body, HoldCause.COMPLAINT, WHY, NOTE))
     for login, is_central in (("so-noi-vu", True), ("so-van-hoa", False)):
         await sign_in(visitor, login)
         pages = [(await visitor.get(f"{PAGE}{part}")).text for part in ("", "/history")]

@@ -16,16 +16,16 @@ OBJECTION = "Bà Hoa: số liệu chưa đúng"
 
 
 async def test_a_name_is_on_the_public_page_during_the_objection_period(populated, visitor):
-    case, office = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
+    case, standing_body = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
     assert case.unit_name not in (await open_page(visitor, "/published")).text
     with_publication = replace(case, publication=Publication(30))
-    published = populated.record_request(with_publication, InviteObjections(office))
+    published = populated.record_request(with_publication, InviteObjections(standing_body))
     text = (await open_page(visitor, "/published")).text
     proposed, decided = text.split("Đã có quyết định")
     assert case.unit_name in proposed
     assert case.unit_name not in decided
 
-    populated.record_request(published, RecordObjection(office, OBJECTION))
+    populated.record_request(published, RecordObjection(standing_body, OBJECTION))
     for login, reads in (("so-noi-vu", True), ("so-van-hoa", False)):
         page = await open_as(visitor, login, f"/nominations/{CASE}")
         assert (OBJECTION in page.text) is reads

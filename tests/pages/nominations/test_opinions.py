@@ -16,10 +16,12 @@ BODY = "Ban Thường vụ Tỉnh ủy"
 
 
 async def test_the_pages_name_the_body_whose_opinion_is_awaited_and_offer_the_form(populated, visitor):
-    case, office = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
+    case, standing_body = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
     rules = replace(populated.rulebook, awards=(replace(populated.rulebook.award(case.award_id), opinions=((BODY,),)),))
     case = replace(case, route=(Station.BLOC, Station.APPRAISAL, Station.OPINIONS, Station.DECISION))
-    populated.record_and_reload(PassAppraisal(office).validate_and_apply(case, populated.build_act(office), rules))
+    populated.record_and_reload(
+        PassAppraisal(standing_body).validate_and_apply(case, populated.build_act(standing_body), rules)
+    )
     page = await open_as(visitor, "so-noi-vu", f"/nominations/{CASE}")
     assert BODY in page.text
     assert "answer_consultation" in page.acts

@@ -19,7 +19,7 @@ from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow
 
-UNIT, OFFICE = "so-van-hoa", "so-noi-vu"
+UNIT, STANDING_BODY = "so-van-hoa", "so-noi-vu"
 NUMBERS = count(1)
 
 
@@ -55,11 +55,11 @@ class Desk:
     def do(self, request, login, *values, **fields):
         self.registrar.record_request(self.case, request(self.registrar.actor(login), *values, **fields))
 
-    def undo(self, login=OFFICE):
+    def undo(self, login=STANDING_BODY):
         self.do(TakeBack, login, before=self.registrar.database.cases.nomination_before(self.case))
 
     def send_back(self):
-        self.do(ReturnForSupplement, OFFICE, "Thiếu số liệu")
+        self.do(ReturnForSupplement, STANDING_BODY, "Thiếu số liệu")
 
     def resubmit(self):
         self.do(Resubmit, UNIT, remark="Đã sửa")
@@ -74,10 +74,10 @@ class Desk:
     async def record_pass(self, *_):
         if self.refusal:
             raise self.refusal
-        self.do(PassAppraisal, OFFICE, "Đã xem")
+        self.do(PassAppraisal, STANDING_BODY, "Đã xem")
 
     async def list_boxes(self):
-        form = (await open_as(self.visitor, OFFICE, self.url)).form("pass_appraisal")
+        form = (await open_as(self.visitor, STANDING_BODY, self.url)).form("pass_appraisal")
         return form, [one for one in form.fields if one.startswith("fact:attestation")]
 
     async def tick_all(self, **fields):
@@ -117,7 +117,9 @@ async def test_a_case_that_is_back_in_appraisal_has_its_conditions_to_tick_again
     assert (desk.confirmed, (await desk.list_boxes())[1]) == ([], boxes)
 
 
-@pytest.mark.parametrize(("act", "login"), [(ReturnForSupplement, OFFICE), (Refuse, OFFICE), (Withdraw, UNIT)])
+@pytest.mark.parametrize(
+    ("act", "login"), [(ReturnForSupplement, STANDING_BODY), (Refuse, STANDING_BODY), (Withdraw, UNIT)]
+)
 async def test_the_ticks_count_again_when_the_act_that_ended_their_pass_is_undone(desk, act, login):
     desk.declare()
     await desk.tick_all()
@@ -150,7 +152,7 @@ async def test_what_the_unit_declared_awaits_confirmation_again_and_stays_once_c
     desk.send_back()
     (fact,) = (one for one in desk.records.file(desk.id).facts if one.standing is FactStanding.DECLARED)
     assert (fact.id, fact.confirmed_by) == (f"f-{desk.id}", "")
-    desk.records.confirm(desk.id, fact.id, desk.registrar.actor(OFFICE), f"again-{desk.id}", desk.registrar.now)
+    desk.records.confirm(desk.id, fact.id, desk.registrar.actor(STANDING_BODY), f"again-{desk.id}", desk.registrar.now)
     desk.undo()
     desk.send_back()
     assert [one.id for one in desk.confirmed] == [fact.id]
@@ -159,7 +161,7 @@ async def test_what_the_unit_declared_awaits_confirmation_again_and_stays_once_c
 async def test_a_tick_that_was_struck_by_hand_does_not_come_back(desk):
     await desk.tick_all()
     struck, *others = desk.confirmed
-    desk.records.strike(desk.id, struck.id, "Nhầm", desk.registrar.actor(OFFICE), struck.id, desk.registrar.now)
+    desk.records.strike(desk.id, struck.id, "Nhầm", desk.registrar.actor(STANDING_BODY), struck.id, desk.registrar.now)
     desk.send_back()
     desk.undo()
     assert desk.confirmed == others
@@ -188,6 +190,6 @@ async def test_a_new_stage_ends_the_drafts_of_the_old_stage_but_not_of_a_hold(de
     for form in map(page.form, ("refuse", "open_hold")):
         await desk.visitor.post(form.action, data=form.untouched | {"reason": "Có đơn", "review": "autosave"})
     drafts = desk.registrar.database.form_drafts
-    assert len(drafts.list_drafts(OFFICE, desk.registrar.now, desk.url)) == 3
+    assert len(drafts.list_drafts(STANDING_BODY, desk.registrar.now, desk.url)) == 3
     desk.send_back()
-    assert [one.act for one in drafts.list_drafts(OFFICE, desk.registrar.now, desk.url)] == ["open_hold"]
+    assert [one.act for one in drafts.list_drafts(STANDING_BODY, desk.registrar.now, desk.url)] == ["open_hold"]

@@ -12,7 +12,7 @@ from suyton.adapters.persistence.accounts.passkeys import Passkey
 from suyton.adapters.persistence.tables.bodies import SessionRow, UnitRow
 from tests.api.callers import sign_in_client
 from tests.factories.populated import LEADER_LOGIN, ROUND_WITH_TABLE, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET
-from tests.pages.admin.new_person import NEW
+from tests.pages.admin.new_person import NEW_PERSON
 from tests.pages.offered.actions import complete_form
 from tests.pages.offered.snapshots import complete_and_find_stored
 from tests.pages.page_checks import IN_APPRAISAL
@@ -73,9 +73,9 @@ async def test_anybody_checks_a_file(visitor):
 
 @pytest.mark.completes("/people/invitations/renewal")
 async def test_expired_invitations_are_renewed_together(visitor, populated, monkeypatch):
-    await (await sign_in_client(visitor, "quan-tri")).post_act_ok("/people", NEW, 201)
+    await (await sign_in_client(visitor, "quan-tri")).post_act_ok("/people", NEW_PERSON, 201)
     credentials = populated.database.credentials
-    old = credentials.find_password_link(account_id := credentials.find_id_by_login(NEW["login"]))
+    old = credentials.find_password_link(account_id := credentials.find_id_by_login(NEW_PERSON["login"]))
     monkeypatch.setattr("suyton.adapters.persistence.accounts.credentials.PASSWORD_LINK_LIFETIME", timedelta())
     await sign_in(visitor, "quan-tri")
     await complete_form(visitor, "/people/invitations", "renew_access")
@@ -84,7 +84,7 @@ async def test_expired_invitations_are_renewed_together(visitor, populated, monk
 
 @pytest.mark.completes("/nominations/{nomination_id}/officer")
 async def test_a_dossier_is_given_to_a_colleague(visitor, populated):
-    office = {"office": "standing_officer/so-noi-vu", "begins_on": NEW["begins_on"]}
+    office = {"office": "standing_officer/so-noi-vu", "begins_on": NEW_PERSON["begins_on"]}
     await (await sign_in_client(visitor, "quan-tri")).post_act_ok("/people/so-xay-dung/offices", office)
     await sign_in(visitor, "so-noi-vu")
     await complete_and_find_stored(visitor, populated.database, IN_APPRAISAL, "assign_officer")

@@ -80,10 +80,10 @@ async def test_a_sitting_is_convened_with_one_click(recording_visitor, recorded,
 
 async def test_a_held_nomination_is_not_offered_for_the_agenda(recording_visitor, populated):
     await sign_in(recording_visitor, "thu-ky")
-    office, case = populated.actor("so-noi-vu"), populated.database.case_queries.get_nomination(WAITING)
-    held = populated.record_request(case, OpenHold(office, HoldCause.PRESS, "Báo nêu"))
+    standing_body, case = populated.actor("so-noi-vu"), populated.database.case_queries.get_nomination(WAITING)
+    held = populated.record_request(case, OpenHold(standing_body, HoldCause.PRESS, "Báo nêu"))
     assert WAITING not in (await recording_visitor.get("/sittings/new")).text
-    populated.record_request(held, CloseHold(office, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm"))
+    populated.record_request(held, CloseHold(standing_body, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm"))
     assert WAITING in (await recording_visitor.get("/sittings/new")).text
 
 

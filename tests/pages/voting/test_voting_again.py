@@ -72,8 +72,8 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(rec
     lost = registrar.record_proposal(round_, "so-khoa-hoc", FLAG)
     lost = registrar.record_system_acts(lost, NominationAct.NOT_ACCLAIM)
     made = registrar.record_request(lost, Complain(registrar.actor("so-khoa-hoc"), "Kiểm phiếu sai"))
-    office = registrar.actor("so-noi-vu")
-    back = registrar.record_request(made, AnswerComplaint(office, upheld=True, reason="Đúng là sai"))
+    standing_body = registrar.actor("so-noi-vu")
+    back = registrar.record_request(made, AnswerComplaint(standing_body, upheld=True, reason="Đúng là sai"))
     home = (await recording_visitor.get("/tasks")).text
     assert f'href="{REPORTED}"' in home
     assert "Bỏ phiếu bổ sung" in home  # "Supplementary ballot"

@@ -57,7 +57,7 @@ async def report_all(portal: PublicServicePortal, position: int = 0) -> int:
 async def test_the_portal_is_notified_of_each_step_of_dossiers_filed_there_or_here(
     service, anonymous_client, tmp_path, monkeypatch
 ):
-    unit, office = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, STANDING)
+    unit, standing_body = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, STANDING)
     filed = {
         "specversion": "1.0",
         "source": "dichvucong.gov.vn",
@@ -71,7 +71,7 @@ async def test_the_portal_is_notified_of_each_step_of_dossiers_filed_there_or_he
     case = taken.json()["chain"].removeprefix("nomination:")
     where = f"/nominations/{case}"
     held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}  # "Discipline is being considered."
-    await office.post_act_ok(f"{where}/holds", held)
+    await standing_body.post_act_ok(f"{where}/holds", held)
     small = SmallPortal()
     async with serve_app(small.app) as url:
         portal = PublicServicePortal(service.database, load_portal_config(tmp_path, url))
@@ -93,7 +93,7 @@ async def test_the_portal_is_notified_of_each_step_of_dossiers_filed_there_or_he
         ours = [one for one in small.dossiers.values() if one["ChuHoSo"] == "Sở Công Thương"]
         assert len(ours) == 2
         back = {"reason": "Thiếu số liệu về thiệt hại."}
-        await office.post_act_ok(f"{where}/return", back)
+        await standing_body.post_act_ok(f"{where}/return", back)
         await report_all(portal, place)
         assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "5"
     received = [one for one in small.progress if one["MaHoSo"] == NUMBER]
@@ -105,7 +105,7 @@ async def test_the_portal_is_notified_of_each_step_of_dossiers_filed_there_or_he
 
 
 async def test_a_portal_dossier_is_proposed_once_or_is_answered_or_left_waiting(service, anonymous_client, tmp_path):
-    small, container, office = (
+    small, container, standing_body = (
         SmallPortal(),
         service.app.state.container,
         await sign_in_client(anonymous_client, STANDING),
@@ -143,7 +143,7 @@ async def test_a_portal_dossier_is_proposed_once_or_is_answered_or_left_waiting(
         assert intake.waiting == waits
 
         case = entry.chain.removeprefix("nomination:")
-        await office.post_act_ok(f"/nominations/{case}/return", {"reason": "Thiếu số liệu."})
+        await standing_body.post_act_ok(f"/nominations/{case}/return", {"reason": "Thiếu số liệu."})
         place = await report_all(portal, place)
         small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa", content=build_plain_pdf("more"))
         for _ in range(2):

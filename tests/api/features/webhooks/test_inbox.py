@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator
 import httpx
 import pytest
 
-from tests.api.accounts.new_accounts import joined
+from tests.api.accounts.new_accounts import create_service_account
 from tests.api.callers import API, ApiClient, Json, make_unique_key, read_problem, sign_in_client
 from tests.fixtures.service import Service
 from tests.pages.signing_in import sign_in
@@ -25,13 +25,13 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
 @pytest.fixture(scope="module")
 async def staff(client: httpx.AsyncClient) -> ApiClient:
     """Return the client of a unit's personnel system."""
-    return await joined(client, "phan-mem-can-bo", f"unit_officer/{UNIT}", only="inbox")
+    return await create_service_account(client, "phan-mem-can-bo", f"unit_officer/{UNIT}", only="inbox")
 
 
 @pytest.fixture(scope="module")
 async def standing_system(client: httpx.AsyncClient) -> ApiClient:
     """A system of the standing body."""
-    return await joined(client, "phan-mem-so-noi-vu", "standing_officer/so-noi-vu")
+    return await create_service_account(client, "phan-mem-so-noi-vu", "standing_officer/so-noi-vu")
 
 
 async def send_event(source_event: ApiClient, type_: str, id_: str, data: Json, **more: str) -> httpx.Response:
@@ -85,8 +85,8 @@ async def test_a_token_for_the_inbox_opens_nothing_else(staff):
 async def test_nobody_signs_in_to_a_service_account(client, staff):
     credentials = {"login": "phan-mem-can-bo", "password": "program"}
     assert read_problem(await client.post(f"{API}/session", json=credentials)) == (401, "sign_in_refused")
-    keeper = await sign_in_client(client, "quan-tri")
-    assert read_problem(await keeper.get("/people/phan-mem-can-bo/link")) == (404, "unknown")
+    admin = await sign_in_client(client, "quan-tri")
+    assert read_problem(await admin.get("/people/phan-mem-can-bo/link")) == (404, "unknown")
 
 
 async def test_another_system_opens_and_closes_a_hold_and_strikes_its_own_report(client, standing_system):

@@ -12,7 +12,7 @@ from workflows.messages import NominationCase
 UNIT = "so-xay-dung"
 
 
-class Proposed(RecordedActs):
+class RecordedProposals(RecordedActs):
     """Records the proposals that it gets, and checks them against the database."""
 
     def __init__(self, app: FastAPI) -> None:

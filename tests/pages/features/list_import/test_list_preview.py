@@ -6,7 +6,7 @@ import pytest
 from tests.adapters.spreadsheets.edited_files import save_document, set_xls_flags
 from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.api.callers import API, read_problem, sign_in_client
-from tests.pages.features.list_import.recorded_proposals import UNIT, Proposed
+from tests.pages.features.list_import.recorded_proposals import UNIT, RecordedProposals
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in
@@ -21,7 +21,7 @@ UNITS = "Kê\tGọi là\nSở Ngoại vụ\tNgV\nSở Du lịch\tDL\nSở GDĐT\
 
 @pytest.fixture
 def recorded(app):
-    return Proposed(app)
+    return RecordedProposals(app)
 
 
 @pytest.fixture

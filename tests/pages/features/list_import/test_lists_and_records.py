@@ -12,7 +12,7 @@ from suyton.domain.nomination.requests import Propose
 from tests.api.callers import KINDS, read_problem, sign_in_client
 from tests.factories.registrar import PAPER
 from tests.fixtures.province import get_this_year
-from tests.pages.features.list_import.recorded_proposals import Proposed
+from tests.pages.features.list_import.recorded_proposals import RecordedProposals
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
 from tests.pages.signing_in import sign_in
@@ -26,7 +26,7 @@ HEADINGS = "Họ và tên|Chức vụ|Đơn vị công tác|Hình thức|Thành 
 LISTS = "/lists/proposals"
 
 
-class Stored(Proposed):
+class Stored(RecordedProposals):
     """Stores each proposal, as its workflow would."""
 
     def __init__(self, app, registrar):

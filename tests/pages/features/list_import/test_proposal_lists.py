@@ -12,7 +12,7 @@ from openpyxl.worksheet.worksheet import Worksheet
 
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from tests.adapters.spreadsheets.file_builders import build_xlsx
-from tests.pages.features.list_import.recorded_proposals import UNIT, Proposed
+from tests.pages.features.list_import.recorded_proposals import UNIT, RecordedProposals
 from tests.pages.files import save_to_bytes
 from tests.pages.page_reading import PageRead, drop_file_fields, open_page, read_page
 from tests.pages.signing_in import sign_in
@@ -27,8 +27,8 @@ NAMES = [f"Nguyễn Văn {initial}{rhyme}" for initial in "BCHLMNSV" for rhyme i
 
 
 @pytest.fixture
-def recorded(app: FastAPI) -> Proposed:
-    return Proposed(app)
+def recorded(app: FastAPI) -> RecordedProposals:
+    return RecordedProposals(app)
 
 
 async def download_and_fill_list(clerk: httpx.AsyncClient, fill: Callable[[Worksheet], None]) -> bytes:

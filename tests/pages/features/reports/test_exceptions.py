@@ -51,7 +51,7 @@ def exceptions(populated):
 
 def record_exceptions(registrar, round_):
     """Bring four dossiers to appraisal, due on 10 March at 17:00, and let each go its own way."""
-    office, cases = registrar.actor("so-noi-vu"), {}
+    standing_body, cases = registrar.actor("so-noi-vu"), {}
     for unit in (UNDONE, IN_TIME, AFTER_HOURS, OVERDUE):
         case = registrar.record_proposal(round_, unit, FLAG)
         case = registrar.record_system_acts(
@@ -62,16 +62,16 @@ def record_exceptions(registrar, round_):
         cases[unit] = record(
             registrar, late, WaiveLateness(registrar.actor("chu-tich"), "Bão lũ"), build_time_in_march(2), **changes
         )
-    refused = record(registrar, cases[UNDONE], Refuse(office, "Thiếu số liệu"), build_time_in_march(3))
-    restored = record(registrar, refused, TakeBack(office, "Bấm nhầm", cases[UNDONE]), build_time_in_march(4))
+    refused = record(registrar, cases[UNDONE], Refuse(standing_body, "Thiếu số liệu"), build_time_in_march(3))
+    restored = record(registrar, refused, TakeBack(standing_body, "Bấm nhầm", cases[UNDONE]), build_time_in_march(4))
     unproven = {"verdict": "cannot_tell", "in_place_of": "thu-ky", "own_unit": "Sở Giáo dục"}
     passed = record(
-        registrar, restored, PassAppraisal(office, "Đã xem bản giấy"), build_time_in_march(5), facts=unproven
+        registrar, restored, PassAppraisal(standing_body, "Đã xem bản giấy"), build_time_in_march(5), facts=unproven
     )
-    restored = record(registrar, passed, TakeBack(office, "", restored), build_time_in_march(6))
-    record(registrar, restored, PassAppraisal(office), build_time_in_march(13), facts={"verdict": "eligible"})
-    record(registrar, cases[IN_TIME], PassAppraisal(office), build_time_in_march(10, 16))
-    record(registrar, cases[AFTER_HOURS], PassAppraisal(office), build_time_in_march(10, 18))
+    restored = record(registrar, passed, TakeBack(standing_body, "", restored), build_time_in_march(6))
+    record(registrar, restored, PassAppraisal(standing_body), build_time_in_march(13), facts={"verdict": "eligible"})
+    record(registrar, cases[IN_TIME], PassAppraisal(standing_body), build_time_in_march(10, 16))
+    record(registrar, cases[AFTER_HOURS], PassAppraisal(standing_body), build_time_in_march(10, 18))
 
 
 def list_late(registrar, now, *, year=YEAR, visibility=EVERYTHING, unit_id=""):

@@ -109,10 +109,12 @@ async def test_honours_stay_listed_after_a_merger(registrar, tmp_path):
         records.declare(subject, name, fact, None, body, f"d-{name}", registrar.now)
         records.confirm(subject, name, body, f"c-{name}", registrar.now)
     async with open_http_client(await build_app(registrar.database, tmp_path)) as client:
-        office, successor = await sign_in_client(client, "so-noi-vu"), "so-khoa-hoc"
-        due = await office.read_list("/prospects", unit_id=UNIT)
-        await office.post_act_ok(f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"})
-        assert PERSON in repr(await office.read_list("/honours", unit_id=UNIT))
+        standing_body, successor = await sign_in_client(client, "so-noi-vu"), "so-khoa-hoc"
+        due = await standing_body.read_list("/prospects", unit_id=UNIT)
+        await standing_body.post_act_ok(
+            f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"}
+        )
+        assert PERSON in repr(await standing_body.read_list("/honours", unit_id=UNIT))
         officer = await sign_in_client(client, successor)
         awards = {one["subject_id"]: one["awards"] for one in await officer.read_list("/honours")}
         assert f"{YEAR - 1}" in awards[PERSON]
