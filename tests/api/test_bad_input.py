@@ -1,4 +1,8 @@
-"""Bad input gets a short refusal at once, and a handler of errors neither raises nor waits."""
+"""Bad input gets a short refusal at once, and a handler of errors neither raises nor waits.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases. The login `so-noi-vu` is the
+standing body.
+"""
 
 import asyncio
 

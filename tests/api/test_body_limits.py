@@ -1,4 +1,7 @@
-"""Oversized request bodies are cut off while they arrive, tested on real connections."""
+"""Oversized request bodies are cut off while they arrive, tested on real connections.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
+"""
 
 import asyncio
 import select

@@ -1,4 +1,7 @@
-"""Documents over HTTP: stored, fetched, limited."""
+"""Documents over HTTP: stored, fetched, limited.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
+"""
 
 import hashlib
 from collections.abc import AsyncIterator

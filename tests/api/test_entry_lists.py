@@ -1,4 +1,8 @@
-"""Importing lists of units and people from a file into the database."""
+"""Importing lists of units and people from a file into the database.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `quan-tri` is the
+administrator, `so-noi-vu` is the standing body, and `so-van-hoa` and `so-giao-duc` are units.
+"""
 
 import asyncio
 import re
@@ -26,6 +30,7 @@ UNIT_HEADINGS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]  # "Unit 
 
 @pytest.fixture
 async def admin_session(client_without_temporal):
+    """Return an HTTP client that is signed in to the pages as the administrator."""
     await sign_in(client_without_temporal, "quan-tri")
     return client_without_temporal
 

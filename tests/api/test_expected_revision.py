@@ -1,4 +1,8 @@
-"""An undo, an act on many and a review are refused if the case has changed since it was shown."""
+"""An undo, an act on many and a review are refused if the case has changed since it was shown.
+
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `so-noi-vu` is the
+standing body and `so-tai-chinh` is a unit.
+"""
 
 import httpx
 import pytest
@@ -18,6 +22,7 @@ QUESTION = {"agency_id": "so-tai-chinh", "question": "Có nợ thuế không?", 
 
 @pytest.fixture(scope="module")
 async def colleague(service):
+    """Yield the client of a second officer of the standing body."""
     async with httpx.AsyncClient(base_url=service.base_url, timeout=60) as client:
         yield await create_service_account(client, "dong-nghiep", "standing_officer/so-noi-vu")
 

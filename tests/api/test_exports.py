@@ -1,4 +1,8 @@
-"""Only a few exports run at once; further callers learn when to retry."""
+"""Only a few exports run at once; further callers learn when to retry.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases. The login `kiem-toan` is the
+auditor.
+"""
 
 from contextlib import ExitStack
 from typing import cast

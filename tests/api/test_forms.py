@@ -1,4 +1,7 @@
-"""A program's form is read as it was meant, or refused."""
+"""A program's form is read as it was meant, or refused.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
+"""
 
 import pytest
 

@@ -1,4 +1,8 @@
-"""The response headers for browsers and proxies, and what is not copied from the request."""
+"""The response headers for browsers and proxies, and what is not copied from the request.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases. The login `chu-tich` is the
+chairman.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator

@@ -1,4 +1,7 @@
-"""A thematic movement from its launch to its review, through the API."""
+"""A thematic movement from its launch to its review, through the API.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
+"""
 
 from tests.api.callers import MERIT, read_problem, sign_in_client
 

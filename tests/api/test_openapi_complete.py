@@ -47,6 +47,7 @@ FILES = {
 
 @pytest.fixture(scope="module")
 async def described(tmp_path_factory: pytest.TempPathFactory) -> Json:
+    """Return the OpenAPI document."""
     folder = tmp_path_factory.mktemp("described")
     with Database.connect(build_test_settings(folder).database_url) as database:
         async with open_http_client(await build_app(database, folder)) as client:

@@ -1,4 +1,8 @@
-"""Each operation is called as the OpenAPI description says, and responds as it says."""
+"""Each operation is called as the OpenAPI description says, and responds as it says.
+
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end. Among the
+logins, `so-noi-vu` is the standing body, `kiem-toan` is the auditor, and `quan-tri` is the administrator.
+"""
 
 import sqlite3
 from collections.abc import AsyncIterator

@@ -1,4 +1,7 @@
-"""Every collection takes ``page_size`` and ``cursor``."""
+"""Every collection takes ``page_size`` and ``cursor``.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
+"""
 
 import pytest
 

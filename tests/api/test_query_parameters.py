@@ -1,4 +1,7 @@
-"""An unknown query parameter is refused if the answer would mislead, and is otherwise named in a header."""
+"""An unknown query parameter is refused if the answer would mislead, and is otherwise named in a header.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
+"""
 
 import pytest
 

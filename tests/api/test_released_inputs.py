@@ -1,4 +1,7 @@
-"""The acts without a workflow keep the input hashes and the limits that 1.1.0 had. Never change a value here."""
+"""The acts without a workflow keep the input hashes and the limits that 1.1.0 had. Never change a value here.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
+"""
 
 import json
 import lzma

@@ -1,4 +1,7 @@
-"""The 2023 conference through the public API: the fixture plays it, and here it is played again."""
+"""The 2023 conference through the public API: the fixture plays it, and here it is played again.
+
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end.
+"""
 
 import asyncio
 

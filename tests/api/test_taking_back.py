@@ -1,4 +1,8 @@
-"""A wrong click is undone from its receipt, for one case or for many."""
+"""A wrong click is undone from its receipt, for one case or for many.
+
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. The login `so-noi-vu` is the standing
+body.
+"""
 
 import httpx
 import pytest

@@ -33,6 +33,7 @@ class BrowserUser:
         self.page = page
 
     async def open(self, url: str) -> None:
+        """Go to a URL, which must be available."""
         answer = await self.page.goto(url)
         assert answer is not None
         assert answer.ok, f"{url}: {answer.status}"
@@ -102,6 +103,7 @@ class BrowserUser:
         raise AssertionError(f"{self.page.url} never said {words}:\n{await self.text()}")
 
     async def text(self) -> str:
+        """Return the visible text of the page's main part."""
         return await self.page.get_by_role("main").inner_text()
 
     async def tasks(self) -> str:

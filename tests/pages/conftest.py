@@ -77,6 +77,7 @@ async def recording_visitor(app: FastAPI, recorded: RecordedActs) -> AsyncIterat
 
 @pytest.fixture(scope="module")
 async def live_site(tmp_path_factory):
+    """Yield a running service with Temporal and the seeded people but no cases, shared by the tests of one file."""
     async with (
         running_dev_server() as temporal,
         run_service(temporal.client, tmp_path_factory.mktemp("roles")) as service,

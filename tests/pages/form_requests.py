@@ -28,6 +28,7 @@ from suyton.domain.sitting.state import Aside, Guest
 from tests.factories.populated import LEADER_OF_TIED, ROUND_WITH_TABLE
 
 ROUND = "2024.vhxh"
+"""A round that is being scored."""
 FLAG = f"{ROUND}.ban-dan-toc.provincial_emulation_flag"
 AWARDED = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 APPRAISED = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
@@ -132,6 +133,7 @@ _ROWS = [
     ("van-thu", "/decisions/d-8", {"number": "2051", "golden_number": "340"}, Number(ME, 2051, 340)),
 ]
 FORM_EXAMPLES = [FormExample(*row) for row in _ROWS]
+"""One example for each form that sends a request to a case."""
 
 OTHERS: list[tuple[str, str, str, dict[str, Any], tuple[Any, ...]]] = [
     ("thu-ky", "/sittings/new", "convene",

@@ -20,10 +20,13 @@ MAIN_BUTTON = "main :is(a.button, button).main:visible"
 
 
 class Person:
+    """One person's browser window, which checks the accessibility of each page that it leaves."""
+
     def __init__(self, page):
         self.page = page
 
     async def check_page(self):
+        """Assert that axe finds no violation, and that the page does not scroll sideways."""
         await self.page.evaluate(AXE_SCRIPT)
         assert await self.page.evaluate(VIOLATIONS, {}) == [], self.page.url
         assert await self.page.evaluate("document.documentElement.scrollWidth <= innerWidth"), self.page.url
@@ -40,6 +43,7 @@ class Person:
             await self.page.locator(f'main [name="{name}"]:visible').fill(value)
 
     async def confirm_with_pin(self):
+        """Follow the main button, sign or issue the paper with the PIN, and wait for the confirmation."""
         await self.click()
         await self.fill(secret=SECRET)
         await self.click("button[value=this]")

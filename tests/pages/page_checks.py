@@ -151,9 +151,11 @@ PAGES = {
         "/prove",
     ),
 }
+"""The pages to check, by the login that opens them; "-" is a visitor who has not signed in."""
 VIOLATIONS = """only => axe
     .run({resultTypes: ['violations'], rules: {'label-content-name-mismatch': {enabled: true}}, ...only})
     .then(seen => seen.violations)"""
+"""JavaScript that runs axe and returns the page's accessibility violations."""
 
 LOGINS = (
     "ban-dan-toc",
@@ -171,15 +173,19 @@ LOGINS = (
     "quan-tri",
     "y-kien-bao-hiem",
 )
+"""At least one login for each role."""
 UNFILLED = re.compile(r"\{[a-z_]+\}")
+"""A placeholder that was left in a text."""
 CODE = re.compile(r"(?<![\w./-])(?!whpk_|whsec_)[a-z]+_[a-z_]+(?![\w./])")
 """A word of the program's own, where people should read one of theirs; a receiver's key is none."""
 FOR_AUTHORS = "/drafts/fields"
 """What an author of templates writes there is code."""
 WITHOUT_KEY = {"/language", "/sign-in", "/sign-out", "/verify"}
+"""The forms that are no acts, and so need no idempotency key."""
 
 
 def check_page_is_whole(page: PageRead, url: str) -> None:
+    """Assert that a page has a title, one heading, unique ids, labelled fields, no raw codes, and guarded forms."""
     assert page.title.removesuffix("– Suy Tôn").strip(), f"{url} has no title"
     assert len(page.headings) == 1, f"{url} has headings {page.headings}"
     assert page.headings[0].strip(), f"{url} has an empty heading"

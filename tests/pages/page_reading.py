@@ -43,6 +43,7 @@ class FormRead:
     """Its enabled fields and buttons, also those outside it that name it."""
 
     def value(self, name: str) -> str:
+        """Return the field's value; of several options, the chosen one or else the first."""
         return self.fields[name][0]
 
     @property
@@ -135,6 +136,7 @@ def drop_file_fields(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 
 async def fetch_csrf_token(visitor: httpx.AsyncClient) -> str:
+    """Return the CSRF token of the visitor's session."""
     forms = (await open_page(visitor, "/links")).forms
     return next(form.value("csrf") for form in forms if "csrf" in form.fields)
 

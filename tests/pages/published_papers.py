@@ -22,7 +22,7 @@ class PublishedDecisions:
 
 
 def publish_decisions(registrar: Registrar, store: DocumentStore, pdf: bytes) -> PublishedDecisions:
-    """Over a populated province: ``pdf`` is the paper of the decision that stands."""
+    """Issue a decision with ``pdf`` as its paper, a correction and a cancellation in a populated province."""
     queries = registrar.database.case_queries
     paper = store.put(BytesIO(pdf), "application/pdf", "quyet-dinh.pdf", "issued")
     standing = registrar.sign_and_issue(queries.get_decision("d-1"), paper)

@@ -1,6 +1,9 @@
 """Every page is accessible: on a phone and a wide screen, light and dark, in both languages.
 
 axe checks the WCAG rules that a machine can judge; any finding fails the test.
+
+The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body and
+`ban-dan-toc` and `so-y-te` are units.
 """
 
 from collections.abc import Mapping

@@ -1,4 +1,8 @@
-"""On 4 January the year that ended is still worked on, and comes before the new one."""
+"""On 4 January the year that ended is still worked on, and comes before the new one.
+
+The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `quan-tri` is
+the administrator, and `so-tai-chinh` and `so-xay-dung` are units.
+"""
 
 import re
 from datetime import UTC, datetime
@@ -29,6 +33,7 @@ class FourthOfJanuary(datetime):
 
 @pytest.fixture(autouse=True)
 def january(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Make the pages believe that it is 4 January."""
     monkeypatch.setattr(context, "datetime", FourthOfJanuary)
 
 

@@ -1,4 +1,11 @@
-"""A form does the same act as the JSON call, once per key, and shows refusals on the form."""
+"""A form does the same act as the JSON call, once per key, and shows refusals on the form.
+
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored, the round
+`2024.kinh-te` is voting, the sitting `s-1` is voting, the sitting `s-2` is tied, and the decision `d-0` is issued as
+01/QĐ-UBND. The acts of ``recording_visitor`` are only recorded, not executed. Among the logins, `so-noi-vu` is the
+standing body, `thu-ky` is the council's secretary, `uy-vien-01` is the council's chair, `chu-tich` is the chairman,
+`pho-chu-tich` is the vice-chairman, and `ban-dan-toc` and `so-y-te` are units.
+"""
 
 import re
 from dataclasses import replace

@@ -3,6 +3,8 @@
 Each act is sent with hostile values in each of its fields in turn, on both databases. The workflow's part, validating
 and recording the act, runs inline: any error there other than a refusal would be retried forever, and would block every
 later act on the case.
+
+The tests start from the cases of tests/seed-data.md.
 """
 
 import json

@@ -51,6 +51,7 @@ def public_app(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastA
 
 @pytest.fixture(scope="module")
 async def counter(public_app: tuple[FastAPI, PublishedDecisions, SigningKit]) -> AsyncIterator[Counter]:
+    """Serve the public pages, and yield their URL, the published decisions and the signing keys."""
     app, listed, kit = public_app
     async with serve_app(app) as url:
         yield Counter(url, listed, kit)

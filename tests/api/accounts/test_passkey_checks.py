@@ -1,4 +1,8 @@
-"""Binding acts require a recent passkey check from users who have a passkey, on pages and in the API."""
+"""Binding acts require a recent passkey check from users who have a passkey, on pages and in the API.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `so-noi-vu` is the
+standing body and `quan-tri` is the administrator.
+"""
 
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
@@ -56,6 +60,7 @@ def typed(value: object) -> str:
 
 @pytest.fixture
 async def session_user(client_without_temporal: httpx.AsyncClient, sqlite_database: Database) -> SessionUser:
+    """Return a signed-in administrator who has a passkey and the roles in `HELD`. One draft decision exists."""
     for role, scope in HELD.items():
         held = Appointment(role, scope, samples.LONG_AGO)
         sqlite_database.accounts.add_appointment(ADMIN_CREDENTIALS["login"], held)

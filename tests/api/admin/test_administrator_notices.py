@@ -35,6 +35,8 @@ async def app(sqlite_database, tmp_path):
 
 @pytest.fixture
 def notices(app, sqlite_database):
+    """Return a function that runs the notifier once, and lists the codes of a person's notices."""
+
     async def list_codes(login="quan-tri"):
         [notifier] = [one for one in app.state.container.background_tasks if isinstance(one, AdministratorNotifier)]
         await notifier.run_once()
@@ -45,6 +47,7 @@ def notices(app, sqlite_database):
 
 @pytest.fixture
 def back_up(sqlite_url, tmp_path):
+    """Return a function that runs ``suyton backup`` into a folder. A backup into ``a-file`` fails."""
     environ = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": str(tmp_path / "documents")}
     environ["SUYTON_TEMPORAL_ADDRESS"] = NO_SERVER
     (tmp_path / "a-file").touch()

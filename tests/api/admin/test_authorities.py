@@ -1,4 +1,8 @@
-"""Uploaded authorities and revocation lists: how each is filed, what it replaces, and what is remembered."""
+"""Uploaded authorities and revocation lists: how each is filed, what it replaces, and what is remembered.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `chu-tich` is the
+chairman and `quan-tri` is the administrator.
+"""
 
 from codecs import BOM_UTF8
 from datetime import UTC, datetime, timedelta
@@ -37,6 +41,7 @@ async def link_certificate(admin, issued):
 
 @pytest.fixture
 def places(sqlite_database):
+    """Return a function that lists the stored names of the uploaded files in a folder."""
     return lambda folder: [
         one for one in sqlite_database.province_settings.list_uploaded_files() if one.startswith(folder)
     ]
@@ -44,6 +49,7 @@ def places(sqlite_database):
 
 @pytest.fixture
 async def authority(admin):
+    """Return a root authority whose certificate the administrator has uploaded."""
     root = Authority.root("Gốc")
     await upload_authorities(admin, root.own.der)
     return root

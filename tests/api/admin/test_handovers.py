@@ -1,4 +1,8 @@
-"""A year's dossiers go to the historical archive in one package that its own tools can check."""
+"""A year's dossiers go to the historical archive in one package that its own tools can check.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `van-thu` is the
+records clerk and `so-y-te` is a unit.
+"""
 
 from dataclasses import replace
 from datetime import UTC, datetime

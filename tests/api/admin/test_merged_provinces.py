@@ -41,6 +41,7 @@ def merge(database: Database, folder: Path, into: str = "cao-bang", on: date = M
 
 @pytest.fixture
 def provinces(sqlite_database: Database) -> Database:
+    """Return a database with two provinces, `bac-kan` and `cao-bang`."""
     load_province_file(sqlite_database)
     load_province_file(sqlite_database, path=CAO_BANG)
     return sqlite_database

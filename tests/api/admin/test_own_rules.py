@@ -1,4 +1,7 @@
-"""The administrator sets rules for their own province, and nobody else does."""
+"""The administrator sets rules for their own province, and nobody else does.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
+"""
 
 import asyncio
 from datetime import UTC, datetime

@@ -1,4 +1,8 @@
-"""Two provinces in one database: neither hides the other's data from the other's own users."""
+"""Two provinces in one database: neither hides the other's data from the other's own users.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `kiem-toan` is the
+auditor and `quan-tri` is the administrator.
+"""
 
 from datetime import UTC, datetime
 from pathlib import Path
@@ -17,6 +21,7 @@ NEIGHBOUR = "cb-moi-viec"
 
 @pytest.fixture
 async def admin(client_without_temporal: httpx.AsyncClient, sqlite_database: Database) -> ApiClient:
+    """Add a second province, `cao-bang`, and return the client of the first one's administrator."""
     province.load_province_file(sqlite_database, path=Path("tests/pages/cao_bang.toml"))
     return await sign_in_client(client_without_temporal, "quan-tri")
 

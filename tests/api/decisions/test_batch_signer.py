@@ -56,6 +56,7 @@ class FakeSigningActs:
 
 @pytest.fixture
 def signing_acts(monkeypatch: pytest.MonkeyPatch) -> FakeSigningActs:
+    """Return a fake that records each signature, and let retries happen without delay."""
     monkeypatch.setattr(tasks, "RETRY_DELAYS", (0.0, 0.0))
     # The decisions of these tests are in no register, where nobody would see them.
     monkeypatch.setattr(tasks, "redact_refusal", lambda *given: given[-1])

@@ -1,4 +1,8 @@
-"""A unit's or a higher level's decision is not older than what it follows, singly or in bulk."""
+"""A unit's or a higher level's decision is not older than what it follows, singly or in bulk.
+
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `so-noi-vu` is the
+standing body, `chu-tich` is the chairman, and `so-khoa-hoc` is a unit.
+"""
 
 from datetime import datetime, timedelta
 

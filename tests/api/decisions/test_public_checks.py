@@ -1,4 +1,7 @@
-"""Public file checks have a few slots of their own, and block no other requests."""
+"""Public file checks have a few slots of their own, and block no other requests.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
+"""
 
 import asyncio
 import threading

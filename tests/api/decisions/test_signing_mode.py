@@ -1,4 +1,9 @@
-"""A province signs digitally, on paper or both; acts, tasks and pages follow its choice."""
+"""A province signs digitally, on paper or both; acts, tasks and pages follow its choice.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `quan-tri` is the
+administrator, `chu-tich` is the chairman, `so-noi-vu` is the standing body, `pho-chu-tich` is the vice-chairman,
+`van-thu` is the records clerk, and `so-y-te` is a unit.
+"""
 
 import asyncio
 import re
@@ -38,6 +43,7 @@ def without_the_chairmans_certificate(database):
 
 @pytest.fixture(scope="module")
 async def live_service(tmp_path_factory):
+    """Run a service in which the vice-chairman and the seal have certificates, but the chairman has none."""
     folder = tmp_path_factory.mktemp("signing-mode")
     async with (
         running_dev_server() as server,
@@ -97,6 +103,7 @@ class Province:
 
 @pytest.fixture
 async def province(live_service):
+    """Yield the driver, and send the test's drafts back afterwards."""
     async with (
         httpx.AsyncClient(base_url=live_service.base_url, timeout=60) as api,
         httpx.AsyncClient(base_url=live_service.base_url, timeout=60) as browser,
@@ -109,6 +116,7 @@ async def province(live_service):
 
 @pytest.fixture
 def no_keys(live_service):
+    """Make the service behave as if it held nobody's signing key."""
     container = live_service.app.state.container
     live_service.app.state.container = replace(container, has_key=lambda _: False)
     yield

@@ -76,6 +76,7 @@ async def dev_server() -> AsyncIterator[WorkflowEnvironment]:
 async def signing(
     dev_server: WorkflowEnvironment, sqlite_database: Database, tokens: SoftTokens, tmp_path: Path
 ) -> AsyncIterator[Signing]:
+    """Run the workflows with signing keys on software PKCS#11 tokens."""
     set_up_province(sqlite_database)
     keys, trust = tmp_path / "keys", tmp_path / "trust"
     _plug_in(tokens, sqlite_database, keys, trust)

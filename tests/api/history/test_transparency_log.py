@@ -1,4 +1,7 @@
-"""Anyone can follow the log over HTTP, as its specification has it, and witnesses confirm it."""
+"""Anyone can follow the log over HTTP, as its specification has it, and witnesses confirm it.
+
+``anonymous_client`` and ``service`` belong to one shared service with Temporal.
+"""
 
 import asyncio
 from pathlib import Path

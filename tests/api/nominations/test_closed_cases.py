@@ -1,4 +1,9 @@
-"""After the demonstration story every case is closed, and each role gets the fitting refusal."""
+"""After the demonstration story every case is closed, and each role gets the fitting refusal.
+
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end. Among the
+logins, `thu-ky` is the council's secretary, `uy-vien-01` is the council's chair, `so-noi-vu` is the standing body,
+`truong-khoi` is the bloc's leader in 2023, `kiem-toan` is the auditor, and `ban-dan-toc` and `so-y-te` are units.
+"""
 
 from datetime import UTC, datetime
 from io import BytesIO

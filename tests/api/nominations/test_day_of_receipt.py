@@ -1,4 +1,8 @@
-"""The real day of receipt decides which rule pack applies, through the whole service."""
+"""The real day of receipt decides which rule pack applies, through the whole service.
+
+``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md. Among the logins,
+`so-noi-vu` is the standing body and `so-thong-tin` is a unit.
+"""
 
 import pytest
 

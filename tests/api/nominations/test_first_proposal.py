@@ -1,4 +1,8 @@
-"""On the way to a first proposal, each incomplete request is answered with what is missing."""
+"""On the way to a first proposal, each incomplete request is answered with what is missing.
+
+``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md.
+``client_without_temporal`` reaches a test's own province, which has no cases.
+"""
 
 import pytest
 

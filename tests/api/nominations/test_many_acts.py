@@ -1,4 +1,8 @@
-"""One form acts on many cases through the whole service, and each gets its own audit entry."""
+"""One form acts on many cases through the whole service, and each gets its own audit entry.
+
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `so-noi-vu` is the
+standing body and `so-khoa-hoc` is a unit.
+"""
 
 import pytest
 

@@ -1,4 +1,7 @@
-"""However a name is typed, it means the same person, unit or bloc; and two names mean two."""
+"""However a name is typed, it means the same person, unit or bloc; and two names mean two.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
+"""
 
 from dataclasses import replace
 

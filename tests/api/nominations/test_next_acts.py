@@ -24,6 +24,8 @@ async def service(tmp_path):
 
 
 class Program:
+    """An API client that learns what it may do only from a case's ``next_acts``."""
+
     def __init__(self, client):
         self._client = client
 

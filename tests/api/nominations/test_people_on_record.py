@@ -1,4 +1,7 @@
-"""A person put forward has a record of their own, which no other unit may put forward."""
+"""A person put forward has a record of their own, which no other unit may put forward.
+
+``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md.
+"""
 
 from datetime import datetime
 

@@ -1,4 +1,8 @@
-"""One request says where a nomination is and who approved it, as its page does."""
+"""One request says where a nomination is and who approved it, as its page does.
+
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end. Among the
+logins, `kiem-toan` is the auditor, `so-noi-vu` is the standing body, and `so-y-te` and `ban-dan-toc` are units.
+"""
 
 import pytest
 
@@ -14,6 +18,7 @@ async def read_summary(caller, login, path):
 
 @pytest.fixture
 def english(anonymous_client):
+    """Return a client of the running service that asks for English."""
     anonymous_client.headers["Accept-Language"] = "en"
     return anonymous_client
 

@@ -1,4 +1,8 @@
-"""Until its last day for proposals, the year that has ended is the default everywhere."""
+"""Until its last day for proposals, the year that has ended is the default everywhere.
+
+``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md. Among the logins,
+`quan-tri` is the administrator and `so-giao-duc` and `so-y-te` are units.
+"""
 
 from datetime import date, datetime
 from types import SimpleNamespace
@@ -28,6 +32,7 @@ JUST_BEGUN = "Năm 2027 vừa bắt đầu"
 
 @pytest.fixture
 async def january(sqlite_database, tmp_path):
+    """Set the clock to ten minutes into 2027, and yield a driver of the records and an HTTP client."""
     people_office = PeopleOffice.open(sqlite_database)
     with time_machine.travel(datetime(2027, 1, 1, 0, 10, tzinfo=HANOI).timestamp()):
         async with open_http_client(await build_app(sqlite_database, tmp_path)) as client:

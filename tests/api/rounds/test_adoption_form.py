@@ -1,4 +1,8 @@
-"""The leader adopts and corrects scores in their grid, on a running service."""
+"""The leader adopts and corrects scores in their grid, on a running service.
+
+Each test runs its own service with Temporal and no cases; ``office`` is the standing body. ``bloc`` drives this year's
+open round of three units: `LEADER`, `DEPUTY` and `UNIT`.
+"""
 
 import re
 from decimal import Decimal

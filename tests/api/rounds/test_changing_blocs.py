@@ -1,4 +1,8 @@
-"""A bloc decides with today's members and true scores."""
+"""A bloc decides with today's members and true scores.
+
+Each test runs its own service with Temporal and no cases; ``office`` is the standing body. ``bloc`` drives this year's
+open round of three units: `LEADER`, `DEPUTY` and `UNIT`.
+"""
 
 import pytest
 

@@ -1,4 +1,8 @@
-"""A council has the members of the day of its vote; stand-ins and chairs may change between any two steps."""
+"""A council has the members of the day of its vote; stand-ins and chairs may change between any two steps.
+
+Each test runs its own service with Temporal and no cases; ``office`` is the standing body. The council has fifteen
+`MEMBERS`, of whom the first is its `CHAIR`.
+"""
 
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

@@ -1,4 +1,8 @@
-"""The flag goes to the unit that leads its bloc, whenever the scores are corrected."""
+"""The flag goes to the unit that leads its bloc, whenever the scores are corrected.
+
+Each test runs its own service with Temporal and no cases; ``office`` is the standing body. ``bloc`` drives this year's
+open round of three units: `LEADER`, `DEPUTY` and `UNIT`. The login `pho-chu-tich` is the vice-chairman.
+"""
 
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

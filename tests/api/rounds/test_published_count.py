@@ -18,6 +18,7 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture
 async def ballot_app(database: Database, tmp_path: Path) -> OpenBallotApp:
+    """Return an application in which one ballot is open."""
     return await start_open_ballot(database, tmp_path)
 
 

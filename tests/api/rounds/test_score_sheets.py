@@ -1,4 +1,7 @@
-"""A bloc scores its year by its table, over HTTP."""
+"""A bloc scores its year by its table, over HTTP.
+
+``service`` is a shared service with Temporal and the people of tests/seed-data.md.
+"""
 
 from collections.abc import AsyncIterator
 from io import BytesIO

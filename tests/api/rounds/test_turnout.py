@@ -18,6 +18,8 @@ from workflows.messages import VotersLeft
 
 @dataclass
 class Outbox:
+    """An in-memory outbox; ``words`` are the turnout updates that wait to be sent."""
+
     words: list[TurnoutUpdate]
 
     def list_pending_updates(self, limit: int) -> tuple[TurnoutUpdate, ...]:
@@ -29,6 +31,8 @@ class Outbox:
 
 @dataclass
 class FakeTemporal:
+    """Records the signalled counts in ``told``, or fails with ``status`` if that is set."""
+
     status: RPCStatusCode | None = None
     told: list[tuple[str, int]] = field(default_factory=list)
     asked: list[str] = field(default_factory=list)

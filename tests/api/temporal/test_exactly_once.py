@@ -1,4 +1,9 @@
-"""An act is done once or refused, even if it is retried, late, or its connection is lost."""
+"""An act is done once or refused, even if it is retried, late, or its connection is lost.
+
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `so-noi-vu` is the
+standing body, `chu-tich` is the chairman, `kiem-toan` is the auditor, `quan-tri` is the administrator, and
+`so-cong-thuong` and `so-y-te` are units.
+"""
 
 import asyncio
 import json
@@ -33,6 +38,7 @@ VOTER = "so-y-te"
 
 @pytest.fixture
 async def ballot_app(database: Database, tmp_path: Path) -> OpenBallotApp:
+    """Return an application in which one ballot is open."""
     return await start_open_ballot(database, tmp_path)
 
 

@@ -1,4 +1,8 @@
-"""An act on a case whose workflow is lost restores the workflow."""
+"""An act on a case whose workflow is lost restores the workflow.
+
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `thu-ky` is the
+council's secretary and `so-tai-chinh` and `so-xay-dung` are units.
+"""
 
 import asyncio
 from datetime import UTC, datetime

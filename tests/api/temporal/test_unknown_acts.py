@@ -44,6 +44,8 @@ class FakeAuditLog:
 
 @dataclass
 class FakeTemporal:
+    """Knows only the updates whose keys are in ``known``."""
+
     known: set[str] = field(default_factory=set)
     _at: str = ""
 

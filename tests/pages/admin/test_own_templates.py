@@ -1,4 +1,8 @@
-"""A province's own templates at work, and what people are told where one fails."""
+"""A province's own templates at work, and what people are told where one fails.
+
+The tests start from the cases of tests/seed-data.md, where the round `2023.vhxh` is reported, the flag of `ban-dan-toc`
+(Ban Dân tộc) for 2023 is awarded, and the draft `d-1` awaits its signature. The login `so-noi-vu` is the standing body.
+"""
 
 from collections.abc import AsyncIterator
 from pathlib import Path

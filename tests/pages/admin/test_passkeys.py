@@ -63,6 +63,7 @@ class Person:
 
 @pytest.fixture
 async def person(browser: Browser, site: str) -> AsyncIterator[Person]:
+    """Yield a signed-in user whose browser has a virtual authenticator with a new passkey."""
     async with open_window(browser, site, script=True) as page:
         device = await page.context.new_cdp_session(page)
         await device.send("WebAuthn.enable")

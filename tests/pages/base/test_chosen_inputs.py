@@ -1,4 +1,9 @@
-"""No year, name, day or scan can be chosen to take a case out of the checks of its award."""
+"""No year, name, day or scan can be chosen to take a case out of the checks of its award.
+
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored and the correction
+`d-8` is signed. Among the logins, `so-noi-vu` is the standing body, `quan-tri` is the administrator, `thu-ky` is the
+council's secretary, and `so-y-te` and `so-van-hoa` are units.
+"""
 
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
@@ -87,6 +92,7 @@ class InlineService:
 
 @pytest.fixture
 def inline_service(monkeypatch, visitor, populated, app):
+    """Return a driver whose acts are validated and stored at once, without Temporal."""
     inline_service = InlineService(visitor, populated, app.state.container)
 
     async def start(_self, sent_act, build_case):

@@ -1,5 +1,8 @@
 """A page in English holds no Vietnamese sentence of ours: only names, the words of people, and what is
-marked as Vietnamese, such as quoted law and the papers themselves."""
+marked as Vietnamese, such as quoted law and the papers themselves.
+
+The tests start from the cases of tests/seed-data.md.
+"""
 
 import re
 from collections.abc import Iterator

@@ -1,4 +1,7 @@
-"""Every line of an error summary names its field as the form does, and leads to it."""
+"""Every line of an error summary names its field as the form does, and leads to it.
+
+The tests start from the cases of tests/seed-data.md. The acts of ``recording_visitor`` are only recorded, not executed.
+"""
 
 import re
 from html import unescape

@@ -1,4 +1,9 @@
-"""One act on the cases that were ticked: reviewed, done each for itself, reported one by one."""
+"""One act on the cases that were ticked: reviewed, done each for itself, reported one by one.
+
+The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded
+and the nomination of `so-van-hoa` is in appraisal. The acts of ``recording_visitor`` are only recorded, not executed.
+Among the logins, `so-noi-vu` is the standing body and `thu-ky` is the council's secretary.
+"""
 
 import asyncio
 from datetime import UTC, datetime

@@ -1,4 +1,7 @@
-"""A page uses the chosen language, or else the one that the browser asks for."""
+"""A page uses the chosen language, or else the one that the browser asks for.
+
+The tests start from the cases of tests/seed-data.md. The login `so-noi-vu` is the standing body.
+"""
 
 import pytest
 

@@ -1,4 +1,8 @@
-"""Each task links to the exact place where it is done."""
+"""Each task links to the exact place where it is done.
+
+The tests start from the cases of tests/seed-data.md, where the round `2023.noi-chinh` is being scored by a table. The
+login `so-noi-vu` is the standing body.
+"""
 
 import re
 from urllib.parse import urldefrag, urljoin

@@ -19,6 +19,7 @@ VOTER = "so-y-te"
 
 @pytest.fixture
 async def ballot_app(sqlite_database: Database, tmp_path: Path) -> OpenBallotApp:
+    """Return an application in which one ballot is open."""
     return await start_open_ballot(sqlite_database, tmp_path)
 
 

@@ -9,6 +9,7 @@ PAPERS = ("submission_letter", "achievement_report", "achievement_confirmation")
 
 
 async def propose(browser: Browser, site: str, unit: str) -> None:
+    """Have a unit propose itself for one deed, which goes straight to its appraisal."""
     async with open_browser_as(browser, site, unit) as officer:
         await officer.open("/nominations")
         await officer.follow("Đề nghị khen thưởng")  # "Propose an award"

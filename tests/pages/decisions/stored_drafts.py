@@ -16,6 +16,7 @@ SIGNER = "pho-chu-tich"
 
 
 def change_state(registrar, row_type, case_id, **changes):
+    """Overwrite fields of a stored case, without an act or an audit entry."""
     with Session(registrar.database.engine) as session, session.begin():
         row = session.get(row_type, case_id)
         row.state = replace(row.state, **changes)
@@ -23,6 +24,7 @@ def change_state(registrar, row_type, case_id, **changes):
 
 HUONG = "Nguyễn Thị Hương"
 FLOOD, HOUSING = "Đã cứu người trong lũ", "Đã xóa 150 nhà tạm"
+"""Two citations: "saved people in a flood" and "replaced 150 makeshift houses"."""
 
 
 def store_draft(registrar, decision_id, people):

@@ -1,4 +1,10 @@
-"""A citation is changed for the chosen name, and namesakes are told apart wherever one is chosen."""
+"""A citation is changed for the chosen name, and namesakes are told apart wherever one is chosen.
+
+The tests start from the cases of tests/seed-data.md, where the sitting `s-0` is concluded. The acts of
+``recording_visitor`` are only recorded, not executed. Among the logins, `so-noi-vu` is the standing body, `chu-tich` is
+the chairman, `thu-ky` is the council's secretary, `pho-chu-tich` is the vice-chairman, `van-thu` is the records clerk,
+and `so-y-te` is a unit.
+"""
 
 import io
 from dataclasses import replace
@@ -34,11 +40,13 @@ PEOPLE = [("Lò Văn Sử", "", HOUSING), (HUONG, "Bác sĩ", FLOOD), (HUONG, "�
 
 @pytest.fixture(scope="module")
 def draft(populated):
+    """Store the draft `d-20`, which names `PEOPLE`."""
     return store_draft(populated, "d-20", PEOPLE)
 
 
 @pytest.fixture(scope="module")
 def issued(populated):
+    """Store and issue the decision `d-21`, which names `PEOPLE`."""
     return populated.sign_and_issue(store_draft(populated, "d-21", PEOPLE))
 
 

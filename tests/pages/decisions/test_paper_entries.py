@@ -45,6 +45,7 @@ async def live_service(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 async def paper_office(live_service):
+    """Yield the driver, in a province whose base wage rose from 2,000,000 to 2,750,000 dong today."""
     async with httpx.AsyncClient(base_url=live_service.base_url, timeout=60) as client:
         admin = await sign_in_client(client, "quan-tri")
         for vnd, since in (("2000000", format_day_ahead(-5)), ("2750000", format_day_ahead())):
@@ -56,6 +57,7 @@ async def paper_office(live_service):
 
 @pytest.fixture
 async def browser(live_service):
+    """Yield an HTTP client for the pages; it is no real browser."""
     async with httpx.AsyncClient(base_url=live_service.base_url, timeout=60) as client:
         yield client
 

@@ -1,4 +1,8 @@
-"""What anyone may check without signing in, and what is not disclosed."""
+"""What anyone may check without signing in, and what is not disclosed.
+
+The tests start from the cases of tests/seed-data.md, where the decision `d-0` is issued as 01/QĐ-UBND and the draft
+`d-1` awaits its signature.
+"""
 
 import pytest
 

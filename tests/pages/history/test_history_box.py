@@ -1,4 +1,8 @@
-"""The history's box shows results for what it understood, and names the words that it did not use."""
+"""The history's box shows results for what it understood, and names the words that it did not use.
+
+The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded
+and the decision `d-0` is issued as 01/QĐ-UBND. The login `kiem-toan` is the auditor.
+"""
 
 import re
 from datetime import timedelta

@@ -1,4 +1,9 @@
-"""Lists, statistics and cases as of a day that is past: the same pages, with nothing to do on them."""
+"""Lists, statistics and cases as of a day that is past: the same pages, with nothing to do on them.
+
+The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `thu-ky` is
+the council's secretary, `pho-chu-tich` is the vice-chairman, `kiem-toan` is the auditor, and `so-y-te` and
+`so-tai-chinh` are units.
+"""
 
 import re
 from copy import copy

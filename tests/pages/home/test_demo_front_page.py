@@ -1,4 +1,9 @@
-"""A demonstration has a front page and a guide. No other installation offers either."""
+"""A demonstration has a front page and a guide. No other installation offers either.
+
+The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal, the decision
+`d-0` is issued as 01/QĐ-UBND, and the draft `d-1` awaits its signature. Among the logins, `pho-chu-tich` is the
+vice-chairman and `so-van-hoa` is a unit.
+"""
 
 import ast
 import re
@@ -26,6 +31,7 @@ IN_APPRAISAL = f"/nominations/{IN_A_ROUND}"
 
 @pytest.fixture
 def demonstration(app):
+    """Make the application a demonstration for one test."""
     usual = app.state.container
     app.state.container = replace(usual, demonstration=describe_demonstration("bac-kan", "", usual.database))
     yield

@@ -1,4 +1,7 @@
-"""A bloc leader's home page names the same next step as the round."""
+"""A bloc leader's home page names the same next step as the round.
+
+The tests start from the cases of tests/seed-data.md.
+"""
 
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal

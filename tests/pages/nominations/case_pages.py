@@ -13,4 +13,5 @@ async def read_html_as(visitor: httpx.AsyncClient, login: str, url: str) -> str:
 
 
 CASE_ID = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+"""A nomination of the seed data that is in appraisal."""
 CASE = f"/nominations/{CASE_ID}"

@@ -1,4 +1,8 @@
-"""A proposal is filled in on a slow line, offline and in two tabs, and nothing is lost."""
+"""A proposal is filled in on a slow line, offline and in two tabs, and nothing is lost.
+
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored. Among the logins,
+`pho-khoi` is the bloc's leader in 2024 and `so-y-te` and `ban-dan-toc` are units.
+"""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -33,6 +37,7 @@ def list_drafts(populated):
 
 @pytest.fixture
 async def page(browser: Browser, site: str) -> AsyncIterator[Page]:
+    """Yield a browser with JavaScript, in which the unit has opened the form that proposes a person."""
     async with open_window(browser, site, script=True) as opened:
         await sign_in_browser(opened, UNIT)
         await opened.goto(PERSON)

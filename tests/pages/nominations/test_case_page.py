@@ -1,4 +1,10 @@
-"""The page of one nomination: its parts, its papers, and what it says to each reader."""
+"""The page of one nomination: its parts, its papers, and what it says to each reader.
+
+The tests start from the cases of tests/seed-data.md, where the round `2023.vhxh` is reported, the round `2024.vhxh` is
+being scored, the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded, the nomination of `so-y-te` is returned, and
+the nomination of `so-van-hoa` is in appraisal. Among the logins, `so-noi-vu` is the standing body, `kiem-toan` is the
+auditor, and `ban-dan-toc` and `so-y-te` are units.
+"""
 
 import io
 import re

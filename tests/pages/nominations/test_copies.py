@@ -1,4 +1,8 @@
-"""The appraiser is told when a report or summary also stands in another case."""
+"""The appraiser is told when a report or summary also stands in another case.
+
+The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `kiem-toan` is
+the auditor, `truong-khoi` is the bloc's leader in 2023, and `so-y-te` and `ban-dan-toc` are units.
+"""
 
 from dataclasses import replace
 
@@ -68,6 +72,7 @@ def test_the_search_scans_no_table(registrar):
 
 @pytest.fixture(scope="module")
 def copied_case(populated):
+    """Return a nomination of `so-y-te` whose summary is the same as one of `ban-dan-toc`."""
     propose(populated, "ban-dan-toc", 2023, SUMMARY)
     return populated.record_system_acts(propose(populated, "so-y-te", 2023, SUMMARY), *TO_REPORT)
 

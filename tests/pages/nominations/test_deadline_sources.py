@@ -1,4 +1,8 @@
-"""Wherever a due date is shown, the clause it rests on stands beside it."""
+"""Wherever a due date is shown, the clause it rests on stands beside it.
+
+The tests start from the cases of tests/seed-data.md, where the nomination of `so-y-te` is returned. The login
+`so-noi-vu` is the standing body.
+"""
 
 import pytest
 

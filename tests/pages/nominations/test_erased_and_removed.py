@@ -1,4 +1,8 @@
-"""A field that is emptied on a page becomes empty, and a wrong file can be removed from a returned dossier."""
+"""A field that is emptied on a page becomes empty, and a wrong file can be removed from a returned dossier.
+
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `pho-chu-tich` is the
+vice-chairman, `so-noi-vu` is the standing body, `van-thu` is the records clerk, and `so-y-te` is a unit.
+"""
 
 import pytest
 

@@ -1,4 +1,8 @@
-"""A dossier that was mended opens on its new file, under what was asked for and what changed."""
+"""A dossier that was mended opens on its new file, under what was asked for and what changed.
+
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored. Among the logins,
+`pho-khoi` is the bloc's leader in 2024 and `so-van-hoa` and `bao-hiem` are units.
+"""
 
 from dataclasses import replace
 from io import BytesIO
@@ -19,6 +23,7 @@ REPORT, LETTER = "achievement_report", "submission_letter"
 
 @pytest.fixture(scope="module")
 def files(app):
+    """Store an old and a new achievement report and two submission letters, and return them by name."""
     store = app.state.container.store
     kinds = {"old": REPORT, "new": REPORT, "letter": LETTER, "second letter": LETTER}
     return {

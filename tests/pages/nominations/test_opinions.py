@@ -1,4 +1,8 @@
-"""The standing body enters a required opinion on the case's page, or for many cases at once."""
+"""The standing body enters a required opinion on the case's page, or for many cases at once.
+
+The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal. The login
+`so-noi-vu` is the standing body.
+"""
 
 from dataclasses import replace
 

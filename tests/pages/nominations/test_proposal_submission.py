@@ -1,4 +1,8 @@
-"""What is typed of a proposal outside a bloc reaches its command: dates, initiatives, subject."""
+"""What is typed of a proposal outside a bloc reaches its command: dates, initiatives, subject.
+
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored. The acts of
+``recording_visitor`` are only recorded, not executed.
+"""
 
 import re
 from datetime import date

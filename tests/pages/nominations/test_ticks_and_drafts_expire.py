@@ -1,4 +1,8 @@
-"""The appraiser's ticks count while their pass stands, and the drafts of a stage's forms end with the stage."""
+"""The appraiser's ticks count while their pass stands, and the drafts of a stage's forms end with the stage.
+
+The tests start from the cases of tests/seed-data.md, where the sitting `s-1` is voting. Among the logins, `so-noi-vu`
+is the standing body and `so-van-hoa` is a unit.
+"""
 
 from dataclasses import replace
 from itertools import count
@@ -90,6 +94,7 @@ class Desk:
 
 @pytest.fixture
 def desk(populated, visitor, monkeypatch):
+    """Return the driver of one nomination, whose passes are recorded without Temporal."""
     desk = Desk(populated, visitor)
     monkeypatch.setattr("api.pages.nominations.conditions.submit_acts_in_order", desk.record_pass)
     return desk

@@ -60,6 +60,8 @@ class Action:
 
 @dataclass
 class Filled:
+    """A form's values and files, ready to be posted, and the new values that the database must then have."""
+
     data: dict[str, list[str]] = field(default_factory=dict)
     files: list[tuple[str, tuple[str, bytes]]] = field(default_factory=list)
     entered: Entered = field(default_factory=list)

@@ -13,6 +13,7 @@ KEEP = ...
 
 
 def in_days(days: int, pattern: str = "%Y-%m-%d") -> Callable[[int], str]:
+    """Return an answer that is the date this many days from now."""
     return lambda _: f"{datetime.now(HANOI) + timedelta(days=days):{pattern}}"
 
 

@@ -1,4 +1,8 @@
-"""Namesakes, nominees of another unit and duplicates, through the API and down to the stored records."""
+"""Namesakes, nominees of another unit and duplicates, through the API and down to the stored records.
+
+The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `quan-tri` is
+the administrator, and `so-y-te` and `so-van-hoa` are units.
+"""
 
 import pytest
 
@@ -65,6 +69,8 @@ class RecordKeepers:
 
 @pytest.fixture
 async def record_keepers(app, populated, monkeypatch):
+    """Yield the driver, whose proposals are stored without Temporal."""
+
     async def store_as_its_workflow_would(_opener, sent_act, build_case):
         draft, request = build_case().nomination, sent_act.request
         populated.record_nomination_act(draft, NominationAct.PROPOSE, populated.build_act(request.actor, "", PAPER))

@@ -1,4 +1,7 @@
-"""Trying a nomination before it is sent: the verdict, its reasons, and nothing written."""
+"""Trying a nomination before it is sent: the verdict, its reasons, and nothing written.
+
+The tests start from the cases of tests/seed-data.md.
+"""
 
 from typing import Any
 

@@ -7,6 +7,7 @@ from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 
 
 def pass_on_results(registrar, acts):
+    """Apply each message of a round or sitting to its nomination, as the workflows would."""
     for nomination_id, list_act in acts:
         case, act = (
             registrar.database.case_queries.get_nomination(nomination_id),

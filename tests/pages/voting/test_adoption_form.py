@@ -1,4 +1,9 @@
-"""What the grid of a round's scores refuses, and what it sends."""
+"""What the grid of a round's scores refuses, and what it sends.
+
+The tests start from the cases of tests/seed-data.md, where the round `2023.noi-chinh` is being scored by a table and
+the round `2024.vhxh` is being scored. The acts of ``recording_visitor`` are only recorded, not executed. The login
+`pho-khoi` is the bloc's leader in 2024.
+"""
 
 from decimal import Decimal
 

@@ -1,4 +1,8 @@
-"""A round's page offers to open a ballot, and to undo that, only where that can succeed."""
+"""A round's page offers to open a ballot, and to undo that, only where that can succeed.
+
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored. Among the logins,
+`pho-khoi` is the bloc's leader in 2024 and `so-tai-chinh` and `so-y-te` are units.
+"""
 
 import pytest
 

@@ -1,4 +1,7 @@
-"""A bloc reviews its criteria by a year's scores."""
+"""A bloc reviews its criteria by a year's scores.
+
+The tests start from the cases of tests/seed-data.md, where the round `2023.noi-chinh` is being scored by a table.
+"""
 
 from decimal import Decimal
 
@@ -25,6 +28,7 @@ def lines(points, reason=""):
 
 @pytest.fixture(scope="module", autouse=True)
 def adopted(populated):
+    """Record a round of 2022 in the bloc `noi-chinh`, whose units scored `POINTS` on three criteria."""
     there, (first, second, _) = populated, POINTS
     there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2022, first, second, (*POINTS,)))
     leader, round_ = there.actor(first), there.open_round("noi-chinh", 2022, first)

@@ -1,4 +1,8 @@
-"""The pages let the office remove an entered opinion, and its member replace it."""
+"""The pages let the office remove an entered opinion, and its member replace it.
+
+The tests start from the cases of tests/seed-data.md, where the sitting `s-1` is voting. The acts of
+``recording_visitor`` are only recorded, not executed. The login `thu-ky` is the council's secretary.
+"""
 
 import pytest
 

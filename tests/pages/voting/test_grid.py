@@ -1,4 +1,7 @@
-"""With JavaScript, a score sheet behaves like a spreadsheet."""
+"""With JavaScript, a score sheet behaves like a spreadsheet.
+
+The tests start from the cases of tests/seed-data.md, where the round `2023.noi-chinh` is being scored by a table.
+"""
 
 from collections.abc import AsyncIterator
 

@@ -13,6 +13,7 @@ pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
 @pytest.fixture
 async def ballot_app(sqlite_database, tmp_path):
+    """Return an application in which one ballot is open."""
     return await start_open_ballot(sqlite_database, tmp_path)
 
 

@@ -39,11 +39,13 @@ async def app(registrar, tmp_path):
 
 @pytest.fixture
 def round_(registrar):
+    """Return the scored round `2023.vhxh`, which has no nominations yet."""
     return registrar.score_round(registrar.open_round("vhxh", 2023, LEADER), LEADER)
 
 
 @pytest.fixture
 def returning(registrar):
+    """Return the leader's request that sends a dossier back because its minutes are missing."""
     return ReturnForSupplement(registrar.actor(LEADER), "Thiếu biên bản")
 
 

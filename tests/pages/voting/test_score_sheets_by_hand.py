@@ -1,4 +1,7 @@
-"""A bloc's scores by its table, by hand, in a real browser: read and filled from files, checked."""
+"""A bloc's scores by its table, by hand, in a real browser: read and filled from files, checked.
+
+``service`` is a shared service with Temporal and the people of tests/seed-data.md.
+"""
 
 from collections.abc import Mapping
 from pathlib import Path

@@ -1,4 +1,9 @@
-"""Whoever leads a bloc reads why it votes again, on whom, and has the form for it."""
+"""Whoever leads a bloc reads why it votes again, on whom, and has the form for it.
+
+The tests start from the cases of tests/seed-data.md, where the round `2023.vhxh` is reported and the round
+`2024.kinh-te` is voting. The acts of ``recording_visitor`` are only recorded, not executed. Among the logins,
+`so-noi-vu` is the standing body and `so-giao-duc` and `so-khoa-hoc` are units.
+"""
 
 from dataclasses import replace
 

@@ -1,4 +1,7 @@
-"""A bloc's year from its plan to its scores, by hand in a real browser."""
+"""A bloc's year from its plan to its scores, by hand in a real browser.
+
+``service`` is a shared service with Temporal and the people of tests/seed-data.md.
+"""
 
 import pytest
 

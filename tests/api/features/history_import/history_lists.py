@@ -32,6 +32,7 @@ SETTING = HistoryImportContext(
     "en",
     Wording.load(),
 )
+"""The province into which the lists are imported: five units, of which the hospital `bv` is under `y-te`."""
 SHORT_NAMES = {
     "advanced_worker": "LĐTT",
     "advanced_labour_collective": "TTLĐTT",
@@ -42,6 +43,7 @@ SHORT_NAMES = {
     "prime_minister_certificate_of_merit": "BKTTg",
     "letter_of_praise": "GK",
 }
+"""The usual Vietnamese abbreviations, by which `list_awards` names the awards."""
 
 
 def split_table(text):
@@ -51,6 +53,7 @@ def split_table(text):
 
 
 def build_book(text, *merged):
+    """Build a workbook from a text for `split_table`, and merge these ranges of cells."""
     book = build_workbook(*split_table(text))
     for area in merged:
         book.active.merge_cells(area)
@@ -74,6 +77,7 @@ def preview_import(database, content, answers=None, tables=(), wanted=None, sett
 
 
 def list_changes(checked):
+    """List what the import would store for each recipient. The preview must have no errors."""
     assert checked.preview.errors == []
     return [change for batch in checked.batches for change in decode_batch(batch)]
 
@@ -102,6 +106,7 @@ def list_awards(checked):
 
 
 def list_records(checked):
+    """Describe each record that would be stored as ``name|birth|workplace|unit``."""
     subjects = (change.subject for change in list_changes(checked))
     return ["|".join((one.name, one.birth, one.workplace, one.unit_id)) for one in subjects]
 
@@ -112,4 +117,5 @@ def list_open_questions(checked):
 
 
 def list_guesses(checked):
+    """List the field and text of each question that has a guess, except those about names."""
     return [(one.field, one.text) for one in checked.preview.questions if one.guess and one.field != "name"]

@@ -1,4 +1,13 @@
-"""Year, award, decision and body may stand anywhere in a list of earlier awards."""
+"""Year, award, decision and body may stand anywhere in a list of earlier awards.
+
+The lists are previewed for the small province of history_lists.py. In a list, `|` separates cells, and `list_awards`
+gives each award as given name, award, year and decision.
+
+Words of the lists. Họ (và) tên: name; STT: row number; Năm: year; Danh hiệu: award; Hình thức: form of award; Thành
+tích: achievement; Xếp loại: rating; Ghi chú: note; Cấp khen: awarding level; Quyết định, QĐ: decision; UBND: People's
+Committee; LĐTT: advanced worker; CSTĐCS: grassroots emulation fighter; CSTĐT: provincial emulation fighter; Bằng khen,
+BK: certificate of merit; Giấy khen, GK: letter of praise; Sở Y tế: Department of Health.
+"""
 
 import docx
 import pytest

@@ -1,4 +1,12 @@
-"""A list of earlier awards keeps all that tells its people apart."""
+"""A list of earlier awards keeps all that tells its people apart.
+
+The lists are previewed for the small province of history_lists.py. In a list, `|` separates cells, and `list_awards`
+gives each award as given name, award, year and decision.
+
+Words of the lists. Họ (và) tên: name; STT: row number; Năm: year; Danh hiệu: award; Chức vụ: post; Đơn vị: unit; Ngày
+sinh: date of birth; LĐTT: advanced worker; CSTĐCS: grassroots emulation fighter; Giấy khen, GK: letter of praise; Sở Y
+tế: Department of Health.
+"""
 
 from datetime import date
 

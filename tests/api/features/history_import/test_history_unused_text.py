@@ -1,4 +1,12 @@
-"""Every word of a cell that is read is used, asked about, or shown as skipped."""
+"""Every word of a cell that is read is used, asked about, or shown as skipped.
+
+The lists are previewed for the small province of history_lists.py. In a list, `|` separates cells, and `list_awards`
+gives each award as given name, award, year and decision.
+
+Words of the lists. Họ (và) tên: name; STT: row number; Năm: year; Danh hiệu: award; Đơn vị: unit; Ghi chú: note; Quyết
+định, QĐ: decision; UBND: People's Committee; LĐTT: advanced worker; CSTĐCS: grassroots emulation fighter; Bằng khen,
+BK: certificate of merit; Giấy khen, GK: letter of praise; Sở Y tế: Department of Health.
+"""
 
 import pytest
 

@@ -2,6 +2,12 @@
 
 In `ordinary_sheets.txt`, each sheet begins with its kind, the number of its guesses and a name. Lines with `>` are the
 values that it must give. A name without its honorific does not count as a guess.
+
+The lists are previewed for the small province of history_lists.py. In a list, `|` separates cells, and `list_awards`
+gives each award as given name, award, year and decision.
+
+Words of the lists. Họ (và) tên: name; Danh hiệu: award; Thành tích: achievement; Chức vụ: post; CSTĐCS: grassroots
+emulation fighter.
 """
 
 import re

@@ -1,4 +1,12 @@
-"""Known facts, written in random layouts and spellings, are read exactly, and no stray word goes unseen."""
+"""Known facts, written in random layouts and spellings, are read exactly, and no stray word goes unseen.
+
+The lists are previewed for the small province of history_lists.py. In a list, `|` separates cells, and `list_awards`
+gives each award as given name, award, year and decision.
+
+Words of the lists. Họ (và) tên: name; STT: row number; Năm: year; Danh hiệu: award; Thành tích: achievement; Đơn vị:
+unit; Ngày sinh: date of birth; Quyết định, QĐ: decision; UBND: People's Committee; LĐTT: advanced worker; CSTĐCS:
+grassroots emulation fighter; Bằng khen, BK: certificate of merit.
+"""
 
 from dataclasses import dataclass, replace
 from datetime import date
@@ -52,6 +60,8 @@ YEAR_STYLES = (str, "Năm {}".format, lambda year: f"Năm học {year - 1}-{year
 
 @dataclass(frozen=True, order=True)
 class Fact:
+    """One award of one person, which a list must give back however it is written."""
+
     name: str
     birth: date
     unit: str
@@ -82,6 +92,8 @@ def invent_facts(random, has_decisions):
 
 
 class ListWriter:
+    """Writes facts as a list, with randomly chosen styles of dates, years and spelling."""
+
     def __init__(self, random):
         self.random = random
         self.write_date, self.write_year = random.choice(DATE_STYLES), random.choice(YEAR_STYLES)

@@ -1,4 +1,12 @@
-"""Words that plainly refuse or only propose an award stop its import. Every other title and remark is shown."""
+"""Words that plainly refuse or only propose an award stop its import. Every other title and remark is shown.
+
+The lists are previewed for the small province of history_lists.py. In a list, `|` separates cells, and `list_awards`
+gives each award as given name, award, year and decision.
+
+Words of the lists. Họ (và) tên: name; STT: row number; Năm: year; Danh hiệu: award; Đơn vị: unit; Xếp loại: rating; Ghi
+chú: note; Quyết định, QĐ: decision; UBND: People's Committee; LĐTT: advanced worker; CSTĐCS: grassroots emulation
+fighter; Bằng khen, BK: certificate of merit; Giấy khen, GK: letter of praise; Sở Y tế: Department of Health.
+"""
 
 import docx
 import pytest

@@ -1,4 +1,8 @@
-"""Dossiers from the public-service portal, and the progress that is reported to it."""
+"""Dossiers from the public-service portal, and the progress that is reported to it.
+
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `so-noi-vu` is the
+standing body and `so-y-te` and `so-cong-thuong` are units.
+"""
 
 import asyncio
 from copy import copy

@@ -53,6 +53,7 @@ def _is_responding(url: str) -> bool:
 
 @pytest.fixture(scope="module")
 def issuer() -> Iterator[str]:
+    """Start a local OpenID Connect provider, and yield its URL."""
     port = find_free_port()
     command = [sys.executable, "-m", "oidc_provider_mock", "--port", str(port)]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as server:

@@ -1,4 +1,8 @@
-"""An administrator subscribes another system to events, through the API."""
+"""An administrator subscribes another system to events, through the API.
+
+A test's province is its own, and has the people of tests/seed-data.md and no cases. The login `quan-tri` is the
+administrator.
+"""
 
 from datetime import UTC, datetime, timedelta
 

@@ -1,4 +1,8 @@
-"""Exemplary models by page and by API: who is shown, what counts, and what goes with the award."""
+"""Exemplary models by page and by API: who is shown, what counts, and what goes with the award.
+
+The tests start from the cases of tests/seed-data.md, where the round `2023.noi-chinh` is being scored by a table. Among
+the logins, `so-noi-vu` is the standing body, `van-thu` is the records clerk, and `ban-dan-toc` and `so-y-te` are units.
+"""
 
 import json
 from dataclasses import replace
@@ -50,6 +54,7 @@ async def unit(visitor):
 
 @pytest.fixture
 async def taker(visitor):
+    """Return the client of another unit, which applies the model."""
     return await sign_in_client(visitor, UNIT_WITHOUT_SHEET)
 
 

@@ -11,11 +11,14 @@ from tests.factories.history_imports import finish_running_imports
 from tests.support.invariants import list_violations
 
 HEADINGS = "Họ và tên|Năm sinh|Đơn vị công tác|Năm|Danh hiệu|Số quyết định|Ngày ký|Cơ quan quyết định|Xếp loại"
+"""Name, year of birth, workplace, year, award, decision number, day of signing, deciding body and rating."""
 # In English: "Certificate of merit – Huế University"
 ANSWERS = {"mapping": {"answers": {"award": {"Bằng khen – Đại học Huế": "Bằng khen – Đại học Huế"}}}}
+"""Answers the preview's one question: Huế University's certificate of merit keeps its own name."""
 
 
 def build_pasted_table(*rows, headings=HEADINGS):
+    """Join rows whose cells are separated by `|` into the text that a spreadsheet would paste."""
     return "\n".join((headings, *rows)).replace("|", "\t")
 
 

@@ -1,4 +1,11 @@
-"""Earlier awards are previewed, imported, used and undone, by page and API."""
+"""Earlier awards are previewed, imported, used and undone, by page and API.
+
+Each test has a province without awards, and ``importer`` acts as its standing body. Among the logins, `so-noi-vu` is
+the standing body, `kiem-toan` is the auditor, and `so-y-te` is a unit.
+
+Words of the lists. Quyết định, QĐ: decision; UBND: People's Committee; LĐTT: advanced worker; Bằng khen, BK:
+certificate of merit; Sở Y tế: Department of Health.
+"""
 
 from datetime import UTC, datetime
 

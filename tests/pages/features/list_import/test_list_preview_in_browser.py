@@ -1,4 +1,8 @@
-"""In a real browser, the preview of twelve people is short, accessible, and works without JavaScript."""
+"""In a real browser, the preview of twelve people is short, accessible, and works without JavaScript.
+
+Words of the lists. Họ (và) tên: name; Hình thức: form of award; Chức vụ: post; UBND: People's Committee; Bằng khen, BK:
+certificate of merit.
+"""
 
 import pytest
 from playwright.async_api import expect

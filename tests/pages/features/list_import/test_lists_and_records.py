@@ -1,4 +1,12 @@
-"""A list is compared with what is on record: at its preview, and again at its confirmation."""
+"""A list is compared with what is on record: at its preview, and again at its confirmation.
+
+The tests start from the cases of tests/seed-data.md. Among the logins, `quan-tri` is the administrator and `so-y-te`
+and `so-xay-dung` are units.
+
+Words of the lists. Họ (và) tên: name; Năm: year; Danh hiệu: award; Hình thức: form of award; Thành tích: achievement;
+Chức vụ: post; Đơn vị: unit; Bằng khen, BK: certificate of merit; Giấy khen, GK: letter of praise; Sở Y tế: Department
+of Health.
+"""
 
 from dataclasses import replace
 
@@ -47,6 +55,7 @@ def stored(app, populated):
 
 @pytest.fixture
 async def officer(app, stored):
+    """Yield the API client of the unit `so-y-te`, whose proposals go to ``stored``."""
     original, app.state.container = app.state.container, with_recorded_acts(app, stored).state.container
     async with open_http_client(app) as client:
         yield await sign_in_client(client, "so-y-te")

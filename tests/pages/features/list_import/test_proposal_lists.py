@@ -1,4 +1,11 @@
-"""Many proposed by one list: everything that is wrong is named, then all of it is sent or nothing."""
+"""Many proposed by one list: everything that is wrong is named, then all of it is sent or nothing.
+
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored. The acts of
+``recording_visitor`` are only recorded, not executed.
+
+Words of the lists. Họ (và) tên: name; Hình thức: form of award; Thành tích: achievement; Chức vụ: post; Bằng khen, BK:
+certificate of merit; Sở Y tế: Department of Health.
+"""
 
 import re
 from collections.abc import Callable

@@ -1,4 +1,8 @@
-"""Before the year's round a unit and the standing body see who is due for what."""
+"""Before the year's round a unit and the standing body see who is due for what.
+
+The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body and
+`so-cong-thuong` and `so-y-te` are units.
+"""
 
 from datetime import datetime, timedelta
 

@@ -1,4 +1,8 @@
-"""The statistics page: every figure links to the list that it counts, and can be exported."""
+"""The statistics page: every figure links to the list that it counts, and can be exported.
+
+The tests start from the cases of tests/seed-data.md, where the decision `d-0` is issued as 01/QĐ-UBND. Among the
+logins, `so-noi-vu` is the standing body, `kiem-toan` is the auditor, and `ban-dan-toc` and `so-xay-dung` are units.
+"""
 
 import csv
 import re
@@ -38,6 +42,7 @@ async def test_every_figure_links_to_the_list_of_its_cases(visitor, asked):
 
 @pytest.fixture(scope="module")
 def with_prize(populated):
+    """Give the issued decision `d-0` a prize."""
     decision = populated.database.case_queries.get_decision("d-0")
     priced = with_recipients(decision, [replace(one, prize_vnd=7_020_000) for one in decision.recipients])
     with populated.database.engine.begin() as connection:
