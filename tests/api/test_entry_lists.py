@@ -146,6 +146,7 @@ async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused
     answer = await upload_list(admin_session, build_table_file(["Tên đơn vị", "Viết tắt"], ["Sở GDĐT", "Sở GD&ĐT"]))
     assert (answer.status_code, "gần giống tên đã có" in answer.text) == (200, True)  # "resembles an existing name"
     form = read_page(answer.text).form("enter_units")
+    # review=first asks for the review page, and sends no act
     as_new_unit = await admin_session.post(form.action, data=form.untouched | {"answer": "new", "review": "first"})
     # In English: "A unit already has this short name"
     assert (as_new_unit.status_code, "Đã có đơn vị viết tắt là “Sở GD&ĐT”" in read_page(as_new_unit.text).words) == (
@@ -182,6 +183,7 @@ OFFICER_ROLE_TEXT = "Cán bộ đơn vị, Sở Y tế"  # "Unit officer, Depart
 
 
 async def preview(admin_session, *rows):
+    """Upload a list of people with these rows, and return the form that confirms its preview."""
     response = await upload_list(admin_session, build_table_file(PEOPLE_HEADINGS, *rows), what="people", review="first")
     return read_page(response.text).form("enter_people")
 

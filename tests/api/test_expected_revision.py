@@ -36,6 +36,7 @@ async def submit_and_follow(caller, form, **typed):
 
 
 async def review_many(caller, act, cases):
+    """Open the standing body's review of one act on these cases, and return its form."""
     await sign_in(caller, "so-noi-vu")
     return (await open_page(caller, "/many", {"act": act, "nomination_id": cases})).form(act)
 

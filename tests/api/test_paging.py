@@ -46,6 +46,7 @@ async def test_a_collection_that_earlier_releases_did_not_page_comes_whole_by_de
 
 
 def test_no_item_is_skipped_when_earlier_ones_leave_the_collection():
+    """Each letter is an item. The cursor points at "c", so it is invalid only if "c" itself has left."""
     first = paginate_list("abcde", OptionalPageParams("", 2))
     assert paginate_list("cde", OptionalPageParams(first.next_cursor, 2)).items == [*"cd"]
     with pytest.raises(CursorInvalid):

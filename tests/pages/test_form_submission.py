@@ -132,6 +132,7 @@ async def test_every_wrong_field_is_marked_and_listed_with_a_link(recording_visi
 
 async def test_a_grave_act_is_reviewed_before_being_recorded(recording_visitor, recorded):
     page = await open_as(recording_visitor, "so-noi-vu", f"/nominations/{APPRAISED}")
+    # review=first asks for the review page, and sends no act
     typed = {"ground": "standards", "reason": "Thiếu <số liệu>", "review": "first"}
     answer = await submit_form(recording_visitor, page.form("refuse"), typed)
     review_page = read_page(answer.text)
@@ -177,6 +178,7 @@ async def test_voters_who_have_voted_and_non_voters_see_no_ballot_paper(recordin
 
 
 async def test_scores_are_read_with_a_comma_and_blank_lines_left_out(recording_visitor, recorded, populated):
+    # missing=1 offers the adoption although scores are missing
     form = (await open_as(recording_visitor, "pho-khoi", f"/rounds/{ROUND}/scores?missing=1")).form("adopt_scores")
     typed = {"points:so-y-te:": "96,5", "reason:so-y-te": "Bổ sung"}  # "Supplement"
     await submit_form(recording_visitor, form, typed | {"remark": "Hội nghị"})

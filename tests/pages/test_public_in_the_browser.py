@@ -69,6 +69,7 @@ async def phone(
 
 
 def verify_page_text(language: Language, key: str) -> str:
+    """Return a text of the verification page by its key."""
     return WORDING.format_message(language, f"page.verify.{key}")
 
 
@@ -179,6 +180,7 @@ async def facts_of(page: Page, language: Language, pdf: bytes) -> tuple[str, lis
 
 
 def _holds(language: Language, line: str, fact: tuple[str, str]) -> bool:
+    """Return whether the line states the fact or its opposite; ``fact`` has the keys of both texts."""
     yes, no = (verify_page_text(language, one) for one in fact)
     assert line in {yes, no}
     return line == yes

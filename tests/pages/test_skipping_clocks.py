@@ -7,6 +7,7 @@ from suyton.domain.audit import Entry
 
 
 def entry(role, stage_to="in_appraisal"):
+    """Build an audit entry of a nomination in appraisal. The role "process" is the service itself."""
     at = datetime.now(UTC)
     return Entry("nomination:n", "k", "tag", at, "a", "A", role, "", "in_appraisal", stage_to)
 

@@ -93,6 +93,7 @@ PLACES = {
 
 
 def page_of(request: type) -> str:
+    """Return the URL to which a page's form sends this request."""
     name = get_request_name(request)
     if name in {"set_rule", "take_back_rule", "set_award", "set_allowance", "set_day", "take_back_day"}:
         return f"/rules/acts/{name}"
@@ -106,6 +107,7 @@ def page_of(request: type) -> str:
 
 
 def asks_for_key(answer: httpx.Response) -> bool:
+    """Return whether a page or the API has asked for the passkey."""
     if answer.status_code == 303:
         return answer.headers["location"].startswith("/prove")
     return "application/problem" in answer.headers["content-type"] and read_problem(answer) == (403, "key_needed")

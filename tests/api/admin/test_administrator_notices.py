@@ -47,7 +47,10 @@ def notices(app, sqlite_database):
 
 @pytest.fixture
 def back_up(sqlite_url, tmp_path):
-    """Return a function that runs ``suyton backup`` into a folder. A backup into ``a-file`` fails."""
+    """Return a function that runs ``suyton backup`` into a folder, and returns its exit status.
+
+    The status is 0 for success, 1 for a failed check, and 2 for a failed backup, such as one into ``a-file``.
+    """
     environ = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": str(tmp_path / "documents")}
     environ["SUYTON_TEMPORAL_ADDRESS"] = NO_SERVER
     (tmp_path / "a-file").touch()

@@ -113,6 +113,7 @@ async def test_binding_a_certificate_again_supplies_its_missing_file(admin, sqli
     taken = await admin.post_act("/certificates", body | {"holder": "pho-chu-tich"})
     assert read_problem(taken) == (409, "certificate_taken")
     assert (await admin.post_act_ok("/certificates", body, 201))["hash"] == first.hash
+    # The file is there now, so the check gets as far as the issuer, which this test never uploaded.
     assert await find_problem(admin, issued) == "issuer_unknown"
 
 

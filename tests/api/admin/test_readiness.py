@@ -101,6 +101,11 @@ async def test_workers_whose_version_is_not_current_are_reported(sqlite_database
 
 
 async def test_each_trouble_is_named_while_queries_are_still_answered(sqlite_database, tmp_path, monkeypatch):
+    """Six troubles are set up, which ``expected`` names.
+
+    A revocation list has expired, the seal expires soon, the chairman's issuer is not trusted, the audit log ("book")
+    is broken, the disk is nearly full, and Temporal ("engine") is unavailable. "register" is the database.
+    """
     set_up_province(sqlite_database)
     authority = Authority.root("Cơ quan chứng thực")
     trust = write_trust(tmp_path / "trust", authority)
@@ -142,6 +147,7 @@ async def test_a_process_without_its_database_serves_nobody(tmp_path):
 
 
 async def test_dossiers_that_wait_for_the_public_service_portal_are_reported(sqlite_database, tmp_path):
+    """The portal has refused one report of progress, and has filed one dossier for a unit that is unknown here."""
     untold = PortalBacklogItem("nomination:x", 7, "DongBoHoSoMC: error_code 99", NOW)
     sqlite_database.portal_backlog.save_item(untold)
     client = await connect(NO_SERVER, lazy=True)

@@ -106,6 +106,7 @@ async def test_a_retry_that_races_with_its_own_signature_or_issue_is_not_refused
 
 
 def _stale_then_current(early: Iterator[bool], before: object, query: Callable[..., object], *args: str) -> object:
+    """Answer the first query with ``before``, and later ones from the database."""
     return before if next(early, False) else query(*args)
 
 

@@ -35,6 +35,7 @@ bloc_score_maximum.vhxh = {{ value = 1000, {CITED} }}
 
 
 def test_a_file_sets_school_years_last_days_and_scales(tmp_path):
+    """`FILE` gives schools a school year whose last day is before August, and the bloc `vhxh` a scale of 1000."""
     rulebook = load_file(tmp_path, FILE).packs()[-1]
     assert rulebook.counts_school_years(CommendationKind.MERIT, UnitKind.SCHOOL)
     assert not rulebook.counts_school_years(CommendationKind.SUDDEN, UnitKind.SCHOOL)

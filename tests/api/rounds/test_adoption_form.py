@@ -39,7 +39,7 @@ async def scored(own_province, request):
     return bloc
 
 
-async def open_form(bloc, query="?missing=1"):
+async def open_form(bloc, query="?missing=1"):  # missing=1 offers the adoption although scores are missing
     return (await open_as(bloc.province.client, LEADER, f"{bloc.path}/scores{query}")).form("adopt_scores")
 
 

@@ -27,11 +27,13 @@ LEAVER, SUCCESSOR = "uy-vien-15", "van-phong"
 
 
 async def convene(province, **fields):
+    """Bring a nomination to a convened sitting, and return the nomination and the sitting's path."""
     case = await create_nomination_at(province.client, "in_council", **fields)
     return case, f"/sittings/{case['sitting_id']}"
 
 
 async def replace_member(province):
+    """Appoint `SUCCESSOR` to the council, and end the membership of `LEAVER`."""
     administrator = await province.sign_in("quan-tri")
     await administrator.post_act_ok(
         f"/people/{SUCCESSOR}/offices", {"office": MEMBER_ROLE, "begins_on": format_today()}

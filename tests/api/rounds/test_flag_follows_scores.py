@@ -28,11 +28,13 @@ SCORES = {LEADER: 95, DEPUTY: 90, UNIT: 89}
 
 
 async def correct_score(bloc, score, *, by=STANDING_BODY, status=200):
+    """Correct the adopted score of `UNIT`."""
     body = {"finals": [{"unit_id": UNIT, "score": score}], "reason": "Cộng sai"}
     return await bloc.post_act_ok("adoption", body, by=by, status=status)
 
 
 async def report_first_leader(bloc):
+    """Take the flag of `LEADER` through scoring, ballot and report, and return the nomination's path."""
     flag = await bloc.propose(LEADER, FLAG)
     await bloc.score(SCORES)
     await bloc.adopt(SCORES)

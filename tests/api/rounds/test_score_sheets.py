@@ -27,6 +27,8 @@ CRITERIA: list[Json] = [
     {"code": "P.1", "name": "Báo cáo chậm", "group": "P", "maximum": "5", "kind": "deduction"},
 ]
 TABLE: Json = {"criteria": CRITERIA, "decimals": 1, "bonus_maximum": "5"}
+FIRST_CRITERION_CELL, SECOND_CRITERION_CELL = "E4", "E5"
+"""Where the downloaded sheet has the points of I.1 (at most 60) and of I.2."""
 
 
 @pytest.fixture(scope="module")
@@ -43,6 +45,7 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
 
 
 def sheet(proof: Json | None, points: str = "58") -> list[Json]:
+    """Build the lines of a sheet with these points on I.1, and 39.5 on I.2."""
     given = {"I.1": points, "I.2": "39.5"}
     return [
         {"code": name, "points": value, "evidence": [proof] if proof and name == "I.1" else []}
@@ -81,7 +84,7 @@ async def upload_self_sheet(unit: ApiClient, other: ApiClient, proof: Json) -> N
     assert taken.headers["content-type"].endswith("spreadsheetml.sheet")
     workbook = load_workbook(BytesIO(taken.content))
     points, evidence = workbook.worksheets
-    points["E4"], points["E5"] = 61, "nhiều"  # "many"
+    points[FIRST_CRITERION_CELL], points[SECOND_CRITERION_CELL] = 61, "nhiều"  # "many"
 
     async def send(person: ApiClient, language: str = "vi", key: str = "") -> httpx.Response:
         headers = {"Idempotency-Key": key or make_unique_key(), "Accept-Language": language}
@@ -96,7 +99,7 @@ async def upload_self_sheet(unit: ApiClient, other: ApiClient, proof: Json) -> N
     assert "!E5: “nhiều” không phải là số" in detail  # "“many” is not a number"
     assert "!E5: “nhiều” is not a number" in (await send(unit, "en")).json()["detail"]
     assert await unit.read(f"{ROUND}/sheets") == [], "nothing was taken"
-    points["E4"], points["E5"] = 58.5, "39,5"
+    points[FIRST_CRITERION_CELL], points[SECOND_CRITERION_CELL] = 58.5, "39,5"
     assert read_problem(await send(unit)) == (422, "evidence_missing")
     reference = ("I.1", proof["sha256"], proof["size"], proof["media_type"], proof["name"])
     for column, value in enumerate(reference, start=1):

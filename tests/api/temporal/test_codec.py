@@ -85,6 +85,7 @@ async def test_how_members_voted_in_writing_is_not_revealed(codec_client, keys):
 
 
 async def decode(codec_client: httpx.AsyncClient, body: Json) -> Json:
+    """Have the auditor decode one payload, and return the result."""
     headers = (await sign_in_client(codec_client, "kiem-toan")).headers
     answer = await codec_client.post("/codec/decode", json=body, headers=headers)
     assert answer.status_code == 200

@@ -60,16 +60,19 @@ async def send_list(admin: BrowserUser, what: str, rows: Callable[[list[str]], l
 
 
 def units(_: list[str]) -> list[list[str]]:
+    """Build the rows of a list of units in one bloc, of which the first leads and the second is its deputy."""
     places = ["Khối trưởng", "Khối phó", "", ""]  # "Bloc leader", "Deputy leader"
     return [[name, "", BLOC, place] for name, place in zip(UNITS, places, strict=True)]
 
 
 def people(offices: list[str]) -> list[list[str]]:
+    """Build the rows of a list with one person for each vacant role."""
     assert len(offices) == 4 + SEATS + len(UNITS), "every office that nobody holds is there"
     return [[f"Nguyễn Văn {ascii_uppercase[n]}", "", office_name] for n, office_name in enumerate(offices)]
 
 
 def namesakes(offices: list[str]) -> list[list[str]]:
+    """Build the rows of two people with one name, who would get the same login."""
     return [["Trần Lan", "", offices[0]], ["Trần Lan", "", offices[1]]]
 
 

@@ -148,6 +148,7 @@ async def test_the_form_refuses_another_year_and_lets_the_user_change_the_year(i
     papers = ("submission_letter", "achievement_report", "selection_minutes", "achievement_confirmation")
     files = {f"paper:{kind}": ("a.pdf", build_plain_pdf()) for kind in papers}
     typed = {"subject_kind": "collective", "achievement": "Dập lửa", "achieved_from": DECEMBER, "summary": "Tốt"}
+    # review=first asks for the review page, and sends no act
     typed = drop_file_fields(form.untouched) | typed | {"review": "first"}
     refused = await inline_service.visitor.post(form.action, data=typed, files=files)
     # In English: "falls in the year", "not in the year"
@@ -238,6 +239,7 @@ async def test_a_movement_rewards_each_period_once_and_its_refusal_names_the_nex
 
 
 async def reward_with_letter(inline_service, **fields):
+    """Have the unit propose a letter of praise and award it by its own decision."""
     case = await inline_service.propose(award_id="letter_of_praise", **fields)
     decision = {"number": f"{case.year}/QĐ", "decided_on": str(TODAY)}
     await inline_service.post_act_ok(UNIT, f"/nominations/{case.id}/unit-decision", decision)

@@ -14,6 +14,7 @@ SCORED = "unit:score:submitted"
 
 
 def entry(tag: str, role: Role, scope: str, *, moves: bool = False, chain: str = "round:r") -> Entry:
+    """Build an audit entry of somebody else, which changes the stage if ``moves`` is set."""
     return Entry(chain, "k", tag, AT, "b", "B", role, scope, "scoring", "new" if moves else "scoring")
 
 

@@ -28,6 +28,7 @@ def read_summary(html):
 async def test_an_empty_nomination_of_a_person_names_each_missing_field(recording_visitor):
     url = "/proposals?unit_id=so-y-te&award_id=provincial_certificate_of_merit&kind=sudden&subject_kind=individual"
     form = (await open_as(recording_visitor, "so-y-te", url)).form("propose")
+    # review=first asks for the review page, and sends no act
     answer = await recording_visitor.post(form.action, data=drop_file_fields(form.untouched | {"review": "first"}))
     _, lines = read_summary(answer.text)
     assert lines["propose-occupation"].startswith("Nhóm chức vụ: ")  # "Type of position"

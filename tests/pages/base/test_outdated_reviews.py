@@ -94,6 +94,7 @@ async def test_an_appointment_is_reviewed_again_if_the_office_has_a_new_holder(v
 
 async def test_a_proposal_is_reviewed_again_if_its_unit_was_renamed(recording_visitor, populated):
     form = await open_proposal_form(recording_visitor, MERIT, "sudden")
+    # review=first asks for the review page, and sends no act
     typed = {"achievement": "Chống lũ", "summary": "Cứu người\ntrong đêm", "review": "first"}
     typed |= {"subject_kind": "individual", "ground_id": "person_sudden"}
     typed |= {"subject_name": "Hoàng Thị Lan", "occupation": "worker"}

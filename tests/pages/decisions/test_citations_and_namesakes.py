@@ -85,6 +85,7 @@ async def test_names_with_the_same_citation_change_together_on_request(recording
 @pytest.mark.parametrize("wrong", [{"chosen": ""}, {"chosen": "nobody"}, {"merit": "Đ" * 251}, {"merit": " "}])
 async def test_a_wrong_citation_is_refused_before_the_review(recording_visitor, recorded, draft, wrong):
     form = read_page((await open_citation(recording_visitor, draft.id, 1)).text).form("word_merit")
+    # review=first asks for the review page, and sends no act
     answer = await submit_form(recording_visitor, form, {"merit": "Đã cứu người", "review": "first"} | wrong)
     assert 400 <= answer.status_code < 500
     assert not recorded.keys

@@ -395,6 +395,7 @@ async def test_a_correction_and_a_cancellation_entered_by_mistake_are_undone(pap
 
 
 async def draft_change(paper_office, grant, path, **change):
+    """Draft a correction or cancellation of a grant, and return the draft's path."""
     body = {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY} | change
     return f"/decisions/{await do_act(paper_office.standing, f'{grant}/{path}', body)}"
 
@@ -507,10 +508,12 @@ async def review(browser, draft, printed, **typed):
     photos = [("paper:paper_original", ("trang.jpg", photo)) for photo in photograph(printed) * 2]
     photos[-1] = ("paper:paper_original", ("cuoi.jpg", photograph(printed)[-1]))
     fields = {name: values[0] for name, values in form.untouched.items() if values}
+    # review=first asks for the review page, and sends no act
     return await submit_form(browser, form, fields | {"review": "first"} | typed, photos)
 
 
 async def confirm(browser, answer):
+    """Confirm the review page that ``answer`` holds."""
     form = read_page(answer.text).form("issue_on_paper")
     return await browser.post(form.action, data=form.untouched)
 

@@ -78,14 +78,14 @@ async def test_the_choice_on_publishing_carries_over_into_a_batch_and_a_refused_
     review = await visitor.post("/signing/all", data=typed, follow_redirects=True)
     batch = read_page(review.text).form("issue")
     assert batch.untouched["publish"] == ticked
-    for refused in (typed | {"which": "this"}, batch.untouched):
+    for refused in (typed | {"which": "this"}, batch.untouched):  # which=this signs the open paper only
         answer = await visitor.post("/signing", data=refused)
         assert read_page(answer.text).form("issue").untouched["publish"] == ticked
 
 
 async def test_a_paper_that_changed_while_its_page_was_open_is_not_signed(recording_visitor):
     form = (await open_as(recording_visitor, "pho-chu-tich", "/signing")).form("sign")
-    typed = {"which": "this", "secret": "x", "words": "0" * 64}
+    typed = {"which": "this", "secret": "x", "words": "0" * 64}  # which=this signs the open paper only
     answer = await submit_form(recording_visitor, form, typed)
     assert answer.status_code == 422
     assert "đã thay đổi sau khi đọc" in answer.text  # "changed after it was read"
@@ -144,9 +144,13 @@ async def test_the_title_of_a_hidden_decision_is_not_revealed(visitor, app):
     """Anyone may start a batch on any id; it is refused, and reveals nothing."""
     batches = app.state.container.database.signing_batches
     batches.begin_batch(create_signing_batch("probing", "ban-dan-toc", BatchAct.SIGN, ("d-1", "d-0"), NOW))
+    draft = app.state.container.database.case_queries.get_decision("d-1")
     page = await open_as(visitor, "ban-dan-toc", "/signing/probing")
     assert "/decisions/d-0" in page.links
     assert "/decisions/d-1" not in page.links
+    assert draft.title not in page.text
+    assert "Giáo dục" in draft.recipients[0].unit_name  # a visible row would be titled by this recipient
+    assert "Giáo dục" not in page.text
     assert page.text.count("Văn bản ngoài phạm vi được xem") == 1  # "A decision you do not have access to"
 
 

@@ -349,6 +349,7 @@ async def compare_who_signed(province: Province, paper: Paper) -> None:
 
 
 async def compare_all(province: Province, decision: str, paper: Paper) -> None:
+    """Assert that the public check, the certificate, the money table and the audit log agree with the paper."""
     await check_verification_matches_paper(province, decision, paper)
     await compare_certificate(province, decision, paper)
     await compare_money_table(province, decision, paper)

@@ -56,7 +56,7 @@ async def test_the_history_answers_what_was_returned_and_why(visitor):
     _, page = await ask_history(visitor, "Hồ sơ nào bị trả lại?")  # "Which cases were returned?"
     lines = page.partition("Trong sổ")[2]  # "In the log"
     assert "Hồ sơ Sở Y tế, Bằng khen 2023" in lines  # "Case of the Department of Health, certificate of merit 2023"
-    assert "Thiếu xác nhận thuế" in lines
+    assert "Thiếu xác nhận thuế" in lines  # the seeded reason of the return: "No tax confirmation"
     assert "Thẩm định đạt" not in lines  # "Passed appraisal"
 
 

@@ -43,6 +43,7 @@ async def submit(visitor, form, **typed):
 async def test_an_allowance_of_the_rules_page_is_counted_on_form_list_and_case(visitor, populated, app):
     form = (await open_as(visitor, "quan-tri", "/rules/own/allowance")).form("set_allowance")
     typed = {"name": "Mỗi sở", "award_id": MERIT, "per": "unit", "if_exceeded": "reason", "is_checked": "yes"}
+    # review=first asks for the review page, and sends no act
     typed |= {"source": "Quy chế 12", "unit_ids": UNIT, "recipients": "individuals", "review": "first"}
     assert "số suất hoặc tỷ lệ" in (await submit(visitor, form, **typed)).text  # "a number of places or a share"
     review = await submit_through_review(visitor, form, typed | {"number": "1"})
@@ -117,6 +118,7 @@ async def test_the_standing_body_sets_and_removes_an_allowance_on_a_movements_pa
 
 async def test_a_blocs_own_number_of_flags_is_refused_while_above_the_quota(visitor, populated):
     form = (await open_as(visitor, "quan-tri", "/rules/own/allowance")).form("set_allowance")
+    # review=first asks for the review page, and sends no act
     source = {"source": "Hướng dẫn A.VI", "is_checked": "no", "review": "first"}
     typed = {"name": "Khối lớn", "award_id": FLAG, "per": "bloc", "bloc_ids": "vhxh", "number": "3"}
     typed |= {"if_exceeded": "refuse", **source}

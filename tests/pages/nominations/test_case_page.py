@@ -29,7 +29,7 @@ RETURNED = f"/nominations/2023.vhxh.so-y-te.{MERIT}"
 
 async def test_the_unit_reads_why_its_case_was_returned_and_gets_a_link_to_correct_the_dossier(visitor):
     page = read_page(await read_html_as(visitor, "so-y-te", RETURNED))
-    assert "Thiếu xác nhận thuế" in page.text
+    assert "Thiếu xác nhận thuế" in page.text  # the seeded reason of the return: "No tax confirmation"
     assert page.form("resubmit").action == f"{RETURNED}/acts/resubmit"
 
 

@@ -113,11 +113,18 @@ async def test_the_councils_ballot_names_the_unclear_conditions(visitor, populat
     assert "đều đủ điều kiện" not in words  # "are all eligible"
 
 
-@pytest.mark.parametrize(("login", "seen"), [("so-giao-duc", [True, False, True]), ("so-y-te", [True, False, False])])
+@pytest.mark.parametrize(
+    ("login", "seen"),
+    [
+        pytest.param("so-giao-duc", [True, False, True], id="the nominee sees the bloc's vote and its conditions"),
+        pytest.param("so-y-te", [True, False, False], id="another unit sees only the bloc's vote"),
+    ],
+)
 async def test_a_unit_sees_no_council_vote_and_no_other_units_conditions(visitor, login, seen):
     words = (await open_as(visitor, login, f"/nominations/{TO_SIGN}/history")).words
     summary = words.partition("Giấy tờ")[0]  # "Papers"
-    assert [one in summary for one in ("10/10 đồng ý", "13/15", UNCLEAR)] == seen  # "10/10 in favour"
+    bloc_vote, council_vote = "10/10 đồng ý", "13/15"  # "10/10 in favour"
+    assert [one in summary for one in (bloc_vote, council_vote, UNCLEAR)] == seen
 
 
 async def test_a_vote_accounts_for_every_member(app, populated):

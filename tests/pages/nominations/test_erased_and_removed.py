@@ -50,6 +50,7 @@ async def returned(anonymous_client, unit):
 
 
 def identify(case, kind):
+    """Return the value by which the form names the dossier's first file of this kind."""
     return next(f"{kind}:{one['sha256']}" for one in case["dossier"] if one["kind"] == kind)
 
 

@@ -32,6 +32,7 @@ from tests.support.papers.plain_papers import build_plain_pdf
 
 UNIT = "ban-dan-toc"
 OWN_MERIT = "Đã dũng cảm cứu ba người trong lũ"
+# review=first asks for the review page, and sends no act
 TYPED = {"occupation": "worker", "achievement": "Cứu người", "summary": "Cứu ba người", "review": "first"}
 
 

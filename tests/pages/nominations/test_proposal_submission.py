@@ -63,6 +63,7 @@ async def test_everything_missing_is_reported_at_once_and_the_proposal_is_review
     recording_visitor, recorded
 ):
     form = await open_proposal_form(recording_visitor, "provincial_certificate_of_merit", "sudden")
+    # review=first asks for the review page, and sends no act
     person = {"subject_kind": "individual", "ground_id": "person_sudden", "review": "first"}
     refused = read_page((await submit_proposal_form(recording_visitor, form, {**person, "subject_name": ""})).text)
     lacking = {"subject_name", "occupation", "achievement", "summary"}
@@ -107,6 +108,7 @@ async def test_a_unit_proposes_itself_from_its_home_page_in_three_clicks(recordi
 
     papers = [name for name in form.fields if name.startswith("paper:")]
     files = dict.fromkeys(papers, ("a.pdf", build_plain_pdf(), "application/pdf"))
+    # review=first asks for the review page, and sends no act
     second = {"summary": "Dẫn đầu phong trào", "review": "first"}
     review_page = read_page((await submit_form(recording_visitor, form, second, files)).text)
 

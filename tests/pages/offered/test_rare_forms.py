@@ -150,7 +150,7 @@ async def test_each_grid_adds_up_what_is_typed(visitor):
             "43,5",
         ),
         (
-            "scores?missing=1",
+            "scores?missing=1",  # missing=1 offers the adoption although scores are missing
             "adopt_scores",
             {f"points:{UNIT_WITH_FILLED_SHEET}:I.1": "59"},
             f"total:{UNIT_WITH_FILLED_SHEET}",

@@ -21,7 +21,7 @@ from tests.factories.populated import (
 from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
 
-FORM_URL = f"/rounds/{ROUND_WITH_TABLE}/scores?missing=1"
+FORM_URL = f"/rounds/{ROUND_WITH_TABLE}/scores?missing=1"  # missing=1 offers the adoption although scores are missing
 
 
 @pytest.fixture(autouse=True)
@@ -116,5 +116,6 @@ def test_a_unit_is_told_its_one_reason_once():
 async def test_a_round_without_a_table_ticks_no_table_and_counts_no_differences(visitor):
     await sign_in(visitor, "pho-khoi")
     visitor.cookies.set(LANGUAGE_COOKIE, "en")
+    # missing=1 offers the adoption although scores are missing
     words = (await open_page(visitor, "/rounds/2024.vhxh/scores?missing=1")).words
     assert [one for one in ("Score table", "0 differences", "Adopt the scores") if one in words] == ["Adopt the scores"]

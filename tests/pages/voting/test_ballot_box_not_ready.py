@@ -18,6 +18,7 @@ pytestmark = pytest.mark.slow
 
 
 def of_a_bloc(registrar):
+    """Give a round a ballot whose box does not exist yet, and return the round and a login."""
     round_ = replace(registrar.database.case_queries.get_round("2024.kinh-te"), ballot_id="2024.kinh-te.b9")
     return registrar.record_request(
         round_, ExtendBallot(registrar.actor("so-tai-chinh"), SOON_UTC, "Họp muộn")
@@ -25,6 +26,7 @@ def of_a_bloc(registrar):
 
 
 def of_the_council(registrar):
+    """Open the vote on a sitting's item without creating its box, and return the sitting and a login."""
     sitting = registrar.database.case_queries.get_sitting("s-4")
     item = OpenItem(registrar.actor("thu-ky"), sitting.agenda[0].nomination_id)
     return registrar.record_request(sitting, item), "pho-chu-tich"

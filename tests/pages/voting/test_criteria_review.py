@@ -23,6 +23,7 @@ HERE = "/rounds/2022.noi-chinh/criteria"
 
 
 def lines(points, reason=""):
+    """Build a sheet's lines from the points on the criteria A, B and C."""
     return tuple(SheetLine(one, Decimal(n), reason) for one, n in zip("ABC", points, strict=True))
 
 

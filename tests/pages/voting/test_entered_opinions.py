@@ -8,7 +8,7 @@ import pytest
 
 from api.services.queries.ways_back import find_undo_act
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.sitting.requests import RecordOpinion, RemoveOpinion
+from suyton.domain.sitting.requests import GiveOpinion, RecordOpinion, RemoveOpinion
 from tests.domain.cases import build_document
 from tests.pages.page_reading import submit_form
 from tests.pages.signing_in import open_as
@@ -24,6 +24,7 @@ def test_no_undo_is_offered_for_an_opinion_once_the_sitting_is_counted(populated
 
 
 async def test_an_entered_opinion_can_be_removed_or_replaced(recording_visitor, populated, recorded):
+    """The secretary enters an absent member's yes from paper. She may remove it, or the member may answer no."""
     secretary, member = populated.actor("thu-ky"), "uy-vien-14"
     page = await open_as(recording_visitor, "thu-ky", "/sittings/s-1")
     assert "remove_opinion" not in page.acts
@@ -41,4 +42,9 @@ async def test_an_entered_opinion_can_be_removed_or_replaced(recording_visitor, 
 
     page = await open_as(recording_visitor, member, "/sittings/s-1/opinion")
     assert "sẽ thay thế ý kiến đó" in page.text  # "will replace that opinion"
-    assert "give_opinion" in page.acts
+    (item,) = [name.removeprefix("choice:") for name in page.form("give_opinion").fields if name.startswith("choice:")]
+    await submit_form(recording_visitor, page.form("give_opinion"), {f"choice:{item}": "no"})
+    replacement = GiveOpinion(populated.actor(member), {item: Choice.NO})
+    assert recorded.last == ("s-1", replacement)
+    sitting = populated.record_request(populated.database.case_queries.get_sitting("s-1"), replacement)
+    assert [one.choices for one in sitting.opinions if one.account_id == member] == [{item: Choice.NO}]

@@ -86,6 +86,7 @@ async def test_the_score_table_grows_while_one_types_in_its_last_row(page):
 
 
 async def test_a_click_selects_what_was_typed_in_a_cell(page):
+    # missing=1 offers the adoption although scores are missing
     await page.goto(f"/rounds/{ROUND_WITH_TABLE}/scores?missing=1")
     cell, other = (page.locator(f'[name="points:{UNIT_WITH_FILLED_SHEET}:{code}"]') for code in ("I.1", "I.2"))
     for field, text in ((cell, "19"), (other, "5"), (cell, "9")):
@@ -95,6 +96,7 @@ async def test_a_click_selects_what_was_typed_in_a_cell(page):
 
 
 async def test_the_leaders_grid_sums_ranks_and_asks_for_a_reason_while_one_types_and_keeps_a_draft(page):
+    # missing=1 offers the adoption although scores are missing
     await page.goto(f"/rounds/{ROUND_WITH_TABLE}/scores?missing=1")
     reason, first = (
         page.locator(f'[name="reason:{UNIT_WITHOUT_SHEET}"]'),
@@ -111,6 +113,7 @@ async def test_the_leaders_grid_sums_ranks_and_asks_for_a_reason_while_one_types
 
 
 async def test_a_standing_score_can_be_edited_in_part(page):
+    # missing=1 offers the adoption although scores are missing
     await page.goto(f"/rounds/{ROUND_WITH_TABLE}/scores?missing=1")
     cell = page.locator(f'[name="points:{UNIT_WITH_CHECKED_SHEET}:I.1"]')
     for key in ("End", "Backspace", "8"):
@@ -120,6 +123,7 @@ async def test_a_standing_score_can_be_edited_in_part(page):
 
 async def test_the_reasons_do_not_cover_the_grid(page):
     await page.set_viewport_size({"width": 1280, "height": 600})
+    # missing=1 offers the adoption although scores are missing
     await page.goto(f"/rounds/{ROUND_WITH_TABLE}/scores?missing=1")
     for unit_id in (UNIT_WITH_CHECKED_SHEET, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET):
         await page.locator(f'[name="points:{unit_id}:I.1"]').fill("50")

@@ -57,6 +57,7 @@ def cases(registrar, round_, returning):
 
 
 def tell(notice):
+    """Return a notice's text in English."""
     return Wording.load().format_message("en", f"notice.{notice.code}", **notice.message_facts)
 
 

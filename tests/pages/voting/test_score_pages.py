@@ -22,6 +22,11 @@ from tests.pages.files import save_to_bytes
 from tests.pages.page_reading import open_page, read_page, submit_form
 from tests.pages.signing_in import open_as, sign_in
 
+SECOND_CRITERION_CELL = "E5"
+"""Where the downloaded sheet has the points of criterion I.2."""
+FIRST_SELF_SCORE = build_self_score(0)["I.1"]
+"""What `UNIT_WITH_CHECKED_SHEET` gave itself on criterion I.1: 58 of 60, which its checker lowered to 57.5."""
+
 
 @pytest.mark.slow
 async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor):
@@ -29,6 +34,7 @@ async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor
     answer = await visitor.get(f"/rounds/{ROUND}/sheets/{UNIT_WITH_CHECKED_SHEET}")
     text = read_page(answer.text).text
     # In English: "Cross-check: One target was late"
+    # 99 is the unit's own total, and 98,5 the total after the cross-check.
     for expected in ("Chấm chéo: Một chỉ tiêu chậm", "minh-chung.pdf", "98,5", "99"):
         assert expected in text, expected
     entry = (await visitor.get(f"/rounds/{ROUND}/history")).text
@@ -43,7 +49,8 @@ async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populat
     case = replace(case, pack_id=rules.pack_id, pack_sha256=rules.pack_sha256)
     populated.database.cases.record_nomination(replace(proposed, state=case))
     text = (await open_as(visitor, UNIT_WITH_CHECKED_SHEET, f"/nominations/{case.id}/scores")).text
-    assert "Một chỉ tiêu chậm 60 58 57,5" in " ".join(text.split())
+    maximum, cross_checked = "60", "57,5"
+    assert f"Một chỉ tiêu chậm {maximum} {FIRST_SELF_SCORE} {cross_checked}" in " ".join(text.split())
 
 
 async def test_the_round_says_which_award_needs_the_first_place_and_how_ties_are_ranked(visitor):
@@ -59,8 +66,9 @@ async def test_the_scores_page_shows_each_difference_with_its_reason_and_the_ado
     for earlier in ("adoption", "sheet-adoption"):
         answer = await visitor.get(f"/rounds/{ROUND}/{earlier}")
         assert answer.headers["location"] == f"/rounds/{ROUND}/scores"
+    # missing=1 offers the adoption although scores are missing
     page = await open_page(visitor, f"/rounds/{ROUND}/scores?missing=1")
-    assert "Một chỉ tiêu chậm" in page.text
+    assert "Một chỉ tiêu chậm" in page.text  # the checker's reason: "One target was late"
     form = page.form("adopt_scores")
     assert form.value("table_version") == "1"
 
@@ -96,14 +104,14 @@ async def test_an_uploaded_score_sheet_fills_the_form_and_is_sent_only_on_submis
     taken = await recording_visitor.get(f"{here}/file")
     assert taken.headers["content-type"] == XLSX_MEDIA_TYPE
     workbook = load_workbook(BytesIO(taken.content))
-    workbook.worksheets[0]["E5"] = 19.5
+    workbook.worksheets[0][SECOND_CRITERION_CELL] = 19.5
     form = (await open_page(recording_visitor, here)).form("read_sheet")
     data = {name: values[0] for name, values in form.fields.items() if name != "file"}
     files = {"file": ("phieu.xlsx", save_to_bytes(workbook))}
     answer = await recording_visitor.post(form.action, data=data, files=files)
     assert answer.status_code == 200
     filled = read_page(answer.text).form("submit_self_sheet")
-    assert (filled.value("points:I.1"), filled.value("points:I.2")) == ("58", "19,5")
+    assert (filled.value("points:I.1"), filled.value("points:I.2")) == (FIRST_SELF_SCORE, "19,5")
     assert "minh-chung.pdf" in filled.value("kept")
     assert not recorded.last
     assert (await submit_form(recording_visitor, filled, {})).status_code == 303
@@ -152,6 +160,7 @@ async def test_the_leader_is_not_led_to_adopt_scores_that_are_missing(visitor):
 
 async def test_while_scores_are_awaited_adopting_is_offered_only_on_request(visitor):
     page = await open_as(visitor, LEADER_LOGIN, f"/rounds/{ROUND}/scores")
+    # the checker's reason: "One target was late"
     assert ("adopt_scores" in page.acts, "Một chỉ tiêu chậm" in page.words) == (False, True)
     (link,) = (one for one in page.links if "missing=" in one)
     assert "adopt_scores" in (await open_page(visitor, link)).acts

@@ -70,6 +70,7 @@ OF_A_BLOC = [
 
 
 def copied(rows):
+    """Return these rows as a spreadsheet puts them on the clipboard."""
     return "\r\n".join("\t".join(f'"{cell}"' for cell in row) + "\t" for row in rows)
 
 

@@ -290,6 +290,10 @@ def test_an_award_unknown_to_the_rules_gets_the_name_quoted_in_the_title(sqlite_
 
 
 def test_revoked_awards_and_remarks_are_skipped_and_named(sqlite_database):
+    """The rows say: revoked, cancelled, not considered, maternity leave, not rated, and two letters of praise.
+
+    The first letter is struck through. The note on the second has the word for "revoked", but is about land.
+    """
     book = build_book("""
         Họ và tên|Năm|Xếp loại|Danh hiệu|Ghi chú
         Nông Thị Huệ|2021||Bằng khen|Đã thu hồi theo QĐ 99/QĐ-UBND
@@ -299,7 +303,7 @@ def test_revoked_awards_and_remarks_are_skipped_and_named(sqlite_database):
         Lý Văn Sáng|2021|Không xếp loại|-
         Vi Văn Thắng|2021||Giấy khen
         Triệu Thị Mến|2021||Giấy khen|Thu hồi đất đúng hạn""")
-    book.active["D7"].font = Font(strike=True)
+    book.active["D7"].font = Font(strike=True)  # Thắng's award
     answers = {"remark": {"Thu hồi đất đúng hạn": "take"}}  # "Recovered land on time"
     checked = preview_import(sqlite_database, book, answers)
     assert list_awards(checked) == ["Mến GK 2021"]

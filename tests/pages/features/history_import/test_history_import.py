@@ -165,6 +165,7 @@ async def test_a_workbook_is_imported_and_undone_on_the_page(importer):
     form = (await open_page(client, "/history-imports")).form("import_history")
     assert (await client.get("/history-imports.xlsx")).status_code == 200
     file = {"paper:history_list": ("cu.xlsx", build_xlsx(*(row.split("|") for row in (HEADINGS, *ROWS))))}
+    # review=first asks for the review page, and sends no act
     typed = {"review": "first", "complete_from": "2021", "complete_to": "2022"}
     answer = await client.post(form.action, data=form.untouched | typed, files=file)
     form = read_page(answer.text).form("import_history")

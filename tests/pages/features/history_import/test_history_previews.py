@@ -115,7 +115,10 @@ async def test_a_long_list_is_checked_in_another_process_while_its_page_shows_pr
     file = "cu.tsv", build_pasted_table(*list_long_rows(5000), headings="Họ và tên|Năm|Danh hiệu").encode()
     try:
         answer = await importer.client.post(
-            form.action, data=form.untouched | {"review": "first"}, files={"paper:history_list": file}
+            # review=first asks for the review page, and sends no act
+            form.action,
+            data=form.untouched | {"review": "first"},
+            files={"paper:history_list": file},
         )
         page = await importer.client.get(answer.headers["location"])
     finally:
@@ -230,6 +233,7 @@ async def test_reading_again_starts_from_the_imports_years_and_without_its_choic
 
 
 async def test_a_text_that_is_answered_as_a_letter_of_praise_is_not_its_deciding_body(importer):
+    """The unknown "Loại Q" (grade Q) names no body, whereas "Giấy khen của Sở A" is a letter from Department A."""
     pasted = build_pasted_table(
         "Lò Thanh Long|2020|Loại Q", "Lò Thanh Hà|2020|Giấy khen của Sở A", headings="Họ tên|Năm|Danh hiệu"
     )

@@ -47,6 +47,7 @@ def list_short_names(database):
 
 
 async def submit(client, form, changes, **files):
+    """Send the preview with these changes, and return the redirect or the next preview's form."""
     answer = await client.post(form.action, data=form.untouched | changes, files=files or None)
     return answer if answer.is_redirect else read_page(answer.text).form("enter_units")
 
@@ -55,6 +56,7 @@ async def test_pasted_cells_are_corrected_on_the_page_and_remembered(client_with
     client = client_without_temporal
     await sign_in(client, "quan-tri")
     form = (await open_page(client, "/lists/units")).form("enter_units")
+    # review=first asks for the review page, and sends no act
     form = await submit(client, form, {"pasted": UNITS, "review": "first"})
     assert form.untouched["table.1.rows"] == ["4", "2", "3"]  # the row with a question comes first
     assert ("NgV · DL" in form.text, form.untouched["question"]) == (True, ["same_as:Sở GDĐT"])
@@ -111,6 +113,7 @@ async def test_titles_and_remarks_stand_above_the_button_and_are_corrected_in_on
     pasted = "\n".join([title, "Tên tập thể\tThành tích\tKết luận của Hội đồng", *rows])
     await sign_in(recording_visitor, UNIT)
     form = (await open_page(recording_visitor, "/proposals/list")).form("propose")
+    # review=first asks for the review page, and sends no act
     page = await recording_visitor.post(form.action, data=form.untouched | {"pasted": pasted, "review": "first"})
     order = [
         page.text.index(one)
@@ -159,6 +162,7 @@ async def test_the_preview_warns_of_a_file_read_without_its_formatting(client_wi
     await sign_in(client_without_temporal, "quan-tri")
     form = (await open_page(client_without_temporal, "/lists/units")).form("enter_units")
     file = "a.xls", set_xls_flags({0xE0: (1, 0x7F)})  # every style names an unknown font
+    # review=first asks for the review page, and sends no act
     form = await submit(client_without_temporal, form, {"review": "first"}, **{"paper:units_list": file})
     assert "chỉ đọc được giá trị" in form.text  # "only the value can be read"
 
@@ -179,7 +183,10 @@ async def test_names_are_corrected_on_the_page(client_without_temporal):
 
     async def update(changes, **files):
         answer = await client.post(
-            form.action, data=form.untouched | changes | {"review": "first"}, files=files or None
+            # review=first asks for the review page, and sends no act
+            form.action,
+            data=form.untouched | changes | {"review": "first"},
+            files=files or None,
         )
         return read_page(answer.text).form("enter_people")
 

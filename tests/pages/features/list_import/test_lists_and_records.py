@@ -63,6 +63,7 @@ async def officer(app, stored):
 
 
 def paste(*rows):
+    """Put these rows under `HEADINGS`, as the text that a spreadsheet would paste."""
     return "\n".join((HEADINGS, *rows)).replace("|", "\t")
 
 
@@ -71,6 +72,7 @@ async def build_body(officer, *rows):
 
 
 async def preview(officer, *rows, **fields):
+    """Return the API's preview of a list of proposals with these rows."""
     return await officer.post_act_ok(f"{LISTS}/preview", {"pasted": paste(*rows), "year": YEAR} | fields)
 
 
@@ -81,6 +83,7 @@ async def test_a_row_that_somebody_else_proposed_since_the_preview_refuses_the_c
     await sign_in(officer.client, "so-y-te")
     form = (await open_page(officer.client, f"/proposals/list?year={YEAR}&kind=merit")).form("propose")
     files = {f"paper:{kind}": ("a.pdf", build_plain_pdf()) for kind in KINDS}
+    # review=first asks for the review page, and sends no act
     data = form.untouched | {"pasted": body["pasted"], "review": "first"}
     form = read_page((await officer.client.post(form.action, data=data, files=files)).text).form("propose")
 

@@ -62,6 +62,7 @@ async def preview_list(clerk: httpx.AsyncClient, content: bytes, *papers: str, a
     form = (await open_page(clerk, address)).form("propose")
     files = {f"paper:{one}": (f"{one}.pdf", build_plain_pdf(), "application/pdf") for one in papers}
     files["paper:proposal_list"] = ("danh-sach.xlsx", content, XLSX)
+    # review=first asks for the review page, and sends no act
     data = drop_file_fields(form.fields) | {"review": "first"}
     return read_page((await clerk.post(form.action, data=data, files=files)).text)
 
@@ -89,12 +90,12 @@ async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_o
 async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(recording_visitor, recorded):
     def write_six_errors(page: Worksheet) -> None:
         write_forty_people(page)
-        page["D5"] = "Huân chương tự đặt"  # "Made-up medal"
-        page["E6"] = None
-        page["C11"] = None
-        page["A8"] = NAMES[3]
-        page["D9"] = "=1+1"
-        page["A10"] = "a" * 2_000
+        page["D5"] = "Huân chương tự đặt"  # an unknown award
+        page["E6"] = None  # no achievement
+        page["C11"] = None  # no post
+        page["A8"] = NAMES[3]  # the name of the row above
+        page["D9"] = "=1+1"  # a formula
+        page["A10"] = "a" * 2_000  # too long a name
 
     await sign_in(recording_visitor, UNIT)
     preview = await preview_list(
