@@ -43,6 +43,8 @@ from tests.domain.cases import SCOPE_OF, UNIT
 
 
 class CaseType(NamedTuple):
+    """The procedure, acts, stages and scopes of one type of case, for tests that run over every type."""
+
     procedure: Procedure[Any, Any]
     acts: type[StrEnum]
     stages: type[StrEnum]

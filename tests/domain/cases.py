@@ -33,8 +33,11 @@ NOW = datetime(2023, 12, 27, 7, 0, tzinfo=UTC)
 HOUR = timedelta(hours=1)
 DAY = timedelta(days=1)
 PROVINCE, BODY, COUNCIL, BLOC = "bac-kan", "so-noi-vu", "hoi-dong-tdkt", "vhxh"
+"""The ids of the province, its standing body, its council and the bloc."""
 LEADER_UNIT, DEPUTY_UNIT, UNIT, OTHER_UNIT = ("so-giao-duc", "so-khoa-hoc", "ban-dan-toc", "so-y-te")
+"""The bloc's four units: its leader, its deputy, the unit that is usually nominated, and one more."""
 AGENCY = "cong-an-tinh"
+"""The provincial police, an agency that is consulted about nominations."""
 UNITS = (LEADER_UNIT, DEPUTY_UNIT, UNIT, OTHER_UNIT)
 SCOPE_OF = {
     Role.UNIT_OFFICER: UNIT,
@@ -53,6 +56,7 @@ SCOPE_OF = {
 """Where each role is held in these cases."""
 
 PACK = {"pack_id": "test-pack", "pack_sha256": "0" * 64, "pack_reason": "the test says so"}
+"""The fields that tie a case to its rule pack."""
 SOURCE = Citation("made for a test", confirmed=False)
 
 
@@ -83,6 +87,7 @@ def apply_request(
 
 
 def build_document(kind: str, digit: str = "a") -> DocumentReference:
+    """Build a reference to a PDF whose hash repeats ``digit``, so that another digit means another file."""
     return DocumentReference(digit * 64, 10, "application/pdf", f"{kind}.pdf", kind)
 
 
@@ -144,6 +149,8 @@ def build_nominations_in_bloc() -> tuple[Nomination, ...]:
 
 
 def build_score_line(unit_id: str, self_score: str = "", cross: str = "", final: str = "") -> ScoreLine:
+    """Build a unit's line of scores; an empty string is a score that is not given yet."""
+
     def number(text: str) -> Decimal | None:
         return Decimal(text) if text else None
 
@@ -161,6 +168,7 @@ def build_round(stage: RoundStage = RoundStage.NEW, scores: tuple[ScoreLine, ...
 
 
 def build_candidate(name: str = UNIT, award_id: str = FLAG) -> Candidate:
+    """Build a line of a ballot or agenda for the unit ``name``."""
     return Candidate(f"n.{name}.{award_id}", name, f"Unit {name}", award_id)
 
 
@@ -172,6 +180,7 @@ def build_ballot(
     voter_role: Role = Role.UNIT_OFFICER,
     roll: tuple[Voter, ...] = (),
 ) -> Ballot:
+    """Build a secret ballot that is open for a day from `NOW`; by default the four `UNITS` vote."""
     chosen = rules or {item.award_id: build_ballot_rule() for item in slate}
     return Ballot(
         id=f"2023.{BLOC}.b1",
@@ -202,6 +211,7 @@ def build_council_member(number: int) -> Actor:
 
 
 def build_sitting(stage: SittingStage = SittingStage.NEW, seats: int = 15) -> Sitting:
+    """Build the sitting ``s-1``, which meets tomorrow on two nominations; its members are ``uy-vien-01`` and up."""
     held = tuple(Seat(f"uy-vien-{n:02}", f"Member {n}", "member") for n in range(1, seats + 1))
     return blank_sitting(
         "s-1",
@@ -216,6 +226,7 @@ def build_sitting(stage: SittingStage = SittingStage.NEW, seats: int = 15) -> Si
 
 
 def build_decision(stage: DecisionStage = DecisionStage.NEW, signer: Role = Role.VICE_CHAIRMAN) -> Decision:
+    """Build the decision ``d-1``, which grants the flag to `UNIT` (nomination ``n1``) and `OTHER_UNIT` (``n2``)."""
     return blank_decision(
         "d-1",
         FLAG,
@@ -240,10 +251,12 @@ def build_assignment(
 
 
 def certificate(digit: str = "c") -> Certificate:
+    """Build a signing certificate that is valid at `NOW` and whose fingerprint repeats ``digit``."""
     return Certificate(digit * 64, "CN=Lê Thị Hạnh", "CN=An authority", "01", NOW - DAY, NOW + 365 * DAY)
 
 
 def bound_certificate(holder: str = f"{Role.VICE_CHAIRMAN.value}@{PROVINCE}") -> BoundCertificate:
+    """Build a certificate that was bound to ``holder`` yesterday."""
     return BoundCertificate(holder, PROVINCE, certificate(), NOW - DAY)
 
 

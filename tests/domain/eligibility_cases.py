@@ -39,13 +39,16 @@ PERSON, COLLECTIVE = SubjectKind.INDIVIDUAL, SubjectKind.COLLECTIVE
 SUDDEN, MERIT = CommendationKind.SUDDEN, CommendationKind.MERIT
 ALL_GENERAL = tuple(GeneralRuleId)
 DECADE = frozenset(range(2016, 2026))
+"""Ten years around `YEAR`."""
 
 
 def source(text: str) -> Citation:
+    """Build a confirmed citation."""
     return Citation(text, confirmed=True)
 
 
 def build_condition(measure: Measure, *any_of: str, **terms: object) -> Condition:
+    """Build a condition on this measure, with any further terms."""
     made = Condition(measure.value, measure, source(f"Art. {measure.value}"), any_of)
     return replace(made, **terms)  # type: ignore[arg-type]
 
@@ -56,16 +59,19 @@ def build_ground(
     kinds: tuple[CommendationKind, ...] = (MERIT,),
     subjects: tuple[SubjectKind, ...] = (PERSON, COLLECTIVE),
 ) -> Ground:
+    """Build a ground for an award: a set of conditions that together suffice."""
     return Ground(ground_id, ground_id, ground_id, source(f"Art. {ground_id}"), kinds, subjects, conditions)
 
 
 def build_badge_rule(
     *requirements: Condition, grounds: tuple[Ground, ...] = (), subjects: tuple[SubjectKind, ...] = (PERSON, COLLECTIVE)
 ) -> AwardRule:
+    """Build the rule of the invented award `BADGE`."""
     return replace(cases.build_award_rule(BADGE), subjects=subjects, requirements=requirements, grounds=grounds)
 
 
 def rules(award: AwardRule, general: Iterable[GeneralRuleId] = ALL_GENERAL) -> Rulebook:
+    """Build a rulebook with this one award and these general rules."""
     made = tuple(GeneralRule(one, source(f"Art. {one.value}")) for one in general)
     return replace(cases.build_rulebook(award), general=made)
 
@@ -82,6 +88,7 @@ def build_ratings(**levels: RatingLevel) -> tuple[Rating, ...]:
 
 
 def build_titles(*years: int, kind: CommendationKind = MERIT) -> tuple[Honour, ...]:
+    """Build one honour `TITLE` for each of the years."""
     return tuple(Honour(TITLE, year, kind) for year in years)
 
 
@@ -90,12 +97,14 @@ def build_initiative(name: str, scope: str = "grassroots", year: int = YEAR) -> 
 
 
 def build_claim(**terms: object) -> Claim:
+    """Build a claim to `BADGE` for `YEAR`."""
     return replace(Claim(BADGE, YEAR), **terms)  # type: ignore[arg-type]
 
 
 def judge_claim(
     award: AwardRule, given: SubjectRecord, claimed: Claim | None = None, general: Iterable[GeneralRuleId] = ALL_GENERAL
 ) -> Verdict:
+    """Judge whether the record ``given`` makes its subject eligible for the award."""
     return judge_eligibility(given, claimed or build_claim(), rules(award, general))
 
 

@@ -135,11 +135,13 @@ class ProvinceAtWork:
         )
 
     def act(self, actor: Actor, reason: str = "") -> Act:
+        """Build the next act, with a new key and an hour after the last one."""
         self.acts += 1
         self.now += HOUR
         return Act(f"k{self.acts}", actor, self.now, reason)
 
     def by(self, request: Request[CaseT]) -> Act:
+        """Build the next act from a request's actor, reason and files."""
         return replace(self.act(request.actor, request.reason_given), attachments=request.attached_files)
 
     # --- what is kept of them, as the register does ----------------------------------------------
@@ -254,6 +256,7 @@ class ProvinceAtWork:
             self.deliver_signal()
 
     def those_at(self, stage: NominationStage) -> tuple[Nomination, ...]:
+        """Return the nominations that are at this stage."""
         return tuple(one for one in self.cases.values() if one.stage is stage)
 
     # --- the bloc --------------------------------------------------------------------------------
@@ -267,6 +270,7 @@ class ProvinceAtWork:
         self.queue_signals(of_round.list_acts_on_ballot_opening(self.round, named))
 
     def count_bloc(self, choice: Choice = Choice.YES, papers: int = 4) -> None:
+        """Count the bloc's ballot as if so many papers all gave this choice."""
         self.deliver_all_signals()  # a ballot lasts longer than a word is on its way
         box = round_ballot.build_bloc_ballot(self.round, self.rules)
         slate = tuple(one for one in box.slate if self.cases[one.nomination_id].stage is S.IN_BALLOT)
@@ -275,6 +279,7 @@ class ProvinceAtWork:
         self.queue_signals(of_round.list_acts_on_count(self.round, self.round.tally or tally))
 
     def report(self) -> None:
+        """Report the round's result to the standing body."""
         self.deliver_all_signals()
         self._round(ReportRound(LEADER, remark="Không có đề nghị nào khác"))
         named = tuple(one for one in self.cases.values() if one.round_id)
@@ -301,6 +306,7 @@ class ProvinceAtWork:
         return self._call(after)
 
     def set_aside(self, called: Sitting, request: SetAsideItem) -> None:
+        """Take an item off the agenda of the sitting ``called``."""
         request.check_before_accepting(called, self.now)
         after = self._sit(called, request)
         self.queue_signals(of_sitting.list_acts_on_set_aside(after, after.set_aside[-1:]))
@@ -310,6 +316,7 @@ class ProvinceAtWork:
         self.queue_signals(of_sitting.list_acts_on_postponement(after, "Trùng lịch"))
 
     def call_off(self, called: Sitting) -> None:
+        """Cancel the sitting ``called``."""
         after = self._sit(called, Cancel(SECRETARY, "Không họp nữa"))
         self.queue_signals(of_sitting.list_acts_on_cancellation(after, "Không họp nữa"))
 
@@ -328,6 +335,7 @@ class ProvinceAtWork:
     # --- the decision ----------------------------------------------------------------------------
 
     def draft(self) -> None:
+        """Draft a decision for all nominations that await one."""
         listed = self.those_at(S.AWAITING_DECISION)
         new = replace(samples.build_decision(), id=f"d-{len(self.decisions)}", recipients=build_recipients(listed))
         if listed:
@@ -357,6 +365,7 @@ class ProvinceAtWork:
         self._check_change(self.decisions[new.id])
 
     def changes_of(self, grant_id: str) -> list[Decision]:
+        """Return the decisions that correct or cancel this one."""
         return [one for one in self.decisions.values() if one.refers_to == grant_id]
 
     def _as_rendered(self, draft: Decision) -> Decision:
@@ -381,6 +390,7 @@ class ProvinceAtWork:
         return self._save_decision(after)
 
     def leave_out(self, decision: Decision, case_id: str) -> None:
+        """Let the signer strike one recipient from the draft."""
         after = self._decide(decision, StrikeRecipient(SIGNER, case_id, "Chờ xác minh"))
         self.queue_signals(of_decision.list_acts_on_strike(after))
 
@@ -445,6 +455,7 @@ class ProvinceAtWork:
         self._decide(issued, DeclineAnnulment(SIGNER, "Ghi đúng"))
 
     def annul(self, issued: Decision) -> None:
+        """Annul the entry of an issued decision, which makes it a draft again."""
         self._check_annullable(issued)
         draft = self._decide(issued, AnnulEntry(SIGNER, "Chưa ký"))
         if draft.kind.takes_from_lists:

@@ -26,7 +26,12 @@ SCORE_TABLE = ScoreTable(
     bonus_maximum=Decimal(5),
     version=1,
 )
+"""Three criteria worth 100 points (I.1: 60, with evidence; I.2: 20.5; II.1: 19.5), in steps of 0.1.
+
+The bonuses T.1 (4) and T.2 (3) count at most 5 together, and the deduction P.1 is at most 5.
+"""
 FULL = {"I.1": "60", "I.2": "20.5", "II.1": "19.5"}
+"""The maximum of each ordinary criterion, which makes 100 points."""
 
 
 def build_sheet(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:

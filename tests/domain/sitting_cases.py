@@ -16,4 +16,6 @@ def list_member_ids(count: int) -> tuple[str, ...]:
 SECRETARY = build_actor(Role.COUNCIL_SECRETARY)
 CONVENED = build_sitting(SittingStage.CONVENED)
 VOTING = replace(build_sitting(SittingStage.VOTING), present=list_member_ids(12))
+"""The sitting during its vote, with the first twelve of the fifteen members present."""
 EVERY_YES = {item.nomination_id: Choice.YES for item in VOTING.agenda}
+"""A ballot paper that supports both items of the agenda."""

@@ -1,4 +1,8 @@
-"""Counts that end in a tie at the last place, for the tests of what comes after it."""
+"""Counts that end in a tie at the last place, for the tests of what comes after it.
+
+Ten voters vote on four candidates, `A` to `D`, for two places. A candidate needs half of the votes. Tuples of votes
+give the yes votes of the candidates in that order.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -12,9 +16,11 @@ from tests.domain.cases import MERIT, build_ballot, build_ballot_rule, build_can
 ELECTORATE = 10
 SLATE = tuple(build_candidate(name, MERIT) for name in "abcd")
 A, B, C, D = (item.nomination_id for item in SLATE)
+"""The nomination ids of the four candidates."""
 
 
 def build_tie_rule(times: int, tie: TieRule = TieRule.CASTING) -> BallotRule:
+    """Build the rule for two places, which allows ``times`` second ballots before ``tie`` settles a tie."""
     rule = build_ballot_rule(threshold=Ratio(1, 2), quorum=Ratio(1, 2), quota=2, tie=tie)
     return replace(rule, second_ballots=times)
 
@@ -35,4 +41,5 @@ def build_second_count(
 
 
 def list_results(tally: Tally) -> list[str]:
+    """Return each candidate's result, in the order of the slate."""
     return [line.result.value for line in tally.lines]

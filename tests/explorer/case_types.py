@@ -19,6 +19,8 @@ from suyton.domain.sitting.procedure import PROCEDURE as SITTINGS
 
 @dataclass(frozen=True)
 class CaseType:
+    """The procedure of one type of case, and the functions that derive its tasks and signals."""
+
     procedure: Procedure
     list_open_tasks: Callable
     derive_signals: Callable | None = None

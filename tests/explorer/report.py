@@ -8,6 +8,8 @@ from tests.explorer.search import explore
 
 @dataclass(frozen=True)
 class Violation:
+    """A broken rule, with the scenario and the moves that lead to it."""
+
     sentence: str
     scenario: str
     path: tuple[str, ...]
@@ -18,6 +20,8 @@ class Violation:
 
 @dataclass
 class Report:
+    """The violations found in the explored scenarios, and the rows of the procedures that they reached."""
+
     violations: dict[str, Violation] = field(default_factory=dict)
     """By sentence, the violation with the shortest path."""
     rows_reached: set[tuple[str, str]] = field(default_factory=set)

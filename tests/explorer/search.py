@@ -61,6 +61,8 @@ class Edge:
 
 @dataclass
 class Graph:
+    """The states that a scenario can reach, and the moves between them."""
+
     scenario: Scenario
     states: list[State] = field(default_factory=list)
     """The states from which the search went on."""

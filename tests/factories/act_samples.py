@@ -79,6 +79,8 @@ UNDOABLE_NOUNS = ("nomination", "sitting", "round", "exemplar")
 
 @dataclass(frozen=True)
 class Sample:
+    """What an act needs beyond its class's example in order to succeed."""
+
     prepare: Callable[[Any], Any] = lambda case: case
     """Gives a case what the act needs."""
     values: Callable[[Any], Mapping[str, Any]] = lambda case: {}

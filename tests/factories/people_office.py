@@ -43,6 +43,7 @@ def _build_rulebook(own: OwnRules) -> Rulebook:
 
 
 def build_history_row(*facts: ListedFact, name: str = NAME, unit_id: str = UNIT, **details: str) -> HistoryRow:
+    """Build one person's row of an imported list of past awards."""
     return HistoryRow(SubjectIdentity(unit_id, SubjectKind.INDIVIDUAL, name, **details), facts)
 
 
@@ -63,6 +64,7 @@ class PeopleOffice(Registrar):
         self.database.rulebooks.save_rulebooks([self.rulebook], self.now)
 
     def set_allowance_rule(self, award_id: str, **terms: Any) -> None:
+        """Put in force an allowance for the award that refuses whatever exceeds it."""
         request = SetAllowance(
             self.actor("quan-tri"), "a", award_id, "Quy chế", True, if_exceeded=IfExceeded.REFUSE, **terms
         )
@@ -111,6 +113,7 @@ class PeopleOffice(Registrar):
         return self.record_and_reload(record_numbered_paper(numbered, FILE, self.build_act(SYSTEM_ACTOR)))
 
     def build_issue(self, numbered: Decision) -> Step[Decision]:
+        """Build the step that issues the decision, without recording it."""
         request = Issue(self.actor("van-thu"), FILE)
         return request.validate_and_apply(numbered, self.build_act(request.actor), self.rulebook)
 
@@ -124,14 +127,17 @@ class PeopleOffice(Registrar):
         return self.record_request(draft, IssueOnPaper(clerk, number, day, "", scan, None, assignment))
 
     def signal_award(self, grant: Decision) -> list[Nomination]:
+        """Tell the decision's nominations that they are awarded, and return them."""
         decided = {"decision_number": grant.number, "decided_at": grant.signed_at}
         cases = (self.database.case_queries.get_nomination(one.nomination_id) for one in grant.standing)
         return [self.record_system_acts(case, NominationAct.AWARD, **decided) for case in cases]
 
     def grant_award(self, case: Nomination, number: int) -> Nomination:
+        """Draft and issue a decision with this number, and return the awarded nomination."""
         return self.signal_award(self.issue_on_paper(self.draft_decision_for(case), number))[0]
 
     def cancel(self, case: Nomination, number: int) -> Decision:
+        """Cancel the nomination's award by a decision with this number, and return that decision."""
         terms = {"kind": DecisionKind.CANCEL, "ground": CancellationGround.UNLAWFUL_APPRAISAL, "explanation": "Sai"}
         draft = self.draft_change(
             next(self._keys), case.decision_id, (case,), {}, is_on_paper=False, dated_on=None, **terms
@@ -141,12 +147,15 @@ class PeopleOffice(Registrar):
         return cancellation
 
     def join(self, record_id: str, duplicate_id: str) -> Receipt:
+        """Merge a duplicate into the record of the same person."""
         return self.database.subject_records.join(record_id, duplicate_id, "Cùng một người", *self.stamp)
 
     def move(self, record_id: str, unit_id: str) -> str:
+        """Transfer the person to another unit, and return the id of the record there."""
         return self.database.subject_records.carry(record_id, unit_id, *self.stamp).id
 
     def declare(self, record_id: str, fact: Fact) -> str:
+        """Add an unconfirmed fact to the record, and return the fact's id."""
         actor, key, at = self.stamp
         self.database.subject_records.declare(record_id, key, fact, None, actor, key, at)
         return key
@@ -161,6 +170,7 @@ class PeopleOffice(Registrar):
         return self.import_rows(build_history_row(*facts, name=name, unit_id=unit_id, **details))
 
     def import_rows(self, *rows: HistoryRow) -> str:
+        """Import these rows as a list of past awards."""
         imports, store, act = self.database.history_imports, HeldFiles(), self.build_act(self.actor("so-noi-vu"))
         plan = imports.plan_import(rows, "so-noi-vu", range(0))
         file = store.put(BytesIO(act.key.encode()), "text/csv", "list.csv", "history_list")
@@ -176,5 +186,6 @@ class PeopleOffice(Registrar):
         return sorted((one.year, one.decision_number) for one in honours if not one.cancelled)
 
     def list_violations(self, invariant: Invariant) -> list[str]:
+        """Return the subjects that violate this invariant."""
         found = self.database.consistency.find_violations(timedelta())
         return [one.subject for one in found if one.invariant is invariant]

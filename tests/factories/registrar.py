@@ -84,6 +84,7 @@ class Registrar:
         return cls(database, RulePacks.load().select_rulebook_for_year(2023), datetime.now(UTC))
 
     def actor(self, login: str) -> Actor:
+        """Return the account with this login, with its roles."""
         found = {account.login: account.id for account in self.database.accounts.list_accounts()}
         return self.database.accounts.get_actor(found[login])
 
@@ -195,6 +196,7 @@ class Registrar:
         )
 
     def cast_bloc_votes(self, round_: BlocRound, voters: Iterable[str]) -> None:
+        """Let these voters vote yes on every nomination of the round's ballot."""
         self.cast_yes_votes(round_.ballot_id, round_.slate, voters)
 
     def cast_yes_votes(self, ballot_id: str, slate: Iterable[Candidate], voters: Iterable[str]) -> None:
@@ -234,6 +236,7 @@ class Registrar:
         return self.record_nomination_act(blank, NominationAct.PROPOSE, act)
 
     def record_nomination_act(self, one: Nomination, what: NominationAct, act: Act, **ids: Any) -> Nomination:
+        """Record one act on a nomination, set any fields given by keyword, and return the nomination."""
         step = nomination.apply_nomination_act(
             one,
             what,
@@ -247,6 +250,7 @@ class Registrar:
         return self.record_and_reload(step)
 
     def record_system_acts(self, one: Nomination, *acts: NominationAct, **ids: Any) -> Nomination:
+        """Record acts that a round, sitting or decision would signal, and return the nomination."""
         for what in acts:
             one = self.record_nomination_act(one, what, self.build_act(SYSTEM_ACTOR, "Đạt 10/8 phiếu cần thiết"), **ids)
         return one
@@ -256,6 +260,7 @@ class Registrar:
         return self.record_nomination_act(one, NominationAct.PASS_APPRAISAL, self.build_act(self.actor("so-noi-vu")))
 
     def send_notice(self, one: Nomination, code: str, **facts: str) -> None:
+        """Notify the nomination's unit with the message ``code``."""
         given = {"unit": one.unit_name, "award": one.award_id, "until": self.now.isoformat()}
         key, officer = next(self._keys), Role.UNIT_OFFICER
         self.database.cases.notify(Notice(key, officer, one.unit_id, one.chain, code, self.now, facts=given | facts))
@@ -263,6 +268,7 @@ class Registrar:
     # --- council and decisions -------------------------------------------------------------
 
     def record_sitting(self, sitting_id: str, items: Iterable[Nomination], **terms: Any) -> Sitting:
+        """Convene a sitting in half an hour, with these nominations on its agenda."""
         council = self.database.case_queries.get_council("hoi-dong-tdkt")
         blank = blank_sitting(
             sitting_id,
@@ -281,6 +287,7 @@ class Registrar:
         return meeting, [self.record_system_acts(one, placing, sitting_id=sitting_id) for one in items]
 
     def conclude(self, meeting: Sitting, tally: Tally) -> Sitting:
+        """Record this count as the sitting's result."""
         return self.record_and_reload(record_sitting_tally(meeting, tally, self.build_act(SYSTEM_ACTOR)))
 
     def record_attendance(self, meeting: Sitting) -> Sitting:
@@ -303,6 +310,7 @@ class Registrar:
         self.database.ballot_box.open(replace(box, title=meeting.council_name), next(self._keys), self.now)
 
     def draft_decision(self, decision_id: str, items: tuple[Nomination, ...]) -> Decision:
+        """Draft a decision for these nominations, to be signed by the vice-chairman."""
         blank = blank_decision(
             decision_id,
             items[0].award_id,

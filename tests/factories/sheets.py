@@ -17,6 +17,7 @@ FIVE_CRITERIA_TABLE = ScoreTable(
     decimals=1,
     bonus_maximum=Decimal(5),
 )
+"""Three criteria worth 100 points (I.1: 60, with evidence; I.2 and II.1: 20), a bonus T.1 and a deduction P.1."""
 PROOF = DocumentReference("e" * 64, 1200, "application/pdf", "minh-chung.pdf", "evidence")
 
 

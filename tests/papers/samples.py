@@ -18,8 +18,10 @@ SIGNED_AT = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
 ON = date(2024, 1, 5)
 ADDRESS = "https://thidua.example.vn/verify/7K3M9QXT2ABC"
 OFFICE_FILE = read_office_file("bac-kan")
+"""What Bắc Kạn prints on its documents: names, legal bases and recipients of copies."""
 RULES: Rulebook = RulePacks.load(overlay="bac-kan").select_rulebook_for_year(2023)
 MERIT_CITATION = "Đã hoàn thành xuất sắc nhiệm vụ 02 năm liên tục (2022, 2023)"
+"""A recipient's merit: "has performed excellently for two consecutive years"."""
 
 GRANT = Decision(
     id="d-1",
@@ -47,6 +49,7 @@ GRANT = Decision(
     total_vnd=8_100_000,
     fund="Quỹ thi đua, khen thưởng của tỉnh",
 )
+"""An unsigned decision that grants certificates of merit; the decisions below vary it."""
 BY_THE_CHAIRMAN = replace(GRANT, signer_name="Đỗ Quốc Khánh", signer_role=Role.CHAIRMAN)
 FORWARD = replace(
     GRANT,
@@ -56,7 +59,9 @@ FORWARD = replace(
     recipients=(replace(GRANT.recipients[0], prize_vnd=0),),
     total_vnd=0,
 )
+"""A proposal to the Government, which grants its flag itself."""
 UNIT = replace(GRANT.recipients[0], merit="")
+"""The first recipient of `GRANT`, without a merit of its own."""
 CORRECT = replace(
     GRANT,
     kind=DecisionKind.CORRECT,
@@ -66,6 +71,7 @@ CORRECT = replace(
     refers_to_number="2051/QĐ-UBND",
     explanation="Tên đơn vị in thiếu so với quyết định thành lập.",
 )
+"""A decision that corrects the name of `UNIT`."""
 CANCEL = replace(
     GRANT,
     kind=DecisionKind.CANCEL,
@@ -76,6 +82,7 @@ CANCEL = replace(
     ground=CancellationGround.FALSE_DECLARATION,
     explanation="Kết luận thanh tra xác định số liệu báo cáo không đúng.",
 )
+"""A decision that cancels the award of `UNIT`."""
 
 
 def build_long_grant(recipients: int) -> Decision:

@@ -13,6 +13,7 @@ from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 FILES = Path(__file__).with_name("files")
 YEAR = datetime.now(HANOI).year
 PASSING = {"remark": "Đủ hồ sơ"}
+"""The body of a request that passes an appraisal."""
 
 
 class Province:
@@ -28,22 +29,27 @@ class Province:
         return self._clients[login]
 
     async def send_proposal(self, login, papers=KINDS, **body):
+        """Upload a dossier and propose a nomination as this login, and return the response."""
         unit = await self.sign_in(login)
         dossier = [await unit.upload_paper(kind) for kind in papers]
         return await unit.post_act("/nominations", {"dossier": dossier, "summary": "Thành tích"} | body)
 
     async def propose(self, login, **body):
+        """Propose a nomination as this login, and return its API path."""
         answer = await self.send_proposal(login, **body)
         assert answer.status_code == 201, answer.text
         return "/nominations/" + answer.json()["chain"].partition(":")[2]
 
     async def post_act_ok(self, path, body=None):
+        """Post an act as the standing body, and assert its success."""
         await do_with_retries(self.office, path, body or {})
 
     async def read_refusal(self, path, body=None):
+        """Post an act as the standing body, and return the code of its refusal."""
         return (await do_with_retries(self.office, path, body or {}, 409)).json()["code"]
 
     async def wait_until_past(self, case, *stages):
+        """Wait until the case has left these stages, and return its JSON."""
         async with asyncio.timeout(60):
             while (found := await self.office.read(case))["stage"] in stages:  # noqa: ASYNC110
                 await asyncio.sleep(0.05)
@@ -56,10 +62,12 @@ class Province:
         return late and datetime.fromisoformat(late["last_day"]).astimezone(HANOI).date().isoformat()
 
     async def appraise(self, case):
+        """Pass the appraisal, and first waive the deadline if the dossier is late."""
         await self.waive_if_late(case)
         await self.post_act_ok(f"{case}/appraisal", PASSING)
 
     async def convene(self, *cases):
+        """Convene the council for tomorrow on these nominations, and return the sitting's API path."""
         body = {
             "council_id": "hoi-dong-tdkt",
             "meets_at": format_days_ahead(1),
@@ -113,6 +121,7 @@ class Province:
         return decision
 
     async def read_paper(self, case, name, folder="drawn"):
+        """Return the text of one of the case's PDFs."""
         answer = await self.office.get(f"{case}/{folder}/{name}")
         assert answer.is_success, answer.text
         return read_pdf_text(answer.content)

@@ -33,6 +33,8 @@ MAY_RENAME = re.compile(r"^(decision|record|unit)\.|propose|_decision$|take_back
 
 @dataclass(frozen=True)
 class Finding:
+    """A rule that the simulation found broken."""
+
     rule: Invariant | str
     """An invariant, or a rule of the service as a whole, such as ``no_server_error``."""
     kind: str

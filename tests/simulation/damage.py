@@ -8,6 +8,8 @@ DAMAGE, BACK_UP, REPAIR = "damage", "back_up", "repair"
 
 
 class Harm(StrEnum):
+    """A way in which the simulation damages Temporal."""
+
     LOSE = "Temporal loses its data"
     REWIND = "the older copy of Temporal is put back"
     TERMINATE = "a workflow is terminated"

@@ -20,6 +20,8 @@ Opening = Callable[[Director], Awaitable[None]]
 
 @dataclass(frozen=True)
 class Game:
+    """The plan of one simulation run: a scripted opening, and then random steps from a seed."""
+
     seed: int = 0
     opening: Opening | None = None
     opening_steps: float = math.inf

@@ -149,6 +149,8 @@ def _find_nothing(*_, **__) -> set:
 
 @dataclass(frozen=True)
 class Guard:
+    """A check in the product, and the story in which the simulation must notice that it was removed."""
+
     function: str
     story: Opening
     replacement: Callable = _find_nothing

@@ -47,6 +47,8 @@ class Stopped(Exception):
 
 @dataclass
 class Report:
+    """The steps of one run, and what came of them."""
+
     title: str = ""
     steps: list[Step] = field(default_factory=list)
     answers: dict[int, str] = field(default_factory=dict)

@@ -54,10 +54,12 @@ class BlocDriver(CaseDriver):
 
     @property
     def round(self) -> BlocRound:
+        """Read the round from the database."""
         return self.database.case_queries.get_round(self.round_id)
 
     @property
     def round_chain(self) -> str:
+        """The id of the round's workflow, which also names its chain in the audit log."""
         return ids.round_workflow_id(self.round_id)
 
     def build_nomination(self, unit: str, award: str, now: datetime) -> Nomination:
@@ -97,6 +99,7 @@ class BlocDriver(CaseDriver):
         await self.send_update(self.round_chain, AdoptScores(self.leader, adopted))
 
     async def open_ballot(self, closes_in: timedelta = timedelta(days=1)) -> str:
+        """Open the round's first ballot, and return its id."""
         request = OpenBallot(self.leader, await self.now() + closes_in)
         await self.send_update(self.round_chain, request)
         return f"{self.round_id}.b1"
@@ -136,5 +139,6 @@ class BlocDriver(CaseDriver):
             self.database.turnout_outbox.delete_sent_updates([pending.id])
 
     async def report_round(self, key: str = "") -> Receipt:
+        """Report the round's result to the standing body."""
         request = ReportRound(self.leader, remark="Báo cáo của khối")
         return await self.send_update(self.round_chain, request, key=key)

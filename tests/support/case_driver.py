@@ -39,6 +39,7 @@ from workflows.messages import NominationCase
 from workflows.nomination import NominationWorkflow
 
 UNITS = ("ban-dan-toc", "so-van-hoa", "so-lao-dong", "so-giao-duc", "so-khoa-hoc")
+"""The bloc's five units. The fourth leads it, and the fifth is its deputy."""
 FIRST_UNIT, SECOND_UNIT = UNITS[:2]
 FOREVER = 100_000
 """A history limit that no test reaches."""
@@ -47,6 +48,7 @@ TWO_DAYS = timedelta(days=2)
 """By then every ballot is over that nobody set another time for."""
 
 INVENTED = Citation("đặt ra để thử", confirmed=False)
+"""The source of a rule that is made up for a test."""
 
 DOSSIER = tuple(
     DocumentReference(sha256(kind.encode()).hexdigest(), len(kind), "application/pdf", kind=kind)
@@ -92,6 +94,7 @@ class CaseDriver:
         return await self.environment.get_current_time()
 
     async def time_from_now(self, **ahead: int) -> datetime:
+        """Return the time that is a span such as ``days=3`` ahead of the workflows' clock."""
         return await self.now() + timedelta(**ahead)
 
     @property
@@ -123,6 +126,7 @@ class CaseDriver:
 
     @property
     def officers(self) -> list[Actor]:
+        """One officer of each unit, who are the voters of the bloc's ballot."""
         return [self.officer(unit) for unit in self.units]
 
     @property

@@ -90,6 +90,7 @@ class Office(BlocDriver):
         return names
 
     async def create_nomination_at(self, stage: str) -> str:
+        """Bring a new nomination to this stage, and return its id."""
         (name,) = await self.create_nominations_at(1, stage)
         return name
 
@@ -106,6 +107,7 @@ class Office(BlocDriver):
         return [*names, await self.put_in_draft(*names)]
 
     async def put_to_vote(self, *names: str) -> None:
+        """Open the bloc's ballot, and wait until these nominations are on it."""
         await self.open_ballot()
         await self.wait_for_stage(names, "in_ballot")
 
@@ -115,6 +117,7 @@ class Office(BlocDriver):
         await self.wait_for_stage(names, "acclaimed")
 
     async def send_to_appraisal(self, *names: str) -> None:
+        """Report the round, and wait until these nominations are in appraisal."""
         await self.report_round()
         await self.wait_for_stage(names, "in_appraisal")
 
@@ -155,13 +158,16 @@ class Office(BlocDriver):
         assert self.get_stage(nomination) == "awaiting_council"
 
     async def refuse(self, nomination: str, reason: str, ground: RefusalGround) -> Nomination:
+        """Refuse the nomination as the standing body."""
         return await self.act_on_nomination(nomination, Refuse(self.standing, reason, ground))
 
     async def open_hold(self, nomination: str) -> Nomination:
+        """Put the nomination on hold because of an inspection."""
         request = OpenHold(self.standing, HoldCause.INSPECTION, "Đang thanh tra")
         return await self.act_on_nomination(nomination, request)
 
     async def close_hold(self, nomination: str, found: HoldConclusion = HoldConclusion.NO_FAULT) -> Nomination:
+        """Conclude the nomination's first hold with this finding."""
         return await self.act_on_nomination(nomination, CloseHold(self.standing, "h1", found, "Đã có kết luận"))
 
     # --- the council -------------------------------------------------------------------------------
@@ -194,6 +200,7 @@ class Office(BlocDriver):
     async def record_presence(
         self, sitting_id: str, present: Sequence[Actor], closes_in: timedelta = timedelta(days=2)
     ) -> Receipt:
+        """Record who attends the sitting, which opens its vote."""
         now = await self.now()
         request = RecordPresence(
             self.secretary, tuple(one.account_id for one in present), now + closes_in, now + timedelta(minutes=2)
@@ -201,11 +208,13 @@ class Office(BlocDriver):
         return await self.send_update(f"sitting:{sitting_id}", request)
 
     async def give_opinion(self, sitting_id: str, by: Actor, choices: Mapping[str, Choice]) -> Receipt:
+        """Send an absent member's written vote."""
         return await self.send_update(f"sitting:{sitting_id}", GiveOpinion(by, choices))
 
     async def set_item_aside(
         self, sitting_id: str, nomination: str, way: Aside, cause: HoldCause | None = None
     ) -> None:
+        """Take a nomination off the sitting's agenda."""
         request = SetAsideItem(self.secretary, nomination, way, "Cần làm rõ thêm", cause)
         await self.send_update(f"sitting:{sitting_id}", request)
 
@@ -268,6 +277,7 @@ class Office(BlocDriver):
         )
 
     async def prepare_pdf(self, decision_id: str, by: Actor | None = None) -> Receipt:
+        """Have the decision's PDF rendered for signing."""
         return await self.send_update(f"decision:{decision_id}", Prepare(by or self.signer))
 
     async def sign_pdf(self, decision_id: str, by: Actor | None = None) -> Receipt:

@@ -17,6 +17,7 @@ from tests.support.office import Office
 
 SIGNER, CHAIRMAN, SEAL_OF = "pho-chu-tich", "chu-tich", seal_holder_id("bac-kan")
 CODE = "7K3M9QXT24ND"
+"""The code with which the public can look the decision up."""
 
 
 @dataclass(frozen=True)
@@ -32,23 +33,28 @@ class SigningOffice:
 
     @property
     def now(self) -> Decision:
+        """The decision as the database has it now."""
         return self.database.case_queries.get_decision(self.decision_id)
 
     def file(self, stage: str) -> bytes:
+        """Return the PDF in this field of the decision, such as ``issued_paper``."""
         return self.office.read_file(getattr(self.now, stage))
 
     async def sign(self, secret: str = PASSWORD) -> None:
         await self.signing.sign_decision(self.office.signer, "k-sign", self.decision_id, secret)
 
     async def issue(self, secret: str = PASSWORD) -> None:
+        """Number, seal, issue and publish the signed decision as the records clerk."""
         await self.signing.seal_and_issue_decision(self.office.clerk, "k-issue", self.decision_id, secret, True)
 
     async def sign_and_issue(self) -> bytes:
+        """Sign and issue the decision, and return the issued PDF."""
         await self.sign()
         await self.issue()
         return self.file("issued_paper")
 
     async def examine(self, pdf: bytes) -> CheckedFile:
+        """Verify a PDF as the public check does."""
         examiner = SandboxedExaminer(self.trust)
         return await asyncio.to_thread(verify_and_look_up_pdf, self.database, examiner, io.BytesIO(pdf))
 

@@ -99,6 +99,8 @@ async def fail_alone() -> None:
 
 @workflow.defn
 class Faulty:
+    """A workflow whose activity fails, and which then raises an unexpected error itself."""
+
     @workflow.run
     async def run(self) -> None:
         try:

@@ -1,4 +1,8 @@
-"""People, cases and ballots for persistence tests, made by the domain as the workflows make them."""
+"""People, cases and ballots for persistence tests, made by the domain as the workflows make them.
+
+A ``new_…`` function returns a case before its first act. A ``build_…_step`` function returns a step (the new state and
+its audit entry) that the test then records in the database.
+"""
 
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -34,13 +38,16 @@ NOW = datetime(2023, 11, 2, 3, 4, 5, 678901, tzinfo=UTC)
 LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)
 PACK = {"pack_id": "2022", "pack_sha256": "cd" * 32, "pack_reason": "Năm 2023"}
 PAPER = DocumentReference("ab" * 32, 1234, "application/pdf", "tờ trình.pdf", "submission_letter")
+"""A submission letter, which also stands in for any other file."""
 
 
 def add_to_now(**span: float) -> datetime:
+    """Return `NOW` plus a span such as ``days=3``."""
     return NOW + timedelta(**span)
 
 
 def build_actor_with_roles(account_id: str, *held: tuple[Role, str]) -> Actor:
+    """Build an actor from pairs of a role and the id of its scope."""
     appointments = tuple(Appointment(role, scope, LONG_AGO) for role, scope in held)
     return Actor(account_id, f"Người {account_id}", appointments)
 
@@ -55,9 +62,11 @@ CHAIRMAN = build_actor_with_roles("chu-tich", (Role.CHAIRMAN, "bac-kan"))
 SIGNER = build_actor_with_roles("pho-chu-tich", (Role.VICE_CHAIRMAN, "bac-kan"))
 CLERK = build_actor_with_roles("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
 ASSIGNMENT = Assignment("a1", "bac-kan", "chu-tich", "pho-chu-tich", LONG_AGO)
+"""The chairman's delegation that lets `SIGNER` sign decisions."""
 
 
 def build_keyed_act(key: str, actor: Actor, at: datetime = NOW, reason: str = "") -> Act:
+    """Build an act with this idempotency key."""
     return Act(key, actor, at, reason)
 
 
@@ -77,6 +86,7 @@ def redate_step(step: Step[CaseT], at: datetime) -> Step[CaseT]:
 
 
 def new_nomination(unit_id: str = "ban-dan-toc", year: int = 2023) -> Nomination:
+    """Build the unit's nomination for the flag in the bloc ``vhxh``."""
     name = "Ban Dân tộc" if unit_id == "ban-dan-toc" else f"Đơn vị {unit_id}"
     summary = "Dẫn đầu phong trào thi đua"
     return blank_nomination(f"{year}.vhxh", unit_id, FLAG, NOW, unit_name=name, summary=summary, **PACK)
@@ -126,6 +136,7 @@ def build_candidate(nominated: Nomination) -> Candidate:
 
 
 def new_round(units: int = 3, year: int = 2023) -> BlocRound:
+    """Build a round of the bloc ``vhxh`` with the units ``u0``, ``u1`` and so on; ``u0`` leads it."""
     scores = tuple(ScoreLine(f"u{n}", f"Đơn vị {n}") for n in range(units))
     led = BlocYear("vhxh", year, "u0", "u1", ())
     return blank_round(led, NOW, bloc_name="Khối Văn hóa - Xã hội", scores=scores, **PACK)
@@ -136,6 +147,7 @@ def build_open_round_step(year: int = 2023) -> Step[BlocRound]:
 
 
 def build_scoring_step(round_: BlocRound, unit_id: str, score: str, key: str) -> Step[BlocRound]:
+    """Build a step that gives the unit this self-score."""
     lines = tuple(
         replace(line, self_score=Decimal(score)) if line.unit_id == unit_id else line for line in round_.scores
     )
@@ -144,6 +156,7 @@ def build_scoring_step(round_: BlocRound, unit_id: str, score: str, key: str) ->
 
 
 def new_sitting(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Sitting:
+    """Build a sitting of five members, in three days, with these nominations on its agenda."""
     seats = tuple(Seat(f"uv-{n}", f"Ủy viên {n}", "member", n < 2) for n in range(5))
     name = "Hội đồng Thi đua - Khen thưởng"
     council = Council("hoi-dong-tdkt", name, "bac-kan", "12/QĐ-UBND", seats)
@@ -156,6 +169,7 @@ def build_convene_step(items: tuple[Nomination, ...], sitting_id: str = "s-1") -
 
 
 def new_decision(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Decision:
+    """Build a decision that grants the flag to these nominations."""
     return blank_decision(
         decision_id,
         FLAG,
@@ -172,6 +186,7 @@ def build_draft_step(items: tuple[Nomination, ...], decision_id: str = "d-1") ->
 
 
 def build_prepare_step(decision: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()) -> Step[Decision]:
+    """Build the step in which the signer has the decision's PDF rendered for signing."""
     draft = decision_issue.with_signing_capacity(decision, ASSIGNMENT, build_keyed_act("", SIGNER, at))
     rendered = DrawnPaper(draft, names or decision.recipients, PAPER)
     return apply_with_key(decision, Prepare(SIGNER, rendered), f"{decision.id}:prepare", at)
@@ -187,6 +202,7 @@ def build_number_step(decision: Decision, at: datetime = NOW) -> Step[Decision]:
 
 
 def record_numbered_paper(decision: Decision) -> Step[Decision]:
+    """Build the step that attaches the PDF with the decision's number filled in."""
     return decision_issue.record_numbered_paper(decision, PAPER, build_keyed_act(f"{decision.id}:filled", SYSTEM_ACTOR))
 
 
@@ -195,9 +211,11 @@ def build_issue_step(decision: Decision) -> Step[Decision]:
 
 
 RULE = BallotRule(Ratio(4, 5), Ratio(2, 3), True, 1, Citation("Điều 30", False))
+"""A secret ballot for one place, with a threshold of 4/5 and a quorum of 2/3."""
 
 
 def unit_ballot(voters: int = 3, ballot_id: str = "2023.vhxh.b1") -> Ballot:
+    """Build a bloc's ballot on two nominations for the flag, with the voters ``u0``, ``u1`` and so on."""
     return Ballot(
         id=ballot_id,
         owner="round:2023.vhxh",
@@ -215,11 +233,13 @@ def unit_ballot(voters: int = 3, ballot_id: str = "2023.vhxh.b1") -> Ballot:
 
 
 def tally(ballot_id: str = "2023.vhxh.b1") -> Tally:
+    """Build a count in which the usual nomination gets two of the three votes that it needs."""
     line = TallyLine(new_nomination().id, "Ban Dân tộc", FLAG, 2, 1, 0, 3, LineResult.BELOW_THRESHOLD)
     return Tally(ballot_id, 3, 3, 2, True, (line,))
 
 
 def second_ballot() -> SecondBallot:
+    """Build a second ballot in which each voter chooses one of two nominations."""
     again = replace(RULE, second_ballots=1, form=PaperForm.CHOOSE, choose_at_most=1)
     slate = unit_ballot().slate
     return SecondBallot(1, slate, (AwardBallotRule(FLAG, again),), tally())

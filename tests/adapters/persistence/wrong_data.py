@@ -47,6 +47,7 @@ class Awards:
         database.rulebooks.save_rulebooks(load_rule_packs().packs(), samples.LONG_AGO)
 
     def case(self, case_id: str) -> Nomination:
+        """Read a nomination from the database."""
         return self.database.case_queries.get_nomination(case_id)
 
     def propose(self, case_id: str = "n1", **fields: Any) -> Nomination:
@@ -62,16 +63,19 @@ class Awards:
         return samples.store_nomination(self.database, stage, subject_kind=SubjectKind.INDIVIDUAL, **fields)
 
     def grant(self, case_id: str = "n1", number: int = 7, **terms: Any) -> Decision:
+        """Propose a nomination, and issue the decision ``d-<number>``, which grants its award."""
         case = self.propose(case_id)
         blank = replace(samples.new_decision((), f"d-{number}"), award_id=MERIT)
         priced = with_calculated_prizes(replace(blank, recipients=build_recipients([case])), self.rulebook, NOW)
         return self.issue(priced, number, **terms)
 
     def correct(self, grant: Decision, name: str, number: int = 8, **terms: Any) -> Decision:
+        """Issue a decision that corrects the name of the grant's first recipient."""
         names = {grant.standing[0].nomination_id: name}
         return self.issue(self._change(grant, number, DecisionKind.CORRECT, names), number, **terms)
 
     def cancel(self, grant: Decision, number: int = 9, **terms: Any) -> Decision:
+        """Issue a decision that cancels the grant for a false declaration."""
         draft = self._change(grant, number, DecisionKind.CANCEL, {})
         draft = replace(draft, ground=CancellationGround.FALSE_DECLARATION)
         return self.issue(draft, number, **terms)
@@ -89,6 +93,7 @@ class Awards:
         )
 
     def issue(self, blank: Decision, number: int, *, is_heard: bool = True) -> Decision:
+        """Draft, print and issue a decision on paper; its nominations learn of the issue only if ``is_heard``."""
         draft = self._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING_OFFICER))
         self.signal(outcomes.list_acts_on_drafting(draft))
         self.database.paper_entries.record_print(draft, NOW, shows_version=True)
@@ -104,6 +109,7 @@ class Awards:
         return self.database.cases.record_decision(step).decision
 
     def signal(self, acts: Iterable[AddressedAct]) -> None:
+        """Deliver a decision's messages to its nominations."""
         for case_id, body in acts:
             act = Act(body.key, SYSTEM_ACTOR, samples.add_to_now(hours=1), body.reason)
             step = record_act_from_other_case(self.case(case_id), body, act, self.rulebook)
@@ -112,6 +118,7 @@ class Awards:
                 self.announce(step.state)
 
     def announce(self, case: Nomination) -> None:
+        """Notify the unit of the stage that its nomination has reached."""
         to, code = (Role.UNIT_OFFICER, case.unit_id), f"nomination_{case.stage}"
         facts = build_notification_facts(case)
         notice = Notice(uuid4().hex, *to, case.chain, code, case.stage_since, facts=facts)

@@ -45,6 +45,7 @@ FORMATS = {
     "people": lambda mapping: build_staff_spreadsheet_format(CONTEXT, mapping),
     "units": lambda mapping: build_unit_spreadsheet_format(CONTEXT, mapping),
 }
+"""By the kind of list: a function that builds its import format from a mapping of columns."""
 MERIT = "provincial_certificate_of_merit"
 
 
@@ -58,6 +59,7 @@ def build_book(text, *merged):
 
 
 def parse_book(kind, book, mapping=None, saved=None):
+    """Save the workbook, and parse it as a list of this kind, which is a key of `FORMATS`."""
     mapping = mapping or SpreadsheetMapping()
     return parse_spreadsheet(BytesIO(save_workbook(book)), FORMATS[kind](mapping), mapping, saved)
 

@@ -13,8 +13,11 @@ SECRETARY, OFFICE = build_actor(Role.COUNCIL_SECRETARY), build_actor(Role.STANDI
 CONVENED = build_sitting(SittingStage.CONVENED)
 ITEM_ID = CONVENED.agenda[0].nomination_id
 CONVENED = replace(CONVENED, agenda=CONVENED.agenda[:1])
+"""A convened sitting of fifteen members with one item on its agenda."""
 PRESENT = tuple(seat.account_id for seat in CONVENED.voting[:14])
 ENTRY = EnterPaperCount(
     SECRETARY, NOW - timedelta(days=9), 14, (PaperVotes(ITEM_ID, 13, 1, 1),), PRESENT, 1, build_document("x")
 )
+"""The secretary's entry of a vote on paper nine days ago: 14 members were present, and the item got 13 yes votes."""
 ENTERED = apply_request(CONVENED, ENTRY).state
+"""The sitting while `ENTRY` awaits its confirmation."""

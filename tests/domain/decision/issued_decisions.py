@@ -15,8 +15,10 @@ ISSUED = replace(
     issued_paper=build_document("issued"),
 )
 FIRST, SECOND = ISSUED.recipients
+"""The two recipients of `ISSUED`, whose nominations are ``n1`` and ``n2``."""
 
 
 def build_changing_decision(kind: DecisionKind, *names: str, stage: DecisionStage = DecisionStage.ISSUED) -> Decision:
+    """Build a decision of this kind that names the given nominations of `ISSUED`."""
     named = tuple(one for one in ISSUED.recipients if one.nomination_id in names)
     return replace(ISSUED, id=f"d-{kind}", kind=kind, recipients=named, number="9/QĐ-UBND", stage=stage)

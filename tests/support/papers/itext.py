@@ -41,6 +41,8 @@ class OwnBox:
 
 
 class IText:
+    """Signs PDFs with iText in another process, as a signer's own software would."""
+
     def __init__(self, process: "subprocess.Popen[str]") -> None:
         self._process = process
 

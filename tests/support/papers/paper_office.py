@@ -52,6 +52,8 @@ async def do_act(person: ApiClient, path: str, body: Json) -> str:
 
 @dataclass
 class PaperOffice:
+    """API clients for the unit ``so-y-te``, the standing body, the records clerk, the signer and the chairman."""
+
     client: httpx.AsyncClient
     unit: ApiClient
     standing: ApiClient
@@ -95,6 +97,7 @@ class PaperOffice:
         return answer.content
 
     async def upload(self, content, name="trang.jpg"):
+        """Upload the scan of a signed original as the clerk, and return its reference."""
         answer = await self.clerk.upload(name, "paper_original", content)
         assert answer.status_code == 201, answer.text
         return answer.json()
@@ -105,6 +108,7 @@ class PaperOffice:
         return {"photos": [await self.upload(photo) for photo in photos]}
 
     async def enter(self, draft, **entry):
+        """Enter the signed original of a draft, by default with a new number and today's date; return the response."""
         entry = {"number": next(_numbers), "signed_on": format_day_ahead()} | entry
         return await send_with_retries(self.clerk, f"{draft}/paper-original", entry)
 

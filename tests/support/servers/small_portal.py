@@ -19,6 +19,8 @@ PROCEDURE = "1.000898"
 
 
 class SmallPortal:
+    """A stand-in for the public service portal, which keeps its dossiers and files in memory."""
+
     def __init__(self) -> None:
         self.dossiers: dict[str, Json] = {}
         self.progress: list[Json] = []

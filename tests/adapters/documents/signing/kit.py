@@ -25,7 +25,9 @@ from tests.papers.samples import GRANT, build_paper_content
 from tests.support.papers.pki import Authority, IssuedCertificate, write_keys, write_trust
 
 CHAIRMAN, SEAL_HOLDER, SECRET = "chu-tich", "seal:bac-kan", "mật khẩu 2024"
+"""The holders of the signer's key and of the province's seal, and the password of both keys."""
 ON_TOKEN = "pho-chu-tich"
+"""The holder of a key on a hardware token."""
 SIGNED_AT = datetime(2024, 1, 5, 2, 30, tzinfo=UTC)
 NUMBER_GIVEN = "2051/QĐ-UBND"
 DATE_LINE = "Bắc Kạn, ngày 05 tháng 01 năm 2024"
@@ -74,6 +76,7 @@ class SigningKit:
         write_keys(self.folder / "keys", {holder: issued}, SECRET)
 
     def sign_as(self, holder: str, pdf: bytes, at: datetime = SIGNED_AT) -> bytes:
+        """Sign the PDF with the holder's key, in the field of the seal or of the signature."""
         field = SEAL if holder == SEAL_HOLDER else SIGNATURE
         return self.signer.sign(pdf, SignatureSpec(holder, field, at), SECRET)
 
@@ -93,16 +96,20 @@ class SigningKit:
 
     @cached_property
     def paper(self) -> bytes:
+        """A decision's unsigned PDF, with empty fields for its number and date."""
         return FIELDS.add_empty_fields(render_decision())
 
     @cached_property
     def signed(self) -> bytes:
+        """`paper` with the chairman's signature."""
         return self.sign_as(CHAIRMAN, self.paper)
 
     @cached_property
     def numbered(self) -> bytes:
+        """`signed` with its number and date filled in."""
         return FIELDS.fill_number_and_date(self.signed, NUMBER_GIVEN, DATE_LINE)
 
     @cached_property
     def sealed(self) -> bytes:
+        """`numbered` with the province's seal, as it is issued."""
         return self.sign_as(SEAL_HOLDER, self.numbered)

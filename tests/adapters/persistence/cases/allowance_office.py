@@ -24,10 +24,13 @@ A = NominationAct
 FIGHTER, GRASSROOTS, WORKER = "provincial_emulation_fighter", "grassroots_emulation_fighter", "advanced_worker"
 UNIT, OTHER = "so-y-te", "ban-dan-toc"
 PER_UNIT = {"per": AllowanceScope.UNIT, "if_exceeded": IfExceeded.REFUSE}
+"""The terms of an allowance that each unit has, and that refuses whatever exceeds it."""
 YEAR = 2026
 
 
 class AllowanceOffice(Registrar):
+    """A registrar that nominates individuals in `YEAR` under an allowance, a limit on the number of awards."""
+
     def build_act(self, *args):
         """Check the stored excesses after the last act, and refresh them. So every test tries them too."""
         self.refresh_excesses()
@@ -40,6 +43,7 @@ class AllowanceOffice(Registrar):
         self.database.excesses.refresh()
 
     def use_rules(self, award_id="", **terms):
+        """Put an allowance with these terms in force for the award, or no allowance without terms."""
         own = OwnRules()
         if terms:
             request = SetAllowance(self.actor("quan-tri"), "a", award_id, "Quy chế", True, **terms)
@@ -58,6 +62,7 @@ class AllowanceOffice(Registrar):
         self.use_rules(FIGHTER, number=number, **PER_UNIT | terms)
 
     def award(self, case, number):
+        """Grant the award by a decision that is issued on paper with this number."""
         grant = self.draft_decision(f"d{number}", (case,))
         case = self.record_system_acts(case, A.PLACE_ON_DECISION, decision_id=grant.id)
         self.issue_on_paper(grant, number)
@@ -85,9 +90,11 @@ class AllowanceOffice(Registrar):
         return self.record_request(case, request_class(self.actor(case.unit_id), *args))
 
     def undo(self, case):
+        """Undo the last act on the nomination."""
         return self.request_as_standing_body(case, TakeBack, "", self.database.cases.nomination_before(case))
 
     def recommend(self, case, sitting_id):
+        """Pass the nomination through its appraisal and the council."""
         return self.record_system_acts(self.appraise(case), A.PLACE_ON_AGENDA, A.RECOMMEND, sitting_id=sitting_id)
 
     def issue_on_paper(self, draft, number):
@@ -101,12 +108,15 @@ class AllowanceOffice(Registrar):
         )
 
     def list_used_and_allowed(self, case):
+        """Return how many places are used and how many exist, for each allowance of the nomination."""
         return [(one.used, one.size) for one in self.database.allowances.list_uses([case])[case.id]]
 
     def list_excesses(self):
+        """Return the id of each nomination that exceeds an allowance, with the reason given for it."""
         found = self.database.excesses.list_cases_over_allowance(YEAR)
         return [(one.case.id, one.case.allowance_reason and one.case.allowance_reason.text) for one in found]
 
     def list_violations(self):
+        """Return the subjects that violate the invariant `WITHIN_ALLOWANCE`."""
         found = self.database.consistency.find_violations()
         return [one.subject for one in found if one.invariant is Invariant.WITHIN_ALLOWANCE]

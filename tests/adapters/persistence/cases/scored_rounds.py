@@ -16,12 +16,14 @@ OFFICER = build_person("u0", (Role.UNIT_OFFICER, "u0"))
 
 
 def record_table(database: Database, before: BlocRound, table: ScoreTable, key: str) -> BlocRound:
+    """Record that the leader adopts this score table, and return the round."""
     step = apply_with_key(before, build_adoption_request(LEADER, table, "Sửa"), key)
     database.cases.record_round(step)
     return step.state
 
 
 def open_round_with_table(database: Database) -> BlocRound:
+    """Record an open round that is scored by `FIVE_CRITERIA_TABLE`."""
     opened = samples.build_open_round_step()
     database.cases.record_round(opened)
     return record_table(database, opened.state, FIVE_CRITERIA_TABLE, "table")
