@@ -15,7 +15,7 @@ from tests.adapters.persistence.samples import NOW, build_officer
 
 BALLOT = samples.unit_ballot()
 PAPER = {one.nomination_id: Choice.NO for one in BALLOT.slate}
-WANTED = BallotCount(BALLOT, (), (), "count", NOW)
+WANTED = BallotCount(BALLOT, opinions=(), ranking=(), key="count", at=NOW)
 
 
 def fill_box(database: Database, *voters: str) -> BallotActivities:

@@ -51,7 +51,7 @@ def store_refused_case(database: Database, unit_id: str, *files: DocumentReferen
 
 def record_destruction(database: Database, case: Nomination) -> None:
     """Record in the audit log that the dossier is destroyed, but leave its files in the store."""
-    request = DestroyDossier(samples.CLERK, "Hết thời hạn lưu", date.min)
+    request = DestroyDossier(samples.CLERK, "Hết thời hạn lưu", keep_until=date.min)
     database.cases.record_nomination(apply_with_key(case, request, "destroy"))
 
 

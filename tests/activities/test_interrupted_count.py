@@ -17,7 +17,7 @@ from tests.adapters.persistence.samples import NOW, build_officer
 BALLOT = samples.unit_ballot()
 FIRST, SECOND = (candidate.nomination_id for candidate in BALLOT.slate)
 PAPER: Choices = {FIRST: Choice.YES, SECOND: Choice.NO}
-WANTED = BallotCount(BALLOT, (), (), "count", NOW)
+WANTED = BallotCount(BALLOT, opinions=(), ranking=(), key="count", at=NOW)
 
 
 class Killed(BaseException):

@@ -20,12 +20,12 @@ HOUR = 60
 
 
 def test_a_seed_gives_the_same_faults_each_time_and_another_seed_others():
-    assert plan(7, HOUR) == plan(7, HOUR)
-    assert plan(7, HOUR) != plan(8, HOUR)
+    assert plan(seed=7, minutes=HOUR) == plan(seed=7, minutes=HOUR)
+    assert plan(seed=7, minutes=HOUR) != plan(seed=8, minutes=HOUR)
 
 
 def test_within_an_hour_everything_goes_wrong_never_twice_at_once_and_is_well_at_its_end():
-    faults = plan(7, HOUR)
+    faults = plan(seed=7, minutes=HOUR)
     assert {fault.kind for fault in faults} == {*FAULT_KINDS, "backup", "restore"}
     assert max(fault.at + fault.seconds for fault in faults) <= HOUR * 60
     for target in {fault.target for fault in faults}:
@@ -93,13 +93,17 @@ def _entry(chain: str) -> Entry:
 
 def _row(entry: Entry) -> DatabaseRow:
     """Return the entry as a database row."""
-    place = {"sequence": 1, "previous_hash": GENESIS_HASH, "hash": compute_entry_hash(GENESIS_HASH, 1, entry)}
+    place = {
+        "sequence": 1,
+        "previous_hash": GENESIS_HASH,
+        "hash": compute_entry_hash(GENESIS_HASH, sequence=1, entry=entry),
+    }
     return asdict(entry) | place
 
 
 def _acknowledged(entry: Entry, path: str, receipt: DatabaseRow) -> DatabaseRow:
     """Return the entry as a journal line."""
-    receipt |= {"sequence": 1, "hash": compute_entry_hash(GENESIS_HASH, 1, entry)}
+    receipt |= {"sequence": 1, "hash": compute_entry_hash(GENESIS_HASH, sequence=1, entry=entry)}
     choices = {"choices": {"n": "yes"}}
     return {"by": "u", "key": path, "path": path, "asked": choices, "status": 200, "told": receipt}
 

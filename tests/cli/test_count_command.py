@@ -47,7 +47,7 @@ def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(tmp_
 
 
 def test_an_altered_total_is_shown_beside_what_the_papers_come_to(tmp_path, capsys):
-    assert _verify(tmp_path, with_votes(COUNT, 9)) == 1
+    assert _verify(tmp_path, with_votes(COUNT, yes=9)) == 1
     told = capsys.readouterr().out
     assert "công bố 9 đồng ý, 1 không đồng ý" in told
     assert "đếm lại 8 đồng ý, 1 không đồng ý" in told
@@ -55,9 +55,9 @@ def test_an_altered_total_is_shown_beside_what_the_papers_come_to(tmp_path, caps
 
 
 def test_a_receipt_is_looked_for_when_it_is_given(tmp_path, capsys):
-    assert _verify(tmp_path, COUNT, "--receipt", fake_paper_hash(2)) == 0
-    assert f"✓ Phiếu có mã {fake_paper_hash(2)} nằm trong hòm." in capsys.readouterr().out
-    assert _verify(tmp_path, COUNT, "--receipt", fake_paper_hash(77)) == 1
+    assert _verify(tmp_path, COUNT, "--receipt", fake_paper_hash(number=2)) == 0
+    assert f"✓ Phiếu có mã {fake_paper_hash(number=2)} nằm trong hòm." in capsys.readouterr().out
+    assert _verify(tmp_path, COUNT, "--receipt", fake_paper_hash(number=77)) == 1
     assert "✗ Không có phiếu nào" in capsys.readouterr().out
 
 

@@ -1,4 +1,7 @@
-"""``suyton rules``: what it prints, and the one line it prints instead where something is wrong."""
+"""``suyton rules``: what it prints, and the one line it prints instead where something is wrong.
+
+The fixture `rule_files` is the test's own copy of the rule packs, which it edits and then loads.
+"""
 
 import re
 import shutil

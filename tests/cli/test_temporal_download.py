@@ -49,7 +49,7 @@ def put_program(path: Path, content: str) -> Path:
 
 
 def test_a_program_on_the_path_is_taken_as_it_is(tmp_path):
-    there = put_program(tmp_path / "bin" / "temporal", "")
+    there = put_program(tmp_path / "bin" / "temporal", content="")
     assert find_or_download_temporal_cli() == there
 
 

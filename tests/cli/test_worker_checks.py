@@ -83,7 +83,7 @@ async def test_a_worker_waits_for_the_migration_and_for_temporal(settings, sqlit
         await wait_for_problem(settings, "worker_schema")
         assert "worker_schema" in await find_troubles(settings, sqlite_database)
         set_revision(sqlite_database, get_latest_migration_revision())
-        await wait_for_problem(settings, None)
+        await wait_for_problem(settings, problem=None)
         assert (await find_troubles(settings, sqlite_database), failures) == ([], [])
 
 
@@ -92,7 +92,7 @@ async def test_a_worker_with_other_keys_is_named(settings, sqlite_database, tmp_
     create_key_file(right.payload_keys_file)
     create_key_file(wrong.payload_keys_file)
     async with running_worker(wrong, monkeypatch):
-        await wait_for_problem(wrong, None)
+        await wait_for_problem(wrong, problem=None)
         assert await find_troubles(right, sqlite_database) == ["worker_keys"]
         client = await connect_from_settings(right, read_payload_keys(right))
         await client.start_workflow("Any", "encrypted", id="open-case", task_queue="nobody")

@@ -74,7 +74,7 @@ async def test_cases_rounds_and_sittings_keep_their_rules_and_new_cases_get_the_
         for case in (convened, waiting, certificate):
             await province.appraise(case)
         sitting = await province.convene(convened)
-        opening = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": format_days_ahead(1)}
+        opening = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": format_days_ahead(days=1)}
         round_ = "/rounds/" + await (await province.sign_in("truong-khoi")).open_case("/rounds", opening)
         round_edition = await read_edition(province, round_)
 

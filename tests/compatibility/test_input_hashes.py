@@ -45,7 +45,15 @@ def test_a_proposal_keeps_its_hash_with_its_nominee():
 
 
 def test_a_new_field_changes_the_hash_once_it_is_set_even_to_zero():
-    assert len({JoinMovement(ACTOR, "u", (), "t", count).with_input_hash().asked for count in (None, 0, 1)}) == 3
+    assert (
+        len(
+            {
+                JoinMovement(ACTOR, "u", award_ids=(), targets="t", headcount=count).with_input_hash().asked
+                for count in (None, 0, 1)
+            }
+        )
+        == 3
+    )
 
 
 def test_the_hash_of_the_version_that_hashed_new_fields_at_their_default_is_accepted():

@@ -37,7 +37,9 @@ def build_council_count(papers=9):
     """Count some papers of a council of ten, whose quorum of seven goes by votes."""
     count = counts.build_published_count_from_letters()
     ballot = replace(count.ballot, voter_role=Role.COUNCIL_MEMBER, quorum_by_votes=True)
-    return build_published_count(ballot, count.sealed[:papers], count.papers[:papers], (), count.ranking)
+    return build_published_count(
+        ballot, count.sealed[:papers], count.papers[:papers], opinions=(), ranking=count.ranking
+    )
 
 
 def list_keys_and_values(schema):

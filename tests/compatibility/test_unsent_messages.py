@@ -49,7 +49,9 @@ def names(acts):
 @pytest.mark.parametrize("case", ROUNDS)
 def test_a_round_owes_what_its_nomination_lacks(case):
     round_, stage, expected = ROUNDS[case]
-    assert names(list_unsent_acts_of_round(round_, [build_nomination(stage)], (), RULES)) == expected
+    assert (
+        names(list_unsent_acts_of_round(round_, [build_nomination(stage)], changed_ids=(), rulebook=RULES)) == expected
+    )
 
 
 def test_a_candidate_that_has_acted_since_and_is_not_on_the_ballot_is_taken_off_it():
@@ -62,8 +64,8 @@ def test_a_candidate_that_has_acted_since_and_is_not_on_the_ballot_is_taken_off_
 def test_only_an_award_for_the_leading_unit_ends_the_others():
     rules = build_rulebook(replace(build_award_rule(), candidates=CandidateRule.TOP_SCORER))
     case = replace(build_nomination(S.IN_BLOC), id="other", unit_id="not-leading")
-    assert names(list_unsent_acts_of_round(VOTING, [case], (), rules)) == ["not_acclaim"]
-    assert names(list_unsent_acts_of_round(VOTING, [case], (), RULES)) == []
+    assert names(list_unsent_acts_of_round(VOTING, [case], changed_ids=(), rulebook=rules)) == ["not_acclaim"]
+    assert names(list_unsent_acts_of_round(VOTING, [case], changed_ids=(), rulebook=RULES)) == []
 
 
 def test_an_item_that_was_added_and_undone_is_placed_and_released():

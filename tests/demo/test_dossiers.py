@@ -51,8 +51,8 @@ def generate(seed: int, count: int = 400, units: Sequence[str] = UNITS) -> list[
 
 
 def test_the_same_seed_generates_the_same_dossiers():
-    assert generate(7, 40) == generate(7, 40)
-    assert generate(7, 40) != generate(8, 40)
+    assert generate(seed=7, count=40) == generate(seed=7, count=40)
+    assert generate(seed=7, count=40) != generate(seed=8, count=40)
 
 
 def test_certificates_are_asked_for_far_more_often_than_orders():
@@ -63,18 +63,18 @@ def test_certificates_are_asked_for_far_more_often_than_orders():
 
 
 def test_nobody_is_put_forward_twice_for_one_award():
-    found = generate(1)
+    found = generate(seed=1)
     assert len({(one.claim.award_id, one.unit_id, one.subject_name) for one in found}) == 400
 
 
 def test_villages_and_families_are_put_forward_by_their_commune():
-    found = [one for one in generate(1, units=(*UNITS, COMMUNE)) if one.claim.award_id in OF_A_COMMUNE]
+    found = [one for one in generate(seed=1, units=(*UNITS, COMMUNE)) if one.claim.award_id in OF_A_COMMUNE]
     assert {one.unit_id for one in found} == {COMMUNE}
     assert {one.subject_name.split()[0] for one in found} == {"Thôn", "Hộ"}
 
 
 def test_every_deed_is_described_with_figures_of_its_own():
-    deeds = [one.deed for one in generate(1)]
+    deeds = [one.deed for one in generate(seed=1)]
     assert len(set(deeds)) > 0.9 * len(deeds)
     for deed in deeds:
         assert re.search(r"\d", deed)
@@ -82,8 +82,8 @@ def test_every_deed_is_described_with_figures_of_its_own():
 
 
 def test_no_man_bears_the_name_of_a_woman():
-    titles = {one.subject_name.split()[0]: set[str]() for one in generate(1) if one.subject_name}
-    for one in generate(1):
+    titles = {one.subject_name.split()[0]: set[str]() for one in generate(seed=1) if one.subject_name}
+    for one in generate(seed=1):
         if one.claim.subject_kind == "individual":
             title, _, _, given = one.subject_name.split()
             titles[title].add(given)

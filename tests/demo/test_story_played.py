@@ -264,9 +264,9 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
     year, leader, office = get_this_year(), "so-tai-chinh", "so-noi-vu"
     round_, early, follow = f"/rounds/{year}.kinh-te", users.send_too_early, users.follow
     units = (leader, "so-xay-dung", "so-nong-nghiep", "so-cong-thuong")
-    yes, closing = {"choices": {}, "rest": "yes"}, {"closes_at": format_days_ahead(1)}
+    yes, closing = {"choices": {}, "rest": "yes"}, {"closes_at": format_days_ahead(days=1)}
     proposal = {"award_id": MERIT, "dossier": await (await users.get(leader)).upload_dossier()}
-    opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": format_days_ahead(1)}
+    opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": format_days_ahead(days=1)}
 
     await early(leader, "/rounds", opening, "rotate_bloc", "standing_officer")
     path = await early(leader, "/nominations", proposal, "rotate_bloc", "standing_officer")
@@ -295,7 +295,7 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
         await follow(unit, round_, "cast", yes)
     await follow(leader, round_, "report_round", {})
 
-    convening = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(0.01), "nomination_ids": [case_id]}
+    convening = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(days=0.01), "nomination_ids": [case_id]}
     draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich", "nomination_ids": [case_id]}
     await early(office, "/sittings", convening, "pass_appraisal", "standing_officer")
     await follow(office, case, "pass_appraisal", {"remark": "Đã đối chiếu."})

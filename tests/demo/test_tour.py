@@ -60,7 +60,7 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     async def act(login, path, body):
         assert (await (await users.get(login)).post_act(path, body)).is_success
 
-    _, page = await press_twice(tourist, 1)
+    _, page = await press_twice(tourist, step=1)
     form = page.form("propose")
     sent = await tourist.post(form.action, data=drop_file_fields(form.untouched))
     case = sent.url.path
@@ -68,11 +68,11 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     assert list_tour_buttons(read_page(sent.text)) == [FIRST_TOUR]
     assert (await (await users.get("ban-du-an-1")).get("/tasks")).json()["items"] == [], "the unit has scored already"
 
-    ballot, _ = await press_twice(tourist, 2)
+    ballot, _ = await press_twice(tourist, step=2)
     await act("ban-du-an-2", f"{ballot.partition('#')[0]}/papers", no)
-    assert (await press_twice(tourist, 3))[0] == case
+    assert (await press_twice(tourist, step=3))[0] == case
     await act("so-noi-vu", f"{case}/appraisal", {})  # without a remark, only a proven case passes
-    ballot, _ = await press_twice(tourist, 4)
+    ballot, _ = await press_twice(tourist, step=4)
     await act("uy-vien-15", f"{ballot.partition('#')[0]}/papers", no)
     for step, login, path in ((5, "pho-chu-tich", "signature"), (6, "van-thu", "issue")):
         desk, _ = await press_twice(tourist, step)

@@ -48,7 +48,7 @@ async def http(live_service):
 
 
 async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
-    users, year, closing = Users(http), get_this_year(), {"closes_at": format_days_ahead(1)}
+    users, year, closing = Users(http), get_this_year(), {"closes_at": format_days_ahead(days=1)}
     units = nominee, leader, deputy = "so-tu-phap", "van-phong", "thanh-tra"
     round_, office = f"/rounds/{year}.noi-chinh", await users.get(STANDING_LOGIN)
 
@@ -66,7 +66,7 @@ async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
     await do(
         STANDING_LOGIN, f"/blocs/noi-chinh/years/{year}/leaders", {"leader_unit_id": leader, "deputy_unit_id": deputy}
     )
-    await do(leader, "/rounds", {"bloc_id": "noi-chinh", "year": year, "scores_due_at": format_days_ahead(1)})
+    await do(leader, "/rounds", {"bloc_id": "noi-chinh", "year": year, "scores_due_at": format_days_ahead(days=1)})
     case = await do(
         nominee, "/nominations", {"award_id": MERIT, "dossier": await (await users.get(nominee)).upload_dossier()}
     )
@@ -78,7 +78,7 @@ async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
     await vote(round_, units, "acclaimed")
     await do(leader, f"{round_}/report", {}, "in_appraisal")
     await do(STANDING_LOGIN, f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu."}, "awaiting_council")
-    agenda = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(0.01), "nomination_ids": [case]}
+    agenda = {"council_id": "hoi-dong-tdkt", "meets_at": format_days_ahead(days=0.01), "nomination_ids": [case]}
     sitting = f"/sittings/{await do(SECRETARY, '/sittings', agenda, 'in_council')}"
     await do(SECRETARY, f"{sitting}/presence", closing | {"present": MEMBERS})
     await vote(sitting, MEMBERS, "awaiting_decision")

@@ -59,7 +59,7 @@ def find_broken_sequence(links: list[SealedEntry]) -> int | None:
 
 def test_an_untouched_chain_holds():
     assert find_broken_sequence([]) is None
-    assert find_broken_sequence(build_chain(5)) is None
+    assert find_broken_sequence(build_chain(length=5)) is None
 
 
 def empty_entry(hashed: SealedEntry) -> SealedEntry:
@@ -68,9 +68,14 @@ def empty_entry(hashed: SealedEntry) -> SealedEntry:
 
 
 def test_personal_data_can_be_erased_and_the_chain_verifies_if_an_act_records_it():
-    links = build_chain(3)
-    last = with_personal_data_hash(replace(build_entry(4), tag=DOSSIER_DESTROYED_TAG), "0f")
-    act = SealedEntry(4, links[-1].hash, compute_entry_hash(links[-1].hash, 4, last), last)
+    links = build_chain(length=3)
+    last = with_personal_data_hash(replace(build_entry(number=4), tag=DOSSIER_DESTROYED_TAG), "0f")
+    act = SealedEntry(
+        sequence=4,
+        previous_hash=links[-1].hash,
+        hash=compute_entry_hash(links[-1].hash, sequence=4, entry=last),
+        entry=last,
+    )
     assert find_broken_sequence([*map(empty_entry, links), act]) is None
     assert find_broken_sequence([*links[:1], *map(empty_entry, links[1:])]) == 2
     assert find_broken_sequence([*links, empty_entry(act)]) is None
@@ -106,7 +111,7 @@ def test_every_field_of_an_entry_is_tried_below():
 @pytest.mark.parametrize("field", CHANGED)
 @pytest.mark.parametrize("place", [1, 3, 5])
 def test_a_change_of_any_field_is_found_at_its_place(field, place):
-    links = build_chain(5)
+    links = build_chain(length=5)
     old = links[place - 1].entry
     forged = CHANGED[field](old)
     links[place - 1] = replace(links[place - 1], entry=forged)
@@ -115,11 +120,16 @@ def test_a_change_of_any_field_is_found_at_its_place(field, place):
 
 @pytest.mark.parametrize("field", [field for field in CHANGED if field != "told_sum"])
 def test_a_forger_who_seals_the_changed_entry_again_is_found_at_the_next(field):
-    links = build_chain(5)
+    links = build_chain(length=5)
     old = links[1]
     changed = CHANGED[field](old.entry)
     forged = with_personal_data_hash(changed, changed.salt)
-    links[1] = SealedEntry(2, old.previous_hash, compute_entry_hash(old.previous_hash, 2, forged), forged)
+    links[1] = SealedEntry(
+        sequence=2,
+        previous_hash=old.previous_hash,
+        hash=compute_entry_hash(old.previous_hash, sequence=2, entry=forged),
+        entry=forged,
+    )
     assert find_broken_sequence(links) == (2 if field == "chain" else 3)
 
 
@@ -140,32 +150,36 @@ def test_two_entries_swapped_show_at_the_first_of_them(length, data):
 
 
 def test_two_entries_swapped_and_renumbered_show_too():
-    links = build_chain(4)
+    links = build_chain(length=4)
     links[1], links[2] = replace(links[2], sequence=2), replace(links[1], sequence=3)
     assert find_broken_sequence(links) == 2
 
 
 def test_a_whole_chain_cannot_be_passed_off_as_anothers():
-    found = find_first_broken_link("nomination:n9", build_chain(3))
+    found = find_first_broken_link("nomination:n9", build_chain(length=3))
     assert found is not None
     assert (found.sequence, found.fault) == (1, f"it belongs to {CHAIN}")
 
 
 def test_the_same_instant_in_another_zone_hashes_the_same():
-    here = build_entry(1)
+    here = build_entry(number=1)
     there = replace(here, at=here.at.astimezone(timezone(timedelta(hours=7))))
-    assert compute_entry_hash(GENESIS_HASH, 1, here) == compute_entry_hash(GENESIS_HASH, 1, there)
+    assert compute_entry_hash(GENESIS_HASH, sequence=1, entry=here) == compute_entry_hash(
+        GENESIS_HASH, sequence=1, entry=there
+    )
 
 
 def test_a_time_without_a_zone_is_not_hashed():
     with pytest.raises(ValueError, match="no zone"):
-        compute_entry_hash(GENESIS_HASH, 1, replace(build_entry(1), at=datetime(2023, 12, 27)))  # noqa: DTZ001
+        compute_entry_hash(GENESIS_HASH, sequence=1, entry=replace(build_entry(number=1), at=datetime(2023, 12, 27)))  # noqa: DTZ001
 
 
 def test_fields_cannot_be_shifted_into_one_another():
-    one = replace(build_entry(1), account_id="ab", account_name="c")
-    other = replace(build_entry(1), account_id="a", account_name="bc")
-    assert compute_entry_hash(GENESIS_HASH, 1, one) != compute_entry_hash(GENESIS_HASH, 1, other)
+    one = replace(build_entry(number=1), account_id="ab", account_name="c")
+    other = replace(build_entry(number=1), account_id="a", account_name="bc")
+    assert compute_entry_hash(GENESIS_HASH, sequence=1, entry=one) != compute_entry_hash(
+        GENESIS_HASH, sequence=1, entry=other
+    )
 
 
 @pytest.mark.parametrize(
@@ -178,7 +192,7 @@ def test_fields_cannot_be_shifted_into_one_another():
     ids=["place", "link", "seal"],
 )
 def test_the_hash_itself_cannot_be_touched_and_the_error_is_named(forged, fault):
-    links = build_chain(3)
+    links = build_chain(length=3)
     links[1] = replace(links[1], **forged)
     found = find_first_broken_link(CHAIN, links)
     assert found is not None
@@ -186,10 +200,12 @@ def test_the_hash_itself_cannot_be_touched_and_the_error_is_named(forged, fault)
 
 
 def test_the_place_is_part_of_the_seal():
-    assert compute_entry_hash(GENESIS_HASH, 1, build_entry(1)) != compute_entry_hash(GENESIS_HASH, 2, build_entry(1))
+    assert compute_entry_hash(GENESIS_HASH, sequence=1, entry=build_entry(number=1)) != compute_entry_hash(
+        GENESIS_HASH, sequence=2, entry=build_entry(number=1)
+    )
 
 
 def test_an_entry_from_before_content_hashes_keeps_its_chain_hash():
-    assert compute_entry_hash(GENESIS_HASH, 1, replace(build_entry(1), state_sum="")) == (
+    assert compute_entry_hash(GENESIS_HASH, sequence=1, entry=replace(build_entry(number=1), state_sum="")) == (
         "3b25fbe8df160039ff606b98118da87ba3ecad300e098f1850abd38bcdbd6400"
     )

@@ -88,7 +88,7 @@ WITHOUT_POWER = {
     "expired": lambda role: build_actor(role, since=NOW - 30 * DAY, until=NOW),
     "not yet appointed": lambda role: build_actor(role, since=NOW + DAY),
     "same role elsewhere": lambda role: build_actor(role, f"not-{SCOPE_OF[role]}"),
-    "role at no scope": lambda role: Actor("x", "X", (Appointment(role, "", NOW - DAY),)),
+    "role at no scope": lambda role: Actor("x", "X", (Appointment(role, scope_id="", valid_from=NOW - DAY),)),
     "scope of another role": lambda role: build_actor(role, UNIT if role in BLOC_ROLES else cases.BLOC),
     "the year before": lambda role: build_actor(role, f"{SCOPE_OF[role].partition('/')[0]}/2022"),
 }
@@ -109,8 +109,8 @@ def test_an_appointment_that_is_not_live_or_not_here_gives_no_power(noun, kind, 
 @each_noun
 def test_nobody_appointed_to_the_role_of_the_process_becomes_the_process(noun):
     impostors = (
-        Actor("x", "X", (Appointment(Role.PROCESS, "", NOW - DAY),)),
-        Actor(SYSTEM_ACTOR.account_id, "Someone", ()),
+        Actor("x", "X", (Appointment(Role.PROCESS, scope_id="", valid_from=NOW - DAY),)),
+        Actor(SYSTEM_ACTOR.account_id, "Someone", appointments=()),
         Actor(SYSTEM_ACTOR.account_id, SYSTEM_ACTOR.name, (Appointment(Role.PROCESS, "bac-kan", NOW - DAY),)),
     )
     for actor in impostors:

@@ -16,7 +16,9 @@ IN_THE_BOOK = {
     "fc035105d6a1": openings.YearWithScores("b", 2030, AT),
     "45a2badafe40": openings.YearWithPlan("b", 2030, "plan"),
     "94f0725bae68": openings.Convening("c", AT, ("n",), guests=(Guest("G"),)),
-    "a2755a0dd01a": openings.Granting("T", "s", "flag", ("n",), "p", None, ("x",), "d-0"),
+    "a2755a0dd01a": openings.Granting(
+        "T", "s", "flag", ("n",), "p", effective_on=None, copies_to=("x",), sent_back="d-0"
+    ),
     "a29ef68b644e": openings.Correction("T", "s", "d", "why", {"n": "N"}, {"m": CorrectedDetails("P")}),
     "e0420b8d6802": openings.Cancellation("T", "s", "d", "why", ("n",), FORGED),
 }

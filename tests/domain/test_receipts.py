@@ -18,7 +18,7 @@ def cast(voter: str, by: str, role: Role) -> SealedEntry:
         "ballot:2023.vhxh.b1", f"{by}:k", CAST_TAG, NOW, by, by, role.value, voter, "open", "open",
         on_behalf_of=voter, facts=facts,
     )  # fmt: skip
-    return SealedEntry(4, "cd" * 32, "ef" * 32, entry)
+    return SealedEntry(sequence=4, previous_hash="cd" * 32, hash="ef" * 32, entry=entry)
 
 
 OF_UNIT = cast("so-y-te", "an", Role.UNIT_OFFICER)
@@ -27,7 +27,9 @@ FORMER = Actor("an", "An", (Appointment(Role.UNIT_OFFICER, "so-y-te", LONG_AGO, 
 
 
 def test_a_receipt_has_the_ballot_voter_time_audit_position_and_paper_hash():
-    assert build_ballot_receipt(OF_UNIT) == BallotReceipt("2023.vhxh.b1", "so-y-te", NOW, 4, "ef" * 32, "ab" * 32)
+    assert build_ballot_receipt(OF_UNIT) == BallotReceipt(
+        "2023.vhxh.b1", "so-y-te", NOW, sequence=4, hash="ef" * 32, paper="ab" * 32
+    )
 
 
 @pytest.mark.parametrize(

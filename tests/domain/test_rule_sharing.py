@@ -20,7 +20,7 @@ def list_prizes(person, team, source=SOURCE):
     return Prize(PERSON, Decimal(person), source), Prize(TEAM, Decimal(team), source)
 
 
-OLD = build_rulebook(build_award_rule(FLAG), replace(build_award_rule(MERIT), prizes=list_prizes(1, 2)))
+OLD = build_rulebook(build_award_rule(FLAG), replace(build_award_rule(MERIT), prizes=list_prizes(person=1, team=2)))
 
 
 def correct_pack(award_id=MERIT, general=None, **changes):
@@ -30,11 +30,11 @@ def correct_pack(award_id=MERIT, general=None, **changes):
 
 def test_other_editions_citations_conditions_and_time_limits_part_no_cases():
     new = correct_pack(
-        general={"signing_limit_working_days": Limit(3, SOURCE)},
+        general={"signing_limit_working_days": Limit(value=3, citation=SOURCE)},
         council_ballot=replace(build_ballot_rule(), citation=OTHER_SOURCE),
         bloc_ballot=build_ballot_rule(quota=2),
         dossier=(),
-        prizes=list_prizes(1, 2, OTHER_SOURCE),
+        prizes=list_prizes(person=1, team=2, source=OTHER_SOURCE),
     )
     cases = [CaseRules(OLD, MERIT), CaseRules(new, MERIT)]
     assert sharing.list_sitting_refusals(cases) == sharing.list_decision_refusals(cases) == [None, None]
@@ -50,7 +50,7 @@ def test_other_editions_citations_conditions_and_time_limits_part_no_cases():
             MERIT,
         ),
         (correct_pack(general={"stand_ins": StandIns.ALLOWED}), sharing.check_can_share_sitting, "stand_ins", ""),
-        (correct_pack(prizes=list_prizes(1, 3)), sharing.check_can_share_decision, "prize", MERIT),
+        (correct_pack(prizes=list_prizes(person=1, team=3)), sharing.check_can_share_decision, "prize", MERIT),
         (correct_pack(signed_for_by=(Role.CHAIRMAN,)), sharing.check_can_share_decision, "signed_for_by", MERIT),
         (correct_pack(name_vi="Tên khác"), sharing.check_can_share_decision, "award_name", MERIT),
         (correct_pack(general={"fund": "Quỹ khác"}), sharing.check_can_share_decision, "fund", ""),
@@ -71,7 +71,7 @@ def test_a_sitting_votes_on_each_award_by_the_rules_of_its_own_cases():
 
 
 def test_a_decision_pays_each_kind_of_nominee_by_the_rules_of_its_own_cases():
-    cases = [CaseRules(OLD, MERIT, TEAM), CaseRules(correct_pack(prizes=list_prizes(5, 6)), MERIT, PERSON)]
+    cases = [CaseRules(OLD, MERIT, TEAM), CaseRules(correct_pack(prizes=list_prizes(person=5, team=6)), MERIT, PERSON)]
     sharing.check_can_share_decision(cases)
     prizes = sharing.build_decision_rulebook(cases).award(MERIT).prizes
     assert {one.subject: one.multiple for one in prizes} == {TEAM: 2, PERSON: 5}

@@ -22,7 +22,7 @@ def map_undone_to_undo(acts):
     for sequence, act in enumerate(acts, start=1):
         tag, _, member = act.partition(" ")
         entry = Entry("case:1", "", tag, datetime.now(UTC), "", "", "", "", "", "", facts={"member": member})
-        entries.append(SealedEntry(sequence, "", "", entry))
+        entries.append(SealedEntry(sequence, previous_hash="", hash="", entry=entry))
     links = UndoLinks(entries)
     return {one.sequence: undo.sequence for one in entries if (undo := links.get_link(one).undone_by)}
 

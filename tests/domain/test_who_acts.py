@@ -1,4 +1,8 @@
-"""An act is its account's, the absent person's and the parent unit's, in every rule that needs two people."""
+"""An act is its account's, the absent person's and the parent unit's, in every rule that needs two people.
+
+`ENTRY` is the count of a vote on paper on one item: 14 of 15 members were present, and the item got 13 yes votes.
+`ENTERED` is the sitting while that count awaits its confirmation.
+"""
 
 from dataclasses import replace
 
@@ -35,7 +39,11 @@ TODAY = NOW.date()
 
 
 def build_substitute_for(absent, account_id="substitute"):
-    return Actor(account_id, "", tuple(replace(one, in_place_of=absent.account_id) for one in absent.appointments))
+    return Actor(
+        account_id,
+        name="",
+        appointments=tuple(replace(one, in_place_of=absent.account_id) for one in absent.appointments),
+    )
 
 
 def add_roles_of(actor, other):
@@ -94,7 +102,10 @@ def test_a_substitute_with_a_role_of_their_own_is_a_second_person():
 def test_the_task_to_confirm_goes_to_both_offices_if_its_author_holds_both(second_role):
     def list_asked(actor):
         counts = enter(actor).paper_counts
-        return {task.role for task in list_confirmation_tasks(counts, "", build_role_scopes(CONVENED), "")}
+        return {
+            task.role
+            for task in list_confirmation_tasks(counts, chain="", scopes=build_role_scopes(CONVENED), title="")
+        }
 
     assert list_asked(SECRETARY) == {Role.STANDING_OFFICER}
     assert list_asked(add_roles_of(OFFICE, second_role)) == {Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY}
@@ -181,12 +192,12 @@ def test_nobody_makes_their_own_unit_a_blocs_leader():
 
 def test_nobody_checks_the_score_of_a_unit_for_which_they_act():
     def check(actor):
-        request = CrossCheckScore(actor, UNIT, OTHER_UNIT, 100)
+        request = CrossCheckScore(actor, UNIT, OTHER_UNIT, score=100)
         return request.check_before_accepting(build_round(RoundStage.SCORING), NOW)
 
     def inherit(parent_id, *unit_ids):
         held = (Appointment(Role.UNIT_OFFICER, one, NOW, inherited_from=parent_id) for one in unit_ids)
-        return add_roles_of(build_officer(parent_id), Actor("", "", tuple(held)))
+        return add_roles_of(build_officer(parent_id), Actor(account_id="", name="", appointments=tuple(held)))
 
     assert (
         catch_refusal_code(check, add_roles_of(build_officer(UNIT), build_substitute_for(build_officer(OTHER_UNIT))))

@@ -1,10 +1,9 @@
 """Counts that end in a tie at the last place, for the tests of what comes after it.
 
-Ten voters vote on four candidates, `A` to `D`, for two places. A candidate needs half of the votes. Tuples of votes
-give the yes votes of the candidates in that order.
+Ten voters vote on four candidates, `A` to `D`, for two places. A candidate needs half of the votes.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from suyton.domain.ballot.ballot import Tally
@@ -17,6 +16,8 @@ ELECTORATE = 10
 SLATE = tuple(build_candidate(name, MERIT) for name in "abcd")
 A, B, C, D = (item.nomination_id for item in SLATE)
 """The nomination ids of the four candidates."""
+B_AND_C_TIED = {A: 9, B: 7, C: 7, D: 4}
+"""Yes votes by which A is in, B and C are tied for the one place left, and D has too few."""
 
 
 def build_tie_rule(times: int, tie: TieRule = TieRule.CASTING) -> BallotRule:
@@ -25,10 +26,9 @@ def build_tie_rule(times: int, tie: TieRule = TieRule.CASTING) -> BallotRule:
     return replace(rule, second_ballots=times)
 
 
-def count_first_ballot(rule: BallotRule, votes: Sequence[int] = (9, 7, 7, 4)) -> Tally:
-    """By default a is in, b and c are tied for the one place left, d has too few."""
+def count_first_ballot(rule: BallotRule, votes: Mapping[str, int] = B_AND_C_TIED) -> Tally:
     box = build_ballot(SLATE, electorate=ELECTORATE, rules={MERIT: rule})
-    return tally_of(box, ELECTORATE, votes)
+    return tally_of(box, ELECTORATE, [votes[one] for one in (A, B, C, D)])
 
 
 def build_second_count(

@@ -93,7 +93,9 @@ def test_a_decision_calls_a_title_after_the_places_it_names():
 def test_a_report_does_not_mention_the_award_that_it_asks_for():
     honours = (*RECORD.honours, Honour(OF_A_PERSON.award_id, 2023, nomination_id=OF_A_PERSON.id))
     record = replace(RECORD, honours=honours)
-    report = build_achievement_report(OF_A_PERSON, HEALTH_UNIT, record, None, RULED, OFFICE_FILE, term)
+    report = build_achievement_report(
+        OF_A_PERSON, HEALTH_UNIT, record, scored=None, awards=RULED, office=OFFICE_FILE, terms=term
+    )
     assert [one["year"] for one in report["honours"]] == ["2021"]
 
 
@@ -155,7 +157,7 @@ def test_a_certificate_bears_the_name_alone_and_the_decision_tells_namesakes_apa
 def test_a_count_says_who_was_voted_on_again_and_whether_it_came_to_anything():
     counted_at = datetime(2023, 12, 20, 3, tzinfo=UTC)
     assert ROUND.tally is not None
-    second = SecondBallot(1, (), (), ROUND.tally)
+    second = SecondBallot(number=1, slate=(), rules=(), first=ROUND.tally)
     expected_texts = {
         second: "có số phiếu bằng nhau; số liệu lấy theo lần bỏ phiếu sau.",
         replace(second, is_fresh=True): "có khiếu nại đúng; số liệu lấy theo lần bỏ phiếu sau.",
@@ -171,5 +173,7 @@ def test_papers_state_no_period_and_no_issuer_that_nobody_gave():
     whole_year = {"achieved_from": date(2023, 1, 1), "achieved_to": date(2023, 12, 31), "year": 2023}
     career = replace(OF_A_PERSON, kind=CommendationKind.LONG_SERVICE, **whole_year)
     record = replace(RECORD, honours=(Honour(OF_A_PERSON.award_id, 2020, decided_by="Liên đoàn Lao động tỉnh"),))
-    report = build_achievement_report(career, HEALTH_UNIT, record, None, RULED, OFFICE_FILE, term)
+    report = build_achievement_report(
+        career, HEALTH_UNIT, record, scored=None, awards=RULED, office=OFFICE_FILE, terms=term
+    )
     assert (report["period"], report["honours"][0]["issuer"]) == ("", "Liên đoàn Lao động tỉnh")

@@ -69,11 +69,11 @@ def test_what_was_undone_is_not_on_record():
 
 
 def test_presence_that_is_entered_late_does_not_move_the_sitting():
-    assert read_sitting_timeline([entry("sitting:opened", 600)]).get_start_time(SITTING) == SITTING.meets_at
+    assert read_sitting_timeline([entry("sitting:opened", minutes=600)]).get_start_time(SITTING) == SITTING.meets_at
 
 
 def test_the_secretary_who_opened_the_sitting_is_named_and_signs():
-    found = read_minutes(UNSEATED, entry("sitting:opened", 0))
+    found = read_minutes(UNSEATED, entry("sitting:opened", minutes=0))
     assert found.count(strip_whitespace("Đỗ Thị Hằng")) == 2
     assert strip_whitespace("Vũ Thị Mai") not in found
 
@@ -87,7 +87,7 @@ def test_the_founding_decision_is_called_a_decision(typed):
 def test_the_record_of_a_count_without_its_quorum_has_no_figures():
     unread = tuple(replace(line, yes=0, no=0, abstain=0) for line in SITTING.tally.lines)
     missed = replace(SITTING, tally=replace(SITTING.tally, quorum_met=False, lines=unread))
-    record = build_sitting_vote_record(missed, AT, OFFICE_FILE, AWARD_NAMES, read_sitting_timeline(()))
+    record = build_sitting_vote_record(missed, AT, OFFICE_FILE, AWARD_NAMES, read_sitting_timeline(entries=()))
     found = extract_text_with_pypdf(render_paper(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
     assert strip_whitespace("phiếu được hủy, không mở và không kiểm") in found
     assert strip_whitespace(unread[0].unit_name) not in found
@@ -101,7 +101,9 @@ def test_the_minutes_list_a_case_in_the_count_and_in_the_conclusion_only():
 
 
 def test_the_minutes_of_a_cluster_name_its_leader_as_offices_do():
-    content = build_bloc_minutes(replace(ROUND, bloc_name="Cụm thi đua số 1"), AT, {}, OFFICE_FILE, AWARD_NAMES, None)
+    content = build_bloc_minutes(
+        replace(ROUND, bloc_name="Cụm thi đua số 1"), AT, {}, OFFICE_FILE, AWARD_NAMES, rulebook=None
+    )
     found = extract_text_with_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
     assert strip_whitespace("Cụm trưởng") in found
     assert strip_whitespace("khối trưởng") not in found.lower()

@@ -31,7 +31,7 @@ def test_a_count_below_ten_takes_a_zero():
 )
 def test_points_have_a_comma(value, said):
     assert format_decimal(Decimal(value)) == said
-    assert format_decimal(None) == ""
+    assert format_decimal(value=None) == ""
 
 
 def test_a_timestamp_is_formatted_in_hanoi_time():

@@ -21,7 +21,7 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
     for unit in {*members} - {"cao-dang"}:
         await admin.post_act_ok(f"/units/{unit}/kind", {"kind": "school"})
     round_ = "/rounds/" + await leader.open_case(
-        "/rounds", {"bloc_id": "vhxh", "year": 2023, "scores_due_at": format_days_ahead(1)}
+        "/rounds", {"bloc_id": "vhxh", "year": 2023, "scores_due_at": format_days_ahead(days=1)}
     )
     proposal = {"award_id": "model_school", "round_id": get_id(round_)}
     cases = [await province.propose(unit, **proposal) for unit in ("so-y-te", "ban-dan-toc")]
@@ -31,7 +31,7 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
         leader, f"{round_}/adoption", {"finals": [{"unit_id": unit, "score": "90"} for unit in members]}
     )
 
-    await do_with_retries(leader, f"{round_}/ballot", {"closes_at": format_days_ahead(1)})
+    await do_with_retries(leader, f"{round_}/ballot", {"closes_at": format_days_ahead(days=1)})
     votes = f"/ballots/{(await leader.read(round_))['ballot_id']}/papers"
     for unit in members:
         choices = {get_id(cases[0]): "yes", get_id(cases[1]): "no" if unit == "so-y-te" else "yes"}

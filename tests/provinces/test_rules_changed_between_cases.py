@@ -41,7 +41,7 @@ async def test_each_item_is_voted_on_by_its_own_rules_and_only_a_differing_rule_
     assert read_problem(refused) == (422, "mixed_rules")
     convening = {
         "council_id": "hoi-dong-tdkt",
-        "meets_at": format_days_ahead(1),
+        "meets_at": format_days_ahead(days=1),
         "nomination_ids": [get_id(second), get_id(stricter)],
     }
     for answer in (refused, await province.office.post_act("/sittings", convening)):
@@ -66,7 +66,7 @@ async def test_a_cancellation_reopens_each_nomination_with_its_own_rules(provinc
     await do_with_retries(signer, f"{cancellation}/signature", {"secret": SECRET})
     await do_with_retries(await province.sign_in("van-thu"), f"{cancellation}/issue", {"secret": SECRET})
     earlier, later = [(await province.wait_until_past(one, "awarded"))["due_at"] for one in cases]
-    assert earlier < format_days_ahead(30) < format_days_ahead(150) < later
+    assert earlier < format_days_ahead(days=30) < format_days_ahead(days=150) < later
 
 
 async def test_a_draft_keeps_its_prize_when_a_struck_case_is_proposed_again_under_another(province):

@@ -120,12 +120,12 @@ def _changed(path: list[bytes], where: int) -> list[list[bytes]]:
 
 def test_a_tree_does_not_shrink_and_grows_from_nothing():
     root = build_tree(HASHES).compute_root_hash()
-    check_consistency_proof(0, EMPTY_ROOT, 8, root, [])
+    check_consistency_proof(old_size=0, old_root=EMPTY_ROOT, size=8, root=root, path=[])
     for old, before in ((9, root), (0, root), (8, EMPTY_ROOT)):
         with pytest.raises(ProofFault):
-            check_consistency_proof(old, before, 8, root, [])
+            check_consistency_proof(old, before, size=8, root=root, path=[])
     with pytest.raises(ProofFault):
-        check_consistency_proof(0, EMPTY_ROOT, 0, root, [])
+        check_consistency_proof(old_size=0, old_root=EMPTY_ROOT, size=0, root=root, path=[])
 
 
 ARGON = 961_984_013, "dwlueapdd7LaOEnX2W2Wp9v2XE+KzejHRQGHwEx0oaM="

@@ -86,7 +86,7 @@ from tests.domain.cases import (
 )
 from tests.factories.act_samples import prepare_case
 
-TURNOUT = Turnout("b", 1, 2, (Voter("ban-dan-toc", "Ban Dân tộc"),))
+TURNOUT = Turnout("b", cast=1, roll=2, awaited=(Voter("ban-dan-toc", "Ban Dân tộc"),))
 WORDING = Wording.load()
 SOMETHING = "so-y-te"
 ASKED = Consultation(SOMETHING, "cong-an-tinh", "Công an tỉnh", "Có vi phạm không?", NOW, NOW)
@@ -106,7 +106,14 @@ REFUSALS = (
 
 
 def tally(result: LineResult) -> Tally:
-    return Tally("b", 4, 3, 2, True, (TallyLine("n", "A", "flag", 2, 1, 0, 2, result),))
+    return Tally(
+        "b",
+        electorate=4,
+        cast=3,
+        quorum_needed=2,
+        quorum_met=True,
+        lines=(TallyLine("n", "A", "flag", yes=2, no=1, abstain=0, needed=2, result=result),),
+    )
 
 
 def some(request: type[Request[Any]]) -> Request[Any]:
@@ -123,7 +130,7 @@ def after(about, *causes, before=None):
 def nomination_notices() -> list[Notice]:
     about = NominationNotices(CASE, NOW, build_rulebook().escalation_role)
     at_each_stage = [replace(about, case=replace(CASE, stage=stage)) for stage in NominationStage]
-    returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))
+    returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, scope_id=""))
     contested = replace(about, case=replace(CASE, complaint=Complaint("Sai", NOW, NOW)))
     withdrawn = replace(CASE, stage=NominationStage.WITHDRAWN)
     later = [(row.act, replace(CASE, stage=min(row.at))) for row in OnNomination.procedure.transitions if row.notice]
@@ -162,12 +169,12 @@ def round_notices() -> list[Notice]:
     scored = build_score_line(UNIT, self_score="90", cross="89", final="88")
     scored = replace(scored, checker=OTHER_UNIT, cross_checked_by=OTHER_UNIT)
     round_ = build_round(scores=(scored, build_score_line(OTHER_UNIT)))
-    round_ = replace(round_, table=ScoreTable((), 1), ballot_closes_at=NOW, ballot_id="b")
+    round_ = replace(round_, table=ScoreTable(criteria=(), decimals=1), ballot_closes_at=NOW, ballot_id="b")
     about, voting = RoundNotices(round_, NOW), RoundNotices(replace(round_, stage=RoundStage.BALLOTING), NOW)
     tied = [
         replace(round_, stage=RoundStage.TIED, tally=tally(one)) for one in (LineResult.TIE_OPEN, LineResult.TIE_AGAIN)
     ]
-    opened = replace(round_, last_act=LastAct("open_ballot", Role.BLOC_LEADER, ""))
+    opened = replace(round_, last_act=LastAct("open_ballot", Role.BLOC_LEADER, scope_id=""))
     plain = (
         *(on_round.LaunchYear, on_round.OpenScoring, AdoptScoreTable, on_round.AssignChecks),
         on_round.TakeBackRoundAct,
@@ -200,7 +207,7 @@ def round_notices() -> list[Notice]:
 def sitting_notices() -> list[Notice]:
     meeting = replace(build_sitting(SittingStage.VOTING), ballot_id="b", present=("uy-vien-01",))
     about = SittingNotices(meeting, NOW)
-    convened = replace(meeting, last_act=LastAct("convene", Role.COUNCIL_SECRETARY, ""))
+    convened = replace(meeting, last_act=LastAct("convene", Role.COUNCIL_SECRETARY, scope_id=""))
     added = tuple(one.nomination_id for one in meeting.agenda)
     return [
         *after(about, *map(some, ON_SITTINGS), before=convened),
@@ -215,7 +222,7 @@ def sitting_notices() -> list[Notice]:
 
 def exemplar_notices():
     standing = UptakeStanding.CONFIRMED
-    due = Uptake(NOW.date(), NOW.date(), 1, 2, NOW)
+    due = Uptake(NOW.date(), NOW.date(), before=1, aim=2, remind_at=NOW)
     model = replace(EXEMPLAR, uptakes={"a": due, "b": replace(due, standing=standing)})
     yield from build_unit_report_reminders(model, NOW)
     step = build_system_step_on_exemplar(model, ExemplarAct.FOLLOW_AWARD, Act("k", SYSTEM_ACTOR, NOW))
@@ -303,7 +310,7 @@ def some_entry():
 def home_unit_notices():
     case, entry, awarded = replace(CASE, home_unit_id=OTHER_UNIT), some_entry(), NominationStage.AWARDED
     proposed = replace(entry, tag=min(list_audit_tags(NominationAct.PROPOSE)))
-    yield from build_home_unit_notices(None, Step(case, proposed))
+    yield from build_home_unit_notices(before=None, step=Step(case, proposed))
     yield from build_home_unit_notices(case.stage, Step(replace(case, stage=awarded), entry))
     yield from build_home_unit_notices(awarded, Step(case, entry))
 
@@ -342,7 +349,7 @@ def test_every_notice_says_a_whole_sentence():
         *home_unit_notices(),
         *parent_notices(),
         *service_notices(),
-        make_conflict_notice(Step(build_nomination_subject(CASE), some_entry()), 2),
+        make_conflict_notice(Step(build_nomination_subject(CASE), some_entry()), case_count=2),
         *build_casework_notices(CASE, replace(some_entry(), facts={"officer": "lan", "officer_before": "mai"})),
         make_undo_notice(some_entry(), some_entry(), build_decision().title),
     ]
@@ -368,7 +375,9 @@ def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
         WORDING.format_message(
             "vi",
             "notice.nomination_awarded",
-            **Notice("k", Role.UNIT_OFFICER, UNIT, "", "nomination_awarded", NOW, facts=one).message_facts,
+            **Notice(
+                "k", Role.UNIT_OFFICER, UNIT, subject="", code="nomination_awarded", at=NOW, facts=one
+            ).message_facts,
         )
         for one in (whole, facts)
     ]

@@ -10,7 +10,7 @@ pytestmark = pytest.mark.slow
 
 
 async def test_an_annulment_is_not_undone_once_the_round_has_reported_without_the_case(office):
-    (case,) = await office.create_nominations_at(1, "in_bloc")
+    (case,) = await office.create_nominations_at(count=1, stage="in_bloc")
     await office.send_update(office.round_chain, await build_bloc_count(office, {case: len(office.units)}))
     await office.send_update(office.round_chain, build_bloc_confirmation(office))
     await office.wait_for_stage(case, "acclaimed")

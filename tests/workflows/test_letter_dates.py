@@ -26,7 +26,7 @@ async def test_a_letter_cannot_be_corrected_to_a_day_after_its_answer(office, is
     def correct(days):
         day = letter.dated_on + timedelta(days)
         leave = repository.assignment_on(letter, day)
-        request = CorrectEntry(office.clerk, 7, day, assignment=leave, reason="Nhầm ngày")
+        request = CorrectEntry(office.clerk, number=7, signed_on=day, assignment=leave, reason="Nhầm ngày")
         act = Act("correct", office.clerk, in_two_days, request.reason)
         return office.database.paper_entries.dry_run_paper_decision_step(
             request.validate_and_apply(letter, act, office.rulebook)

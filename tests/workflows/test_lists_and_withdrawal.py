@@ -18,7 +18,7 @@ pytestmark = pytest.mark.slow
 
 @pytest.mark.parametrize("head_start", [0.0, 0.005, 0.01, 0.02, 0.04])
 async def test_a_sitting_and_a_withdrawal_at_once_agree_on_the_agenda(office, head_start):
-    first, second = nominations = await office.create_nominations_at(2, "awaiting_council")
+    first, second = nominations = await office.create_nominations_at(count=2, stage="awaiting_council")
 
     async def later() -> str:
         await asyncio.sleep(head_start)
@@ -37,7 +37,7 @@ async def test_a_sitting_and_a_withdrawal_at_once_agree_on_the_agenda(office, he
 
 @pytest.mark.parametrize("head_start", [0.0, 0.01, 0.02, 0.04])
 async def test_a_draft_a_withdrawal_and_a_signature_at_once_agree_on_the_names(office, head_start):
-    staying, leaving = nominations = await office.create_nominations_at(2, "awaiting_decision")
+    staying, leaving = nominations = await office.create_nominations_at(count=2, stage="awaiting_decision")
 
     async def drafted_and_signed() -> str:
         drafted = await office.create_draft(nominations)
@@ -73,7 +73,7 @@ async def test_a_draft_a_withdrawal_and_a_signature_at_once_agree_on_the_names(o
 
 async def test_one_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(time_skipping, sqlite_database):
     async with run_office(time_skipping, sqlite_database) as office:
-        nomination, other = await office.create_nominations_at(2, "in_ballot")
+        nomination, other = await office.create_nominations_at(count=2, stage="in_ballot")
         assert await withdraw(office, nomination) == "withdrawn"
         await time_skipping.sleep(timedelta(days=2))  # nobody votes
         await office.wait_for_stage(other, "in_bloc")

@@ -73,7 +73,7 @@ async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, h
     await assert_progress_reaches(office, chain, BATCH)
     request = TakeBackDraft(office.standing, "Trình nhầm")
     next_act = asyncio.create_task(office.send_update(chain, request))
-    await wait_until_accepted(office, chain, 2)
+    await wait_until_accepted(office, chain, count=2)
     assert len(office.database.case_queries.list_chain_entries(chain)) == 1
     await release(office.client, chain, A.PLACE_ON_DECISION)
     await next_act

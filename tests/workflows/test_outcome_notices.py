@@ -37,7 +37,9 @@ async def test_a_higher_levels_answer_is_announced_again_with_its_corrected_numb
     await office.wait_for_stage(case, "forwarded")
     today = (await office.now()).astimezone(HANOI).date()
     for number in ("1/QĐ-TTg", "2/QĐ-TTg", "2/QĐ-TTg"):
-        await office.reopen_nomination(case, RecordHigherDecision(office.standing, True, number, today))
+        await office.reopen_nomination(
+            case, RecordHigherDecision(office.standing, granted=True, number=number, decided_on=today)
+        )
     await office.wait_for_workflow_end(case)
     assert await list_notice_facts(office, "nomination_awarded", "number") == ["1/QĐ-TTg", "2/QĐ-TTg"]
 
@@ -49,9 +51,11 @@ async def test_a_letter_that_is_renumbered_after_the_higher_levels_answer_is_not
     await office.issue_on_paper(letter, 7)
     await office.wait_for_stage(case, "forwarded")
     today = (await office.now()).astimezone(HANOI).date()
-    answered = await office.reopen_nomination(case, RecordHigherDecision(office.standing, True, "1/QĐ-TTg", today))
+    answered = await office.reopen_nomination(
+        case, RecordHigherDecision(office.standing, granted=True, number="1/QĐ-TTg", decided_on=today)
+    )
     await office.client.get_workflow_handle(f"decision:{letter}").result()
-    await correct_paper_entry(office, letter, 8)
+    await correct_paper_entry(office, letter, number=8)
     await wait_until(lambda: office.get_nomination(case).revision, lambda revision: revision > answered.revision)
     assert await list_notice_facts(office, "decision_renumbered", "number") == []
 

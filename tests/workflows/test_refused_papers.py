@@ -85,19 +85,19 @@ async def assert_valid_signature_accepted(office: Office, draft: str) -> None:
 
 async def test_no_file_but_the_prepared_one_rightly_signed_is_taken(office):
     first, _, draft = await office.create_nominations_with_draft()
-    await assert_signature_refused(office, draft, DocumentNotPrepared, None)
+    await assert_signature_refused(office, draft, DocumentNotPrepared, document=None)
     await office.prepare_pdf(draft)
     paper = office.get_decision(draft).paper
     assert paper is not None
     for how, expected in FILES.items():
         await assert_signature_refused(office, draft, expected, build_spoilt_file(office, paper, how, SIGNATURE))
-    await assert_signature_refused(office, draft, DocumentNotPrepared, None)
+    await assert_signature_refused(office, draft, DocumentNotPrepared, document=None)
     await assert_valid_signature_accepted(office, draft)
     numbered = office.get_decision(draft).numbered_paper
     assert numbered is not None
     for how, expected in FILES.items():
         await assert_seal_is_refused(office, draft, expected, build_spoilt_file(office, numbered, how, SEAL))
-    await assert_seal_is_refused(office, draft, DocumentNotPrepared, None)
+    await assert_seal_is_refused(office, draft, DocumentNotPrepared, document=None)
     assert office.get_stage(first) == "in_signing", "nobody is told before it is issued"
     await office.seal_and_issue(draft)
     await office.wait_for_stage(first, "awarded")

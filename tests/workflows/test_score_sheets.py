@@ -41,15 +41,17 @@ async def test_sixty_criteria_of_twelve_units_keep_the_state_small(office):
     office.units = tuple(f"don-vi-{number}" for number in range(UNITS))
     await office.open_round()
     await adopt_table(office, LARGE)
-    filled = tuple(SheetLine(one.code, Decimal("1.5"), "", (PROOF,)) for one in LARGE.criteria)
+    filled = tuple(SheetLine(one.code, Decimal("1.5"), reason="", evidence=(PROOF,)) for one in LARGE.criteria)
     why = "Minh chứng chưa đủ theo hướng dẫn của khối"
     checked = tuple(SheetLine(one.code, Decimal("1.4"), why) for one in LARGE.criteria)
     for unit in office.units:
-        await office.send_update(office.round_chain, SubmitSelfSheet(office.officer(unit), unit, 1, filled))
+        await office.send_update(
+            office.round_chain, SubmitSelfSheet(office.officer(unit), unit, table_version=1, lines=filled)
+        )
     for unit, by in zip(office.units, office.units[1:] + office.units[:1], strict=True):
-        await cross_check_sheet(office, unit, by, checked, 1)
+        await cross_check_sheet(office, unit, by, checked, version=1)
     finals = tuple(FinalSheet(unit) for unit in office.units)
-    await office.send_update(office.round_chain, AdoptSheets(office.leader, 1, finals))
+    await office.send_update(office.round_chain, AdoptSheets(office.leader, table_version=1, finals=finals))
     round_ = office.round
     assert {line.final_score for line in round_.scores} == {Decimal("84.00")}
     assert size_of(round_) < STATE_AT_MOST_BYTES
@@ -62,10 +64,10 @@ async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(dev_
     async with run_office(dev_server, sqlite_database, history_limit_events=12) as office:
         await office.open_round()
         await adopt_table(office)
-        await submit_all_self_sheets(office, 1)
+        await submit_all_self_sheets(office, version=1)
         first, second = office.units[:2]
-        lower = build_sheet_lines(build_self_score(0) | {"I.1": "57"}, {"I.1": "Chậm"})
-        await cross_check_sheet(office, first, second, lower, 1)
+        lower = build_sheet_lines(build_self_score(place=0) | {"I.1": "57"}, {"I.1": "Chậm"})
+        await cross_check_sheet(office, first, second, lower, version=1)
         described = await office.client.get_workflow_handle(office.round_chain).describe()
         assert described.run_id not in office.started, "another run holds the case by now"
         round_ = office.round
@@ -77,13 +79,15 @@ async def test_a_sheet_that_its_workflow_forgot_is_recovered_from_the_database(o
     await office.open_round()
     await adopt_table(office)
     first, second = office.units[:2]
-    sheet = SubmitSelfSheet(office.officer(first), first, 1, build_sheet_lines(build_self_score(0)))
+    sheet = SubmitSelfSheet(
+        office.officer(first), first, table_version=1, lines=build_sheet_lines(build_self_score(place=0))
+    )
     written = await office.record_without_workflow(office.round, sheet)
-    await submit_self_sheet(office, second, build_self_score(1), 1)
+    await submit_self_sheet(office, second, build_self_score(place=1), version=1)
     round_ = office.round
     assert [line.self_score for line in round_.scores[:2]] == [Decimal("99.0"), Decimal("98.0")]
     receipt = await office.send_update(office.round_chain, sheet, key="forgotten")
     assert receipt == written
-    lower = build_sheet_lines(build_self_score(0) | {"I.1": "57"}, {"I.1": "Chậm"})
-    await cross_check_sheet(office, first, second, lower, 1)
+    lower = build_sheet_lines(build_self_score(place=0) | {"I.1": "57"}, {"I.1": "Chậm"})
+    await cross_check_sheet(office, first, second, lower, version=1)
     assert list(office.database.case_queries.find_broken_audit_links()) == []

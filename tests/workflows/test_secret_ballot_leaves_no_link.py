@@ -248,11 +248,11 @@ CHOICES: Choices = {"2023.a": Choice.YES, "2023.b": Choice.ABSTAIN, "2023.c": Ch
         b"u1 yes,abstain,no",
         hashlib.sha256(b"yes,abstain,no").hexdigest().encode(),
         base64.b64encode(b"yes,abstain,no"),
-        hashlib.md5(paper.serialize_padded_ballot_paper(PublishedBallotPaper(CHOICES), 200)).digest(),
+        hashlib.md5(paper.serialize_padded_ballot_paper(PublishedBallotPaper(CHOICES), size=200)).digest(),
     ],
 )
 def test_the_search_finds_what_would_reveal_a_paper(planted):
-    revealing = list_revealing_values({"u1": CHOICES}, 200)
+    revealing = list_revealing_values({"u1": CHOICES}, size=200)
     silent = [b'{"yes": 3, "no": 1, "abstain": 0}'] * 501
     check_silent(silent, revealing)
     with pytest.raises(AssertionError):

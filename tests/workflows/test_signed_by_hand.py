@@ -20,7 +20,7 @@ async def test_a_letter_is_never_published_and_its_number_can_be_put_right(offic
     await office.wait_for_stage(nomination, "forwarded")
     await office.wait_for_workflow_end(nomination)
     assert office.get_decision(letter).published_at is None
-    await correct_paper_entry(office, letter, 28)
+    await correct_paper_entry(office, letter, number=28)
     await office.wait_for_notice(FIRST_UNIT, "decision_renumbered")
     assert office.get_nomination(nomination).decision_number == "28/TTr-UBND"
     await office.track_run(nomination)
@@ -33,7 +33,7 @@ async def test_what_is_taken_back_names_the_cancellation_by_its_right_number(off
     await office.issue_on_paper(draft, 50)
     await office.wait_for_stage(nomination, "in_recovery")
     await office.track_run(nomination)
-    await correct_paper_entry(office, draft, 51)
+    await correct_paper_entry(office, draft, number=51)
     await office.wait_for_notice(FIRST_UNIT, "decision_renumbered")
     recovery = office.get_nomination(nomination).recovery
     assert recovery is not None

@@ -31,7 +31,7 @@ async def test_a_case_is_named_and_found(tmp_path, is_prepared):
             httpx.AsyncClient(base_url=service.base_url, timeout=30) as caller,
         ):
             leader = await sign_in_client(caller, "pho-khoi")
-            opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(30)}
+            opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": format_days_ahead(days=30)}
             await leader.post_act_ok("/rounds", opening, 201)
             name = build_round_id("vhxh", 2024)
             case = server.client.get_workflow_handle(round_workflow_id(name))
@@ -44,7 +44,7 @@ async def test_a_case_is_named_and_found(tmp_path, is_prepared):
             events = (await case.fetch_history()).events
             assert opened in [event.user_metadata.summary.data for event in events]
             await case.terminate("lost")
-            more_time = {"until": format_days_ahead(40), "reason": "Mất điện"}
+            more_time = {"until": format_days_ahead(days=40), "reason": "Mất điện"}
             done = await leader.post_act(f"/rounds/{name}/scoring-extension", more_time)
             assert done.is_success, done.text
             await is_named(case, is_found=is_prepared)

@@ -52,7 +52,7 @@ def test_the_longest_paper_fills_its_size_and_no_more():
 
 def test_a_paper_that_would_stand_out_by_its_length_is_not_written():
     with pytest.raises(ValueError, match="does not fit"):
-        paper.serialize_padded_ballot_paper(PublishedBallotPaper(dict.fromkeys([*IDS, "x"], Choice.YES)), 40)
+        paper.serialize_padded_ballot_paper(PublishedBallotPaper(dict.fromkeys([*IDS, "x"], Choice.YES)), size=40)
 
 
 @pytest.mark.parametrize("content", [b"", b"\x00" * 9, b'{"choices":{}}', b"\x80", b"nonsense\x80\x00", b"{}\x80\x01"])

@@ -39,13 +39,13 @@ def _run_script(folder: Path, count: PublishedCount) -> int:
 
 def test_the_script_and_the_command_agree_on_a_true_count_and_on_an_altered_one(tmp_path):
     assert _run_script(tmp_path, build_published_count_from_letters()) == 0
-    assert _run_script(tmp_path, with_votes(build_published_count_from_letters(), 9)) == 1
+    assert _run_script(tmp_path, with_votes(build_published_count_from_letters(), yes=9)) == 1
 
 
 def test_the_worked_example_is_a_published_count_that_holds():
     example = (DOCS / "published-count.json").read_text("utf-8")
     assert not verify_published_count(parse_count_text(example)).discrepancy_count
-    assert parse_count_text(example) == build_published_count_from_letters(5, health="yyyy", culture="ynny")
+    assert parse_count_text(example) == build_published_count_from_letters(voters=5, health="yyyy", culture="ynny")
 
 
 def test_every_key_of_a_file_is_named_in_the_page():
@@ -74,10 +74,10 @@ def counts(draw: Any) -> PublishedCount:
             BallotRule(
                 draw(SHARES),
                 draw(SHARES),
-                True,
-                draw(st.none() | st.integers(0, 3)),
-                Citation("", False),
-                draw(st.sampled_from(TieRule)),
+                secret=True,
+                quota=draw(st.none() | st.integers(0, 3)),
+                citation=Citation(source="", confirmed=False),
+                tie=draw(st.sampled_from(TieRule)),
                 second_ballots=draw(st.integers(0, 1)),
                 recusal=draw(st.sampled_from(Recusal)),
             ),

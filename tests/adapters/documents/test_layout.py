@@ -163,7 +163,7 @@ def test_an_overprint_follows_the_offices_sheet_size_and_printer_offset():
 
 def test_a_heading_never_stands_last_on_a_page():
     """With 32 schools, the heading for the one household would otherwise end the page."""
-    schools = build_long_grant(33)
+    schools = build_long_grant(recipients=33)
     household = replace(schools.recipients[-1], name="Hộ ông Lịch", subject_kind=SubjectKind.HOUSEHOLD)
     mixed = replace(schools, recipients=(*schools.recipients[:-1], household))
     rendered = pypdfium2.PdfDocument(render_paper(build_paper_content(mixed)).pdf)

@@ -150,7 +150,7 @@ LONG_NAME = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
             (f"cho {LONG_NAME}, Sở Văn hóa, Thể thao và Du lịch, đã",),
         ),
         (
-            build_long_grant(400),
+            build_long_grant(recipients=400),
             (
                 "cho 400 tập thể đã hoàn thành",
                 "(Bằng chữ: Hai tỷ một trăm sáu mươi triệu đồng)",

@@ -77,7 +77,7 @@ def test_the_places_left_open_lie_where_the_decree_puts_them():
 
 
 def test_an_annex_bears_the_number_and_day_of_its_decision():
-    rendered = render_paper(build_paper_content(build_long_grant(45)))
+    rendered = render_paper(build_paper_content(build_long_grant(recipients=45)))
     first, again = rendered.places["Number"], rendered.places["AnnexNumber"]
     assert (first.page, again.page, rendered.places["AnnexDate"].page) == (1, 2, 2)
     filled = FIELDS.fill_number_and_date(

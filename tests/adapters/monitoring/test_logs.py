@@ -49,7 +49,7 @@ def test_less_than_the_level_is_not_written(written):
 
 def test_an_exception_is_one_line_with_its_location_but_not_its_message(written):
     try:
-        check_port_free("máy của ông An", 1)
+        check_port_free("máy của ông An", port=1)
     except CannotStart:
         log.exception("word.failed\nINFO suyton.forged")
     (line,) = written.read_text("utf-8").splitlines()
@@ -73,7 +73,7 @@ def test_a_persistent_error_is_logged_once_a_minute_with_its_count(written, monk
 async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joined_to(client_without_temporal, capfd):
     leader = await sign_in_client(client_without_temporal, "pho-khoi")
     configure_logging("INFO", log_format="json")
-    extension = {"until": format_days_ahead(6), "reason": "Chờ ông An"}
+    extension = {"until": format_days_ahead(days=6), "reason": "Chờ ông An"}
     answer = await leader.post_act("/rounds/2024.vhxh/scoring-extension", extension)
     lines = [json.loads(line) for line in capfd.readouterr().err.splitlines()]
     (line,) = [one for one in lines if one["event"] == "request.answered"]
@@ -88,7 +88,7 @@ async def test_a_defect_is_found_by_the_request_id_in_its_response(sqlite_databa
     monkeypatch.setattr(logging.getLogger("uvicorn"), "propagate", True)
     monkeypatch.setattr(logging.getLogger("uvicorn"), "handlers", [])
     app = await build_app(sqlite_database, tmp_path)
-    app.add_api_route("/broken", lambda: check_port_free("máy của ông An", 1))
+    app.add_api_route("/broken", lambda: check_port_free("máy của ông An", port=1))
     async with serve_app(app, log_config=None) as url, httpx.AsyncClient(timeout=30) as caller:
         configure_logging("INFO")
         answer = await caller.get(f"{url}/broken")

@@ -32,9 +32,9 @@ async def test_rules_are_stored_and_read_once_the_database_is_back(sqlite_databa
     monkeypatch.setattr("worker.DATABASE_RETRY_SECONDS", 0)
     waiting = partial(wait_for_database, asyncio.Event())
     converter = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks, waiting)
-    on_writing = fail_statements(sqlite_database, 4)
+    on_writing = fail_statements(sqlite_database, count=4)
     payloads = await converter.encode([CASE])
-    on_reading = fail_statements(sqlite_database, 4)
+    on_reading = fail_statements(sqlite_database, count=4)
     assert await converter.decode(payloads, [NominationCase]) == [CASE]
     assert on_writing == on_reading == []
 
@@ -43,6 +43,6 @@ async def test_a_worker_that_is_stopped_waits_no_longer(sqlite_database):
     stop = asyncio.Event()
     stop.set()
     waiting = partial(wait_for_database, stop)
-    fail_statements(sqlite_database, 1)
+    fail_statements(sqlite_database, count=1)
     with pytest.raises(OperationalError):
         await with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks, waiting).encode([CASE])

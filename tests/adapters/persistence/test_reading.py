@@ -67,8 +67,8 @@ def test_special_sql_characters_are_matched_literally(sample_database, typed):
 
 def test_visibility_limits_what_is_read(sample_database):
     assert list_unit_ids(sample_database, visible_to=Visibility(everything=False)) == []
-    assert list_unit_ids(sample_database, visible_to=Visibility(False, unit_ids=("u1",))) == ["u1"]
-    visibility = Visibility(False, unit_ids=("u8",), round_ids=("2023.vhxh",))
+    assert list_unit_ids(sample_database, visible_to=Visibility(everything=False, unit_ids=("u1",))) == ["u1"]
+    visibility = Visibility(everything=False, unit_ids=("u8",), round_ids=("2023.vhxh",))
     assert list_unit_ids(sample_database, visible_to=visibility) == ["u8", *(f"u{number}" for number in range(7))]
     assert len(list_unit_ids(sample_database, visible_to=Visibility(everything=True))) == 10
 

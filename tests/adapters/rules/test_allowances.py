@@ -51,6 +51,6 @@ def test_a_wrong_allowance_in_a_file_is_named_by_its_key(tmp_path, terms, key):
 
 def test_a_province_cannot_replace_the_decrees_cap():
     terms = ("per=unit", "number=99", "if_exceeded=reason")
-    rule = OwnRule("allowance.tenth", "grassroots_emulation_fighter", terms, Citation("Quy chế", False))
+    rule = OwnRule("allowance.tenth", "grassroots_emulation_fighter", terms, Citation("Quy chế", confirmed=False))
     with pytest.raises(RuleBelowLaw):
         RulePacks.load().proposed("", OwnRules().with_override(rule), date(2026, 12, 1))

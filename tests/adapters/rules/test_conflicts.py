@@ -98,7 +98,9 @@ def test_the_built_in_rules_have_no_conflict(overlay):
 
 
 def set_rules(*rules):
-    return OwnRules(1, tuple(OwnRule(rule, FLAG, value, Citation("Điều 1", False)) for rule, value in rules))
+    return OwnRules(
+        edition=1, rules=tuple(OwnRule(rule, FLAG, value, Citation("Điều 1", confirmed=False)) for rule, value in rules)
+    )
 
 
 def test_a_change_by_page_is_refused_for_a_new_conflict_but_not_for_one_that_a_release_accepted():
@@ -118,7 +120,14 @@ def test_a_change_by_page_is_refused_for_a_new_conflict_but_not_for_one_that_a_r
 
 @pytest.mark.parametrize("day", ["30/6", "30/12"])
 def test_the_year_under_review_cannot_close_before_it_ends(day):
-    rules = OwnRules(1, (OwnRule("policy.last_year_until", "", (day, "0"), Citation("Điều 1", False)),))
+    rules = OwnRules(
+        edition=1,
+        rules=(
+            OwnRule(
+                "policy.last_year_until", award_id="", value=(day, "0"), citation=Citation("Điều 1", confirmed=False)
+            ),
+        ),
+    )
     with pytest.raises(RuleConflict):
         RulePacks.load(overlay="").proposed("", rules, TODAY)
 

@@ -80,7 +80,12 @@ def test_a_file_whose_defaults_change_nothing_keeps_its_editions(tmp_path):
 
 def test_a_rule_by_page_for_all_awards_still_replaces_the_files_default(tmp_path):
     packs = load_file(tmp_path, write_rules('default.bloc_ballot.threshold = { value = "4/5"}'))
-    by_page = OwnRules(1, (OwnRule("bloc_ballot.threshold", "", ("2/3",), Citation("Điều 1", False)),))
+    by_page = OwnRules(
+        edition=1,
+        rules=(
+            OwnRule("bloc_ballot.threshold", award_id="", value=("2/3",), citation=Citation("Điều 1", confirmed=False)),
+        ),
+    )
     assert packs.apply_province_rules(by_page).packs()[-1].award(MERIT).bloc_ballot.threshold == Ratio(2, 3)
 
 

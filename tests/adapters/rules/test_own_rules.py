@@ -183,7 +183,10 @@ def test_a_change_names_its_source_and_who_says_so():
 
 def test_a_day_of_the_provinces_own_takes_precedence():
     friday, sunday = date(2027, 6, 11), date(2027, 6, 13)
-    days = (OwnDay(friday, False, "Lễ", SOURCE), OwnDay(sunday, True, "Làm bù", SOURCE))
+    days = (
+        OwnDay(friday, is_worked=False, occasion="Lễ", citation=SOURCE),
+        OwnDay(sunday, is_worked=True, occasion="Làm bù", citation=SOURCE),
+    )
     rulebook = build_latest_pack_with(*days)
     assert [is_working_day(one, rulebook) for one in (friday, sunday)] == [False, True]
     assert [is_working_day(one, PACKS.packs()[-1]) for one in (friday, sunday)] == [True, False]
@@ -221,7 +224,7 @@ def test_a_prize_of_ones_own_goes_with_the_same_order():
 @pytest.mark.slow
 def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition():
     def wage(vnd: str, since: str) -> OwnRule:
-        return SetRule(STANDING_OFFICER, "money.base_wage", (vnd, since), SOURCE.source, True).own
+        return SetRule(STANDING_OFFICER, "money.base_wage", (vnd, since), SOURCE.source, is_checked=True).own
 
     own = build_own_rules(wage("2.750.000", "2027-07-01"), wage("3000000", "2028-07-01"))
     packs = PACKS.proposed("", own, TODAY)

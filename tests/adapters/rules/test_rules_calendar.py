@@ -1,4 +1,7 @@
-"""The working calendar matches the announced days, and a province can override it."""
+"""The working calendar matches the announced days, and a province can override it.
+
+The fixture `rule_files` is the test's own copy of the rule packs, which it edits and then loads.
+"""
 
 from datetime import date, timedelta
 

@@ -1,4 +1,7 @@
-"""Which pack applies to which year, what it contains, and how a province overrides it."""
+"""Which pack applies to which year, what it contains, and how a province overrides it.
+
+The fixture `rule_files` is the test's own copy of the rule packs, which it edits and then loads.
+"""
 
 from dataclasses import replace
 from datetime import UTC, date, datetime
@@ -116,7 +119,7 @@ def test_the_calendar_knows_tet_and_swapped_saturdays(rulebook):
 
 def test_five_working_days_across_tet_2024_end_after_it(rulebook):
     received = datetime(2024, 2, 6, 9, tzinfo=HANOI)
-    due = deadline_in_working_days(received, 5, rulebook)
+    due = deadline_in_working_days(received, days=5, rulebook=rulebook)
     assert due == datetime(2024, 2, 20, 10, tzinfo=UTC)
 
 

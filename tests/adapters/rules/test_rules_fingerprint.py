@@ -24,7 +24,7 @@ from suyton.domain.rules.terms import (
     SubjectKind,
 )
 
-SOURCE = Citation("Luật, Điều 1", False)
+SOURCE = Citation("Luật, Điều 1", confirmed=False)
 CONDITION = Condition("rated", Measure.RATING, SOURCE, ("good",))
 GROUND = Ground("yearly", "Năm", "Year", SOURCE)
 TERMS = (
@@ -33,8 +33,8 @@ TERMS = (
     CONDITION,
     GROUND,
     Prize(SubjectKind.COLLECTIVE, Decimal("8.0"), SOURCE),
-    BaseWage(date(2024, 7, 1), 2340000, SOURCE),
-    CutOff(12, 10, 0, SOURCE),
+    BaseWage(date(2024, 7, 1), vnd=2340000, citation=SOURCE),
+    CutOff(month=12, day=10, years_later=0, citation=SOURCE),
     ("submission_letter",),
     "chairman",
     True,
@@ -71,6 +71,6 @@ def test_a_field_that_a_term_gets_later_counts_only_once_it_is_set(term):
 
 
 def test_a_note_or_a_file_is_not_hashed_but_a_phrase_is():
-    found = Provision(1, SOURCE, "phrase", "note", "file")
+    found = Provision(value=1, citation=SOURCE, phrase="phrase", note="note", file="file")
     assert hash_with(replace(found, note="", file="")) == hash_with(found)
     assert hash_with(replace(found, phrase="")) != hash_with(found)

@@ -1,4 +1,7 @@
-"""Packs of several files, packs on a base, routes that lead somewhere, and two provinces."""
+"""Packs of several files, packs on a base, routes that lead somewhere, and two provinces.
+
+The fixture `rule_files` is the test's own copy of the rule packs, which it edits and then loads.
+"""
 
 from datetime import date
 

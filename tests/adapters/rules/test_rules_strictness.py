@@ -1,4 +1,7 @@
-"""A wrong rule file is refused with its name, the key and what is allowed."""
+"""A wrong rule file is refused with its name, the key and what is allowed.
+
+The fixture `rule_files` is the test's own copy of the rule packs, which it edits and then loads.
+"""
 
 from pathlib import Path
 

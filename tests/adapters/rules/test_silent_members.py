@@ -15,7 +15,9 @@ from tests.domain.cases import build_sitting
 from tests.factories.blanks import FLAG, MERIT
 
 FIGHTER = "provincial_emulation_fighter"
-LEFT_OUT = OwnRule("policy.unreturned_opinions", "", ("left_out",), Citation("Điều 1", False))
+LEFT_OUT = OwnRule(
+    "policy.unreturned_opinions", award_id="", value=("left_out",), citation=Citation("Điều 1", confirmed=False)
+)
 
 
 def load_from_file():
@@ -23,7 +25,7 @@ def load_from_file():
 
 
 def load_from_page():
-    return RulePacks.load(overlay="").apply_province_rules(OwnRules(1, (LEFT_OUT,))).packs()[-1]
+    return RulePacks.load(overlay="").apply_province_rules(OwnRules(edition=1, rules=(LEFT_OUT,))).packs()[-1]
 
 
 def count_with_three_silent(rulebook, *award_ids):

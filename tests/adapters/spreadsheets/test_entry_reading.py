@@ -40,7 +40,7 @@ OFFERED = [[cell.strip() for cell in line.split("|")] for line in OFFERED_AT_THE
 
 def build_choice_column(words: str, key: str) -> Column:
     """One that offers this choice; a role stands there with the body at which it is held."""
-    return Column("asked", "", is_needed=True, choices={_listed(words, key): key})
+    return Column("asked", heading="", is_needed=True, choices={_listed(words, key): key})
 
 
 def _listed(words: str, key: str) -> str:
@@ -52,7 +52,9 @@ def test_a_list_filled_before_its_choices_were_renamed_is_still_read(offered):
     key, *words = offered
     for language, then in zip(LANGUAGES, words, strict=True):
         filled = [{"asked": _listed(then, key)}]
-        earlier = build_import_template_xlsx(("Danh sách", "Lựa chọn"), "", [build_choice_column(then, key)], filled)
+        earlier = build_import_template_xlsx(
+            ("Danh sách", "Lựa chọn"), hint="", columns=[build_choice_column(then, key)], rows=filled
+        )
         today = build_choice_column(WORDING.format_message(language, key), key)
         (row,) = entry_reading.parse_spreadsheet(BytesIO(earlier), SpreadsheetFormat([today])).rows
         assert (row.values, row.faults) == ({"asked": key}, [])
@@ -66,6 +68,8 @@ def test_what_a_choice_is_called_now_stands_in_the_wording():
 
 def test_a_word_that_was_never_a_choice_is_named_by_its_cell():
     asked = build_choice_column("Auditor", "role.auditor")
-    filled = build_import_template_xlsx(("List", "Options"), "", [asked], [{"asked": "Người kiểm tra sổ"}])
+    filled = build_import_template_xlsx(
+        ("List", "Options"), hint="", columns=[asked], rows=[{"asked": "Người kiểm tra sổ"}]
+    )
     (row,) = entry_reading.parse_spreadsheet(BytesIO(filled), SpreadsheetFormat([asked])).rows
     assert [(one.place, one.sentence) for one in row.faults] == [("List!A4", "cell_fault.no_choice")]

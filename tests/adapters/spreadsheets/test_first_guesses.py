@@ -209,7 +209,7 @@ def test_hidden_and_struck_rows_are_skipped_until_they_are_ticked():
     assert pick_fields(filled, "subject_name") == ["Lê Văn An"]
     assert [row.reason for row in filled.tables[0].rows] == ["heading", "", "hidden", "struck"]
     assert filled.tables[1].reason == "hidden_sheet"
-    tables = TableMapping(1, rows={2: False, 4: True}), TableMapping(2, is_read=True, last_row=2)
+    tables = TableMapping(table=1, rows={2: False, 4: True}), TableMapping(table=2, is_read=True, last_row=2)
     corrected = parse_book("proposals", book, SpreadsheetMapping(tables))
     assert pick_fields(corrected, "subject_name") == ["Lê Văn Tư", "Lê Văn An"]
 

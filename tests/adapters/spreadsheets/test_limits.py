@@ -26,7 +26,7 @@ MERGED = build_ods_row("x", cell=f'table:number-rows-spanned="{TRILLION}"')
         (build_ods_row("x", cell=ACROSS), "too_many_columns", builder.MAX_COLUMNS),
         (build_ods_row(f'x<text:s text:c="{TRILLION}"/>y'), "cell_too_long", 10_000),
         (build_ods_row("x" * 9_000, row=DOWN), "too_much_text", LIMITS.characters),
-        (MERGED + build_ods_row("", row=DOWN) + MERGED, "too_many_cells", LIMITS.cells),
+        (MERGED + build_ods_row(text="", row=DOWN) + MERGED, "too_many_cells", LIMITS.cells),
     ],
     ids=["rows", "columns", "spaces", "text", "merged rows"],
 )

@@ -1,4 +1,9 @@
-"""A score sheet as XLSX: what is written is read back, and what is wrong is named by its cell."""
+"""A score sheet as XLSX: what is written is read back, and what is wrong is named by its cell.
+
+The first worksheet, "Phiếu chấm" (score sheet), has one criterion in each row: I.1 (at most 60 points) in row 4, I.2
+(20.5) in row 5, and II.1 (19.5) in row 6. Column A holds its code, E its points and F a reason. The second worksheet,
+"Minh chứng" (evidence), lists files from row 4: the code in A, the hash in B and the size in C.
+"""
 
 import json
 from collections.abc import Callable
@@ -106,7 +111,7 @@ def test_text_that_looks_like_a_formula_is_written_as_text(text):
 
 
 def test_a_blank_sheet_says_what_is_missing_and_a_name_in_excel_may_hold_control_letters():
-    assert list_faults(build_sheet_file(())) == [("Phiếu chấm!E4", "criterion_missing")] + [
+    assert list_faults(build_sheet_file(lines=())) == [("Phiếu chấm!E4", "criterion_missing")] + [
         (f"Phiếu chấm!E{row}", "criterion_missing") for row in (5, 6)
     ]
     dirty = replace(build_sheet()[0], reason="a\x00b\x1fc")
@@ -127,21 +132,21 @@ def put(**cells: object) -> Callable[[Workbook], None]:
 @pytest.mark.parametrize(
     ("cells", "expected"),
     [
-        ({"E4": "nhiều"}, [("E4", "no_number")]),
+        ({"E4": "nhiều"}, [("E4", "no_number")]),  # "many"
         ({"E4": True}, [("E4", "no_number")]),
         ({"E4": "NaN"}, [("E4", "no_number")]),
-        ({"E4": 60.5}, [("E4", "points_out_of_range")]),
+        ({"E4": 60.5}, [("E4", "points_out_of_range")]),  # I.1 is worth at most 60
         ({"E4": -1}, [("E4", "points_out_of_range")]),
-        ({"E5": 0.333}, [("E5", "points_out_of_range")]),
+        ({"E5": 0.333}, [("E5", "points_out_of_range")]),  # the table allows one decimal
         ({"E4": "=50+8"}, [("E4", "formula")]),
-        ({"F4": "=1"}, [("F4", "formula")]),
+        ({"F4": "=1"}, [("F4", "formula")]),  # the reason
         ({"E4": None}, [("E4", "criterion_missing")]),
-        ({"E4": None, "F4": "Đủ"}, [("E4", "points_missing")]),
+        ({"E4": None, "F4": "Đủ"}, [("E4", "points_missing")]),  # a reason ("met") without points
         (
             {"A4": "X.9"},
             [("Minh chứng!A4", "code_missing"), ("E4", "criterion_unknown"), ("Phiếu chấm", "criterion_missing")],
         ),
-        ({"A10": "I.1", "E10": 1}, [("E4", "criterion_unknown")]),
+        ({"A10": "I.1", "E10": 1}, [("E4", "criterion_unknown")]),  # I.1 a second time
         (
             {"A4": None},
             [("A4", "code_missing"), ("Minh chứng!A4", "code_missing"), ("Phiếu chấm", "criterion_missing")],

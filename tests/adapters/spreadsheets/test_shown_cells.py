@@ -53,13 +53,15 @@ def test_a_row_without_height_is_hidden():
 
 def test_a_row_without_a_number_has_that_of_its_cells():
     content = rewrite_part(build_xlsx(["a"], [], [], [], ["b"]), SHEET, '<row r="5"', "<row")
-    content = rewrite_part(content, SHEET, r'<row r="[234]"( ?/>|></row>)', "")
+    content = rewrite_part(content, SHEET, r'<row r="[234]"( ?/>|></row>)', replacement="")
     assert read_texts(content) == {1: ["a"], 5: ["b"]}
 
 
 @pytest.mark.parametrize("format_id", [30, 58])
 def test_the_date_formats_of_east_asian_locales_show_dates(format_id):
-    content = rewrite_part(build_cell(43905, "mm-dd-yy"), STYLES, 'numFmtId="14"', f'numFmtId="{format_id}"')
+    content = rewrite_part(
+        build_cell(value=43905, number_format="mm-dd-yy"), STYLES, 'numFmtId="14"', f'numFmtId="{format_id}"'
+    )
     assert read_texts(content) == {1: ["15/03/2020"]}
 
 
@@ -78,7 +80,7 @@ def test_an_escape_in_the_result_of_a_formula_is_decoded():
 
 
 def test_a_number_keeps_the_text_that_its_format_appends():
-    assert read_texts(build_cell(123, '0"/QĐ-UBND"')) == {1: ["123/QĐ-UBND"]}
+    assert read_texts(build_cell(value=123, number_format='0"/QĐ-UBND"')) == {1: ["123/QĐ-UBND"]}
 
 
 def test_a_stored_date_is_told_from_a_typed_one():

@@ -16,7 +16,13 @@ CONVENED = replace(CONVENED, agenda=CONVENED.agenda[:1])
 """A convened sitting of fifteen members with one item on its agenda."""
 PRESENT = tuple(seat.account_id for seat in CONVENED.voting[:14])
 ENTRY = EnterPaperCount(
-    SECRETARY, NOW - timedelta(days=9), 14, (PaperVotes(ITEM_ID, 13, 1, 1),), PRESENT, 1, build_document("x")
+    SECRETARY,
+    NOW - timedelta(days=9),
+    ballot_papers=14,
+    votes=(PaperVotes(ITEM_ID, yes=13, no=1, abstain=1),),
+    present=PRESENT,
+    written_opinions=1,
+    minutes=build_document("x"),
 )
 """The secretary's entry of a vote on paper nine days ago: 14 members were present, and the item got 13 yes votes."""
 ENTERED = apply_request(CONVENED, ENTRY).state

@@ -23,25 +23,29 @@ def work_out_count(cast: int, *votes: int) -> Arithmetic:
 def test_each_line_names_its_share_its_base_and_what_both_come_to():
     worked = work_out_count(12, 11, 8, 3, 3)
     flag, merit = SLATE[0], SLATE[1]
-    assert worked.lines[0] == LineSum(flag.nomination_id, "Unit a", FLAG, "4/5", 15, 12, 11, LineResult.BELOW_THRESHOLD)
-    assert worked.lines[1] == LineSum(merit.nomination_id, "Unit b", MERIT, ">1/2", 15, 8, 8, LineResult.CARRIED)
+    assert worked.lines[0] == LineSum(
+        flag.nomination_id, "Unit a", FLAG, "4/5", base=15, needed=12, yes=11, result=LineResult.BELOW_THRESHOLD
+    )
+    assert worked.lines[1] == LineSum(
+        merit.nomination_id, "Unit b", MERIT, ">1/2", base=15, needed=8, yes=8, result=LineResult.CARRIED
+    )
 
 
 def test_the_quorum_shown_is_the_strictest_on_the_slate():
     assert work_out_count(12, 0, 0, 0, 0).quorum_share == "2/3"
-    empty = build_ballot((), electorate=15, rules=RULES)
+    empty = build_ballot(slate=(), electorate=15, rules=RULES)
     assert explain_tally_arithmetic(empty, tally_ballot(empty, [{}])).quorum_share == ""
 
 
 def test_a_quota_is_shown_where_more_passed_than_may_go_in():
     passed = work_out_count(12, 12, 10, 9, 8)
-    assert passed.quotas == (QuotaSum(MERIT, 2, 3, 2),)
+    assert passed.quotas == (QuotaSum(MERIT, quota=2, passed=3, carried=2),)
     tied = work_out_count(12, 12, 10, 9, 9)
-    assert tied.quotas == (QuotaSum(MERIT, 2, 3, 1),)
+    assert tied.quotas == (QuotaSum(MERIT, quota=2, passed=3, carried=1),)
     assert work_out_count(12, 12, 10, 9, 7).quotas == ()
     assert work_out_count(9, 9, 9, 9, 9).quotas == ()
 
 
 def test_the_base_is_the_counts_own_if_it_left_out_silent_members():
-    flag = explain_tally_arithmetic(BOX, tally_of(replace(BOX, electorate=13), 13, (11, 0, 0, 0))).lines[0]
+    flag = explain_tally_arithmetic(BOX, tally_of(replace(BOX, electorate=13), cast=13, votes=(11, 0, 0, 0))).lines[0]
     assert (flag.needed, flag.base) == (11, 13)

@@ -92,49 +92,51 @@ def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
     present = tuple(Voter(f"m{n}", f"m{n}") for n in range(8))
     council = build_ballot(slate, electorate=10, rules=rules, voter_role=Role.COUNCIL_MEMBER, roll=present)
     by_papers = replace(council, quorum_by_votes=True)
-    assert tally_of(by_papers, 8, [8]).lines[0].result is LineResult.CARRIED
-    assert tally_of(by_papers, 7, [7]).lines[0].result is LineResult.QUORUM_MISSED
+    assert tally_of(by_papers, cast=8, votes=[8]).lines[0].result is LineResult.CARRIED
+    assert tally_of(by_papers, cast=7, votes=[7]).lines[0].result is LineResult.QUORUM_MISSED
     # A count that was published before is counted again as it was then.
-    assert tally_of(council, 7, [7]).lines[0].result is LineResult.CARRIED
+    assert tally_of(council, cast=7, votes=[7]).lines[0].result is LineResult.CARRIED
 
 
 def test_the_quorum_is_that_of_the_awards_still_on_the_slate():
     strict, lenient = build_ballot_rule(quorum=Ratio(1, 1)), build_ballot_rule(quorum=Ratio(1, 2))
     left = build_ballot((build_candidate(award_id=MERIT),), electorate=10, rules={FLAG: strict, MERIT: lenient})
-    tally = tally_of(left, 6, [6])
+    tally = tally_of(left, cast=6, votes=[6])
     assert (tally.quorum_needed, tally.quorum_met) == (5, True)
 
 
 def test_an_empty_slate_counts_to_nothing():
-    tally = tally_ballot(build_ballot((), electorate=4, rules={FLAG: build_ballot_rule()}), [{}, {}])
+    tally = tally_ballot(build_ballot(slate=(), electorate=4, rules={FLAG: build_ballot_rule()}), [{}, {}])
     assert (tally.lines, tally.cast, tally.quorum_met) == ((), 2, True)
 
 
 def count_three_candidates(votes: tuple[int, int, int], quota: int, ranking: Ranking = ()) -> list[str]:
     slate = tuple(build_candidate(name, MERIT) for name in ("a", "b", "c"))
     rules = {MERIT: build_ballot_rule(threshold=Ratio(1, 2), quota=quota)}
-    return list_results(tally_of(build_ballot(slate, electorate=10, rules=rules), 10, votes, ranking))
+    return list_results(
+        tally_of(build_ballot(slate, electorate=10, rules=rules), cast=10, votes=votes, ranking=ranking)
+    )
 
 
 def test_over_the_quota_the_highest_votes_go_forward():
-    assert count_three_candidates((7, 9, 8), quota=2) == ["over_quota", "carried", "carried"]
-    assert count_three_candidates((7, 9, 4), quota=2) == ["carried", "carried", "below_threshold"]
+    assert count_three_candidates(votes=(7, 9, 8), quota=2) == ["over_quota", "carried", "carried"]
+    assert count_three_candidates(votes=(7, 9, 4), quota=2) == ["carried", "carried", "below_threshold"]
 
 
 def test_a_tie_at_the_last_place_is_settled_by_the_adopted_scores():
     ranking = (["n.c.provincial_certificate_of_merit"], ["n.a.provincial_certificate_of_merit"])
-    assert count_three_candidates((8, 9, 8), quota=2, ranking=ranking) == ["over_quota", "carried", "carried"]
+    assert count_three_candidates(votes=(8, 9, 8), quota=2, ranking=ranking) == ["over_quota", "carried", "carried"]
 
 
 def test_equal_scores_do_not_settle_a_tie():
     ranking = (["n.c.provincial_certificate_of_merit", "n.a.provincial_certificate_of_merit"],)
-    assert count_three_candidates((8, 9, 8), quota=2, ranking=ranking) == ["tie_lost", "carried", "tie_lost"]
+    assert count_three_candidates(votes=(8, 9, 8), quota=2, ranking=ranking) == ["tie_lost", "carried", "tie_lost"]
 
 
 def test_a_tie_that_nothing_settles_carries_none_of_those_tied():
-    assert count_three_candidates((8, 9, 8), quota=2) == ["tie_lost", "carried", "tie_lost"]
-    assert count_three_candidates((8, 8, 8), quota=2) == ["tie_lost"] * 3
-    assert count_three_candidates((9, 8, 8), quota=3) == ["carried"] * 3
+    assert count_three_candidates(votes=(8, 9, 8), quota=2) == ["tie_lost", "carried", "tie_lost"]
+    assert count_three_candidates(votes=(8, 8, 8), quota=2) == ["tie_lost"] * 3
+    assert count_three_candidates(votes=(9, 8, 8), quota=3) == ["carried"] * 3
 
 
 # --- by property -------------------------------------------------------------------------------

@@ -167,7 +167,7 @@ def test_what_is_published_counts_to_the_same_and_holds_no_paper_that_lacks_a_li
     papers = cast(election, box)
     hashes = tuple(f"{index:064}" for index in range(len(papers)))
     order = tuple(tuple(names) for names in list_ranking(election))
-    published = build_published_count(box, hashes, tuple(map(PublishedBallotPaper, papers)), (), order)
+    published = build_published_count(box, hashes, tuple(map(PublishedBallotPaper, papers)), opinions=(), ranking=order)
     assert verify_published_count(published).discrepancies == ()
     assert recount_published_votes(published) == published.tally
     whole = {one.nomination_id for one in box.slate}

@@ -1,4 +1,8 @@
-"""A count from paper passes the checks of a count held here, and gives the same tally."""
+"""A count from paper passes the checks of a count held here, and gives the same tally.
+
+`ENTRY` is the count of a vote on paper on one item: 14 of 15 members were present, and the item got 13 yes votes.
+`ENTERED` is the sitting while that count awaits its confirmation.
+"""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -51,11 +55,11 @@ def test_the_tally_is_that_of_the_same_votes_in_a_box():
         ({"present": (*PRESENT, "stranger")}, errors.NotASeat),
         ({"ballot_papers": 15, "written_opinions": 0}, errors.MorePapersThanVoters),
         ({"ballot_papers": 13, "written_opinions": 2}, errors.MorePapersThanVoters),
-        ({"ballot_papers": 2, "votes": (PaperVotes(ITEM_ID, 3),)}, errors.TooFewPapers),
-        ({"votes": (PaperVotes(ITEM_ID, 14),)}, errors.VotesDoNotAddUp),
-        ({"votes": (PaperVotes(ITEM_ID, 15, 1),)}, errors.VotesDoNotAddUp),
+        ({"ballot_papers": 2, "votes": (PaperVotes(ITEM_ID, yes=3),)}, errors.TooFewPapers),
+        ({"votes": (PaperVotes(ITEM_ID, yes=14),)}, errors.VotesDoNotAddUp),
+        ({"votes": (PaperVotes(ITEM_ID, yes=15, no=1),)}, errors.VotesDoNotAddUp),
         ({"votes": ()}, errors.VotesMissing),
-        ({"votes": (*ENTRY.votes, PaperVotes("other", 15))}, errors.BallotPaperHasUnknownNames),
+        ({"votes": (*ENTRY.votes, PaperVotes("other", yes=15))}, errors.BallotPaperHasUnknownNames),
         ({"votes": ENTRY.votes * 2}, errors.VotesListedTwice),
     ],
 )
@@ -71,7 +75,7 @@ def test_the_form_of_the_paper_and_recusals_limit_the_figures():
     recusing = replace(recusing, slate=(replace(recusing.slate[0], unit_id=PRESENT[0]),))
     with pytest.raises(errors.VotesDoNotAddUp):
         check_paper_count(recusing, COUNT)
-    check_paper_count(recusing, replace(COUNT, votes=(PaperVotes(ITEM_ID, 14),)))
+    check_paper_count(recusing, replace(COUNT, votes=(PaperVotes(ITEM_ID, yes=14),)))
 
 
 def test_a_place_that_an_allowance_lost_before_the_confirmation_is_not_given():
@@ -82,7 +86,7 @@ def test_a_place_that_an_allowance_lost_before_the_confirmation_is_not_given():
 
 
 def test_a_correction_keeps_the_scan_and_must_be_read_before_it_is_confirmed():
-    corrected = apply_request(ENTERED, replace(ENTRY, votes=(PaperVotes(ITEM_ID, 15),), minutes=None)).state
+    corrected = apply_request(ENTERED, replace(ENTRY, votes=(PaperVotes(ITEM_ID, yes=15),), minutes=None)).state
     assert [one.minutes for one in corrected.paper_counts] == [ENTRY.minutes]
     with pytest.raises(errors.CaseChanged):
         apply_request(corrected, ConfirmPaperCount(OFFICE, COUNT.ballot_id))

@@ -47,7 +47,7 @@ def test_a_true_count_holds_in_every_part():
 FIRST, *REST = TRUE.papers
 RULE = TRUE.ballot.rules[0]
 ALTERED: list[tuple[set[str], PublishedCount]] = [
-    ({HEALTH}, with_votes(TRUE, 9)),
+    ({HEALTH}, with_votes(TRUE, yes=9)),
     ({"totals"}, in_tally(cast=10)),
     ({"totals"}, in_tally(quorum_met=False)),
     ({"totals"}, in_tally(ballot_id="another")),
@@ -108,7 +108,7 @@ def with_recusal(how: Recusal, *, secret: bool = True) -> PublishedCount:
         named = (voter.id, voter.name) if not secret else ()
         papers.append(PublishedBallotPaper(choices, *named))
     paper_hashes = tuple(sorted(fake_paper_hash(index) for index in range(len(roll))))
-    return lay_open(held, paper_hashes, tuple(papers), (), ())
+    return lay_open(held, paper_hashes, tuple(papers), opinions=(), ranking=())
 
 
 @pytest.mark.parametrize("how", [Recusal.STAYS, Recusal.DROPS])
@@ -139,9 +139,9 @@ def test_papers_that_must_be_cut_apart_are_so_and_whole():
 
 
 def test_a_receipt_is_found_as_it_is_pasted():
-    assert is_receipt_published(TRUE, f"  {fake_paper_hash(3).upper()}\n")
-    assert not is_receipt_published(TRUE, fake_paper_hash(9))
-    assert not is_receipt_published(TRUE, "")
+    assert is_receipt_published(TRUE, f"  {fake_paper_hash(number=3).upper()}\n")
+    assert not is_receipt_published(TRUE, fake_paper_hash(number=9))
+    assert not is_receipt_published(TRUE, paper_hash="")
 
 
 @given(letters=st.lists(st.sampled_from("yna"), max_size=10), flipped=st.data())

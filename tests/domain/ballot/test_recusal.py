@@ -99,7 +99,7 @@ def publish(ballot_box: Ballot, cast: list[Choices]) -> PublishedCount:
         for paper, voter in zip(cast, ballot_box.roll, strict=False)
     )
     hashes = tuple(f"{index:064}" for index in range(len(cast)))
-    return build_published_count(ballot_box, hashes, opened, (), ())
+    return build_published_count(ballot_box, hashes, opened, opinions=(), ranking=())
 
 
 def list_published_choices(ballot_box: Ballot, cast: list[Choices]) -> list[tuple[str, ...]]:

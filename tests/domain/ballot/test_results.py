@@ -32,8 +32,8 @@ def outcome_and_reason(case: Nomination) -> tuple[str, str]:
 @pytest.mark.parametrize(
     "later_requests",
     [
-        (of_nomination.AnswerConsultation(AGENT, "c1", True, "no opinion"),),
-        (of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt"),),
+        (of_nomination.AnswerConsultation(AGENT, "c1", agrees=True, remark="no opinion"),),
+        (of_nomination.AnswerConsultation(AGENT, "c1", agrees=False, remark="a debt"),),
         (of_nomination.CloseConsultation(STANDING_OFFICER, "c1", "they never answer"),),
         (HOLD,),
         (HOLD, CLEAR),
@@ -51,7 +51,9 @@ def test_a_returned_dossier_keeps_its_reason_when_a_consultation_times_out():
 
 
 def test_an_act_without_a_result_leaves_the_last_one_until_the_stage_ends():
-    resubmitted = apply_in_appraisal(RETURN, of_nomination.Resubmit(UNIT_OFFICER, "", (), "here it is"), CONSULT)
+    resubmitted = apply_in_appraisal(
+        RETURN, of_nomination.Resubmit(UNIT_OFFICER, summary="", dossier=(), remark="here it is"), CONSULT
+    )
     assert outcome_and_reason(resubmitted) == ("supplemented", "here it is")
     assert outcome_and_reason(apply_in_appraisal(HOLD, CLEAR, CONSULT)) == ("hold_cleared", "nothing found")
     passed = apply_in_appraisal(HOLD, CLEAR, of_nomination.PassAppraisal(STANDING_OFFICER, "the papers agree"))

@@ -1,6 +1,10 @@
-"""Ties go to a second ballot as often as the pack allows, then to the chair's decision or to nobody."""
+"""Ties go to a second ballot as often as the pack allows, then to the chair's decision or to nobody.
 
-from collections.abc import Sequence
+`A` to `D` are four nominations for two places, and each needs five of ten votes. Unless a test gives other votes, `A`
+has won with 9, `B` and `C` are tied with 7 for the other place, and `D` has lost with 4.
+"""
+
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 import pytest
@@ -50,9 +54,10 @@ from tests.domain.tied_cases import (
 LEADER = build_actor(Role.BLOC_LEADER)
 
 
-def count_second_ballot(second: SecondBallot, votes: Sequence[int]) -> Tally:
+def count_second_ballot(second: SecondBallot, votes: Mapping[str, int]) -> Tally:
     """The whole count once the second ballot is in."""
-    return ties.merge_second_ballot(second, build_second_count(second, "b2", votes))
+    in_order = [votes[one.nomination_id] for one in second.slate]
+    return ties.merge_second_ballot(second, build_second_count(second, "b2", in_order))
 
 
 def call_second_ballot(
@@ -63,7 +68,7 @@ def call_second_ballot(
 
 def test_where_the_pack_allows_it_the_count_asks_for_a_second_ballot_first():
     for tie_rule in TieRule:
-        tally = count_first_ballot(build_tie_rule(1, tie_rule))
+        tally = count_first_ballot(build_tie_rule(times=1, tie=tie_rule))
         assert list_results(tally) == ["carried", "tie_again", "tie_again", "below_threshold"]
     assert list_results(count_first_ballot(build_tie_rule(times=0)))[1] == "tie_open"
 
@@ -78,7 +83,7 @@ def test_only_those_tied_stand_and_for_the_places_left():
 
 def test_what_the_second_ballot_says_is_put_into_the_first_count():
     whole = count_second_ballot(
-        call_second_ballot(count_first_ballot(build_tie_rule(times=1)), build_tie_rule(times=1)), (3, 6)
+        call_second_ballot(count_first_ballot(build_tie_rule(times=1)), build_tie_rule(times=1)), votes={B: 3, C: 6}
     )
     assert list_results(whole) == ["carried", "below_threshold", "carried", "below_threshold"]
     assert [(line.yes, line.ballot_id) for line in whole.lines] == [(9, ""), (3, "b2"), (6, "b2"), (4, "")]
@@ -86,7 +91,7 @@ def test_what_the_second_ballot_says_is_put_into_the_first_count():
 
 def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota():
     whole = count_second_ballot(
-        call_second_ballot(count_first_ballot(build_tie_rule(times=1)), build_tie_rule(times=1)), (6, 7)
+        call_second_ballot(count_first_ballot(build_tie_rule(times=1)), build_tie_rule(times=1)), votes={B: 6, C: 7}
     )
     assert list_results(whole)[1:3] == ["over_quota", "carried"]
 
@@ -102,7 +107,9 @@ def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota():
 )
 def test_a_tie_in_the_last_second_ballot_ends_as_the_pack_says(times, tie_rule, left):
     rule = build_tie_rule(times, tie_rule)
-    assert list_results(count_second_ballot(call_second_ballot(count_first_ballot(rule), rule), (6, 6)))[1:3] == [
+    assert list_results(count_second_ballot(call_second_ballot(count_first_ballot(rule), rule), votes={B: 6, C: 6}))[
+        1:3
+    ] == [
         left,
         left,
     ]
@@ -111,19 +118,21 @@ def test_a_tie_in_the_last_second_ballot_ends_as_the_pack_says(times, tie_rule, 
 def test_a_third_ballot_is_held_only_where_two_second_ones_are_allowed():
     rule = build_tie_rule(times=2)
     second = call_second_ballot(count_first_ballot(rule), rule)
-    third = call_second_ballot(count_second_ballot(second, (6, 6)), rule, second)
+    third = call_second_ballot(count_second_ballot(second, votes={B: 6, C: 6}), rule, second)
     assert (third.number, third.rules[0].rule.second_ballots) == (2, 0)
     with pytest.raises(errors.NoSecondBallot):
-        call_second_ballot(count_second_ballot(third, (6, 6)), rule, third)
+        call_second_ballot(count_second_ballot(third, votes={B: 6, C: 6}), rule, third)
 
 
 def test_whoever_withdrew_is_left_off_and_has_lost_the_tie():
     rule = build_tie_rule(times=1)
-    tied = count_first_ballot(rule, votes=(9, 7, 7, 7))  # A takes one of the two places; B, C and D tie for the other
+    tied = count_first_ballot(
+        rule, votes={A: 9, B: 7, C: 7, D: 7}
+    )  # A takes one of the two places; B, C and D tie for the other
     second = call_second_ballot(tied, rule, withdrawn=[C])
     assert [one.nomination_id for one in second.slate] == [B, D]
     only_d = replace(second, slate=second.slate[1:])  # B withdraws before the count
-    assert list_results(count_second_ballot(only_d, votes=(8,))) == ["carried", "tie_lost", "tie_lost", "carried"]
+    assert list_results(count_second_ballot(only_d, votes={D: 8})) == ["carried", "tie_lost", "tie_lost", "carried"]
 
 
 def test_there_is_no_second_ballot_where_all_who_are_left_may_go_in():
@@ -139,10 +148,15 @@ def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
     slate = (build_candidate("x", FLAG), build_candidate("y", FLAG), *SLATE[1:3])
     rules = {FLAG: replace(build_tie_rule(times=0), quota=1), MERIT: replace(build_tie_rule(times=1), quota=1)}
     box = build_ballot(slate, electorate=ELECTORATE, rules=rules)
-    tied = tally_of(box, ELECTORATE, (6, 6, 7, 7))
-    second = ties.build_next_second_ballot(tied, slate, rules, None)
+    tied = tally_of(box, ELECTORATE, votes=(6, 6, 7, 7))
+    second = ties.build_next_second_ballot(tied, slate, rules, previous=None)
     assert [one.nomination_id for one in second.slate] == [B, C]
-    assert list_results(count_second_ballot(second, (6, 2))) == ["tie_open", "tie_open", "carried", "below_threshold"]
+    assert list_results(count_second_ballot(second, votes={B: 6, C: 2})) == [
+        "tie_open",
+        "tie_open",
+        "carried",
+        "below_threshold",
+    ]
 
 
 # --- in a bloc ---------------------------------------------------------------------------------
@@ -183,7 +197,7 @@ def test_the_leader_chooses_only_once_the_second_ballot_was_held():
         apply_request(build_tied_round(), BreakTie(LEADER, (B,), "better"), RULEBOOK)
     assert due.value.facts == {"names": "Unit b, Unit c"}
     held = hold_second_ballot(build_tied_round())
-    counted = build_second_count(held.second, held.ballot_id, (6, 6))
+    counted = build_second_count(held.second, held.ballot_id, votes=(6, 6))
     still = year.record_ballot_tally(held, counted, build_act(SYSTEM_ACTOR)).state
     assert still.stage is RoundStage.TIED
     assert [task.act for task in year.list_open_tasks(still)] == ["break_tie"]
@@ -209,7 +223,7 @@ def record_second_count(round_: BlocRound, cast: int, votes: Sequence[int]) -> S
 def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
     tied = build_tied_round()
     for _ in range(2):
-        after = record_second_count(hold_second_ballot(tied), 4, (4, 0))
+        after = record_second_count(hold_second_ballot(tied), cast=4, votes=(4, 0))
         assert (after.entry.tag, after.entry.facts["cast"]) == ("bloc:ballot:quorum_missed", "4")
         assert (after.state.stage, after.state.tally) == (RoundStage.TIED, build_tied_round().tally)
         assert [task.act for task in year.list_open_tasks(after.state)] == ["hold_second_ballot"]
@@ -219,7 +233,7 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
             ("note_tie", "ballot_without_quorum", "too few")
         }
         tied = after.state
-    settled = record_second_count(hold_second_ballot(tied), ELECTORATE, (3, 6)).state
+    settled = record_second_count(hold_second_ballot(tied), ELECTORATE, votes=(3, 6)).state
     assert settled.stage is RoundStage.COUNTED
     assert settled.tally
     assert list_results(settled.tally) == ["carried", "below_threshold", "carried", "below_threshold"]
@@ -241,7 +255,7 @@ def test_a_tied_round_may_be_reported_only_after_a_void_second_ballot():
     report = ReportRound(LEADER, remark="half of the units are away")
     with pytest.raises(errors.WrongStage):
         apply_request(build_tied_round(), report, RULEBOOK)
-    void = record_second_count(hold_second_ballot(build_tied_round()), 4, (4, 0)).state
+    void = record_second_count(hold_second_ballot(build_tied_round()), cast=4, votes=(4, 0)).state
     reported = apply_request(void, report, RULEBOOK).state
     assert reported.stage is RoundStage.REPORTED
     assert reported.tally

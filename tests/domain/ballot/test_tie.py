@@ -111,7 +111,7 @@ def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie
 
 
 def test_one_who_withdrew_since_the_count_takes_no_place_and_cannot_be_chosen():
-    tally = count_votes((9, 8, 8, 8), 3, TieRule.CASTING)
+    tally = count_votes(votes=(9, 8, 8, 8), quota=3, rule=TieRule.CASTING)
     quotas: ties.Quotas = {MERIT: 3}
     assert ties.count_places_left(tally, quotas) == {MERIT: 2}
     assert ties.count_places_left(tally, quotas, {get_candidate_id(0)}) == {MERIT: 3}, "a place has become free"
@@ -126,7 +126,7 @@ def test_one_who_withdrew_since_the_count_takes_no_place_and_cannot_be_chosen():
 
 # --- in a bloc and at the council ------------------------------------------------------------------
 
-TIED = count_votes((8, 8), 1, TieRule.CASTING)
+TIED = count_votes(votes=(8, 8), quota=1, rule=TieRule.CASTING)
 ONE = build_ballot_rule(threshold=Ratio(1, 2), quota=1, tie=TieRule.CASTING)
 RULES = build_rulebook(build_award_rule(MERIT, bloc=ONE, council=ONE))
 LEADER = build_actor(Role.BLOC_LEADER)
@@ -174,7 +174,7 @@ def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_a
 
 
 def test_a_tally_without_an_open_tie_concludes_at_once():
-    line = TallyLine("n", "A", MERIT, 3, 0, 0, 2, LineResult.CARRIED)
-    tally = Tally("b", 3, 3, 2, True, (line,))
+    line = TallyLine("n", "A", MERIT, yes=3, no=0, abstain=0, needed=2, result=LineResult.CARRIED)
+    tally = Tally("b", electorate=3, cast=3, quorum_needed=2, quorum_met=True, lines=(line,))
     after = council.record_sitting_tally(build_sitting(SittingStage.VOTING), tally, build_act(SYSTEM_ACTOR)).state
     assert after.stage is SittingStage.CONCLUDED

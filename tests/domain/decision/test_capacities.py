@@ -79,7 +79,7 @@ def test_last_years_leader_leads_last_years_round_to_its_end_and_no_other():
     after_new_year = datetime(2024, 3, 1, tzinfo=UTC)
     last, this = cases.build_round(RoundStage.SCORING), cases.build_round(RoundStage.NEW)
     this = replace(this, year=2024)
-    AdoptScores(build_leader("a"), ()).require_permission(last, after_new_year)
+    AdoptScores(build_leader("a"), finals=()).require_permission(last, after_new_year)
     with pytest.raises(errors.NotAuthorised):
         OpenRound(build_leader("a")).require_permission(this, after_new_year)
     OpenRound(build_leader("b")).require_permission(this, after_new_year)
@@ -112,9 +112,11 @@ def make_bloc_year(leader: str, deputy: str, year: int = 2025) -> BlocYear:
 
 def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader():
     day = date(2025, 1, 2)
-    assert get_or_derive_bloc_year(BLOC, 2025, YEARS, build_unit_histories(), day) == make_bloc_year("c", "")
+    assert get_or_derive_bloc_year(BLOC, 2025, YEARS, build_unit_histories(), day) == make_bloc_year("c", deputy="")
     without = build_unit_histories(build_ended_unit("c", date(2025, 1, 1), "a"))
-    assert get_or_derive_bloc_year(BLOC, 2025, YEARS, without, day) == BlocYear(BLOC, 2025, "", "", ("a", "b"))
+    assert get_or_derive_bloc_year(BLOC, 2025, YEARS, without, day) == BlocYear(
+        BLOC, 2025, leader_unit_id="", deputy_unit_id="", member_unit_ids=("a", "b")
+    )
     assert get_or_derive_bloc_year(BLOC, 2024, YEARS, without, day) == YEARS[1]
     assert get_or_derive_bloc_year(BLOC, 2022, YEARS, without, day).member_unit_ids == ()
     assert list_active_members(YEARS[0], without, date(2024, 12, 31)) == ("a", "b", "c")

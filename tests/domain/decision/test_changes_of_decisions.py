@@ -1,4 +1,7 @@
-"""What certificates, money table and notices say once later decisions have changed an award."""
+"""What certificates, money table and notices say once later decisions have changed an award.
+
+`ISSUED` is a decision of 5 January 2024 that grants the flag to two units, whose nominations are ``n1`` and ``n2``.
+"""
 
 from dataclasses import replace
 

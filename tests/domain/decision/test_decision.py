@@ -60,8 +60,8 @@ def test_a_vice_chairman_signs_on_behalf_of_the_chairman_who_assigned_him():
 
 
 def test_the_chairman_signs_in_his_own_right_and_needs_no_assignment():
-    ready = prepare_decision(BEFORE_CHAIRMAN, CHAIRMAN, None).state
-    step = sign_decision(ready, CHAIRMAN, None)
+    ready = prepare_decision(BEFORE_CHAIRMAN, CHAIRMAN, assignment=None).state
+    step = sign_decision(ready, CHAIRMAN, assignment=None)
     assert (step.state.capacity, step.state.assignment_id) == ("chairman", "")
     assert (step.entry.role, step.entry.on_behalf_of) == ("chairman", PROVINCE)
 
@@ -155,7 +155,7 @@ def test_what_was_never_rendered_is_not_signed():
     with pytest.raises(errors.DocumentNotPrepared):
         sign_decision(BEFORE_VICE, VICE, build_assignment())
     with pytest.raises(errors.DocumentNotPrepared):
-        sign_decision(PREPARED, VICE, build_assignment(), None)
+        sign_decision(PREPARED, VICE, build_assignment(), file=None)
 
 
 def test_a_paper_rendered_for_one_capacity_is_not_signed_in_another():
@@ -239,7 +239,9 @@ def test_the_clerk_is_awaited_once_it_is_signed_and_until_it_is_issued(state):
 def test_what_is_signed_before_new_year_is_issued_on_the_next_working_day():
     rules, last_friday = RulePacks.load().select_rulebook_for_year(2023), datetime(2023, 12, 29, 9, tzinfo=UTC)
     lasting = replace(build_assignment(), valid_to=None)
-    after = apply_request(PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, True), rules, last_friday).state
+    after = apply_request(
+        PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, is_looked_up=True), rules, last_friday
+    ).state
     (task,) = list_open_tasks(after)
     assert task.until == datetime(2024, 1, 2, 17, tzinfo=HANOI)
 
@@ -253,9 +255,11 @@ def test_the_signer_is_awaited_in_the_office_in_which_they_sign(case):
 
 def test_a_mistyped_number_is_put_right_until_the_seal():
     typed = replace(UNFILLED, number="3100/QĐ-UBND", numbered_paper=NUMBERED_FILE)
-    step = apply_request(typed, of_decision.Renumber(CLERK, 3128, "Gõ nhầm"))
+    step = apply_request(typed, of_decision.Renumber(CLERK, number=3128, reason="Gõ nhầm"))
     assert (step.state.stage, step.state.number) == (typed.stage, "3128/QĐ-UBND")
     assert step.state.numbered_paper is None, "the paper says the new number only when filled anew"
     assert step.entry.facts["number_before"] == "3100/QĐ-UBND"
     with pytest.raises(errors.WrongStage):
-        apply_request(replace(typed, stage=DecisionStage.ISSUED), of_decision.Renumber(CLERK, 3128, "Gõ nhầm"))
+        apply_request(
+            replace(typed, stage=DecisionStage.ISSUED), of_decision.Renumber(CLERK, number=3128, reason="Gõ nhầm")
+        )

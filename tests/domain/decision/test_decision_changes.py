@@ -101,7 +101,7 @@ def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
     assert step.state.due_at == LAID.due_at
     with pytest.raises(errors.NotTheSigner):
         prepare_decision(step.state, VICE, build_assignment())
-    assert prepare_decision(step.state, CHAIRMAN, None).state.capacity == "chairman"
+    assert prepare_decision(step.state, CHAIRMAN, assignment=None).state.capacity == "chairman"
 
 
 def test_a_draft_is_not_submitted_to_the_same_signer_again():
@@ -190,24 +190,53 @@ IN_RECOVERY = replace(build_awarded_nomination(stage=NominationStage.IN_RECOVERY
 
 def test_a_case_is_in_recovery_until_all_is_back_or_nothing_more_can_be_had():
     case = replace(IN_RECOVERY, due_at=NOW)
-    part = apply_request(case, RecordRecovery(STANDING_OFFICER, False, 10_000_000, "first part")).state
+    part = apply_request(
+        case,
+        RecordRecovery(STANDING_OFFICER, artefact_returned=False, money_returned_vnd=10_000_000, reason="first part"),
+    ).state
     assert (part.stage, part.due_at) == (NominationStage.IN_RECOVERY, NOW)
     assert [task.act for task in list_open_tasks(part)] == ["record_recovery"]
     with pytest.raises(errors.RecoveryTooMuch):
-        apply_request(part, RecordRecovery(STANDING_OFFICER, True, 4_400_001, "more than is left"))
-    money = apply_request(part, RecordRecovery(STANDING_OFFICER, False, 4_400_000, "the rest of the money")).state
+        apply_request(
+            part,
+            RecordRecovery(
+                STANDING_OFFICER, artefact_returned=True, money_returned_vnd=4_400_001, reason="more than is left"
+            ),
+        )
+    money = apply_request(
+        part,
+        RecordRecovery(
+            STANDING_OFFICER, artefact_returned=False, money_returned_vnd=4_400_000, reason="the rest of the money"
+        ),
+    ).state
     assert money.stage is NominationStage.IN_RECOVERY
-    whole = apply_request(money, RecordRecovery(STANDING_OFFICER, True, 0, "the certificate")).state
-    lost = apply_request(part, RecordRecovery(STANDING_OFFICER, False, 0, "burnt", is_final=True)).state
+    whole = apply_request(
+        money, RecordRecovery(STANDING_OFFICER, artefact_returned=True, money_returned_vnd=0, reason="the certificate")
+    ).state
+    lost = apply_request(
+        part,
+        RecordRecovery(STANDING_OFFICER, artefact_returned=False, money_returned_vnd=0, reason="burnt", is_final=True),
+    ).state
     assert whole.stage is lost.stage is NominationStage.CANCELLED
     assert whole.recovery is not None
     assert whole.recovery.money_returned_vnd == 14_400_000
 
 
 def test_no_more_is_taken_back_than_was_granted():
-    whole = apply_request(IN_RECOVERY, RecordRecovery(STANDING_OFFICER, True, 14_400_000, "all of it")).state
+    whole = apply_request(
+        IN_RECOVERY,
+        RecordRecovery(STANDING_OFFICER, artefact_returned=True, money_returned_vnd=14_400_000, reason="all of it"),
+    ).state
     assert whole.stage is NominationStage.CANCELLED
     with pytest.raises(errors.RecoveryTooMuch):
-        apply_request(IN_RECOVERY, RecordRecovery(STANDING_OFFICER, True, 14_400_001, "more"))
+        apply_request(
+            IN_RECOVERY,
+            RecordRecovery(STANDING_OFFICER, artefact_returned=True, money_returned_vnd=14_400_001, reason="more"),
+        )
     old = replace(IN_RECOVERY, recovery=Recovery("8/QĐ-UBND", CancellationGround.FALSE_DECLARATION))
-    apply_request(old, RecordRecovery(STANDING_OFFICER, True, 99_000_000, "a case of before"))
+    apply_request(
+        old,
+        RecordRecovery(
+            STANDING_OFFICER, artefact_returned=True, money_returned_vnd=99_000_000, reason="a case of before"
+        ),
+    )

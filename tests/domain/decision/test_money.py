@@ -25,7 +25,10 @@ MERIT = "provincial_certificate_of_merit"
 PERSON, HOUSEHOLD = SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD
 UNIT, FIRM = SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE
 PACK = load_rule_packs().select_rulebook_for_year(2026)
-WAGES = (BaseWage(date(2023, 7, 1), 1_800_000, SOURCE), BaseWage(date(2024, 7, 1), 2_340_000, SOURCE))
+WAGES = (
+    BaseWage(date(2023, 7, 1), vnd=1_800_000, citation=SOURCE),
+    BaseWage(date(2024, 7, 1), vnd=2_340_000, citation=SOURCE),
+)
 PAID = replace(build_award_rule(), prizes=(Prize(UNIT, Decimal("8.0"), SOURCE),))
 RULEBOOK = replace(build_rulebook(PAID), base_wages=WAGES, fund="Quỹ của tỉnh")
 DRAFT = build_decision(DecisionStage.IN_SIGNING)
@@ -76,7 +79,7 @@ def test_of_several_titles_of_one_day_the_highest_alone_is_paid_in_whatever_orde
     assert (after_the_flag.prize_vnd, after_the_flag.paid_before_vnd) == (0, 3_800_000)
     assert deduct_prize_already_paid(after_the_flag, flag.prize_vnd) == after_the_flag, "asked again"
     assert deduct_prize_already_paid(flag, collective.prize_vnd).prize_vnd == 16_440_000
-    assert deduct_prize_already_paid(after_the_flag, 0) == collective, "once the flag is gone"
+    assert deduct_prize_already_paid(after_the_flag, paid_vnd=0) == collective, "once the flag is gone"
 
 
 def test_only_the_money_of_titles_is_compared():

@@ -49,5 +49,5 @@ def test_whatever_is_typed_is_read_as_a_code_or_as_none(typed):
 
 def test_a_url_needs_a_site_and_a_code():
     assert build_verification_url("https://tdkt.vn/", "7K3M9QX120ND") == "https://tdkt.vn/verify/7K3M9QX120ND"
-    assert build_verification_url("", "7K3M9QX120ND") == ""
-    assert build_verification_url("https://tdkt.vn", "") == ""
+    assert build_verification_url(public_url="", code="7K3M9QX120ND") == ""
+    assert build_verification_url("https://tdkt.vn", code="") == ""

@@ -1,4 +1,7 @@
-"""The status of a paper, as shown to whoever holds it."""
+"""The status of a paper, as shown to whoever holds it.
+
+`ISSUED` is a decision of 5 January 2024 that grants the flag to two units, whose nominations are ``n1`` and ``n2``.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -16,7 +19,7 @@ def compute_paper_status(issued: Decision, changes: Sequence[Decision]) -> Paper
 
 
 def test_an_issued_paper_is_described_as_it_is_printed():
-    standing = compute_paper_status(ISSUED, ())
+    standing = compute_paper_status(ISSUED, changes=())
     assert standing.recipients == (FIRST.honoured_name, SECOND.honoured_name)
     assert (standing.number, standing.sha256) == ("05/QĐ-UBND", "a" * 64)
     assert not standing.is_fully_cancelled
@@ -24,8 +27,8 @@ def test_an_issued_paper_is_described_as_it_is_printed():
 
 def test_nothing_is_disclosed_about_what_is_not_issued():
     for stage in set(DecisionStage) - {DecisionStage.ISSUED}:
-        assert build_public_decision_status(replace(ISSUED, stage=stage), ()) is None
-    assert build_public_decision_status(replace(ISSUED, issued_paper=None), ()) is None
+        assert build_public_decision_status(replace(ISSUED, stage=stage), changes=()) is None
+    assert build_public_decision_status(replace(ISSUED, issued_paper=None), changes=()) is None
 
 
 def test_whom_a_later_decision_cancels_is_named_and_the_rest_stands():
@@ -65,4 +68,4 @@ def test_a_change_that_is_a_draft_yet_is_nobodys_business():
 
 def test_whoever_was_struck_out_is_not_on_the_paper():
     struck = (replace(FIRST, struck="withdrew"), SECOND)
-    assert compute_paper_status(replace(ISSUED, recipients=struck), ()).recipients == (SECOND.honoured_name,)
+    assert compute_paper_status(replace(ISSUED, recipients=struck), changes=()).recipients == (SECOND.honoured_name,)

@@ -22,7 +22,10 @@ from tests.fixtures.province import load_rule_packs
 UNIT, OFFICE = build_actor(Role.UNIT_OFFICER), build_actor(Role.STANDING_OFFICER)
 RULES = replace(
     build_rulebook(),
-    limits={"complaint_limit_working_days": Limit(10, SOURCE), "recovery_limit_working_days": Limit(15, SOURCE)},
+    limits={
+        "complaint_limit_working_days": Limit(value=10, citation=SOURCE),
+        "recovery_limit_working_days": Limit(value=15, citation=SOURCE),
+    },
 )
 
 
@@ -60,13 +63,13 @@ def test_a_complaint_is_answered_once_and_leaves_the_result_and_its_reason():
     assert made.complaint.outcome is Outcome.COMPLAINT_MADE
     with pytest.raises(StepNotNeeded):
         apply_request(made, Complain(UNIT, "again"), RULES)
-    answered = apply_request(made, AnswerComplaint(OFFICE, False, "it is not")).state
+    answered = apply_request(made, AnswerComplaint(OFFICE, upheld=False, reason="it is not")).state
     assert answered.complaint is not None
     assert (answered.complaint.upheld, answered.complaint.answer) == (False, "it is not")
     assert (answered.stage, answered.reason) == ("refused", "not enough")
     assert answered.complaint.outcome is Outcome.COMPLAINT_REJECTED
     with pytest.raises(StepNotNeeded):
-        apply_request(answered, AnswerComplaint(OFFICE, False, "no"))
+        apply_request(answered, AnswerComplaint(OFFICE, upheld=False, reason="no"))
     assert apply_request(answered, Complain(UNIT, "still"), RULES).state.complaint != answered.complaint
 
 
@@ -78,7 +81,7 @@ def test_complaints_corrections_and_recoveries_have_days_and_not_working_days():
     assert [one and one.date() for one in due] == [date(2026, 2, 23), date(2026, 2, 3)]
     of_older_case = replace(rules, limits_end_on_working_days=False)
     assert complaint_answer_deadline(begun, of_older_case).date() == date(2026, 2, 18)
-    own = replace(rules, limits={**rules.limits, "complaint_limit_working_days": Limit(5, SOURCE)})
+    own = replace(rules, limits={**rules.limits, "complaint_limit_working_days": Limit(value=5, citation=SOURCE)})
     assert complaint_answer_deadline(begun, own) == datetime(2026, 1, 26, 10, tzinfo=UTC)
 
 
@@ -95,7 +98,9 @@ def test_a_cancelled_award_is_recovered_and_then_over(ground):
     assert (after.stage, after.outcome) == ("in_recovery", f"cancelled_{ground.value}")
     assert after.due_at is not None
     assert after.due_because == SOURCE.source
-    over = apply_request(after, RecordRecovery(OFFICE, True, 11_700_000, "minutes 3")).state
+    over = apply_request(
+        after, RecordRecovery(OFFICE, artefact_returned=True, money_returned_vnd=11_700_000, reason="minutes 3")
+    ).state
     assert (over.stage, over.is_closed) == ("award_cancelled", True)
     assert over.reason == after.reason
     assert over.recovery is not None
@@ -110,7 +115,10 @@ def test_only_an_award_can_be_cancelled_or_corrected():
     with pytest.raises(WrongStage):
         apply_correction(case, "X")
     with pytest.raises(WrongStage):
-        apply_request(build_awarded_nomination(), RecordRecovery(OFFICE, True, 0, "why"))
+        apply_request(
+            build_awarded_nomination(),
+            RecordRecovery(OFFICE, artefact_returned=True, money_returned_vnd=0, reason="why"),
+        )
 
 
 def test_a_unit_records_its_own_decision_with_its_number():
@@ -160,7 +168,9 @@ def test_a_corrected_entry_is_identified_by_its_id_and_not_by_a_number_that_anot
 
 @pytest.mark.parametrize(("prize", "stage", "left"), [(7, "in_recovery", 2), (4, "award_cancelled", 0)])
 def test_a_recovery_follows_the_prize_of_a_corrected_day(prize, stage, left):
-    over = apply_request(in_recovery("5"), RecordRecovery(OFFICE, True, 5, "minutes 3")).state
+    over = apply_request(
+        in_recovery("5"), RecordRecovery(OFFICE, artefact_returned=True, money_returned_vnd=5, reason="minutes 3")
+    ).state
     after = entry_corrected(over, "d-1", "12/QĐ-UBND", "12/QĐ-UBND", money=str(prize))
     assert (after.stage, after.recovery.money_due_vnd) == (stage, prize)
     assert after.recovery.money_left_vnd == left

@@ -47,7 +47,7 @@ def test_a_claim_that_the_record_proves_passes_under_either_policy():
     proven = judge_case(RATED).verdict
     assert proven.answer is Answer.ELIGIBLE
     for rulebook in (RULES, STRICT):
-        check_eligible_to_pass_appraisal(proven, rulebook, "")
+        check_eligible_to_pass_appraisal(proven, rulebook, reason_for_passing="")
     assert build_verdict_audit_facts(proven, "Lan") == {
         "verdict": "eligible",
         "verdict_ground": "by_rating",
@@ -69,7 +69,7 @@ def test_an_undetermined_claim_passes_with_a_reason_or_not_at_all():
     """An excellent collective with an empty record used to pass without any reason."""
     open_ = judge_case(EMPTY).verdict
     with pytest.raises(PassUnexplained, match=r"rating\.cannot_tell"):
-        check_eligible_to_pass_appraisal(open_, RULES, "")
+        check_eligible_to_pass_appraisal(open_, RULES, reason_for_passing="")
     check_eligible_to_pass_appraisal(open_, RULES, "Đã xem bản giấy")
     facts = build_verdict_audit_facts(open_, "Lan")
     assert (facts["open_questions"], facts["let_pass_by"]) == (f"rating:{CASE.year}", "Lan")
@@ -98,22 +98,22 @@ def test_a_refusal_on_standards_names_the_achievement_rewarded_before():
 def test_a_refusal_names_an_achievement_that_another_live_case_has():
     evidence = Evidence(RATED, achievement_used_by="n-9")
     held = judge_nomination_eligibility(CASE, evidence, RULES, NOW)
-    assert choose_refusal_outcome(None, held) is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
+    assert choose_refusal_outcome(ground=None, judgement=held) is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
 
 
 def test_a_refusal_names_the_initiative_used_before_where_one_is_missing():
     case = replace(CASE, ground_id="by_initiative", initiatives=("sk-1",))
-    used = Initiative("sk-1", "", "provincial", date(CASE.year, 2, 1), used_for="n-0")
+    used = Initiative("sk-1", name="", scope="provincial", recognised_on=date(CASE.year, 2, 1), used_for="n-0")
     spent = replace(CLOSED, initiatives=(used,))
-    assert choose_refusal_outcome(None, judge_case(spent, case)) is Outcome.REFUSED_INITIATIVE_USED
+    assert choose_refusal_outcome(ground=None, judgement=judge_case(spent, case)) is Outcome.REFUSED_INITIATIVE_USED
     unspent = replace(CLOSED, initiatives=(replace(used, used_for=""),))
-    assert choose_refusal_outcome(None, judge_case(unspent, case)) is Outcome.REFUSED
+    assert choose_refusal_outcome(ground=None, judgement=judge_case(unspent, case)) is Outcome.REFUSED
 
 
 def test_a_refusal_of_a_case_that_was_not_judged_says_what_it_always_said():
-    assert choose_refusal_outcome(None, None) is Outcome.REFUSED
+    assert choose_refusal_outcome(ground=None, judgement=None) is Outcome.REFUSED
     for refusal_ground in RefusalGround:
-        assert choose_refusal_outcome(refusal_ground, None) is Outcome(f"refused_{refusal_ground.value}")
+        assert choose_refusal_outcome(refusal_ground, judgement=None) is Outcome(f"refused_{refusal_ground.value}")
 
 
 @pytest.mark.parametrize(
@@ -126,11 +126,11 @@ def test_a_refusal_of_a_case_that_was_not_judged_says_what_it_always_said():
 )
 def test_a_movement_lasts_whole_years(first, last, years):
     case = replace(CASE, kind=CommendationKind.MOVEMENT, achieved_from=first, achieved_to=last)
-    assert build_eligibility_check_input(case, None, NOW).movement_years == years
+    assert build_eligibility_check_input(case, leads_bloc=None, at=NOW).movement_years == years
     merit = replace(case, kind=CommendationKind.MERIT)
-    assert build_eligibility_check_input(merit, None, NOW).movement_years is None
+    assert build_eligibility_check_input(merit, leads_bloc=None, at=NOW).movement_years is None
 
 
 def test_a_claim_is_judged_on_the_day_as_it_is_in_vietnam():
     late = NOW.replace(hour=20)
-    assert build_eligibility_check_input(CASE, True, late).on == date(late.year, late.month, late.day + 1)
+    assert build_eligibility_check_input(CASE, leads_bloc=True, at=late).on == date(late.year, late.month, late.day + 1)

@@ -87,7 +87,7 @@ def test_nobody_is_put_forward_for_whom_the_award_has_no_ground():
 
 def test_an_achievement_is_called_as_it_was_before():
     """However it is typed, because two codes would let one achievement be rewarded twice."""
-    known = (Achievement("lu-2024", "Chống lũ tháng 9"), Achievement("bao-so-3", ""))
+    known = (Achievement("lu-2024", "Chống lũ tháng 9"), Achievement("bao-so-3", name=""))
     typed = match_or_create_achievement_id(replace(PERSON, achievement_name=" chống  LŨ tháng 9"), known)
     chosen = match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2024"), known)
     assert (typed.achievement_id, chosen.achievement_id) == ("lu-2024", "lu-2024")
@@ -98,7 +98,7 @@ def test_an_achievement_is_called_as_it_was_before():
         match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), known)
     assert refusal.value.facts["known"] == "Chống lũ tháng 9; bao-so-3"
     with pytest.raises(errors.NoAchievementYet):
-        match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), ())
+        match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), known=())
 
 
 @pytest.mark.parametrize(("is_movement", "printed"), [(False, "Cứu người trong lũ"), (True, "Cứu nguời trong lủ")])
@@ -139,7 +139,7 @@ def test_omitted_fields_are_filled_in_where_the_award_leaves_no_choice(award_id,
     minimal = Candidature("so-y-te", award_id, 2026)
     usual = fill_in_only_allowed_kinds(minimal, rule, {"kind", "subject_kind"})
     assert (usual.kind, usual.subject_kind) == (kind, subject)
-    assert fill_in_only_allowed_kinds(minimal, rule, ()) == minimal
+    assert fill_in_only_allowed_kinds(minimal, rule, omitted_fields=()) == minimal
 
 
 @pytest.mark.parametrize(

@@ -58,7 +58,7 @@ def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(stage, 
     (asked,) = list_open_tasks(made)
     assert (asked.act, asked.role) == ("answer_complaint", decider.appointments[0].role)
     for who in (OFFICE, SECRETARY, CHAIRMAN):
-        answer = of_nomination.AnswerComplaint(who, True, "you are right")
+        answer = of_nomination.AnswerComplaint(who, upheld=True, reason="you are right")
         if who is not decider:
             with pytest.raises(NotAuthorised):
                 answer.check_before_accepting(made, NOW)
@@ -67,7 +67,7 @@ def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(stage, 
         after = apply_request(made, answer).state
         assert after.stage is back_at
         assert [one.act for one in list_open_tasks(after)] == [task]
-        rejected = apply_request(made, of_nomination.AnswerComplaint(who, False, "no")).state
+        rejected = apply_request(made, of_nomination.AnswerComplaint(who, upheld=False, reason="no")).state
         assert (rejected.stage, list_open_tasks(rejected)) == (stage, ())
         assert (rejected.outcome, rejected.reason) == ("as it ended", "and why")
 
@@ -78,7 +78,9 @@ def test_a_case_taken_up_again_is_judged_afresh_in_its_time():
     refused = apply_request(found, of_nomination.Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
     made = apply_request(refused, of_nomination.Complain(UNIT, "it was somebody else")).state
     four_weeks_later = NOW + 28 * DAY
-    again = apply_request(made, of_nomination.AnswerComplaint(OFFICE, True, "it was"), at=four_weeks_later).state
+    again = apply_request(
+        made, of_nomination.AnswerComplaint(OFFICE, upheld=True, reason="it was"), at=four_weeks_later
+    ).state
     assert (again.outcome, again.reason, again.is_held) == ("complaint_upheld", "it was", False)
     assert again.due_at.date() == (four_weeks_later + 28 * DAY).date(), "the full 20 working days run again"
     assert apply_request(again, of_nomination.PassAppraisal(OFFICE)).state.stage is S.AWAITING_COUNCIL
@@ -86,7 +88,7 @@ def test_a_case_taken_up_again_is_judged_afresh_in_its_time():
 
 def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
     made = apply_request(build_ended_nomination(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
-    upheld = apply_request(made, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
+    upheld = apply_request(made, of_nomination.AnswerComplaint(CHAIRMAN, upheld=True, reason="it is")).state
     facts = {"name": "Ban Dân tộc tỉnh"}
     list_act = ListAct(NominationAct.CORRECT, "decision:d-2", "k1", facts=facts, decision_number="2")
     corrected = record_act_from_other_case(upheld, list_act, build_act(SYSTEM_ACTOR, "a slip"), build_rulebook()).state
@@ -94,7 +96,10 @@ def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
 
 
 def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
-    case, again = build_nomination(S.IN_APPRAISAL), of_nomination.Resubmit(UNIT, "", (build_document("copy"),))
+    case, again = (
+        build_nomination(S.IN_APPRAISAL),
+        of_nomination.Resubmit(UNIT, summary="", dossier=(build_document("copy"),)),
+    )
     refused = apply_request(case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)).state
     assert of_nomination.Resubmit in of_nomination.list_available_requests(refused, UNIT, NOW)
     assert apply_request(refused, again).state.stage is S.IN_APPRAISAL
@@ -109,7 +114,7 @@ def test_an_upheld_complaint_about_an_award_leaves_its_later_cancellation():
     cancelled = replace(made, stage=S.CANCELLED, stage_since=NOW + DAY)
     of_earlier_version = replace(cancelled, complaint=replace(made.complaint, about=""))
     for case in (cancelled, of_earlier_version):
-        after = apply_request(case, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
+        after = apply_request(case, of_nomination.AnswerComplaint(CHAIRMAN, upheld=True, reason="it is")).state
         assert (after.stage, list_open_tasks(after)) == (S.CANCELLED, ())
 
 

@@ -16,7 +16,12 @@ from tests.fixtures.province import load_rule_packs
 
 
 def test_a_dossier_is_in_time_on_its_last_day_and_late_on_the_next():
-    rules = build_rulebook(*(replace(one, cut_off=CutOff(3, 31, 0, one.citation)) for one in build_rulebook().awards))
+    rules = build_rulebook(
+        *(
+            replace(one, cut_off=CutOff(month=3, day=31, years_later=0, citation=one.citation))
+            for one in build_rulebook().awards
+        )
+    )
     case = record_dossier_arrival(build_nomination(NominationStage.IN_APPRAISAL), rules, NOW)
     last_day = case.lateness.last_day.date()
     request = SetDayOfReceipt(build_actor(Role.STANDING_OFFICER), last_day, "Sổ văn bản đến")
@@ -31,7 +36,7 @@ def test_a_deadline_that_is_counted_from_the_day_of_receipt_keeps_its_pauses():
     office, rules = build_actor(Role.STANDING_OFFICER), build_rulebook()
     arrived = replace(build_nomination(NominationStage.IN_APPRAISAL), stage_since=NOW)
     day = NOW.date() - timedelta(days=7)
-    beginning = Beginning(arrived.pack_id, arrived.pack_sha256, "", NOW)
+    beginning = Beginning(arrived.pack_id, arrived.pack_sha256, ground_id="", arrived_at=NOW)
     receiving = SetDayOfReceipt(office, day, "Sổ văn bản đến", beginning=beginning)
     holding, closing = (
         OpenHold(office, HoldCause.INSPECTION, "Thanh tra"),

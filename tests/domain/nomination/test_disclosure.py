@@ -24,8 +24,8 @@ DISCLOSURES = map_field_disclosures(Nomination)
 LIFE = (
     of_nomination.Consult(STANDING_OFFICER, AGENCY, "Any case?", "Công an tỉnh"),
     of_nomination.ReturnForSupplement(STANDING_OFFICER, "a copy is missing"),
-    of_nomination.AnswerConsultation(build_actor(Role.AGENCY_OFFICER), "c1", True, "no opinion"),
-    of_nomination.Resubmit(UNIT_OFFICER, "", (build_document("copy"),), "here it is"),
+    of_nomination.AnswerConsultation(build_actor(Role.AGENCY_OFFICER), "c1", agrees=True, remark="no opinion"),
+    of_nomination.Resubmit(UNIT_OFFICER, summary="", dossier=(build_document("copy"),), remark="here it is"),
     of_nomination.OpenHold(STANDING_OFFICER, HoldCause.PRESS, "in the papers", "who said it"),
     of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "nothing found"),
     of_nomination.Refuse(STANDING_OFFICER, "not enough"),
@@ -69,6 +69,6 @@ def test_the_history_hides_an_allowances_reason_from_rivals_and_the_final_check_
     entry = Entry(
         "nomination:n", "k", "unit:nomination:proposed", NOW, "a", "An", "unit_officer", "u", "new", "in_bloc"
     )
-    sealed = SealedEntry(1, "0", "1", replace(entry, facts=facts))
+    sealed = SealedEntry(sequence=1, previous_hash="0", hash="1", entry=replace(entry, facts=facts))
     assert "allowance_reason" not in redact_entry_for_other_units(sealed).entry.facts
     assert remove_hold_cause_from_entry(sealed).entry.facts == {"allowance_reason": "Đơn vị lớn"}

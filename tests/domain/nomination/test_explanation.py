@@ -43,14 +43,14 @@ S = NominationStage
 HERE, DONE, TO_COME = StationStatus.HERE, StationStatus.DONE, StationStatus.TO_COME
 WORDING = Wording.load()
 HOLD_RULE = Citation("Art. of holds", confirmed=True)
-CONSULTING = Limit(10, Citation("Art. of opinions", confirmed=True))
+CONSULTING = Limit(value=10, citation=Citation("Art. of opinions", confirmed=True))
 APPRAISING = Citation("Art. of appraisal", confirmed=True)
-LAST_DAY = CutOff(3, 31, 1, Citation("Art. of the last day", confirmed=False))
+LAST_DAY = CutOff(month=3, day=31, years_later=1, citation=Citation("Art. of the last day", confirmed=False))
 RULEBOOK = replace(
     build_rulebook(replace(build_award_rule(), cut_off=LAST_DAY)),
     general=(GeneralRule(GeneralRuleId.HOLD, HOLD_RULE),),
     limits={"consultation_limit_working_days": CONSULTING},
-    appraisal_limit_working_days=Limit(20, APPRAISING),
+    appraisal_limit_working_days=Limit(value=20, citation=APPRAISING),
 )
 
 
@@ -160,7 +160,7 @@ def entry(before: str, after: str, at: datetime = NOW) -> Entry:
 
 def test_a_station_was_left_when_the_case_last_went_on_from_it():
     way = ("in_bloc", "in_ballot", "in_appraisal", "in_council", "in_appraisal", "in_council")
-    entries = [entry("", stage, NOW + day * DAY) for day, stage in enumerate(way)]
+    entries = [entry(before="", after=stage, at=NOW + day * DAY) for day, stage in enumerate(way)]
     left = map_station_exit_times(build_nomination(S.IN_COUNCIL), entries)
     assert left == {Station.BLOC: NOW + 2 * DAY, Station.APPRAISAL: NOW + 5 * DAY}
 
@@ -225,7 +225,7 @@ def test_who_decides_is_explained_by_the_clause_that_says_so(award_id, clause):
 
 
 def test_the_decision_is_expected_after_the_limits_of_all_remaining_steps():
-    book = replace(RULEBOOK, limits={"decision_limit_working_days": Limit(10, APPRAISING)})
+    book = replace(RULEBOOK, limits={"decision_limit_working_days": Limit(value=10, citation=APPRAISING)})
     case = replace(build_nomination(S.IN_APPRAISAL), route=(Station.APPRAISAL, Station.DECISION), due_at=NOW + DAY)
     last = deadline_in_working_days(NOW + DAY, 10 + book.signing_limit_working_days.value, book)
     found = forecast_decision(case, book, NOW)

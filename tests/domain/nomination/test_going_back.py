@@ -28,7 +28,10 @@ from tests.factories.blanks import MERIT
 STANDING_OFFICER, UNIT_OFFICER = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
 RULES = replace(
     cases.build_rulebook(replace(cases.build_award_rule(MERIT), publication=5)),
-    limits={f"{name}_limit_working_days": Limit(10, SOURCE) for name in ("council", "decision", "consultation")},
+    limits={
+        f"{name}_limit_working_days": Limit(value=10, citation=SOURCE)
+        for name in ("council", "decision", "consultation")
+    },
 )
 DOSSIER = (build_document("submission_letter"), build_document("achievement_report"))
 DRAFT = replace(build_nomination(), award_id=MERIT, round_id="", route=(Station.APPRAISAL, Station.DECISION))
@@ -65,7 +68,7 @@ def put_on_agenda(case):
 def consult():
     return apply_requests(
         DRAFT,
-        requests.Propose(UNIT_OFFICER, "", DOSSIER),
+        requests.Propose(UNIT_OFFICER, summary="", dossier=DOSSIER),
         requests.Consult(STANDING_OFFICER, AGENCY, "Có vi phạm không?"),
     )
 
@@ -144,13 +147,13 @@ def test_an_undone_refusal_gives_an_agency_its_deadline_back_unless_that_has_pas
 
 def test_an_objection_outlasts_a_withdrawal():
     published = apply_requests(
-        DRAFT, requests.Propose(UNIT_OFFICER, "", DOSSIER), requests.InviteObjections(STANDING_OFFICER)
+        DRAFT, requests.Propose(UNIT_OFFICER, summary="", dossier=DOSSIER), requests.InviteObjections(STANDING_OFFICER)
     )
     withdrawn = apply_requests(
         published, requests.RecordObjection(STANDING_OFFICER, "Sai số liệu"), requests.Withdraw(UNIT_OFFICER, "Xin rút")
     )
     again = apply_requests(
-        carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT_OFFICER, "", DOSSIER)
+        carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT_OFFICER, summary="", dossier=DOSSIER)
     )
     assert [one.text for one in again.publication.open_objections] == ["Sai số liệu"]
     assert again.publication.until is None
@@ -178,7 +181,9 @@ def test_a_refused_case_resumes_before_the_vote_or_decision_that_it_lacks(stage)
     assert apply_requests(refused, requests.Resubmit(UNIT_OFFICER, remark="Đã bổ sung")).stage is stage
     assert (
         apply_requests(
-            refused, requests.Complain(UNIT_OFFICER, "Sai"), requests.AnswerComplaint(STANDING_OFFICER, True, "Đúng")
+            refused,
+            requests.Complain(UNIT_OFFICER, "Sai"),
+            requests.AnswerComplaint(STANDING_OFFICER, upheld=True, reason="Đúng"),
         ).stage
         is stage
     )
@@ -229,7 +234,7 @@ def test_a_fresh_ballot_is_still_awaited_if_it_is_called_off_after_a_later_compl
 def test_an_unanswered_complaint_outlasts_a_withdrawal():
     withdrawn = replace(DRAFT, stage=Stage.WITHDRAWN, complaint=Complaint("Sai", NOW, about=Stage.NOT_RECOMMENDED))
     again = apply_requests(
-        carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT_OFFICER, "", DOSSIER)
+        carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT_OFFICER, summary="", dossier=DOSSIER)
     )
     assert again.open_complaint == withdrawn.complaint
 
@@ -238,7 +243,9 @@ def test_the_blocs_report_makes_only_the_withdrawal_final_and_not_a_later_answer
     reported = replace(cases.build_round(RoundStage.REPORTED), stage_since=WEEK_LATER)
     contested = replace(build_nomination(Stage.AWAITING_FRESH_BALLOT), complaint=Complaint("Sai", NOW))
     withdrawn = apply_requests(replace(contested, award_id=MERIT), requests.Withdraw(UNIT_OFFICER, "Xin rút"))
-    answered = apply_requests(withdrawn, requests.AnswerComplaint(STANDING_OFFICER, False, "Đã rút"), at=MONTH_LATER)
+    answered = apply_requests(
+        withdrawn, requests.AnswerComplaint(STANDING_OFFICER, upheld=False, reason="Đã rút"), at=MONTH_LATER
+    )
     assert has_gone_on_without(reported, withdrawn)
     assert not has_gone_on_without(reported, answered)
 

@@ -41,7 +41,7 @@ RULES = build_rulebook()
 
 def build_case_in_appraisal() -> Nomination:
     """A case in appraisal with ten working days left."""
-    due = deadline_in_working_days(NOW, 10, RULES)
+    due = deadline_in_working_days(NOW, days=10, rulebook=RULES)
     return replace(build_nomination(NominationStage.IN_APPRAISAL), due_at=due, due_because="Điều 1")
 
 
@@ -64,7 +64,7 @@ def test_a_hold_stops_the_clock_and_its_end_gives_back_the_days_left():
     later = NOW + 60 * DAY
     closing = of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "nothing found")
     free = apply_request(held, closing, at=later).state
-    assert (free.is_held, free.due_at) == (False, deadline_in_working_days(later, 10, RULES))
+    assert (free.is_held, free.due_at) == (False, deadline_in_working_days(later, days=10, rulebook=RULES))
 
 
 def test_a_fault_keeps_the_case_held_and_its_clock_stopped():
@@ -121,17 +121,17 @@ def test_an_agency_is_asked_once_and_answers_only_for_itself():
         apply_request(case, of_nomination.Consult(STANDING_OFFICER, AGENCY, "again?", "Công an tỉnh"))
     stranger = build_actor(Role.AGENCY_OFFICER, "elsewhere")
     with pytest.raises(errors.NotAuthorised):
-        apply_request(case, of_nomination.AnswerConsultation(stranger, "c1", True))
+        apply_request(case, of_nomination.AnswerConsultation(stranger, "c1", agrees=True))
     with pytest.raises(errors.Unknown):
-        apply_request(case, of_nomination.AnswerConsultation(AGENT, "c2", True))
-    agreed = apply_request(case, of_nomination.AnswerConsultation(AGENT, "c1", True)).state
+        apply_request(case, of_nomination.AnswerConsultation(AGENT, "c2", agrees=True))
+    agreed = apply_request(case, of_nomination.AnswerConsultation(AGENT, "c1", agrees=True)).state
     assert agreed.consultations[0].answer is AgencyAnswer.POSITIVE
     assert can_pass_appraisal(agreed)
 
 
 def test_an_objection_is_a_hold_until_it_is_concluded():
     objected = apply_request(
-        build_consulted_case(), of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt")
+        build_consulted_case(), of_nomination.AnswerConsultation(AGENT, "c1", agrees=False, remark="a debt")
     ).state
     assert (objected.is_held, objected.holds[0].cause) == (True, HoldCause.CONSULTATION)
     assert (objected.due_at, objected.clock_left) == (None, 10)
@@ -155,7 +155,9 @@ def test_silence_is_consent_only_where_the_pack_says_so(policy, answer, outcome,
         }
         with pytest.raises(errors.ConsultationOpen):
             can_pass_appraisal(after)
-        assert can_pass_appraisal(apply_request(after, of_nomination.AnswerConsultation(AGENT, "c1", True)).state)
+        assert can_pass_appraisal(
+            apply_request(after, of_nomination.AnswerConsultation(AGENT, "c1", agrees=True)).state
+        )
         dispensed = apply_request(after, of_nomination.CloseConsultation(STANDING_OFFICER, "c1", "not needed")).state
         assert dispensed.outcome == "agency_dispensed"
         assert can_pass_appraisal(dispensed)
@@ -178,7 +180,7 @@ def test_a_returned_dossier_is_sent_again_with_something_new():
 
 
 def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
-    rule = replace(build_award_rule(FLAG), cut_off=CutOff(12, 10, 0, SOURCE))
+    rule = replace(build_award_rule(FLAG), cut_off=CutOff(month=12, day=10, years_later=0, citation=SOURCE))
     rules = build_rulebook(rule)
     case = record_dossier_arrival(build_case_in_appraisal(), rules, NOW)
     assert (case.outcome, case.received_at) == ("late", NOW)
@@ -195,13 +197,16 @@ def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
 
 def test_only_the_work_of_a_year_can_be_late():
     """A flood in December is rewarded in December, whatever the last day of the year's dossiers."""
-    rule = replace(build_award_rule(FLAG), cut_off=CutOff(12, 10, 0, SOURCE, (CommendationKind.MERIT,)))
+    rule = replace(
+        build_award_rule(FLAG),
+        cut_off=CutOff(month=12, day=10, years_later=0, citation=SOURCE, kinds=(CommendationKind.MERIT,)),
+    )
     rescue = replace(build_case_in_appraisal(), kind=CommendationKind.SUDDEN)
     assert record_dossier_arrival(rescue, build_rulebook(rule), NOW).lateness is None
 
 
 def test_a_dossier_on_the_last_day_is_in_time():
-    rule = replace(build_award_rule(FLAG), cut_off=CutOff(12, 27, 0, SOURCE))
+    rule = replace(build_award_rule(FLAG), cut_off=CutOff(month=12, day=27, years_later=0, citation=SOURCE))
     found = record_dossier_arrival(build_case_in_appraisal(), build_rulebook(rule), NOW)
     assert (found.received_at, found.lateness) == (NOW, None)
 

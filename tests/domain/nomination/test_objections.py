@@ -29,7 +29,7 @@ def test_nothing_is_published_where_the_rules_do_not_ask_for_it():
 
 
 def test_a_name_goes_up_once_its_time_is_over_and_every_objection_is_answered():
-    assert WAITING.publication == Publication(10)
+    assert WAITING.publication == Publication(working_days=10)
     with pytest.raises(PublicationNeeded):
         apply_request(WAITING, PassAppraisal(STANDING_OFFICER), ASKING)
     with pytest.raises(ObjectionPeriodOpen):

@@ -1,4 +1,8 @@
-"""The rules across awards, subjects and grounds, on small records."""
+"""The rules across awards, subjects and grounds, on small records.
+
+The award is an invented badge, claimed for 2024. A test builds the badge's conditions and a subject's record, and
+`judge_claim` answers eligible, not eligible, or cannot tell.
+"""
 
 from dataclasses import replace
 from datetime import date
@@ -93,7 +97,7 @@ def test_an_initiative_of_a_year_under_discipline_does_not_count():
 
 
 def test_the_discipline_of_a_member_does_not_bar_the_years_of_the_collective():
-    member = Discipline("reprimand", date(YEAR, 2, 1), None, of_member=True)
+    member = Discipline("reprimand", date(YEAR, 2, 1), to=None, of_member=True)
     assert judge_claim(OPEN_TO_ALL, build_record(COLLECTIVE, disciplines=(member,))).answer is ELIGIBLE
 
 

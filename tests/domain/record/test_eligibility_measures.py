@@ -1,4 +1,8 @@
-"""Each measure on small records: what holds, what fails, and what is still undetermined."""
+"""Each measure on small records: what holds, what fails, and what is still undetermined.
+
+The award is an invented badge, claimed for 2024. A test builds the badge's conditions and a subject's record, and
+`judge_claim` answers eligible, not eligible, or cannot tell.
+"""
 
 from datetime import date
 
@@ -94,12 +98,14 @@ TABLE = [
     (MOST, build_record(known=KNOWN, shares=(Share(YEAR, "other", Ratio(1, 1)),)), NOT_ELIGIBLE),
     (ANY_SHARE, build_record(shares=(Share(YEAR, "advanced_worker", Ratio(0, 9)),)), ELIGIBLE),
     (ANY_SHARE, build_record(known=KNOWN), NOT_ELIGIBLE),
-    (A_MEMBER, build_record(member_honours=(MemberHonours(YEAR, TITLE, 1),)), ELIGIBLE),
-    (A_MEMBER, build_record(member_honours=(MemberHonours(YEAR, TITLE, 0),)), CANNOT_TELL),
+    (A_MEMBER, build_record(member_honours=(MemberHonours(YEAR, TITLE, count=1),)), ELIGIBLE),
+    (A_MEMBER, build_record(member_honours=(MemberHonours(YEAR, TITLE, count=0),)), CANNOT_TELL),
     (A_MEMBER, build_record(known=KNOWN), NOT_ELIGIBLE),
     (
         TWO_MEMBERS,
-        build_record(known=KNOWN, member_honours=(MemberHonours(YEAR, TITLE, 1), MemberHonours(YEAR, "other", 1))),
+        build_record(
+            known=KNOWN, member_honours=(MemberHonours(YEAR, TITLE, count=1), MemberHonours(YEAR, "other", count=1))
+        ),
         CANNOT_TELL,
     ),
     (CLEAN, build_record(COLLECTIVE, known=KNOWN), ELIGIBLE),
@@ -107,14 +113,17 @@ TABLE = [
     (CLEAN, build_record(COLLECTIVE, disciplines=warned(date(YEAR, 12, 31))), NOT_ELIGIBLE),
     (CLEAN, build_record(COLLECTIVE, KNOWN, disciplines=warned(date(2023, 12, 31))), ELIGIBLE),
     (CLEAN, build_record(COLLECTIVE, KNOWN, disciplines=warned(date(YEAR, 1, 1), "reprimand")), ELIGIBLE),
-    (PROVEN, build_record(attestations=(Attestation(YEAR, "movement_result", True, "ab"),)), ELIGIBLE),
-    (PROVEN, build_record(attestations=(Attestation(YEAR, "movement_result", True),)), CANNOT_TELL),
-    (PROVEN, build_record(attestations=(Attestation(YEAR, "movement_result", False),)), NOT_ELIGIBLE),
+    (PROVEN, build_record(attestations=(Attestation(YEAR, "movement_result", holds=True, evidence="ab"),)), ELIGIBLE),
+    (PROVEN, build_record(attestations=(Attestation(YEAR, "movement_result", holds=True),)), CANNOT_TELL),
+    (PROVEN, build_record(attestations=(Attestation(YEAR, "movement_result", holds=False),)), NOT_ELIGIBLE),
     (PROVEN, build_record(known=KNOWN), NOT_ELIGIBLE),
     (
         PROVEN,
         build_record(
-            attestations=(Attestation(YEAR, "movement_result", True, "ab"), Attestation(YEAR, "movement_result", False))
+            attestations=(
+                Attestation(YEAR, "movement_result", holds=True, evidence="ab"),
+                Attestation(YEAR, "movement_result", holds=False),
+            )
         ),
         CANNOT_TELL,
     ),

@@ -1,4 +1,8 @@
-"""What holds for every record: more merit never harms, and a hold always blocks."""
+"""What holds for every record: more merit never harms, and a hold always blocks.
+
+The award is an invented badge, claimed for 2024. A test builds the badge's conditions and a subject's record, and
+`judge_claim` answers eligible, not eligible, or cannot tell.
+"""
 
 from dataclasses import replace
 from datetime import date

@@ -1,4 +1,8 @@
-"""Every finding, and every change that it requires, has a text in both languages."""
+"""Every finding, and every change that it requires, has a text in both languages.
+
+The award is an invented badge, claimed for 2024. A test builds the badge's conditions and a subject's record, and
+`judge_claim` answers eligible, not eligible, or cannot tell.
+"""
 
 import re
 import string

@@ -51,12 +51,12 @@ WHOLE: tuple[Fact, ...] = (
     RecordedHold("inspection", date(2023, 1, 1)),
     Attestation(2022, "movement_result"),
     Share(2022, "advanced_worker", Ratio(21, 30)),
-    MemberHonours(2022, "title", 0),
+    MemberHonours(2022, "title", count=0),
 )
 
 
 def build_declared_fact(content: Fact = GOOD) -> RecordedFact:
-    return declare_fact(SUBJECT, "f1", content, None, build_act(UNIT)).state
+    return declare_fact(SUBJECT, "f1", content, evidence=None, act=build_act(UNIT)).state
 
 
 def test_every_kind_of_fact_has_its_own_shape():
@@ -68,9 +68,13 @@ def test_every_kind_of_fact_has_its_own_shape():
 def test_a_fact_that_can_be_so_is_declared_and_counts_once_confirmed(content):
     fact = build_declared_fact(content)
     assert fact.standing is FactStanding.DECLARED
-    assert build_subject_record(SUBJECT, [fact], (), {}) == build_subject_record(SUBJECT, [], (), {})
+    assert build_subject_record(SUBJECT, [fact], known_years=(), nomination_by_initiative={}) == build_subject_record(
+        SUBJECT, [], known_years=(), nomination_by_initiative={}
+    )
     sure = confirm_fact(SUBJECT, fact, build_act(STANDING)).state
-    assert build_subject_record(SUBJECT, [sure], (), {}) != build_subject_record(SUBJECT, [], (), {})
+    assert build_subject_record(SUBJECT, [sure], known_years=(), nomination_by_initiative={}) != build_subject_record(
+        SUBJECT, [], known_years=(), nomination_by_initiative={}
+    )
 
 
 IMPOSSIBLE: dict[str, tuple[Fact, str]] = {
@@ -80,13 +84,16 @@ IMPOSSIBLE: dict[str, tuple[Fact, str]] = {
     "a hold that begins tomorrow": (RecordedHold("press", date(2023, 12, 28)), "since"),
     "an unknown measure": (Discipline("scolding", date(2022, 5, 1)), "level"),
     "an unknown cause": (RecordedHold("gossip", date(2022, 5, 1)), "cause"),
-    "an unknown scope": (Initiative("sk-1", "", "galactic", date(2022, 6, 1)), "scope"),
-    "an initiative without a code": (Initiative(" ", "", "national", date(2022, 6, 1)), "id"),
-    "an initiative used already": (Initiative("sk-1", "", "national", date(2022, 6, 1), used_for="n-1"), "used_for"),
-    "an honour of no award": (Honour("", 2022), "award_id"),
+    "an unknown scope": (Initiative("sk-1", name="", scope="galactic", recognised_on=date(2022, 6, 1)), "scope"),
+    "an initiative without a code": (Initiative(" ", name="", scope="national", recognised_on=date(2022, 6, 1)), "id"),
+    "an initiative used already": (
+        Initiative("sk-1", name="", scope="national", recognised_on=date(2022, 6, 1), used_for="n-1"),
+        "used_for",
+    ),
+    "an honour of no award": (Honour(award_id="", year=2022), "award_id"),
     "an honour that a case gave": (Honour("title", 2022, nomination_id="n-1"), "nomination_id"),
     "an honour cancelled": (Honour("title", 2022, cancelled=True), "cancelled"),
-    "a confirmation of nothing": (Attestation(2022, ""), "what"),
+    "a confirmation of nothing": (Attestation(2022, what=""), "what"),
     "fewer than nobody": (MemberHonours(2022, "title", -1), "count"),
 }
 
@@ -106,12 +113,12 @@ def test_a_fact_without_a_year_belongs_to_the_year_it_began():
 def test_only_the_unit_itself_or_the_standing_body_declares():
     for actor in (build_actor(Role.UNIT_OFFICER, "so-y-te"), build_actor(Role.CHAIRMAN)):
         with pytest.raises(NotAuthorised):
-            declare_fact(SUBJECT, "f1", GOOD, None, build_act(actor))
-    assert declare_fact(SUBJECT, "f1", GOOD, None, build_act(STANDING)).entry.role == "standing_officer"
+            declare_fact(SUBJECT, "f1", GOOD, evidence=None, act=build_act(actor))
+    assert declare_fact(SUBJECT, "f1", GOOD, evidence=None, act=build_act(STANDING)).entry.role == "standing_officer"
 
 
 def test_the_standing_body_may_confirm_what_it_declared_and_a_unit_may_not():
-    own = declare_fact(SUBJECT, "f1", GOOD, None, build_act(STANDING)).state
+    own = declare_fact(SUBJECT, "f1", GOOD, evidence=None, act=build_act(STANDING)).state
     assert confirm_fact(SUBJECT, own, build_act(STANDING)).state.standing is FactStanding.CONFIRMED
     with pytest.raises(NotAuthorised):
         confirm_fact(SUBJECT, build_declared_fact(), build_act(UNIT))
@@ -122,7 +129,7 @@ def test_a_fact_is_struck_with_a_reason_and_then_counts_no_more():
     with pytest.raises(ReasonMissing):
         strike_fact(SUBJECT, sure, build_act(STANDING))
     gone = strike_fact(SUBJECT, sure, build_act(STANDING, "Nhầm năm")).state
-    assert build_subject_record(SUBJECT, [gone], (), {}).ratings == ()
+    assert build_subject_record(SUBJECT, [gone], known_years=(), nomination_by_initiative={}).ratings == ()
     with pytest.raises(WrongStage):
         confirm_fact(SUBJECT, gone, build_act(STANDING))
 
@@ -145,10 +152,12 @@ def test_a_year_is_closed_once_it_has_begun_and_only_once():
 def test_the_standing_body_is_awaited_while_something_is_declared():
     (task,) = list_fact_review_tasks(SUBJECT, NOW)
     assert (task.act, task.scope_id) == ("confirm_fact", SUBJECT.standing_body_id)
-    assert list_fact_review_tasks(SUBJECT, None) == ()
+    assert list_fact_review_tasks(SUBJECT, since=None) == ()
 
 
 def test_an_initiative_says_which_case_uses_it():
     sure = confirm_fact(SUBJECT, build_declared_fact(WHOLE[2]), build_act(STANDING)).state
-    (initiative,) = build_subject_record(SUBJECT, [sure], (2022,), {"sk-1": "n-1"}).initiatives
+    (initiative,) = build_subject_record(
+        SUBJECT, [sure], known_years=(2022,), nomination_by_initiative={"sk-1": "n-1"}
+    ).initiatives
     assert initiative.used_for == "n-1"

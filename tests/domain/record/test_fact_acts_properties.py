@@ -35,7 +35,7 @@ moves = st.lists(st.tuples(st.integers(0, 4), st.sampled_from((confirm_fact, str
 @given(st.lists(contents, min_size=5, max_size=5), moves)
 def test_the_record_holds_exactly_what_was_confirmed_and_never_struck(given_contents, given_moves):
     facts = [
-        declare_fact(SUBJECT, f"f{place}", content, None, STANDING).state
+        declare_fact(SUBJECT, f"f{place}", content, evidence=None, act=STANDING).state
         for place, content in enumerate(given_contents)
     ]
     ever_confirmed: set[int] = set()
@@ -47,7 +47,7 @@ def test_the_record_holds_exactly_what_was_confirmed_and_never_struck(given_cont
             continue
         (ever_confirmed if move is confirm_fact else ever_struck).add(place)
     counted = ever_confirmed - ever_struck
-    record = build_subject_record(SUBJECT, facts, (), {})
+    record = build_subject_record(SUBJECT, facts, known_years=(), nomination_by_initiative={})
     on_record = [*record.ratings, *record.disciplines, *record.initiatives]
     assert sorted(map(repr, on_record)) == sorted(repr(given_contents[place]) for place in counted)
     assert {one.id for one in facts if one.standing is FactStanding.CONFIRMED} == {f"f{place}" for place in counted}

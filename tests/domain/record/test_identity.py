@@ -89,8 +89,8 @@ def test_two_records_that_fit_are_asked_about_unless_one_fits_better_or_they_are
 
 
 def test_a_new_id_is_free_and_reveals_no_personal_data():
-    first = build_new_record_id(SAID, ())
-    assert build_new_record_id(replace(SAID, birth="1985", staff_number="7"), ()) == first
+    first = build_new_record_id(SAID, taken_ids=())
+    assert build_new_record_id(replace(SAID, birth="1985", staff_number="7"), taken_ids=()) == first
     assert build_new_record_id(SAID, {first}) != first
 
 

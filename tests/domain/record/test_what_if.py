@@ -29,7 +29,9 @@ RATED = build_condition(Measure.RATING, RatingLevel.EXCELLENT, years=2)
 ON_SERVICE = build_ground("service", build_condition(Measure.ATTESTED, "service"))
 AWARD = replace(
     build_badge_rule(RATED, grounds=(replace(ON_SERVICE, evidence=("service_record",)),)),
-    cut_off=CutOff(3, 31, 1, source("Art. of the last day"), (CommendationKind.MERIT,)),
+    cut_off=CutOff(
+        month=3, day=31, years_later=1, citation=source("Art. of the last day"), kinds=(CommendationKind.MERIT,)
+    ),
 )
 RULEBOOK = rules(AWARD)
 UNIT = build_record(COLLECTIVE, unit_id="p1")

@@ -247,7 +247,7 @@ def test_an_extension_keeps_the_time_since_when_the_stage_lasts(stage, extend):
 
 def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot():
     case = replace(build_round(RoundStage.BALLOTING), ballots_held=1, ballot_id="2023.vhxh.b1")
-    missed = Tally("2023.vhxh.b1", 4, 2, 3, False, ())
+    missed = Tally("2023.vhxh.b1", electorate=4, cast=2, quorum_needed=3, quorum_met=False, lines=())
     back = year.record_ballot_tally(case, missed, build_act(SYSTEM_ACTOR, "2 of 3 papers needed")).state
     assert back.stage is RoundStage.ADOPTED
     again = apply_request(back, of_round.OpenBallot(LEADER, NOW + DAY, nominations=build_nominations_in_bloc())).state
@@ -256,7 +256,11 @@ def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot():
 
 def test_the_count_closes_the_vote_and_the_leader_reports_with_the_minutes():
     case = build_round(RoundStage.BALLOTING)
-    counted = year.record_ballot_tally(case, Tally("2023.vhxh.b1", 4, 4, 3, True, ()), build_act(SYSTEM_ACTOR)).state
+    counted = year.record_ballot_tally(
+        case,
+        Tally("2023.vhxh.b1", electorate=4, cast=4, quorum_needed=3, quorum_met=True, lines=()),
+        build_act(SYSTEM_ACTOR),
+    ).state
     assert counted.stage is RoundStage.COUNTED
     minutes = (build_document("selection_minutes"),)
     reported = apply_request(counted, of_round.ReportRound(LEADER, minutes))

@@ -77,7 +77,7 @@ def _heed(case: Nomination, body: ListAct) -> Nomination:
 
 def uphold_complaint(case: Nomination) -> Nomination:
     made = apply_request(case, Complain(build_actor(Role.UNIT_OFFICER, case.unit_id), "a stranger voted")).state
-    return apply_request(made, AnswerComplaint(OFFICE, True, "so it was")).state
+    return apply_request(made, AnswerComplaint(OFFICE, upheld=True, reason="so it was")).state
 
 
 BACK = uphold_complaint(build_nomination_of(UNIT, S.NOT_ACCLAIMED))
@@ -147,7 +147,7 @@ def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more
 
 
 def test_the_upgrade_does_not_end_it_again_with_the_result_of_the_first_vote(reported):
-    assert list(list_unsent_acts_of_round(reported, (BACK,), (), None)) == []
+    assert list(list_unsent_acts_of_round(reported, (BACK,), changed_ids=(), rulebook=None)) == []
 
 
 def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported):

@@ -1,4 +1,9 @@
-"""The places of a bloc's awards follow its scores, and every result says what decided it."""
+"""The places of a bloc's awards follow its scores, and every result says what decided it.
+
+A `BlocAtWork` is a round of the units `A` to `D` with adopted scores; `A` chairs it. It gives one flag, which only its
+top scorer may get, and two certificates of merit. `propose` nominates for the flag unless it is told otherwise, and
+`vote` counts four yes votes for everybody.
+"""
 
 from dataclasses import replace
 from decimal import Decimal
@@ -25,7 +30,7 @@ def list_endorsed(bloc):
 
 
 def tie_for_the_flag():
-    bloc = BlocAtWork(90, 95, 95, 80)
+    bloc = BlocAtWork(scores={A: 90, B: 95, C: 95, D: 80})
     first, second = bloc.propose(B), bloc.propose(C)
     bloc.open()
     bloc.vote()
@@ -34,67 +39,67 @@ def tie_for_the_flag():
 
 
 def report_the_false_leader():
-    bloc = BlocAtWork(90, 94, 89, 80)
-    false, true = bloc.propose(B), bloc.propose(C)
-    bloc.open("the first hall")
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
+    false_leader, true_leader = bloc.propose(B), bloc.propose(C)
+    bloc.open(place="the first hall")
     bloc.vote()
     bloc.report()
-    bloc.uphold(true)
-    return bloc, false, true
+    bloc.uphold(true_leader)
+    return bloc, false_leader, true_leader
 
 
 @pytest.mark.parametrize("when", ["during the vote", "after the count", "after the report"])
 def test_a_unit_that_comes_to_lead_may_propose_itself_for_a_fresh_ballot(when):
-    bloc = BlocAtWork(90, 94, 89, 80)
-    false, _ = bloc.propose(B), bloc.propose(C, MERIT)
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
+    false_leader, _ = bloc.propose(B), bloc.propose(C, MERIT)
     bloc.open()
-    bloc.correct(C, 98)
+    bloc.correct(C, score=98)
     if when != "during the vote":
         bloc.vote()
     if when == "after the report":
         bloc.report()
-    true = bloc.propose(C)
-    for unit, award in ((A, bloc.cases[true].award_id), (C, MERIT)):
+    true_leader = bloc.propose(C)
+    for unit, award in ((A, bloc.cases[true_leader].award_id), (C, MERIT)):
         with pytest.raises(errors.WrongStage):
             bloc.propose(unit, award)
     if when == "during the vote":
         bloc.vote()
-    assert [one.act for one in list_open_tasks(bloc.cases[true])] == ["place_on_fresh_ballot"]
+    assert [one.act for one in list_open_tasks(bloc.cases[true_leader])] == ["place_on_fresh_ballot"]
     bloc.open()
     bloc.vote()
     bloc.report()
-    assert bloc.stages(false, true) == (S.NOT_ACCLAIMED, S.IN_APPRAISAL)
+    assert bloc.stages(false_leader, true_leader) == (S.NOT_ACCLAIMED, S.IN_APPRAISAL)
 
 
 def test_the_new_leader_gets_a_notice_and_a_task_until_it_loses_the_lead_again():
-    bloc = BlocAtWork(90, 94, 89, 80)
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
     bloc.propose(B)
     bloc.open()
-    bloc.correct(C, 98)
+    bloc.correct(C, score=98)
     (task,) = (one for one in bloc_round.list_open_tasks(bloc.round) if one.act == "propose")
     assert (task.scope_id, task.until > bloc.now) == (C, True)
     assert [one.scope_id for one in bloc.notices if one.code == "invited_to_propose"] == [C]
-    bloc.correct(C, 89)
+    bloc.correct(C, score=89)
     assert not bloc.round.invited
 
 
 def test_after_a_result_only_the_standing_body_corrects_the_scores_and_only_until_the_signature():
-    bloc = BlocAtWork(90, 94, 89, 80)
-    false, _ = bloc.propose(B), bloc.propose(C, MERIT)
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
+    false_leader, _ = bloc.propose(B), bloc.propose(C, MERIT)
     bloc.open()
     with pytest.raises(errors.NotAuthorised):
-        bloc.correct(C, 98, by=STANDING_OFFICER)
+        bloc.correct(C, score=98, by=STANDING_OFFICER)
     bloc.vote()
     with pytest.raises(errors.ScoresSettled):
-        bloc.correct(C, 98, by=LEADER)
+        bloc.correct(C, score=98, by=LEADER)
     with pytest.raises(errors.ScoresSettled):
-        bloc.correct(C, 98, by=STANDING_OFFICER, is_signed=True)
-    bloc.correct(C, 98, by=STANDING_OFFICER)
-    assert (bloc.cases[false].outcome, list_endorsed(bloc)) == ("not_top_scorer", [C])
+        bloc.correct(C, score=98, by=STANDING_OFFICER, is_signed=True)
+    bloc.correct(C, score=98, by=STANDING_OFFICER)
+    assert (bloc.cases[false_leader].outcome, list_endorsed(bloc)) == ("not_top_scorer", [C])
 
 
 def test_a_signed_certificate_does_not_settle_the_scores_while_the_flag_is_open():
-    bloc = BlocAtWork(90, 94, 89, 80)
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
     flag, merit = bloc.propose(B), bloc.propose(C, MERIT)
 
     def is_settled(*signed):
@@ -106,7 +111,7 @@ def test_a_signed_certificate_does_not_settle_the_scores_while_the_flag_is_open(
 
 
 def test_the_runner_up_leads_once_the_top_scorer_is_dissolved():
-    bloc = BlocAtWork(90, 94, 89, 80)
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
     runner_up, third = bloc.propose(A), bloc.propose(C)
     bloc.dissolve(B)
     bloc.open()
@@ -115,7 +120,7 @@ def test_the_runner_up_leads_once_the_top_scorer_is_dissolved():
 
 
 def test_a_runner_up_that_did_not_propose_is_invited_when_the_ballot_opens_without_the_dissolved_leader():
-    bloc = BlocAtWork(90, 94, 89, 80)
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
     bloc.propose(A, MERIT)
     bloc.dissolve(B)
     bloc.open()
@@ -123,33 +128,33 @@ def test_a_runner_up_that_did_not_propose_is_invited_when_the_ballot_opens_witho
 
 
 def test_the_joint_leader_that_lost_the_place_is_voted_on_again_once_it_alone_leads():
-    bloc = BlocAtWork(90, 95, 95, 80)
+    bloc = BlocAtWork(scores={A: 90, B: 95, C: 95, D: 80})
     winner, loser = bloc.propose(B), bloc.propose(C)
     bloc.open()
     bloc.vote(yes={loser: 3})
-    bloc.correct(D, 81)
+    bloc.correct(D, score=81)
     assert bloc.stages(winner, loser) == (S.ACCLAIMED, S.NOT_ACCLAIMED)
-    bloc.correct(B, 94)
+    bloc.correct(B, score=94)
     assert bloc.stages(winner, loser) == (S.NOT_ACCLAIMED, S.AWAITING_FRESH_BALLOT)
 
 
 def test_a_unit_that_awaits_a_fresh_ballot_ends_when_it_loses_the_lead_again():
-    bloc, _, true = report_the_false_leader()
-    bloc.correct(C, 98)
-    bloc.correct(C, 89)
-    assert bloc.cases[true].outcome == "not_top_scorer"
+    bloc, _, true_leader = report_the_false_leader()
+    bloc.correct(C, score=98)
+    bloc.correct(C, score=89)
+    assert bloc.cases[true_leader].outcome == "not_top_scorer"
 
 
 def test_a_held_leader_gets_its_place_back_when_the_correction_is_corrected():
-    bloc, false, _ = report_the_false_leader()
-    bloc.correct(C, 98)
+    bloc, false_leader, _ = report_the_false_leader()
+    bloc.correct(C, score=98)
     assert list_endorsed(bloc) == []
-    bloc.correct(C, 89)
-    assert (list_endorsed(bloc), bloc.stages(false)) == ([B], (S.IN_APPRAISAL,))
+    bloc.correct(C, score=89)
+    assert (list_endorsed(bloc), bloc.stages(false_leader)) == ([B], (S.IN_APPRAISAL,))
 
 
 def test_a_ballot_opens_only_on_the_candidates_that_the_request_names():
-    bloc = BlocAtWork(90, 94, 89, 80)
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
     seen, unseen = bloc.propose(A, MERIT), bloc.propose(C, MERIT)
     with pytest.raises(errors.CandidatesChanged):
         bloc.open(candidate_ids=(seen,))
@@ -159,7 +164,7 @@ def test_a_ballot_opens_only_on_the_candidates_that_the_request_names():
 
 def test_a_correction_during_a_tie_leaves_the_place_to_the_sole_leader():
     bloc, first, second = tie_for_the_flag()
-    bloc.correct(C, 94)
+    bloc.correct(C, score=94)
     assert (bloc.cases[second].outcome, bloc.task) == ("not_top_scorer", "break_tie")
     with pytest.raises(errors.NoSecondBallot):
         bloc.hold_second()
@@ -176,20 +181,20 @@ def test_an_upheld_complaint_does_not_let_a_unit_stand_that_does_not_lead():
 
 @pytest.mark.parametrize("stage", [S.IN_APPRAISAL, S.AWAITING_COUNCIL, S.IN_COUNCIL, S.AWAITING_DECISION, S.IN_SIGNING])
 def test_a_former_leader_above_the_bloc_is_held_for_the_standing_body(stage):
-    bloc, false, true = report_the_false_leader()
-    bloc.cases[false] = replace(bloc.cases[false], stage=stage)
-    bloc.correct(C, 98)
+    bloc, false_leader, true_leader = report_the_false_leader()
+    bloc.cases[false_leader] = replace(bloc.cases[false_leader], stage=stage)
+    bloc.correct(C, score=98)
     bloc.open()
     bloc.vote()
-    assert bloc.stages(false, true) == (stage, S.ACCLAIMED)
-    assert [one.act for one in list_open_tasks(bloc.cases[false])] == ["close_hold"]
+    assert bloc.stages(false_leader, true_leader) == (stage, S.ACCLAIMED)
+    assert [one.act for one in list_open_tasks(bloc.cases[false_leader])] == ["close_hold"]
     assert list_endorsed(bloc) == [C]
 
 
 def test_the_minutes_give_each_ballot_its_own_turnout_and_votes():
     bloc, first, _ = tie_for_the_flag()
     bloc.hold_second()
-    bloc.vote(3, {first: 2})
+    bloc.vote(papers=3, yes={first: 2})
     minutes = bloc.minutes()
     ballots = [minutes, *minutes["further"]]
     assert [(one["vote"]["returned"], [line["yes"] for line in one["lines"]]) for one in ballots] == [
@@ -199,7 +204,7 @@ def test_the_minutes_give_each_ballot_its_own_turnout_and_votes():
 
 
 def test_the_minutes_say_that_a_fresh_ballot_exceeded_the_quota():
-    bloc = BlocAtWork(90, 94, 89, 80)
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
     *_, last = (bloc.propose(unit, MERIT) for unit in (A, B, C))
     bloc.open()
     bloc.vote()
@@ -222,15 +227,15 @@ def test_a_withdrawal_during_a_tie_changes_the_task_and_is_in_the_minutes():
 
 def test_the_minutes_keep_the_chair_and_place_of_the_count():
     bloc, _, _ = report_the_false_leader()
-    bloc.correct(C, 98)
-    bloc.open("another hall")
+    bloc.correct(C, score=98)
+    bloc.open(place="another hall")
     bloc.vote()
     bloc.do(requests.ChangeMembers(STANDING_OFFICER, C, D, "a new leader"))
     assert (bloc.minutes()["leader"], bloc.minutes()["place"]) == (f"Unit {A}", "the first hall")
 
 
 def test_the_loser_of_a_tie_is_told_that_its_score_decided():
-    bloc = BlocAtWork(90, 94, 89, 80)
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
     _, _, loser, outvoted = (bloc.propose(unit, MERIT) for unit in UNITS)
     bloc.open()
     bloc.vote(yes={outvoted: 3})
@@ -263,9 +268,9 @@ def test_a_correction_in_an_older_history_displaces_nobody_from_a_tie():
 
 
 def test_a_decision_on_paper_ends_the_hold_of_a_former_leader_so_that_its_award_can_be_recovered():
-    bloc, false, _ = report_the_false_leader()
-    bloc.cases[false] = replace(bloc.cases[false], stage=S.IN_SIGNING, decision_id="d")
-    bloc.correct(C, 98)
+    bloc, false_leader, _ = report_the_false_leader()
+    bloc.cases[false_leader] = replace(bloc.cases[false_leader], stage=S.IN_SIGNING, decision_id="d")
+    bloc.correct(C, score=98)
     award = ListAct(NominationAct.AWARD, "decision:d", "key", decision_number="1/QĐ-UBND")
-    awarded = record_act_from_other_case(bloc.cases[false], award, build_act(SYSTEM_ACTOR), bloc.rules).state
-    assert (bloc.cases[false].is_held, awarded.stage, awarded.is_held) == (True, S.AWARDED, False)
+    awarded = record_act_from_other_case(bloc.cases[false_leader], award, build_act(SYSTEM_ACTOR), bloc.rules).state
+    assert (bloc.cases[false_leader].is_held, awarded.stage, awarded.is_held) == (True, S.AWARDED, False)

@@ -130,7 +130,8 @@ def play_year(seed):
     """Play one sequence, and return the moves that were accepted."""
     random = Random(seed)
     rules = {"tie": random.choice([*TieRule]), "second_ballots": random.choice((0, 1))}
-    bloc, played = BlocAtWork(*random.choices(SCORES, k=4), **rules), []
+    scores = dict(zip(UNITS, random.choices(SCORES, k=4), strict=True))
+    bloc, played = BlocAtWork(scores, **rules), []
     for award in (FLAG, MERIT):
         for unit in random.sample(UNITS, 3):
             bloc.propose(unit, award)

@@ -1,4 +1,8 @@
-"""A bloc's year scored by its table, act by act."""
+"""A bloc's year scored by its table, act by act.
+
+`SCORE_TABLE` has the criteria I.1 (60 points, with evidence), I.2 (20.5) and II.1 (19.5). The bonuses T.1 (4) and T.2
+(3) count at most 5 together, and P.1 deducts at most 5.
+"""
 
 from dataclasses import replace
 from datetime import datetime
@@ -42,12 +46,14 @@ def apply_sheet_request(round_: BlocRound, sheets: OnSheets, at: datetime = NOW)
 
 
 def submit_self_sheet(round_: BlocRound = WITH_TABLE, points: dict[str, str] = FULL) -> ScoredStep:
-    return apply_sheet_request(round_, SubmitSelfSheet(OFFICER, UNIT, 1, build_sheet(points)))
+    return apply_sheet_request(round_, SubmitSelfSheet(OFFICER, UNIT, table_version=1, lines=build_sheet(points)))
 
 
 def cross_check_sheet(round_: BlocRound, points: dict[str, str], why: dict[str, str]) -> ScoredStep:
     lines = build_sheet(points, why)
-    return apply_sheet_request(round_, CrossCheckSheet(OTHER, UNIT, OTHER_UNIT, 1, lines, "Đã xem minh chứng"))
+    return apply_sheet_request(
+        round_, CrossCheckSheet(OTHER, UNIT, OTHER_UNIT, table_version=1, lines=lines, remark="Đã xem minh chứng")
+    )
 
 
 SCORED = submit_self_sheet().state
@@ -96,7 +102,7 @@ def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another():
     with pytest.raises(errors.NoScoreTable):
         submit_self_sheet(BARE)
     with pytest.raises(errors.ScoreSheetOutdated) as other:
-        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 2, build_sheet()))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, table_version=2, lines=build_sheet()))
     assert other.value.facts == {"given": "2", "version": "1"}
 
 
@@ -109,9 +115,9 @@ def test_a_unit_fills_its_own_sheet_and_the_total_is_computed():
     assert (stored.kind, stored.by_unit_id, stored.table_version) == (SheetKind.SELF, UNIT, 1)
     assert step.entry.facts == {"unit": UNIT, "score": "98.5", "sheet_sha256": stored.sha256}
     with pytest.raises(errors.NotAuthorised):
-        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OTHER, UNIT, 1, build_sheet()))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OTHER, UNIT, table_version=1, lines=build_sheet()))
     with pytest.raises(errors.NotAuthorised):
-        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(LEADER, UNIT, 1, build_sheet()))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(LEADER, UNIT, table_version=1, lines=build_sheet()))
 
 
 def test_a_self_sheet_needs_every_criterion_and_its_evidence():
@@ -119,7 +125,7 @@ def test_a_self_sheet_needs_every_criterion_and_its_evidence():
         submit_self_sheet(points={"I.1": "60", "I.2": "20"})
     bare = tuple(replace(line, evidence=()) for line in build_sheet())
     with pytest.raises(errors.EvidenceMissing):
-        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 1, bare))
+        apply_sheet_request(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, table_version=1, lines=bare))
 
 
 def test_another_self_sheet_voids_the_check_of_the_old_one():
@@ -149,9 +155,9 @@ def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there():
     with pytest.raises(errors.ScoreMissing):
         cross_check_sheet(WITH_TABLE, FULL, {})
     with pytest.raises(errors.OwnScore):
-        apply_sheet_request(SCORED, CrossCheckSheet(OFFICER, UNIT, UNIT, 1, build_sheet()))
+        apply_sheet_request(SCORED, CrossCheckSheet(OFFICER, UNIT, UNIT, table_version=1, lines=build_sheet()))
     with pytest.raises(errors.NotAuthorised):
-        apply_sheet_request(SCORED, CrossCheckSheet(OFFICER, UNIT, OTHER_UNIT, 1, build_sheet()))
+        apply_sheet_request(SCORED, CrossCheckSheet(OFFICER, UNIT, OTHER_UNIT, table_version=1, lines=build_sheet()))
 
 
 @pytest.mark.parametrize(
@@ -161,12 +167,12 @@ def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there():
 )
 def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, foreign):
     with pytest.raises(errors.NotAuthorised):
-        apply_sheet_request(SCORED, CrossCheckSheet(actor, UNIT, foreign, 1, build_sheet()))
+        apply_sheet_request(SCORED, CrossCheckSheet(actor, UNIT, foreign, table_version=1, lines=build_sheet()))
 
 
 def adopt_sheets(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY) -> ScoredStep:
     """The conference adopts the sheets, once the time for scores is over."""
-    return apply_sheet_request(round_, AdoptSheets(LEADER, 1, finals), at)
+    return apply_sheet_request(round_, AdoptSheets(LEADER, table_version=1, finals=finals), at)
 
 
 def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():

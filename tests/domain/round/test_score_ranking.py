@@ -1,4 +1,8 @@
-"""The ranks of units, and the tie-breakers that a province may set for equal totals."""
+"""The ranks of units, and the tie-breakers that a province may set for equal totals.
+
+`SCORE_TABLE` has the criteria I.1 (60 points, with evidence), I.2 (20.5) and II.1 (19.5). The bonuses T.1 (4) and T.2
+(3) count at most 5 together, and P.1 deducts at most 5.
+"""
 
 from collections.abc import Mapping
 from dataclasses import replace

@@ -1,4 +1,8 @@
-"""A score table and its filled sheets: what is accepted, and how totals are computed."""
+"""A score table and its filled sheets: what is accepted, and how totals are computed.
+
+`SCORE_TABLE` has the criteria I.1 (60 points, with evidence), I.2 (20.5) and II.1 (19.5). The bonuses T.1 (4) and T.2
+(3) count at most 5 together, and P.1 deducts at most 5.
+"""
 
 from dataclasses import replace
 from decimal import Decimal
@@ -14,7 +18,7 @@ from tests.domain.score_tables import FULL, SCORE_TABLE, build_complete_sheet, b
 
 
 def test_a_table_whose_points_make_the_packs_maximum_is_taken():
-    score_table.check_score_table(SCORE_TABLE, 100)
+    score_table.check_score_table(SCORE_TABLE, score_maximum=100)
     assert SCORE_TABLE.total_maximum == 100 + SCORE_TABLE.bonus_maximum
 
 
@@ -27,11 +31,13 @@ def with_criterion_changed(place: int, **fields: object) -> ScoreTable:
 @pytest.mark.parametrize("kind", [CriterionKind.BONUS, CriterionKind.DEDUCTION])
 def test_bonuses_and_deductions_do_not_count_towards_the_maximum(kind):
     extra = score_table.Criterion("X.1", "Thêm", "X", Decimal(4), kind)
-    score_table.check_score_table(replace(SCORE_TABLE, criteria=(*SCORE_TABLE.criteria, extra)), 100)
+    score_table.check_score_table(replace(SCORE_TABLE, criteria=(*SCORE_TABLE.criteria, extra)), score_maximum=100)
 
     as_points = replace(extra, kind=CriterionKind.POINTS)
     with pytest.raises(errors.TableSumWrong) as wrong:
-        score_table.check_score_table(replace(SCORE_TABLE, criteria=(*SCORE_TABLE.criteria, as_points)), 100)
+        score_table.check_score_table(
+            replace(SCORE_TABLE, criteria=(*SCORE_TABLE.criteria, as_points)), score_maximum=100
+        )
     assert wrong.value.facts == {"total": "104.0", "maximum": "100"}
 
 
@@ -51,7 +57,7 @@ def test_bonuses_and_deductions_do_not_count_towards_the_maximum(kind):
 def test_a_faulty_criterion_is_named_with_its_field(place, fields, field):
     table = with_criterion_changed(place, **fields)
     with pytest.raises(errors.CriterionFaulty) as faulty:
-        score_table.check_score_table(table, 100)
+        score_table.check_score_table(table, score_maximum=100)
     assert faulty.value.facts["field"] == field
     assert faulty.value.facts["criterion"] == str(fields.get("code", table.criteria[place].code))
 
@@ -68,7 +74,7 @@ def test_a_faulty_criterion_is_named_with_its_field(place, fields, field):
 )
 def test_a_table_out_of_bounds_is_refused(fields, field):
     with pytest.raises(errors.TableFaulty) as faulty:
-        score_table.check_score_table(replace(SCORE_TABLE, **fields), 100)  # type: ignore[arg-type]
+        score_table.check_score_table(replace(SCORE_TABLE, **fields), score_maximum=100)  # type: ignore[arg-type]
     assert faulty.value.facts["field"] == field
 
 
@@ -128,7 +134,7 @@ def test_each_change_has_its_reason_beside_its_criterion():
 
 
 def test_the_hash_of_a_sheet_covers_all_its_content():
-    one = score_table.ScoreSheet(score_table.SheetKind.SELF, "a", "a", 1, build_complete_sheet())
+    one = score_table.ScoreSheet(score_table.SheetKind.SELF, "a", "a", table_version=1, lines=build_complete_sheet())
     same = replace(one, lines=build_complete_sheet({"II.1": "19.50"} | FULL))
     assert one.sha256 == same.sha256
     others = [

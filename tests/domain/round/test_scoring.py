@@ -14,7 +14,7 @@ from suyton.domain.round.score_table import ScoreLine, SheetKind, list_top_scori
 from tests.domain import cases
 from tests.domain.cases import build_score_line
 
-SCALE = scores.TotalScale(100)
+SCALE = scores.TotalScale(maximum=100)
 
 
 def score_total(kind: SheetKind, unit: ScoreLine, score: str, reason: str = "") -> Decimal:

@@ -15,7 +15,7 @@ from tests.domain.cases import MERIT, OTHER_UNIT, UNIT, UNITS, apply_request, bu
 FEBRUARY, AUGUST = (datetime(2023, month, 6, 2, tzinfo=UTC) for month in (2, 8))
 LEADER = build_actor(Role.BLOC_LEADER, since=FEBRUARY)
 OFFICER = build_actor(Role.UNIT_OFFICER, since=FEBRUARY)
-LIMIT = Limit(10, Citation("Kế hoạch", confirmed=False))
+LIMIT = Limit(value=10, citation=Citation("Kế hoạch", confirmed=False))
 RULES = replace(build_rulebook(), limits={"registration_limit_working_days": LIMIT, "review_limit_working_days": LIMIT})
 
 

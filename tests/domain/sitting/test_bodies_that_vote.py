@@ -123,7 +123,9 @@ def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_w
         opening = OpenBallot(LEADER, NOW + DAY, nominations=build_nominations_in_bloc())
         round_ = apply_request(round_, opening).state
         assert round_.ballot_id.endswith(f".b{number}")
-        round_ = year.record_ballot_tally(round_, vote_on_flag(2, 2), build_act(SYSTEM_ACTOR, "Không đủ")).state
+        round_ = year.record_ballot_tally(
+            round_, vote_on_flag(yes=2, cast=2), build_act(SYSTEM_ACTOR, "Không đủ")
+        ).state
         assert round_.stage is RoundStage.ADOPTED
     with pytest.raises(ReasonMissing) as refusal:
         apply_request(round_, ReportRound(LEADER))

@@ -79,7 +79,9 @@ def test_the_sums_always_agree(present, opinions, papers):
 
 
 def test_a_sitting_of_twelve_with_three_absent_of_whom_one_did_not_answer():
-    minutes = build_sitting_minutes(build_counted_sitting(12, [Choice.YES, Choice.NO], [Choice.YES] * 11))
+    minutes = build_sitting_minutes(
+        build_counted_sitting(present=12, opinions=[Choice.YES, Choice.NO], papers=[Choice.YES] * 11)
+    )
     (line,) = minutes.lines
     assert (line.issued, line.returned, line.not_returned, line.opinions) == (12, 11, 1, 2)
     assert (line.yes, line.no, line.abstain, line.needed) == (12, 1, 0, 8)
@@ -98,8 +100,8 @@ def test_a_share_is_rounded_half_up_to_two_decimals(votes, of):
 @pytest.mark.parametrize(("votes", "of", "shown"), [(13, 15, 8667), (1, 8, 1250), (1, 3, 3333)])
 def test_a_share_by_example(votes, of, shown):
     assert compute_basis_points(votes, of) == shown
-    assert compute_basis_points(1, 16000) == 1, "0.00625 % is 0.01 %"
-    assert compute_basis_points(0, 0) == 0
+    assert compute_basis_points(votes=1, total=16000) == 1, "0.00625 % is 0.01 %"
+    assert compute_basis_points(votes=0, total=0) == 0
 
 
 def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
@@ -107,9 +109,14 @@ def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
     chair = Seat("chair-1", "The chair", "chair")
     case = replace(case, seats=(chair, *case.seats[1:]), present=("chair-1",))
     lines = tuple(
-        TallyLine(item.nomination_id, item.unit_name, FLAG, 9, 0, 0, 8, LineResult.TIE_OPEN) for item in case.agenda
+        TallyLine(
+            item.nomination_id, item.unit_name, FLAG, yes=9, no=0, abstain=0, needed=8, result=LineResult.TIE_OPEN
+        )
+        for item in case.agenda
     )
-    tied = council.record_sitting_tally(case, Tally("b", 15, 9, 10, True, lines), build_act(SYSTEM_ACTOR)).state
+    tied = council.record_sitting_tally(
+        case, Tally("b", electorate=15, cast=9, quorum_needed=10, quorum_met=True, lines=lines), build_act(SYSTEM_ACTOR)
+    ).state
     rules = build_rulebook(replace(build_rulebook().award(FLAG), council_ballot=build_ballot_rule(quota=1)))
     who = build_actor(Role.COUNCIL_MEMBER, account_id="chair-1")
     first = case.agenda[0].nomination_id
@@ -121,7 +128,7 @@ def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
 
 
 def test_an_opinion_that_never_came_lessens_n_only_where_the_pack_says_so():
-    case = build_counted_sitting(12, [Choice.YES], [Choice.YES] * 12)
+    case = build_counted_sitting(present=12, opinions=[Choice.YES], papers=[Choice.YES] * 12)
     assert count_electorate(case, build_rulebook()) == 15
     left_out = replace(build_rulebook(), unreturned_opinions=Unreturned.LEFT_OUT)
     assert count_electorate(case, left_out) == 13
@@ -129,8 +136,11 @@ def test_an_opinion_that_never_came_lessens_n_only_where_the_pack_says_so():
 
 def test_a_blocs_ballot_has_its_figures_once_it_is_counted():
     assert build_round_minutes(build_round(RoundStage.BALLOTING), build_rulebook()) is None
-    line = TallyLine("n", "Unit", FLAG, 2, 1, 0, 2, LineResult.CARRIED)
-    counted = replace(build_round(RoundStage.COUNTED), tally=Tally("b", 4, 3, 3, True, (line,)))
+    line = TallyLine("n", "Unit", FLAG, yes=2, no=1, abstain=0, needed=2, result=LineResult.CARRIED)
+    counted = replace(
+        build_round(RoundStage.COUNTED),
+        tally=Tally("b", electorate=4, cast=3, quorum_needed=3, quorum_met=True, lines=(line,)),
+    )
     minutes = build_round_minutes(counted, build_rulebook())
     assert minutes is not None
     assert (minutes.issued, minutes.returned, minutes.not_returned) == (4, 3, 1)
@@ -138,8 +148,11 @@ def test_a_blocs_ballot_has_its_figures_once_it_is_counted():
 
 
 def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same():
-    line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
-    counted = replace(build_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
+    line = TallyLine("n", "Unit", FLAG, yes=3, no=0, abstain=0, needed=2, result=LineResult.CARRIED, recused=1)
+    counted = replace(
+        build_round(RoundStage.COUNTED),
+        tally=Tally("b", electorate=4, cast=4, quorum_needed=3, quorum_met=True, lines=(line,)),
+    )
     minutes = build_round_minutes(counted, build_rulebook())
     assert minutes is not None
     (one,) = minutes.lines
@@ -148,25 +161,28 @@ def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same():
 
 @pytest.mark.parametrize(("recusal", "share"), [(Recusal.STAYS, (4, 7500)), (Recusal.DROPS, (3, 10000))])
 def test_a_share_is_of_those_whom_the_count_went_by(recusal, share):
-    line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
-    counted = replace(build_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
+    line = TallyLine("n", "Unit", FLAG, yes=3, no=0, abstain=0, needed=2, result=LineResult.CARRIED, recused=1)
+    counted = replace(
+        build_round(RoundStage.COUNTED),
+        tally=Tally("b", electorate=4, cast=4, quorum_needed=3, quorum_met=True, lines=(line,)),
+    )
     rules = build_rulebook(build_award_rule(FLAG, bloc=replace(build_ballot_rule(), recusal=recusal)))
     (one,) = build_round_minutes(counted, rules).lines
     assert (one.of, one.hundredths) == share
 
 
 def test_who_came_after_the_vote_on_an_item_was_given_no_paper_for_it():
-    case = build_counted_sitting(13, [], [Choice.YES] * 12)
+    case = build_counted_sitting(present=13, opinions=[], papers=[Choice.YES] * 12)
     vote = ItemVote(case.agenda[0].nomination_id, "s-1.i1", NOW, is_closed=True, roll=12)
     (line,) = build_sitting_minutes(replace(case, item_votes=(vote,))).lines
     assert (line.issued, line.returned, line.not_returned) == (12, 12, 0)
 
 
 def test_opinions_on_a_second_ballot_are_not_taken_for_those_on_the_first():
-    case = build_counted_sitting(13, [Choice.YES, Choice.YES], [Choice.YES] * 13)
+    case = build_counted_sitting(present=13, opinions=[Choice.YES, Choice.YES], papers=[Choice.YES] * 13)
     assert case.tally is not None
     (item,) = case.agenda
-    second = SecondBallot(1, (item,), (), case.tally)
+    second = SecondBallot(number=1, slate=(item,), rules=(), first=case.tally)
     again = replace(case.tally.lines[0], yes=10, no=1, ballot_id="s-1.b1.2")
     whole = replace(case.tally, lines=(again,))
     first_opinions = (case.opinions[0],)

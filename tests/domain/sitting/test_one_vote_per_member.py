@@ -1,4 +1,8 @@
-"""A member has one vote on each item, whether they vote, leave, come late or answer in writing."""
+"""A member has one vote on each item, whether they vote, leave, come late or answer in writing.
+
+The council has fifteen members, ``uy-vien-01`` to ``uy-vien-15``, and two nominations on its agenda. `CONVENED` is its
+sitting before the vote; in `VOTING`, the first twelve members are present.
+"""
 
 from dataclasses import replace
 
@@ -27,7 +31,7 @@ from tests.domain.sitting_cases import EVERY_YES, SECRETARY, VOTING, list_member
 
 BY_ITEM = replace(VOTING, vote_by=VoteBy.ITEM_BY_ITEM)
 FIRST, SECOND = EVERY_YES
-M12, M13, M14, M15 = list_member_ids(15)[11:]
+M12, M13, M14, M15 = list_member_ids(count=15)[11:]
 
 
 def vote_on(case: Sitting, item: str) -> Sitting:
@@ -58,7 +62,7 @@ def map_unanswered_by_member(case: Sitting) -> dict[str, list[str]]:
 
 
 def test_who_leaves_answers_the_later_items_and_who_comes_late_the_earlier():
-    case = correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(11), M13, M14)
+    case = correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(count=11), M13, M14)
     assert map_unanswered_by_member(case) == {M12: [SECOND], M13: [FIRST], M14: [FIRST], M15: [FIRST, SECOND]}
     for number in (12, 13, 14, 15):
         case = give_written_opinion(case, number)
@@ -66,62 +70,66 @@ def test_who_leaves_answers_the_later_items_and_who_comes_late_the_earlier():
     assert vote_entitlement.list_accounts_with_opinion(case, FIRST) == (M13, M14, M15)
     assert vote_entitlement.list_accounts_with_opinion(case, SECOND) == (M12, M15)
     ballot = build_item_ballot(case, case.item_votes[0], build_rulebook())
-    assert tuple(one.id for one in ballot.roll) == list_member_ids(12)
+    assert tuple(one.id for one in ballot.roll) == list_member_ids(count=12)
 
 
 def test_who_voted_on_every_item_and_leaves_is_not_asked():
-    case = correct_presence(vote_on(vote_on(BY_ITEM, FIRST), SECOND), *list_member_ids(11))
+    case = correct_presence(vote_on(vote_on(BY_ITEM, FIRST), SECOND), *list_member_ids(count=11))
     assert M12 not in map_unanswered_by_member(case)
     with pytest.raises(errors.AlreadyVoted):
-        give_written_opinion(case, 12)
+        give_written_opinion(case, number=12)
     with pytest.raises(errors.AlreadyVoted):
         apply_request(case, build_opinion_entry(M12))
 
 
 def test_who_left_before_casting_a_paper_is_asked_about_that_item():
     case = vote_on(BY_ITEM, FIRST)
-    case = vote_entitlement.record_item_non_voters(case, Turnout(case.ballot_id, 11, 12, (Voter(M12, ""),)))
+    case = vote_entitlement.record_item_non_voters(
+        case, Turnout(case.ballot_id, cast=11, roll=12, awaited=(Voter(M12, name=""),))
+    )
     assert M12 not in map_unanswered_by_member(case)
-    assert map_unanswered_by_member(correct_presence(case, *list_member_ids(11)))[M12] == [FIRST, SECOND]
+    assert map_unanswered_by_member(correct_presence(case, *list_member_ids(count=11)))[M12] == [FIRST, SECOND]
 
 
 def test_who_comes_late_answers_and_then_leaves_is_asked_about_the_rest():
     case = correct_presence(
-        give_written_opinion(correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(13)), 13), *list_member_ids(12)
+        give_written_opinion(correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(count=13)), number=13),
+        *list_member_ids(count=12),
     )
     assert map_unanswered_by_member(case)[M13] == [SECOND]
-    assert M13 not in map_unanswered_by_member(correct_presence(case, *list_member_ids(13)))
-    case = give_written_opinion(case, 13)
+    assert M13 not in map_unanswered_by_member(correct_presence(case, *list_member_ids(count=13)))
+    case = give_written_opinion(case, number=13)
     assert [list(one.choices) for one in case.opinions] == [[FIRST], [SECOND]]
     with pytest.raises(errors.AlreadyVoted):
-        correct_presence(case, *list_member_ids(13))
+        correct_presence(case, *list_member_ids(count=13))
 
 
 def test_the_paper_of_a_stand_in_is_the_members_voice():
     sent = StandIn(M13, "deputy", "Deputy", "1/GUQ", NOW.date(), came=True)
-    case = correct_presence(vote_on(replace(BY_ITEM, stand_ins=(sent,)), FIRST), *list_member_ids(12))
+    case = correct_presence(vote_on(replace(BY_ITEM, stand_ins=(sent,)), FIRST), *list_member_ids(count=12))
     assert map_unanswered_by_member(case)[M13] == [SECOND]
-    assert vote_entitlement.list_accounts_with_opinion(give_written_opinion(case, 13), SECOND) == (M13, "deputy")
+    assert vote_entitlement.list_accounts_with_opinion(give_written_opinion(case, number=13), SECOND) == (M13, "deputy")
 
 
 def test_who_has_a_paper_in_a_box_is_never_left_out_of_the_electorate():
     rules = replace(build_rulebook(), unreturned_opinions=Unreturned.LEFT_OUT)
     assert (
-        vote_entitlement.count_electorate(correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(11)), rules) == 12
+        vote_entitlement.count_electorate(correct_presence(vote_on(BY_ITEM, FIRST), *list_member_ids(count=11)), rules)
+        == 12
     )
 
 
 def test_a_vote_stored_without_its_roll_gets_it_before_the_attendance_changes():
     case = vote_on(BY_ITEM, FIRST)
     stored = replace(case, item_votes=(replace(case.item_votes[0], off_roll=None),))
-    assert map_unanswered_by_member(correct_presence(stored, *list_member_ids(11)))[M12] == [SECOND]
+    assert map_unanswered_by_member(correct_presence(stored, *list_member_ids(count=11)))[M12] == [SECOND]
 
 
 def test_a_sitting_corrected_by_an_earlier_release_awaits_the_same_members_and_counts_each_once():
-    correction = CorrectPresence(SECRETARY, (*list_member_ids(11), M13), asks_absent_only=True)
+    correction = CorrectPresence(SECRETARY, (*list_member_ids(count=11), M13), asks_absent_only=True)
     case = apply_request(vote_on(vote_on(BY_ITEM, FIRST), SECOND), correction).state
     assert list(map_unanswered_by_member(case)) == [M12, M14, M15]
-    case = give_written_opinion(case, 12)
+    case = give_written_opinion(case, number=12)
     assert list(map_unanswered_by_member(case)) == [M14, M15]
     assert items.list_item_opinion_choices(case, FIRST) == ()
 
@@ -133,7 +141,7 @@ def list_notified(before: Sitting, request) -> list[tuple[str, str]]:
 def test_a_members_own_answer_replaces_the_entered_one_and_is_final():
     entered = apply_request(VOTING, build_opinion_entry(M13)).state
     assert list_notified(entered, GiveOpinion(build_council_member(13), EVERY_YES)) == []
-    case = give_written_opinion(entered, 13, Choice.NO)
+    case = give_written_opinion(entered, number=13, choice=Choice.NO)
     assert [(one.paper, one.agreed) for one in case.opinions] == [(None, frozenset())]
     with pytest.raises(errors.AlreadyVoted):
         apply_request(case, build_opinion_entry(M13))
@@ -153,8 +161,8 @@ def test_any_entered_opinion_can_be_removed_and_its_member_is_notified_of_both()
 
 def test_a_member_who_comes_votes_in_place_of_the_entered_opinion():
     entered = apply_request(VOTING, build_opinion_entry(M13)).state
-    assert correct_presence(entered, *list_member_ids(13)).opinions == ()
-    assert list_notified(entered, CorrectPresence(SECRETARY, list_member_ids(13))) == [("opinion_removed", M13)]
+    assert correct_presence(entered, *list_member_ids(count=13)).opinions == ()
+    assert list_notified(entered, CorrectPresence(SECRETARY, list_member_ids(count=13))) == [("opinion_removed", M13)]
 
 
 def test_one_scan_does_not_serve_two_members():

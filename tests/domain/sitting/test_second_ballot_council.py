@@ -1,4 +1,8 @@
-"""A second ballot of the council among those tied: who calls for it, and whom it asks."""
+"""A second ballot of the council among those tied: who calls for it, and whom it asks.
+
+`A` to `D` are four nominations for two places, and each needs five of ten votes. Unless a test gives other votes, `A`
+has won with 9, `B` and `C` are tied with 7 for the other place, and `D` has lost with 4.
+"""
 
 from contextlib import suppress
 from dataclasses import replace
@@ -39,7 +43,7 @@ from tests.domain.tied_cases import (
     list_results,
 )
 
-COUNCIL_BOOK = build_rulebook(build_award_rule(MERIT, council=build_tie_rule(1)))
+COUNCIL_BOOK = build_rulebook(build_award_rule(MERIT, council=build_tie_rule(times=1)))
 CHAIR = build_council_member(1)
 ABSENT = build_council_member(13)
 
@@ -50,7 +54,9 @@ def build_tied_sitting() -> Sitting:
     voting = replace(VOTING, agenda=SLATE, seats=(replace(first_seat, post="chair"), *others))
     whole = {one.nomination_id: Choice.YES for one in SLATE}
     voting = apply_request(voting, of_sitting.GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
-    return council.record_sitting_tally(voting, count_first_ballot(build_tie_rule(1)), build_act(SYSTEM_ACTOR)).state
+    return council.record_sitting_tally(
+        voting, count_first_ballot(build_tie_rule(times=1)), build_act(SYSTEM_ACTOR)
+    ).state
 
 
 def hold_second_ballot(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
@@ -77,7 +83,9 @@ def test_exactly_those_who_may_settle_a_tie_have_its_task_whatever_becomes_of_th
         one.account_id: one for one in map(build_council_member, (1, 2, 13, 16))
     }  # two attended, one was absent, one is new
     for chair, vice_chair, leaver in product(people, repeat=3):
-        posts = Council(tied.council_id, "", "", "", seats).with_posts("", chair, [vice_chair], ())
+        posts = Council(tied.council_id, name="", province_id="", founding_decision="", seats=seats).with_posts(
+            "", chair, [vice_chair], ()
+        )
         today = replace(posts, seats=tuple(one for one in posts.seats if one.account_id != leaver))
         allowed = set()
         for actor in people.values():
@@ -108,7 +116,7 @@ def test_no_item_is_set_aside_once_those_tied_are_voted_on_again():
 
 def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before():
     held = hold_second_ballot(build_tied_sitting())
-    tally = build_second_count(held.second, held.ballot_id, (8, 6))
+    tally = build_second_count(held.second, held.ballot_id, votes=(8, 6))
     over = council.record_sitting_tally(held, tally, build_act(SYSTEM_ACTOR)).state
     assert over.stage is SittingStage.CONCLUDED
     assert over.tally
@@ -122,14 +130,14 @@ def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
     )
     assert held.state.second
     box = build_ballot(held.state.second.slate, electorate=ELECTORATE)
-    missed = tally_ballot(replace(box, id=held.state.ballot_id), ())
+    missed = tally_ballot(replace(box, id=held.state.ballot_id), papers=())
     if is_opened:
         void = council.record_missed_vote_quorum(held.state, missed, build_act(SYSTEM_ACTOR, "too few")).state
     else:
         void = council.void_undecryptable_vote(held.state, build_act(SYSTEM_ACTOR, "shut")).state
     assert (void.stage, void.tally, void.opinions) == (SittingStage.TIED, build_tied_sitting().tally, ())
     assert [task.act for task in council.list_open_tasks(void)] == ["hold_second_ballot"]
-    signals = outcomes.list_acts_on_count(void, count_first_ballot(build_tie_rule(1)))
+    signals = outcomes.list_acts_on_count(void, count_first_ballot(build_tie_rule(times=1)))
     assert [(name, one.act) for name, one in signals] == [(B, "note_tie"), (C, "note_tie")]
     once_more = hold_second_ballot(void)
     assert once_more.ballot_id == f"{void.id}.again2"

@@ -1,4 +1,8 @@
-"""A council sitting, act by act."""
+"""A council sitting, act by act.
+
+The council has fifteen members, ``uy-vien-01`` to ``uy-vien-15``, and two nominations on its agenda. `CONVENED` is its
+sitting before the vote; in `VOTING`, the first twelve members are present.
+"""
 
 from dataclasses import replace
 
@@ -33,7 +37,7 @@ from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, VOTING, l
 
 
 def test_a_sitting_is_opened_on_its_day_and_not_before():
-    request, meets_at = of_sitting.RecordPresence(SECRETARY, (), NOW), CONVENED.meets_at
+    request, meets_at = of_sitting.RecordPresence(SECRETARY, present=(), closes_at=NOW), CONVENED.meets_at
     with pytest.raises(errors.SittingNotYet):
         request.check_before_accepting(CONVENED, meets_at - DAY)
     request.check_before_accepting(CONVENED, meets_at - 3 * HOUR)
@@ -56,9 +60,9 @@ def test_a_sitting_is_convened_over_a_list_at_a_time_to_come():
 
 
 def test_with_the_quorum_the_vote_opens_for_those_present():
-    opened = record_presence(CONVENED, list_member_ids(12)).state
+    opened = record_presence(CONVENED, list_member_ids(count=12)).state
     assert (opened.stage, opened.ballot_id) == (SittingStage.VOTING, "s-1.b1")
-    assert [voter.id for voter in opened.roll] == list(list_member_ids(12))
+    assert [voter.id for voter in opened.roll] == list(list_member_ids(count=12))
     assert [seat.account_id for seat in opened.absent] == ["uy-vien-13", "uy-vien-14", "uy-vien-15"]
 
 
@@ -69,18 +73,18 @@ def test_the_strictest_award_on_the_agenda_sets_the_quorum():
 
 
 def test_one_member_short_of_the_quorum_puts_the_sitting_off():
-    step = record_presence(CONVENED, list_member_ids(11))
+    step = record_presence(CONVENED, list_member_ids(count=11))
     put_off = step.state
     assert (put_off.stage, put_off.meets_at) == (SittingStage.CONVENED, NOW + 7 * DAY)
     assert (put_off.times_postponed, put_off.stage_since) == (1, NOW)
     assert step.entry.tag == "council:sitting:quorum_missed"
     assert step.entry.facts["present"] == "11"
-    assert record_presence(put_off, list_member_ids(12)).state.ballot_id == "s-1.b2"
+    assert record_presence(put_off, list_member_ids(count=12)).state.ballot_id == "s-1.b2"
 
 
 def test_a_member_written_down_twice_is_there_once():
-    assert record_presence(CONVENED, list_member_ids(11) + list_member_ids(1)).state.times_postponed == 1
-    opened = record_presence(CONVENED, list_member_ids(12) + list_member_ids(1)).state
+    assert record_presence(CONVENED, list_member_ids(count=11) + list_member_ids(count=1)).state.times_postponed == 1
+    opened = record_presence(CONVENED, list_member_ids(count=12) + list_member_ids(count=1)).state
     assert len(opened.present) == 12
 
 
@@ -98,7 +102,7 @@ def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again():
 
 def test_someone_without_a_seat_cannot_be_present():
     with pytest.raises(errors.NotASeat) as refusal:
-        record_presence(CONVENED, (*list_member_ids(12), "a-guest"))
+        record_presence(CONVENED, (*list_member_ids(count=12), "a-guest"))
     assert refusal.value.facts == {"names": "a-guest"}
 
 
@@ -115,7 +119,7 @@ def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
             empty, item.nomination_id, build_act(SYSTEM_ACTOR, "withdrawn")
         ).state
     with pytest.raises(errors.NoCandidates):
-        record_presence(empty, list_member_ids(15))
+        record_presence(empty, list_member_ids(count=15))
     assert apply_request(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
 
 
@@ -126,21 +130,21 @@ def give_opinion(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitt
 
 
 def test_an_absent_member_answers_in_writing_once():
-    after = give_opinion(VOTING, 13, EVERY_YES)
+    after = give_opinion(VOTING, number=13, choices=EVERY_YES)
     assert [opinion.account_id for opinion in after.opinions] == ["uy-vien-13"]
     assert [task.account_id for task in council.list_open_tasks(after)] == ["uy-vien-14", "uy-vien-15"]
     with pytest.raises(errors.AlreadyVoted):
-        give_opinion(after, 13, EVERY_YES)
+        give_opinion(after, number=13, choices=EVERY_YES)
 
 
 def test_a_member_who_is_present_votes_by_paper_instead():
     with pytest.raises(errors.NotAbsent):
-        give_opinion(VOTING, 1, EVERY_YES)
+        give_opinion(VOTING, number=1, choices=EVERY_YES)
 
 
 def test_a_member_of_the_council_without_a_seat_at_this_sitting_has_no_opinion():
     with pytest.raises(errors.NotASeat):
-        give_opinion(VOTING, 16, EVERY_YES)
+        give_opinion(VOTING, number=16, choices=EVERY_YES)
 
 
 def test_a_seat_does_not_outlive_the_appointment():
@@ -152,9 +156,9 @@ def test_a_seat_does_not_outlive_the_appointment():
 def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else():
     first, _ = VOTING.agenda
     with pytest.raises(errors.PaperIncomplete):
-        give_opinion(VOTING, 13, {first.nomination_id: Choice.YES})
+        give_opinion(VOTING, number=13, choices={first.nomination_id: Choice.YES})
     with pytest.raises(errors.BallotPaperHasUnknownNames):
-        give_opinion(VOTING, 13, EVERY_YES | {"x": Choice.NO})
+        give_opinion(VOTING, number=13, choices=EVERY_YES | {"x": Choice.NO})
 
 
 def test_an_opinion_at_the_closing_is_too_late():
@@ -172,8 +176,12 @@ def test_the_vote_is_kept_open_longer_but_never_shortened():
 
 
 def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
-    voted = give_opinion(VOTING, 13, EVERY_YES)
-    step = council.record_sitting_tally(voted, Tally("s-1.b1", 15, 13, 12, True, ()), build_act(SYSTEM_ACTOR))
+    voted = give_opinion(VOTING, number=13, choices=EVERY_YES)
+    step = council.record_sitting_tally(
+        voted,
+        Tally("s-1.b1", electorate=15, cast=13, quorum_needed=12, quorum_met=True, lines=()),
+        build_act(SYSTEM_ACTOR),
+    )
     assert step.state.stage is SittingStage.CONCLUDED
     first, second = VOTING.agenda
     assert step.entry.facts == {
@@ -210,14 +218,14 @@ def test_the_secretary_is_awaited_at_the_sitting():
 
 def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     """Thirteen of fifteen are there, and nobody casts a paper; two agree in writing."""
-    there = replace(VOTING, present=list_member_ids(13))
-    voted = give_opinion(give_opinion(there, 14, EVERY_YES), 15, EVERY_YES)
+    there = replace(VOTING, present=list_member_ids(count=13))
+    voted = give_opinion(give_opinion(there, number=14, choices=EVERY_YES), number=15, choices=EVERY_YES)
     papers = tuple(opinion.choices for opinion in voted.opinions)
     tally = tally_ballot(sitting_ballot.build_council_ballot(voted, COUNCIL_RULES), papers)
     assert (tally.cast, tally.quorum_needed, tally.quorum_met) == (2, 12, False)
     missed = council.record_missed_vote_quorum(voted, tally, build_act(SYSTEM_ACTOR, "too few")).state
     assert (missed.stage, missed.tally) == (SittingStage.CONVENED, tally)
-    reopened = record_presence(missed, list_member_ids(13)).state
+    reopened = record_presence(missed, list_member_ids(count=13)).state
     assert (reopened.ballot_id, reopened.opinions, reopened.tally) == ("s-1.b2", (), None)
 
 
@@ -240,13 +248,13 @@ def test_what_is_added_comes_last_and_no_number_changes():
     ).state
     assert [item.nomination_id for item in back.agenda] == [first, second, "late"]
     assert (list(back.numbers.values()), back.set_aside) == ([1, 2, 3], ())
-    voting = record_presence(back, list_member_ids(12)).state
+    voting = record_presence(back, list_member_ids(count=12)).state
     with pytest.raises(errors.ListVotedOn):
         apply_request(voting, of_sitting.AddItems(SECRETARY, ("later",)), COUNCIL_RULES)
 
 
 def test_who_came_late_votes_and_who_answered_stays_away():
-    there = list_member_ids(12)
+    there = list_member_ids(count=12)
     voting = record_presence(CONVENED, there).state
     late = apply_request(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), COUNCIL_RULES)
     assert [seat.account_id for seat in late.state.absent] == ["uy-vien-14", "uy-vien-15"]

@@ -1,4 +1,8 @@
-"""Single items of a sitting's list: set aside, or voted on one after the other."""
+"""Single items of a sitting's list: set aside, or voted on one after the other.
+
+The council has fifteen members, ``uy-vien-01`` to ``uy-vien-15``, and two nominations on its agenda. `CONVENED` is its
+sitting before the vote; in `VOTING`, the first twelve members are present.
+"""
 
 from dataclasses import replace
 
@@ -131,22 +135,22 @@ def test_by_item_no_box_is_opened_with_the_sitting():
 
 def test_a_pack_may_fix_how_a_council_votes():
     free = build_rulebook()
-    assert sitting_items.choose_voting_form(free, None) is VoteBy.ONE_PAPER
+    assert sitting_items.choose_voting_form(free, requested=None) is VoteBy.ONE_PAPER
     assert sitting_items.choose_voting_form(free, VoteBy.ITEM_BY_ITEM) is VoteBy.ITEM_BY_ITEM
     fixed = replace(free, voting_form=VotingForms.ITEM_BY_ITEM)
-    assert sitting_items.choose_voting_form(fixed, None) is VoteBy.ITEM_BY_ITEM
+    assert sitting_items.choose_voting_form(fixed, requested=None) is VoteBy.ITEM_BY_ITEM
     with pytest.raises(errors.VotingFormFixed):
         sitting_items.choose_voting_form(fixed, VoteBy.ONE_PAPER)
 
 
 def test_a_quota_holds_across_items_voted_on_one_by_one():
     def alone(name: str, yes: int) -> Tally:
-        line = TallyLine(name, name, MERIT, yes, 0, 0, 8, LineResult.CARRIED)
-        return Tally(f"b.{name}", 15, yes, 10, True, (line,))
+        line = TallyLine(name, name, MERIT, yes, no=0, abstain=0, needed=8, result=LineResult.CARRIED)
+        return Tally(f"b.{name}", electorate=15, cast=yes, quorum_needed=10, quorum_met=True, lines=(line,))
 
     rules = [AwardBallotRule(MERIT, build_ballot_rule(quota=2))]
-    whole = merge_item_tallies(BY_ITEM, [alone("a", 12), alone("b", 14), alone("c", 13)], rules, 15)
+    whole = merge_item_tallies(BY_ITEM, [alone("a", 12), alone("b", 14), alone("c", 13)], rules, electorate=15)
     results = {line.nomination_id: line.result for line in whole.lines}
     assert results == {"a": LineResult.OVER_QUOTA, "b": LineResult.CARRIED, "c": LineResult.CARRIED}
     assert (whole.cast, whole.electorate, whole.quorum_met) == (14, 15, True)
-    assert merge_item_tallies(BY_ITEM, [], rules, 15).lines == ()
+    assert merge_item_tallies(BY_ITEM, [], rules, electorate=15).lines == ()

@@ -41,8 +41,8 @@ def record_presence(case: Sitting, *came: str, guests: tuple[Guest, ...] = ()) -
 
 
 def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing():
-    opened = record_presence(apply_to_sitting(CONVENED), *list_member_ids(12), "pho-15")
-    assert [voter.id for voter in opened.roll] == [*list_member_ids(12), "pho-15"]
+    opened = record_presence(apply_to_sitting(CONVENED), *list_member_ids(count=12), "pho-15")
+    assert [voter.id for voter in opened.roll] == [*list_member_ids(count=12), "pho-15"]
     assert (opened.members, len(opened.present)) == (15, 12)
     assert [seat.account_id for seat in opened.absent] == ["uy-vien-13", "uy-vien-14"]
     with pytest.raises(errors.NotAbsent):
@@ -50,7 +50,7 @@ def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing():
 
 
 def test_a_stand_in_who_does_not_come_leaves_the_member_to_write():
-    opened = record_presence(apply_to_sitting(CONVENED), *list_member_ids(12))
+    opened = record_presence(apply_to_sitting(CONVENED), *list_member_ids(count=12))
     assert [seat.account_id for seat in opened.absent][-1] == "uy-vien-15"
     assert opened.standing_in == ()
 
@@ -80,7 +80,7 @@ def test_one_person_has_one_vote():
     with pytest.raises(errors.StandInHasSeat):
         apply_to_sitting(apply_to_sitting(CONVENED), replace(SENT, member_id="uy-vien-14"))
     with pytest.raises(errors.MemberIsPresent):
-        record_presence(apply_to_sitting(CONVENED), *list_member_ids(15), "pho-15")
+        record_presence(apply_to_sitting(CONVENED), *list_member_ids(count=15), "pho-15")
     with pytest.raises(errors.NotASeat):
         apply_to_sitting(CONVENED, replace(SENT, member_id="nobody"))
 
@@ -111,7 +111,7 @@ def test_the_appointment_and_who_came_are_in_the_audit_log():
     step = apply_request(CONVENED, SENT, ALLOWED)
     assert step.entry.facts["number"] == "12/GUQ"
     assert step.entry.attachments == (SENT.paper,)
-    came, until = (*list_member_ids(12), "pho-15"), NOW + 2 * DAY
+    came, until = (*list_member_ids(count=12), "pho-15"), NOW + 2 * DAY
     there = of_sitting.RecordPresence(SECRETARY, came, until, NOW + 7 * DAY, (Guest("The press"),))
     opened = apply_request(step.state, there, ALLOWED)
     assert opened.entry.facts["stand_ins"] == "Deputy 15 (Member 15)"
@@ -121,23 +121,23 @@ def test_the_appointment_and_who_came_are_in_the_audit_log():
 def test_guests_and_a_secretary_without_a_vote_are_never_in_n_nor_on_the_roll():
     secretary = Seat("thu-ky", "Secretary", "secretary", votes=False)
     case = replace(CONVENED, seats=(*CONVENED.seats, secretary))
-    opened = record_presence(case, *list_member_ids(12), "thu-ky", guests=(Guest("The press"),))
+    opened = record_presence(case, *list_member_ids(count=12), "thu-ky", guests=(Guest("The press"),))
     assert (opened.members, len(opened.roll), len(opened.absent)) == (15, 12, 3)
     who = build_actor(Role.COUNCIL_MEMBER, account_id="thu-ky")
     with pytest.raises(errors.NotASeat):
         apply_request(opened, of_sitting.GiveOpinion(who, EVERY_YES), ALLOWED)
-    alone = record_presence(case, *list_member_ids(9), "thu-ky")
+    alone = record_presence(case, *list_member_ids(count=9), "thu-ky")
     assert alone.times_postponed == 1, "the secretary does not help the quorum"
 
 
 def test_a_secretary_who_is_a_member_votes():
     seats = (replace(CONVENED.seats[0], post="secretary"), *CONVENED.seats[1:])
-    opened = record_presence(replace(CONVENED, seats=seats), *list_member_ids(12))
+    opened = record_presence(replace(CONVENED, seats=seats), *list_member_ids(count=12))
     assert opened.roll[0].id == "uy-vien-01"
 
 
 def test_a_member_may_have_a_differing_opinion_on_record_but_an_outsider_may_not():
-    opened = record_presence(apply_to_sitting(CONVENED), *list_member_ids(12), "pho-15")
+    opened = record_presence(apply_to_sitting(CONVENED), *list_member_ids(count=12), "pho-15")
     item = opened.agenda[0].nomination_id
 
     def differ(number: int | str, text: str, on: str = "") -> Sitting:

@@ -1,4 +1,8 @@
-"""A sitting shows only tasks that can be done, also after its agenda has changed."""
+"""A sitting shows only tasks that can be done, also after its agenda has changed.
+
+`A` to `D` are four nominations for two places, and each needs five of ten votes. Unless a test gives other votes, `A`
+has won with 9, `B` and `C` are tied with 7 for the other place, and `D` has lost with 4.
+"""
 
 from dataclasses import replace
 
@@ -34,7 +38,12 @@ def withdraw(sitting, *nomination_ids):
 def enter_paper_count(sitting, *nomination_ids):
     votes = tuple(PaperVotes(one, yes=15) for one in nomination_ids)
     request = requests.EnterPaperCount(
-        SECRETARY, NOW, 15, votes, list_member_ids(15), minutes=build_document("minutes")
+        SECRETARY,
+        NOW,
+        ballot_papers=15,
+        votes=votes,
+        present=list_member_ids(count=15),
+        minutes=build_document("minutes"),
     )
     return apply_request(sitting, request, RULES).state
 
@@ -46,11 +55,11 @@ def list_awaited_acts(sitting):
 @pytest.mark.parametrize(
     ("votes", "withdrawn", "act"),
     [
-        ((9, 7, 7, 4), B, "break_tie"),
-        ((9, 7, 7, 4), A, "break_tie"),
-        ((7, 7, 7, 4), C, "break_tie"),
-        ((9, 7, 7, 4), D, "hold_second_ballot"),
-        ((9, 7, 7, 7), D, "hold_second_ballot"),
+        ({A: 9, B: 7, C: 7, D: 4}, B, "break_tie"),
+        ({A: 9, B: 7, C: 7, D: 4}, A, "break_tie"),
+        ({A: 7, B: 7, C: 7, D: 4}, C, "break_tie"),
+        ({A: 9, B: 7, C: 7, D: 4}, D, "hold_second_ballot"),
+        ({A: 9, B: 7, C: 7, D: 7}, D, "hold_second_ballot"),
     ],
     ids=["one of two tied", "the winner", "one of three for two places", "a loser", "one of three for one place"],
 )
@@ -75,5 +84,5 @@ def test_a_paper_count_is_to_be_refused_once_the_agenda_has_an_item_that_it_lack
 
 
 def test_the_paper_count_of_a_second_ballot_is_to_be_refused_once_a_withdrawal_has_ended_the_tie():
-    entered = enter_paper_count(build_tied_sitting((9, 7, 7, 4)), B, C)
+    entered = enter_paper_count(build_tied_sitting(votes={A: 9, B: 7, C: 7, D: 4}), B, C)
     assert list_awaited_acts(withdraw(entered, B)) == ["refuse_paper_count"]

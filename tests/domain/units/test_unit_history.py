@@ -126,7 +126,7 @@ def test_a_change_without_its_decision_or_of_an_unknown_unit_is_refused():
     with pytest.raises(errors.ChangeIncomplete):
         unit_changes.rename_unit(TWO, "ban-dan-toc", UnitName("X", MERGED_ON, " "), BODY, STANDING)
     with pytest.raises(errors.ChangeIncomplete):
-        unit_changes.dissolve_unit(TWO, "ban-dan-toc", UnitEnding(MERGED_ON, ""), BODY, STANDING)
+        unit_changes.dissolve_unit(TWO, "ban-dan-toc", UnitEnding(MERGED_ON, decision_number=""), BODY, STANDING)
     with pytest.raises(errors.Unknown):
         unit_changes.rename_unit(TWO, "nobody", NEW_NAME, BODY, STANDING)
     with pytest.raises(errors.Unknown):

@@ -31,9 +31,9 @@ def test_a_name_proposes_a_kind(name, kind):
 
 @pytest.mark.parametrize("kind", [UnitKind.DEPARTMENT, None])
 def test_only_a_commune_is_put_forward_as_the_exemplary_one(kind):
-    check_award_open_to_unit(COMMUNES, UnitHistory("u", "Xã Yên Thịnh", kind=UnitKind.COMMUNE), "")
+    check_award_open_to_unit(COMMUNES, UnitHistory("u", "Xã Yên Thịnh", kind=UnitKind.COMMUNE), name="")
     with pytest.raises(AwardForOthers):
-        check_award_open_to_unit(COMMUNES, UnitHistory("u", "Xã Yên Thịnh", kind=kind), "")
+        check_award_open_to_unit(COMMUNES, UnitHistory("u", "Xã Yên Thịnh", kind=kind), name="")
 
 
 def test_an_award_that_names_no_kind_is_for_any():

@@ -51,7 +51,7 @@ async def test_a_cancellation_that_its_case_never_received_is_sent_again(office)
     now, repository = await office.now(), office.database.cases
     today = now.astimezone(HANOI).date()
     scan, authority = office.store_file(b"%PDF-1.7 scanned"), repository.assignment_on(draft, today)
-    entry = IssueOnPaper(office.clerk, 9, today, scan=scan, assignment=authority)
+    entry = IssueOnPaper(office.clerk, number=9, signed_on=today, scan=scan, assignment=authority)
     repository.record_decision(entry.validate_and_apply(draft, Act("entry", office.clerk, now), office.rulebook))
 
     await resend(office, draft.chain)
@@ -83,7 +83,9 @@ async def test_a_running_case_goes_on_from_its_repaired_number(office):
 
     (violation,) = list_violations(office.database)
     office.database.data_repairs.repair_violation(violation, datetime.now(UTC))
-    recovered = RecordRecovery(office.standing, True, case.recovery.money_due_vnd, "Đã thu")
+    recovered = RecordRecovery(
+        office.standing, artefact_returned=True, money_returned_vnd=case.recovery.money_due_vnd, reason="Đã thu"
+    )
     after = await office.act_on_nomination(nomination, recovered)
     assert (after.stage, after.recovery.cancelled_by) == ("award_cancelled", "02/QĐ-UBND")
     await assert_invariants_hold(office.database)

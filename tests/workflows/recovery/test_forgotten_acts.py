@@ -28,7 +28,7 @@ pytestmark = pytest.mark.slow
 
 
 async def test_a_forgotten_signature_still_reaches_every_recipient(office):
-    one, other = nominations = await office.create_nominations_at(2, "awaiting_decision")
+    one, other = nominations = await office.create_nominations_at(count=2, stage="awaiting_decision")
     drafted = await office.put_in_draft(*nominations)
     await office.prepare_pdf(drafted)
     file = office.add_signature(drafted, "paper", SIGNATURE, office.signer.account_id)
@@ -112,7 +112,7 @@ async def test_a_forgotten_undo_of_a_ballot_releases_its_candidates(office, reco
 
 @pytest.mark.parametrize("recover", [catch_up, rebuild_workflow])
 async def test_a_forgotten_undo_of_an_added_item_releases_it(office, recover):
-    first, added = await office.create_nominations_at(2, "awaiting_council")
+    first, added = await office.create_nominations_at(count=2, stage="awaiting_council")
     before = office.get_sitting(await office.put_on_agenda(first))
     await office.send_update(before.chain, AddItems(office.standing, (added,)))
     await office.wait_for_stage(added, "in_council")
@@ -148,7 +148,7 @@ async def test_a_forgotten_postponement_reaches_the_items_with_its_reason(office
 
 async def test_a_candidate_that_withdrew_from_a_forgotten_ballot_takes_nobodys_place(office):
     office.change_ballot_rules("bloc_ballot", quota=1)
-    gone, other = names = await office.create_nominations_at(2, "in_bloc")
+    gone, other = names = await office.create_nominations_at(count=2, stage="in_bloc")
     nominations = office.database.cases.load_nominations(names)
     await office.record_without_workflow(
         office.round, OpenBallot(office.leader, await office.time_from_now(days=2), nominations=nominations)
@@ -165,7 +165,7 @@ async def test_a_candidate_that_withdrew_from_a_forgotten_ballot_takes_nobodys_p
 
 
 async def test_an_item_that_withdrew_from_a_forgotten_addition_leaves_the_agenda(office):
-    gone, other = await office.create_nominations_at(2, "awaiting_council")
+    gone, other = await office.create_nominations_at(count=2, stage="awaiting_council")
     sitting = office.get_sitting(await office.put_on_agenda(other))
     await office.record_without_workflow(
         sitting, AddItems(office.standing, (gone,), nominations=(office.get_nomination(gone),))

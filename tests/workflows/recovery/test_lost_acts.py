@@ -149,7 +149,7 @@ async def test_the_reconciler_sets_the_mark(office, repairs):
 
 
 async def test_a_lost_number_is_given_to_no_other_decision_before_or_after_the_repair(office, repairs, sender):
-    first, second = await create_signed_decisions(office, 2)
+    first, second = await create_signed_decisions(office, count=2)
     await rebuild_workflow(office, f"decision:{first}")  # with the search attributes, as the API starts it
     async with lose_writes_in_failover(office):
         await office.assign_number(first)
@@ -162,14 +162,14 @@ async def test_a_lost_number_is_given_to_no_other_decision_before_or_after_the_r
 
     await repair_all(office.database, repairs, trust_database=True)
     with pytest.raises(NumberTaken):
-        await office.send_update(f"decision:{second}", Number(office.clerk, 1))
+        await office.send_update(f"decision:{second}", Number(office.clerk, number=1))
     await sender.send_act(numbering)
     await office.assign_number(first)
     assert (read_numbers(office, first), read_numbers(office, second)) == (lost_numbers, ("02", [2]))
 
 
 async def test_a_decision_that_was_lost_whole_gets_its_numbers_back_when_it_is_drafted_again(office, repairs):
-    ours, other = await office.create_nominations_at(2, "awaiting_decision")
+    ours, other = await office.create_nominations_at(count=2, stage="awaiting_decision")
     async with lose_writes_in_failover(office):
         lost = await office.put_in_draft(ours)
         await office.sign_and_issue(lost)
@@ -188,7 +188,7 @@ async def test_a_decision_that_was_lost_whole_gets_its_numbers_back_when_it_is_d
 
 
 async def test_two_lost_corrections_of_one_award_each_keep_their_number(office, repairs):
-    granted, other = await office.create_nominations_at(2, "awaiting_decision")
+    granted, other = await office.create_nominations_at(count=2, stage="awaiting_decision")
     grant = await office.put_in_draft(granted)
     await office.sign_and_issue(grant)
     await office.wait_for_workflow_end(granted)
@@ -210,9 +210,11 @@ async def test_two_lost_corrections_of_one_award_each_keep_their_number(office, 
 
 @pytest.mark.parametrize("is_released", [False, True])
 async def test_a_decision_is_not_sealed_before_a_lost_change_of_its_number_is_repeated(office, repairs, is_released):
-    [decision] = await create_signed_decisions(office, 1)
+    [decision] = await create_signed_decisions(office, count=1)
     await office.assign_number(decision)
-    change = ReleaseNumber(office.clerk, "Nhầm số") if is_released else Renumber(office.clerk, 90, "Nhầm số")
+    change = (
+        ReleaseNumber(office.clerk, "Nhầm số") if is_released else Renumber(office.clerk, number=90, reason="Nhầm số")
+    )
     async with lose_writes_in_failover(office):
         await office.send_update(f"decision:{decision}", change)
     await repair_all(office.database, repairs, trust_database=True)
@@ -228,7 +230,7 @@ async def test_a_decision_is_not_sealed_before_a_lost_change_of_its_number_is_re
 
 
 async def test_a_decision_gets_no_number_while_its_signers_lost_sending_back_is_not_repeated(office, repairs):
-    [decision] = await create_signed_decisions(office, 1)
+    [decision] = await create_signed_decisions(office, count=1)
     async with lose_writes_in_failover(office):
         await office.send_update(f"decision:{decision}", SendBack(office.signer, "Sai tên"))
     await repair_all(office.database, repairs, trust_database=True)
@@ -238,9 +240,9 @@ async def test_a_decision_gets_no_number_while_its_signers_lost_sending_back_is_
 
 
 async def test_the_series_goes_on_above_the_lost_numbers_also_after_they_are_given_back(office, repairs):
-    first, second = await create_signed_decisions(office, 2)
+    first, second = await create_signed_decisions(office, count=2)
     async with lose_writes_in_failover(office):
-        await office.send_update(f"decision:{first}", Number(office.clerk, 500, 70))
+        await office.send_update(f"decision:{first}", Number(office.clerk, number=500, golden_number=70))
     await repair_all(office.database, repairs, trust_database=True)
     for one in (second, first):
         await office.assign_number(one)
@@ -252,17 +254,21 @@ async def test_the_series_goes_on_above_the_lost_numbers_also_after_they_are_giv
 
 
 async def test_nobody_is_told_to_recall_a_decision_whose_issue_is_stored(office, repairs):
-    [decision] = await create_signed_decisions(office, 1)
+    [decision] = await create_signed_decisions(office, count=1)
     await office.assign_number(decision)
     await office.seal_and_issue(decision)
     issued = office.get_decision(decision)
-    later = Receipt(issued.chain, issued.revision + 1, "k", "clerk:decision:published", issued.stage_since, "", "hash")
-    [lost] = office.database.lost_acts.find_new(ConfirmedActs(issued.chain, "", (later,), {}, issued))
+    later = Receipt(
+        issued.chain, issued.revision + 1, "k", "clerk:decision:published", issued.stage_since, stage="", hash="hash"
+    )
+    [lost] = office.database.lost_acts.find_new(
+        ConfirmedActs(issued.chain, title="", receipts=(later,), authors={}, decision=issued)
+    )
     assert lost.number == ""
 
 
 async def test_the_repair_lists_each_lost_act_and_open_ballot_and_notifies_who_must_act_again(office, repairs):
-    _, withdrawn = await office.create_nominations_at(2, "in_ballot")
+    _, withdrawn = await office.create_nominations_at(count=2, stage="in_ballot")
     author, voter = office.officer(office.get_nomination(withdrawn).unit_id), office.officers[-1]
     async with lose_writes_in_failover(office):
         await office.act_on_nomination(withdrawn, Withdraw(author, "Rút"))
@@ -284,7 +290,7 @@ async def test_the_repair_lists_each_lost_act_and_open_ballot_and_notifies_who_m
 
 
 async def test_a_failover_that_loses_only_a_vote_is_found_by_the_process_that_took_it(office, repairs, tmp_path):
-    await office.create_nominations_at(2, "in_ballot")
+    await office.create_nominations_at(count=2, stage="in_ballot")
     voter, votes = office.officers[0], VoteActs(office.database, lambda: None, repairs.losses)
     watch = LossWatch(repairs.losses)
     async with lose_writes_in_failover(office):
@@ -300,12 +306,12 @@ async def test_a_failover_that_loses_only_a_vote_is_found_by_the_process_that_to
 
 
 async def test_a_ballot_whose_count_is_lost_is_not_also_listed_as_open(office, repairs):
-    nominations, chain = await office.create_nominations_at(2, "in_ballot"), office.round_chain
+    nominations, chain = await office.create_nominations_at(count=2, stage="in_ballot"), office.round_chain
     async with lose_writes_in_failover(office):
         await office.cast_votes(office.officers, nominations)
         await office.wait_for_stage(nominations, "acclaimed")
     await repairs.losses.record_case(chain)
-    report = RepairReport((), (), keyless_ballots=await repairs.list_ballots_without_key())
+    report = RepairReport(found=(), remaining=(), keyless_ballots=await repairs.list_ballots_without_key())
     printed = "\n".join(
         format_repair_report(replace(report, loss=office.database.lost_acts.describe_loss()), dry_run=False)
     )

@@ -69,7 +69,9 @@ async def test_a_silent_workflow_is_reported_by_its_cause(
         await repairs.restart_workflows([found])
         client.get_workflow_handle().terminate.assert_awaited_once()
         client.start_workflow.assert_not_called()
-        assert "1 workflows were ended" in [*format_repair_report(RepairReport((found,), ()), dry_run=False)][1]
+        assert (
+            "1 workflows were ended" in [*format_repair_report(RepairReport((found,), remaining=()), dry_run=False)][1]
+        )
 
 
 async def test_lost_rules_are_not_blamed_on_the_keys(sqlite_database):

@@ -66,7 +66,7 @@ async def get_run_id(office, chain):
 
 
 async def test_lost_workflows_and_schedules_come_back_and_a_ballot_without_its_key_stays_open(office, reconciler):
-    await office.create_nominations_at(2, "in_ballot")
+    await office.create_nominations_at(count=2, stage="in_ballot")
     office.database.ballot_keys.destroy(office.round.ballot_id)
     await lose_workflows(office)
     await wait_until_listed(office, running=0)
@@ -81,7 +81,7 @@ def test_the_listing_asks_for_every_type_of_case_by_its_name_in_temporal():
 
 
 async def test_rebuilt_runs_get_their_search_attributes_also_if_an_act_came_first(office, repairs, reconciler):
-    first, second = (f"nomination:{one}" for one in await office.create_nominations_at(2, "in_appraisal"))
+    first, second = (f"nomination:{one}" for one in await office.create_nominations_at(count=2, stage="in_appraisal"))
     await lose_workflows(office)
     await repairs.restart_if_lost(first)  # as an act does, while the namespace has no attributes yet
     await wait_until_listed(office, running=1)
@@ -91,7 +91,9 @@ async def test_rebuilt_runs_get_their_search_attributes_also_if_an_act_came_firs
 
 
 async def test_after_a_start_a_run_without_its_stage_attribute_is_asked(office, repairs, reconciler):
-    unmarked, other = (office.get_nomination(one) for one in await office.create_nominations_at(2, "in_appraisal"))
+    unmarked, other = (
+        office.get_nomination(one) for one in await office.create_nominations_at(count=2, stage="in_appraisal")
+    )
     await lose_workflows(office, other.chain)
     await office.record_without_workflow(unmarked, PassAppraisal(office.standing, "Đủ hồ sơ"))
     await wait_until_listed(office, running=1)
@@ -111,7 +113,7 @@ async def test_a_missing_run_is_started_in_the_next_pass_and_not_only_at_the_nex
 
 
 async def test_readiness_counts_the_cases_that_are_left_to_heal(office, repairs, reconciler, tmp_path, monkeypatch):
-    await office.create_nominations_at(2, "in_appraisal")
+    await office.create_nominations_at(count=2, stage="in_appraisal")
     await lose_workflows(office)
     await wait_until_listed(office, running=0)
     may_answer, find_sync_gap = asyncio.Event(), repairs.find_sync_gap
@@ -134,7 +136,7 @@ async def test_readiness_counts_the_cases_that_are_left_to_heal(office, repairs,
 async def test_a_case_that_cannot_be_started_is_reported_after_a_while_and_holds_up_no_other(
     office, repairs, reconciler, tmp_path, monkeypatch
 ):
-    broken, sound = (f"nomination:{one}" for one in await office.create_nominations_at(2, "in_appraisal"))
+    broken, sound = (f"nomination:{one}" for one in await office.create_nominations_at(count=2, stage="in_appraisal"))
     await lose_workflows(office)
     await wait_until_listed(office, running=0)
     rebuild_input = repairs._rebuild_workflow_input
@@ -240,6 +242,6 @@ async def test_a_completed_run_whose_acts_the_database_has_lost_is_left_to_the_o
 
 @pytest.mark.parametrize(("gap", "advises_restore"), [(Gap.SILENT, False), (Gap.AHEAD, True)])
 def test_repair_advises_a_restore_only_if_the_database_has_lost_acts(gap, advises_restore):
-    gaps = (CaseGap("decision:d-1", gap, 1),)
+    gaps = (CaseGap("decision:d-1", gap, registered=1),)
     printed = "\n".join(format_repair_report(RepairReport(gaps, gaps), dry_run=False))
     assert ("Restore a later backup" in printed, "--by-register" in printed) == (advises_restore, True)

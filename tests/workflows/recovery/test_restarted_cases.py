@@ -108,7 +108,7 @@ async def test_a_year_comes_out_as_any_other_when_temporal_loses_everything_afte
 
 
 async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_result(office):
-    lost, other = names = await office.create_nominations_at(2, "in_ballot")
+    lost, other = names = await office.create_nominations_at(count=2, stage="in_ballot")
     await lose_workflows(office, f"nomination:{lost}")
     await office.cast_votes(office.officers, names)
     await office.wait_for_stage(other, "acclaimed")
@@ -116,7 +116,9 @@ async def test_a_nomination_that_was_lost_while_its_bloc_voted_receives_the_resu
     assert office.get_stage(lost) == "in_ballot"
     found = await list_out_of_sync(office)
     assert [(one.chain, one.gap) for one in found] == [(f"nomination:{lost}", Gap.GONE)]
-    assert list_pending_messages_and_counts(office.database) == (CaseGap(office.round_chain, Gap.UNHEARD, 2),)
+    assert list_pending_messages_and_counts(office.database) == (
+        CaseGap(office.round_chain, Gap.UNHEARD, registered=2),
+    )
     await office.repairs.restart_workflows(found)
     await office.wait_for_stage(lost, "in_appraisal")
     assert await list_out_of_sync(office) == []
@@ -230,7 +232,7 @@ async def reached(port: int) -> Client:
 
 
 async def test_a_unit_that_waits_for_a_lost_draft_to_strike_it_is_let_go(office):
-    leaving, staying = names = await office.create_nominations_at(2, "awaiting_decision")
+    leaving, staying = names = await office.create_nominations_at(count=2, stage="awaiting_decision")
     drafted = await office.put_in_draft(*names)
     await lose_workflows(office, f"decision:{drafted}")
     going = asyncio.create_task(withdraw(office, leaving))

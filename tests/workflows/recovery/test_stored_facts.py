@@ -82,7 +82,7 @@ async def test_no_item_is_put_off_at_a_deadline_that_was_extended(office_in_time
 
 async def test_candidates_that_were_taken_off_the_ballot_stay_off_it_after_a_restart(office):
     office.change_ballot_rules("bloc_ballot", quota=1)
-    *held, other = names = await office.create_nominations_at(3, "in_bloc")
+    *held, other = names = await office.create_nominations_at(count=3, stage="in_bloc")
     for one in held:
         await office.open_hold(one)
     await office.put_to_vote(other)
@@ -167,7 +167,7 @@ async def test_a_void_council_vote_is_announced_to_its_members_and_its_secretary
 
 async def test_repair_leaves_a_sound_ballot_open_and_counts_one_whose_votes_were_not_signalled(office):
     name = await office.create_nomination_at("in_ballot")
-    assert await repair_all(office.database, office.repairs) == full_repair.RepairReport((), ())
+    assert await repair_all(office.database, office.repairs) == full_repair.RepairReport(found=(), remaining=())
     for voter in office.officers:
         office.database.ballot_box.cast(
             office.round.ballot_id, voter, {name: Choice.YES}, voter.account_id, await office.now()
@@ -183,4 +183,4 @@ async def test_repair_fails_while_a_message_is_not_taken(office, monkeypatch):
     monkeypatch.setattr(NominationWorkflow, "_take_message", lambda *_: asyncio.sleep(0))
     sitting = await office.convene([name])
     report = await repair_all(office.database, office.repairs)
-    assert report.remaining == (CaseGap(f"sitting:{sitting}", Gap.UNHEARD, 1),)
+    assert report.remaining == (CaseGap(f"sitting:{sitting}", Gap.UNHEARD, registered=1),)

@@ -1,6 +1,8 @@
 """A brief outage refuses an act once, and the same act succeeds when it is resent.
 
 What follows from an act is retried until it is done.
+
+The fixture `signing_office` runs the workflows with real keys and PDFs, and has one decision that awaits its signer.
 """
 
 import asyncio

@@ -16,7 +16,7 @@ REASON = "Đang thanh tra"
 
 async def stored_history(office: Office, nomination: str) -> bytes:
     """Return all that Temporal stores of a case that was held and wrongly proposed again."""
-    request = Propose(office.officer(FIRST_UNIT), "Vẫn là đơn vị ấy", ())
+    request = Propose(office.officer(FIRST_UNIT), "Vẫn là đơn vị ấy", dossier=())
     with pytest.raises(AlreadyProposed):
         await office.act_on_nomination(nomination, request)
     handle = office.client.get_workflow_handle(f"nomination:{nomination}")

@@ -1,4 +1,8 @@
-"""The signature image appears in its field, and the seal covers its left third."""
+"""The signature image appears in its field, and the seal covers its left third.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from collections.abc import Callable
 from io import BytesIO
@@ -104,7 +108,7 @@ def test_the_picture_of_a_signature_stands_alone(with_pictures):
 
 @pytest.mark.parametrize("number", ["09/QĐ-UBND", "1000/QĐ-UBND", "3127/QĐ-UBND", "113127/QĐ-UBND"])
 def test_a_number_never_breaks(number):
-    annex = render_paper(build_paper_content(build_long_grant(12))).places[ANNEX_NUMBER]
+    annex = render_paper(build_paper_content(build_long_grant(recipients=12))).places[ANNEX_NUMBER]
     line = APPEARANCES.render_text_line(number, (annex.width, annex.height), italic=True, side="center")
     (page,) = pypdfium2.PdfDocument(line)
     assert page.get_textpage().get_text_range() == number

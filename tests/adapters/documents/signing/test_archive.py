@@ -1,4 +1,8 @@
-"""veraPDF confirms that papers stay PDF/A-2a and PDF/UA-1, whatever is added to them."""
+"""veraPDF confirms that papers stay PDF/A-2a and PDF/UA-1, whatever is added to them.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 import subprocess
 from pathlib import Path

@@ -1,4 +1,8 @@
-"""Which certificates may sign, and the cause that a refusal names."""
+"""Which certificates may sign, and the cause that a refusal names.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from datetime import timedelta
 

@@ -3,6 +3,9 @@
 Validation detects every change to the signed content, the signature, the signer's certificate and the padding. It
 ignores the outer header of the CMS object and certificates other than the signer's. Changing those changes the SHA-256,
 which the database stores.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
 """
 
 import logging

@@ -1,4 +1,8 @@
-"""Revocation lists and OCSP answers that are fetched from an authority on 127.0.0.1."""
+"""Revocation lists and OCSP answers that are fetched from an authority on 127.0.0.1.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

@@ -1,4 +1,8 @@
-"""Keys in files and on tokens: each error names its cause and never reveals a secret."""
+"""Keys in files and on tokens: each error names its cause and never reveals a secret.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 import logging
 import traceback
@@ -47,7 +51,7 @@ def test_a_holder_never_leads_out_of_the_folder(kit, holder):
 
 def test_without_a_folder_there_is_no_key_and_no_picture():
     ring = KeyRing(None)
-    assert not has_key(None, CHAIRMAN)
+    assert not has_key(folder=None, holder=CHAIRMAN)
     assert ring.find_signature_image(CHAIRMAN) is None
     with pytest.raises(DomainError) as refusal, ring.unlock_key(CHAIRMAN, SECRET):
         pass

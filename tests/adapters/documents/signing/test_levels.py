@@ -1,4 +1,8 @@
-"""PAdES levels B-B to B-LTA: how long a signature can be verified, and which time is used."""
+"""PAdES levels B-B to B-LTA: how long a signature can be verified, and which time is used.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta

@@ -1,4 +1,8 @@
-"""Signed, numbered, sealed: both signatures stand, and the seal covers the whole file."""
+"""Signed, numbered, sealed: both signatures stand, and the seal covers the whole file.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 import itertools
 from dataclasses import replace
@@ -93,7 +97,10 @@ def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(k
 @pytest.mark.slow
 def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(kit):
     with_annex = render_decision()
-    second = {"AnnexNumber": FieldPosition(1, 30, 230, 31, 6), "AnnexDate": FieldPosition(1, 70, 230, 53, 6)}
+    second = {
+        "AnnexNumber": FieldPosition(page=1, left=30, top=230, width=31, height=6),
+        "AnnexDate": FieldPosition(page=1, left=70, top=230, width=53, height=6),
+    }
     paper = FIELDS.add_empty_fields(replace(with_annex, places={**with_annex.places, **second}))
     numbered = FIELDS.fill_number_and_date(kit.sign_as(CHAIRMAN, paper), NUMBER_GIVEN, DATE_LINE)
     fields = PdfReader(BytesIO(numbered)).get_fields() or {}

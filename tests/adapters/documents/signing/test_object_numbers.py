@@ -1,4 +1,8 @@
-"""Every object number of a paper has an entry (ISO 32000-1, 7.5.4); other signing software relies on it."""
+"""Every object number of a paper has an entry (ISO 32000-1, 7.5.4); other signing software relies on it.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from io import BytesIO
 

@@ -1,4 +1,8 @@
-"""A returned file must be the prepared file plus one signature by the expected signer."""
+"""A returned file must be the prepared file plus one signature by the expected signer.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from dataclasses import replace
 from io import BytesIO
@@ -70,7 +74,11 @@ def test_a_tool_may_put_its_box_wherever_nothing_is_hidden(kit, place):
 
 @pytest.mark.parametrize(
     "place",
-    [FieldPosition(1, 30, 150, 150, 40), FieldPosition(1, 150, 100, 20, 5), replace(PREPARED, left=20)],
+    [
+        FieldPosition(page=1, left=30, top=150, width=150, height=40),
+        FieldPosition(page=1, left=150, top=100, width=20, height=5),
+        replace(PREPARED, left=20),
+    ],
     ids=["over the text", "a few words in a line", "over those who get a copy"],
 )
 def test_a_box_that_could_hide_or_add_words_is_refused(kit, place):

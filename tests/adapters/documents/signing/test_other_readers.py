@@ -1,4 +1,8 @@
-"""Poppler's pdfsig and pyHanko agree with our check on every kind of signed file."""
+"""Poppler's pdfsig and pyHanko agree with our check on every kind of signed file.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 import asyncio
 from io import BytesIO

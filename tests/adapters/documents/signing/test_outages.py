@@ -1,4 +1,8 @@
-"""A check that cannot load the trust store gives no verdict on the file."""
+"""A check that cannot load the trust store gives no verdict on the file.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from unittest.mock import Mock
 

@@ -1,4 +1,8 @@
-"""Page previews show the filled fields and signatures, as images and as text."""
+"""Page previews show the filled fields and signatures, as images and as text.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from io import BytesIO
 

@@ -1,4 +1,8 @@
-"""A refused file is called malformed or altered according to what is wrong with it, and the log says more."""
+"""A refused file is called malformed or altered according to what is wrong with it, and the log says more.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 import re
 

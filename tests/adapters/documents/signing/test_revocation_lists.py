@@ -1,4 +1,8 @@
-"""A revocation list is parsed once, however often and by whichever process it is used."""
+"""A revocation list is parsed once, however often and by whichever process it is used.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 import os
 

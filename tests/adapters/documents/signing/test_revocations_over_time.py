@@ -1,4 +1,8 @@
-"""Which revocation counts when lists, delta lists and OCSP answers follow one another."""
+"""Which revocation counts when lists, delta lists and OCSP answers follow one another.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from datetime import UTC, datetime, timedelta
 
@@ -161,7 +165,7 @@ def test_the_public_check_remembers_a_revocation_too(own_kit, sqlite_database, t
     file.write_bytes(own_kit.signed)
     own_kit.revoke(own_kit.chairman, VALID_FROM)
     for _ in range(2):
-        remember_revocations(TrustFolder(tmp_path / "trust", fetched=store).load_snapshot(), store, ())
+        remember_revocations(TrustFolder(tmp_path / "trust", fetched=store).load_snapshot(), store, files=())
     assert store.count_seen_revocations() == 1
     own_kit.authority.revoked.clear()
     write_trust(tmp_path / "trust", own_kit.root, own_kit.authority)

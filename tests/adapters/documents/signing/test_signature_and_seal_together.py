@@ -1,4 +1,8 @@
-"""A file is accepted only if the public check finds every signature in it valid."""
+"""A file is accepted only if the public check finds every signature in it valid.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -36,7 +40,7 @@ from tests.adapters.documents.signing.outside_changes import (
 pytestmark = pytest.mark.exhaustive
 
 PLACES = render_decision().places
-OVER_THE_TEXT = FieldPosition(1, 30, 150, 150, 40)
+OVER_THE_TEXT = FieldPosition(page=1, left=30, top=150, width=150, height=40)
 
 
 def number(signed):

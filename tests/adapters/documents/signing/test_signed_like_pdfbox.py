@@ -1,4 +1,8 @@
-"""Signatures with the structure that PDFBox writes are accepted, or refused with advice that helps."""
+"""Signatures with the structure that PDFBox writes are accepted, or refused with advice that helps.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 import asyncio
 from io import BytesIO

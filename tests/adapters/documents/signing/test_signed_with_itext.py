@@ -34,7 +34,10 @@ KEY, FIELD, ON_PLACE, ELSEWHERE, INVISIBLE = WAYS = (
 SIGNATURES = [(KEY, 0), *((way, level) for way in WAYS[1:] for level in (0, 2, 3))]
 """How the person signs, and at which DocMDP level they certify."""
 
-FREE = {SIGNATURE: OwnBox(2, 330, 400, 480, 470), SEAL: OwnBox(2, 200, 380, 300, 480)}
+FREE = {
+    SIGNATURE: OwnBox(page=2, left=330, bottom=400, right=480, top=470),
+    SEAL: OwnBox(page=2, left=200, bottom=380, right=300, top=480),
+}
 
 
 @dataclass
@@ -132,7 +135,10 @@ def test_sha1_as_the_digest_of_the_document_is_refused(itext_signer, field):
 
 def test_a_box_on_the_text_is_refused(itext_signer):
     signed = itext_signer.itext.sign(
-        itext_signer.desk.paper, itext_signer.keys[SIGNATURE], OwnBox(1, 100, 300, 300, 400), certify=2
+        itext_signer.desk.paper,
+        itext_signer.keys[SIGNATURE],
+        OwnBox(page=1, left=100, bottom=300, right=300, top=400),
+        certify=2,
     )
     assert (
         catch_refusal_code(lambda: itext_signer.desk.check(signed, itext_signer.keys[SIGNATURE])) == "signature_covers"

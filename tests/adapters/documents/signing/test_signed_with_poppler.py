@@ -1,4 +1,8 @@
-"""Poppler as the outside software. Unlike iText, it reuses any object number that a paper leaves unused."""
+"""Poppler as the outside software. Unlike iText, it reuses any object number that a paper leaves unused.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from datetime import UTC, datetime
 from unittest.mock import patch

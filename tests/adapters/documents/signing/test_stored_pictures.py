@@ -1,4 +1,8 @@
-"""A picture that was stored without a check gives a clear error, before a number is spent."""
+"""A picture that was stored without a check gives a clear error, before a number is spent.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 import pytest
 

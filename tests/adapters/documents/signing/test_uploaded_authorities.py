@@ -1,4 +1,8 @@
-"""Uploaded authorities and revocation lists take effect at once, on every machine."""
+"""Uploaded authorities and revocation lists take effect at once, on every machine.
+
+The fixture `kit` has a certificate authority, keys for the chairman and the seal, and one decision at each step:
+`paper`, `signed`, `numbered` and `sealed`. `own_kit` is a kit that the test may change.
+"""
 
 from io import BytesIO
 

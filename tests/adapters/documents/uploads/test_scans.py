@@ -34,7 +34,10 @@ def test_a_pdf_is_stored_as_it_is():
 def test_photos_become_the_upright_pages_of_one_pdf_without_the_cameras_notes():
     exif = Image.Exif()
     exif[0x0112], exif[0x010F] = 6, "CameraMaker"  # held sideways
-    photos = build_photo(size=(800, 600), colour="black", exif=exif), build_photo("PNG", (800, 600), "black")
+    photos = (
+        build_photo(size=(800, 600), colour="black", exif=exif),
+        build_photo("PNG", size=(800, 600), colour="black"),
+    )
     scan, content = join_into_scan(*photos)
     tops = [page.render(grayscale=True).to_pil().getpixel((300, 50)) for page in pypdfium2.PdfDocument(content)]
     assert [grey < 50 for grey in tops] == [True, False], "an upright photo fills the page; a wide one leaves its top"

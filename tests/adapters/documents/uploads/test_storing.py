@@ -82,7 +82,10 @@ def test_a_pdf_with_a_visible_page_is_taken_without_a_subprocess(uploads, monkey
 
 
 def test_a_pdf_that_only_forbids_printing_is_taken(uploads):
-    assert uploads.validate_and_store(io.BytesIO(build_locked_pdf("", "khác")), "a.pdf", "other").name == "a.pdf"
+    assert (
+        uploads.validate_and_store(io.BytesIO(build_locked_pdf(user="", owner="khác")), "a.pdf", "other").name
+        == "a.pdf"
+    )
 
 
 @pytest.mark.parametrize(
@@ -136,7 +139,7 @@ def test_a_name_without_an_ending_gets_the_one_of_its_content(uploads):
 
 
 def test_a_province_may_allow_less(folder):
-    strict = Uploads(FolderStore(folder, 1), UploadRule(("pdf",), 20))
+    strict = Uploads(FolderStore(folder, 1), UploadRule(("pdf",), name_letters=20))
     with pytest.raises(FileKindRefused) as refusal:
         strict.validate_and_store(io.BytesIO(VALID_FILES["csv"]), "a.csv", "other")
     assert refusal.value.facts == {"name": "a.csv", "found": "csv", "allowed": "pdf"}

@@ -13,7 +13,9 @@ from suyton.adapters.persistence.accounts.form_drafts import (
 from suyton.domain.documents import DocumentReference
 
 NOW = datetime(2026, 12, 17, 10, tzinfo=UTC)
-PAPER = DocumentReference("ab" * 32, 12, "application/pdf", "báo cáo.pdf", "achievement_report")
+PAPER = DocumentReference(
+    "ab" * 32, size=12, media_type="application/pdf", name="báo cáo.pdf", kind="achievement_report"
+)
 
 
 def draft(place: str = "/nominations/a", text: str = "Thiếu", **more: str | datetime) -> FormDraft:
@@ -67,11 +69,16 @@ def test_a_tab_replaces_only_what_it_loaded_and_its_own_earlier_saves(database):
 
     nothing = DraftRevision()
     assert [save(nothing, "a", number) for number in (1, 3, 2, 3)] == [True, True, False, True]
-    assert [save(loaded, "b", 1) for loaded in (nothing, DraftRevision("a", 1), DraftRevision("a", 3))] == [
+    assert [
+        save(loaded, "b", 1)
+        for loaded in (nothing, DraftRevision("a", save_number=1), DraftRevision("a", save_number=3))
+    ] == [
         False,
         False,
         True,
     ]
     assert not save(nothing, "a", 4)
-    form_drafts.delete_draft("so-y-te", "/nominations/a", "resubmit", DraftEdit(nothing, DraftRevision("a", 4)))
-    assert [one.revision for one in form_drafts.list_drafts("so-y-te", NOW)] == [DraftRevision("b", 1)]
+    form_drafts.delete_draft(
+        "so-y-te", "/nominations/a", "resubmit", DraftEdit(nothing, DraftRevision("a", save_number=4))
+    )
+    assert [one.revision for one in form_drafts.list_drafts("so-y-te", NOW)] == [DraftRevision("b", save_number=1)]

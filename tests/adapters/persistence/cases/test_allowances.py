@@ -1,4 +1,8 @@
-"""Allowances are counted from the stored cases, and checked in the transaction of every act that takes a place."""
+"""Allowances are counted from the stored cases, and checked in the transaction of every act that takes a place.
+
+An allowance limits how many awards of a kind may be given. The fixture `allowance_office` sets one and nominates
+individuals for 2026, straight in the database.
+"""
 
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -69,7 +73,7 @@ def test_an_ended_case_frees_its_place_and_cannot_come_back_to_a_full_allowance(
 
 @pytest.mark.slow
 def test_a_complaint_is_upheld_although_the_place_is_gone_and_the_appraisal_needs_one(allowance_office):
-    allowance_office.set_allowance(1)
+    allowance_office.set_allowance(number=1)
     refused = allowance_office.request_as_standing_body(allowance_office.propose("an"), Refuse, "Chưa đạt")
     second = allowance_office.propose("binh")
     upheld = allowance_office.request_as_standing_body(
@@ -79,40 +83,40 @@ def test_a_complaint_is_upheld_although_the_place_is_gone_and_the_appraisal_need
     with pytest.raises(AllowanceUsedUp):
         allowance_office.appraise(upheld)
     allowance_office.appraise(second)
-    allowance_office.set_allowance(2)
+    allowance_office.set_allowance(number=2)
     allowance_office.appraise(upheld)
 
 
 @pytest.mark.slow
 def test_a_raised_allowance_serves_an_earlier_case_also_when_it_is_lowered_after_the_award(allowance_office):
-    allowance_office.set_allowance(1, per=AllowanceScope.YEAR)
+    allowance_office.set_allowance(number=1, per=AllowanceScope.YEAR)
     earlier = allowance_office.propose("an")
-    allowance_office.set_allowance(2, per=AllowanceScope.YEAR)
+    allowance_office.set_allowance(number=2, per=AllowanceScope.YEAR)
     allowance_office.award(allowance_office.recommend(allowance_office.propose("binh"), "s1"), 76)
     assert allowance_office.database.allowances.count_places_for_council([earlier]) == {FIGHTER: 1}
     allowance_office.award(allowance_office.recommend(earlier, "s2"), 77)
-    allowance_office.set_allowance(1, per=AllowanceScope.YEAR)
+    allowance_office.set_allowance(number=1, per=AllowanceScope.YEAR)
     assert (allowance_office.list_excesses(), allowance_office.list_violations()) == ([], [])
 
 
 def test_an_allowance_that_no_longer_refuses_serves_an_earlier_case(allowance_office):
-    allowance_office.set_allowance(1)
+    allowance_office.set_allowance(number=1)
     refused = allowance_office.request_as_standing_body(allowance_office.propose("an"), Refuse, "Chưa đạt")
     allowance_office.propose("binh")
     upheld = allowance_office.request_as_standing_body(
         allowance_office.request_as_unit(refused, Complain, "Khiếu nại"), AnswerComplaint, True, "Đúng"
     )
-    allowance_office.set_allowance(1, if_exceeded=IfExceeded.WARN)
+    allowance_office.set_allowance(number=1, if_exceeded=IfExceeded.WARN)
     assert allowance_office.appraise(upheld).stage == "awaiting_council"
 
 
 @pytest.mark.slow
 def test_a_later_allowance_neither_lowers_an_open_cases_nor_hides_an_awards_excess(allowance_office):
-    allowance_office.set_allowance(0, if_exceeded=IfExceeded.REASON)
+    allowance_office.set_allowance(number=0, if_exceeded=IfExceeded.REASON)
     over = allowance_office.award(
         allowance_office.recommend(allowance_office.propose("an", reason="Chống dịch"), "s1"), 76
     )
-    allowance_office.set_allowance(2)
+    allowance_office.set_allowance(number=2)
     case = allowance_office.propose("binh")
     assert allowance_office.list_excesses() == [(over.id, "Chống dịch")]
     for number, terms, size in ((20, {}, 20), (1, {}, 2), (9, {"per": AllowanceScope.YEAR}, 2)):
@@ -329,7 +333,7 @@ def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_
     apply(SetMovementAllowance(standing, "Khác", MERIT, other_units=True, number=1, **PER_UNIT))
     share = {"share": "5%", "share_of": ShareBase.MOVEMENT_PEOPLE}
     apply(SetMovementAllowance(standing, "Cá nhân", MERIT, per=AllowanceScope.MOVEMENT, **share, **people))
-    apply(JoinMovement(allowance_office.actor(UNIT), UNIT, (), "Chỉ tiêu", 39))
+    apply(JoinMovement(allowance_office.actor(UNIT), UNIT, award_ids=(), targets="Chỉ tiêu", headcount=39))
 
     first, second = propose("an"), propose("binh", year=YEAR - 1)
     with pytest.raises(AllowanceUsedUp):
@@ -342,11 +346,11 @@ def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_
     first = allowance_office.appraise(first)
     with pytest.raises(AllowanceUsedUp, match="per: movement"):
         allowance_office.appraise(second)
-    apply(JoinMovement(allowance_office.actor(OTHER), OTHER, (), "Chỉ tiêu", 1))
+    apply(JoinMovement(allowance_office.actor(OTHER), OTHER, award_ids=(), targets="Chỉ tiêu", headcount=1))
     allowance_office.appraise(second)
 
     allowance_office.record_system_acts(
         first, A.PLACE_ON_AGENDA, A.RECOMMEND, A.PLACE_ON_DECISION, sitting_id="s1", decision_id="d1"
     )
     with pytest.raises(AllowanceBelowUse):
-        apply(JoinMovement(allowance_office.actor(UNIT), UNIT, (), "Chỉ tiêu", 3))
+        apply(JoinMovement(allowance_office.actor(UNIT), UNIT, award_ids=(), targets="Chỉ tiêu", headcount=3))

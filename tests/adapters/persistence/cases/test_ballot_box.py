@@ -44,7 +44,7 @@ def opened(database: Database) -> Database:
 def test_a_ballot_is_stored_as_it_was_opened(opened):
     view = opened.case_queries.get_ballot_view(BALLOT.id)
     assert (view.ballot, view.stage, view.tally) == (BALLOT, BallotStage.OPEN, None)
-    assert view.turnout == Turnout(BALLOT.id, 0, 3, BALLOT.roll)
+    assert view.turnout == Turnout(BALLOT.id, cast=0, roll=3, awaited=BALLOT.roll)
     assert opened.case_queries.list_ballot_views("round:2023.vhxh") == (view,)
     assert opened.case_queries.list_ballot_views("round:2024.vhxh") == ()
 
@@ -63,7 +63,7 @@ def test_casting_leaves_a_receipt_an_entry_and_word_for_the_workflow(opened):
     assert (receipt.sequence, receipt.hash) == (entry.sequence, entry.hash)
     assert (entry.entry.tag, entry.entry.account_id) == ("voter:ballot:cast", "u1")
     (word,) = opened.turnout_outbox.list_pending_updates(10)
-    assert (word.workflow_id, word.turnout) == ("round:2023.vhxh", Turnout(BALLOT.id, 1, 3))
+    assert (word.workflow_id, word.turnout) == ("round:2023.vhxh", Turnout(BALLOT.id, cast=1, roll=3))
     assert [voter.id for voter in opened.ballot_box.turnout(BALLOT.id).awaited] == ["u0", "u2"]
 
 
@@ -172,7 +172,7 @@ def test_the_count_is_stored_and_published_with_its_entry(opened):
 
 def _count(papers: list[Choices], paper_hashes: tuple[str, ...]) -> PublishedCount:
     opened = tuple(PublishedBallotPaper(paper) for paper in papers)
-    return PublishedCount(BALLOT, paper_hashes, opened, (), (), tally_ballot(BALLOT, papers))
+    return PublishedCount(BALLOT, paper_hashes, opened, opinions=(), ranking=(), tally=tally_ballot(BALLOT, papers))
 
 
 def test_an_extension_keeps_the_box_open_longer(opened):

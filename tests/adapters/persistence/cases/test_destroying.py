@@ -37,7 +37,7 @@ NAME = "Hoàng Thị Xuyến"
 def test_a_dossier_whose_time_is_over_is_destroyed(database):
     first = samples.build_step_to_stage(NominationStage.REFUSED)
     database.cases.record_nomination(first)
-    destroying = apply_with_key(first.state, DestroyDossier(CLERK, WHY, date.min), "destroy")
+    destroying = apply_with_key(first.state, DestroyDossier(CLERK, WHY, keep_until=date.min), "destroy")
     receipt = database.cases.record_nomination(destroying)
     assert database.cases.record_nomination(destroying) == receipt
     earlier, act = database.case_queries.list_chain_entries(first.state.chain)
@@ -56,11 +56,11 @@ def test_it_is_retained_while_the_rules_or_somebody_needs_it():
     with pytest.raises(KeptForGood):
         apply_with_key(case, DestroyDossier(CLERK, WHY), "k")
     with pytest.raises(StillKept):
-        apply_with_key(case, DestroyDossier(CLERK, WHY, NOW.date()), "k")
+        apply_with_key(case, DestroyDossier(CLERK, WHY, keep_until=NOW.date()), "k")
     later = (NOW + timedelta(days=30)).date()
     retained = apply_with_key(case, KeepDossier(CLERK, later, "Thanh tra"), "k").state
     with pytest.raises(StillKept):
-        apply_with_key(retained, DestroyDossier(CLERK, WHY, date.min), "k")
+        apply_with_key(retained, DestroyDossier(CLERK, WHY, keep_until=date.min), "k")
 
 
 def test_it_is_retained_until_a_complaint_is_answered_and_the_award_corrected():
@@ -112,7 +112,9 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     proof = replace(paper, sha256="ef" * 32)
     records.declare(case.subject_id, "f1", measure, proof, officer, "declare", NOW)
     assert len({table for table, _ in find_rows_with_name(sqlite_database)}) > 3
-    repository.record_nomination(apply_with_key(refused.state, DestroyDossier(CLERK, WHY, date.min), "destroy"))
+    repository.record_nomination(
+        apply_with_key(refused.state, DestroyDossier(CLERK, WHY, keep_until=date.min), "destroy")
+    )
     assert find_rows_with_name(sqlite_database) == []
     assert repository.documents_of(case.chain) == (paper.sha256, proof.sha256)
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
@@ -126,7 +128,7 @@ def store_refused(database, subject_id, unit_id="ban-dan-toc", year=2023):
 
 
 def destroy_dossier(database, case):
-    database.cases.record_nomination(apply_with_key(case, DestroyDossier(CLERK, WHY, date.min), "destroy"))
+    database.cases.record_nomination(apply_with_key(case, DestroyDossier(CLERK, WHY, keep_until=date.min), "destroy"))
 
 
 def add_fact(database, subject_id, kind, standing, year=2020, source=""):
@@ -178,7 +180,11 @@ def test_an_import_keeps_a_record_only_while_it_stands(database, stage, kind, st
     add_fact(database, "p", kind, standing, source="history_import:i")
     with Session(database.engine) as session, session.begin():
         session.add(
-            HistoryImportRow(state=HistoryImport("i", "bac-kan", "so-noi-vu", samples.PAPER, (), "a", NOW, stage))
+            HistoryImportRow(
+                state=HistoryImport(
+                    "i", "bac-kan", "so-noi-vu", samples.PAPER, batches=(), started_by="a", started_at=NOW, stage=stage
+                )
+            )
         )
         session.add(ImportedRecordRow(import_id="i", batch=0, subject_id="p", is_new=False, namesake_id=""))
     destroy_dossier(database, case)
@@ -199,7 +205,9 @@ def test_a_destroyed_dossiers_name_leaves_the_list_that_proposed_it(database):
 
 def test_what_came_of_many_acts_is_forgotten_after_two_months(database):
     def many(id_: str, days: int) -> BulkAct:
-        return BulkAct(id_, "a", "propose", (), "/", NOW + timedelta(days=days), names={"x": NAME})
+        return BulkAct(
+            id_, "a", "propose", case_ids=(), back="/", beat_at=NOW + timedelta(days=days), names={"x": NAME}
+        )
 
     for id_, days in (("first", 0), ("next", 59), ("last", 61)):
         database.user_data.begin_bulk_act(many(id_, days))

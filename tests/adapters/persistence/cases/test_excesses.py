@@ -1,4 +1,8 @@
-"""The stored excesses give the same exceptions as a fresh judgement, however old they are."""
+"""The stored excesses give the same exceptions as a fresh judgement, however old they are.
+
+An allowance limits how many awards of a kind may be given. The fixture `allowance_office` sets one and nominates
+individuals for 2026, straight in the database.
+"""
 
 from datetime import UTC, datetime
 

@@ -73,11 +73,11 @@ def test_all_that_a_sitting_holds_besides_its_members_is_stored(database):
         vote_by=VoteBy.ITEM_BY_ITEM,
         invited=(Guest("Báo chí", "Phóng viên"),),
         guests=(Guest("Báo chí"),),
-        stand_ins=(StandIn("uv-1", "pho", "Phó", "12/GUQ", date(2024, 1, 2), samples.PAPER, True),),
+        stand_ins=(StandIn("uv-1", "pho", "Phó", "12/GUQ", date(2024, 1, 2), samples.PAPER, came=True),),
         differing=(DifferingOpinion("uv-0", "Ủy viên 0", "Chưa rõ", NOW, items[0].id),),
         set_aside=(SetAside(held, Aside.HELD, "Có đơn", NOW, HoldCause.COMPLAINT),),
         agenda=step.state.agenda[:1],
-        item_votes=(ItemVote(items[0].id, "s-1.i1", NOW, True),),
+        item_votes=(ItemVote(items[0].id, "s-1.i1", NOW, is_closed=True),),
         items_opened=2,
         tied=(items[0].id,),
         tie_break=TieBreak("uv-0", "Ủy viên 0", "chair", "Nổi trội", NOW),
@@ -113,13 +113,13 @@ def _build_numbering_step(database: Database, number: int, at: datetime = NOW) -
 
 def test_the_clerk_gives_the_number_in_the_decision_and_in_the_book(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
-    step = _build_numbering_step(database, 1)
+    step = _build_numbering_step(database, number=1)
     recorded = database.cases.record_decision(step)
     assert recorded.decision.number == "01/QĐ-UBND"
     assert database.case_queries.get_decision("d-1") == recorded.decision
     assert database.case_queries.list_chain_entries("decision:d-1")[-1].entry.facts["number"] == "01/QĐ-UBND"
     assert database.cases.record_decision(step) == recorded
-    second = database.cases.record_decision(_build_numbering_step(database, 2))
+    second = database.cases.record_decision(_build_numbering_step(database, number=2))
     assert second.decision.number == "02/QĐ-UBND"
 
 
@@ -151,7 +151,7 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
 def test_a_mistyped_number_is_put_right_and_free_again(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     record = database.cases.record_decision
-    first = record(_build_numbering_step(database, 1)).decision
+    first = record(_build_numbering_step(database, number=1)).decision
 
     def put_right(number: int) -> Step[Decision]:
         case = database.case_queries.get_decision(first.id)
@@ -162,7 +162,7 @@ def test_a_mistyped_number_is_put_right_and_free_again(database):
     assert record(put_right(3128)).decision.number == "3128/QĐ-UBND"
     facts = database.case_queries.list_chain_entries("decision:d-1")[-1].entry.facts
     assert (facts["number_before"], facts["number"]) == ("3100/QĐ-UBND", "3128/QĐ-UBND")
-    assert record(_build_numbering_step(database, 2)).decision.number == "3129/QĐ-UBND"
+    assert record(_build_numbering_step(database, number=2)).decision.number == "3129/QĐ-UBND"
     with pytest.raises(NumberTaken):
         record(put_right(3129))
     assert database.case_queries.get_decision(first.id).number == "3128/QĐ-UBND"
@@ -173,10 +173,10 @@ def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(data
     with Session(database.engine) as session, session.begin():
         shared = OwnPapers(is_register_shared=True)
         session.add(OwnPapersRow(province_id="bac-kan", settings=shared))
-    signed = database.cases.record_decision(_bring_to_signing(database, 1, NOW)).decision
+    signed = database.cases.record_decision(_bring_to_signing(database, number=1, at=NOW)).decision
     with pytest.raises(NumberMissing):
         database.cases.record_decision(samples.build_number_step(signed))
-    typed = samples.apply_with_key(signed, Number(samples.CLERK, 3128), "d-1:number", NOW)
+    typed = samples.apply_with_key(signed, Number(samples.CLERK, number=3128), "d-1:number", NOW)
     assert database.cases.record_decision(typed).decision.number == "3128/QĐ-UBND"
 
 
@@ -194,7 +194,7 @@ def test_numbers_begin_again_with_the_calendar_year_of_the_province(database):
 
 def test_a_signature_under_a_revoked_assignment_is_not_recorded(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
-    step = _bring_to_signing(database, 1)
+    step = _bring_to_signing(database, number=1)
     database.accounts.revoke_assignment(ASSIGNMENT.id, Act("revoke", CHAIRMAN, add_to_now(hours=-1), "Đi học"))
     with pytest.raises(NoLiveAssignment):
         database.cases.record_decision(step)
@@ -208,7 +208,7 @@ def test_an_assignment_to_somebody_else_does_not_cover_the_signer(database):
     other = replace(ASSIGNMENT, signer_id="pho-chu-tich-2")
     database.accounts.record_signing_assignment(other, CHAIRMAN, "assign", LONG_AGO)
     with pytest.raises(NoLiveAssignment):
-        database.cases.record_decision(_bring_to_signing(database, 1))
+        database.cases.record_decision(_bring_to_signing(database, number=1))
 
 
 def test_the_live_assignment_of_a_signer_is_found(database):

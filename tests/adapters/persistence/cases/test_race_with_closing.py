@@ -136,7 +136,7 @@ def assert_everyone_got_one_answer(raced: Race) -> None:
 
 def count_ballot(database: Database) -> PublishedCount:
     """Count as the workflow does, with the activity delivered twice."""
-    count_input = BallotCount(BALLOT, (), (), "count", NOW)
+    count_input = BallotCount(BALLOT, opinions=(), ranking=(), key="count", at=NOW)
     hands = BallotActivities(database.ballot_box)
     assert hands.count_box(count_input) == hands.count_box(count_input)
     return database.ballot_box.published(BALLOT.id)

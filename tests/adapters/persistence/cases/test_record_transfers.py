@@ -71,7 +71,7 @@ def test_titles_of_its_people_count_for_the_unit(database):
         confirm(database, who, UNIT)
     database.subject_records.strike("hanh", "hanh-1", "Nhầm năm", STANDING_OFFICER, "s", NOW)
     held = database.subject_records.record(UNIT).member_honours
-    assert held == (MemberHonours(2021, TITLE, 2), MemberHonours(2022, TITLE, 1))
+    assert held == (MemberHonours(2021, TITLE, count=2), MemberHonours(2022, TITLE, count=1))
     assert database.subject_records.record("thuy").member_honours == ()
 
 

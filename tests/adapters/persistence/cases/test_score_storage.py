@@ -55,7 +55,7 @@ def test_sheets_adopted_by_the_conference_are_stored_for_every_unit(database):
     round_ = open_round_with_table(database)
     step = apply_self_sheet(round_)
     database.cases.record_round(step, step.sheets)
-    final = AdoptSheets(LEADER, 1, (FinalSheet("u0"),))
+    final = AdoptSheets(LEADER, table_version=1, finals=(FinalSheet("u0"),))
     step = final.validate_and_apply(step.state, act_of(final, samples.add_to_now(days=11), "adopt"), build_rulebook())
     database.cases.record_round(step, step.sheets)
     stored = database.case_queries.get_round(round_.id)

@@ -39,7 +39,7 @@ def _cast_all(database: Database, ballot: Ballot = BALLOT) -> list[BallotReceipt
 
 def _count(database: Database, ballot: Ballot = BALLOT) -> None:
     database.ballot_box.close(ballot.id, "close", NOW)
-    BallotActivities(database.ballot_box).count_box(BallotCount(ballot, (), (), "count", NOW))
+    BallotActivities(database.ballot_box).count_box(BallotCount(ballot, opinions=(), ranking=(), key="count", at=NOW))
 
 
 def _rows(database: Database, without: tuple[str, ...]) -> Iterator[str]:

@@ -1,4 +1,8 @@
-"""The final check runs in the transaction of every step towards an award, on all records of the nominee."""
+"""The final check runs in the transaction of every step towards an award, on all records of the nominee.
+
+The fixture `people_office` records acts straight in the database. Unless a test says otherwise, each record is of a
+person named Lê Thị Hạnh in the unit ``so-y-te``, so two records may be one person or namesakes.
+"""
 
 from dataclasses import replace
 from datetime import date, datetime, time, timedelta
@@ -228,7 +232,7 @@ def test_a_reduced_prize_is_issued_only_after_the_title_that_pays_it(people_offi
 
 
 def test_two_titles_are_not_each_reduced_for_the_other(people_office):
-    higher, lower = draft_title(people_office, "a", 8), draft_title(people_office, "b")
+    higher, lower = draft_title(people_office, "a", prize_vnd=8), draft_title(people_office, "b")
     people_office.join("a", "b")
     lower = people_office.sign_decision(lower)
     higher = people_office.sign_decision(deduct_other_title_prizes(higher, {higher.recipients[0].nomination_id: 5}))
@@ -444,5 +448,7 @@ def test_a_signed_award_is_issued_once_the_unit_undoes_its_own_for_that_deed(peo
     with pytest.raises(AwardRepeated) as refusal:
         people_office.record_request(signed, Number(people_office.actor("van-thu")))
     assert "undo its entry" in describe(refusal)
-    people_office.record_request(letter, TakeBack(unit, "", people_office.database.cases.nomination_before(letter)))
+    people_office.record_request(
+        letter, TakeBack(unit, remark="", before=people_office.database.cases.nomination_before(letter))
+    )
     assert people_office.record_request(signed, Number(people_office.actor("van-thu"))).stage is DecisionStage.NUMBERED

@@ -83,7 +83,7 @@ def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(
     assert "The draft changed" in message
 
     issued = do(changed, replace(entry, signed_on=new_day), "enter")
-    backdated = CorrectEntry(CLERK, 7, old_day, "", reason="Ghi nhầm", assignment=ASSIGNMENT)
+    backdated = CorrectEntry(CLERK, number=7, signed_on=old_day, signer_id="", reason="Ghi nhầm", assignment=ASSIGNMENT)
     with pytest.raises(DayBeforeDraft):
         do(issued, backdated, "correct")
 

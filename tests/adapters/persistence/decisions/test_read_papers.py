@@ -42,7 +42,7 @@ def test_reading_a_paper_does_not_clear_its_mark_as_left_for_later(database):
 
 
 def test_after_an_api_client_downloads_a_new_file_the_paper_is_unread_and_no_other_file_may_be_signed(database):
-    read_drafts, rendered = database.read_drafts, DocumentReference(SECOND_HASH, 9, "application/pdf")
+    read_drafts, rendered = database.read_drafts, DocumentReference(SECOND_HASH, size=9, media_type="application/pdf")
     read_drafts.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
     read_drafts.record_api_download(SIGNER, DRAFT.id, FIRST_HASH)
     assert read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].words == hash_decision_content(DRAFT)

@@ -1,4 +1,8 @@
-"""The appraiser, the signer and the auditor learn of namesakes, holds and discipline, although these refuse nothing."""
+"""The appraiser, the signer and the auditor learn of namesakes, holds and discipline, although these refuse nothing.
+
+The fixture `people_office` records acts straight in the database. Unless a test says otherwise, each record is of a
+person named Lê Thị Hạnh in the unit ``so-y-te``, so two records may be one person or namesakes.
+"""
 
 from collections import defaultdict
 from contextlib import contextmanager, nullcontext
@@ -81,14 +85,14 @@ def test_a_namesake_needs_a_remark_but_refuses_nothing_under_the_strictest_rules
     verdict = replace(verdict, findings=tuple(one for one in verdict.findings if not one.ground_id))
     strict = replace(people_office.rulebook, unproven=Unproven.REFUSE)
     with pytest.raises(PassUnexplained, match=r"one_reward\.namesake"):
-        appraisal.check_eligible_to_pass_appraisal(verdict, strict, "")
+        appraisal.check_eligible_to_pass_appraisal(verdict, strict, reason_for_passing="")
     appraisal.check_eligible_to_pass_appraisal(verdict, strict, "Hai người khác nhau")
 
 
 @pytest.mark.parametrize(
     ("first", "second"),
     [
-        ({"deed": "fire", **build_achievement_dates(3, 1)}, build_achievement_dates(8, 1)),
+        ({"deed": "fire", **build_achievement_dates(month=3, day=1)}, build_achievement_dates(month=8, day=1)),
         ({"birth": "1980"}, {"birth": "1991"}),
         ({"subject_name": "Lê Thị Hành", "deed": "fire"}, {}),
         ({"subject_name": "Lê Thị Hành", "kind": CommendationKind.MOVEMENT}, {"kind": CommendationKind.MOVEMENT}),
@@ -117,9 +121,9 @@ def test_a_once_only_award_that_was_imported_without_diacritics_is_seen(people_o
     assert "namesake.award_granted" in read_unmet_conditions(people_office, people_office.grant_award(case, 1))
 
 
-@pytest.mark.parametrize("dates", [build_achievement_dates(8, 2), {}])
+@pytest.mark.parametrize("dates", [build_achievement_dates(month=8, day=2), {}])
 def test_a_namesakes_deed_in_other_words_is_shown_without_asking_why(people_office, dates):
-    people_office.propose("a", "cuu-nguoi", **build_achievement_dates(8, 1))
+    people_office.propose("a", "cuu-nguoi", **build_achievement_dates(month=8, day=1))
     case = people_office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **dates)
     assert (needs_remark_on_namesake(people_office, case), list_final_check_codes(people_office, case)) == (
         False,
@@ -128,9 +132,9 @@ def test_a_namesakes_deed_in_other_words_is_shown_without_asking_why(people_offi
 
 
 def test_a_namesake_with_the_same_birth_date_is_shown_even_if_the_deeds_are_months_apart(people_office):
-    people_office.propose("a", "cuu-nguoi", birth="1980-05-01", **build_achievement_dates(6, 4))
+    people_office.propose("a", "cuu-nguoi", birth="1980-05-01", **build_achievement_dates(month=6, day=4))
     case = people_office.propose(
-        "b", "vot-chau-be", unit_id=OTHER_UNIT, birth="1980-05-01", **build_achievement_dates(9, 20)
+        "b", "vot-chau-be", unit_id=OTHER_UNIT, birth="1980-05-01", **build_achievement_dates(month=9, day=20)
     )
     assert list_final_check_codes(people_office, case) == ["namesake.similar"]
 
@@ -247,8 +251,8 @@ def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_en
 
 @pytest.mark.parametrize("is_issued", [False, True])
 def test_another_deed_of_the_year_stays_in_sight_when_the_records_are_joined(people_office, is_issued):
-    first = people_office.propose_and_appraise("a", "cuu-nguoi", **build_achievement_dates(6, 10))
-    case = people_office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **build_achievement_dates(6, 11))
+    first = people_office.propose_and_appraise("a", "cuu-nguoi", **build_achievement_dates(month=6, day=10))
+    case = people_office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **build_achievement_dates(month=6, day=11))
     if is_issued:
         people_office.grant_award(first, 1)
     people_office.join("a", "b")

@@ -25,7 +25,7 @@ def voted(database: Database) -> Database:
 @pytest.fixture
 def counted(voted: Database) -> Database:
     voted.ballot_box.close(BALLOT.id, "close", NOW)
-    BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
+    BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, opinions=(), ranking=(), key="count", at=NOW))
     return voted
 
 
@@ -37,7 +37,7 @@ def test_an_honest_ballot_holds_while_open_when_closed_and_when_counted(voted):
     assert list_verification_errors(voted) == []
     voted.ballot_box.close(BALLOT.id, "close", NOW)
     assert list_verification_errors(voted) == []
-    BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
+    BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, opinions=(), ranking=(), key="count", at=NOW))
     assert list_verification_errors(voted) == []
 
 
@@ -99,5 +99,5 @@ def test_a_count_recorded_without_the_papers_that_were_cast_is_found(voted):
     """As a worker that was taken over might: the record agrees with itself, not with the casts."""
     voted.ballot_box.close(BALLOT.id, "close", NOW)
     run_sql(voted, "DELETE FROM ballot_papers WHERE id = (SELECT min(id) FROM ballot_papers)")
-    BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
+    BallotActivities(voted.ballot_box).count_box(BallotCount(BALLOT, opinions=(), ranking=(), key="count", at=NOW))
     assert list_verification_errors(voted) == ["the paper cast here is not in the published list"]

@@ -136,7 +136,7 @@ def test_an_honour_that_no_decision_cancelled_is_struck_and_a_cancelled_one_stay
 
 @pytest.mark.parametrize("wrong", [MISSPELT, ""])
 def test_a_record_gets_the_name_of_its_last_correction(awards, wrong):
-    awards.grant("n2", 6)
+    awards.grant("n2", number=6)
     awards.correct(awards.grant(), NAME)
     execute_statement(awards, update(SubjectRow).values(name=wrong))
     assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, RECORD, remedies.REPAIR_DATA)]
@@ -184,7 +184,7 @@ def test_a_case_that_missed_a_signal_names_the_decision_to_send_it_again(awards)
 
     cancellation = awards.cancel(awards.grant(), is_heard=False)
     assert senders() == {(remedies.RESEND, cancellation.chain)}
-    unheard = awards.grant("n2", 10, is_heard=False)
+    unheard = awards.grant("n2", number=10, is_heard=False)
     assert senders() == {(remedies.RESEND, one.chain) for one in (cancellation, unheard)}
 
 
@@ -271,13 +271,13 @@ def test_only_what_another_title_paid_is_deducted(awards):
     changed = {"is_title": True, "numbers_before": (grant.number,)}
     awards.rewrite(grant.chain, recipients=(deducted,), total_vnd=0, **changed)
     assert summarise_violations(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REVIEW)]
-    awards.rewrite(awards.grant("n2", 8).chain, is_title=True)
+    awards.rewrite(awards.grant("n2", number=8).chain, is_title=True)
     assert summarise_violations(awards) == []
 
 
 def test_a_number_given_twice_is_listed_across_pages(awards, monkeypatch):
     monkeypatch.setattr(consistency, "LARGE_CASE_PAGE_SIZE", 1)
-    first, second = awards.grant(), awards.grant("n2", 8)
+    first, second = awards.grant(), awards.grant("n2", number=8)
     golden = replace(second.recipients[0], golden_number=first.recipients[0].golden_number)
     awards.rewrite(second.chain, number=first.number, recipients=(golden,))
     assert [one[1:] for one in summarise_violations(awards) if one[0] is Invariant.UNIQUE_NUMBERS] == [
@@ -338,7 +338,7 @@ def test_a_count_above_the_electorate_is_listed(awards, yes, is_listed):
     sitting, tally = convene(awards), samples.tally()
     tally = replace(tally, lines=(replace(tally.lines[0], yes=yes, no=1),))
     awards.rewrite(sitting.chain, tally=tally)
-    round_ = samples.alter_step(samples.build_open_round_step(), scores=samples.new_round(5).scores, tally=tally)
+    round_ = samples.alter_step(samples.build_open_round_step(), scores=samples.new_round(units=5).scores, tally=tally)
     awards.database.cases.record_round(round_)
     listed = [(Invariant.ONE_VOICE, one, remedies.REVIEW) for one in (round_.state.chain, sitting.chain)]
     assert summarise_violations(awards) == (listed if is_listed else [])
@@ -482,7 +482,9 @@ def test_a_decision_that_its_drafter_signed_is_listed(awards):
 def test_an_administrator_who_is_a_substitute_is_listed(awards):
     accounts = awards.database.accounts
     accounts.save_account(Account("second", "second", "Quản trị"), None)
-    accounts.add_appointment("second", Appointment(Role.RECORDS_CLERK, "bac-kan", NOW, None, "van-thu"))
+    accounts.add_appointment(
+        "second", Appointment(Role.RECORDS_CLERK, "bac-kan", NOW, valid_to=None, in_place_of="van-thu")
+    )
     assert summarise_violations(awards) == []
     accounts.add_appointment("second", Appointment(Role.ADMINISTRATOR, "bac-kan", NOW))
     assert summarise_violations(awards) == [(Invariant.TWO_ACCOUNTS, "account:van-thu", remedies.REVIEW_ROLE)]
@@ -501,7 +503,7 @@ def test_a_deed_that_counts_in_another_year_is_listed(awards):
 
 def test_a_draft_that_a_cancellation_has_overtaken_gets_the_task_to_send_it_back(awards):
     grant = awards.grant()
-    blank = awards._change(grant, 8, DecisionKind.CORRECT, {"n1": NAME})
+    blank = awards._change(grant, number=8, kind=DecisionKind.CORRECT, names={"n1": NAME})
     late = awards._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING_OFFICER))
     awards.cancel(grant)
     assert summarise_violations(awards) == []

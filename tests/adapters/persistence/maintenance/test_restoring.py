@@ -35,7 +35,7 @@ def stores(postgres_server: str) -> Iterator[Stores]:
         with Database.connect(owners) as database:
             database.migrate()
             database.cases.record_round(samples.build_open_round_step(2024))
-        yield Stores({"register": owners}, None)
+        yield Stores({"register": owners}, documents=None)
 
 
 def take_backup_in(stores: Stores, folder: Path) -> Path:

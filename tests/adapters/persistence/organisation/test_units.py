@@ -35,7 +35,7 @@ INTO_HEALTH = UnitEnding(date(2023, 12, 1), "7/NQ-HĐND", "so-y-te")
 def province_database(database: Database) -> Database:
     """Three units, the second and third of which lead the bloc in 2023."""
     organisation = database.organisation
-    organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", ""))
+    organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", council_id=""))
     for unit_id, name in (("ban-dan-toc", "Ban Dân tộc"), ("so-y-te", "Sở Y tế"), ("x", "X")):
         organisation.save_unit(Unit(unit_id, name))
     organisation.save_bloc(Bloc("vhxh", "Khối", "bac-kan"))

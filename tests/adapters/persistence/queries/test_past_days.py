@@ -52,7 +52,7 @@ FILTERS = (
     NominationFilter(is_open=True),
     NominationFilter(stages=(Stage.RETURNED,)),
     NominationFilter(text="đơn vị u1"),
-    NominationFilter(visible_to=Visibility(False, unit_ids=("u1", "u2"))),
+    NominationFilter(visible_to=Visibility(everything=False, unit_ids=("u1", "u2"))),
 )
 
 
@@ -97,7 +97,7 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
     snapshots, today = {}, 0
     for number, (day, unit, what) in enumerate(_record_daily_acts(chance)):
         for over in range(today, day):
-            snapshots[over] = _read_lists(database, None)
+            snapshots[over] = _read_lists(database, day=None)
         today = day
         who = LEADER if what is Do.RETURN else build_officer(unit)
         done = Act(f"k{number}", who, add_to_now(days=day, minutes=number), "Lý do", (PAPER,))
@@ -105,7 +105,7 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
         cases[unit] = samples.move(database, cases[unit], what, done, clock)
     for over, then in snapshots.items():
         assert _read_lists(database, _compute_day(over)) == then, over
-    assert _read_lists(database, _compute_day(DAYS)) == _read_lists(database, None)
+    assert _read_lists(database, _compute_day(DAYS)) == _read_lists(database, day=None)
     assert database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(-1))).items == ()
 
     stages = [
@@ -124,7 +124,7 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
 def _read_cases(queries: CaseQueries) -> list[object]:
     """Read a round, its ballot, a sitting and a decision in full, now or as of a day."""
     chains = ROUND.chain, f"ballot:{BALLOT.id}", "sitting:s-1", "decision:d-1"
-    elsewhere = Visibility(False, province_ids=("x",))
+    elsewhere = Visibility(everything=False, province_ids=("x",))
     return [
         queries.list_rounds(),
         queries.list_ballot_views(ROUND.chain),
@@ -172,21 +172,23 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
 
 
 def test_a_movement_is_read_as_of_a_day(database):
-    launch = LaunchMovement(STANDING_OFFICER, "Chuyển đổi số", _compute_day(0), _compute_day(9), "Mỗi đơn vị một việc.")
+    launch = LaunchMovement(
+        STANDING_OFFICER, "Chuyển đổi số", _compute_day(days=0), _compute_day(days=9), "Mỗi đơn vị một việc."
+    )
     rules = load_rule_packs().packs()[-1]
     begun = launch.build_new_movement("bac-kan", "so-noi-vu", NOW)
     database.movements.apply_request(begun, launch, "launch", NOW, rules)
     then = database.movements.list_movements()
     review = ReviewMovement(STANDING_OFFICER, "Tốt")
     database.movements.apply_request(begun, review, "review", add_to_now(days=1), rules)
-    assert database.movements.list_movements(_compute_day(0)) == then != database.movements.list_movements()
+    assert database.movements.list_movements(_compute_day(days=0)) == then != database.movements.list_movements()
     assert database.movements.list_movements(_compute_day(-1)) == ()
     assert list(database.case_queries.find_broken_audit_links()) == []
 
 
 def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(database):
     samples.send_back(database, samples.propose(database), add_to_now(days=-3))
-    (there,) = database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(0))).items
+    (there,) = database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(days=0))).items
     assert there.stage is Stage.RETURNED
     assert database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(-1))).items == ()
 

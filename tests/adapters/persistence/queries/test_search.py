@@ -72,7 +72,7 @@ def test_a_merged_units_cases_are_found_by_who_carries_it_on(sample_database):
     of_health = "nomination:2023.vhxh.so-y-te.provincial_emulation_flag"
     assert of_health not in search(sample_database, "dân tộc")
     into = UnitEnding(date(2025, 7, 1), "2/QĐ", "ban-dan-toc")
-    sample_database.organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", ""))
+    sample_database.organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", council_id=""))
     sample_database.units.merge_or_dissolve("so-y-te", into, samples.STANDING_OFFICER, "k", samples.NOW)
     assert of_health in search(sample_database, "tôn giáo")
 

@@ -1,4 +1,8 @@
-"""A period of a movement and an initiative each count once, and an award's holders count under any of its names."""
+"""A period of a movement and an initiative each count once, and an award's holders count under any of its names.
+
+The fixture `people_office` records acts straight in the database. Unless a test says otherwise, each record is of a
+person named Lê Thị Hạnh in the unit ``so-y-te``, so two records may be one person or namesakes.
+"""
 
 from dataclasses import replace
 from datetime import date

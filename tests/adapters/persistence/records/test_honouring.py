@@ -309,7 +309,7 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
     with pytest.raises(Unknown):
         database.subject_records.record("so-y-te")
     assert (step.state.stage, step.state.reason) == (NominationStage.NOT_GRANTED, "-")
-    again = RecordHigherDecision(STANDING_OFFICER, True, "1235/QĐ-TTg", date(2023, 9, 2))
+    again = RecordHigherDecision(STANDING_OFFICER, granted=True, number="1235/QĐ-TTg", decided_on=date(2023, 9, 2))
     wrongly = database.case_queries.get_nomination(honour.nomination_id)
     database.cases.record_nomination(apply_with_key(wrongly, again, "again"))
     (honour,) = database.subject_records.record(UNIT).honours
@@ -349,7 +349,7 @@ def test_only_a_corrected_name_renames_the_record(database):
     )
     for request in (
         KeepDossier(STANDING_OFFICER, date(2020, 1, 1), "Tòa yêu cầu"),
-        DestroyDossier(samples.CLERK, "Hết hạn", date.min),
+        DestroyDossier(samples.CLERK, "Hết hạn", keep_until=date.min),
     ):
         other = record(database, other, request)
         assert database.subject_records.subject("a").name == "Nguyễn Văn A"
@@ -371,7 +371,7 @@ def test_an_undone_decision_leaves_no_cancelled_honour(database):
 
 def test_an_honour_that_an_undo_restores_keeps_its_day(database):
     case = store_nomination(database, NominationStage.AWAITING_UNIT_DECISION)
-    upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING_OFFICER, True, "Đúng")
+    upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING_OFFICER, upheld=True, reason="Đúng")
     record(database, case, OWN_DECISION, *upheld, TakeBack(STANDING_OFFICER))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decided_on, honour.cancelled) == (OWN_DECISION.decided_on, False)
@@ -396,7 +396,7 @@ def test_an_undo_does_not_bring_back_a_number_that_was_corrected_since(database)
     corrected = {"number": "2/TTr", "numbers_before": ("1/TTr",), "dated_on": date(2023, 11, 2)}
     database.cases.record_decision(samples.alter_step(letter, **corrected))
     sent = {"decision_id": letter.state.id, "decided_at": NOW}
-    upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING_OFFICER, True, "Đúng")
+    upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING_OFFICER, upheld=True, reason="Đúng")
     stale, current = (
         record(
             database,

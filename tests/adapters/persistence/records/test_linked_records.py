@@ -1,4 +1,8 @@
-"""A person is all their linked records together, with each fact once."""
+"""A person is all their linked records together, with each fact once.
+
+The fixture `people_office` records acts straight in the database. Unless a test says otherwise, each record is of a
+person named Lê Thị Hạnh in the unit ``so-y-te``, so two records may be one person or namesakes.
+"""
 
 from datetime import date
 
@@ -47,7 +51,7 @@ def list_linked_ids(people_office, record_id):
 
 
 def match(people_office, unit_id, birth=""):
-    identity = SubjectIdentity(unit_id, SubjectKind.INDIVIDUAL, NAME, "", birth)
+    identity = SubjectIdentity(unit_id, SubjectKind.INDIVIDUAL, NAME, workplace="", birth=birth)
     found = match_identity(
         identity, people_office.database.subject_records.load_candidates([identity]).list_for(identity)
     )
@@ -124,7 +128,9 @@ def test_no_later_act_makes_linked_records_disagree(people_office):
     with pytest.raises(RatingsDiffer):
         people_office.declare_and_confirm("b", Rating(2024, RatingLevel.EXCELLENT))
     with pytest.raises(BirthsDiffer):
-        people_office.database.subject_records.correct_details("b", RecordDetails("", "1992", ""), *people_office.stamp)
+        people_office.database.subject_records.correct_details(
+            "b", RecordDetails(workplace="", birth="1992", staff_number=""), *people_office.stamp
+        )
     people_office.propose("b", "fire", birth="1992")
     assert people_office.database.subject_records.subject("b").birth == ""
 
@@ -162,7 +168,7 @@ def test_an_imported_copy_neither_doubles_a_grant_nor_outlives_it(people_office)
     assert people_office.list_awards("a") == [(YEAR, "77/QĐ-UBND")]
     people_office.cancel(case, 78)
     assert people_office.list_awards("a") == []
-    assert people_office.database.history_imports.count_imported_awards(YEAR, Visibility(True)) == {}
+    assert people_office.database.history_imports.count_imported_awards(YEAR, Visibility(everything=True)) == {}
 
 
 def test_an_award_that_was_imported_twice_counts_once_after_a_join_and_is_struck_once(people_office):
@@ -172,7 +178,9 @@ def test_an_award_that_was_imported_twice_counts_once_after_a_join_and_is_struck
     records = people_office.database.subject_records
     first, second = (one.id for one in records.subjects_of(UNIT)[1:])
     people_office.join(first, second)
-    assert people_office.database.history_imports.count_imported_awards(YEAR, Visibility(True)) == {PRAISE: 1}
+    assert people_office.database.history_imports.count_imported_awards(YEAR, Visibility(everything=True)) == {
+        PRAISE: 1
+    }
     assert [one.count for one in records.record(UNIT).member_honours] == [1]
     people_office.propose("c", award_id=PRAISE, subject_name="Vũ Văn Cường")
     (fact,) = records.file(first).facts

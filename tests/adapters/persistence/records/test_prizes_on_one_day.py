@@ -28,16 +28,16 @@ def draft_title_with_prize(database: Database, name: str, prize: int, year: int 
 def test_the_second_title_brings_only_what_it_brings_more(database, year, later, left):
     """The flag brings 8; the other title 5, alike, for another year, or on another day."""
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
-    other = database.cases.record_decision(draft_title_with_prize(database, "other", 5, year)).decision
-    database.cases.record_decision(to_be_signed(database, draft_title_with_prize(database, "flag", 8)))
+    other = database.cases.record_decision(draft_title_with_prize(database, "other", prize=5, year=year)).decision
+    database.cases.record_decision(to_be_signed(database, draft_title_with_prize(database, "flag", prize=8)))
     found = database.cases.recipients_on(other, NOW + timedelta(days=later))
     assert [one.prize_vnd for one in found] == [left]
 
 
 def test_a_paper_that_pays_twice_is_not_signed(database):
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
-    signing = to_be_signed(database, draft_title_with_prize(database, "other", 5))
-    database.cases.record_decision(to_be_signed(database, draft_title_with_prize(database, "flag", 8)))
+    signing = to_be_signed(database, draft_title_with_prize(database, "other", prize=5))
+    database.cases.record_decision(to_be_signed(database, draft_title_with_prize(database, "flag", prize=8)))
     with pytest.raises(DocumentNotPrepared):
         database.cases.record_decision(signing)
 
@@ -51,7 +51,7 @@ def issue(database, draft):
 
 def test_a_cancelled_title_takes_nothing_off_another(database):
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
-    flag = issue(database, draft_title_with_prize(database, "flag", 8))
+    flag = issue(database, draft_title_with_prize(database, "flag", prize=8))
     cancelling = samples.alter_step(
         samples.build_draft_step((database.case_queries.get_nomination("flag"),), "c-1"),
         recipients=flag.recipients,
@@ -60,5 +60,5 @@ def test_a_cancelled_title_takes_nothing_off_another(database):
         refers_to_number=flag.number,
     )
     issue(database, cancelling)
-    again = database.cases.record_decision(draft_title_with_prize(database, "again", 8)).decision
+    again = database.cases.record_decision(draft_title_with_prize(database, "again", prize=8)).decision
     assert [one.prize_vnd for one in database.cases.recipients_on(again, NOW)] == [8]

@@ -38,7 +38,7 @@ def is_accepted(awards, name, **fields):
 
 
 def draft_of(case, number):
-    blank = samples.new_decision((), f"d-{number}")
+    blank = samples.new_decision(items=(), decision_id=f"d-{number}")
     return replace(blank, award_id=case.award_id, recipients=build_recipients([case]))
 
 
@@ -79,7 +79,7 @@ def test_a_record_of_withdrawn_nominations_takes_the_kind_of_its_next_proposal(a
 def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(awards):
     grant, second = awards.grant(), awards.propose("n2")
     awards.correct(grant, NAME)
-    draft = draft_of(second, 10)
+    draft = draft_of(second, number=10)
     awards.issue(with_recipients(draft, awards.database.cases.recipients_on(draft, NOW)), 10)
     assert awards.case("n2").subject_name == NAME
     assert awards.database.subject_records.subject(PERSON_ID).name == NAME
@@ -89,12 +89,12 @@ def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(
 def test_an_award_under_a_name_that_was_corrected_before_is_listed(awards):
     grant, second = awards.grant(), awards.propose("n2")
     awards.correct(grant, NAME)
-    awards.issue(draft_of(second, 10), 10)
+    awards.issue(draft_of(second, number=10), 10)
     assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]
 
 
 def test_a_case_on_the_record_of_another_person_keeps_its_name_and_is_listed(awards):
     awards.grant()
-    draft = draft_of(awards.propose("n2", subject_name=OTHER), 10)
+    draft = draft_of(awards.propose("n2", subject_name=OTHER), number=10)
     assert [one.name for one in awards.database.cases.recipients_on(draft, NOW)] == [OTHER]
     assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]

@@ -13,7 +13,7 @@ from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, add_to_now
 
 UNIT = "ban-dan-toc"
 OFFICER = build_officer(UNIT)
-PAPER = DocumentReference("ef" * 32, 10, "application/pdf", "xep-loai.pdf", "rating")
+PAPER = DocumentReference("ef" * 32, size=10, media_type="application/pdf", name="xep-loai.pdf", kind="rating")
 CHAIN = f"subject:{UNIT}"
 
 

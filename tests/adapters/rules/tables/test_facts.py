@@ -1,4 +1,8 @@
-"""The facts on which each award is given, in every pack: for, against, and still undecided."""
+"""The facts on which each award is given, in every pack: for, against, and still undecided.
+
+A row is one ground for one award in one rule pack, from the TOML files beside this one. Its `facts` suffice for the
+award. Each entry of `also` changes them so that they still suffice, and each entry of `against` so that they do not.
+"""
 
 from dataclasses import replace
 

@@ -83,8 +83,8 @@ def test_votes_and_quorum_are_exact_for_every_body_up_to_a_hundred(rule):
         one_less = _counted(rule, total, enough - 1, total - enough + 1)
         assert one_less.lines[0].result is LineResult.BELOW_THRESHOLD
         assert met.quorum_needed == quorum
-        assert _counted(rule, total, quorum, 0).quorum_met
-        assert not _counted(rule, total, quorum - 1, 0).quorum_met
+        assert _counted(rule, total, quorum, no=0).quorum_met
+        assert not _counted(rule, total, quorum - 1, no=0).quorum_met
 
 
 def test_the_rules_of_the_packs_are_those_that_the_notes_name():

@@ -20,7 +20,7 @@ from suyton.domain.record.record import Honour, Rating, RatingLevel, check_fact_
 from suyton.domain.rules.terms import SubjectKind
 
 LAN = Subject("lan", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", "so-y-te", "so-noi-vu")
-LISTED = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", "")
+LISTED = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", workplace="")
 MERIT = Honour("provincial_certificate_of_merit", 2022, decision_number="12/QĐ-UBND")
 TODAY = date(2026, 6, 1)
 

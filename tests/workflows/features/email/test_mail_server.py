@@ -112,7 +112,9 @@ def test_with_a_ca_file_nothing_is_sent_in_clear_text_and_an_outage_ends_without
 async def test_the_status_names_a_relay_that_refuses_everybody_but_no_address(sqlite_database, tmp_path):
     def record(refusal):
         now = datetime.now(UTC)
-        sqlite_database.emails.record_sent_email(SentEmail(UNIT, TODAY, "", "", now, EmailFrequency.MORNING, refusal))
+        sqlite_database.emails.record_sent_email(
+            SentEmail(UNIT, TODAY, subject="", text="", sent_at=now, rhythm=EmailFrequency.MORNING, refusal=refusal)
+        )
 
     for _ in range(REFUSALS_IN_A_ROW):
         assert await list_mail_troubles(sqlite_database, tmp_path) == {}
