@@ -211,7 +211,7 @@ def test_a_backup_that_would_stay_in_the_container_is_refused(home, container, c
     assert ("/backups" in capsys.readouterr().err, Path(folder).exists()) == (True, False)
 
 
-@pytest.mark.parametrize("folder", ["../backups", "../backups/new/weekly", "sao lưu"])
+@pytest.mark.parametrize("folder", ["../backups", "../backups/new/weekly", "sao lưu"])  # backup
 def test_a_container_backs_up_to_any_folder_of_the_host(home, container, folder):
     assert back_up(home, Path(folder))
 

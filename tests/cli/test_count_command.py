@@ -37,7 +37,7 @@ def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(tmp_
     assert _verify(tmp_path, COUNT, "--lang", language) == 0
     lines = capsys.readouterr().out.splitlines()
     assert not [line for line in lines if line.startswith("✗")]
-    assert lines[-1] == {"vi": "Mọi điều đều khớp.", "en": "Everything agrees."}[language]
+    assert lines[-1] == {"vi": "Mọi điều đều khớp.", "en": "Everything agrees."}[language]  # everything agrees.
     (health,) = [line for line in lines if line.startswith("✓ Sở Y tế")]
     assert {
         "vi": "8 đồng ý + 1 không đồng ý + 0 không có ý kiến + 1 không bỏ phiếu = 10. "
@@ -49,16 +49,17 @@ def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(tmp_
 def test_an_altered_total_is_shown_beside_what_the_papers_come_to(tmp_path, capsys):
     assert _verify(tmp_path, with_votes(COUNT, yes=9)) == 1
     told = capsys.readouterr().out
-    assert "công bố 9 đồng ý, 1 không đồng ý" in told
-    assert "đếm lại 8 đồng ý, 1 không đồng ý" in told
-    assert told.splitlines()[-1] == "Có 1 điều không khớp."
+    assert "công bố 9 đồng ý, 1 không đồng ý" in told  # published: 9 yes, 1 no
+    assert "đếm lại 8 đồng ý, 1 không đồng ý" in told  # recounted: 8 yes, 1 no
+    assert told.splitlines()[-1] == "Có 1 điều không khớp."  # one thing does not agree
 
 
 def test_a_receipt_is_looked_for_when_it_is_given(tmp_path, capsys):
     assert _verify(tmp_path, COUNT, "--receipt", fake_paper_hash(number=2)) == 0
+    # In English: the paper with the code; is in the box
     assert f"✓ Phiếu có mã {fake_paper_hash(number=2)} nằm trong hòm." in capsys.readouterr().out
     assert _verify(tmp_path, COUNT, "--receipt", fake_paper_hash(number=77)) == 1
-    assert "✗ Không có phiếu nào" in capsys.readouterr().out
+    assert "✗ Không có phiếu nào" in capsys.readouterr().out  # there is no paper
 
 
 def test_a_broken_file_gives_one_line_that_names_the_place(tmp_path, capsys):
@@ -79,8 +80,8 @@ def test_papers_that_do_not_answer_the_slate_are_not_counted(tmp_path, capsys):
     count = replace(COUNT, papers=(replace(first, choices={}), *rest))
     assert _verify(tmp_path, count) == 1
     told = capsys.readouterr().out
-    assert "✗ Phiếu hoặc ý kiến thứ 1 không trả lời đúng danh sách." in told
-    assert "Không thể đếm lại" in told
+    assert "✗ Phiếu hoặc ý kiến thứ 1 không trả lời đúng danh sách." in told  # paper 1 does not match the list
+    assert "Không thể đếm lại" in told  # cannot be recounted
 
 
 def test_it_asks_neither_settings_nor_a_network_nor_a_database(tmp_path, capsys, monkeypatch):

@@ -72,7 +72,7 @@ def test_what_cannot_be_derived_is_listed_until_it_is_accepted(awards, suyton):
     assert status == 1
     (code,) = re.findall(r"\[(\w+)\] decision:d-7: paper_matches_print", out)
     assert suyton("repair", "accept", code, "--reason", " ")[0] == 2
-    assert suyton("repair", "accept", code, "--reason", "Đã đối chiếu bản gốc")[0] == 0
+    assert suyton("repair", "accept", code, "--reason", "Đã đối chiếu bản gốc")[0] == 0  # compared with the original
     entry = awards.database.case_queries.list_chain_entries("province:bac-kan")[-1].entry
     assert (entry.tag, entry.reason) == ("process:violation:accepted", "Đã đối chiếu bản gốc")
     assert suyton("verify")[::2] == (0, "")

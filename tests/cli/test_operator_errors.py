@@ -40,7 +40,7 @@ def test_every_command_names_cause_and_remedy_in_both_languages(error, remedy, m
     assert [run(["backup", "anywhere"], {"LANG": language}) for language in ("en", "vi_VN")] == [2, 2]
     english, vietnamese = capsys.readouterr().err.splitlines()
     assert remedy in english
-    assert "Hãy" in vietnamese
+    assert "Hãy" in vietnamese  # please
     assert " ".join(str(error).split()) in vietnamese
 
 
@@ -101,7 +101,7 @@ def test_nobody_is_told_to_replace_a_key_file_that_they_may_not_read():
 def test_a_password_link_has_the_public_url(sqlite_database, sqlite_url, capsys):
     set_up_province(sqlite_database)
     environ = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": "x", "SUYTON_PUBLIC_URL": "https://thidua.test"}
-    assert run(["access", "quan-tri", "--reason", "Quên mật khẩu"], environ) == 0
+    assert run(["access", "quan-tri", "--reason", "Quên mật khẩu"], environ) == 0  # forgot the password
     assert " https://thidua.test/join/" in capsys.readouterr().out
 
 
@@ -158,7 +158,7 @@ def test_a_relative_path_is_named_as_it_was_given(sqlite_database, sqlite_url, t
 def test_an_unusable_case_file_or_key_is_explained_in_one_language(arguments, capsys):
     assert run(["verify", "case", *arguments], {}) == 2
     message = capsys.readouterr().err.replace(__file__, "")
-    assert "Hãy" in message
+    assert "Hãy" in message  # please
     assert not {"is", "file"} & set(message.split())
 
 

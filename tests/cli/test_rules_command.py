@@ -71,16 +71,16 @@ def test_check_names_the_awards_that_a_default_does_not_reach_and_why(capsys, tm
 @pytest.mark.parametrize(
     ("award_id", "rules", "clause"),
     [
-        (FLAG, ['route.merit = { stations = ["bloc", "appraisal", "decision"]}'], "Nghị định"),
+        (FLAG, ['route.merit = { stations = ["bloc", "appraisal", "decision"]}'], "Nghị định"),  # decree
         (
             "provincial_emulation_fighter",
             ['route.merit = { stations = ["appraisal", "standing_committee", "decision"]}'],
-            "Điều 30 khoản 7",
+            "Điều 30 khoản 7",  # Article 30, clause 7
         ),
         (
             "excellent_labour_collective",
             ['decided_by = { value = "unit_head"}', 'route.merit = { stations = ["unit_decision"]}'],
-            "Điều 79 khoản 4",
+            "Điều 79 khoản 4",  # Article 79, clause 4
         ),
     ],
 )
@@ -117,12 +117,12 @@ def test_list_gives_every_award_of_every_pack_with_its_routes(capsys):
 
 def test_explain_tells_an_award_with_votes_at_n_and_the_source_of_each_thing(capsys):
     told = read_stdout(capsys, "explain", FLAG, "--pack", "2024-01")
-    assert "Cờ thi đua của Ủy ban nhân dân tỉnh" in told.splitlines()[1]
+    assert "Cờ thi đua của Ủy ban nhân dân tỉnh" in told.splitlines()[1]  # the province's emulation flag
     assert "(N = 10: 8; N = 15: 12; N = 17: 14)" in told
-    assert "[Nghị định 98/2023/NĐ-CP Điều 30 khoản 7; chưa đối chiếu]" in told
-    assert "[Luật 06/2022/QH15 Điều 26 khoản 1; đã đối chiếu với văn bản]" in told
-    assert "Dẫn đầu phong trào thi đua của cụm, khối trong năm" in told
-    assert "prize.collective: 8 lần" in told
+    assert "[Nghị định 98/2023/NĐ-CP Điều 30 khoản 7; chưa đối chiếu]" in told  # a source, not checked
+    assert "[Luật 06/2022/QH15 Điều 26 khoản 1; đã đối chiếu với văn bản]" in told  # a source, checked against its text
+    assert "Dẫn đầu phong trào thi đua của cụm, khối trong năm" in told  # leads its bloc in the year
+    assert "prize.collective: 8 lần" in told  # 8 times
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -172,17 +172,21 @@ def test_diff_shows_what_a_province_changes_in_a_pack(capsys):
     told = read_stdout(capsys, "diff", "2024-01", "2024-01+son-ha", "--award", FLAG)
     assert told.splitlines()[0] == f"+ award.{FLAG}.bloc_ballot.caps_yes"
     assert f"~ award.{FLAG}.bloc_ballot.threshold" in told
+    # In English: at least 1/2 of all members
     assert "    - ít nhất 1/2 tổng số thành viên (N = 10: 5; N = 15: 8; N = 17: 9) [Quy chế của khối" in told
+    # In English: at least 4/5 of all members
     assert "    + ít nhất 4/5 tổng số thành viên (N = 10: 8; N = 15: 12; N = 17: 14) [Quy chế hoạt" in told
-    assert f"+ award.{FLAG}.cut_off\n    + đến hết ngày 10/12" in told
+    assert f"+ award.{FLAG}.cut_off\n    + đến hết ngày 10/12" in told  # until the end of 10 December
     assert told.endswith("5 provisions differ between 2024-01 and 2024-01+son-ha.\n")
 
 
 def test_diff_shows_what_was_removed_and_what_a_later_decree_took_over(capsys):
     backwards = read_stdout(capsys, "diff", "2024-01+son-ha", "2024-01", "--award", FLAG)
-    assert f"- award.{FLAG}.cut_off\n    - đến hết ngày 10/12" in backwards
+    assert f"- award.{FLAG}.cut_off\n    - đến hết ngày 10/12" in backwards  # until the end of 10 December
     later = read_stdout(capsys, "diff", "2024-01", "2025-07", "--award", "cultural_village")
+    # In English: the head of the unit
     assert later.startswith("~ award.cultural_village.decided_by\n    - Thủ trưởng cơ quan, đơn vị [Luật")
+    # In English: the commune's chairman
     assert "    + Chủ tịch UBND cấp xã [Nghị định 129/2025/NĐ-CP Điều 59; chưa đối chiếu]" in later
     same = read_stdout(capsys, "diff", "2024-01", "2024-01")
     assert same == "0 provisions differ between 2024-01 and 2024-01.\n"

@@ -84,7 +84,7 @@ def test_a_certificate_is_named_with_its_key():
         Settings.read(REQUIRED_SETTINGS | {"SUYTON_TEMPORAL_CERTIFICATE_FILE": __file__})
 
 
-@pytest.mark.parametrize("password", ["Thidua2026#x", "2026#x", "a?b", "a[b", "a/b", "mật", "m%E1%BA%ADt"])
+@pytest.mark.parametrize("password", ["Thidua2026#x", "2026#x", "a?b", "a[b", "a/b", "mật", "m%E1%BA%ADt"])  # secret
 def test_an_smtp_password_that_cannot_be_sent_is_refused_with_advice_and_not_shown(password):
     fault = catch_settings_error(
         REQUIRED_SETTINGS | {"SUYTON_SMTP_URL": f"smtp://thidua:{password}@mail.example.vn:587"}

@@ -90,19 +90,20 @@ async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
     assert case in capsys.readouterr().out
     assert await workstation.run("history", case) == 0
     output = capsys.readouterr().out
-    assert output.count("Đơn vị đã đề nghị khen thưởng") == 1
-    assert "Đang chờ Sở Nội vụ: " in output
+    assert output.count("Đơn vị đã đề nghị khen thưởng") == 1  # the unit sent a nomination
+    assert "Đang chờ Sở Nội vụ: " in output  # waiting for the Department of Home Affairs
     assert await workstation.run("history", case, "--json") == 0
     assert [one["entry"]["tag"] for one in json.loads(capsys.readouterr().out)] == ["unit:nomination:proposed"]
     await (await sign_in_client(anonymous_client, "so-noi-vu")).post_act_ok(
         f"/nominations/{case}/return", {"reason": "Thiếu dấu"}
     )
     assert await workstation.run("history", case) == 0
-    assert "Thiếu dấu" in capsys.readouterr().out.splitlines()[-1], "the newest step comes last"
+    assert "Thiếu dấu" in capsys.readouterr().out.splitlines()[-1], "the newest step comes last"  # the seal is missing
 
 
 @pytest.mark.parametrize(
     ("changed", "status", "said"),
+    # In English: it cannot be read
     [({"unit_id": "so-giao-duc"}, 1, "✗"), ({"award": "nobel"}, 1, "award"), ({"summary": 'a"b'}, 2, "Không đọc được")],
 )
 async def test_what_is_wrong_with_a_file_is_reported_in_a_sentence(workstation, papers, capsys, changed, status, said):
@@ -166,7 +167,7 @@ async def test_a_signer_gets_the_paper_and_then_signs_that_very_paper(workstatio
     await workstation.sign_in("pho-chu-tich")
     sign = ("sign", decision, "--papers", tmp_path)
     assert await workstation.run(*sign) == 0
-    assert "Chưa ký gì" in capsys.readouterr().err
+    assert "Chưa ký gì" in capsys.readouterr().err  # nothing is signed yet
     assert (tmp_path / f"{decision}.pdf").read_bytes().startswith(b"%PDF")
     container = service.app.state.container
     service.app.state.container = replace(container, has_key=lambda _: False)

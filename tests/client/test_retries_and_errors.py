@@ -81,7 +81,7 @@ def test_an_act_keeps_its_key_until_there_is_an_answer():
     assert len(answers.asked) == 4
     last = answers.asked[-1]
     assert last.url.raw_path == b"/api/v1/nominations/2024.vhxh%2Fa/withdrawal"
-    assert (json.loads(last.content), last.headers["authorization"]) == ({"reason": "Nhầm"}, "Bearer st_1")
+    assert (json.loads(last.content), last.headers["authorization"]) == ({"reason": "Nhầm"}, "Bearer st_1")  # a mistake
 
 
 def test_two_acts_have_two_keys():
@@ -104,14 +104,14 @@ def test_a_refusal_has_its_code_its_facts_and_its_sentence():
     with answers.suyton() as suyton, pytest.raises(Refused) as refused:
         suyton.nominations.withdraw("a", reason="Nhầm")
     error = refused.value
-    assert (error.status, error.code, error.sentence) == (409, "wrong_stage", "Không phải lúc này.")
+    assert (error.status, error.code, error.sentence) == (409, "wrong_stage", "Không phải lúc này.")  # not now
     assert error.facts == {"act": "withdraw"}
 
 
 @pytest.mark.parametrize(
     ("wrong", "named"),
     [
-        (lambda suyton: suyton.nominations.withdraw("a", resaon="Nhầm"), "reason"),
+        (lambda suyton: suyton.nominations.withdraw("a", resaon="Nhầm"), "reason"),  # a mistake
         (lambda suyton: suyton.nominations.withdraw(reason="Nhầm"), "nomination_id"),
     ],
 )

@@ -69,6 +69,7 @@ def test_an_overlay_overrides_the_condition_by_either_name(tmp_path, name):
     packs, national = load_override(tmp_path, name, name), RulePacks.load(overlay="").packs()[-1].award(COMMUNE)
     requirements = packs.packs()[-1].award(COMMUNE).requirements
     assert [one.id for one in requirements] == [one.id for one in national.requirements]
+    # In English: the province's regulation, Article 7
     assert [one.any_of for one in requirements if one.citation.source == "Quy chế của tỉnh Điều 7"] == [(name,)]
     assert judge_movement_condition(packs, **{OLD_NAME: True}) is Answer.ELIGIBLE
 

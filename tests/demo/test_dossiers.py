@@ -70,7 +70,7 @@ def test_nobody_is_put_forward_twice_for_one_award():
 def test_villages_and_families_are_put_forward_by_their_commune():
     found = [one for one in generate(seed=1, units=(*UNITS, COMMUNE)) if one.claim.award_id in OF_A_COMMUNE]
     assert {one.unit_id for one in found} == {COMMUNE}
-    assert {one.subject_name.split()[0] for one in found} == {"Thôn", "Hộ"}
+    assert {one.subject_name.split()[0] for one in found} == {"Thôn", "Hộ"}  # village; household
 
 
 def test_every_deed_is_described_with_figures_of_its_own():
@@ -87,5 +87,5 @@ def test_no_man_bears_the_name_of_a_woman():
         if one.claim.subject_kind == "individual":
             title, _, _, given = one.subject_name.split()
             titles[title].add(given)
-    assert not titles["Ông"] & {"Oanh", "Hạnh", "Yến", "Lan"}
-    assert not titles["Bà"] & {"Hùng", "Dũng", "Quân", "Đạt"}
+    assert not titles["Ông"] & {"Oanh", "Hạnh", "Yến", "Lan"}  # Mr
+    assert not titles["Bà"] & {"Hùng", "Dũng", "Quân", "Đạt"}  # Ms; passed

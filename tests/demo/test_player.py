@@ -90,7 +90,7 @@ def test_an_act_of_this_run_is_reported_as_done():
 
 def test_an_act_of_an_earlier_run_is_reported_as_already_there():
     lines, player = _player_with_output(NOW - timedelta(seconds=1))
-    assert "đã có" in lines[0]
+    assert "đã có" in lines[0]  # already has
     assert (player.done, player.found_done) == (0, 1)
 
 
@@ -100,7 +100,7 @@ def test_an_act_of_an_earlier_run_stands_though_this_run_names_later_times():
     service = Answers(lambda request: httpx.Response(409, json=problem))
     with service.counter() as counter:
         player = StoryPlayer(counter, "s", lambda line: None)
-        assert player.perform_act("so-y-te", "/rounds", "open", {}, "Mở đợt")["chain"] == "round:r"
+        assert player.perform_act("so-y-te", "/rounds", "open", {}, "Mở đợt")["chain"] == "round:r"  # open a round
 
 
 def test_waiting_ends_when_the_process_has_moved_on():

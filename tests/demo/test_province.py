@@ -103,7 +103,8 @@ def test_loading_again_leaves_the_leaders_that_were_named_and_the_names_that_wer
     assert queries.get_bloc_year("vhxh", 2024).leader_unit_id == "so-y-te"
     assert queries.get_bloc_year("vhxh", 2023).leader_unit_id == "so-giao-duc"
     renamed = queries.get_unit_histories().get_history("so-nong-nghiep")
-    assert [one.name for one in renamed.names] == ["Sở Nông nghiệp và Môi trường"]
+    assert [one.name for one in renamed.names] == ["Sở Nông nghiệp và Môi trường"]  # Agriculture and Environment
+    # In English: Agriculture and Rural Development
     assert renamed.name_on(date(2024, 12, 31)) == "Sở Nông nghiệp và Phát triển nông thôn"
     assert len(queries.list_chain_entries("unit:so-nong-nghiep")) == 1
 

@@ -140,12 +140,12 @@ BY_THE_CHAIRMAN = tuple(replace(one, signer_login="chu-tich") for one in STORY.d
         (_swapped(), ["so-giao-duc", "so-lao-dong"]),
         (_fewer_votes(), ["ban-dan-toc"]),
         (_with_article(members=11), ["11"]),
-        (_with_article(leader_unit_id="so-y-te"), ["Khối trưởng"]),
-        (_with_article(deputy_unit_id="so-y-te"), ["Khối phó"]),
+        (_with_article(leader_unit_id="so-y-te"), ["Khối trưởng"]),  # bloc leader
+        (_with_article(deputy_unit_id="so-y-te"), ["Khối phó"]),  # deputy
         (_with_sitting(members=14), ["14"]),
         (_with_sitting(opinions=("uy-vien-13",)), ["13"]),
         (_with_sitting(votes=dict.fromkeys(STORY.sitting.votes, 14)), ["Ban Dân tộc"]),
-        (replace(STORY, decisions=BY_THE_CHAIRMAN), ["người ký", "người ký"]),
+        (replace(STORY, decisions=BY_THE_CHAIRMAN), ["người ký", "người ký"]),  # signer
     ],
 )
 async def test_an_outcome_other_than_the_articles_is_noticed(reader, wrong, found):

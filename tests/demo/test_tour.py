@@ -47,9 +47,9 @@ async def press_twice(tourist, step):
     (address,) = {click.headers["location"] for click in clicks}
     answer = await tourist.get(address)
     page = read_page(answer.text)
-    assert f"Bước {step}/7." in page.words
+    assert f"Bước {step}/7." in page.words  # step
     assert list_tour_buttons(page) == [], "the visitor is signed in and at the step's page"
-    assert "Vai hiện tại: " in page.words
+    assert "Vai hiện tại: " in page.words  # current role
     return unquote(address), page
 
 
@@ -86,6 +86,7 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
 
     to_certificate = next(one for one in read_page(history.text).forms if one.action == "/sign-in")
     end = await tourist.post("/sign-in", data=to_certificate.given)
+    # In English: already has a certificate of merit
     assert read_page(end.text).headings == ["Ban Quản lý dự án số 1 đã có Bằng khen"]
     assert re.search(r'<img src="/decisions/[^/]+/papers/drawn/certificate\?page=1"', end.text)
     assert list_tour_buttons(read_page(end.text)) == [SECOND_TOUR]

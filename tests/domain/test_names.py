@@ -35,7 +35,7 @@ def test_another_spelling_is_the_same_name(typed):
         ("Vũ Thị Thuỷ", "Vũ Thị Thủy"),
         ("Bà Vũ Thị Thuý Hoà", "VŨ THỊ THÚY HÒA"),
         ("H’Hen Niê", "H'Hen Niê"),
-        ("ông H ' Hen  Niê", "H'Hen Niê"),
+        ("ông H ' Hen  Niê", "H'Hen Niê"),  # Mr
         ("Khối Văn hoá – Xã hội", "Khối Văn hóa - Xã hội"),
         ("Sở Ngoại vụ—Du lịch", "Sở Ngoại vụ - Du lịch"),
         ("Ðỗ Ánh", "Đỗ Ánh"),
@@ -64,8 +64,11 @@ def test_a_mark_tells_namesakes_apart_and_is_no_part_of_the_name():
 @pytest.mark.parametrize(
     "name",
     [
+        # In English: Education and Training; Culture, Sports and Tourism
         *("Sở Giáo dục và Đào tạo", "Sở Văn hóa, Thể thao và Du lịch", "Sở Y tế", "Ban Dân tộc"),
+        # In English: the commune's People's Committee; a commune's People's Committee; a high school
         *("UBND xã Phủ Thông", "Ủy ban nhân dân xã Nà Phặc", "Trường THPT Bắc Kạn"),
+        # In English: a district's health centre; the bloc of internal affairs
         *("Trung tâm Y tế huyện Na Rì", "Khối thi đua Nội chính", "Khối Văn hóa - Xã hội"),
     ],
 )
@@ -74,7 +77,7 @@ def test_a_name_in_capitals_is_proposed_as_offices_write_it(name):
     assert fix_all_caps(name) == name
 
 
-@pytest.mark.parametrize("name", ["UBND", "THPT", "VNPT CMC", "UBND TP HCM", "Trường THPT", "Y"])
+@pytest.mark.parametrize("name", ["UBND", "THPT", "VNPT CMC", "UBND TP HCM", "Trường THPT", "Y"])  # high school
 def test_abbreviations_are_no_name_in_capitals(name):
     assert fix_all_caps(name) == name
 
@@ -83,7 +86,7 @@ def test_abbreviations_are_no_name_in_capitals(name):
     "name",
     [
         *("Nguyễn Văn An", "H'Hen Niê", "Bà Vũ Thị Thuỷ", "Nguyễn Thị Lan (1985)"),
-        *("Hộ gia đình ông Triệu Văn Lịch", "Hộ bà Lịch"),
+        *("Hộ gia đình ông Triệu Văn Lịch", "Hộ bà Lịch"),  # Mr Lịch's household; Ms Lịch's household
     ],
 )
 def test_a_person_in_capitals_too(name):
@@ -106,7 +109,9 @@ def test_whoever_is_known_keeps_their_code_and_nobody_else_gets_it():
 
 
 @pytest.mark.parametrize(
-    "typed", ["Sở GDĐT", "SỞ GD & ĐT", "Sở GD&ĐT", "Sở Giáo dục & Đào tạo", "Sở Giáo dục, Đào tạo"]
+    # In English: Education and Training, abbreviated
+    "typed",
+    ["Sở GDĐT", "SỞ GD & ĐT", "Sở GD&ĐT", "Sở Giáo dục & Đào tạo", "Sở Giáo dục, Đào tạo"],
 )
 def test_a_name_of_the_same_letters_may_be_meant(typed):
     known = KnownNames({"so-giao-duc": ["Sở Giáo dục và Đào tạo", "Sở GD&ĐT"], "so-y-te": ["Sở Y tế"]})
@@ -115,11 +120,12 @@ def test_a_name_of_the_same_letters_may_be_meant(typed):
 
 
 def test_a_text_is_stored_composed_and_with_its_lines():
+    # In English: line one, line two
     assert normalize_typed_text(normalize("NFD", "Dòng  một\nDòng\u00a0hai")) == "Dòng một\nDòng hai"
 
 
 @pytest.mark.parametrize("sign", ["\u200b", "\ufeff", "\u2028", "\u202e", "\u2066", "\u3164"])
 def test_invisible_characters_are_removed(sign):
     """A name could otherwise look empty, or be displayed backwards."""
-    assert normalize_typed_text(f"Sở{sign} Y tế").split() == ["Sở", "Y", "tế"]
+    assert normalize_typed_text(f"Sở{sign} Y tế").split() == ["Sở", "Y", "tế"]  # department
     assert not has_visible_text(normalize_typed_text(sign))

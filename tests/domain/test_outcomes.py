@@ -130,7 +130,7 @@ def test_a_loser_that_missed_the_count_ends_with_its_result():
     check_named(apply_only_signal(loser, signals), Outcome.BLOC_OVER_QUOTA, S.NOT_ACCLAIMED)
 
 
-@pytest.mark.parametrize("reason", ["", "Trùng lịch"])
+@pytest.mark.parametrize("reason", ["", "Trùng lịch"])  # a clash of dates
 def test_a_sitting_put_off_is_signalled_each_time(reason):
     once = replace(build_sitting(SittingStage.CONVENED), agenda=(AGENDA_ITEM,), times_postponed=1)
     ((name, first),) = sitting_outcomes.list_acts_on_postponement(once, reason)
@@ -153,11 +153,11 @@ def test_an_item_set_aside_is_notified_how_and_leaves_the_sitting(way, outcome, 
     step = apply_only_signal(LISTED, sitting_outcomes.list_acts_on_set_aside(build_sitting(SittingStage.VOTING), aside))
     check_named(step, outcome, stage)
     after = step.state
-    assert (after.sitting_id, after.reason, after.is_held) == ("", "Chưa rõ", way is Aside.HELD)
+    assert (after.sitting_id, after.reason, after.is_held) == ("", "Chưa rõ", way is Aside.HELD)  # not known
     assert (after.due_at is None) is (way is not Aside.SENT_BACK), "only the appraisal has a limit"
 
 
-@pytest.mark.parametrize("remark", ["", "  ", "Trình nhầm"])
+@pytest.mark.parametrize("remark", ["", "  ", "Trình nhầm"])  # submitted by mistake
 def test_a_draft_taken_back_releases_its_nominations_with_or_without_a_remark(remark):
     draft = build_decision(DecisionStage.IN_SIGNING)
     case = replace(build_nomination(S.IN_SIGNING), decision_id=draft.id)

@@ -52,8 +52,8 @@ def test_other_editions_citations_conditions_and_time_limits_part_no_cases():
         (correct_pack(general={"stand_ins": StandIns.ALLOWED}), sharing.check_can_share_sitting, "stand_ins", ""),
         (correct_pack(prizes=list_prizes(person=1, team=3)), sharing.check_can_share_decision, "prize", MERIT),
         (correct_pack(signed_for_by=(Role.CHAIRMAN,)), sharing.check_can_share_decision, "signed_for_by", MERIT),
-        (correct_pack(name_vi="Tên khác"), sharing.check_can_share_decision, "award_name", MERIT),
-        (correct_pack(general={"fund": "Quỹ khác"}), sharing.check_can_share_decision, "fund", ""),
+        (correct_pack(name_vi="Tên khác"), sharing.check_can_share_decision, "award_name", MERIT),  # another name
+        (correct_pack(general={"fund": "Quỹ khác"}), sharing.check_can_share_decision, "fund", ""),  # another fund
     ],
 )
 def test_the_refusal_names_the_rule_that_differs(new, check, rule, award_id):

@@ -91,7 +91,7 @@ def test_a_long_name_as_it_was_sent_keeps_its_extension():
     [
         ("Báo cáo.PDF", "Báo cáo.PDF"),
         ("ảnh.jpeg", "ảnh.jpeg"),
-        ("Báo cáo", "Báo cáo"),
+        ("Báo cáo", "Báo cáo"),  # report
         ("a.bat", "a.bat.txt"),
         ("a.bat ", "a.bat.txt"),
         ("a.bat.", "a.bat..txt"),

@@ -17,16 +17,16 @@ TODAY = date(2026, 12, 1)
     [
         ("16.4.1975", Read("16/04/1975")),
         ("1975-04-16 00:00", Read("16/04/1975")),
-        ("ngày 16 tháng 4 năm 1975", Read("16/04/1975")),
+        ("ngày 16 tháng 4 năm 1975", Read("16/04/1975")),  # 16 April 1975
         ("16041975", Read("16/04/1975")),
         ("04/1975", Read("1975")),
         ("75", Guessed("1975")),
         ("4/16/1975", Guessed("16/04/1975")),
-        ("không rõ", Empty()),
+        ("không rõ", Empty()),  # unknown
         ("16/04", NotUnderstood()),
         ("31/02/1975", NotUnderstood()),
         ("07/06/1905", NotUnderstood()),
-        ("khoảng 1975", NotUnderstood()),
+        ("khoảng 1975", NotUnderstood()),  # about 1975
         ("2026", NotUnderstood()),
     ],
 )
@@ -37,7 +37,7 @@ def test_a_birth_is_read_or_said_to_be_unclear(text, reading):
 @pytest.mark.parametrize(
     ("text", "reading"),
     [
-        ("Năm học 2022 – 2023", Read("2023")),
+        ("Năm học 2022 – 2023", Read("2023")),  # school year
         ("1999-00", Read("2000")),
         ("2021; 2023", Read("2021, 2023")),
         ("2023-2022", NotUnderstood()),
@@ -52,10 +52,10 @@ def test_years_are_read_or_said_to_be_unclear(text, reading):
 @pytest.mark.parametrize(
     ("text", "reading"),
     [
-        ("Không hoàn thành nhiệm vụ", Read("not_completed")),
+        ("Không hoàn thành nhiệm vụ", Read("not_completed")),  # unsatisfactory performance
         ("Hoan thanh tot", Guessed("good")),
-        ("Không xếp loại", Empty()),
-        ("Tập thể lao động xuất sắc", NotUnderstood()),
+        ("Không xếp loại", Empty()),  # not rated
+        ("Tập thể lao động xuất sắc", NotUnderstood()),  # Excellent Labour Collective
     ],
 )
 def test_a_rating_is_read_or_said_to_be_unclear(text, reading):
@@ -65,11 +65,11 @@ def test_a_rating_is_read_or_said_to_be_unclear(text, reading):
 @pytest.mark.parametrize(
     ("post", "occupation"),
     [
-        ("Giáo viên Trường Mầm non", "worker"),
+        ("Giáo viên Trường Mầm non", "worker"),  # a kindergarten teacher
         ("Giao vien Truong Mam non", "worker"),
-        ("Kế toán Trường THCS Tân Sơn", "worker"),
-        ("Kế toán trưởng", "other_leader"),
-        ("Phó Viện trưởng", "other_leader"),
+        ("Kế toán Trường THCS Tân Sơn", "worker"),  # a school's accountant
+        ("Kế toán trưởng", "other_leader"),  # chief accountant
+        ("Phó Viện trưởng", "other_leader"),  # deputy head of an institute
         ("Truong phong", "other_leader"),
     ],
 )

@@ -161,7 +161,7 @@ def test_a_taken_port_is_one_plain_sentence(service_processes, tmp_path):
     assert ended.returncode == 1
     assert len(ended.stderr.splitlines()) == 1
     assert f"Port {port} on 127.0.0.1 is taken" in ended.stderr
-    assert error.value.format_message("vi").startswith(f"Cổng {port} trên 127.0.0.1 đang được")
+    assert error.value.format_message("vi").startswith(f"Cổng {port} trên 127.0.0.1 đang được")  # port; is in use
 
 
 def test_a_folder_that_cannot_be_written_is_one_plain_sentence(service_processes, tmp_path):

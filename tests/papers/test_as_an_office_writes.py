@@ -28,12 +28,15 @@ from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFIC
 @pytest.mark.parametrize(
     ("name", "post", "in_a_sentence"),
     [
-        ("Sở Y tế", "Giám đốc", "Giám đốc Sở Y tế"),
-        ("Ban Dân tộc", "Trưởng ban", "Trưởng ban Ban Dân tộc"),
-        ("Thanh tra tỉnh", "Chánh Thanh tra", "Chánh Thanh tra tỉnh"),
+        ("Sở Y tế", "Giám đốc", "Giám đốc Sở Y tế"),  # director; Director of Health
+        ("Ban Dân tộc", "Trưởng ban", "Trưởng ban Ban Dân tộc"),  # head of the board
+        ("Thanh tra tỉnh", "Chánh Thanh tra", "Chánh Thanh tra tỉnh"),  # the inspectorate; chief inspector
+        # In English: a college; principal; the college's principal
         ("Trường Cao đẳng Bắc Kạn", "Hiệu trưởng", "Hiệu trưởng Trường Cao đẳng Bắc Kạn"),
+        # In English: the farmers' union; head; head of the farmers' union
         ("Hội Nông dân tỉnh", "Thủ trưởng", "Thủ trưởng Hội Nông dân tỉnh"),
-        ("Xã Phủ Thông", "Chủ tịch", "Chủ tịch Ủy ban nhân dân xã Phủ Thông"),
+        ("Xã Phủ Thông", "Chủ tịch", "Chủ tịch Ủy ban nhân dân xã Phủ Thông"),  # chairman; chairman of the commune
+        # In English: a ward's committee; chairman; chairman of the ward
         ("UBND phường 1", "Chủ tịch", "Chủ tịch Ủy ban nhân dân Phường 1"),
     ],
 )
@@ -49,12 +52,13 @@ def test_a_commune_speaks_by_its_committee_and_from_its_seat():
     found = build_submission_letter(nominated, commune, award, OFFICE_FILE, term)
     assert found["letterhead"] == {
         "parent": [],
-        "body": ["ỦY BAN NHÂN DÂN", "XÃ PHỦ THÔNG"],
+        "body": ["ỦY BAN NHÂN DÂN", "XÃ PHỦ THÔNG"],  # People's Committee; commune
         "symbol": "TTr-UBND",
         "place": "Phủ Thông",
-        "dated": "Phủ Thông, ngày 27 tháng 12 năm 2023",
+        "dated": "Phủ Thông, ngày 27 tháng 12 năm 2023",  # 27 December 2023
     }
-    assert found["unit"] == "Ủy ban nhân dân xã Phủ Thông"
+    assert found["unit"] == "Ủy ban nhân dân xã Phủ Thông"  # the commune's People's Committee
+    # In English: on proposing the title "Exemplary Commune"
     assert found["heading"]["subject"] == "Về việc đề nghị tặng danh hiệu “Xã tiêu biểu” năm 2023"
 
 
@@ -62,17 +66,19 @@ def test_a_deed_of_one_day_is_dated_by_that_day():
     day = date(2023, 12, 20)
     rescue = replace(LETTER_OF_A_UNIT, achieved_from=day, achieved_to=day)
     found = build_submission_letter(rescue, Unit("so-y-te", "Sở Y tế"), CERTIFICATE_RULE, OFFICE_FILE, term)
-    assert found["period"] == "ngày 20 tháng 12 năm 2023"
+    assert found["period"] == "ngày 20 tháng 12 năm 2023"  # 20 December 2023
 
 
 @pytest.mark.parametrize(
     ("award_id", "honoured", "words"),
     [
-        ("exemplary_commune", "Phường 1", "danh hiệu “Phường tiêu biểu”"),
+        ("exemplary_commune", "Phường 1", "danh hiệu “Phường tiêu biểu”"),  # Ward 1; the title "Exemplary Ward"
+        # In English: the title "Exemplary Commune, Ward or Town"
         ("exemplary_commune", "", "danh hiệu “Xã, phường, thị trấn tiêu biểu”"),
+        # In English: a neighbourhood; the title "Cultural Neighbourhood"
         ("cultural_village", "Tổ dân phố 3, xã Phủ Thông", "danh hiệu “Tổ dân phố văn hóa”"),
-        ("advanced_worker", "Bà Lê Thị Xã", "danh hiệu “Lao động tiên tiến”"),
-        ("letter_of_praise", "Sở Y tế", "Giấy khen"),
+        ("advanced_worker", "Bà Lê Thị Xã", "danh hiệu “Lao động tiên tiến”"),  # the title "Advanced Worker"
+        ("letter_of_praise", "Sở Y tế", "Giấy khen"),  # letter of praise
     ],
 )
 def test_a_title_is_quoted_and_named_after_the_place(award_id, honoured, words):
@@ -86,8 +92,8 @@ def test_a_decision_calls_a_title_after_the_places_it_names():
         decision = replace(GRANT, award_id="exemplary_commune", recipients=those)
         return build_paper_content(decision)["award"]["name"]
 
-    assert named("Xã Phủ Thông") == "Xã tiêu biểu"
-    assert named("Phường 1", "Xã Phủ Thông") == "Xã, phường tiêu biểu"
+    assert named("Xã Phủ Thông") == "Xã tiêu biểu"  # Exemplary Commune
+    assert named("Phường 1", "Xã Phủ Thông") == "Xã, phường tiêu biểu"  # Ward 1; exemplary commune
 
 
 def test_a_report_does_not_mention_the_award_that_it_asks_for():
@@ -103,7 +109,7 @@ def test_letters_are_filed_by_the_division_that_drafts_them_where_it_is_known():
     other = build_default_issuing_office(
         Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE_FILE
     )
-    assert (OFFICE_FILE.standing.filing_note, other.standing.filing_note) == ("Lưu: VT, TĐKT", "Lưu: VT")
+    assert (OFFICE_FILE.standing.filing_note, other.standing.filing_note) == ("Lưu: VT, TĐKT", "Lưu: VT")  # filed with
 
 
 def test_units_are_listed_before_people():
@@ -114,25 +120,29 @@ def test_a_unit_awards_what_its_own_head_signs():
     within = replace(LETTER_OF_A_UNIT, route=(Station.UNIT_DECISION,))
     office = Unit("vp", "Văn phòng Ủy ban nhân dân tỉnh")
     found = build_submission_letter(within, office, RULES.award("letter_of_praise"), OFFICE_FILE, term)
-    assert found["addressees"] == ["Chánh Văn phòng Ủy ban nhân dân tỉnh"]
+    assert found["addressees"] == ["Chánh Văn phòng Ủy ban nhân dân tỉnh"]  # chief of the committee's office
 
 
 def test_a_decision_is_about_what_it_grants_or_changes():
     title = RULES.award("provincial_emulation_fighter")
+    # In English: granting the title "Provincial Emulation Fighter"
     assert format_grant_title(title, 2023) == ("Tặng danh hiệu “Chiến sĩ thi đua cấp tỉnh” năm 2023")
     cited = "Quyết định số 0051/QĐ-UBND ngày 05 tháng 01 năm 2024"
     name, merit = {"n-1": "Sở Du lịch"}, {"n-2": CorrectedDetails(merit="Đã cứu người")}
-    assert format_correction_title(ISSUED, name, {}) == f"Sửa đổi tên trong {cited}"
+    assert format_correction_title(ISSUED, name, {}) == f"Sửa đổi tên trong {cited}"  # correcting the name in
+    # In English: correcting the achievement in
     assert format_correction_title(ISSUED, {}, merit) == f"Sửa đổi thành tích trong {cited}"
+    # In English: correcting the details in
     assert format_correction_title(ISSUED, name, merit) == f"Sửa đổi thông tin trong {cited}"
     assert format_cancellation_title(ISSUED, CERTIFICATE_RULE) == (
+        # In English: cancelling the certificate of merit in
         f"Hủy bỏ việc tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh tại {cited}"
     )
 
 
 def test_what_is_only_proposed_is_not_sent_to_the_public():
     assert FORWARD.kind is DecisionKind.FORWARD
-    assert build_paper_content(FORWARD)["copies_to"] == ["Sở Nội vụ", "Lưu: VT, NC"]
+    assert build_paper_content(FORWARD)["copies_to"] == ["Sở Nội vụ", "Lưu: VT, NC"]  # filed with
     assert build_paper_content(GRANT)["copies_to"] == list(OFFICE_FILE.copies_to)
 
 
@@ -140,10 +150,10 @@ def test_a_count_keeps_its_day_when_the_bloc_reports_later():
     counted_at = datetime(2023, 12, 20, 3, tzinfo=UTC)
     minutes = build_bloc_minutes(ROUND, counted_at, {}, OFFICE_FILE, AWARD_NAMES, RULES)
     record = build_round_vote_record(ROUND, counted_at, OFFICE_FILE, AWARD_NAMES, RULES)
-    assert minutes["held"] == "ngày 20 tháng 12 năm 2023"
+    assert minutes["held"] == "ngày 20 tháng 12 năm 2023"  # 20 December 2023
     for paper in (minutes, record):
-        assert paper["counted"] == "10 giờ 00 phút, ngày 20 tháng 12 năm 2023"
-        assert paper["letterhead"]["dated"] == "Bắc Kạn, ngày 20 tháng 12 năm 2023"
+        assert paper["counted"] == "10 giờ 00 phút, ngày 20 tháng 12 năm 2023"  # 10:00 on 20 December 2023
+        assert paper["letterhead"]["dated"] == "Bắc Kạn, ngày 20 tháng 12 năm 2023"  # 20 December 2023
 
 
 def test_a_certificate_bears_the_name_alone_and_the_decision_tells_namesakes_apart():
@@ -176,4 +186,5 @@ def test_papers_state_no_period_and_no_issuer_that_nobody_gave():
     report = build_achievement_report(
         career, HEALTH_UNIT, record, scored=None, awards=RULED, office=OFFICE_FILE, terms=term
     )
+    # In English: the provincial labour federation
     assert (report["period"], report["honours"][0]["issuer"]) == ("", "Liên đoàn Lao động tỉnh")

@@ -42,7 +42,7 @@ def test_a_short_table_of_votes_stays_on_one_page():
     for lines in range(22, 34, 2):  # moves the table across the end of a page
         pdf = render_paper(content | {"place": "Phòng họp\n" * lines}, DocumentKind.COUNCIL_MINUTES).pdf
         pages = [strip_whitespace(page.extract_text()) for page in PdfReader(BytesIO(pdf)).pages]
-        assert sum(strip_whitespace("Phát ra") in page for page in pages) == 1, lines
+        assert sum(strip_whitespace("Phát ra") in page for page in pages) == 1, lines  # handed out
 
 
 def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
@@ -59,7 +59,7 @@ def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
     ):
         assert strip_whitespace(words) in found
     record = build_sitting_vote_record(SITTING, AT, OFFICE_FILE, AWARD_NAMES, read_sitting_timeline(entries))
-    assert "07 giờ 10 phút" in str(record["conference"])
+    assert "07 giờ 10 phút" in str(record["conference"])  # 07:10
 
 
 def test_what_was_undone_is_not_on_record():
@@ -78,10 +78,11 @@ def test_the_secretary_who_opened_the_sitting_is_named_and_signs():
     assert strip_whitespace("Vũ Thị Mai") not in found
 
 
+# In English: No. 12; Decision No. 12
 @pytest.mark.parametrize("typed", ["12/QĐ-UBND", "Số 12/QĐ-UBND", "Quyết định số 12/QĐ-UBND"])
 def test_the_founding_decision_is_called_a_decision(typed):
     found = read_minutes(replace(SITTING, founding_decision=typed))
-    assert strip_whitespace("thành lập theo Quyết định số 12/QĐ-UBND;") in found
+    assert strip_whitespace("thành lập theo Quyết định số 12/QĐ-UBND;") in found  # founded by Decision 12
 
 
 def test_the_record_of_a_count_without_its_quorum_has_no_figures():
@@ -89,15 +90,16 @@ def test_the_record_of_a_count_without_its_quorum_has_no_figures():
     missed = replace(SITTING, tally=replace(SITTING.tally, quorum_met=False, lines=unread))
     record = build_sitting_vote_record(missed, AT, OFFICE_FILE, AWARD_NAMES, read_sitting_timeline(entries=()))
     found = extract_text_with_pypdf(render_paper(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
+    # In English: papers are destroyed unopened and uncounted
     assert strip_whitespace("phiếu được hủy, không mở và không kiểm") in found
     assert strip_whitespace(unread[0].unit_name) not in found
 
 
 def test_the_minutes_list_a_case_in_the_count_and_in_the_conclusion_only():
     found = read_minutes(replace(SITTING, opinions=()))
-    assert found.count(strip_whitespace("Sở Văn hóa, Thể thao và Du lịch")) == 2
-    assert strip_whitespace("Bảng số phiếu của từng trường hợp") in found
-    assert strip_whitespace("(02/05 phiếu, đạt 40%): không đủ số phiếu") in found
+    assert found.count(strip_whitespace("Sở Văn hóa, Thể thao và Du lịch")) == 2  # Culture, Sports and Tourism
+    assert strip_whitespace("Bảng số phiếu của từng trường hợp") in found  # the table of votes for each nomination
+    assert strip_whitespace("(02/05 phiếu, đạt 40%): không đủ số phiếu") in found  # 2 of 5 votes, 40%: too few
 
 
 def test_the_minutes_of_a_cluster_name_its_leader_as_offices_do():
@@ -105,5 +107,5 @@ def test_the_minutes_of_a_cluster_name_its_leader_as_offices_do():
         replace(ROUND, bloc_name="Cụm thi đua số 1"), AT, {}, OFFICE_FILE, AWARD_NAMES, rulebook=None
     )
     found = extract_text_with_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
-    assert strip_whitespace("Cụm trưởng") in found
-    assert strip_whitespace("khối trưởng") not in found.lower()
+    assert strip_whitespace("Cụm trưởng") in found  # cluster leader
+    assert strip_whitespace("khối trưởng") not in found.lower()  # bloc leader

@@ -36,13 +36,13 @@ def test_points_have_a_comma(value, said):
 
 def test_a_timestamp_is_formatted_in_hanoi_time():
     late = datetime(2024, 1, 4, 17, 5, tzinfo=UTC)
-    assert format_official_time(late) == "00 giờ 05 phút, ngày 05 tháng 01 năm 2024"
+    assert format_official_time(late) == "00 giờ 05 phút, ngày 05 tháng 01 năm 2024"  # 00:05 on 5 January 2024
 
 
 @pytest.mark.parametrize(
     ("short", "symbol"),
     [
-        ("Sở GD&ĐT", "SGDĐT"),
+        ("Sở GD&ĐT", "SGDĐT"),  # Education and Training, abbreviated
         ("Ban Dân tộc", "BDT"),
         ("Sở Y tế", "SYT"),
         ("Sở VH,TT&DL", "SVHTTDL"),

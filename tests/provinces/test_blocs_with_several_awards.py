@@ -34,7 +34,8 @@ async def play_round(province, bloc_id, flags, certificates):
     second = cases[FLAG][1]
     for url in round_, f"{round_}/scores", f"{second}/scores", f"{second}/eligibility":
         page = await open_as(province.client, "so-noi-vu", url)
-        assert f"dành cho {flags} vị trí đầu" in page.words
+        assert f"dành cho {flags} vị trí đầu" in page.words  # is for; top places
+        # In English: the collective that leads its bloc
         assert "tập thể dẫn đầu phong trào thi đua của cụm, khối thi đua" in page.words
 
     await do_with_retries(leader, f"{round_}/ballot", {"closes_at": format_days_ahead(days=1)})

@@ -39,7 +39,8 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
         assert answer.is_success, answer.text
     stages = [(await province.wait_until_past(case, "in_bloc", "in_ballot"))["stage"] for case in cases]
     assert stages == ["acclaimed", "not_acclaimed"]
-    assert ", năm học 2022-2023" in (await open_as(province.client, "so-noi-vu", round_)).words
+    assert ", năm học 2022-2023" in (await open_as(province.client, "so-noi-vu", round_)).words  # school year
+    # In English: school year
     assert "năm học 2022-2023" in read_pdf_text((await leader.get(f"{round_}/papers/bloc_minutes")).content)
 
     await do_with_retries(leader, f"{round_}/report", {"minutes": [await leader.upload_paper("selection_minutes")]})

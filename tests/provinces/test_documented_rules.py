@@ -12,6 +12,7 @@ def test_the_examples_load_and_mean_what_the_page_says(tmp_path):
     text = "\n".join(re.findall(r"```toml\n(.*?)```", page, re.DOTALL))
     award = load_file(tmp_path, text).packs()[-1].award("citizen")
     assert award.route(CommendationKind.MERIT) == ("appraisal", "council", "opinions", "decision")
+    # In English: the provincial Party's standing committee; Ministry of Public Security; Ministry of Foreign Affairs
     assert award.opinions == (("Ban Thường vụ Tỉnh ủy",), ("Bộ Công an", "Bộ Ngoại giao"))
     assert [one.number for one in award.allowances] == [10]
     assert award.cut_off_for(CommendationKind.MERIT, UnitKind.SCHOOL).day_of(2026).isoformat() == "2026-07-10"

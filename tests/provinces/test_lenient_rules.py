@@ -35,8 +35,8 @@ async def test_the_rules_page_and_the_exceptions_name_a_lenient_route_and_decide
     }
     for url in ("/rules", "/exceptions?kind=skipped"):
         page = await read_page(province, "kiem-toan", url)
-        assert "Điều 30 khoản 7" in page
-        assert "Điều 79 khoản 4" in page
+        assert "Điều 30 khoản 7" in page  # Article 30, clause 7
+        assert "Điều 79 khoản 4" in page  # Article 79, clause 4
 
 
 async def test_silent_members_are_left_out_only_if_no_item_needs_all_members(province):
@@ -63,4 +63,5 @@ async def test_a_school_and_its_appraiser_are_warned_of_a_last_day_that_makes_no
         assert (warning in await read_page(province, "so-noi-vu", case)) is is_warned
         assert not (await province.waive_if_late(case) or "").startswith(str(YEAR - 1))
     pack_id = (await province.office.read(case))["pack_id"]
+    # In English: only as a reminder
     assert "chỉ để nhắc" in await read_page(province, UNIT, f"/rules/{pack_id}/awards/{GOVERNMENT_FLAG}")

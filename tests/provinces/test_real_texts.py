@@ -34,9 +34,10 @@ async def test_schools_have_their_own_last_day_and_the_committee_is_asked_after_
     assert read_problem(await province.enter_count(sitting, {case: 11}, present=11))[1] == "quorum_lost"
     assert await province.count_votes(sitting, {case: 15}) == ["awaiting_opinions"]
     assert await province.read_refusal(f"{case}/opinions-conclusion") == "opinion_required"
-    assert await province.enter_awaited_opinions(case) == ["Ủy ban nhân dân tỉnh"]
+    assert await province.enter_awaited_opinions(case) == ["Ủy ban nhân dân tỉnh"]  # the provincial People's Committee
     await province.post_act_ok(f"{case}/opinions-conclusion")
     decision = await province.award(case)
+    # In English: school year
     assert f"năm học {YEAR - 2}-{YEAR - 1}" in (await province.read_paper(decision, "certificate")).lower()
 
 
@@ -72,7 +73,9 @@ async def test_the_tenth_outstanding_citizen_of_a_year_takes_the_last_place(prov
     assert stages == ["awaiting_opinions", "not_recommended", "not_recommended"]
 
     assert await province.read_refusal(f"{first}/publication") == "opinion_required"
+    # In English: the Party committee of the city's government
     assert await province.enter_awaited_opinions(first) == ["Đảng ủy UBND Thành phố"]
+    # In English: the city Party's standing members; the city Party's standing committee
     assert await province.enter_awaited_opinions(first) == ["Thường trực Thành ủy", "Ban Thường vụ Thành ủy"]
     assert await province.read_refusal(f"{first}/opinions-conclusion") == "publication_needed"
     await province.post_act_ok(f"{first}/publication")
@@ -94,10 +97,12 @@ async def test_an_honorary_citizen_is_a_foreigner_on_whom_two_ministries_agree(p
     case = await province.propose(UNIT, **proposal, nationality="Nhật Bản")
     await province.appraise(case)
     assert await province.read_refusal(f"{case}/opinions-conclusion") == "opinion_required"
+    # In English: Ministry of Foreign Affairs; Ministry of Public Security
     assert await province.enter_awaited_opinions(case) == ["Bộ Ngoại giao", "Bộ Công an"]
-    assert await province.enter_awaited_opinions(case) == ["Cấp có thẩm quyền"]
+    assert await province.enter_awaited_opinions(case) == ["Cấp có thẩm quyền"]  # the competent authority
     await province.post_act_ok(f"{case}/opinions-conclusion")
     certificate = (await province.read_paper(await province.award(case), "certificate")).lower()
+    # In English: honorary citizen of the capital; Japan
     assert all(one in certificate for one in ("công dân danh dự thủ đô", "sato hana", "nhật bản"))
 
     again = await province.send_proposal(UNIT, **proposal | {"achievement": "Học bổng"}, nationality="Nhật Bản")
@@ -153,7 +158,7 @@ async def test_a_tenth_of_a_movements_collectives_and_a_twentieth_of_its_people_
     ticked = {"act": "pass_appraisal", "nomination_id": list(map(get_id, people))}
     form = (await open_page(province.client, "/many", ticked)).form("pass_appraisal")
     result = await province.client.post("/many", data=form.untouched | PASSING, follow_redirects=True)
-    assert all(one in result.text for one in ("2 xong, 1 chưa được", "2/2"))
+    assert all(one in result.text for one in ("2 xong, 1 chưa được", "2/2"))  # 2 done, 1 failed
     passed = [one for one in people if (await province.office.read(one))["stage"] == "awaiting_decision"]
     assert len(passed) == 2
     await province.award(collectives[0], *passed)

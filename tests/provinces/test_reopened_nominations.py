@@ -89,7 +89,7 @@ async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(prov
     assert second in (await open_page(province.client, first)).links
     page = await open_as(province.client, "so-noi-vu", second)
     assert first in page.links
-    assert "chưa thu hồi được" in page.words
+    assert "chưa thu hồi được" in page.words  # not recovered yet
     again = await unit.post_act("/nominations", proposal)
     assert (read_problem(again), again.json()["facts"]["nomination"]) == ((409, "already_proposed"), get_id(second))
     await province.appraise(second)

@@ -381,7 +381,8 @@ def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
         )
         for one in (whole, facts)
     ]
-    assert f"được truy tặng {order} theo" in messages[0]
+    assert f"được truy tặng {order} theo" in messages[0]  # is posthumously granted
+    # In English: is granted state_order under
     assert "được tặng state_order theo" in messages[1], "one that was written before there were orders"
 
 

@@ -55,7 +55,7 @@ def test_each_way_a_count_ends_without_the_award_has_its_text():
     ("written", "english"),
     [
         (
-            "Không đủ phiếu: 9 phiếu đồng ý, cần 12 trên tổng số 15.",
+            "Không đủ phiếu: 9 phiếu đồng ý, cần 12 trên tổng số 15.",  # too few votes: 9 yes, 12 of 15 needed
             "Not enough votes: 9 of 15 in favour, at least 12 needed.",
         ),
         (
@@ -65,13 +65,15 @@ def test_each_way_a_count_ends_without_the_award_has_its_text():
             "For the achievements of the whole of 2023, the rules in force on "
             "1 Jan 2024 apply: Law 06/2022/QH15 and Decree 98/2023/NĐ-CP.",
         ),
+        # In English: sitting postponed: no quorum
         ("Hoãn phiên họp: không đủ số thành viên dự họp", "Sitting postponed: too few members attended"),
+        # In English: sitting postponed: clashes with the People's Council
         ("Hoãn phiên họp: Trùng kỳ họp HĐND", "Sitting postponed: Trùng kỳ họp HĐND"),
         (
-            "Cần bổ sung hoặc làm lại: Báo cáo thành tích, Xác nhận thuế năm 2023.",
+            "Cần bổ sung hoặc làm lại: Báo cáo thành tích, Xác nhận thuế năm 2023.",  # to be added or made again
             "To be added or made again: Achievement report, Xác nhận thuế năm 2023.",
         ),
-        ("Đơn vị xin rút.", "Đơn vị xin rút."),
+        ("Đơn vị xin rút.", "Đơn vị xin rút."),  # the unit asked to withdraw
     ],
 )
 def test_a_text_of_1_0_is_read_in_english(written, english):

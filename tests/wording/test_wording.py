@@ -145,8 +145,8 @@ def test_codes_in_facts_are_displayed_by_their_names():
     message = WORDING.format_message(
         "vi", "error.not_authorised", act="return_for_supplement", roles="bloc_leader, unit_officer"
     )
-    assert "Trả lại để bổ sung" in message
-    assert "Khối trưởng, Cán bộ đơn vị" in message
+    assert "Trả lại để bổ sung" in message  # returned for changes
+    assert "Khối trưởng, Cán bộ đơn vị" in message  # bloc leader, unit officer
 
 
 def test_times_in_facts_are_displayed_in_vietnam_time():
@@ -165,25 +165,26 @@ def test_an_unknown_code_is_shown_as_it_stands():
 
 def test_further_terms_join_the_wording_without_changing_it():
     more = WORDING.copy_with_extra_terms({"vi": {"award.flag": "Cờ thi đua"}})
-    assert "Cờ thi đua" in more.format_message("vi", "error.mixed_awards", awards="flag")
+    assert "Cờ thi đua" in more.format_message("vi", "error.mixed_awards", awards="flag")  # emulation flag
     assert "flag" in WORDING.format_message("vi", "error.mixed_awards", awards="flag")
 
 
 @pytest.mark.parametrize(
     ("name", "inside"),
     [
-        ("Bà Nguyễn Thị Hà, Sở Y tế", "bà Nguyễn Thị Hà, Sở Y tế"),
-        ("Hộ gia đình ông Sơn", "hộ gia đình ông Sơn"),
-        ("Xã Phủ Thông", "xã Phủ Thông"),
-        ("Phường 1", "Phường 1"),
+        ("Bà Nguyễn Thị Hà, Sở Y tế", "bà Nguyễn Thị Hà, Sở Y tế"),  # Ms
+        ("Hộ gia đình ông Sơn", "hộ gia đình ông Sơn"),  # Mr Sơn's household
+        ("Xã Phủ Thông", "xã Phủ Thông"),  # a commune
+        ("Phường 1", "Phường 1"),  # Ward 1
         ("Sở Y tế", "Sở Y tế"),
     ],
 )
 def test_a_name_starts_in_lower_case_inside_a_sentence(name, inside):
     message = WORDING.format_message("vi", "named.nomination", name=name, award_id="", year=2026)
-    assert f"cho {inside}, năm" in message
+    assert f"cho {inside}, năm" in message  # year
 
 
+# In English: Monday
 @pytest.mark.parametrize(("day", "written"), [(27, "17:00 Chủ Nhật 27/12/2026"), (28, "17:00 thứ Hai 28/12/2026")])
 def test_a_weekday_within_a_sentence_keeps_its_capital(day, written):
     assert format_time_with_weekday(datetime(2026, 12, day, 17, tzinfo=HANOI)) == written
@@ -192,4 +193,4 @@ def test_a_weekday_within_a_sentence_keeps_its_capital(day, written):
 @pytest.mark.parametrize(("before", "said"), [("38.0", "38"), ("None", "–")])
 def test_points_in_a_refusal_have_a_decimal_comma(before, said):
     refusal = Wording.load().format_message("vi", "error.difference_unexplained", before=before, after="36.5")
-    assert f"từ {said} thành 36,5" in refusal
+    assert f"từ {said} thành 36,5" in refusal  # from; to 36.5

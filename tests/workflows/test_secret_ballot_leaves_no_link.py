@@ -200,7 +200,7 @@ async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_vote
     # While it is open: sealed papers, and no word of what any of them says.
     open_box = await polling.collect_stored_data()
     # The search sees what it is meant to see: histories opened by the key, and every statement.
-    assert any("Thành tích".encode() in event for event in open_box.elsewhere["histories"])
+    assert any("Thành tích".encode() in event for event in open_box.elsewhere["histories"])  # achievement
     for place in ("logs", "traces"):
         assert any(b"INSERT INTO ballot_papers" in line for line in open_box.elsewhere[place])
     check_silent(open_box.lines(), revealing | secrets)

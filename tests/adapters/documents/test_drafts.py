@@ -149,7 +149,7 @@ def test_what_people_wrote_is_text_and_never_markup(tmp_path):
 def test_characters_that_a_file_cannot_hold_are_left_out(tmp_path):
     drafts = write_own_template(tmp_path, "{{ summary }}")
     content = {**SAID[LETTER], "summary": "Một\x00\x07\x0c hai"}
-    assert list(read_paragraphs(drafts.render_draft(LETTER, content))) == ["Một hai"]
+    assert list(read_paragraphs(drafts.render_draft(LETTER, content))) == ["Một hai"]  # one two
 
 
 @pytest.mark.parametrize(
@@ -237,7 +237,7 @@ def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read():
     made = io.BytesIO()
     document.save(made)
     draft = WordDraftRenderer().render_draft(LETTER, SAID[LETTER], made.getvalue())
-    assert list(read_paragraphs(draft)) == [SAID[LETTER]["summary"], "24/12/2026, mẫu"]
+    assert list(read_paragraphs(draft)) == [SAID[LETTER]["summary"], "24/12/2026, mẫu"]  # 24/12/2026, sample
 
 
 def test_a_template_that_never_ends_is_ended(tmp_path):

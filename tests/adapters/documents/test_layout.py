@@ -101,16 +101,16 @@ def test_a_certificate_is_a4_landscape(name):
 def test_sizes_and_faces_are_those_of_the_decree():
     page, last = measure_sample("decision")
     bold, plain = "LiberationSerif-Bold", "LiberationSerif"
-    assert page.style("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM") == {(12, bold)}
-    assert page.style("Độc lập - Tự do - Hạnh phúc") == {(13, bold)}
-    assert page.style("ỦY BAN NHÂN DÂN") == {(12, bold)}
-    assert page.style("Số:") == {(13, plain)}
-    assert page.style("QUYẾT ĐỊNH") == {(14, bold)}
-    assert page.style("Căn cứ Luật") == {(14, "LiberationSerif-Italic")}
-    assert page.style("Điều 1.") == {(14, bold)}
-    assert last.style("Nơi nhận:") == {(12, "LiberationSerif-BoldItalic")}
-    assert last.style("Lưu: VT, NC.") == {(11, plain)}
-    assert last.style("KT. CHỦ TỊCH") == {(14, bold)}
+    assert page.style("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM") == {(12, bold)}  # the national title
+    assert page.style("Độc lập - Tự do - Hạnh phúc") == {(13, bold)}  # the national motto
+    assert page.style("ỦY BAN NHÂN DÂN") == {(12, bold)}  # People's Committee
+    assert page.style("Số:") == {(13, plain)}  # No.
+    assert page.style("QUYẾT ĐỊNH") == {(14, bold)}  # decision
+    assert page.style("Căn cứ Luật") == {(14, "LiberationSerif-Italic")}  # pursuant to the Law
+    assert page.style("Điều 1.") == {(14, bold)}  # Article 1
+    assert last.style("Nơi nhận:") == {(12, "LiberationSerif-BoldItalic")}  # Recipients
+    assert last.style("Lưu: VT, NC.") == {(11, plain)}  # Filed with
+    assert last.style("KT. CHỦ TỊCH") == {(14, bold)}  # for the chairman
     assert last.style("Lê Thị Hạnh") == {(14, bold)}
 
 
@@ -118,7 +118,7 @@ def test_the_national_name_stands_on_the_right_and_the_body_on_the_left():
     page = measure_sample("decision")[0]
     national, body = page.find_glyphs("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM"), page.find_glyphs("TỈNH BẮC KẠN")
     assert min(glyph.left for glyph in national) > max(glyph.right for glyph in body)
-    assert abs(national[0].bottom - page.find_glyphs("ỦY BAN NHÂN DÂN")[0].bottom) < 0.5
+    assert abs(national[0].bottom - page.find_glyphs("ỦY BAN NHÂN DÂN")[0].bottom) < 0.5  # People's Committee
 
 
 def test_the_first_page_bears_no_number_and_the_others_do_in_the_middle_of_the_top_margin():
@@ -135,7 +135,7 @@ def test_a_table_repeats_its_heading_on_every_page_it_reaches():
     listed = measure_sample("decision_with_list")[1:]
     assert len(listed) == 2
     for page in listed:
-        assert page.style("Tiền thưởng (đồng)") == {(12, "LiberationSerif-Bold")}
+        assert page.style("Tiền thưởng (đồng)") == {(12, "LiberationSerif-Bold")}  # prize money
 
 
 def test_the_first_line_of_a_paragraph_is_indented():
@@ -168,6 +168,7 @@ def test_a_heading_never_stands_last_on_a_page():
     mixed = replace(schools, recipients=(*schools.recipients[:-1], household))
     rendered = pypdfium2.PdfDocument(render_paper(build_paper_content(mixed)).pdf)
     pages = [page.get_textpage().get_text_range() for page in rendered]
+    # In English: Mr Lịch's household; households
     assert ["Hộ ông Lịch" in page for page in pages if "II. HỘ GIA ĐÌNH" in page] == [True]
 
 
@@ -181,7 +182,7 @@ def test_no_page_of_a_decision_is_left_half_empty_before_its_end(unit):
     for names in range(1, 11):
         named = replace(GRANT, recipients=(replace(one, unit_name=unit),) * names)
         pages = measure_pages(render_paper(build_paper_content(named)).pdf)
-        assert pages[-1].find_glyphs("Điều 4."), "the signature stands alone"
+        assert pages[-1].find_glyphs("Điều 4."), "the signature stands alone"  # Article 4
         for page in pages[:-1]:
             text = [glyph.bottom for glyph in page.letters if glyph.size > 8]
             assert max(text) > BOTTOM_EDGE - 30, f"{names} names leave a gap"

@@ -45,7 +45,7 @@ def test_what_is_not_confirmed_are_the_instruments_of_october_2026():
     open_ones = [one for one in read_office_file("bac-kan").bases if not one.confirmed]
     assert {one.valid_from for one in open_ones} == {date(2026, 10, 1)}
     texts = " ".join(one.text for one in open_ones)
-    assert all(one in texts for one in ("23 tháng 4 năm 2026", "368/2026/NĐ-CP", "25/2026/TT-BNV"))
+    assert all(one in texts for one in ("23 tháng 4 năm 2026", "368/2026/NĐ-CP", "25/2026/TT-BNV"))  # 23 April 2026
 
 
 @each_province
@@ -106,13 +106,14 @@ def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path):
     assert build_default_issuing_office(of_its_own, model) == replace(model, standing=undivided)
     new = Province("hue", "Thành phố Huế", "ban", "Ban Thi đua - Khen thưởng", "hd")
     office = IssuingOffices(tmp_path, lambda _: (new, None))("hue")
-    assert (office.province, office.place) == ("thành phố Huế", "Huế")
-    assert office.committee.lines == ("ỦY BAN NHÂN DÂN", "THÀNH PHỐ HUẾ")
+    assert (office.province, office.place) == ("thành phố Huế", "Huế")  # Huế city
+    assert office.committee.lines == ("ỦY BAN NHÂN DÂN", "THÀNH PHỐ HUẾ")  # People's Committee
+    # In English: short for the awards board; head of the board
     assert (office.standing.symbol, office.standing.head) == ("BTĐKT", "Trưởng ban")
     assert "Bắc Kạn" not in str(office)
-    assert "Nội vụ" not in str((office.standing, office.carried_out_by, office.copies_to))
-    assert "Trưởng ban Ban Thi đua - Khen thưởng" in office.carried_out_by
-    assert "TT Thành ủy, TT HĐND thành phố (b/c)" in office.copies_to
+    assert "Nội vụ" not in str((office.standing, office.carried_out_by, office.copies_to))  # home affairs
+    assert "Trưởng ban Ban Thi đua - Khen thưởng" in office.carried_out_by  # head of the awards board
+    assert "TT Thành ủy, TT HĐND thành phố (b/c)" in office.copies_to  # the city's Party and Council, for information
     assert office.bases == model.bases
 
 
@@ -124,14 +125,16 @@ def test_a_missing_office_file_is_reported(tmp_path):
 
 def test_what_names_the_standing_body_follows_its_new_name():
     office = read_office_file("bac-kan").apply_province_overrides(OwnOffice(standing_name="Ban Thi đua - Khen thưởng"))
-    assert office.standing.lines == ("BAN THI ĐUA - KHEN THƯỞNG",)
+    assert office.standing.lines == ("BAN THI ĐUA - KHEN THƯỞNG",)  # the awards board
+    # In English: short for the awards board; head of the board
     assert (office.standing.symbol, office.standing.head) == ("BTĐKT", "Trưởng ban")
-    assert "Trưởng ban Ban Thi đua - Khen thưởng" in office.carried_out_by
+    assert "Trưởng ban Ban Thi đua - Khen thưởng" in office.carried_out_by  # head of the awards board
     assert "Sở Nội vụ" not in str(office)
     again = office.apply_province_overrides(OwnOffice(standing_name="Sở Nội vụ và Lao động"))
-    assert "Giám đốc Sở Tài chính" in again.carried_out_by
-    assert "Thủ trưởng Sở Nội vụ và Lao động" not in again.carried_out_by
-    assert "Giám đốc Sở Nội vụ và Lao động" in again.carried_out_by
+    assert "Giám đốc Sở Tài chính" in again.carried_out_by  # Director of Finance
+    assert "Thủ trưởng Sở Nội vụ và Lao động" not in again.carried_out_by  # head of the renamed department
+    assert "Giám đốc Sở Nội vụ và Lao động" in again.carried_out_by  # director of the renamed department
+    # In English: the central awards board, for information
     assert "Ban Thi đua - Khen thưởng Trung ương (b/c)" in again.copies_to, "that is another body"
 
 
@@ -150,11 +153,12 @@ def test_a_province_adds_bases_of_its_own_and_leaves_others_out():
     office = along.apply_province_overrides(own)
     assert set(office.list_legal_basis_texts(today)) == {
         *others,
-        "Căn cứ Luật Tổ chức chính quyền",
-        "Căn cứ Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024",
+        "Căn cứ Luật Tổ chức chính quyền",  # pursuant to the law on local government
+        "Căn cứ Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024",  # pursuant to Decision 31/2024
     }
+    # In English: pursuant to Decision
     assert office.list_legal_basis_texts(today)[-1].startswith("Căn cứ Quyết định"), "laws come first"
-    assert [one.confirmed for one in office.bases if one.source == "Công báo"] == [True]
+    assert [one.confirmed for one in office.bases if one.source == "Công báo"] == [True]  # the gazette
 
 
 def test_only_overrides_are_stored_so_that_the_rest_follows_the_file():
@@ -163,6 +167,7 @@ def test_only_overrides_are_stored_so_that_the_rest_follows_the_file():
     effective = along.apply_province_overrides(overrides).overridable_details
     typed = replace(effective, standing_name="Ban Thi đua - Khen thưởng", place_name="Bắc Kạn")
     own = typed.extract_overrides(along.overridable_details, effective, overrides)
+    # In English: the awards board
     assert own == OwnOffice(standing_head_name="Nguyễn Văn A", standing_name="Ban Thi đua - Khen thưởng")
 
 
@@ -171,6 +176,7 @@ def test_only_overrides_are_stored_so_that_the_rest_follows_the_file():
     [
         (OwnOffice(standing_symbol="s n v"), SymbolFaulty, "standing_symbol"),
         (OwnOffice(committee_symbol="UBND/QĐ"), SymbolFaulty, "committee_symbol"),
+        # In English: pursuant to X
         (OwnOffice(bases=(OwnBasis("Căn cứ X", date(2025, 1, 1), date(2024, 1, 1)),)), PeriodReversed, ""),
         (OwnOffice(left_out=tuple(one.text for one in read_office_file("bac-kan").bases)), BasesMissing, "left_out"),
     ],

@@ -140,9 +140,11 @@ LONG_NAME = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
         (
             replace(GRANT, recipients=GRANT.recipients[1:2], total_vnd=2_700_000),
             (
+                # In English: to Ms Huyền, for an outstanding deed
                 "cho bà Nguyễn Thị Phượng Huyền, Sở Y tế, đã lập thành tích xuất sắc đột xuất",
+                # In English: the prize in figures and in words
                 "Tiền thưởng kèm theo: 2.700.000 đồng (Bằng chữ: Hai triệu bảy trăm nghìn đồng)",
-                "và cá nhân có tên tại Điều 1 chịu trách nhiệm",
+                "và cá nhân có tên tại Điều 1 chịu trách nhiệm",  # and the individual named in Article 1
             ),
         ),
         (
@@ -152,8 +154,9 @@ LONG_NAME = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
         (
             build_long_grant(recipients=400),
             (
-                "cho 400 tập thể đã hoàn thành",
-                "(Bằng chữ: Hai tỷ một trăm sáu mươi triệu đồng)",
+                "cho 400 tập thể đã hoàn thành",  # to 400 collectives
+                "(Bằng chữ: Hai tỷ một trăm sáu mươi triệu đồng)",  # 2,160,000,000 đồng in words
+                # In English: and the collectives on the attached list
                 "và các tập thể có tên tại danh sách kèm theo chịu trách nhiệm",
             ),
         ),
@@ -180,8 +183,8 @@ def test_a_certificate_states_for_what_each_is_honoured(kind):
     content = build_certificate_pages(replace(ISSUED, recipients=(told, of_before)), OFFICE_FILE, RULES, ON)
     read = pypdf.PdfReader(io.BytesIO(render_paper(content, kind).pdf))
     first, second = (strip_whitespace(page.extract_text()) for page in read.pages)
-    assert strip_whitespace("Đã dẫn đầu phong trào thi đua năm 2023") in first
-    assert strip_whitespace("Đã có thành tích xuất sắc trong phong trào thi đua") in second
+    assert strip_whitespace("Đã dẫn đầu phong trào thi đua năm 2023") in first  # led the movement in 2023
+    assert strip_whitespace("Đã có thành tích xuất sắc trong phong trào thi đua") in second  # excelled in the movement
 
 
 def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock():
@@ -191,7 +194,7 @@ def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock()
     pdf = render_paper(content, DocumentKind.CERTIFICATE_OVERPRINT).pdf
     lines = pypdf.PdfReader(io.BytesIO(pdf)).pages[0].extract_text().splitlines()
     assert lines[:2] == [LONG_NAME, "Sở Y tế"]
-    assert lines[5].startswith("Quyết định số"), "the merit has three lines"
+    assert lines[5].startswith("Quyết định số"), "the merit has three lines"  # Decision No.
 
 
 @pytest.mark.exhaustive
@@ -215,9 +218,10 @@ def test_every_template_has_a_picture():
 @pytest.mark.parametrize(
     ("merits", "printed"),
     [
+        # In English: saved a life; ran the ferry; ran the ferry. Article 2
         (["Đã cứu người.", "Đã chở đò."], ["đã cứu người;", "đã chở đò.Điều 2"]),
-        (["Đã cứu người."] * 2, ["đã cứu người, có tên"]),
-        (["Đã cứu người."], ["đã cứu người.Điều 2"]),
+        (["Đã cứu người."] * 2, ["đã cứu người, có tên"]),  # saved a life; saved a life, named
+        (["Đã cứu người."], ["đã cứu người.Điều 2"]),  # saved a life; saved a life. Article 2
     ],
 )
 def test_a_units_sentence_loses_its_full_stop_inside_the_decisions_sentence(merits, printed):

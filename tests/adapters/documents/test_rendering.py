@@ -86,9 +86,9 @@ def test_an_annex_bears_the_number_and_day_of_its_decision():
     given = pypdf.PdfReader(io.BytesIO(filled)).get_form_text_fields()
     assert given == {
         "Number": "2051/QĐ-UBND",
-        "Date": "Bắc Kạn, ngày 05 tháng 01 năm 2024",
+        "Date": "Bắc Kạn, ngày 05 tháng 01 năm 2024",  # Bắc Kạn, 5 January 2024
         "AnnexNumber": "2051/QĐ-UBND",
-        "AnnexDate": "ngày 05 tháng 01 năm 2024",
+        "AnnexDate": "ngày 05 tháng 01 năm 2024",  # 5 January 2024
         "Proof": None,
     }
 
@@ -109,8 +109,8 @@ def test_a_provinces_template_takes_the_place_of_ours_and_may_build_on_it(tmp_pa
         '#import "decree30.typ": *\n#show: paper\n#letterhead(facts.letterhead)\nMẫu của tỉnh', "utf-8"
     )
     rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, SIGNED_AT)
-    assert "Độc lập - Tự do - Hạnh phúc" in read_text(rendered)
-    assert "Mẫu của tỉnh" in read_text(rendered)
+    assert "Độc lập - Tự do - Hạnh phúc" in read_text(rendered)  # the national motto
+    assert "Mẫu của tỉnh" in read_text(rendered)  # the province's template
     assert set(rendered.places) == {"Number", "Date"}
 
 
@@ -119,7 +119,7 @@ def test_a_provinces_layout_serves_our_templates_too(tmp_path):
         '#import "built-in/decree30.typ": *\n#let authority(words) = [Thay: #words]', "utf-8"
     )
     rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, SIGNED_AT)
-    assert "Thay: CHỦ TỊCH ỦY BAN NHÂN DÂN" in read_text(rendered)
+    assert "Thay: CHỦ TỊCH ỦY BAN NHÂN DÂN" in read_text(rendered)  # on behalf of the chairman
 
 
 @pytest.mark.parametrize(
@@ -151,13 +151,13 @@ def test_concurrent_renderings_do_not_mix():
     alone = [render_paper(content) for content in contents]
     with ThreadPoolExecutor(4) as threads:
         assert list(threads.map(render_paper, contents)) == alone
-    assert all(f"Người ký số {nth}" in read_text(rendered) for nth, rendered in enumerate(alone))
+    assert all(f"Người ký số {nth}" in read_text(rendered) for nth, rendered in enumerate(alone))  # signer no.
 
 
 @pytest.mark.parametrize("sign", ["\x00", "\x07", "\u202e", "\u200b", "\ue000", "\ud800"])
 def test_invisible_characters_are_left_out(sign):
     rendered = render_paper({**DECISION, "authority": f"GIÁM{sign} ĐỐC"})
-    assert "GIÁM ĐỐC" in read_text(rendered)
+    assert "GIÁM ĐỐC" in read_text(rendered)  # director
 
 
 @pytest.mark.parametrize("sign", ["😀", "中"])

@@ -54,7 +54,7 @@ def test_an_added_key_closes_nothing_before_it_is_promoted(file):
         ("# nothing but a remark\n", "holds no key"),
         ("a1 c2hvcnQ=\n", "line 1"),
         ("a1 ?\n", "line 1"),
-        ("khóa " + "A" * 44 + "\n", "line 1"),
+        ("khóa " + "A" * 44 + "\n", "line 1"),  # key
     ],
 )
 def test_a_wrong_file_is_reported_in_one_sentence(file, text, told):

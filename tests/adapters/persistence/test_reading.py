@@ -59,10 +59,10 @@ def test_a_name_is_found_however_it_is_typed(database, typed):
     assert list_unit_ids(database, text=typed) == ["ban-dan-toc"]
 
 
-@pytest.mark.parametrize("typed", ["%", "vhxh_u", "\\", "đơn vị %"])
+@pytest.mark.parametrize("typed", ["%", "vhxh_u", "\\", "đơn vị %"])  # unit
 def test_special_sql_characters_are_matched_literally(sample_database, typed):
     assert list_unit_ids(sample_database, text=typed) == []
-    assert len(list_unit_ids(sample_database, text="đơn vị")) == 10
+    assert len(list_unit_ids(sample_database, text="đơn vị")) == 10  # unit
 
 
 def test_visibility_limits_what_is_read(sample_database):

@@ -51,7 +51,7 @@ def test_a_file_adds_an_award_to_every_pack_and_names_the_medal(tmp_path):
     packs = load_file(tmp_path, FILE).packs()
     assert all(one.award("citizen").is_own for one in packs)
     assert calculate_prize(packs[-1].award("citizen"), PERSON, packs[-1], TODAY) == 5_000_000
-    assert packs[-1].award("commemorative_medal").name_en == "Kỷ niệm chương “Vì Sơn Hà”"
+    assert packs[-1].award("commemorative_medal").name_en == "Kỷ niệm chương “Vì Sơn Hà”"  # a commemorative medal
 
 
 @pytest.mark.parametrize(

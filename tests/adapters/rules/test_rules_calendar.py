@@ -89,7 +89,7 @@ def test_what_the_package_swaps_is_not_taken_from_it(rule_files):
         ("vn", "swaps_known_to = 2026", "swaps_known_to = 2031", "calendar.swaps_known_to"),
         ("vn", 'citation = "Công văn 2450', 'source = "Công văn 2450', "swap[1].citation"),
         ("son-ha", "day = 2026-06-12", "day = 2036-06-12", "day_off[1].day"),
-        ("son-ha", 'name = "Làm bù"', 'name = ""', "day_worked[1].name"),
+        ("son-ha", 'name = "Làm bù"', 'name = ""', "day_worked[1].name"),  # a make-up working day
         ("son-ha", "[[day_off]]", "[[off]]", "off"),
     ],
 )

@@ -42,7 +42,7 @@ def test_a_year_is_judged_by_the_pack_in_force_when_it_has_closed(packs, year, p
 
 
 def test_the_reason_for_2023_names_the_transitional_article(packs):
-    assert "Điều 95" in packs.select_rulebook_for_year(2023).chosen_because
+    assert "Điều 95" in packs.select_rulebook_for_year(2023).chosen_because  # Article 95
 
 
 @pytest.mark.parametrize(

@@ -49,4 +49,4 @@ def test_the_packs_cite_the_law_at_all():
 def test_the_law_came_into_force_on_the_day_its_pack_begins():
     day = next(pack.valid_from for pack in load_rule_packs().list_source_packs() if pack.id == "2024-01")
     words = f"{day.day:02} tháng {day.month:02} năm {day.year}"
-    assert words in read_cited_text(f"{LAW} Điều 94 khoản 1")
+    assert words in read_cited_text(f"{LAW} Điều 94 khoản 1")  # Article 94, clause 1

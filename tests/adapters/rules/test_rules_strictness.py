@@ -113,8 +113,8 @@ confirmed = false
 @pytest.mark.parametrize(
     ("text", "less", "more", "article"),
     [
-        (BELOW, "3/4", "9/10", "Nghị định 98/2023/NĐ-CP Điều 30 khoản 7"),
-        (WORKERS, "1/2", "4/5", "Luật 06/2022/QH15 Điều 27 khoản 1"),
+        (BELOW, "3/4", "9/10", "Nghị định 98/2023/NĐ-CP Điều 30 khoản 7"),  # a decree's Article 30, clause 7
+        (WORKERS, "1/2", "4/5", "Luật 06/2022/QH15 Điều 27 khoản 1"),  # the law's Article 27, clause 1
     ],
 )
 def test_a_province_may_ask_for_more_than_the_state_and_not_for_less(rule_files, text, less, more, article):
@@ -132,7 +132,7 @@ def test_an_invented_quotation_is_not_taken_for_checked(rule_files):
     old = 'citation = "Theo mẫu 86/2025/QĐ-UBND tỉnh Bắc Ninh Điều 8 khoản 4; quy chế của Bắc Kạn chưa đọc"\nconfirmed = false'
     refusal = rule_files.catch_refusal_after_edit(OVERLAY, old, f"{invented}confirmed = true")
     assert refusal.key.endswith("phrase")
-    assert "Điều 26 khoản 1" in refusal.problem
+    assert "Điều 26 khoản 1" in refusal.problem  # Article 26, clause 1
 
 
 def test_an_overlay_that_is_not_there_is_refused(rule_files):

@@ -25,6 +25,7 @@ def parse_sheets(kind, book, **answers):
 
 
 def build_births(births, number_format):
+    # In English: LĐTT: Advanced Worker
     book = build_workbook(["Họ và tên", "Ngày sinh", "Đề nghị"], *(["Lê Văn An", one, "LĐTT"] for one in births))
     for (cell,) in book.active.iter_rows(min_row=2, min_col=2, max_col=2):
         cell.number_format = number_format
@@ -140,6 +141,7 @@ def test_a_name_is_the_same_whatever_its_list_puts_around_it(before, name, after
     assert pick_fields(parse_sheets("units", units), "name parent") == [f"{name}|{name}"]
 
 
+# In English: a kindergarten named 19 May
 @pytest.mark.parametrize("name", ["3M Việt Nam", "19-5 Mầm non", "34/QĐ-SYT", "H'Hen Niê"])
 def test_a_name_keeps_a_beginning_that_is_no_bullet(name):
     assert trim_name(name) == name
@@ -172,12 +174,13 @@ def test_a_carried_value_can_be_refused_for_its_rows_alone():
 @pytest.mark.parametrize(
     ("text", "kind"),
     [
-        ("Sở", "department"),
-        ("Xã", "commune"),
-        ("Bệnh viện", "institution"),
-        ("Đoàn thể", "association"),
-        ("Đơn vị sự nghiệp", "institution"),
+        ("Sở", "department"),  # department
+        ("Xã", "commune"),  # commune
+        ("Bệnh viện", "institution"),  # hospital
+        ("Đoàn thể", "association"),  # mass organisation
+        ("Đơn vị sự nghiệp", "institution"),  # public service unit
     ],
 )
 def test_a_units_kind_is_guessed_from_a_word(text, kind):
+    # In English: unit name and type
     assert pick_fields(parse_sheets("units", build_book(f"Tên đơn vị|Loại\nĐơn vị Một|{text}")), "kind") == [kind]

@@ -21,10 +21,13 @@ def read_nominee(cell, **answers):
 @pytest.mark.parametrize(
     "cell",
     [
+        # In English: specialist doctor; Assoc. Prof. Dr
         *("BS.CKI Vũ Thị Na", "BSCKII. Vũ Thị Na", "Bs CK1 Vũ Thị Na", "Th.S Vũ Thị Na", "PGS.TS.Vũ Thị Na"),
+        # In English: Ms, MSc; Meritorious Teacher, Dr; Comrade Lieutenant; Colonel
         *("Bà ThS. Vũ Thị Na", "NGƯT, TS Vũ Thị Na", "Đ/c Thượng uý Vũ Thị Na", "ĐẠI TÁ VŨ THỊ NA", "Chị Vũ Thị Na"),
+        # In English: Meritorious Physician, specialist doctor; MSc; specialist doctor
         *("Thầy thuốc ưu tú, Bác sỹ chuyên khoa II Vũ Thị Na", "Vũ Thị Na, ThS", "Vũ Thị Na (BSCKI)"),
-        *("Thiếu tá QNCN Vũ Thị Na", "KS. Vũ Thị Na - Trưởng phòng"),
+        *("Thiếu tá QNCN Vũ Thị Na", "KS. Vũ Thị Na - Trưởng phòng"),  # Major; engineer, head of division
     ],
 )
 def test_titles_are_taken_off_a_name_and_shown(cell):
@@ -43,7 +46,9 @@ def test_an_unusual_name_is_left_alone(cell):
 @pytest.mark.parametrize(
     "cell",
     [
+        # In English: two people, joined by "and"; (withdrawn)
         *("Lê Văn Bốn, Lê Văn Năm", "Lê An và Lê Ba", "Lê An\nLê Ba", "Lê Văn Bốn Lê Văn Năm", "Lê Văn Sáu (đã rút)"),
+        # In English: withdrawn; a given name alone; an unknown abbreviation; paediatrics (withdrawn)
         *("Lê Văn Sáu 1980", "Lê Văn Sáu đã rút", "Lê Văn Sáu?", "Sáu", "KTVT Lê Văn Sáu", "Khoa Nhi (đã rút)"),
         "Lê Văn Sáu (Trường Giang)",
     ],
@@ -57,10 +62,10 @@ def test_what_does_not_look_like_one_name_is_asked_about(cell):
 @pytest.mark.parametrize(
     ("cell", "answer", "read_as"),
     [
-        ("Ông Lê An, bà Lê Ba", "Ông Lê An; bà Lê Ba", ["Lê An|mr", "Lê Ba|ms"]),
+        ("Ông Lê An, bà Lê Ba", "Ông Lê An; bà Lê Ba", ["Lê An|mr", "Lê Ba|ms"]),  # Mr An, Ms Ba; Mr An; Ms Ba
         ("Ông Lê An, bà Lê Ba", "Lê An; Lê Ba", ["Lê An|mr", "Lê Ba|ms"]),
         ("Vincent van Dam", "Vincent van Dam", ["Vincent van Dam|"]),
-        ("Lê Văn Sáu (đã rút)", "-", []),
+        ("Lê Văn Sáu (đã rút)", "-", []),  # (withdrawn)
         ("JOHN MCCAIN", "John McCain", ["John McCain|"]),
     ],
 )
@@ -73,9 +78,11 @@ def test_the_typed_names_replace_the_cell_for_this_list_only(cell, answer, read_
 @pytest.mark.parametrize(
     ("cell", "typed", "read_as"),
     [
+        # In English: Ms, with two aliases, accountant
         ("Bà Vi Thị Na (Thu Na, Hồng Na), Kế toán", "Vi Thị Na", "Vi Thị Na|ms|Kế toán|"),
+        # In English: Ms, a digit in the name, accountant; doctor
         ("Bà Vi Thị N4, Kế toán", "Vi Thị Na, Bác sĩ", "Vi Thị Na|ms|Bác sĩ|"),
-        ("Ông Đoàn Minh Khiêm, Kế toán", "", "Đoàn Minh Khiêm|mr|Kế toán|"),
+        ("Ông Đoàn Minh Khiêm, Kế toán", "", "Đoàn Minh Khiêm|mr|Kế toán|"),  # Mr, accountant
         ("Vi Thị Na?, Khoa Nội", "Vi Thị Na", "Vi Thị Na|||Khoa Nội"),
     ],
 )
@@ -88,9 +95,11 @@ def test_a_nominee_keeps_the_post_and_workplace_beside_the_name(cell, typed, rea
 @pytest.mark.parametrize(
     ("cells", "unused"),
     [
+        # In English: engineer, head of division; doctor; head of division
         ("KS. Vũ Thị Na - Trưởng phòng|Bác sĩ|Sở Y tế|1980", ("Trưởng phòng",)),
+        # In English: paediatrics; treatment wing; treatment wing
         ("Khoa Nhi|Khối điều trị|Bệnh viện A|1980", ("Khối điều trị", "1980")),
-        ("Bà Vũ Thị Na|Bác sĩ, Sở Y tế|Sở Y tế|1980", ()),
+        ("Bà Vũ Thị Na|Bác sĩ, Sở Y tế|Sở Y tế|1980", ()),  # Ms; doctor
     ],
 )
 def test_the_words_that_a_nomination_does_not_use_are_noted(cells, unused):
@@ -99,8 +108,10 @@ def test_the_words_that_a_nomination_does_not_use_are_noted(cells, unused):
 
 
 def test_a_mark_that_is_no_tick_is_asked_about_for_its_column():
+    # In English: LĐTT: Advanced Worker
     book = build_book("STT|Họ và tên|Nữ|Bằng khen|LĐTT\n1|Đỗ Thị An|1980|x|2023\n2|Đỗ Thị Ba|1/2/1981|2023|không")
     asked = list_open_questions(parse_book("proposals", book))
+    # In English: Advanced Worker; certificate of merit
     assert asked == [("award_id", "LĐTT → 2023"), ("award_id", "Bằng khen → 2023")]
     answers = {"award_id": {"LĐTT → 2023": "-", "Bằng khen → 2023": MERIT}}
     filled = parse_book("proposals", book, SpreadsheetMapping(answers=answers))
@@ -115,7 +126,9 @@ def test_people_are_found_by_their_names_whatever_the_heading():
 
 
 @pytest.mark.parametrize(
-    ("heading", "read_as"), [("Gương điển hình", "Ngô Văn Thắng|Khoa Nhi"), ("Người đại diện", "Khoa Nhi|")]
+    # In English: exemplar; representative
+    ("heading", "read_as"),
+    [("Gương điển hình", "Ngô Văn Thắng|Khoa Nhi"), ("Người đại diện", "Khoa Nhi|")],
 )
 def test_a_column_of_people_is_the_nominee_unless_they_stand_for_their_unit(heading, read_as):
     book = build_book(f"TT|Đơn vị|{heading}|Đề nghị\n1|Khoa Nhi|NGÔ VĂN THẮNG|Giấy khen")

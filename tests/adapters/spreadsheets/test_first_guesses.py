@@ -13,22 +13,23 @@ WORKER, FIGHTER = "advanced_worker", "grassroots_emulation_fighter"
 @pytest.mark.parametrize(
     ("headings", "cells", "merged", "honorific"),
     [
-        ("Họ và tên|", "Nông Thị|Huệ", ["B1:C1"], ""),
+        ("Họ và tên|", "Nông Thị|Huệ", ["B1:C1"], ""),  # full name
         ("Họ và tên|", "Nông Thị|Huệ", [], ""),
-        ("Họ đệm|Tên", "Nông Thị|Huệ", [], ""),
-        ("Họ và tên đệm|Tên", "Nông Thị|Huệ", [], ""),
-        ("Họ|Tên đệm|Tên", "Nông|Thị|Huệ", [], ""),
+        ("Họ đệm|Tên", "Nông Thị|Huệ", [], ""),  # family and middle name; given name
+        ("Họ và tên đệm|Tên", "Nông Thị|Huệ", [], ""),  # family and middle name; given name
+        ("Họ|Tên đệm|Tên", "Nông|Thị|Huệ", [], ""),  # family; middle; given name
         ("Họ và tên|", "Bà|Nông Thị Huệ", ["B1:C1"], "ms"),
-        ("Họ và tên||", "Bà|Nông Thị|Huệ", ["B1:D1"], "ms"),
-        ("|Họ và tên", "Bà|Nông Thị Huệ", [], "ms"),
-        ("Họ và tên", "Bà: Nông Thị Huệ", [], "ms"),
-        ("Họ và tên", "Đ/c Nông Thị Huệ", [], ""),
-        ("Họ và tên|Giới tính", "Nông Thị Huệ|Nữ", [], "ms"),
+        ("Họ và tên||", "Bà|Nông Thị|Huệ", ["B1:D1"], "ms"),  # full name
+        ("|Họ và tên", "Bà|Nông Thị Huệ", [], "ms"),  # full name
+        ("Họ và tên", "Bà: Nông Thị Huệ", [], "ms"),  # full name
+        ("Họ và tên", "Đ/c Nông Thị Huệ", [], ""),  # full name; Comrade
+        ("Họ và tên|Giới tính", "Nông Thị Huệ|Nữ", [], "ms"),  # full name; sex
+        # In English: full name, post, workplace; Ms, specialist in division A
         ("Họ và tên, chức vụ, đơn vị công tác", "Bà Nông Thị Huệ, Chuyên viên Phòng A", [], "ms"),
     ],
 )
 def test_a_name_is_read_whole_and_alone(headings, cells, merged, honorific):
-    book = build_book(f"STT|{headings}|Hình thức khen thưởng\n1|{cells}|LĐTT", *merged)
+    book = build_book(f"STT|{headings}|Hình thức khen thưởng\n1|{cells}|LĐTT", *merged)  # LĐTT: Advanced Worker
     assert pick_fields(parse_book("proposals", book), "subject_name honorific") == [f"Nông Thị Huệ|{honorific}"]
 
 
@@ -120,12 +121,12 @@ def test_every_award_of_a_row_is_proposed(name):
 @pytest.mark.parametrize(
     ("text", "award"),
     [
-        ("Giấy khen của Giám đốc Sở Văn hóa, Thể thao và Du lịch", "letter_of_praise"),
-        ("Bằng khen của Chủ tịch UBND tỉnh Bắc Kạn", MERIT),
-        ("BK Thủ tướng Chính phủ", "prime_minister_certificate_of_merit"),
-        ("Huân chương Lao động hạng ba", "state_order"),
-        ("Bằng khen của Bộ Y tế", ""),
-        ("Bằng khen của Tỉnh ủy", ""),
+        ("Giấy khen của Giám đốc Sở Văn hóa, Thể thao và Du lịch", "letter_of_praise"),  # a director's letter of praise
+        ("Bằng khen của Chủ tịch UBND tỉnh Bắc Kạn", MERIT),  # the provincial chairman's certificate of merit
+        ("BK Thủ tướng Chính phủ", "prime_minister_certificate_of_merit"),  # the Prime Minister's certificate of merit
+        ("Huân chương Lao động hạng ba", "state_order"),  # Labour Order, third class
+        ("Bằng khen của Bộ Y tế", ""),  # a ministry's certificate of merit
+        ("Bằng khen của Tỉnh ủy", ""),  # the provincial Party's certificate of merit
     ],
 )
 def test_an_award_is_known_with_its_giver_or_asked_about(text, award):
@@ -136,24 +137,24 @@ def test_an_award_is_known_with_its_giver_or_asked_about(text, award):
 @pytest.mark.parametrize(
     ("post", "workplace", "occupation"),
     [
-        ("Giám đốc", "", "department_leader"),
-        ("Phó Giám đốc", "Trung tâm Y tế Ba Bể", "other_leader"),
-        ("Giám đốc", "Công ty Dược", "entrepreneur"),
-        ("Giám đốc", "Nhà máy nước", ""),
-        ("Chánh Thanh tra", "", "other_leader"),
-        ("Thanh tra viên", "", "worker"),
-        ("Q. Trưởng phòng", "", "other_leader"),
+        ("Giám đốc", "", "department_leader"),  # director
+        ("Phó Giám đốc", "Trung tâm Y tế Ba Bể", "other_leader"),  # deputy director; a health centre
+        ("Giám đốc", "Công ty Dược", "entrepreneur"),  # director; a drug company
+        ("Giám đốc", "Nhà máy nước", ""),  # director; waterworks
+        ("Chánh Thanh tra", "", "other_leader"),  # chief inspector
+        ("Thanh tra viên", "", "worker"),  # inspector
+        ("Q. Trưởng phòng", "", "other_leader"),  # acting head of division
         ("PTP", "", "other_leader"),
-        ("Chủ tịch UBND xã", "", "other_leader"),
-        ("Kế toán trưởng", "", "other_leader"),
-        ("Bác sỹ CKI, Trưởng khoa Nội", "", "other_leader"),
-        ("Bác sĩ CKII, Giám đốc Bệnh viện", "", "other_leader"),
-        ("Trưởng ban Dân tộc", "", "department_leader"),
-        ("Điều dưỡng", "Trạm Y tế xã Nam Mẫu", "worker"),
+        ("Chủ tịch UBND xã", "", "other_leader"),  # chairman of a commune
+        ("Kế toán trưởng", "", "other_leader"),  # chief accountant
+        ("Bác sỹ CKI, Trưởng khoa Nội", "", "other_leader"),  # doctor, head of internal medicine
+        ("Bác sĩ CKII, Giám đốc Bệnh viện", "", "other_leader"),  # doctor, hospital director
+        ("Trưởng ban Dân tộc", "", "department_leader"),  # head of the ethnic affairs board
+        ("Điều dưỡng", "Trạm Y tế xã Nam Mẫu", "worker"),  # nurse; a commune's clinic
     ],
 )
 def test_a_post_and_a_workplace_give_the_occupation(post, workplace, occupation):
-    text = f"Họ tên|Chức vụ|Đơn vị công tác|Danh hiệu\nLê Văn An|{post}|{workplace}|LĐTT"
+    text = f"Họ tên|Chức vụ|Đơn vị công tác|Danh hiệu\nLê Văn An|{post}|{workplace}|LĐTT"  # LĐTT: Advanced Worker
     [row] = parse_book("proposals", build_book(text)).rows
     found = [row.values[name] for name in ("post", "address", "occupation")]
     assert found == [post, workplace, occupation]
@@ -177,10 +178,10 @@ def test_groups_and_names_tell_collectives_from_people():
 
 
 def test_a_short_list_is_not_mistaken_for_ticks_or_groups():
-    [row] = parse_book("proposals", build_book("TT|Họ tên|Danh hiệu\n1|Lê Văn An|LĐTT")).rows
+    [row] = parse_book("proposals", build_book("TT|Họ tên|Danh hiệu\n1|Lê Văn An|LĐTT")).rows  # LĐTT: Advanced Worker
     assert row.values["subject_kind"] == "individual"
     filled = parse_book("proposals", build_book("Đề nghị Giấy khen\nTT|Tên tập thể\n1|Tập thể cơ quan Sở"))
-    assert pick_fields(filled, "subject_name") == ["Tập thể cơ quan Sở"]
+    assert pick_fields(filled, "subject_name") == ["Tập thể cơ quan Sở"]  # the department's staff as a collective
 
 
 def test_a_group_does_not_inherit_the_award_of_the_one_before():
@@ -196,12 +197,13 @@ def test_ditto_marks_and_merged_headings_are_read():
         2|Ma Văn Khải|1979||nt|-nt-|\""""
     book = build_book(text, "A1:A2", "B1:B2", "C1:D1", "E1:E2")
     assert pick_fields(parse_book("proposals", book), "honorific post award_id summary") == [
-        f"{honorific}|Chuyên viên|{WORKER}|Làm tốt" for honorific in ("ms", "mr")
+        f"{honorific}|Chuyên viên|{WORKER}|Làm tốt"
+        for honorific in ("ms", "mr")  # specialist; did well
     ]
 
 
 def test_hidden_and_struck_rows_are_skipped_until_they_are_ticked():
-    book = build_book("Họ tên|Danh hiệu\nLê Văn An|LĐTT\nLê Văn Ba|LĐTT\nLê Văn Tư|LĐTT")
+    book = build_book("Họ tên|Danh hiệu\nLê Văn An|LĐTT\nLê Văn Ba|LĐTT\nLê Văn Tư|LĐTT")  # LĐTT: Advanced Worker
     book.copy_worksheet(book.active).sheet_state = "hidden"
     book.active.row_dimensions[3].hidden = True
     book.active["A4"].font = Font(strike=True)
@@ -221,7 +223,7 @@ def test_corrected_headings_and_answers_serve_for_the_next_list():
     assert [(one.text, one.rows) for one in asked if one.text] == [("Loại A", 2), ("Loại B", 1)]
     answers = {"award_id": {"Loại A": WORKER, "Loại B": "-"}, "summary": {"": "Tốt"}}
     filled = parse_book("proposals", build_book(text), SpreadsheetMapping((table,), answers))
-    assert pick_fields(filled, "award_id summary") == [f"{WORKER}|Tốt"] * 2
+    assert pick_fields(filled, "award_id summary") == [f"{WORKER}|Tốt"] * 2  # good
     saved = filled.collect_reusable_corrections()
     later = parse_book("proposals", build_book("Mục xin|Người\nLoại A|Hà Thị Mai"), saved=saved)
     assert pick_fields(later, "subject_name award_id summary") == [f"Hà Thị Mai|{WORKER}|"]
@@ -263,8 +265,8 @@ UNIT_LISTS = {
 @pytest.mark.parametrize("name", UNIT_LISTS)
 def test_only_units_become_units(name):
     assert pick_fields(parse_book("units", build_book(UNIT_LISTS[name])), "name bloc place") == [
-        "UBND xã Nà Pán|Khối thi đua Phía bắc|leader",
-        "UBND xã Pác Nghè|Khối thi đua Phía bắc|",
+        "UBND xã Nà Pán|Khối thi đua Phía bắc|leader",  # a commune in the northern bloc
+        "UBND xã Pác Nghè|Khối thi đua Phía bắc|",  # a commune in the northern bloc
     ]
 
 
@@ -275,6 +277,7 @@ def test_a_cell_cannot_become_thousands_of_entries():
 
 def test_a_bloc_of_schools_is_not_a_bloc_leader():
     text = "STT|Tên đơn vị|Ghi chú\nI|Khối Trường THPT\n1|Trường A|Khối trường học"
+    # In English: the bloc of high schools
     assert pick_fields(parse_book("units", build_book(text)), "bloc place") == ["Khối Trường THPT|"]
 
 
@@ -293,9 +296,11 @@ def test_a_role_and_its_unit_stand_in_one_column_or_in_two():
     ]
 
 
+# In English: health department; records clerk; records clerk, health department
 @pytest.mark.parametrize("cells", ["Sở Y tế|Văn thư", "|Văn thư, Sở Y tế"])
 def test_the_clerk_of_a_department_is_not_made_the_clerk_of_the_province(cells):
     filled = parse_book("people", build_book(f"Họ tên|Đơn vị|Vai trò\nHà Thị Tư|{cells}"))
+    # In English: records clerk, health department
     assert [(one.text, one.value) for one in filled.questions] == [("Văn thư, Sở Y tế", "")]
 
 
@@ -337,11 +342,11 @@ def test_lists_side_by_side_are_tables_of_their_own_under_a_shared_title(gap):
         II. Chiến sĩ thi đua cơ sở
         1|La Văn Du|Lái xe{gap}2|La Văn Em|Kế toán"""
     assert pick_fields(parse_book("proposals", build_book(text)), "subject_name post award_id") == [
-        f"La Văn An|Lái xe|{WORKER}",
-        f"La Văn Bảo|Lái xe|{WORKER}",
-        f"La Văn Du|Lái xe|{FIGHTER}",
-        f"La Văn Cư|Văn thư|{WORKER}",
-        f"La Văn Em|Kế toán|{FIGHTER}",
+        f"La Văn An|Lái xe|{WORKER}",  # driver
+        f"La Văn Bảo|Lái xe|{WORKER}",  # driver
+        f"La Văn Du|Lái xe|{FIGHTER}",  # driver
+        f"La Văn Cư|Văn thư|{WORKER}",  # records clerk
+        f"La Văn Em|Kế toán|{FIGHTER}",  # accountant
     ]
 
 
@@ -363,6 +368,7 @@ def test_a_name_heading_may_be_divided_before_its_last_word():
     "remark", ["Không xét (nghỉ quá 3 tháng)", "Không xét do nghỉ ốm", "(Đã rút)", "Xin rút, lý do cá nhân"]
 )
 def test_a_remark_withdraws_a_row_also_with_its_reason(remark):
+    # In English: LĐTT: Advanced Worker
     filled = parse_book("proposals", build_book(f"Họ tên|Danh hiệu|Ghi chú\nLa Văn Sơn|LĐTT|{remark}"))
     assert (filled.rows, filled.tables[0].rows[1].reason) == ((), "withdrawn")
 
@@ -370,11 +376,12 @@ def test_a_remark_withdraws_a_row_also_with_its_reason(remark):
 @pytest.mark.parametrize(
     ("award", "giver", "award_id"),
     [
-        ("Bằng khen", "Bộ Y tế", ""),
-        ("Bằng khen UBND tỉnh", "Bộ Y tế", ""),
-        ("Bằng khen", "UBND tỉnh", MERIT),
+        ("Bằng khen", "Bộ Y tế", ""),  # certificate of merit; Ministry of Health
+        ("Bằng khen UBND tỉnh", "Bộ Y tế", ""),  # the province's certificate of merit; Ministry of Health
+        ("Bằng khen", "UBND tỉnh", MERIT),  # certificate of merit; provincial People's Committee
+        # In English: certificate of merit; The Prime Minister
         ("Bằng khen", "Thủ tướng Chính phủ", "prime_minister_certificate_of_merit"),
-        ("CSTĐ cơ sở", "Giám đốc Sở", FIGHTER),
+        ("CSTĐ cơ sở", "Giám đốc Sở", FIGHTER),  # Grassroots Emulation Fighter; department director
     ],
 )
 def test_the_column_of_the_awarding_body_decides_which_award_is_proposed(award, giver, award_id):

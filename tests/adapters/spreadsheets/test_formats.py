@@ -42,7 +42,7 @@ def list_struck_rows(page):
 def test_xlsx_marks_hidden_sheets_and_hidden_or_struck_rows():
     struck = InlineFont(strike=True)
     book = build_workbook(
-        [1, "Nông Thị Huệ", "LĐTT"],
+        [1, "Nông Thị Huệ", "LĐTT"],  # LĐTT: Advanced Worker
         [2, "Ma Văn Khải", "LĐTT"],
         [3, "Lý Văn Sùng", "LĐTT"],
         [4, CellRichText(TextBlock(struck, "Hà Thị Mận")), "LĐTT"],
@@ -116,7 +116,7 @@ def test_a_workbook_with_faults_that_excel_tolerates_is_read_with_its_formatting
 def test_a_workbook_that_xlrd_refuses_is_read_without_its_formatting():
     cell_style, unknown_font = 0xE0, (1, 0x7F)
     [page] = read_sheets(set_xls_flags({cell_style: unknown_font}))
-    assert list_texts(page)[1] == ["Nguyễn Thị Lan", "LĐTT", "01/07/2026"]
+    assert list_texts(page)[1] == ["Nguyễn Thị Lan", "LĐTT", "01/07/2026"]  # Advanced Worker
     assert (page.merged, page.lacks_formatting) == (((2, 2, 4, 2),), True)
 
 
@@ -143,7 +143,7 @@ def test_each_table_of_a_word_file_is_a_worksheet():
     table = document.add_table(4, 3)
     table.cell(0, 0).merge(table.cell(0, 1)).text = "Họ và tên"
     table.cell(0, 2).text = "Danh hiệu"
-    table.cell(1, 2).merge(table.cell(2, 2)).text = "LĐTT"
+    table.cell(1, 2).merge(table.cell(2, 2)).text = "LĐTT"  # LĐTT: Advanced Worker
     table.cell(1, 0).text = "Nông Thị"
     table.cell(1, 0).add_paragraph("Huệ")
     table.cell(2, 0).paragraphs[0].add_run("Ma Văn Khải").font.strike = True
@@ -151,8 +151,8 @@ def test_each_table_of_a_word_file_is_a_worksheet():
     letterhead, page = read_sheets(save_document(document))
     assert list_texts(letterhead) == [["SỞ Y TẾ"]]
     assert list_texts(page) == [
-        ["DANH SÁCH"],
-        ["Họ và tên", "Danh hiệu"],
+        ["DANH SÁCH"],  # list
+        ["Họ và tên", "Danh hiệu"],  # full name; title
         ["Nông Thị\nHuệ", "LĐTT"],
         ["Ma Văn Khải"],
         ["Lý Văn Sùng"],
@@ -173,7 +173,7 @@ def test_a_word_file_without_a_table_is_refused_with_that_cause():
         ('a,b\nc,"d;\ne;\nf;"\n', [["a", "b"], ["c", "d;\ne;\nf;"]]),
         ("a, b;c\nd, e;1,5\n", [["a, b", "c"], ["d, e", "1,5"]]),
         ('a\tb\nc\t"\nd\t"\n', [["a", "b"], ["c", '"'], ["d", '"']]),
-        ("Ai?,Sao?\nLan,đã nộp chưa?", [["Ai?", "Sao?"], ["Lan", "đã nộp chưa?"]]),
+        ("Ai?,Sao?\nLan,đã nộp chưa?", [["Ai?", "Sao?"], ["Lan", "đã nộp chưa?"]]),  # submitted yet?
     ],
     ids=["cells of several lines", "commas in cells", "ditto marks", "questions"],
 )
@@ -197,10 +197,11 @@ def test_a_csv_that_lost_its_accents_is_refused_with_that_cause(encoding):
 @pytest.mark.parametrize(
     "content",
     [
-        build_xlsx(["Nguyeãn Vaên Löûa", "Hoà", "Sôû Y teá"]),
+        build_xlsx(["Nguyeãn Vaên Löûa", "Hoà", "Sôû Y teá"]),  # "Sở Y tế" in the VNI encoding
+        # In English: a name in the TCVN3 encoding; "Sở Y tế" in the TCVN3 encoding
         build_xlsx(["NguyÔn V¨n Löa", "Hå", "Së Y tÕ"]),
-        "Nguyeãn Vaên Löûa,Hoà,Sôû Y teá".encode("cp1252"),
-        "NguyÔn V¨n Löa,Hå,Së Y tÕ".encode("cp1252"),
+        "Nguyeãn Vaên Löûa,Hoà,Sôû Y teá".encode("cp1252"),  # the VNI encoding
+        "NguyÔn V¨n Löa,Hå,Së Y tÕ".encode("cp1252"),  # the TCVN3 encoding
     ],
     ids=["VNI", "TCVN3", "VNI as CSV", "TCVN3 as CSV"],
 )

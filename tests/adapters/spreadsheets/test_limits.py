@@ -71,6 +71,6 @@ def test_a_sheet_of_nothing_but_headings_is_refused(monkeypatch):
     def find(text):
         return table_finding.find_tables(read_worksheets(BytesIO(text.encode())), name)
 
-    assert len(find("TT,Họ và tên\n" + "1,Lê Thị Huệ\n" * 50)[0].rows) == 51
+    assert len(find("TT,Họ và tên\n" + "1,Lê Thị Huệ\n" * 50)[0].rows) == 51  # no., full name
     with pytest.raises(FileUnusable, match="too_many_headings"):
         find("TT,Họ và tên\n" * 50)

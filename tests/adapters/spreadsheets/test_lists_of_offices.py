@@ -38,7 +38,7 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
         first.append([None, None, "Hình thức khen thưởng", "Thành tích"])
         first.append([1, 2, 3, 4, 5])
         first.append(["I", "Khoa Ngoại"])
-        first.append([1, "Nguyễn Thị Lan", "LĐTT", "Mổ 300 ca"])
+        first.append([1, "Nguyễn Thị Lan", "LĐTT", "Mổ 300 ca"])  # LĐTT: Advanced Worker
         first.append([2, "1. Trần Văn Bình", None, "Trực 40 đêm"])
         first.append(["II. Khoa Nội"])
         first.append([3, "Lê Thị Hoa", "Chiến sỹ thi đua cơ sở", "Hai sáng kiến", "vắng"])
@@ -53,11 +53,12 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
 
     filled = parse_list(build_workbook_file(fill))
     assert [(*one.values.values(), one.faults) for one in filled.rows] == [
-        ("Nguyễn Thị Lan", "advanced_worker", "Mổ 300 ca", []),
-        ("Trần Văn Bình", "advanced_worker", "Trực 40 đêm", []),
-        ("Lê Thị Hoa", "grassroots_emulation_fighter", "Hai sáng kiến", []),
-        ("Ma Văn Tú", "advanced_worker", "Đỡ đẻ 12 ca", []),
+        ("Nguyễn Thị Lan", "advanced_worker", "Mổ 300 ca", []),  # 300 operations
+        ("Trần Văn Bình", "advanced_worker", "Trực 40 đêm", []),  # 40 night shifts
+        ("Lê Thị Hoa", "grassroots_emulation_fighter", "Hai sáng kiến", []),  # two initiatives
+        ("Ma Văn Tú", "advanced_worker", "Đỡ đẻ 12 ca", []),  # 12 deliveries
     ]
+    # In English: a section heading; total: 3 people; head of the unit
     assert list_skipped(filled) == ["I Khoa Ngoại", "II. Khoa Nội", "Tổng cộng: 03 người", "THỦ TRƯỞNG ĐƠN VỊ"]
 
 
@@ -75,6 +76,7 @@ def test_what_stands_below_a_list_of_units_founds_none():
         ),
         UNITS,
     )
+    # In English: a power corporation; the provincial police
     assert [one.values["name"] for one in filled.rows] == ["Sở Y tế", "Tổng công ty Điện lực", "Công an tỉnh"]
     assert len(list_skipped(filled)) == 3
 
@@ -93,7 +95,7 @@ def test_a_cell_is_what_a_person_sees():
             ("G", "#N/A", "General"),
             ("H", "=1+1", "General"),
         ):
-            page.append([name, "LĐTT", value])
+            page.append([name, "LĐTT", value])  # LĐTT: Advanced Worker
             page.cell(page.max_row, 3).number_format = shown
         page["C7"].font = Font(name=".VnTime")
 
@@ -103,8 +105,8 @@ def test_a_cell_is_what_a_person_sees():
         "98,5%",
         "17,3",
         "0912345678",
-        "Dòng một\nDòng hai",
-        "Hoàn thành",
+        "Dòng một\nDòng hai",  # line one, line two
+        "Hoàn thành",  # completed
     ]
     assert [one.faults[0].sentence for one in rows[6:]] == ["cell_fault.error", "cell_fault.formula"]
 
@@ -122,7 +124,7 @@ def build_opendocument() -> bytes:
     rows = (
         "<table:table-row>",
         *map(cell, ("Họ tên", "Hình thức khen thưởng", "Thành tích")),
-        f"</table:table-row><table:table-row>{cell('Lan')}{cell('LĐTT')}{cell('98%', share)}",
+        f"</table:table-row><table:table-row>{cell('Lan')}{cell('LĐTT')}{cell('98%', share)}",  # LĐTT: Advanced Worker
         '</table:table-row><table:table-row table:number-rows-repeated="1048574">',
         '<table:table-cell table:number-columns-repeated="16384"/></table:table-row>',
     )
@@ -169,8 +171,8 @@ def test_a_workbook_of_excel_97_is_read_with_its_fonts_merged_cells_and_formats(
 @pytest.mark.parametrize(
     ("typed", "font", "seen"),
     [
-        ("NguyÔn ThÞ Lan", ".VnTime", "Nguyễn Thị Lan"),
-        ("Së Y tÕ", ".VnTimeH", "SỞ Y TẾ"),
+        ("NguyÔn ThÞ Lan", ".VnTime", "Nguyễn Thị Lan"),  # a name in the TCVN3 encoding
+        ("Së Y tÕ", ".VnTimeH", "SỞ Y TẾ"),  # "Sở Y tế" in the TCVN3 encoding
         ("Nguyeãn Thò Höôøng", "VNI-Times", "Nguyễn Thị Hường"),
         ("Nguyễn Thị Lan", "Times New Roman", "Nguyễn Thị Lan"),
     ],
@@ -180,11 +182,12 @@ def test_old_fonts_are_read_as_they_draw(typed, font, seen):
 
 
 def test_what_lacks_for_want_of_its_column_names_the_column():
+    # In English: LĐTT: Advanced Worker
     [row] = parse_list(build_table_file(["Họ tên", "Hình thức khen thưởng"], ["Lan", "LĐTT"])).rows
-    assert row.build_cell_error("deed", "fault.missing").facts == {"column": "Thành tích"}
+    assert row.build_cell_error("deed", "fault.missing").facts == {"column": "Thành tích"}  # achievement
 
 
 def test_a_name_is_one_line_and_a_number_alone_is_nobody():
     filled = parse_list(build_table_file(["TT", "Tên đơn vị"], [1, "Sở Khoa học\nvà Công nghệ"], [2], ["Hết"]), UNITS)
     assert [one.values["name"] for one in filled.rows] == ["Sở Khoa học và Công nghệ"]
-    assert list_skipped(filled) == ["Hết"]
+    assert list_skipped(filled) == ["Hết"]  # the end

@@ -18,7 +18,7 @@ SITTING = replace(new_sitting((new_nomination(),)), opinions=(OPINION,))
 def test_before_the_count_one_sees_who_answered_and_not_what(tally):
     voting = replace(SITTING, stage=SittingStage.VOTING, tally=tally)
     (visible,) = hide_uncounted_opinions(voting).opinions
-    assert visible == Opinion("uv-4", "Ủy viên 4", {}, NOW, remark="")
+    assert visible == Opinion("uv-4", "Ủy viên 4", {}, NOW, remark="")  # member 4
 
 
 @pytest.mark.parametrize("stage", [SittingStage.TIED, SittingStage.CONCLUDED])

@@ -141,7 +141,7 @@ def test_a_bloc_waits_for_its_leader_to_break_the_tie_and_may_report_afterwards(
     assert step.state.stage is RoundStage.COUNTED
     assert step.state.tally is not None
     assert list_results(step.state.tally) == ["tie_lost", "carried"]
-    assert (step.entry.tag, step.entry.reason) == ("bloc:ballot:tie_broken", "Nổi trội hơn")
+    assert (step.entry.tag, step.entry.reason) == ("bloc:ballot:tie_broken", "Nổi trội hơn")  # more outstanding
     assert step.entry.facts[get_candidate_id(1)].endswith("carried")
 
 

@@ -77,8 +77,9 @@ def test_a_chairman_who_was_not_in_office_on_the_day_is_not_called_unassigned():
     assert get_signer_on_date(newly, PROVINCE, TODAY).role is Role.CHAIRMAN
     with pytest.raises(NoLiveAssignment) as refusal:
         get_signer_on_date(newly, PROVINCE, TODAY - DAY)
+    # In English: day; does not hold the role
     assert catch_refusal_message(refusal).startswith(f"Ngày {TODAY - DAY:%d/%m/%Y}, {newly.name} không giữ vai trò")
-    assert "phân công" not in catch_refusal_message(refusal)
+    assert "phân công" not in catch_refusal_message(refusal)  # signing authority
 
 
 def test_who_left_office_during_the_day_may_have_signed_on_it():
@@ -95,4 +96,5 @@ def test_an_assignment_revoked_before_it_began_does_not_cover_a_paper_of_that_da
     ended = revoke_assignment(coming, build_act(CHAIRMAN, "away")).state
     with pytest.raises(NoLiveAssignment) as refusal:
         with_paper_signer_and_capacity(build_decision(), vice, ended, TODAY)
+    # In English: day; has no signing authority
     assert catch_refusal_message(refusal).startswith(f"Ngày {TODAY:%d/%m/%Y}, {vice.name} không có phân công")

@@ -41,4 +41,4 @@ def test_post_unit_and_merit_are_corrected_too_each_by_the_latest_that_says_it()
     first, later = corrects(post="Phó phòng", merit=DUTY), corrects(post="Trưởng phòng")
     after = apply_later_decisions(granted, [first, later]).standing[1]
     assert (after.name, after.unit_name) == ("Lê Thị Hạnh", "Sở Y tế")
-    assert (after.particulars.post, after.merit) == ("Trưởng phòng", DUTY)
+    assert (after.particulars.post, after.merit) == ("Trưởng phòng", DUTY)  # head of division

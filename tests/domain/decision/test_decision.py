@@ -148,6 +148,7 @@ def test_the_audit_log_names_whoever_is_printed_under_another_name():
     renamed = (replace(first, unit_name="Sở Nội vụ mới"), *others)
     step = prepare_decision(BEFORE_VICE, VICE, build_assignment(), renamed)
     assert step.state.recipients == renamed
+    # In English: the new Department of Home Affairs
     assert step.entry.facts == {"sha256": PREPARED_FILE.sha256, "n1": "Sở Nội vụ mới"}
 
 

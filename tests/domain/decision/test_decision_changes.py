@@ -74,8 +74,9 @@ def test_the_last_name_is_not_left_out_but_the_draft_sent_back():
 
 def test_the_standing_body_words_a_merit_within_the_room_of_the_certificate():
     all_of_them = apply_request(LAID, WordMerit(STANDING_OFFICER, " Đã vượt  mọi\nchỉ tiêu ")).state
-    assert {one.merit for one in all_of_them.standing} == {"Đã vượt mọi chỉ tiêu"}
+    assert {one.merit for one in all_of_them.standing} == {"Đã vượt mọi chỉ tiêu"}  # exceeded every target
     one = apply_request(all_of_them, WordMerit(STANDING_OFFICER, "Đã cứu người", ("n2",))).state
+    # In English: exceeded every target; saved a life
     assert [one.merit for one in one.standing] == ["Đã vượt mọi chỉ tiêu", "Đã cứu người"]
     assert hash_decision_content(one) != hash_decision_content(all_of_them), "whoever read it reads it again"
     with pytest.raises(errors.MeritTooLong):

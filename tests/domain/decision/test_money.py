@@ -91,10 +91,10 @@ def test_only_the_money_of_titles_is_compared():
 @pytest.mark.parametrize(
     ("order", "sum_vnd"),
     [
-        ("“Huân chương Lao động” hạng Nhất", 45_540_000),
-        ("“Huân chương Lao động” hạng Nhì", 37_950_000),
-        ("“Huân chương Lao động” hạng Ba", 22_770_000),
-        ("“Huân chương Hữu nghị”", 0),
+        ("“Huân chương Lao động” hạng Nhất", 45_540_000),  # Labour Order, first class
+        ("“Huân chương Lao động” hạng Nhì", 37_950_000),  # Labour Order, second class
+        ("“Huân chương Lao động” hạng Ba", 22_770_000),  # Labour Order, third class
+        ("“Huân chương Hữu nghị”", 0),  # Friendship Order
         ("", 0),
     ],
 )
@@ -124,7 +124,7 @@ def test_the_day_is_that_of_hanoi_and_a_struck_name_gets_nothing():
     draft = replace(DRAFT, recipients=(one, replace(two, struck="withdrawn")))
     after = with_calculated_prizes(draft, RULEBOOK, MIDNIGHT)
     assert [name.prize_vnd for name in after.recipients] == [18_720_000, 0]
-    assert (after.total_vnd, after.fund) == (18_720_000, "Quỹ của tỉnh")
+    assert (after.total_vnd, after.fund) == (18_720_000, "Quỹ của tỉnh")  # the province's fund
     before = with_calculated_prizes(draft, RULEBOOK, MIDNIGHT - timedelta(seconds=1))
     assert before.total_vnd == 14_400_000
 

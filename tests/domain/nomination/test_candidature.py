@@ -91,16 +91,17 @@ def test_an_achievement_is_called_as_it_was_before():
     typed = match_or_create_achievement_id(replace(PERSON, achievement_name=" chống  LŨ tháng 9"), known)
     chosen = match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2024"), known)
     assert (typed.achievement_id, chosen.achievement_id) == ("lu-2024", "lu-2024")
-    assert chosen.achievement_name == "Chống lũ tháng 9"
+    assert chosen.achievement_name == "Chống lũ tháng 9"  # fighting September's flood
     new = match_or_create_achievement_id(replace(PERSON, achievement_name="Cứu người"), known)
-    assert (new.achievement_id, new.achievement_name) == ("cuu-nguoi", "Cứu người")
+    assert (new.achievement_id, new.achievement_name) == ("cuu-nguoi", "Cứu người")  # saving a life
     with pytest.raises(errors.AchievementUnknown) as refusal:
         match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), known)
-    assert refusal.value.facts["known"] == "Chống lũ tháng 9; bao-so-3"
+    assert refusal.value.facts["known"] == "Chống lũ tháng 9; bao-so-3"  # fighting September's flood
     with pytest.raises(errors.NoAchievementYet):
         match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), known=())
 
 
+# In English: saving a life in the flood; the same deed, misspelt
 @pytest.mark.parametrize(("is_movement", "printed"), [(False, "Cứu người trong lũ"), (True, "Cứu nguời trong lủ")])
 def test_a_deed_is_spelled_as_typed_last_and_a_movement_as_entered(is_movement, printed):
     known = [Achievement("cuu-nguoi-trong-lu", "Cứu nguời trong lủ", is_movement=is_movement)]

@@ -71,4 +71,4 @@ def test_the_history_hides_an_allowances_reason_from_rivals_and_the_final_check_
     )
     sealed = SealedEntry(sequence=1, previous_hash="0", hash="1", entry=replace(entry, facts=facts))
     assert "allowance_reason" not in redact_entry_for_other_units(sealed).entry.facts
-    assert remove_hold_cause_from_entry(sealed).entry.facts == {"allowance_reason": "Đơn vị lớn"}
+    assert remove_hold_cause_from_entry(sealed).entry.facts == {"allowance_reason": "Đơn vị lớn"}  # a large unit

@@ -102,6 +102,7 @@ def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands():
     )
     found = explain_case(case)
     assert list_standings(found) == [DONE, HERE, TO_COME, TO_COME]
+    # In English: a confirmation is missing
     assert dict(found.stopped[0].facts) == {"by": "standing_officer", "reason": "Thiếu xác nhận"}
     assert [(one.act, one.scope_id) for one in found.awaited] == [("resubmit", UNIT)]
     assert list_codes(found, "clocks", "ahead") == ["clock_runs", "clock_stopped_returned", "back_to"]
@@ -207,14 +208,14 @@ def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(route, s
 @pytest.mark.parametrize(
     ("award_id", "clause"),
     [
-        ("provincial_emulation_flag", "Điều 79 khoản 4"),
+        ("provincial_emulation_flag", "Điều 79 khoản 4"),  # Article 79, clause 4
         ("excellent_labour_collective", "Điều 79 khoản 4"),
         ("provincial_emulation_fighter", "Điều 79 khoản 4"),
         ("commemorative_medal", "Điều 79 khoản 4"),
-        ("state_order", "Điều 77"),
-        ("letter_of_praise", "Điều 80 khoản 1"),
-        ("government_emulation_flag", "Điều 78 khoản 1"),
-        ("cultural_village", "Điều 80 khoản 2"),
+        ("state_order", "Điều 77"),  # Article 77
+        ("letter_of_praise", "Điều 80 khoản 1"),  # Article 80, clause 1
+        ("government_emulation_flag", "Điều 78 khoản 1"),  # Article 78, clause 1
+        ("cultural_village", "Điều 80 khoản 2"),  # Article 80, clause 2
     ],
 )
 def test_who_decides_is_explained_by_the_clause_that_says_so(award_id, clause):

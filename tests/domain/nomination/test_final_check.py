@@ -54,7 +54,7 @@ GRANTED = Honour(MERIT, 2025, decision_number="77/QĐ-UBND", decided_on=date(202
 @pytest.mark.parametrize(
     ("listed", "imported_on", "is_copy"),
     [
-        (Honour(MERIT, 2025, decision_number="Số 077"), date(2026, 1, 2), True),
+        (Honour(MERIT, 2025, decision_number="Số 077"), date(2026, 1, 2), True),  # No. 077
         (Honour(MERIT, 2026, decision_number="77/QĐ-UBND"), date(2026, 2, 1), True),
         (Honour(MERIT, 2025), date(2026, 2, 1), True),
         (Honour(MERIT, 2025), date(2026, 1, 2), False),

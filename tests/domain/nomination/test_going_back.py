@@ -105,7 +105,7 @@ def test_an_undone_draft_gives_the_earlier_deadline_back():
     assert (back.clock, back.outcome) == (waiting.clock, "draft_taken_back")
 
 
-@pytest.mark.parametrize(("outcome", "reason"), [("", ""), ("item_put_off", "Cần làm rõ")])
+@pytest.mark.parametrize(("outcome", "reason"), [("", ""), ("item_put_off", "Cần làm rõ")])  # needs clarifying
 def test_an_undone_convening_gives_the_earlier_deadline_and_warning_back(outcome, reason):
     waiting = replace(appraise(Station.COUNCIL), outcome=outcome, reason=reason)
     listed, sitting = put_on_agenda(waiting)
@@ -116,14 +116,14 @@ def test_an_undone_convening_gives_the_earlier_deadline_and_warning_back(outcome
 def test_the_warning_of_a_setback_ends_with_its_stage():
     signing, draft = put_in_draft(appraise(Station.DECISION))
     back = receive_signal(signing, decision_outcomes.list_acts_on_send_back(draft))
-    assert (back.outcome, back.reason) == ("sent_back_by_signer", "Sửa căn cứ")
+    assert (back.outcome, back.reason) == ("sent_back_by_signer", "Sửa căn cứ")  # correct the legal basis
     again, _ = put_in_draft(back)
     assert (again.outcome, again.reason) == ("", "")
 
 
 def test_a_case_that_is_withdrawn_from_a_draft_names_no_decision():
     signing, _ = put_in_draft(appraise(Station.DECISION))
-    assert apply_requests(signing, requests.Withdraw(UNIT_OFFICER, "Xin rút")).decision_id == ""
+    assert apply_requests(signing, requests.Withdraw(UNIT_OFFICER, "Xin rút")).decision_id == ""  # asks to withdraw
 
 
 def test_a_consultation_lapses_with_its_case_and_gets_a_new_deadline_when_the_case_goes_on():
@@ -155,7 +155,7 @@ def test_an_objection_outlasts_a_withdrawal():
     again = apply_requests(
         carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT_OFFICER, summary="", dossier=DOSSIER)
     )
-    assert [one.text for one in again.publication.open_objections] == ["Sai số liệu"]
+    assert [one.text for one in again.publication.open_objections] == ["Sai số liệu"]  # wrong figures
     assert again.publication.until is None
 
 
@@ -178,12 +178,12 @@ def test_the_office_cannot_refuse_a_dossier_that_the_bloc_returned():
 def test_a_refused_case_resumes_before_the_vote_or_decision_that_it_lacks(stage):
     refusal = requests.Refuse(STANDING_OFFICER, "Thiếu giấy tờ", RefusalGround.DOSSIER)
     refused = apply_requests(replace(build_nomination(stage), award_id=MERIT), refusal)
-    assert apply_requests(refused, requests.Resubmit(UNIT_OFFICER, remark="Đã bổ sung")).stage is stage
+    assert apply_requests(refused, requests.Resubmit(UNIT_OFFICER, remark="Đã bổ sung")).stage is stage  # supplemented
     assert (
         apply_requests(
             refused,
             requests.Complain(UNIT_OFFICER, "Sai"),
-            requests.AnswerComplaint(STANDING_OFFICER, upheld=True, reason="Đúng"),
+            requests.AnswerComplaint(STANDING_OFFICER, upheld=True, reason="Đúng"),  # correct
         ).stage
         is stage
     )

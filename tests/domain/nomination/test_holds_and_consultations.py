@@ -60,7 +60,7 @@ def test_a_hold_stops_the_clock_and_its_end_gives_back_the_days_left():
     held = apply_request(
         build_case_in_appraisal(), of_nomination.OpenHold(STANDING_OFFICER, HoldCause.INSPECTION, "why")
     ).state
-    assert (held.due_at, held.clock_left, held.due_because) == (None, 10, "Điều 1")
+    assert (held.due_at, held.clock_left, held.due_because) == (None, 10, "Điều 1")  # Article 1
     later = NOW + 60 * DAY
     closing = of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "nothing found")
     free = apply_request(held, closing, at=later).state
@@ -111,7 +111,8 @@ def test_a_stopped_clock_never_gains_or_loses_a_working_day(left, pause):
     clock = Clock(deadline_in_working_days(start, left, RULES), "Điều 1")
     again = start + timedelta(days=pause)
     assert resume_clock(pause_clock(clock, start, RULES), again, RULES) == Clock(
-        deadline_in_working_days(again, left, RULES), "Điều 1"
+        deadline_in_working_days(again, left, RULES),
+        "Điều 1",  # Article 1
     )
 
 

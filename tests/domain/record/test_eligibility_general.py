@@ -121,7 +121,7 @@ def test_a_deed_under_another_name_is_shown_to_whoever_judges():
         judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), build_claim(achievement_id="flood")), "one_reward"
     )
     assert (found.answer, found.code) == (ELIGIBLE, "one_reward.others")
-    assert dict(found.facts)["others"] == "Chống lũ"
+    assert dict(found.facts)["others"] == "Chống lũ"  # fighting the flood
 
 
 FLAG, CERTIFICATE = "provincial_emulation_flag", "provincial_certificate_of_merit"
@@ -243,6 +243,7 @@ def test_an_initiative_is_used_once():
 
 @pytest.mark.parametrize(
     ("names", "expected"),
+    # In English: digitisation; digitisation, spelt another way; look up
     [(("Số hóa", "số hoá"), NOT_ELIGIBLE), (("Số hóa", "Tra cứu"), ELIGIBLE), (("", ""), ELIGIBLE)],
 )
 def test_two_initiatives_are_one_only_if_they_share_a_name(names, expected):

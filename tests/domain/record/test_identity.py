@@ -67,8 +67,10 @@ def test_an_identity_is_compared_with_a_record(said, on_record, outcome):
         ({"birth": "1980-06-05"}, {"birth": "1980-05-06"}, Resemblance.SPELLING),
         ({"name": "Nguyễn Thị Lân"}, {}, Resemblance.SPELLING),
         ({"name": "Nguyễn Thị Lân", "birth": "1980-06-05"}, {"birth": "1980-06-05"}, Resemblance.DETAILS),
+        # In English: Ms Lan's household
         ({"kind": SubjectKind.HOUSEHOLD, "name": "Hộ gia đình bà Nguyễn Thị Lan"}, {}, Resemblance.SPELLING),
         ({"name": "Hồ Nguyễn Thị Lan"}, {}, Resemblance.NONE),
+        # In English: a joint-stock company, abbreviated; a joint-stock company
         ({**SECTION, "name": "Công ty CP Bắc Sơn"}, {**SECTION, "name": "Công ty Cổ phần Bắc Sơn"}, Resemblance.NAME),
         (SECTION, SECTION, Resemblance.NAME),
         ({**SECTION, "workplace": ""}, {**SECTION, "workplace": ""}, Resemblance.NONE),

@@ -10,11 +10,11 @@ EDUCATION = ("Sở Giáo dục và Đào tạo", "Sở GD&ĐT")
 @pytest.mark.parametrize(
     "name",
     [
-        "Tập thể Sở Giáo dục và Đào tạo",
-        "Cán bộ, CCVC Sở Giáo dục & Đào tạo tỉnh Sơn Hà",
-        "SỞ GDĐT (tập thể)",
+        "Tập thể Sở Giáo dục và Đào tạo",  # the education department as a collective
+        "Cán bộ, CCVC Sở Giáo dục & Đào tạo tỉnh Sơn Hà",  # the education department's staff
+        "SỞ GDĐT (tập thể)",  # the education department (collective)
         "so giao duc va dao tao son ha",
-        "Sở Giáo dục",
+        "Sở Giáo dục",  # the education department
     ],
 )
 def test_another_wording_of_its_name_is_the_unit(name):
@@ -30,4 +30,5 @@ def test_a_part_of_the_unit_is_not_the_unit(name):
 
 
 def test_the_people_and_staff_of_a_commune_are_its_committee():
+    # In English: the people and officials of a commune; the commune's People's Committee
     assert is_name_of_unit("Nhân dân và cán bộ xã Phủ Thông", ["UBND xã Phủ Thông"], "Tỉnh Sơn Hà")

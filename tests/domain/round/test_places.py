@@ -211,7 +211,7 @@ def test_the_minutes_say_that_a_fresh_ballot_exceeded_the_quota():
     bloc.uphold(last)
     bloc.open()
     bloc.vote()
-    assert "vượt 01 trường hợp" in str(bloc.minutes())
+    assert "vượt 01 trường hợp" in str(bloc.minutes())  # exceeds by one
     bloc.withdraw(f"{A}.{MERIT}")
     assert "vượt 01 trường hợp" not in str(bloc.minutes())
 
@@ -221,8 +221,8 @@ def test_a_withdrawal_during_a_tie_changes_the_task_and_is_in_the_minutes():
     bloc.withdraw(second)
     assert (bloc.task, bloc.notices[-1].code) == ("break_tie", "tie_changed")
     bloc.break_tie(first)
-    assert "điểm cao hơn" not in str(bloc.minutes())
-    assert f"{C} ({FLAG}) đã rút đề nghị" in str(bloc.minutes())
+    assert "điểm cao hơn" not in str(bloc.minutes())  # a higher score
+    assert f"{C} ({FLAG}) đã rút đề nghị" in str(bloc.minutes())  # has withdrawn its nomination
 
 
 def test_the_minutes_keep_the_chair_and_place_of_the_count():
@@ -240,7 +240,7 @@ def test_the_loser_of_a_tie_is_told_that_its_score_decided():
     bloc.open()
     bloc.vote(yes={outvoted: 3})
     assert (bloc.cases[loser].outcome, bloc.cases[outvoted].outcome) == ("bloc_tie_lost", "bloc_over_quota")
-    assert "điểm thấp hơn" in bloc.cases[loser].reason
+    assert "điểm thấp hơn" in bloc.cases[loser].reason  # a lower score
 
 
 def test_the_loser_of_a_second_ballot_is_told_of_the_tie():

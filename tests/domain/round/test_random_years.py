@@ -105,6 +105,7 @@ def check_minutes_name_the_winners(bloc, before):
         minutes = bloc.minutes()
         assert {(one["name"], one["award"]) for one in minutes["acclaimed"]} == endorsed
         counts = Counter(award for _, award in endorsed)
+        # In English: exceeds
         assert (counts[FLAG] > 1 or counts[MERIT] > 2) == any("vượt" in one for one in minutes["place_notes"])
 
 

@@ -86,6 +86,7 @@ def test_another_table_voids_the_scores_given_so_far_and_says_why():
     again = apply_request(SCORED, build_adoption_request(LEADER, SCORE_TABLE, "Bỏ một tiêu chí"))
     assert [line.latest for line in again.state.scores] == [None] * 4
     assert again.entry.facts["scores_voided"] == "1"
+    # In English: one criterion dropped
     assert (again.entry.reason, again.state.table) == ("Bỏ một tiêu chí", replace(SCORE_TABLE, version=2))
 
 
@@ -146,7 +147,7 @@ def test_a_checker_says_why_beside_each_criterion_that_changes():
         "score": "98.5",
         "by_unit": OTHER_UNIT,
         "sheet_sha256": step.sheets[0].sha256,
-        "criterion:I.1": "60.0 → 58.5: Hai chỉ tiêu chưa đạt",
+        "criterion:I.1": "60.0 → 58.5: Hai chỉ tiêu chưa đạt",  # two targets missed
     }
     assert line.self_sheet == SCORED.line(UNIT).self_sheet, "the unit's own sheet is kept"
 
@@ -189,8 +190,8 @@ def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
         UNIT: "99.0",
         f"{UNIT}:sheet": step.sheets[0].sha256,
         f"{UNIT}:place": "1",
-        f"{UNIT}:criterion:I.1": "58.5 → 59.0: Đã bổ sung minh chứng",
-        "above_check": f"Unit {UNIT}: 98.5 → 99.0 (I.1: Đã bổ sung minh chứng)",
+        f"{UNIT}:criterion:I.1": "58.5 → 59.0: Đã bổ sung minh chứng",  # evidence added
+        "above_check": f"Unit {UNIT}: 98.5 → 99.0 (I.1: Đã bổ sung minh chứng)",  # evidence added
     }
 
 
@@ -220,4 +221,4 @@ def test_a_unit_that_never_filled_a_sheet_gets_one_only_whole_and_with_a_reason(
         adopt_sheets(WITH_TABLE, part)
     explained = replace(whole, reason="Khối chấm thay")
     line = adopt_sheets(WITH_TABLE, explained).state.line(OTHER_UNIT)
-    assert (line.final_score, line.final_reason) == (Decimal("98.5"), "Khối chấm thay")
+    assert (line.final_score, line.final_reason) == (Decimal("98.5"), "Khối chấm thay")  # the bloc scored in its place

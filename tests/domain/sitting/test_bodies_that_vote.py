@@ -130,4 +130,4 @@ def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_w
     with pytest.raises(ReasonMissing) as refusal:
         apply_request(round_, ReportRound(LEADER))
     assert refusal.value.facts["act"] == RoundAct.REPORT.value
-    assert apply_request(round_, ReportRound(LEADER, remark="Hai lần không đủ")).state.is_closed
+    assert apply_request(round_, ReportRound(LEADER, remark="Hai lần không đủ")).state.is_closed  # twice too few

@@ -17,7 +17,7 @@ MET = Meeting("Hội trường A", ("Nguyễn Văn Đếm", "Trần Thị Ghi"))
     ("place", "tellers", "kept"),
     [
         (" Hội  trường A ", (" Nguyễn Văn  Đếm", "", "Trần Thị Ghi", "Nguyễn Văn Đếm"), MET),
-        ("Hội trường A", (), Meeting("Hội trường A")),
+        ("Hội trường A", (), Meeting("Hội trường A")),  # Hall A
         ("", ("Nguyễn Văn Đếm",), Meeting(place="", tellers=("Nguyễn Văn Đếm",))),
         ("  ", ("", " "), None),
     ],
@@ -27,6 +27,7 @@ def test_texts_are_trimmed_and_every_name_stands_once(place, tellers, kept):
 
 
 def test_the_audit_log_records_what_was_entered_and_nothing_else():
+    # In English: Hall A
     assert build_meeting_audit_facts(MET) == {"place": "Hội trường A", "tellers": "Nguyễn Văn Đếm, Trần Thị Ghi"}
     assert build_meeting_audit_facts(Meeting("Hội trường A")) == {"place": "Hội trường A"}
     assert build_meeting_audit_facts(meeting=None) == {}

@@ -46,7 +46,7 @@ def test_a_unit_bears_each_name_from_its_day_on():
     step = unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, STANDING)
     unit = step.state
     assert unit.name_on(RENAMED_ON - timedelta(days=1)) == "Ban Dân tộc"
-    assert unit.name_on(RENAMED_ON) == "Sở Dân tộc và Tôn giáo"
+    assert unit.name_on(RENAMED_ON) == "Sở Dân tộc và Tôn giáo"  # Department of Ethnic and Religious Affairs
     assert unit.short_name_on(date(2023, 1, 1)) == "BDT"
     assert unit.short_name_on(RENAMED_ON) == "Sở DT&TG"
     assert dict(step.entry.facts) == {

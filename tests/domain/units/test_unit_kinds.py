@@ -15,13 +15,13 @@ COMMUNES = load_rule_packs().select_rulebook_for_year(2027).award("exemplary_com
     ("name", "kind"),
     [
         ("SỞ Y TẾ", UnitKind.DEPARTMENT),
-        ("Uỷ ban nhân dân phường Hoà An", UnitKind.COMMUNE),
-        ("Trường THPT Chuyên", UnitKind.SCHOOL),
+        ("Uỷ ban nhân dân phường Hoà An", UnitKind.COMMUNE),  # a ward's People's Committee
+        ("Trường THPT Chuyên", UnitKind.SCHOOL),  # a high school
         ("Báo Bắc Kạn", UnitKind.INSTITUTION),
-        ("Viện Kiểm sát nhân dân tỉnh", UnitKind.AGENCY),
-        ("Văn phòng UBND tỉnh", UnitKind.DEPARTMENT),
-        ("Công ty cổ phần Xã Hội", UnitKind.COMPANY),
-        ("Hội Nông dân tỉnh", UnitKind.ASSOCIATION),
+        ("Viện Kiểm sát nhân dân tỉnh", UnitKind.AGENCY),  # the provincial procuracy
+        ("Văn phòng UBND tỉnh", UnitKind.DEPARTMENT),  # the provincial committee's office
+        ("Công ty cổ phần Xã Hội", UnitKind.COMPANY),  # a company whose name contains "Xã" (commune)
+        ("Hội Nông dân tỉnh", UnitKind.ASSOCIATION),  # the farmers' union
         ("Xãhội", None),
     ],
 )

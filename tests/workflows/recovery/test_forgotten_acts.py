@@ -131,6 +131,7 @@ async def test_a_forgotten_cancellation_reaches_the_items_with_its_reason(office
     await office.record_without_workflow(sitting, Cancel(office.standing, "Trùng lịch"))
     await recover(office, sitting.chain)
     await office.wait_for_stage(name, "awaiting_council")
+    # In English: a clash of dates
     assert office.database.case_queries.list_chain_entries(f"nomination:{name}")[-1].entry.reason.endswith("Trùng lịch")
 
 
@@ -143,7 +144,7 @@ async def test_a_forgotten_postponement_reaches_the_items_with_its_reason(office
     )
     await recover(office, sitting.chain)
     await office.wait_for_outcome(name, "sitting_put_off")
-    assert office.get_nomination(name).reason.endswith("Trùng lịch")
+    assert office.get_nomination(name).reason.endswith("Trùng lịch")  # a clash of dates
 
 
 async def test_a_candidate_that_withdrew_from_a_forgotten_ballot_takes_nobodys_place(office):

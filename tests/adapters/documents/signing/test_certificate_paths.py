@@ -67,7 +67,7 @@ def test_an_entered_authority_is_trusted_although_its_chain_and_lists_use_sha1(t
 def test_md5_is_refused_even_from_an_entered_authority(tmp_path):
     root = Authority.root("CA cũ", "md5")
     write_trust(tmp_path, root)
-    assert find_cause(root.issue("A"), tmp_path) == ("weak_algorithm", "CA cũ")
+    assert find_cause(root.issue("A"), tmp_path) == ("weak_algorithm", "CA cũ")  # old CA
     root.digest = "sha1"
     assert find_cause(root.issue("A"), tmp_path) == ("list_invalid", "CA cũ")
 
@@ -81,7 +81,7 @@ def test_sha1_is_not_allowed_as_the_digest_of_a_document():
     ("missing", "cause"),
     [
         ("intermediates/1.pem", ("issuer_unknown", "CA")),
-        ("roots/0.pem", ("chain_incomplete", "Gốc")),
+        ("roots/0.pem", ("chain_incomplete", "Gốc")),  # root
         ("crls/1.crl", ("list_missing", "CA")),
     ],
 )
@@ -112,7 +112,7 @@ def test_a_certificate_that_is_not_for_signing_is_named(authority, tmp_path):
 def test_a_signer_cannot_act_as_an_authority(root, tmp_path):
     signer = Authority(root.issue("Người ký"))
     write_trust(tmp_path, root, signer)
-    assert find_cause(signer.issue("A"), tmp_path) == ("path_invalid", "Người ký")
+    assert find_cause(signer.issue("A"), tmp_path) == ("path_invalid", "Người ký")  # signer
 
 
 def test_an_expired_or_foreign_list_is_named(root, authority, tmp_path):

@@ -194,7 +194,7 @@ def test_nobody_is_asked_to_upload_a_list_that_is_being_fetched(online, service,
 
 def test_urls_in_a_certificate_of_an_unknown_authority_are_never_contacted(service):
     with serve_online_authority() as namesake:
-        assert service.fetch(namesake.issue("Người lạ")) == {}
+        assert service.fetch(namesake.issue("Người lạ")) == {}  # a stranger
     assert namesake.asked == []
 
 

@@ -105,7 +105,7 @@ def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(kit):
     numbered = FIELDS.fill_number_and_date(kit.sign_as(CHAIRMAN, paper), NUMBER_GIVEN, DATE_LINE)
     fields = PdfReader(BytesIO(numbered)).get_fields() or {}
     assert fields["AnnexNumber"]["/V"] == NUMBER_GIVEN
-    assert fields["AnnexDate"]["/V"] == "ngày 05 tháng 01 năm 2024"
+    assert fields["AnnexDate"]["/V"] == "ngày 05 tháng 01 năm 2024"  # 5 January 2024
     found = kit.checker.examine(kit.sign_as(SEAL_HOLDER, numbered))
     assert [one.fault for one in found.signatures] == ["", ""]
 
@@ -114,6 +114,7 @@ def test_both_signatures_stand_and_the_seal_covers_the_whole_file(kit):
     found = kit.checker.examine(kit.sealed)
     assert found.whole
     assert [one.field for one in found.signatures] == [SIGNATURE, SEAL]
+    # In English: People's Committee of Bắc Kạn
     assert [one.subject for one in found.signatures] == ["Nông Văn A", "Ủy ban nhân dân tỉnh Bắc Kạn"]
     assert all(one.intact and one.valid and one.trusted for one in found.signatures)
     assert all(one.covers_file and one.fault == "" for one in found.signatures)

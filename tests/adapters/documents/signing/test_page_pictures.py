@@ -15,10 +15,11 @@ from tests.adapters.documents.signing.kit import DATE_LINE, NUMBER_GIVEN, catch_
 
 def test_every_page_is_described_with_its_number_its_date_and_its_seal(kit):
     before, after = (" ".join(one.text for one in extract_page_texts(pdf)) for pdf in (kit.paper, kit.sealed))
-    assert "QUYẾT ĐỊNH" in before
+    assert "QUYẾT ĐỊNH" in before  # decision
     assert NUMBER_GIVEN not in before
     assert NUMBER_GIVEN in after
     assert DATE_LINE in after
+    # In English: the Government's, of 31 December 2023
     assert "ngày 31 tháng 12 năm 2023 của Chính phủ quy định" in after, "a paragraph is one line"
 
 

@@ -49,7 +49,7 @@ def test_text_of_the_old_vietnamese_code_page_is_text():
     assert detect_kind("Đ ă â ê ô ơ ư".encode("cp1258")) == "txt"
 
 
-@pytest.mark.parametrize("first", ["MZ là hai chữ", "BM", "RIFF", "a < b"])
+@pytest.mark.parametrize("first", ["MZ là hai chữ", "BM", "RIFF", "a < b"])  # MZ are two letters
 def test_text_may_begin_with_characters_that_mean_something_elsewhere(first):
     assert detect_kind(first.encode()) == "txt"
 

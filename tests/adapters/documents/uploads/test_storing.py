@@ -63,7 +63,7 @@ def build_locked_pdf(user: str, owner: str) -> bytes:
     [
         (b"%PDF-1.7\n", "damaged"),
         (REPORT.read_bytes()[:15_000], "damaged"),
-        (build_locked_pdf("mật khẩu", "khác"), "encrypted"),
+        (build_locked_pdf("mật khẩu", "khác"), "encrypted"),  # password; other
         (b"%PDF-1.7\n%%EOF\n", "damaged"),
         (VALID_FILES["pdf"].replace(b"[3 0 R]/Count 1", b"[]/Count 0"), "damaged"),
     ],
@@ -83,7 +83,7 @@ def test_a_pdf_with_a_visible_page_is_taken_without_a_subprocess(uploads, monkey
 
 def test_a_pdf_that_only_forbids_printing_is_taken(uploads):
     assert (
-        uploads.validate_and_store(io.BytesIO(build_locked_pdf(user="", owner="khác")), "a.pdf", "other").name
+        uploads.validate_and_store(io.BytesIO(build_locked_pdf(user="", owner="khác")), "a.pdf", "other").name  # other
         == "a.pdf"
     )
 
@@ -131,8 +131,10 @@ def test_an_old_word_file_with_a_password_is_refused(uploads):
 
 
 def test_a_name_without_an_ending_gets_the_one_of_its_content(uploads):
+    # In English: report
     assert uploads.validate_and_store(io.BytesIO(VALID_FILES["pdf"]), "Báo cáo", "other").name == "Bao-cao.pdf"
     for ending in (".jpeg", ".jfif", ""):
+        # In English: photo
         assert uploads.validate_and_store(io.BytesIO(VALID_FILES["jpg"]), f"ảnh{ending}", "other").name == "anh.jpg"
     taken = uploads.validate_and_store(io.BytesIO(VALID_FILES["pdf"]), "Tờ trình số 15.2026", "other")
     assert taken.name == "To-trinh-so-15-2026.pdf"

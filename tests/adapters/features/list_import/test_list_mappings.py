@@ -7,6 +7,6 @@ def test_later_corrections_replace_only_those_for_the_same_text(database):
     saved.save_import_corrections("proposals", "a", {"x#1": "address"}, {"occupation": {"Chủ": "entrepreneur"}})
     assert saved.find_import_corrections("proposals", "a") == (
         {"x#1": "address", "y#1": "-"},
-        {"occupation": {"Đầu bếp": "worker", "Chủ": "entrepreneur"}},
+        {"occupation": {"Đầu bếp": "worker", "Chủ": "entrepreneur"}},  # cook
     )
     assert saved.find_import_corrections("proposals", "b") == saved.find_import_corrections("units", "a") == ({}, {})

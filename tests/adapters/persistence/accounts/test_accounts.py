@@ -25,7 +25,7 @@ def known(database: Database) -> Database:
 
 def test_the_right_password_opens_the_account_and_nothing_else_does(known):
     credentials = known.credentials
-    assert credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
+    assert credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT  # password
     assert credentials.authenticate_by_password("ban-dan-toc", "mat khau", NOW) is None
     assert credentials.authenticate_by_password("ban-dan-toc", "", NOW) is None
     assert credentials.authenticate_by_password("nobody", "mật khẩu", NOW) is None
@@ -51,12 +51,12 @@ def test_an_unknown_login_costs_the_same_work_as_a_known_one(known, database_url
 def test_a_password_is_stored_as_an_argon2id_hash(known):
     (stored,) = read_column(known, "SELECT password_hash FROM accounts")
     assert stored.startswith("$argon2id$")
-    assert "mật khẩu" not in stored
+    assert "mật khẩu" not in stored  # password
 
 
 def test_a_hash_made_with_weaker_parameters_is_renewed_at_sign_in(known, database_url):
     with Database.connect(database_url) as strict:
-        assert strict.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
+        assert strict.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT  # password
         (stored,) = read_column(strict, "SELECT password_hash FROM accounts")
     assert "m=65536" in stored
     assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
@@ -70,7 +70,7 @@ def test_an_account_without_a_password_cannot_be_signed_in_to(database):
 def test_saving_an_account_keeps_its_password_unless_a_new_one_is_given(known):
     renamed = replace(ACCOUNT, name="Trần Văn B")
     known.accounts.save_account(renamed, None)
-    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == renamed
+    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == renamed  # password
     known.accounts.save_account(renamed, "khác")
     assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) is None
     assert known.accounts.list_accounts() == (renamed,)
@@ -135,7 +135,7 @@ def test_an_inactive_account_is_refused_by_password_session_and_token(known):
     cookie, _ = known.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
     bearer, _ = known.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
     known.accounts.save_account(replace(ACCOUNT, active=False), None)
-    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) is None
+    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) is None  # password
     assert known.callers.authenticate_by_session(cookie, NOW) is None
     assert known.callers.authenticate_by_token(bearer, NOW) is None
 

@@ -28,7 +28,7 @@ def test_what_is_typed_last_takes_the_place_of_what_was_typed_before(database):
     form_drafts.save_draft(draft())
     form_drafts.save_draft(draft(text="Thiếu biên bản", saved_at=NOW + timedelta(minutes=1)))
     (found,) = form_drafts.list_drafts("so-y-te", NOW, "/nominations/a")
-    assert (found.typed, found.papers) == ((("reason", "Thiếu biên bản"),), (PAPER,))
+    assert (found.typed, found.papers) == ((("reason", "Thiếu biên bản"),), (PAPER,))  # the minutes are missing
 
 
 def test_each_sees_their_own_the_latest_first(database):

@@ -118,7 +118,7 @@ def test_a_later_allowance_neither_lowers_an_open_cases_nor_hides_an_awards_exce
     )
     allowance_office.set_allowance(number=2)
     case = allowance_office.propose("binh")
-    assert allowance_office.list_excesses() == [(over.id, "Chống dịch")]
+    assert allowance_office.list_excesses() == [(over.id, "Chống dịch")]  # fighting the epidemic
     for number, terms, size in ((20, {}, 20), (1, {}, 2), (9, {"per": AllowanceScope.YEAR}, 2)):
         allowance_office.set_allowance(number, **terms)
         assert allowance_office.list_used_and_allowed(case) == [(2, size)]
@@ -192,7 +192,7 @@ def test_a_second_flag_after_a_fresh_ballot_goes_on_and_is_shown_as_over_the_all
     allowance_office.appraise(winner)
     allowance_office.request_as_standing_body(allowance_office.appraise(loser), JustifyExcess, "Bỏ phiếu lại")
     (excess,) = allowance_office.database.excesses.list_cases_over_allowance(2023)
-    assert (excess.case.id, excess.case.allowance_reason.text) == (loser.id, "Bỏ phiếu lại")
+    assert (excess.case.id, excess.case.allowance_reason.text) == (loser.id, "Bỏ phiếu lại")  # second ballot
 
 
 @pytest.mark.slow
@@ -204,7 +204,7 @@ def test_the_decrees_cap_is_a_tenth_of_the_advanced_workers_without_those_rated_
     first = allowance_office.propose("nguoi-0", **on_initiative)
     assert allowance_office.list_used_and_allowed(first) == [(1, 1)]
     second = allowance_office.propose("nguoi-1", reason="Sáng kiến cấp tỉnh", **on_initiative)
-    assert allowance_office.list_excesses() == [(second.id, "Sáng kiến cấp tỉnh")]
+    assert allowance_office.list_excesses() == [(second.id, "Sáng kiến cấp tỉnh")]  # provincial initiative
 
     assert (
         allowance_office.list_used_and_allowed(
@@ -226,7 +226,7 @@ def test_the_decrees_cap_refuses_nothing_that_a_client_without_allowances_sends(
         [],
     )
     allowance_office.request_as_standing_body(case, JustifyExcess, "Đã họp xét")
-    assert allowance_office.list_excesses() == [(case.id, "Đã họp xét")]
+    assert allowance_office.list_excesses() == [(case.id, "Đã họp xét")]  # reviewed in a meeting
 
 
 @pytest.mark.slow

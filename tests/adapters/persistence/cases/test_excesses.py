@@ -55,7 +55,7 @@ def test_an_act_shows_at_once_and_the_same_after_the_next_refresh(allowance_offi
 
     allowance_office.request_as_standing_body(last, JustifyExcess, "Chống dịch")
     for _ in ("fresh", "stored"):
-        assert list_excesses(allowance_office) == [("em", "Chống dịch"), ("chi", "")]
+        assert list_excesses(allowance_office) == [("em", "Chống dịch"), ("chi", "")]  # fighting the epidemic
         assert list_excesses(allowance_office, unit_id=UNIT) == [("chi", "")]
         assert list_excesses(allowance_office, unit_id=OTHER) == [("em", "Chống dịch")]
         assert list_excesses(allowance_office, Visibility(everything=False, province_ids=("son-ha",))) == []

@@ -124,7 +124,7 @@ def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
     step = _prepare_cancellation(database, "c-1", DecisionKind.CANCEL)
     (found,) = database.case_queries.list_decision_changes("d-old")
     assert (found.id, found.kind, found.ground) == ("c-1", step.state.kind, step.state.ground)
-    assert found.explanation == "Kết luận"
+    assert found.explanation == "Kết luận"  # conclusion
     assert database.case_queries.list_decision_changes("c-1") == ()
 
 

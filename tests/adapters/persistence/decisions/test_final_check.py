@@ -179,7 +179,7 @@ def test_an_award_over_an_agencys_objection_is_noted(people_office):
         "c1", "cong-an", "Công an tỉnh", "Hỏi", people_office.now, people_office.now, AgencyAnswer.NEGATIVE
     )
     Awards(people_office.database).rewrite(case.chain, consultations=(objection,))
-    assert "Công an tỉnh" in read_unmet_conditions(
+    assert "Công an tỉnh" in read_unmet_conditions(  # the provincial police
         people_office, people_office.grant_award(people_office.database.case_queries.get_nomination(case.id), 1)
     )
 
@@ -360,6 +360,7 @@ def test_an_award_that_went_over_a_place_which_an_earlier_award_had_is_reported(
 
 @pytest.mark.parametrize(
     ("body", "used"),
+    # In English: Director of Health; director; the health department's trade union; chairman of a ward
     [("", 2), ("Giám đốc Sở Y tế", 2), ("Giám đốc", 2), ("Công đoàn Sở Y tế", 1), ("Chủ tịch UBND phường Sông Cầu", 1)],
 )
 def test_only_a_units_own_awards_use_its_allowance(people_office, body, used):

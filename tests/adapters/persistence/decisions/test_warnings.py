@@ -62,7 +62,7 @@ def build_achievement_dates(month, day):
     return dict.fromkeys(("achieved_from", "achieved_to"), date(YEAR, month, day))
 
 
-@pytest.mark.parametrize("name", [NAME, PLAIN_NAME, "Lê Thi Hạnh", "Đồng chí Lê Thị Hạnh"])
+@pytest.mark.parametrize("name", [NAME, PLAIN_NAME, "Lê Thi Hạnh", "Đồng chí Lê Thị Hạnh"])  # Comrade Lê Thị Hạnh
 def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(people_office, name):
     first = people_office.propose("a", "flood")
     second = people_office.propose("b", "flood", unit_id=OTHER_UNIT, subject_name=name)
@@ -144,7 +144,8 @@ def test_a_rewarded_deed_that_a_years_summary_tells_again_is_shown(people_office
     case = people_office.propose("a", kind=CommendationKind.MERIT, achievement_id="")
     assert "repeat.similar" not in list_final_check_codes(people_office, case)
     assert "repeat.similar" in list_final_check_codes(
-        people_office, replace(case, summary="Đã hiến đất xây trạm y tế.")
+        people_office,
+        replace(case, summary="Đã hiến đất xây trạm y tế."),  # gave land for a clinic
     )
 
 

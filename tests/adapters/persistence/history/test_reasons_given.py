@@ -13,6 +13,7 @@ def test_short_reasons_are_looked_for_among_the_latest_acts_alone(database, monk
         returning = build_keyed_act("return", LEADER, add_to_now(minutes=minute), reason)
         samples.move(database, case, NominationAct.RETURN, returning, Clock(add_to_now(days=5)))
     args = LEADER.account_id, [database.case_queries.list_chain_entries(case.chain)[-1].entry.tag]
+    # In English: a signature is missing; the minutes are missing
     assert database.user_data.list_recent_reasons(*args) == ("Thiếu chữ ký", "Thiếu biên bản")
     assert database.user_data.list_recent_reasons(LEADER.account_id, ["another:act"]) == ()
     monkeypatch.setattr("suyton.adapters.persistence.accounts.personal.LOOKED_THROUGH", 3)

@@ -83,5 +83,5 @@ def test_the_command_prints_the_rules_from_the_database(database, database_url, 
     monkeypatch.setenv("SUYTON_DATABASE_URL", database_url)
     assert run(["rules", "diff", "2026-10", "2026-10", "--province", PROVINCE.id]) == 0
     output = capsys.readouterr().out
-    assert "ít nhất 3/4" in output
+    assert "ít nhất 3/4" in output  # at least 3/4
     assert QUORUM.source in output

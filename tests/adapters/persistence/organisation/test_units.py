@@ -197,7 +197,7 @@ def test_a_decision_prints_the_name_of_the_day_it_is_signed_and_keeps_the_earlie
     province_database.units.rename_unit("ban-dan-toc", NEXT_YEARS_NAME, STANDING_OFFICER, "k", NOW)
     issued = sign_decision_on(province_database, datetime(2024, 1, 9, 17, tzinfo=UTC))
     (recipient,) = issued.recipients
-    assert recipient.unit_name == "Sở Dân tộc và Tôn giáo"
+    assert recipient.unit_name == "Sở Dân tộc và Tôn giáo"  # Department of Ethnic and Religious Affairs
     assert recipient.name_at_achievement == "Ban Dân tộc"
     assert province_database.case_queries.get_decision(issued.id) == issued
     entered = province_database.case_queries.list_chain_entries(issued.chain)[-2].entry

@@ -46,23 +46,23 @@ def test_a_person_is_found_however_the_name_is_typed(sample_database, typed):
 
 def test_each_kind_is_found_by_what_people_call_it(sample_database):
     assert search(sample_database, "02/qd") == ["decision:d-1"]
-    assert search(sample_database, "cờ thi đua") == ["decision:d-1"]
-    assert search(sample_database, "hội đồng 05/11/2023") == ["sitting:s-1"]
-    assert search(sample_database, "văn hóa xã hội") == ["bloc:vhxh", "round:2023.vhxh"]
-    assert search(sample_database, "sở y tế") == ["unit:so-y-te"]
-    assert search(sample_database, "đơn vị") == [samples.new_nomination("so-y-te").chain]
-    assert search(sample_database, "sở y tế hạnh") == []
+    assert search(sample_database, "cờ thi đua") == ["decision:d-1"]  # emulation flag
+    assert search(sample_database, "hội đồng 05/11/2023") == ["sitting:s-1"]  # council, and a date
+    assert search(sample_database, "văn hóa xã hội") == ["bloc:vhxh", "round:2023.vhxh"]  # culture and society
+    assert search(sample_database, "sở y tế") == ["unit:so-y-te"]  # health department
+    assert search(sample_database, "đơn vị") == [samples.new_nomination("so-y-te").chain]  # unit
+    assert search(sample_database, "sở y tế hạnh") == []  # health department, and a given name
     assert search(sample_database, " ") == []
 
 
 def test_a_unit_is_found_by_its_old_name_and_says_so(sample_database):
     unit = sample_database.case_queries.search_everything("ban dân", EVERYTHING)[0]
-    assert (unit.noun, unit.title) == ("unit", "Sở Dân tộc và Tôn giáo")
+    assert (unit.noun, unit.title) == ("unit", "Sở Dân tộc và Tôn giáo")  # Department of Ethnic and Religious Affairs
     assert unit.facts == {"before": "Ban Dân tộc"}
-    assert sample_database.case_queries.search_everything("tôn giáo", EVERYTHING)[0].facts == {}
+    assert sample_database.case_queries.search_everything("tôn giáo", EVERYTHING)[0].facts == {}  # religion
 
 
-@pytest.mark.parametrize("typed", ["tôn giáo", "ban dan toc", "Sở Dân tộc và Tôn giáo 2023", "sdttg"])
+@pytest.mark.parametrize("typed", ["tôn giáo", "ban dan toc", "Sở Dân tộc và Tôn giáo 2023", "sdttg"])  # religion
 def test_a_units_cases_are_found_by_every_name_it_ever_had(sample_database, typed):
     """One proposed under the old name by the new one, and the other way round."""
     assert "nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag" in search(sample_database, typed)
@@ -70,11 +70,11 @@ def test_a_units_cases_are_found_by_every_name_it_ever_had(sample_database, type
 
 def test_a_merged_units_cases_are_found_by_who_carries_it_on(sample_database):
     of_health = "nomination:2023.vhxh.so-y-te.provincial_emulation_flag"
-    assert of_health not in search(sample_database, "dân tộc")
+    assert of_health not in search(sample_database, "dân tộc")  # ethnic
     into = UnitEnding(date(2025, 7, 1), "2/QĐ", "ban-dan-toc")
     sample_database.organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", council_id=""))
     sample_database.units.merge_or_dissolve("so-y-te", into, samples.STANDING_OFFICER, "k", samples.NOW)
-    assert of_health in search(sample_database, "tôn giáo")
+    assert of_health in search(sample_database, "tôn giáo")  # religion
 
 
 def test_nobody_finds_what_they_may_not_read(sample_database):
@@ -88,4 +88,5 @@ def test_nobody_finds_what_they_may_not_read(sample_database):
     assert search(sample_database, "2023.vhxh", of_health) == [own]
     of_bloc = Visibility(everything=False, round_ids=("2023.vhxh",))
     assert search(sample_database, "2023.vhxh", of_bloc)[0] == "round:2023.vhxh"
+    # In English: ethnic affairs board
     assert search(sample_database, "ban dân tộc", of_health) == ["unit:ban-dan-toc"], "the unit, not its nomination"

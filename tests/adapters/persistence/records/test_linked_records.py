@@ -93,7 +93,7 @@ def test_two_pairs_of_records_can_be_joined_and_parted_again(people_office):
     records, stamp = people_office.database.subject_records, people_office.stamp
     receipt = records.join("a", "d", "Cùng một người", *stamp)
     assert list_linked_ids(people_office, "d") == ("a", "b", "c", "d")
-    assert records.join("a", "d", "Cùng một người", *stamp) == receipt
+    assert records.join("a", "d", "Cùng một người", *stamp) == receipt  # the same person
     with pytest.raises(RecordsNotJoinable):
         people_office.join("d", "a")
     records.part(receipt.id, "Nhầm", *people_office.stamp)

@@ -35,7 +35,7 @@ def plan(rows, records, *facts):
 @pytest.mark.parametrize(
     ("on_record", "standing", "listed", "is_new"),
     [
-        (MERIT, "decided", replace(MERIT, decision_number="Số 012"), False),
+        (MERIT, "decided", replace(MERIT, decision_number="Số 012"), False),  # No. 012
         (MERIT, "decided", replace(MERIT, decision_number=""), False),
         (MERIT, "annulled", MERIT, False),
         (MERIT, "declared", MERIT, True),
@@ -43,8 +43,9 @@ def plan(rows, records, *facts):
         (replace(MERIT, imported_from="9f"), "struck", MERIT, False),
         (MERIT, "decided", replace(MERIT, decision_number="13/QĐ-UBND"), True),
         (MERIT, "decided", replace(MERIT, year=2021), True),
+        # In English: Labour Order
         (replace(MERIT, award_id="state_order"), "decided", replace(MERIT, award_id="Huân chương Lao động"), False),
-        (Honour("Nhà giáo Ưu tú", 2020), "confirmed", Honour("NHÀ GIÁO ƯU TÚ", 2020), False),
+        (Honour("Nhà giáo Ưu tú", 2020), "confirmed", Honour("NHÀ GIÁO ƯU TÚ", 2020), False),  # Meritorious Teacher
     ],
 )
 def test_an_award_on_record_is_not_added_again(on_record, standing, listed, is_new):

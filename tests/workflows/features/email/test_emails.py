@@ -66,8 +66,8 @@ async def test_each_person_gets_one_email_a_morning(dev_server, demo_database, m
     (message,) = received.letters
     assert message["To"] == "lan@example.vn"
     text = message.get_content()
-    assert "cho Ban Dân tộc đã được rút" in text
-    assert "bí mật" not in text, "what people wrote stays inside"
+    assert "cho Ban Dân tộc đã được rút" in text  # has been withdrawn
+    assert "bí mật" not in text, "what people wrote stays inside"  # secret
     assert f"{PUBLIC}/tasks" in text
     (refused,) = demo_database.emails.list_sent_emails("so-y-te")
     assert refused.refusal.startswith("550")
@@ -100,11 +100,11 @@ async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_o
     assert (post.hurry(holiday), post.deliver(holiday)) == (0, 0), "30 April is a holiday"
     assert (post.hurry(thursday), post.hurry(thursday)) == (1, 0), "told once"
     (news,) = demo_database.emails.list_sent_emails(UNIT)
-    assert "đã được rút" in news.text
-    assert "Đang chờ xử lý" not in news.text
+    assert "đã được rút" in news.text  # has been withdrawn
+    assert "Đang chờ xử lý" not in news.text  # waiting for you
     assert (post.deliver(thursday), post.deliver(thursday)) == (1, 0)
     morning, _ = demo_database.emails.list_sent_emails(UNIT)
-    assert morning.subject == "Suy Tôn: 1 việc đang chờ xử lý"
+    assert morning.subject == "Suy Tôn: 1 việc đang chờ xử lý"  # one task is waiting
     assert "đã được rút" not in morning.text
     assert post.deliver(thursday + timedelta(days=1)) == 1, "what waits is told every morning"
 
@@ -127,7 +127,7 @@ def test_what_happens_a_second_time_is_emailed_a_second_time(demo_database):
     (notice,) = demo_database.case_queries.list_notices(demo_database.accounts.get_actor(UNIT), datetime.now(UTC)).items
     demo_database.cases.notify(replace(notice, key="again"))
     assert [post.deliver(thursday + timedelta(days=days)) for days in (1, 2)] == [1, 0]
-    assert demo_database.emails.list_sent_emails(UNIT)[0].text.count("đã được rút") == 1
+    assert demo_database.emails.list_sent_emails(UNIT)[0].text.count("đã được rút") == 1  # has been withdrawn
 
 
 def test_nobody_is_written_to_after_their_last_day(demo_database):
@@ -172,7 +172,7 @@ def test_what_was_deferred_all_day_is_included_in_the_next_email(demo_database, 
     post, today = SmtpMailer(demo_database, PUBLIC, mailbox), date(2026, 3, 5)
     post.deliver(today)
     assert post.deliver(today + timedelta(days=1)) == 1
-    assert "đã được rút" in received.letters[0].get_content()
+    assert "đã được rút" in received.letters[0].get_content()  # has been withdrawn
 
 
 THURSDAY = date(2026, 4, 23)
