@@ -126,7 +126,7 @@ def test_a_ballot_that_was_counted_after_all_keeps_its_count(closed):
     assert closed.ballot_box.published(BALLOT.id).tally == tally
 
 
-def test_what_a_paper_said_of_someone_who_withdrew_is_not_published(closed):
+def test_votes_on_a_withdrawn_nomination_are_not_published(closed):
     left = replace(BALLOT, slate=BALLOT.slate[:1])
     BallotActivities(closed.ballot_box).count_box(replace(WANTED, ballot=left))
     published = closed.ballot_box.published(BALLOT.id)

@@ -23,7 +23,7 @@ def test_the_own_network_is_known_in_every_disguise(address):
 
 
 @pytest.mark.parametrize("address", ["8.8.8.8", "2001:4860:4860::8888"])
-def test_the_internet_is_open(address):
+def test_public_addresses_are_recognised_as_public(address):
     assert is_public_ip(address)
 
 

@@ -142,7 +142,7 @@ def test_neither_worker_nor_api_is_given_the_role_that_owns_the_audit_log():
     assert owners == {"migrate", "backup"}
 
 
-def test_what_is_given_can_be_read_as_settings():
+def test_the_environment_of_the_api_container_is_valid_settings():
     settings = Settings.read(read_service_settings("api"))
     assert settings.cookie_secure
     assert settings.trust_dir == Path("/etc/suyton/trust")

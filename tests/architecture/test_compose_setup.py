@@ -79,7 +79,7 @@ def test_a_copied_url_loses_the_slash_that_the_service_would_refuse(checkout):
     assert (read_settings(checkout)["SUYTON_PUBLIC_URL"], "set already" in done.stderr) == (URL, False)
 
 
-def test_without_a_public_url_it_says_what_decisions_will_print(checkout):
+def test_without_a_public_url_the_setup_says_what_decisions_will_print(checkout):
     first = set_up(checkout)
     assert (first.returncode, f"{Settings.public_url}/verify/" in first.stderr) == (0, True)
     assert ["/verify/" in set_up(checkout, *arguments).stderr for arguments in ([URL], [])] == [False, False]

@@ -53,7 +53,7 @@ def test_every_refusal_is_given_the_facts_of_its_sentence():
     assert not lacking
 
 
-def test_what_is_not_found_is_called_by_a_name():
+def test_each_kind_of_thing_that_can_be_not_found_has_a_display_name():
     """``require_found`` and ``check_visible`` take it second, the refusal itself as ``noun``."""
     called = {
         str(noun.value)

@@ -66,7 +66,7 @@ def run_without_postgresql(folder: Path, *arguments: str, **environment: str) ->
 
 
 @pytest.mark.parametrize("processes", [(), SIDE_BY_SIDE], ids=["alone", "side by side"])
-def test_what_cannot_run_here_is_listed_by_name_or_refused(tmp_path, processes):
+def test_tests_that_cannot_run_here_are_listed_by_name_or_refused(tmp_path, processes):
     run = run_without_postgresql(tmp_path, *processes)
     assert run.returncode == 0, run.stdout + run.stderr
     listed = [line for line in run.stdout.splitlines() if line.startswith("NOT RUN ")]
@@ -79,7 +79,7 @@ def test_what_cannot_run_here_is_listed_by_name_or_refused(tmp_path, processes):
     assert "SUYTON_TEST_REQUIRE asks for postgresql" in required.stdout + required.stderr
 
 
-def test_what_needs_more_than_python_counts_as_slow(tmp_path):
+def test_a_test_that_needs_more_than_python_counts_as_slow(tmp_path):
     run = run_without_postgresql(tmp_path, "-m", "not slow")
     assert "1 passed, 1 deselected" in run.stdout
     assert "NOT RUN" not in run.stdout, "nothing is missing for what was asked"

@@ -78,7 +78,7 @@ def test_binding_names_why_a_certificate_cannot_sign(file, tmp_path, monkeypatch
         (["pho-chu-tich", "{file}.p12", *WHERE, *WHO], "PEM or DER"),
     ],
 )
-def test_what_cannot_be_bound_is_said(file, arguments, told, capsys):
+def test_the_bind_command_says_why_a_certificate_cannot_be_bound(file, arguments, told, capsys):
     wanted = [one.replace("{file}", str(file)) for one in arguments]
     assert run(["certificate", "bind", *wanted]) == 2
     assert told in capsys.readouterr().err

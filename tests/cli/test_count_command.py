@@ -84,7 +84,7 @@ def test_papers_that_do_not_answer_the_slate_are_not_counted(tmp_path, capsys):
     assert "Không thể đếm lại" in told  # cannot be recounted
 
 
-def test_it_asks_neither_settings_nor_a_network_nor_a_database(tmp_path, capsys, monkeypatch):
+def test_verifying_a_count_needs_no_settings_network_or_database(tmp_path, capsys, monkeypatch):
     def nothing(*_: object, **__: object) -> None:
         pytest.fail("reached outside")
 

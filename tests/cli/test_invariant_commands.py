@@ -66,7 +66,7 @@ def test_violations_are_listed_apart_from_the_audit_log_and_repaired(awards, suy
     assert suyton("verify")[::2] == (0, "")
 
 
-def test_what_cannot_be_derived_is_listed_until_it_is_accepted(awards, suyton):
+def test_a_violation_that_cannot_be_repaired_is_listed_until_it_is_accepted(awards, suyton):
     change_print(awards, merit="Khác")
     status, out, _ = suyton("repair", "data")
     assert status == 1

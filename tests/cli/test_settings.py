@@ -14,7 +14,7 @@ def catch_settings_error(environment: dict[str, str]) -> str:
     return str(caught.value)
 
 
-def test_what_is_needed_is_enough():
+def test_the_required_settings_alone_are_enough_and_the_rest_have_defaults():
     settings = Settings.read(REQUIRED_SETTINGS)
     assert settings.temporal_namespace == "default"
     assert settings.cookie_secure

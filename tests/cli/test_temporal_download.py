@@ -65,7 +65,7 @@ def provide_rattler(monkeypatch, solve):
     monkeypatch.setitem(sys.modules, "rattler", rattler)
 
 
-def test_it_comes_from_conda_forge_with_python_alone_and_the_wait_is_announced(monkeypatch, capsys):
+def test_temporal_is_downloaded_from_conda_forge_with_python_alone_and_the_wait_is_announced(monkeypatch, capsys):
     async def solve(channels, packages, *_, **__):
         return f"{channels} {packages}"
 
@@ -86,7 +86,7 @@ def test_the_error_names_why_each_source_failed(monkeypatch):
         find_or_download_temporal_cli()
 
 
-def test_it_comes_from_conda_forge_where_micromamba_is_at_hand(tmp_path):
+def test_temporal_is_downloaded_with_micromamba_where_that_is_installed(tmp_path):
     put_program(tmp_path / "bin" / "micromamba", MICROMAMBA % VERSION)
     found = find_or_download_temporal_cli()
     assert found == tmp_path / "venv" / "temporal"
@@ -94,7 +94,7 @@ def test_it_comes_from_conda_forge_where_micromamba_is_at_hand(tmp_path):
     assert [one.name for one in found.parent.iterdir()] == ["temporal"]
 
 
-def test_it_comes_from_its_makers_elsewhere(tmp_path, monkeypatch):
+def test_temporal_is_downloaded_by_its_sdk_if_micromamba_fails(tmp_path, monkeypatch):
     monkeypatch.setattr(temporal_download, "WorkflowEnvironment", Downloaded)
     put_program(tmp_path / "bin" / "micromamba", "#!/bin/sh\nexit 1\n")
     assert find_or_download_temporal_cli().read_text() == "sdk"

@@ -45,7 +45,7 @@ def test_an_old_copy_of_the_register_is_told_until_somebody_looks_into_it(home, 
     assert "has since been restored or rewritten" in capsys.readouterr().out
 
 
-def test_what_does_not_hold_is_named(home, capsys):
+def test_verify_names_the_chain_and_the_field_that_were_tampered_with(home, capsys):
     with Database.connect(f"sqlite:///{home}/suyton.db") as database:
         tamper_with_database(database, "UPDATE rounds SET year = 2022")
     assert run(["verify", "--var", str(home)]) == 1

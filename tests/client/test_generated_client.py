@@ -48,7 +48,7 @@ def theirs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SimpleNamespace
     sys.path.remove(str(folder))
 
 
-def test_the_document_is_valid():
+def test_the_openapi_document_is_valid():
     openapi_spec_validator.validate(load_openapi_document())
 
 
@@ -71,7 +71,7 @@ def test_a_code_of_a_later_release_is_read_as_a_string(theirs):
 
 
 @pytest.mark.usefixtures("patient_receipts")
-async def test_it_takes_a_nomination_from_proposal_to_issued_decision(theirs, tmp_path):
+async def test_a_generated_client_takes_a_nomination_from_proposal_to_issued_decision(theirs, tmp_path):
     models, headers = theirs.models, {}
 
     async def read(login: str, operation: str, *path: object, **given: object) -> Any:

@@ -25,7 +25,7 @@ Json = dict[str, Any]
 RELEASED = [SNAPSHOTS / version / "openapi.json.xz" for version in RELEASES]
 
 
-async def test_what_it_sends_is_taken_and_what_it_reads_is_there(tmp_path):
+async def test_the_api_accepts_the_requests_of_earlier_releases_and_keeps_their_response_fields(tmp_path):
     settings = build_test_settings(tmp_path)
     with Database.connect(settings.database_url) as database:
         app = build_application(settings, database, await connect(NO_SERVER, lazy=True))

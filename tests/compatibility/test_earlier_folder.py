@@ -163,7 +163,7 @@ def assert_deadlines_run_again(staff, upgraded_at):
 
 
 @pytest.mark.parametrize("version", mark_all_but_latest(DEMOS))
-def test_what_a_release_began_is_finished(version, home, tmp_path):
+def test_cases_begun_by_an_earlier_release_can_be_finished(version, home, tmp_path):
     port, open_runs, upgraded_at = find_free_port(), read_open_run_ids(home), datetime.now(UTC)
     assert f"nomination:{CASES_IN_COUNCIL[version][1]}" in open_runs
     with manage_processes(tmp_path, {}) as started:
@@ -200,7 +200,9 @@ def test_what_a_release_began_is_finished(version, home, tmp_path):
 @pytest.mark.exhaustive
 @needs_postgresql
 @pytest.mark.parametrize("version", ["1.0.0-first"])  # test_rolling_upgrade.py covers the later releases
-def test_it_goes_on_in_postgresql_too(version, home, postgres_server, monkeypatch):
+def test_the_data_of_an_earlier_release_also_works_when_copied_to_postgresql(
+    version, home, postgres_server, monkeypatch
+):
     monkeypatch.setenv("SUYTON_PAYLOAD_KEYS_FILE", str(home / "payload.keys"))
     with new_postgres_database(postgres_server) as url:
         copy_to_postgres(home / "suyton.db", url)

@@ -105,7 +105,7 @@ def format_time_in(**delay):
 
 
 @pytest.mark.slow
-async def test_each_form_of_the_pages_shows_on_the_nomination_at_once(live_service, http):
+async def test_each_form_of_the_ordinary_route_updates_the_nominations_stage_at_once(live_service, http):
     year, queries, tomorrow = get_this_year(), live_service.database.case_queries, format_time_in(days=1)
     units = leader, deputy, nominee, _ = "so-tai-chinh", "so-cong-thuong", "so-xay-dung", "so-nong-nghiep"
     round_id = f"{year}.kinh-te"

@@ -45,7 +45,7 @@ def test_keyboards_and_courtesy_make_nobody_else(typed, name):
     assert is_same_name(typed, name)
 
 
-def test_another_name_is_not():
+def test_names_that_differ_in_an_accent_or_a_word_are_different_names():
     for one, other in (("Hoàng Thị Lan", "Hoàng Thị Lân"), ("Xã Đông Sơn", "Xã Đồng Sơn")):
         assert not is_same_name(one, other)
     assert not is_same_name("Ông Bình", "Bình")
@@ -89,7 +89,7 @@ def test_abbreviations_are_no_name_in_capitals(name):
         *("Hộ gia đình ông Triệu Văn Lịch", "Hộ bà Lịch"),  # Mr Lịch's household; Ms Lịch's household
     ],
 )
-def test_a_person_in_capitals_too(name):
+def test_a_persons_name_in_capitals_gets_its_usual_case(name):
     assert fix_all_caps(name.upper(), is_person=True) == name
     assert fix_all_caps(name, is_person=True) == name
 

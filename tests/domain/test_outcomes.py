@@ -86,7 +86,7 @@ def test_a_councils_count_says_by_code_what_it_came_to(result, outcome, stage):
     check_named(apply_only_signal(LISTED, words), outcome, stage)
 
 
-def test_carried_after_a_tie_is_no_longer_called_tied():
+def test_a_nomination_that_wins_after_a_tie_loses_the_outcome_tied():
     carried = build_one_line_tally(LineResult.CARRIED)
     tied = replace(build_nomination(S.IN_BALLOT), outcome=Outcome.TIE_OPEN.value)
     assert apply_only_signal(tied, round_outcomes.list_acts_on_count(COUNTED_ROUND, carried)).state.outcome == ""
@@ -94,14 +94,14 @@ def test_carried_after_a_tie_is_no_longer_called_tied():
     assert apply_only_signal(tied, sitting_outcomes.list_acts_on_count(CONCLUDED_SITTING, carried)).state.outcome == ""
 
 
-def test_who_may_not_stand_is_notified_that_it_does_not_lead_the_bloc():
+def test_a_unit_that_may_not_stand_is_notified_that_it_does_not_lead_the_bloc():
     words = round_outcomes.list_acts_on_ballot_opening(
         replace(COUNTED_ROUND, slate=(), excluded=(build_nomination().id,)), [build_nomination(S.IN_BLOC)]
     )
     check_named(apply_only_signal(build_nomination(S.IN_BLOC), words), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
 
 
-def test_who_is_held_when_the_bloc_reports_is_notified():
+def test_a_unit_whose_nomination_is_held_when_the_bloc_reports_is_notified():
     hold = Hold("h1", HoldCause.INSPECTION, NOW, "Đang thanh tra")
     held = replace(build_nomination(S.IN_BLOC), holds=(hold,))
     words = round_outcomes.list_acts_on_report(COUNTED_ROUND, [held])

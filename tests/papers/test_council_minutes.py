@@ -62,7 +62,7 @@ def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
     assert "07 giờ 10 phút" in str(record["conference"])  # 07:10
 
 
-def test_what_was_undone_is_not_on_record():
+def test_an_undone_act_is_not_in_the_minutes():
     acts = entry("item:added", -9, added="2: n-2"), entry("sitting:opened", -5)
     undo = entry("act:taken_back", -4)
     assert read_sitting_timeline([acts[0], undo, acts[1], undo]) == SittingTimeline()

@@ -29,7 +29,7 @@ def test_a_count_below_ten_takes_a_zero():
 @pytest.mark.parametrize(
     ("value", "said"), [("96.50", "96,5"), ("100", "100"), ("0.125", "0,125"), ("10.0", "10"), ("1E+2", "100")]
 )
-def test_points_have_a_comma(value, said):
+def test_points_are_printed_with_a_decimal_comma(value, said):
     assert format_decimal(Decimal(value)) == said
     assert format_decimal(value=None) == ""
 

@@ -105,7 +105,7 @@ def test_a_truncated_or_altered_key_is_refused(cut):
         GO_NOTE + GO_NOTE.splitlines(keepends=True)[-1] * 100,
     ],
 )
-def test_what_is_no_note_is_refused(written):
+def test_a_malformed_note_is_refused(written):
     with pytest.raises(ProofFault):
         Note.parse_unverified(written)
 

@@ -153,5 +153,5 @@ def test_nothing_is_called_by_a_name_that_misleads(language, name, better):
 
 
 @pytest.mark.parametrize("phrase", QUOTED)
-def test_what_is_excepted_still_stands_somewhere(phrase):
+def test_each_excepted_phrase_still_occurs_in_some_text(phrase):
     assert any(phrase in text for language in LANGUAGES for text in user_facing_texts(language).values())

@@ -71,7 +71,7 @@ async def test_a_draft_a_withdrawal_and_a_signature_at_once_agree_on_the_names(o
     assert list(office.database.case_queries.find_broken_audit_links()) == []
 
 
-async def test_one_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(time_skipping, sqlite_database):
+async def test_a_unit_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(time_skipping, sqlite_database):
     async with run_office(time_skipping, sqlite_database) as office:
         nomination, other = await office.create_nominations_at(count=2, stage="in_ballot")
         assert await withdraw(office, nomination) == "withdrawn"

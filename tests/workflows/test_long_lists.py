@@ -101,7 +101,7 @@ async def test_a_new_worker_goes_on_and_the_run_continues_only_then(dev_server, 
         await terminate_workflows(office)
 
 
-async def test_who_withdraws_before_hearing_is_struck_from_the_draft(office, held):
+async def test_a_nomination_withdrawn_before_the_drafts_signal_arrives_is_struck_from_the_draft(office, held):
     *names, last = await propose_and_appraise_all(office)
     held.acts = {A.PLACE_ON_DECISION}
     draft = await office.create_draft([*names, last])
@@ -128,7 +128,7 @@ async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office,
     await assert_progress_reaches(office, office.round_chain, NAMES)
 
 
-async def test_who_asks_to_leave_an_issued_decision_is_notified_of_the_award_first(office, held):
+async def test_a_nomination_that_withdraws_from_an_issued_decision_gets_the_awards_signal_first(office, held):
     names = await propose_and_appraise_all(office)
     draft = await office.put_in_draft(*names)
     held.acts = {A.AWARD}

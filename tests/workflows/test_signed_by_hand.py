@@ -26,7 +26,7 @@ async def test_a_letter_is_never_published_and_its_number_can_be_put_right(offic
     await office.track_run(nomination)
 
 
-async def test_what_is_taken_back_names_the_cancellation_by_its_right_number(office):
+async def test_a_recovery_names_the_cancellation_by_its_corrected_number(office):
     nomination, decision = await create_awarded_nomination(office)
     why = {"explanation": "Kết luận thanh tra", "ground": CancellationGround.LATER_FINDING}
     draft = await office.create_change_draft(decision, kind=DecisionKind.CANCEL, **why)

@@ -63,7 +63,7 @@ async def test_a_case_and_the_body_that_has_it_report_who_is_awaited(dev_server,
         assert awarded.decision.endswith("/QĐ-UBND")
 
 
-async def test_temporals_own_page_says_it_in_words(dev_server, database):
+async def test_the_workflows_details_in_temporal_describe_its_stage_in_words(dev_server, database):
     async with run_office(dev_server, database) as office:
         await office.open_round()
         case = await office.propose("ban-dan-toc", FLAG)

@@ -21,7 +21,7 @@ from tests.support.counts import HEALTH, build_published_count_from_letters
 COUNT = build_published_count_from_letters()
 
 
-def test_a_count_comes_back_as_it_was():
+def test_a_count_file_is_read_back_unchanged():
     assert parse_count_text(serialize_published_count(COUNT)) == COUNT
     assert serialize_published_count(parse_count_text(serialize_published_count(COUNT))) == serialize_published_count(
         COUNT
@@ -45,7 +45,7 @@ def test_the_order_in_which_a_paper_was_filled_in_is_not_stored():
     assert serialize_published_count(replace(COUNT, papers=turned)) == serialize_published_count(COUNT)
 
 
-def test_what_has_its_usual_value_is_left_out_and_may_be_written():
+def test_a_count_file_omits_default_values_and_accepts_them_when_written_out():
     document = json.loads(serialize_published_count(COUNT))
     assert set(document["papers"][0]) == {"choices"}
     document["papers"][0] |= {"voter_id": "", "voter_name": ""}

@@ -56,7 +56,7 @@ def test_a_paper_that_would_stand_out_by_its_length_is_not_written():
 
 
 @pytest.mark.parametrize("content", [b"", b"\x00" * 9, b'{"choices":{}}', b"\x80", b"nonsense\x80\x00", b"{}\x80\x01"])
-def test_what_is_no_paper_is_refused_without_repeating_it(content):
+def test_a_malformed_ballot_paper_is_refused_without_quoting_its_content(content):
     with pytest.raises(ValueError, match=r"^a sealed paper (has no padding|holds no choices)$"):
         paper.parse_padded_ballot_paper(content)
 

@@ -67,7 +67,7 @@ def read(store: DocumentStore, sha256: str) -> bytes:
         return content.read()
 
 
-def test_what_was_stored_is_read_back_by_its_hash(store):
+def test_a_stored_file_is_read_back_by_its_hash(store):
     stored = store.put(io.BytesIO(CONTENT), "application/pdf", "qd.pdf", "issued")
     assert (stored.sha256, stored.size, stored.kind) == (SHA256, len(CONTENT), "issued")
     assert store.has(SHA256)
@@ -90,7 +90,7 @@ def test_a_file_over_the_limit_leaves_nothing(store):
 
 
 @pytest.mark.parametrize("sha256", ["0" * 64, "", "../../etc/passwd", SHA256.upper()])
-def test_what_is_not_there_is_missing(store, sha256):
+def test_a_file_that_was_never_stored_is_reported_as_missing(store, sha256):
     store.put(io.BytesIO(b"another"), "text/plain", "a.txt", "other")
     assert not store.has(sha256)
     with pytest.raises(DocumentMissing):

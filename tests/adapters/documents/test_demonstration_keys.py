@@ -53,7 +53,7 @@ def test_nobody_else_on_the_machine_reads_a_key(folders):
     assert {stat.S_IMODE(file.stat().st_mode) for file in secret} == {0o600}
 
 
-def test_what_is_no_certificate_is_named(folders, tmp_path):
+def test_a_file_that_is_no_certificate_is_named_in_the_error(folders, tmp_path):
     keys, _ = folders
     for file in (build_key_path(keys, "pho-chu-tich"), tmp_path / "nothing.crt"):
         with pytest.raises(CertificateUnreadable, match=file.name):

@@ -139,7 +139,7 @@ def test_a_template_that_asks_as_the_page_says_gets_what_the_page_shows(tmp_path
         assert not field.example or after[0] == field.example.replace(" / ", " ")
 
 
-def test_what_people_wrote_is_text_and_never_markup(tmp_path):
+def test_user_input_is_rendered_as_text_and_never_as_markup(tmp_path):
     drafts = write_own_template(tmp_path, "{{ summary }}")
     for words in (AS_MARKUP, "{{ title }} {% raw %} <w:p> & <b>", "Quye\u0302\u0301t đi\u0323nh"):
         found = list(read_paragraphs(drafts.render_draft(LETTER, {**SAID[LETTER], "summary": words})))

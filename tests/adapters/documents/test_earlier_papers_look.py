@@ -113,7 +113,7 @@ UNTOLD = {
 
 
 @pytest.mark.parametrize("name", EARLIER)
-def test_a_paper_looks_as_it_did_when_it_was_looked_at(name):
+def test_a_paper_looks_like_its_approved_picture(name):
     assert_matches_reference(name, sample_pdf(name))
 
 
@@ -126,7 +126,7 @@ def test_the_text_of_a_paper_can_be_extracted(name, read):
 
 
 @pytest.mark.parametrize("name", ["submission_letter", "achievement_report", "council_minutes"])
-def test_what_people_wrote_is_text_and_never_markup(name):
+def test_user_input_is_rendered_as_text_and_never_as_markup(name):
     kind, content = EARLIER[name]
     said = {**content, "summary": AS_MARKUP, "differing": [{"name": "", "on": "", "text": AS_MARKUP}]}
     assert strip_whitespace(AS_MARKUP) in extract_text_with_pypdf(render_paper(said, kind).pdf)

@@ -41,7 +41,7 @@ def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_da
         day += timedelta(days=1)
 
 
-def test_what_is_not_confirmed_are_the_instruments_of_october_2026():
+def test_only_the_legal_bases_of_october_2026_are_unconfirmed():
     open_ones = [one for one in read_office_file("bac-kan").bases if not one.confirmed]
     assert {one.valid_from for one in open_ones} == {date(2026, 10, 1)}
     texts = " ".join(one.text for one in open_ones)
@@ -123,7 +123,7 @@ def test_a_missing_office_file_is_reported(tmp_path):
     assert refusal.value.facts["template"] == "offices/nowhere.toml"
 
 
-def test_what_names_the_standing_body_follows_its_new_name():
+def test_texts_that_name_the_standing_body_follow_its_new_name():
     office = read_office_file("bac-kan").apply_province_overrides(OwnOffice(standing_name="Ban Thi đua - Khen thưởng"))
     assert office.standing.lines == ("BAN THI ĐUA - KHEN THƯỞNG",)  # the awards board
     # In English: short for the awards board; head of the board
@@ -181,7 +181,7 @@ def test_only_overrides_are_stored_so_that_the_rest_follows_the_file():
         (OwnOffice(left_out=tuple(one.text for one in read_office_file("bac-kan").bases)), BasesMissing, "left_out"),
     ],
 )
-def test_what_cannot_stand_on_a_paper_is_refused(own, refusal, field):
+def test_office_settings_that_cannot_be_printed_are_refused(own, refusal, field):
     with pytest.raises(refusal) as refused:
         read_office_file("bac-kan").apply_province_overrides(own).check_symbols_and_legal_bases(date(2026, 12, 24))
     assert not field or field in refused.value.concerns

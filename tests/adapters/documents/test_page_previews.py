@@ -54,7 +54,7 @@ def test_a_published_photo_is_white_where_it_was_transparent(store):
     assert Image.open(io.BytesIO(photo)).convert("L").getpixel((20, 20)) > 250
 
 
-def test_what_is_no_page_at_all_is_given_up(store):
+def test_the_preview_of_a_pdf_without_pages_is_refused(store):
     with pytest.raises(FileTooComplex):
         PagePreviews(store).words(store_pdf(store, b"%PDF-1.7\nnothing"))
 

@@ -37,7 +37,7 @@ NAMES = st.lists(SYLLABLE, min_size=2, max_size=5).map(" ".join)
 
 
 @pytest.mark.parametrize("name", DRAWN)
-def test_a_paper_looks_as_it_did_when_it_was_looked_at(name):
+def test_a_paper_looks_like_its_approved_picture(name):
     assert_matches_reference(name, sample_pdf(name))
 
 
@@ -168,7 +168,7 @@ def test_a_decision_reads_well_aloud_for_one_and_for_many(decision, told):
     assert not [words for words in told if strip_whitespace(words) not in found]
 
 
-def test_what_people_typed_ends_with_one_stop():
+def test_typed_text_ends_with_exactly_one_full_stop():
     for typed in ("In thiếu chữ", "In thiếu chữ."):
         content = build_paper_content(replace(CORRECT, explanation=typed))
         found = extract_text_with_pypdf(render_paper(content, DocumentKind.CORRECTION_DECISION).pdf)

@@ -32,7 +32,7 @@ def test_the_same_content_and_time_give_the_same_bytes():
     assert TypstRenderer(system_fonts=False).render(DocumentKind.DECISION, DECISION, SIGNED_AT) == first
 
 
-def test_what_people_wrote_is_text_and_never_markup():
+def test_user_input_is_rendered_as_text_and_never_as_markup():
     content = {**DECISION, "proposal": {"by": AS_MARKUP, "paper": ""}}
     assert AS_MARKUP in read_text(render_paper(content))
 

@@ -18,7 +18,7 @@ def file(tmp_path: Path) -> Path:
     return found
 
 
-def test_what_is_no_pdf_is_a_finding(file):
+def test_a_file_that_is_no_pdf_is_reported_as_a_finding(file):
     assert not SandboxedExaminer(None).examine_signatures(file).readable
 
 

@@ -75,7 +75,7 @@ def test_a_damaged_file_is_reported_and_not_returned_and_storing_it_again_repair
 
 
 @pytest.mark.parametrize("sha256", ["0" * 64, "", "../../etc/passwd", SHA256.upper(), "0" * 63])
-def test_what_is_not_stored_or_no_sha256_is_missing(store, sha256):
+def test_an_unknown_or_malformed_hash_is_reported_as_missing(store, sha256):
     store.put(io.BytesIO(b"another"), "text/plain", "a.txt", "other")
     assert not store.has(sha256)
     with pytest.raises(DocumentMissing):

@@ -17,7 +17,7 @@ SECRET = Payload(metadata={"encoding": b"json/plain"}, data="Ban Dân tộc".enc
 
 
 @given(some.lists(some.binary(max_size=300), min_size=1, max_size=4))
-async def test_whatever_is_closed_opens_as_it_was(contents):
+async def test_any_encrypted_payload_decrypts_to_the_original(contents):
     payloads = [Payload(metadata={"encoding": b"x"}, data=data) for data in contents]
     codec = AesGcmCodec(KEYS)
     assert await codec.decode(await codec.encode(payloads)) == payloads
@@ -30,7 +30,7 @@ async def test_a_closed_payload_shows_nothing_but_its_key():
     assert closed.metadata[KEY_ID] == b"k1"
 
 
-async def test_one_payload_is_never_closed_alike_twice():
+async def test_encrypting_a_payload_twice_gives_different_bytes():
     codec = AesGcmCodec(KEYS)
     assert await codec.encode([SECRET]) != await codec.encode([SECRET])
 
@@ -59,7 +59,7 @@ async def test_a_key_that_left_the_file_is_named():
         await AesGcmCodec(PayloadKeys({"k2": b"2" * 32})).decode([closed])
 
 
-async def test_what_was_written_before_there_was_a_key_passes_through():
+async def test_an_unencrypted_payload_passes_through_the_codec():
     assert await AesGcmCodec(KEYS).decode([SECRET]) == [SECRET]
 
 
@@ -78,7 +78,7 @@ async def test_a_key_is_changed_without_losing_what_the_old_one_closed(tmp_path)
     assert await changed.decode([new, old]) == [SECRET, SECRET]
 
 
-async def test_what_a_failure_says_is_closed_too():
+async def test_the_message_of_a_failure_is_encrypted():
     """A refusal repeats names: its message may not stand in a history in the clear."""
     converter = with_payload_encryption(DataConverter.default, KEYS)
     failure = Failure()

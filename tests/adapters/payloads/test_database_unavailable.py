@@ -39,7 +39,7 @@ async def test_rules_are_stored_and_read_once_the_database_is_back(sqlite_databa
     assert on_writing == on_reading == []
 
 
-async def test_a_worker_that_is_stopped_waits_no_longer(sqlite_database):
+async def test_a_stopped_worker_stops_waiting_for_the_database(sqlite_database):
     stop = asyncio.Event()
     stop.set()
     waiting = partial(wait_for_database, stop)

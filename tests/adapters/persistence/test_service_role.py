@@ -65,7 +65,7 @@ def test_the_role_still_works_in_a_restored_database(service_database, postgres_
         "CREATE TABLE own (id int)",
     ],
 )
-def test_it_is_refused_whatever_would_change_the_past(service_database, statement):
+def test_the_services_database_role_may_not_change_the_past(service_database, statement):
     with pytest.raises(ProgrammingError) as refused:
         run_sql(service_database, statement)
     assert isinstance(refused.value.orig, InsufficientPrivilege)

@@ -21,14 +21,14 @@ BEYOND = datetime.fromisoformat("9999-12-31T23:59:59-12:00")
 
 
 @pytest.mark.parametrize(("value", "kind"), [("\ud800", String()), (10**25, Integer()), (BEYOND, UtcDateTime())])
-def test_what_no_database_takes_is_refused_for_good(database, value, kind):
+def test_a_value_that_no_database_accepts_is_refused_without_a_retry(database, value, kind):
     with pytest.raises(Unrecordable), Transactions(database.engine).open_read_session() as session:
         session.execute(select(cast(bindparam("given", value, kind), kind)))
 
 
 @needs_postgresql
 @pytest.mark.parametrize("name", ["NUL \0", secrets.token_hex(20_000)], ids=["NUL", "longer than an index holds"])
-def test_what_postgresql_alone_does_not_take_is_refused_too(postgres_url, name):
+def test_a_value_that_only_postgresql_rejects_is_refused_too(postgres_url, name):
     with Database.connect(postgres_url) as database:
         transactions = Transactions(database.engine)
         with pytest.raises(Unrecordable), transactions.open_write_session() as session:
@@ -57,7 +57,7 @@ def test_all_queries_in_one_snapshot_see_the_same_data(database):
     assert list_unit_names(database) == before | {"of-somebody-else"}
 
 
-def test_what_is_written_within_a_snapshot_is_seen_at_once(database):
+def test_a_write_within_a_snapshot_is_seen_at_once(database):
     with database.read_snapshot():
         before = database.accounts.list_accounts()
         new = Account("moi", "moi", "Người mới")

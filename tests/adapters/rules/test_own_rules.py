@@ -60,7 +60,7 @@ def build_latest_pack_with(*rules: OwnRule | OwnDay) -> Rulebook:
 
 
 @pytest.mark.parametrize("known", SETTABLE_RULES.values(), ids=lambda known: known.rule)
-def test_what_a_pack_says_can_be_typed_as_a_rule_of_ones_own(known):
+def test_a_packs_values_can_be_entered_as_a_provinces_own_rules(known):
     by_path = {one.path: one for one in LATEST.provisions}
     awards = list_awards_for_rule(known, (*LATEST.award_ids, "own"), by_path, ["own"]) if known.is_set_per_award else ()
     found = {build_rule_path(known.rule, one): one for one in (*awards, *[""] * known.can_be_set_for_all_awards)}
@@ -99,7 +99,7 @@ def test_one_award_may_have_a_rule_of_its_own_in_whatever_order_they_are_set():
         assert found == [Ratio(4, 5), Ratio(3, 4)]
 
 
-def test_what_stands_beside_a_rule_goes_with_it():
+def test_the_extra_value_of_an_own_rule_applies_together_with_that_rule():
     chosen = build_own_rule("bloc_ballot.form", "choose", "2")
     ballot = build_latest_pack_with(chosen).award(MERIT).bloc_ballot
     assert (ballot.form, ballot.choose_at_most) == (PaperForm.CHOOSE, 2)
@@ -140,7 +140,7 @@ def test_a_rule_that_the_state_does_not_allow_is_refused_by_its_kind(wrong, refu
         preview_own_rules(wrong)
 
 
-def test_what_another_rule_rests_on_is_not_taken_back_under_it():
+def test_an_own_rule_cannot_be_removed_while_another_rule_needs_it():
     quota = build_own_rule("bloc_ballot.quota", "2", award_id=MERIT)
     own = build_own_rules(quota, build_own_rule("bloc_ballot.second_ballots", "1", award_id=MERIT))
     now = PACKS.proposed("", own, TODAY)

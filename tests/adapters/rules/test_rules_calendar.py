@@ -69,7 +69,7 @@ def test_a_province_may_work_on_a_day_that_others_have_off(rule_files):
     assert is_working_day(date(2026, 8, 31), rulebook)
 
 
-def test_what_the_package_swaps_is_not_taken_from_it(rule_files):
+def test_a_swapped_day_off_counts_only_if_the_calendar_file_lists_it(rule_files):
     """A swapped day counts only if the file lists it with its announcement."""
     rule_files.change("calendar/vn.toml", "off = 2024-04-29", "off = 2024-04-26")
     rulebook = rule_files.load().packs()[-1]

@@ -61,7 +61,7 @@ def test_packs_differ_by_content_and_not_by_source():
     assert (found.path, found.before, found.after) == (first.path, first, other)
 
 
-def test_what_only_one_pack_says_stands_alone_in_the_comparison():
+def test_a_provision_of_only_one_pack_is_compared_with_nothing():
     fewer = replace(OLD, provisions=OLD.provisions[1:])
     (gone,) = list_edition_differences(OLD, fewer)
     (come,) = list_edition_differences(fewer, OLD)

@@ -215,7 +215,7 @@ def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(rule_files):
         ("second_ballots", "1", "second_ballots", "stands where no quota makes a tie"),
     ],
 )
-def test_what_a_ballot_limits_by_nothing_is_refused(rule_files, path, value, key, problem):
+def test_an_invalid_limit_in_a_ballot_rule_is_refused_by_its_key(rule_files, path, value, key, problem):
     table = f"[award.state_order.bloc_ballot.{path}]\nvalue = {value}\n"
     rule_files.append(SON_HA, f"\n{table}{CITED}")
     refusal = rule_files.catch_refusal(overlay="son-ha")

@@ -53,7 +53,7 @@ def test_an_unusual_name_is_left_alone(cell):
         "Lê Văn Sáu (Trường Giang)",
     ],
 )
-def test_what_does_not_look_like_one_name_is_asked_about(cell):
+def test_a_cell_that_does_not_look_like_one_name_is_marked_as_doubtful(cell):
     filled = read_nominee(cell)
     assert list_open_questions(filled) == [("subject_name", " ".join(cell.split()))]
     assert [fault.place for fault in filled.rows[0].faults] == ["Sheet!B2"]

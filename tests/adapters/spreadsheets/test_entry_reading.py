@@ -60,7 +60,7 @@ def test_a_list_filled_before_its_choices_were_renamed_is_still_read(offered):
         assert (row.values, row.faults) == ({"asked": key}, [])
 
 
-def test_what_a_choice_is_called_now_stands_in_the_wording():
+def test_the_wording_has_the_current_label_of_each_renamed_choice_and_not_its_old_one():
     said = {sentence for language in LANGUAGES for sentence in WORDING.sentences[language].values()}
     assert set(RENAMED.values()) <= said
     assert said.isdisjoint(RENAMED)

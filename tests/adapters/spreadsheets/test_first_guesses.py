@@ -263,7 +263,7 @@ UNIT_LISTS = {
 
 
 @pytest.mark.parametrize("name", UNIT_LISTS)
-def test_only_units_become_units(name):
+def test_only_the_unit_rows_of_a_list_are_read_as_units(name):
     assert pick_fields(parse_book("units", build_book(UNIT_LISTS[name])), "name bloc place") == [
         "UBND xã Nà Pán|Khối thi đua Phía bắc|leader",  # a commune in the northern bloc
         "UBND xã Pác Nghè|Khối thi đua Phía bắc|",  # a commune in the northern bloc

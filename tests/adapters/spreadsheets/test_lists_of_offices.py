@@ -62,7 +62,7 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
     assert list_skipped(filled) == ["I Khoa Ngoại", "II. Khoa Nội", "Tổng cộng: 03 người", "THỦ TRƯỞNG ĐƠN VỊ"]
 
 
-def test_what_stands_below_a_list_of_units_founds_none():
+def test_totals_notes_and_signatures_below_a_list_of_units_are_skipped():
     filled = parse_list(
         build_table_file(
             ["Tên đơn vị", "Khối thi đua"],
@@ -181,7 +181,7 @@ def test_old_fonts_are_read_as_they_draw(typed, font, seen):
     assert decode_legacy_font(typed, font) == seen
 
 
-def test_what_lacks_for_want_of_its_column_names_the_column():
+def test_the_error_for_a_missing_value_names_the_column_that_the_list_lacks():
     # In English: LĐTT: Advanced Worker
     [row] = parse_list(build_table_file(["Họ tên", "Hình thức khen thưởng"], ["Lan", "LĐTT"])).rows
     assert row.build_cell_error("deed", "fault.missing").facts == {"column": "Thành tích"}  # achievement

@@ -94,7 +94,7 @@ filled = st.tuples(
 @pytest.mark.slow
 @given(filled)
 @settings(max_examples=40, deadline=None)
-def test_what_is_exported_is_imported_again(lines):
+def test_an_exported_score_sheet_is_imported_unchanged(lines):
     assert score_table.validate_and_fill_sheet(
         SCORE_TABLE, parse_sheet_file(build_sheet_file(lines))
     ) == score_table.validate_and_fill_sheet(SCORE_TABLE, lines)
@@ -190,7 +190,7 @@ def test_evidence_that_was_changed_by_hand_is_refused():
 
 
 @pytest.mark.parametrize("content", [b"", b"PK\x03\x04broken", b"%PDF-1.7"], ids=["empty", "broken zip", "pdf"])
-def test_what_is_no_workbook_is_refused(content):
+def test_a_file_that_is_no_workbook_is_refused(content):
     assert list_faults(content) == [("", "no_workbook")]
 
 
@@ -227,7 +227,7 @@ def with_first_page(content: bytes) -> bytes:
     return build_zip(parts | {page: content})
 
 
-def test_entities_are_not_expanded():
+def test_xml_entities_are_not_expanded():
     bomb = b"""<?xml version="1.0"?><!DOCTYPE w [<!ENTITY a "lol"><!ENTITY b "&a;&a;">]>
 <worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData><row r="1">
 <c r="B1" t="inlineStr"><is><t>&b;</t></is></c></row></sheetData></worksheet>"""

@@ -74,7 +74,7 @@ ALTERED: list[tuple[set[str], PublishedCount]] = [
 
 
 @pytest.mark.parametrize(("wrong", "altered"), ALTERED)
-def test_what_was_altered_is_named(wrong, altered):
+def test_a_recount_names_what_was_altered(wrong, altered):
     assert list_recount_faults(altered) == wrong
 
 

@@ -66,7 +66,7 @@ def call_second_ballot(
     return ties.build_next_second_ballot(tally, SLATE, {MERIT: rule}, before, withdrawn)
 
 
-def test_where_the_pack_allows_it_the_count_asks_for_a_second_ballot_first():
+def test_a_tie_leads_to_a_second_ballot_first_if_the_pack_allows_one():
     for tie_rule in TieRule:
         tally = count_first_ballot(build_tie_rule(times=1, tie=tie_rule))
         assert list_results(tally) == ["carried", "tie_again", "tie_again", "below_threshold"]
@@ -81,7 +81,7 @@ def test_only_those_tied_stand_and_for_the_places_left():
     assert (line.rule.quota, line.rule.choose_at_most, line.rule.second_ballots) == (1, 1, 1)
 
 
-def test_what_the_second_ballot_says_is_put_into_the_first_count():
+def test_the_result_of_a_second_ballot_is_merged_into_the_first_count():
     whole = count_second_ballot(
         call_second_ballot(count_first_ballot(build_tie_rule(times=1)), build_tie_rule(times=1)), votes={B: 3, C: 6}
     )

@@ -82,7 +82,7 @@ def test_a_chairman_who_was_not_in_office_on_the_day_is_not_called_unassigned():
     assert "phân công" not in catch_refusal_message(refusal)  # signing authority
 
 
-def test_who_left_office_during_the_day_may_have_signed_on_it():
+def test_a_signer_who_left_office_during_a_day_may_have_signed_on_that_day():
     left = build_actor(Role.CHAIRMAN, until=NOW)
     assert get_signer_on_date(left, PROVINCE, TODAY).role is Role.CHAIRMAN
     with pytest.raises(NoLiveAssignment):

@@ -68,7 +68,7 @@ def test_a_chain_of_mergers_is_followed_from_its_last_day():
     assert since == dict.fromkeys(("a", "b"), datetime(2024, 12, 31, 17, tzinfo=UTC))
 
 
-def test_what_follows_ends_with_the_appointment_it_follows_from():
+def test_a_role_derived_from_a_merger_ends_with_its_source_appointment():
     units = build_unit_histories(build_ended_unit("a", date(2021, 1, 1), "b"), build_ended_unit("d", date(2021, 1, 1)))
     (follows,) = derive_merged_unit_roles([build_officer_appointment("b", until=NOW)], units)
     assert not follows.is_live(NOW)

@@ -14,14 +14,14 @@ DUTY = "Hoàn thành tốt nhiệm vụ"
 GRANTED = replace(ISSUED, recipients=(replace(FIRST, prize_vnd=7), replace(SECOND, prize_vnd=5)), total_vnd=12)
 
 
-def test_who_is_cancelled_has_no_certificate_and_no_money_and_the_others_keep_their_place():
+def test_a_cancelled_recipient_has_no_certificate_or_money_and_the_others_keep_their_place():
     after = apply_later_decisions(GRANTED, [build_changing_decision(DecisionKind.CANCEL, FIRST.nomination_id)])
     (left,) = after.standing
     assert (left.honoured_name, left.golden_number) == (SECOND.honoured_name, 2)
     assert after.total_vnd == 5
 
 
-def test_who_is_corrected_is_honoured_by_the_new_name_once_that_is_issued():
+def test_a_corrected_recipient_has_the_new_name_once_the_correction_is_issued():
     corrects = build_changing_decision(DecisionKind.CORRECT, SECOND.nomination_id)
     corrects = replace(corrects, recipients=(replace(SECOND, corrected_name="Sở Y tế"),))
     names = [one.honoured_name for one in apply_later_decisions(GRANTED, [corrects]).standing]

@@ -44,7 +44,7 @@ UNFILLED = replace(apply_request(SIGNED, of_decision.Number(CLERK)).state, numbe
 NUMBERED = replace(numbered(SIGNED, CLERK), number="05/QĐ-UBND")
 
 
-def test_a_draft_names_someone():
+def test_a_draft_without_recipients_is_refused():
     assert apply_request(build_decision(), of_decision.Draft(STANDING_OFFICER)).state.stage is DecisionStage.IN_SIGNING
     with pytest.raises(errors.NoCandidates):
         apply_request(replace(build_decision(), recipients=()), of_decision.Draft(STANDING_OFFICER))
@@ -152,7 +152,7 @@ def test_the_audit_log_names_whoever_is_printed_under_another_name():
     assert step.entry.facts == {"sha256": PREPARED_FILE.sha256, "n1": "Sở Nội vụ mới"}
 
 
-def test_what_was_never_rendered_is_not_signed():
+def test_a_decision_that_was_never_rendered_is_not_signed():
     with pytest.raises(errors.DocumentNotPrepared):
         sign_decision(BEFORE_VICE, VICE, build_assignment())
     with pytest.raises(errors.DocumentNotPrepared):
@@ -199,7 +199,7 @@ def test_a_letter_to_those_who_decide_is_never_published():
     assert not replace(letter, published_at=NOW).is_public, "nor one of before"
 
 
-def test_what_is_not_to_be_published_is_not():
+def test_a_decision_is_not_published_unless_its_issue_asks_for_that():
     step = apply_request(NUMBERED, of_decision.Issue(CLERK, SEALED_FILE))
     assert step.state.published_at is None
     assert "published" not in step.entry.facts
@@ -237,7 +237,7 @@ def test_the_clerk_is_awaited_once_it_is_signed_and_until_it_is_issued(state):
     assert list_open_tasks(replace(state, stage=DecisionStage.ISSUED)) == ()
 
 
-def test_what_is_signed_before_new_year_is_issued_on_the_next_working_day():
+def test_a_decision_signed_before_new_year_is_issued_on_the_next_working_day():
     rules, last_friday = RulePacks.load().select_rulebook_for_year(2023), datetime(2023, 12, 29, 9, tzinfo=UTC)
     lasting = replace(build_assignment(), valid_to=None)
     after = apply_request(

@@ -173,7 +173,7 @@ def test_an_issued_grant_may_be_changed_for_those_it_names(draft):
         ),
     ],
 )
-def test_what_may_not_be_changed_is_refused(draft, referred, listed, refusal):
+def test_an_invalid_correction_or_cancellation_is_refused(draft, referred, listed, refusal):
     with pytest.raises(refusal):
         drafting.check_correction_or_cancellation(draft, referred, [listed])
 

@@ -129,7 +129,7 @@ def test_the_day_is_that_of_hanoi_and_a_struck_name_gets_nothing():
     assert before.total_vnd == 14_400_000
 
 
-def test_what_is_signed_in_june_and_issued_in_july_is_signed_again():
+def test_a_decision_signed_in_june_and_issued_in_july_is_signed_again():
     june = with_calculated_prizes(DRAFT, RULEBOOK, MIDNIGHT - timedelta(hours=8))
     check_prizes_match_wage(june, RULEBOOK, MIDNIGHT - timedelta(seconds=1))
     with pytest.raises(DocumentNotPrepared):

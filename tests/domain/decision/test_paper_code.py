@@ -25,7 +25,7 @@ def test_a_code_is_read_however_it_is_typed(typed):
 @pytest.mark.parametrize(
     "typed", ["", "7K3M-9QX1-20N", "7K3M-9QX1-20NDD", "7K3M-9QX1-20NU", "7K3M-9QX1-20N'", "7K3M-9QX1-20NÐ"]
 )
-def test_what_cannot_be_a_code_is_none(typed):
+def test_a_malformed_lookup_code_parses_as_empty(typed):
     assert parse_lookup_code(typed) == ""
 
 

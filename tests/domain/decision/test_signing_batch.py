@@ -36,7 +36,7 @@ def test_a_refused_decision_keeps_its_own_error_and_the_next_is_tried():
 
 
 @pytest.mark.parametrize("kind", signing_batch.BATCH_FATAL_ERRORS)
-def test_what_every_decision_would_meet_ends_the_batch_before_a_second_try(kind):
+def test_an_error_that_would_hit_every_decision_stops_the_batch_at_the_first(kind):
     batch = signing_batch.mark_decision_failed_in_batch(BATCH, "d-1", kind(), LATER)
     assert signing_batch.find_next_decision_in_batch(batch) is None
     assert batch.get_status_at(LATER) is SigningBatchStatus.STOPPED

@@ -72,7 +72,7 @@ def test_a_bloc_ranks_its_units_and_nobody_within_them(within):
         validate_candidature_get_route(replace(unit, round_id=""), MERIT)
 
 
-def test_what_leads_a_bloc_is_a_unit():
+def test_the_flag_is_refused_to_a_part_of_a_unit():
     flag = PACKS.select_rulebook_for_year(2024).award("provincial_emulation_flag")
     with pytest.raises(errors.AwardOnlyForBlocUnits):
         validate_candidature_get_route(replace(PART, award_id=flag.id), flag)
@@ -85,7 +85,7 @@ def test_nobody_is_put_forward_for_whom_the_award_has_no_ground():
     assert "household" not in refusal.value.facts["allowed"]
 
 
-def test_an_achievement_is_called_as_it_was_before():
+def test_a_known_achievement_keeps_its_id_however_its_name_is_typed():
     """However it is typed, because two codes would let one achievement be rewarded twice."""
     known = (Achievement("lu-2024", "Chống lũ tháng 9"), Achievement("bao-so-3", name=""))
     typed = match_or_create_achievement_id(replace(PERSON, achievement_name=" chống  LŨ tháng 9"), known)

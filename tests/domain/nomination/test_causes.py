@@ -16,6 +16,6 @@ def test_somebody_can_be_named_for_all_that_another_body_does():
     assert {*CAUSING_TAGS} == entered - NOBODY_S_ACT
 
 
-def test_what_is_read_of_the_bodies_is_what_they_enter():
+def test_every_audit_tag_loaded_from_rounds_sittings_and_decisions_is_one_that_they_record():
     bodies = (round_procedure.PROCEDURE, sitting_procedure.PROCEDURE, decision_procedure.PROCEDURE)
     assert {row.tag for body in bodies for row in body.transitions} >= BODY_TAGS_TO_LOAD

@@ -29,7 +29,7 @@ def test_every_end_either_keeps_what_was_used_or_lets_go_of_it():
     assert Stage.IN_RECOVERY in RELEASING_STAGES
 
 
-def test_a_case_takes_when_it_passes_and_not_again_on_its_way():
+def test_a_nomination_reserves_its_achievements_once_when_it_passes_and_not_at_later_stages():
     assert enters_reserving_stage(Stage.IN_APPRAISAL, Stage.AWAITING_COUNCIL)
     assert enters_reserving_stage(Stage.IN_APPRAISAL, Stage.AWAITING_DECISION)
     assert enters_reserving_stage(Stage.AWAITING_UNIT_DECISION, Stage.AWARDED)

@@ -119,7 +119,7 @@ def test_a_withdrawn_nomination_may_be_proposed_again_and_starts_clean():
     assert (again.sitting_id, again.decision_id, again.reason) == ("", "", "")
 
 
-def test_a_case_taken_off_an_agenda_or_sent_back_is_on_it_no_longer():
+def test_a_case_leaves_its_list_when_it_is_taken_off_an_agenda_or_sent_back():
     listed = replace(build_nomination(NominationStage.IN_COUNCIL), sitting_id="s-1")
     assert do(listed, NominationAct.TAKE_OFF_AGENDA, SYSTEM_ACTOR, "called off").sitting_id == ""
     drafted = replace(build_nomination(NominationStage.IN_SIGNING), decision_id="d-1", sitting_id="s-1")

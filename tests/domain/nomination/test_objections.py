@@ -48,7 +48,7 @@ def test_the_unit_does_not_read_who_objects():
     assert redact_for_own_unit(objected).publication == replace(objected.publication, objections=())
 
 
-def test_an_act_that_the_publication_does_not_allow_yet_or_any_more_says_why():
+def test_an_act_that_comes_too_early_or_too_late_for_the_publication_is_refused_with_the_reason():
     objection = RecordObjection(STANDING_OFFICER, "Số liệu không đúng")
     with pytest.raises(StepMissing) as early:
         apply_request(WAITING, objection, ASKING)

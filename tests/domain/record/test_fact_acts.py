@@ -99,7 +99,7 @@ IMPOSSIBLE: dict[str, tuple[Fact, str]] = {
 
 
 @pytest.mark.parametrize("name", IMPOSSIBLE)
-def test_what_cannot_be_so_is_refused_by_its_field(name):
+def test_an_impossible_fact_is_refused_by_its_field(name):
     content, field = IMPOSSIBLE[name]
     with pytest.raises(FactInvalid) as refusal:
         check_fact_content(content, TODAY)

@@ -104,7 +104,7 @@ def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported):
     assert on_it.stage is S.IN_BALLOT
 
 
-def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(reported):
+def test_the_result_of_a_fresh_ballot_joins_the_first_and_goes_up_in_a_second_report(reported):
     again = open_ballot(reported, BACK)
     on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
     voted = count_votes(again)
@@ -125,7 +125,7 @@ def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(reported)
     assert (gone_up.stage, gone_up.lateness) == (S.IN_APPRAISAL, None)
 
 
-def test_one_that_was_kept_off_the_ballot_stands_on_it_now(reported):
+def test_a_nomination_kept_off_the_first_ballot_stands_on_the_fresh_one_after_an_upheld_complaint(reported):
     third = uphold_complaint(replace(build_nomination_of("so-giao-duc", S.NOT_ACCLAIMED), id="n-3"))
     voted = count_votes(open_ballot(reported, third))
     assert voted.tally
@@ -164,7 +164,7 @@ def test_where_the_bloc_never_voted_it_votes_as_it_does_first():
     assert count_votes(again, papers=1).stage is R.ADOPTED
 
 
-def test_a_matter_that_is_looked_into_keeps_it_off_this_ballot_too(reported):
+def test_a_held_nomination_awaits_the_end_of_its_hold_and_not_the_fresh_ballot(reported):
     held = apply_request(BACK, OpenHold(OFFICE, HoldCause.PRESS, "why")).state
     (task,) = list_open_tasks(held)
     assert task.act == "close_hold"

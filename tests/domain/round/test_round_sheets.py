@@ -90,7 +90,7 @@ def test_another_table_voids_the_scores_given_so_far_and_says_why():
     assert (again.entry.reason, again.state.table) == ("Bỏ một tiêu chí", replace(SCORE_TABLE, version=2))
 
 
-def test_one_score_in_all_is_refused_once_there_is_a_table():
+def test_a_bare_total_score_is_refused_once_there_is_a_score_table():
     with pytest.raises(errors.ScoredByTable):
         apply_request(WITH_TABLE, SubmitSelfScore(OFFICER, UNIT, Decimal(98)))
     with pytest.raises(errors.ScoredByTable):

@@ -93,7 +93,7 @@ def test_every_error_of_a_sheet_is_reported_with_its_criterion():
 
 
 @pytest.mark.parametrize("given_", ["NaN", "Infinity", "-0.1", "1E+40", "0." + "0" * 40 + "1"])
-def test_what_is_no_number_of_points_is_refused_and_never_rounded(given_):
+def test_invalid_points_are_refused_and_never_rounded(given_):
     (error,) = score_table.find_sheet_errors(SCORE_TABLE, build_sheet(FULL | {"T.1": given_}))
     assert isinstance(error, errors.PointsOutOfRange)
     assert error.facts["maximum"] == "4"

@@ -66,7 +66,7 @@ def build_counted_sitting(present: int, opinions: list[Choice], papers: list[Cho
 
 
 @given(st.integers(10, 15), st.lists(CHOICES, max_size=5), st.lists(CHOICES, max_size=15))
-def test_the_sums_always_agree(present, opinions, papers):
+def test_the_numbers_of_papers_and_members_in_the_minutes_always_add_up(present, opinions, papers):
     minutes = build_sitting_minutes(build_counted_sitting(present, opinions, papers))
     (line,) = minutes.lines
     assert line.issued == line.returned + line.not_returned == len(minutes.present) == present
@@ -98,7 +98,7 @@ def test_a_share_is_rounded_half_up_to_two_decimals(votes, of):
 
 
 @pytest.mark.parametrize(("votes", "of", "shown"), [(13, 15, 8667), (1, 8, 1250), (1, 3, 3333)])
-def test_a_share_by_example(votes, of, shown):
+def test_a_share_of_votes_is_rounded_to_basis_points(votes, of, shown):
     assert compute_basis_points(votes, of) == shown
     assert compute_basis_points(votes=1, total=16000) == 1, "0.00625 % is 0.01 %"
     assert compute_basis_points(votes=0, total=0) == 0

@@ -194,7 +194,7 @@ def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
     }
 
 
-def test_what_an_opinion_says_stands_in_no_entry_before_the_count():
+def test_the_audit_entry_of_a_written_opinion_does_not_reveal_its_votes():
     given = apply_request(
         VOTING, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES, "in writing"), COUNCIL_RULES
     )
@@ -235,7 +235,7 @@ def build_waiting_nomination(name: str) -> Nomination:
     return replace(case, route=(Station.COUNCIL, Station.DECISION))
 
 
-def test_what_is_added_comes_last_and_no_number_changes():
+def test_an_added_item_comes_last_and_no_number_changes():
     convened = apply_request(build_sitting(), of_sitting.Convene(SECRETARY)).state
     first, second = (item.nomination_id for item in convened.agenda)
     aside = apply_request(convened, of_sitting.SetAsideItem(SECRETARY, first, Aside.PUT_OFF, "Nhầm")).state
@@ -253,7 +253,7 @@ def test_what_is_added_comes_last_and_no_number_changes():
         apply_request(voting, of_sitting.AddItems(SECRETARY, ("later",)), COUNCIL_RULES)
 
 
-def test_who_came_late_votes_and_who_answered_stays_away():
+def test_a_late_member_may_be_added_to_those_present_unless_they_gave_a_written_opinion():
     there = list_member_ids(count=12)
     voting = record_presence(CONVENED, there).state
     late = apply_request(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), COUNCIL_RULES)

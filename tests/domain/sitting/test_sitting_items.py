@@ -57,7 +57,7 @@ def test_an_item_that_is_held_names_the_matter():
     assert set_item_aside(VOTING, FIRST).set_aside[0].cause is None
 
 
-def test_what_is_being_counted_can_no_longer_be_set_aside():
+def test_an_item_that_is_being_counted_cannot_be_set_aside():
     with pytest.raises(errors.ItemCounted):
         apply_request(VOTING, SetAsideItem(SECRETARY, FIRST, Aside.PUT_OFF, "late", counting=True))
     with pytest.raises(errors.ItemCounted):

@@ -88,7 +88,7 @@ def test_a_chain_of_mergers_is_followed_as_far_as_the_day():
     assert [known.resolve_active_unit_id("a", day) for day in days] == ["a", "b", "b", "c"]
 
 
-def test_mergers_make_no_ring():
+def test_a_cycle_of_mergers_is_refused():
     known = build_lettered_units("abc")
     with pytest.raises(errors.MergerCycle):
         merge(known, "a", "a", MERGED_ON)

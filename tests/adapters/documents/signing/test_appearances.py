@@ -107,7 +107,7 @@ def test_the_picture_of_a_signature_stands_alone(with_pictures):
 
 
 @pytest.mark.parametrize("number", ["09/QĐ-UBND", "1000/QĐ-UBND", "3127/QĐ-UBND", "113127/QĐ-UBND"])
-def test_a_number_never_breaks(number):
+def test_a_decision_number_is_rendered_on_one_line(number):
     annex = render_paper(build_paper_content(build_long_grant(recipients=12))).places[ANNEX_NUMBER]
     line = APPEARANCES.render_text_line(number, (annex.width, annex.height), italic=True, side="center")
     (page,) = pypdfium2.PdfDocument(line)

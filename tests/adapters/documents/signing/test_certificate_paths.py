@@ -147,7 +147,7 @@ def test_a_revoked_authority_takes_its_certificates_with_it(root, authority, tmp
     assert catch_refusal_code(lambda: check(authority.issue("A"), tmp_path)) == "certificate_revoked"
 
 
-def test_signing_names_the_cause(own_kit):
+def test_a_refusal_to_sign_names_the_missing_revocation_list_as_its_cause(own_kit):
     (own_kit.folder / "trust" / "crls" / "1.crl").unlink()
     with pytest.raises(CertificateUntrusted) as refusal:
         own_kit.signer.ready(CHAIRMAN, SECRET, SIGNED_AT)

@@ -103,7 +103,7 @@ def locate_meaningless_bytes(desk: SigningKit, contents: bytes) -> set[int]:
     return free
 
 
-def test_what_fills_up_the_place_of_the_signature_is_zeros(kit):
+def test_the_padding_of_a_signature_must_be_zeros(kit):
     pdf = kit.signed
     start, end = find_signature_span(pdf)
     length = peek(bytes.fromhex(pdf[start:end].decode()))
@@ -121,7 +121,7 @@ def test_a_change_of_letter_case_is_detected(kit):
     assert not facts.intact
 
 
-def test_all_of_it_in_the_other_case_is_the_same_signature_in_another_file(kit):
+def test_a_signature_in_lower_case_hex_digits_is_still_the_same_signature(kit):
     pdf = kit.signed
     start, end = find_signature_span(pdf)
     altered = pdf[:start] + pdf[start:end].lower() + pdf[end:]
@@ -135,7 +135,7 @@ def test_a_file_cut_short_is_never_good(kit, end):
 
 
 @pytest.mark.parametrize("foreign", [b"", b"%PDF-1.7", b"PK\x03\x04", b"\x00" * 5000, b"%PDF-1.7\n" + b"<<" * 5000])
-def test_what_is_no_pdf_is_a_finding(kit, foreign):
+def test_a_file_that_is_no_pdf_is_reported_as_a_finding(kit, foreign):
     found = kit.checker.examine(foreign)
     assert (found.readable, found.signatures, found.whole) == (False, (), False)
 

@@ -52,7 +52,7 @@ def issued(online):
 
 
 @pytest.mark.parametrize(("broken", "working"), [("crl", "ocsp"), ("ocsp", "crl")])
-def test_one_working_source_is_enough(online, database, tmp_path, issued, broken, working):
+def test_one_working_download_source_is_enough(online, database, tmp_path, issued, broken, working):
     service = FetchingService(tmp_path / "entered", database, online.authority)
     online.replies[f"/{broken}"] = 404, b""
     assert service.judge(issued) == "list_missing"
@@ -138,7 +138,7 @@ def test_a_bad_reply_is_recorded_and_not_used(online, service, issued, monkeypat
     assert service.judge(issued) == "list_missing"
 
 
-def test_what_the_authority_did_not_sign_is_not_used(online, service, issued):
+def test_a_download_that_the_authority_did_not_sign_is_not_used(online, service, issued):
     namesake = Authority.root("CA trực tuyến")
     online.replies["/crl"] = 200, namesake.build_crl()
     its_key = x509.Certificate.load(namesake.own.der).public_key

@@ -101,7 +101,7 @@ def test_a_certificate_revoked_after_the_attested_time_still_counts(own_kit):
     assert own_kit.check(signed).trusted
 
 
-def test_one_revoked_before_it_does_not(own_kit):
+def test_a_certificate_revoked_before_the_signature_is_not_trusted(own_kit):
     signed = sign_for_long_term(own_kit)
     own_kit.revoke(own_kit.chairman, SIGNED_AT - timedelta(days=1))
     (facts,) = own_kit.checker.examine(signed).signatures
@@ -132,7 +132,7 @@ def test_a_revocation_list_is_required(own_kit):
     own_kit.signer.ready(CHAIRMAN, SECRET, SIGNED_AT)
 
 
-def test_what_proves_the_certificates_in_the_file_serves_where_the_list_is_gone(own_kit):
+def test_revocation_data_embedded_in_the_pdf_is_used_when_the_list_is_gone(own_kit):
     signed = sign_for_long_term(own_kit)
     for file in (own_kit.folder / "trust" / "crls").iterdir():
         file.unlink()

@@ -139,7 +139,7 @@ def test_a_field_is_signed_once(kit):
     assert catch_refusal_code(lambda: kit.sign_as(CHAIRMAN, kit.signed)) == "document_altered"
 
 
-def test_what_is_no_prepared_paper_is_not_signed(kit):
+def test_a_pdf_that_was_not_prepared_is_not_signed(kit):
     assert catch_refusal_code(lambda: kit.sign_as(CHAIRMAN, b"no PDF")) == "document_altered"
     assert catch_refusal_code(lambda: kit.sign_as(CHAIRMAN, render_decision().pdf)) == "document_altered"
 

@@ -36,5 +36,5 @@ def test_a_page_is_a_picture_of_its_size_and_there_is_none_beyond_the_last(kit):
     assert render_page_png(kit.sealed, 0) is None
 
 
-def test_what_is_no_pdf_is_refused_as_damaged():
+def test_a_file_that_is_no_pdf_is_refused_as_damaged():
     assert catch_refusal_code(lambda: extract_page_texts(b"no PDF at all")) == "document_damaged"

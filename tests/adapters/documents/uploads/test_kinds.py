@@ -55,7 +55,7 @@ def test_text_may_begin_with_characters_that_mean_something_elsewhere(first):
 
 
 @pytest.mark.parametrize("place", [10, 300_000])
-def test_a_nul_anywhere_makes_it_no_text(place):
+def test_a_file_with_a_nul_byte_anywhere_is_not_text(place):
     assert detect_kind(b"a" * place + b"\x00" + b"a") == "unknown"
 
 

@@ -35,7 +35,7 @@ def test_a_file_is_stored_whole_under_its_plain_name_and_real_type(uploads, endi
 
 
 @pytest.mark.parametrize("kind", ILL)
-def test_what_is_not_allowed_is_refused_for_what_it_is(uploads, kind, folder):
+def test_a_forbidden_upload_is_refused_by_its_real_type_whatever_its_name(uploads, kind, folder):
     with pytest.raises(FileKindRefused) as refusal:
         uploads.validate_and_store(io.BytesIO(ILL[kind]), "bao-cao.pdf", "other")
     assert refusal.value.facts["found"] == kind

@@ -23,7 +23,7 @@ def draft(place: str = "/nominations/a", text: str = "Thiếu", **more: str | da
     return FormDraft(place=place, typed=(("reason", text),), papers=(PAPER,), **fields)  # type: ignore[arg-type]
 
 
-def test_what_is_typed_last_takes_the_place_of_what_was_typed_before(database):
+def test_a_later_form_draft_replaces_the_earlier_one(database):
     form_drafts = database.form_drafts
     form_drafts.save_draft(draft())
     form_drafts.save_draft(draft(text="Thiếu biên bản", saved_at=NOW + timedelta(minutes=1)))

@@ -99,7 +99,7 @@ def test_a_raised_allowance_serves_an_earlier_case_also_when_it_is_lowered_after
     assert (allowance_office.list_excesses(), allowance_office.list_violations()) == ([], [])
 
 
-def test_an_allowance_that_no_longer_refuses_serves_an_earlier_case(allowance_office):
+def test_a_relaxed_allowance_serves_an_earlier_case(allowance_office):
     allowance_office.set_allowance(number=1)
     refused = allowance_office.request_as_standing_body(allowance_office.propose("an"), Refuse, "Chưa đạt")
     allowance_office.propose("binh")

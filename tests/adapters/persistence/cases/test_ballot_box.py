@@ -49,7 +49,7 @@ def test_a_ballot_is_stored_as_it_was_opened(opened):
     assert opened.case_queries.list_ballot_views("round:2024.vhxh") == ()
 
 
-def test_opening_twice_changes_nothing(opened):
+def test_opening_a_ballot_twice_changes_nothing(opened):
     opened.ballot_box.cast(BALLOT.id, build_officer("u0"), YES, "u0:k", NOW)
     opened.ballot_box.open(BALLOT, "open", NOW)
     assert opened.ballot_box.turnout(BALLOT.id).cast == 1
@@ -281,7 +281,7 @@ def test_a_unit_is_not_asked_about_itself_where_the_rules_say_so(database):
         database.ballot_box.cast(BALLOT.id, build_officer("u2"), {second.nomination_id: Choice.NO}, "u2:k", NOW)
 
 
-def test_who_has_voted_stays_on_the_roll_and_keeps_the_box(opened):
+def test_a_voter_who_has_voted_cannot_be_taken_off_the_roll_nor_the_ballot_called_off(opened):
     box, (first, *others) = opened.ballot_box, BALLOT.roll
     late = replace(BALLOT, roll=(*others, Voter("late", "Late")))
     for _ in range(2):  # the same again changes nothing

@@ -118,7 +118,7 @@ def _apply_acts(database: Database, case: Nomination, *requests: OnNomination) -
     return case
 
 
-def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database):
+def test_a_held_nomination_goes_on_an_agenda_only_after_its_hold_is_closed(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     held = _apply_acts(database, item, OpenHold(STANDING_OFFICER, HoldCause.PRESS, "Báo nêu"))
     with pytest.raises(CaseHeld):

@@ -51,7 +51,7 @@ def test_a_dossier_whose_time_is_over_is_destroyed(database):
         apply_with_key(left, Complain(samples.build_officer("ban-dan-toc"), "Chưa đúng"), "complain")
 
 
-def test_it_is_retained_while_the_rules_or_somebody_needs_it():
+def test_a_dossier_is_not_destroyed_within_its_retention_period_or_its_extension():
     case = samples.build_step_to_stage(NominationStage.AWARDED).state
     with pytest.raises(KeptForGood):
         apply_with_key(case, DestroyDossier(CLERK, WHY), "k")
@@ -63,7 +63,7 @@ def test_it_is_retained_while_the_rules_or_somebody_needs_it():
         apply_with_key(retained, DestroyDossier(CLERK, WHY, keep_until=date.min), "k")
 
 
-def test_it_is_retained_until_a_complaint_is_answered_and_the_award_corrected():
+def test_a_dossier_is_not_destroyed_while_a_complaint_is_open_or_upheld_without_a_correction():
     case = replace(samples.build_step_to_stage(NominationStage.AWARDED).state, decision_id="qd")
     contested = apply_with_key(case, Complain(samples.build_officer(case.unit_id), "Sai họ tên"), "complain").state
     chair = build_person("chu-tich", (Role.CHAIRMAN, case.province_id))
@@ -203,7 +203,7 @@ def test_a_destroyed_dossiers_name_leaves_the_list_that_proposed_it(database):
     assert (left.names, left.results, left.case_ids) == ({"n-p2": "Lý Văn Khác"}, {}, ("n-p2",))
 
 
-def test_what_came_of_many_acts_is_forgotten_after_two_months(database):
+def test_the_results_of_a_bulk_act_are_deleted_after_two_months(database):
     def many(id_: str, days: int) -> BulkAct:
         return BulkAct(
             id_, "a", "propose", case_ids=(), back="/", beat_at=NOW + timedelta(days=days), names={"x": NAME}

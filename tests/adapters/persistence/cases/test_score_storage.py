@@ -30,7 +30,7 @@ def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
     assert database.case_queries.get_round(round_.id).table == replace(FIVE_CRITERIA_TABLE, version=1)
 
 
-def test_a_replaced_sheet_stays_in_the_database_but_is_no_longer_the_rounds(database):
+def test_a_replaced_sheet_stays_in_the_database_but_leaves_the_round(database):
     round_ = open_round_with_table(database)
     for place in (0, 1):
         step = apply_self_sheet(round_, place, f"self{place}")

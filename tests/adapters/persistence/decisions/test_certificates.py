@@ -24,7 +24,7 @@ SEAL = BoundCertificate(
 )
 
 
-def test_binding_twice_binds_once(database):
+def test_binding_a_certificate_twice_binds_it_once(database):
     first = database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     assert database.certificates.bind(BOUND, ADMINISTRATOR, "bind", add_to_now(days=1)) == first
     assert database.certificates.bound_to(SIGNER.account_id, NOW) == (BOUND,)
@@ -41,7 +41,7 @@ def test_each_holder_has_their_own(database):
     assert database.certificates.all_bound("cao-bang") == ()
 
 
-def test_it_signs_from_when_it_is_bound_until_it_is_ended(database):
+def test_a_certificate_may_sign_from_its_binding_until_it_is_unbound(database):
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     end = partial(database.certificates.unbind, OWN.fingerprint, ADMINISTRATOR)
     ended = end("end", add_to_now(hours=2), "lost token")

@@ -239,7 +239,7 @@ def test_two_titles_are_not_each_reduced_for_the_other(people_office):
     assert [one.prize_vnd for one in people_office.database.cases.recipients_on(lower, higher.signed_at)] == [5]
 
 
-def test_a_signed_title_shows_that_its_prize_is_no_longer_right(people_office):
+def test_a_signed_title_shows_that_its_prize_has_become_wrong(people_office):
     def list_codes_of(decision):
         case = people_office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
         found = people_office.database.final_checks.map_findings([case], people_office.now, [decision])[case.id]

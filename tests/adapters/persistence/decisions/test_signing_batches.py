@@ -60,7 +60,7 @@ def test_a_stop_that_was_asked_for_survives_what_its_process_writes(database):
     assert database.signing_batches.get_batch(batch.id).beat_at == add_to_now(seconds=9)
 
 
-def test_the_first_end_stays(database):
+def test_a_batch_that_is_ended_twice_keeps_its_first_end_time(database):
     batch = make_batch()
     database.signing_batches.begin_batch(batch)
     database.signing_batches.record_batch_ended(batch.id, add_to_now(seconds=7))
@@ -77,7 +77,7 @@ def test_the_latest_batches_of_an_account_come_first_and_no_other_s(database):
     assert found[0].items == make_batch("c").items
 
 
-def test_what_was_never_begun_is_unknown(database):
+def test_a_batch_that_was_never_begun_is_unknown(database):
     for method in (database.signing_batches.get_batch, database.signing_batches.request_stop):
         with pytest.raises(Unknown):
             method("b-none")

@@ -33,7 +33,7 @@ def test_positions_have_no_gap_under_concurrent_writes_and_reads(database):
     assert list(sequences.values()) == [[1, 2]] * len(UNITS)
 
 
-def test_who_reads_on_finds_what_came_since(database):
+def test_reading_after_a_position_returns_only_the_newer_entries(database):
     _propose_and_return(database, UNITS[0])
     seen = database.audit_order.assign_and_get_last_position()
     assert database.audit_order.list_entries_after(seen, 10) == ()

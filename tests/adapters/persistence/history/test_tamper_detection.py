@@ -86,7 +86,7 @@ def test_the_state_saved_for_an_undo_is_verified_against_the_audit_log(filled_da
     assert list_broken_chains(filled_database) == [NOMINATION]
 
 
-def test_what_has_no_chain_any_more_is_known_by_its_subject(filled_database):
+def test_a_deleted_audit_chain_is_detected_from_the_case_that_it_belonged_to(filled_database):
     chains = {hashed.entry.chain for hashed in filled_database.case_queries.list_audit_entries(HistoryFilter()).items}
     tamper_with_database(filled_database, "DELETE FROM audit_entries", "DELETE FROM audit_chains")
     assert set(list_broken_chains(filled_database)) == chains - {"bloc:vhxh", "account:lan"}

@@ -141,7 +141,7 @@ def test_an_audit_log_rewritten_and_rehashed_with_the_services_own_keys_is_found
     assert submit_to_witness(logged, witness) == 422
 
 
-def test_what_was_rewritten_later_is_found_from_there_on(logged):
+def test_a_rewritten_entry_is_detected_from_its_position_on(logged):
     saved = sign_checkpoint(logged)
     propose(logged, "x")
     later = sign_checkpoint(logged)

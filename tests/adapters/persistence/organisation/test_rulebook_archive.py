@@ -59,7 +59,7 @@ def test_a_rulebook_comes_back_as_it_was_stored(database):
     assert database.rulebooks.find_rulebook(rulebooks[0].pack_id, "00" * 32) is None
 
 
-def test_what_was_stored_first_stays(database):
+def test_saving_a_rulebook_again_does_not_overwrite_it(database):
     rulebook = load_rule_packs().packs()[0]
     database.rulebooks.save_rulebooks([rulebook], NOW)
     database.rulebooks.save_rulebooks([replace(rulebook, fund="another")], NOW)

@@ -186,7 +186,7 @@ def test_a_movement_is_read_as_of_a_day(database):
     assert list(database.case_queries.find_broken_audit_links()) == []
 
 
-def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(database):
+def test_an_act_dated_before_the_previous_act_counts_from_the_day_of_that_act(database):
     samples.send_back(database, samples.propose(database), add_to_now(days=-3))
     (there,) = database.case_queries.list_nomination_rows(NominationFilter(on=_compute_day(days=0))).items
     assert there.stage is Stage.RETURNED

@@ -204,7 +204,7 @@ each_use = pytest.mark.parametrize("use", USES)
 
 
 @each_use
-def test_what_a_live_case_uses_is_refused_to_another_by_name(database, use):
+def test_an_achievement_that_a_live_case_uses_is_refused_to_another_by_name(database, use):
     claimed, refusal = USES[use]
     first = store_in_appraisal(database, "n-1", **claimed)
     second = store_in_appraisal(database, "n-2", **claimed)
@@ -296,7 +296,7 @@ def test_of_two_cases_appraised_at_once_with_one_initiative_one_passes(database)
     assert sorted(stages) == ["awaiting_council", "in_appraisal", "in_appraisal"]
 
 
-def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database):
+def test_an_award_from_a_higher_level_is_recorded_with_its_date_and_number(database):
     """A pending request is no honour, and a refusal frees the facts that the case used."""
     for unit, granted in ((UNIT, True), ("so-y-te", False)):
         route = (Station.APPRAISAL, Station.FORWARDING)

@@ -66,7 +66,7 @@ def test_a_key_belongs_to_one_act_of_one_person(database):
         records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k2", NOW)
 
 
-def test_what_is_refused_leaves_nothing_behind(database):
+def test_a_refused_act_leaves_nothing_in_the_database(database):
     records = database.subject_records
     outsider = build_officer("so-y-te")
     with pytest.raises(NotAuthorised):

@@ -56,13 +56,13 @@ def test_the_facts_of_a_ground_suffice_for_each_kind_and_subject(row):
 
 
 @every_row
-def test_other_facts_that_suffice(row):
+def test_each_listed_alternative_to_the_facts_of_a_ground_also_suffices(row):
     for other in row.also:
         assert judge_row(row, apply_row_changes(row.facts, other)).answer is Answer.ELIGIBLE, other
 
 
 @every_row
-def test_facts_that_stand_against_it(row):
+def test_each_fact_listed_against_a_ground_makes_the_subject_ineligible(row):
     for other in row.against:
         assert judge_row(row, apply_row_changes(row.facts, other)).answer is Answer.NOT_ELIGIBLE, other
 
@@ -86,7 +86,7 @@ def test_a_fact_that_may_still_come_leaves_the_answer_open(row):
 
 @pytest.mark.slow
 @every_row
-def test_a_ground_is_for_its_own_subjects_and_kinds(row):
+def test_a_ground_is_refused_to_other_subjects_and_kinds(row):
     for subject in {kind.value for kind in SubjectKind} - set(row.subjects):
         assert judge_row(row, row.facts, subject=subject).answer is Answer.NOT_ELIGIBLE, subject
     if row.ground_id == REQUIRES:

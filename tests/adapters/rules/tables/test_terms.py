@@ -30,7 +30,7 @@ def get_award(pack_id: str, award_id: str, overlay: str = "") -> AwardRule:
 
 
 @of_every_award
-def test_it_is_for_these_subjects_and_this_office_decides(pack_id, award_id, table):
+def test_each_award_has_the_subjects_and_the_deciding_office_of_its_table(pack_id, award_id, table):
     award = get_award(pack_id, award_id)
     assert {kind.value for kind in award.subjects} == set(words(table["subjects"]))
     assert award.decided_by == _in_pack(table["decided_by"], pack_id)
@@ -40,7 +40,7 @@ def test_it_is_for_these_subjects_and_this_office_decides(pack_id, award_id, tab
 
 
 @of_every_award
-def test_it_goes_by_these_routes_with_these_papers(pack_id, award_id, table):
+def test_each_award_has_the_routes_and_dossiers_of_its_table(pack_id, award_id, table):
     award = get_award(pack_id, award_id)
     routes = {_name(route): " ".join(route.stations) for route in award.routes}
     assert routes == table["routes"]
@@ -50,7 +50,7 @@ def test_it_goes_by_these_routes_with_these_papers(pack_id, award_id, table):
 
 
 @of_every_award
-def test_it_takes_so_many_votes_and_voters(pack_id, award_id, table):
+def test_each_award_has_the_ballot_rules_of_its_table(pack_id, award_id, table):
     award = get_award(pack_id, award_id)
     assert award.begins_in_bloc is ("bloc" in table)
     if "bloc" in table:
@@ -69,7 +69,7 @@ def _assert_rule_agrees(rule: BallotRule, table: Table) -> None:
 
 
 @of_every_award
-def test_it_comes_with_this_amount_of_money(pack_id, award_id, table):
+def test_each_award_has_the_prize_money_of_its_table(pack_id, award_id, table):
     rulebook = get_rulebook(pack_id)
     prizes = {prize.subject.value: prize.multiple for prize in get_award(pack_id, award_id).prizes}
     assert set(prizes) == set(table["prizes"])
@@ -80,7 +80,7 @@ def test_it_comes_with_this_amount_of_money(pack_id, award_id, table):
 
 
 @of_every_award
-def test_its_dossier_is_in_time_until_this_day(pack_id, award_id, table):
+def test_each_award_has_the_submission_deadline_of_its_table(pack_id, award_id, table):
     cut_off = get_award(pack_id, award_id).cut_off
     assert (cut_off and cut_off.day_of(YEAR)) == table.get("cut_off_of_2024")
 

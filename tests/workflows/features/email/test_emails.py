@@ -120,7 +120,7 @@ def test_an_email_counts_all_the_news_that_it_does_not_name(demo_database):
     assert " 60 " in message.text, "twenty are named"
 
 
-def test_what_happens_a_second_time_is_emailed_a_second_time(demo_database):
+def test_a_repeated_event_is_emailed_again(demo_database):
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     post, thursday = SmtpMailer(demo_database), date(2026, 4, 23)
     assert post.deliver(thursday) == 1

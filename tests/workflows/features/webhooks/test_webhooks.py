@@ -172,7 +172,7 @@ async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed):
     assert list(subscribed.database.case_queries.find_broken_audit_links()) == []
 
 
-async def test_a_receiver_gets_what_it_chose_when_it_wants_to_by_a_key_that_nobody_reads(sqlite_database):
+async def test_a_receiver_gets_only_its_chosen_events_when_it_wants_them_and_its_key_stays_secret(sqlite_database):
     set_up_province(sqlite_database)
     subscription_store, receiver = sqlite_database.subscriptions, Receiver()
     rulebook, now = load_rule_packs().packs()[-1], datetime.now(UTC)
