@@ -19,7 +19,7 @@ from suyton.domain.sitting.state import build_role_scopes
 from suyton.domain.units import blocs, changes
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistories, UnitHistory, derive_merged_unit_roles
 from suyton.domain.units.parents import derive_child_unit_roles
-from tests.domain.ballot.paper_counts import CONVENED, ENTRY, OFFICE, SECRETARY
+from tests.domain.ballot.paper_counts import CONVENED, ENTRY, SECRETARY, STANDING_OFFICER
 from tests.domain.cases import (
     BODY,
     DAY,
@@ -81,7 +81,7 @@ def confirm(entered, actor):
 )
 def test_a_substitute_does_not_make_two_people_of_one(first, second):
     assert catch_refusal_code(confirm, enter(first), second) == "own_paper_count"
-    assert confirm(enter(first), OFFICE).state.paper_counts[0].confirmed_by == OFFICE.account_id
+    assert confirm(enter(first), STANDING_OFFICER).state.paper_counts[0].confirmed_by == STANDING_OFFICER.account_id
 
 
 def test_a_confirmation_that_an_earlier_version_accepted_still_replays():
@@ -91,7 +91,7 @@ def test_a_confirmation_that_an_earlier_version_accepted_still_replays():
 
 
 def test_a_substitute_with_a_role_of_their_own_is_a_second_person():
-    both = add_roles_of(OFFICE, build_substitute_for(SECRETARY))
+    both = add_roles_of(STANDING_OFFICER, build_substitute_for(SECRETARY))
     assert "in_place_of" not in confirm(enter(SECRETARY), both).entry.facts
     assert confirm(enter(both), SECRETARY).state.paper_counts[0].confirmed_by == SECRETARY.account_id
 
@@ -108,7 +108,7 @@ def test_the_task_to_confirm_goes_to_both_offices_if_its_author_holds_both(secon
         }
 
     assert list_asked(SECRETARY) == {Role.STANDING_OFFICER}
-    assert list_asked(add_roles_of(OFFICE, second_role)) == {Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY}
+    assert list_asked(add_roles_of(STANDING_OFFICER, second_role)) == {Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY}
 
 
 def test_a_substitute_gives_the_absent_person_no_seat_and_no_signing_authority():
@@ -116,7 +116,7 @@ def test_a_substitute_gives_the_absent_person_no_seat_and_no_signing_authority()
         build_substitute_for(SECRETARY), CONVENED.voting[1].account_id, SECRETARY.account_id, "1", TODAY
     )
     assert catch_refusal_code(seat.check_before_accepting, CONVENED, NOW) == "own_substitute"
-    signer = add_roles_of(build_actor(Role.VICE_CHAIRMAN), OFFICE)
+    signer = add_roles_of(build_actor(Role.VICE_CHAIRMAN), STANDING_OFFICER)
     signed, by = PaperAssignment("1", TODAY - 60 * DAY, build_document("x")), build_act(build_substitute_for(signer))
     assert (
         catch_refusal_code(record_paper_assignment, build_assignment(), signed, BODY, by, signer, ())
@@ -164,7 +164,9 @@ def test_a_parent_keeps_a_unit_that_is_merged_within_it_and_may_be_merged_into_i
 def test_nobody_gains_a_unit_by_placing_it_under_or_merging_it_into_their_own(own_unit, is_substitute):
     units, held = build_units(mid="top"), build_officer(own_unit)
     by = build_act(
-        add_inherited_roles(add_roles_of(OFFICE, build_substitute_for(held) if is_substitute else held), units)
+        add_inherited_roles(
+            add_roles_of(STANDING_OFFICER, build_substitute_for(held) if is_substitute else held), units
+        )
     )
     ending = UnitEnding(TODAY + 9 * DAY, "1", "mid")
     assert catch_refusal_code(changes.merge_unit, units, "other", ending, BODY, by) == "own_unit_gains"
@@ -174,7 +176,7 @@ def test_nobody_gains_a_unit_by_placing_it_under_or_merging_it_into_their_own(ow
 
 def test_a_unit_may_be_moved_within_ones_own_since_that_gives_no_role():
     units = build_units(mid="top", low="mid")
-    standing_officer_of_top = add_roles_of(OFFICE, build_officer("top"))
+    standing_officer_of_top = add_roles_of(STANDING_OFFICER, build_officer("top"))
     actor = add_inherited_roles(standing_officer_of_top, units)
     assert set(actor.scopes(Role.UNIT_OFFICER, NOW)) == {"top", "mid", "low"}
     moved = changes.set_unit_parent(units, "low", "top", SCOPES, build_act(actor))
@@ -183,7 +185,7 @@ def test_a_unit_may_be_moved_within_ones_own_since_that_gives_no_role():
 
 def test_nobody_makes_their_own_unit_a_blocs_leader():
     year, stage = BlocYear("b", 2024, "top", "mid", ("top", "mid", "low")), blocs.BlocYearStage.PLANNED
-    actor = add_roles_of(OFFICE, build_officer("top"))
+    actor = add_roles_of(STANDING_OFFICER, build_officer("top"))
     name_leaders = blocs.set_bloc_leaders_and_members
     assert catch_refusal_code(name_leaders, year, build_units(), stage, SCOPES, build_act(actor)) == "own_unit_gains"
     leading = add_roles_of(actor, build_actor(Role.BLOC_LEADER, "b/2024"))

@@ -23,7 +23,7 @@ A = NominationAct
 
 
 @pytest.fixture
-def held(monkeypatch):
+def held_signals(monkeypatch):
     signals = HeldSignals()
     signals.install(monkeypatch)
     return signals
@@ -57,7 +57,7 @@ async def wait_until_accepted(office, chain, count):
     await wait_until(look, lambda found: found == count)
 
 
-async def test_a_short_list_is_signalled_before_the_answer(office, held):
+async def test_a_short_list_is_signalled_before_the_answer(office, held_signals):
     names = (await propose_and_appraise_all(office))[:BATCH]
     draft = await office.create_draft(names)
     events = (await office.client.get_workflow_handle(f"decision:{draft}").fetch_history()).events
@@ -66,9 +66,9 @@ async def test_a_short_list_is_signalled_before_the_answer(office, held):
     assert before.count("external_workflow_execution_signaled_event_attributes") == BATCH
 
 
-async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, held):
+async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, held_signals):
     names = await propose_and_appraise_all(office)
-    held.acts = {A.PLACE_ON_DECISION}
+    held_signals.acts = {A.PLACE_ON_DECISION}
     chain = f"decision:{await office.create_draft(names)}"
     await assert_progress_reaches(office, chain, BATCH)
     request = TakeBackDraft(office.standing, "Trình nhầm")
@@ -84,9 +84,9 @@ async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, h
     await assert_invariants_hold(office.database)
 
 
-async def test_a_new_worker_goes_on_and_the_run_continues_only_then(dev_server, sqlite_database, held):
+async def test_a_new_worker_goes_on_and_the_run_continues_only_then(dev_server, sqlite_database, held_signals):
     office = build_office(dev_server, sqlite_database)
-    held.acts = {A.PLACE_ON_AGENDA}
+    held_signals.acts = {A.PLACE_ON_AGENDA}
     async with running_worker(office):
         names = await propose_and_appraise_all(office, Station.COUNCIL)
         office.history_limit_events = 12  # reached by the first batch
@@ -101,9 +101,9 @@ async def test_a_new_worker_goes_on_and_the_run_continues_only_then(dev_server, 
         await terminate_workflows(office)
 
 
-async def test_a_nomination_withdrawn_before_the_drafts_signal_arrives_is_struck_from_the_draft(office, held):
+async def test_a_nomination_withdrawn_before_the_drafts_signal_arrives_is_struck_from_the_draft(office, held_signals):
     *names, last = await propose_and_appraise_all(office)
-    held.acts = {A.PLACE_ON_DECISION}
+    held_signals.acts = {A.PLACE_ON_DECISION}
     draft = await office.create_draft([*names, last])
     await office.withdraw(last)
     await office.wait_for_workflow_end(last)
@@ -112,9 +112,9 @@ async def test_a_nomination_withdrawn_before_the_drafts_signal_arrives_is_struck
     assert [one.nomination_id for one in office.get_decision(draft).standing] == names
 
 
-async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office, held):
+async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office, held_signals):
     *names, last = await office.create_nominations_at(NAMES, "in_bloc")
-    held.acts = {A.PLACE_ON_SLATE}
+    held_signals.acts = {A.PLACE_ON_SLATE}
     await office.open_ballot()
     await assert_progress_reaches(office, office.round_chain, BATCH)
     last = next(one for one in (last, *names) if office.get_stage(one) == "in_bloc")
@@ -128,10 +128,10 @@ async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office,
     await assert_progress_reaches(office, office.round_chain, NAMES)
 
 
-async def test_a_nomination_that_withdraws_from_an_issued_decision_gets_the_awards_signal_first(office, held):
+async def test_a_nomination_that_withdraws_from_an_issued_decision_gets_the_awards_signal_first(office, held_signals):
     names = await propose_and_appraise_all(office)
     draft = await office.put_in_draft(*names)
-    held.acts = {A.AWARD}
+    held_signals.acts = {A.AWARD}
     await office.sign_and_issue(draft)
     chain = f"decision:{draft}"
     await assert_progress_reaches(office, chain, BATCH)
@@ -152,20 +152,20 @@ async def test_a_nomination_that_withdraws_from_an_issued_decision_gets_the_awar
     assert order.index(names[-1]) == 2 * BATCH  # the batch on its way comes first
 
 
-async def test_a_postponement_shows_its_progress_though_no_stage_changes(office, held):
+async def test_a_postponement_shows_its_progress_though_no_stage_changes(office, held_signals):
     names = await propose_and_appraise_all(office, Station.COUNCIL)
     chain = f"sitting:{await office.put_on_agenda(*names)}"
-    held.acts = {A.NOTE_PUT_OFF}
+    held_signals.acts = {A.NOTE_PUT_OFF}
     await office.send_update(chain, Postpone(office.secretary, await office.time_from_now(days=3), "Bận họp"))
     await assert_progress_reaches(office, chain, BATCH)
     await release(office.client, chain, A.NOTE_PUT_OFF)
     await assert_progress_reaches(office, chain, NAMES)
 
 
-async def test_the_relay_finishes_a_list_whose_workflow_is_lost(office, held):
+async def test_the_relay_finishes_a_list_whose_workflow_is_lost(office, held_signals):
     names = await propose_and_appraise_all(office, Station.COUNCIL)
     chain = f"sitting:{await office.put_on_agenda(*names)}"
-    held.acts = {A.TAKE_OFF_AGENDA}
+    held_signals.acts = {A.TAKE_OFF_AGENDA}
     await office.send_update(chain, Cancel(office.secretary, "Hoãn đến năm sau"))
     await assert_progress_reaches(office, chain, BATCH)
     await office.client.get_workflow_handle(chain).terminate("by mistake")

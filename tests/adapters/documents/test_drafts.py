@@ -30,7 +30,7 @@ pytestmark = pytest.mark.slow
 RELATION = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 NOMINATED = build_sample_nomination(RULES)
 LETTER = DocumentKind.SUBMISSION_LETTER
-SAID: dict[DocumentKind, Content] = {
+CONTENT_BY_KIND: dict[DocumentKind, Content] = {
     LETTER: build_submission_letter(NOMINATED, SAMPLE_UNIT, RULES.award(NOMINATED.award_id), OFFICE_FILE, term),
     DocumentKind.DECISION: build_decision_content(
         build_sample_decision(RULES), OFFICE_FILE, RULES, SAMPLE_TIME.astimezone(HANOI).date()
@@ -50,7 +50,7 @@ def read_paragraphs(written: bytes) -> Iterator[str]:
 def catch_draft_refusal(drafts: WordDraftRenderer) -> Mapping[str, str]:
     """Return the refusal for a letter that cannot be generated."""
     with pytest.raises(TemplateFailed) as refusal:
-        drafts.render_draft(LETTER, SAID[LETTER])
+        drafts.render_draft(LETTER, CONTENT_BY_KIND[LETTER])
     return refusal.value.facts
 
 
@@ -63,9 +63,9 @@ def write_own_template(folder: Path, *paragraphs: str) -> WordDraftRenderer:
     return WordDraftRenderer(folder)
 
 
-@pytest.mark.parametrize("kind", SAID)
+@pytest.mark.parametrize("kind", CONTENT_BY_KIND)
 def test_a_draft_has_the_same_text_as_the_paper(kind):
-    found = list(read_paragraphs(WordDraftRenderer().render_draft(kind, SAID[kind])))
+    found = list(read_paragraphs(WordDraftRenderer().render_draft(kind, CONTENT_BY_KIND[kind])))
     assert not [line for line in found if "{" in line or "Undefined" in line]
     texts = {
         LETTER: (
@@ -87,9 +87,9 @@ def test_a_draft_has_the_same_text_as_the_paper(kind):
     assert set(texts[kind]) - set(found) == set()
 
 
-@pytest.mark.parametrize("kind", SAID)
+@pytest.mark.parametrize("kind", CONTENT_BY_KIND)
 def test_a_draft_is_laid_out_by_decree_30(kind):
-    document: Any = docx.Document(io.BytesIO(WordDraftRenderer().render_draft(kind, SAID[kind])))
+    document: Any = docx.Document(io.BytesIO(WordDraftRenderer().render_draft(kind, CONTENT_BY_KIND[kind])))
     page = document.sections[0]
     assert (round(page.page_width.mm), round(page.page_height.mm)) == (210, 297)
     assert 30 <= round(page.left_margin.mm) <= 35
@@ -106,13 +106,13 @@ def test_the_built_in_templates_are_those_that_the_script_makes(kind):
     assert MADE[kind]().element.xml == built_in.element.xml
 
 
-@pytest.mark.parametrize("kind", SAID)
+@pytest.mark.parametrize("kind", CONTENT_BY_KIND)
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_every_field_is_documented_in_both_languages(kind, language):
     wording = Wording.load()
     assert not [
         field.path
-        for field in list_template_fields(SAID[kind])
+        for field in list_template_fields(CONTENT_BY_KIND[kind])
         if not wording.has_message(language, f"draft_field.{field.path}")
     ]
 
@@ -121,19 +121,19 @@ def test_no_field_is_documented_that_no_draft_has():
     documented = {
         key.removeprefix("draft_field.") for key in Wording.load().sentences["vi"] if key.startswith("draft_field.")
     }
-    assert documented == {field.path for content in SAID.values() for field in list_template_fields(content)}
+    assert documented == {field.path for content in CONTENT_BY_KIND.values() for field in list_template_fields(content)}
 
 
-@pytest.mark.parametrize("kind", SAID)
+@pytest.mark.parametrize("kind", CONTENT_BY_KIND)
 def test_a_template_that_asks_as_the_page_says_gets_what_the_page_shows(tmp_path, kind):
     document = docx.Document()
-    fields = list(list_template_fields(SAID[kind]))
+    fields = list(list_template_fields(CONTENT_BY_KIND[kind]))
     for field in fields:
         document.add_paragraph(f"{field.path}=")
         for part in field.written.splitlines():
             document.add_paragraph(part)
     document.save(str(tmp_path / f"{kind.value}.docx"))
-    found = list(read_paragraphs(WordDraftRenderer(tmp_path).render_draft(kind, SAID[kind])))
+    found = list(read_paragraphs(WordDraftRenderer(tmp_path).render_draft(kind, CONTENT_BY_KIND[kind])))
     for field in fields:
         after = found[found.index(f"{field.path}=") + 1 :]
         assert not field.example or after[0] == field.example.replace(" / ", " ")
@@ -142,13 +142,13 @@ def test_a_template_that_asks_as_the_page_says_gets_what_the_page_shows(tmp_path
 def test_user_input_is_rendered_as_text_and_never_as_markup(tmp_path):
     drafts = write_own_template(tmp_path, "{{ summary }}")
     for words in (AS_MARKUP, "{{ title }} {% raw %} <w:p> & <b>", "Quye\u0302\u0301t đi\u0323nh"):
-        found = list(read_paragraphs(drafts.render_draft(LETTER, {**SAID[LETTER], "summary": words})))
+        found = list(read_paragraphs(drafts.render_draft(LETTER, {**CONTENT_BY_KIND[LETTER], "summary": words})))
         assert found == [unicodedata.normalize("NFC", words)]
 
 
 def test_characters_that_a_file_cannot_hold_are_left_out(tmp_path):
     drafts = write_own_template(tmp_path, "{{ summary }}")
-    content = {**SAID[LETTER], "summary": "Một\x00\x07\x0c hai"}
+    content = {**CONTENT_BY_KIND[LETTER], "summary": "Một\x00\x07\x0c hai"}
     assert list(read_paragraphs(drafts.render_draft(LETTER, content))) == ["Một hai"]  # one two
 
 
@@ -217,7 +217,7 @@ def test_a_template_is_tied_to_nothing_outside_it(kind):
     made = io.BytesIO()
     document.save(made)
     with pytest.raises(TemplateFailed) as refusal:
-        WordDraftRenderer().render_draft(LETTER, SAID[LETTER], made.getvalue())
+        WordDraftRenderer().render_draft(LETTER, CONTENT_BY_KIND[LETTER], made.getvalue())
     assert kind in refusal.value.facts["problem"]
 
 
@@ -236,15 +236,15 @@ def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read():
     document.part.relate_to("file:///C:/Normal.dotm", f"{RELATION}/attachedTemplate", is_external=True)
     made = io.BytesIO()
     document.save(made)
-    draft = WordDraftRenderer().render_draft(LETTER, SAID[LETTER], made.getvalue())
-    assert list(read_paragraphs(draft)) == [SAID[LETTER]["summary"], "24/12/2026, mẫu"]  # 24/12/2026, sample
+    draft = WordDraftRenderer().render_draft(LETTER, CONTENT_BY_KIND[LETTER], made.getvalue())
+    assert list(read_paragraphs(draft)) == [CONTENT_BY_KIND[LETTER]["summary"], "24/12/2026, mẫu"]  # 24/12/2026, sample
 
 
 def test_a_template_that_never_ends_is_ended(tmp_path):
     loops = "{% for a in range(99999) %}{% for b in range(99999) %}{% endfor %}{% endfor %}"
     write_own_template(tmp_path, loops)
     with pytest.raises(FileTooComplex):
-        WordDraftRenderer(tmp_path, seconds=3).render_draft(LETTER, SAID[LETTER])
+        WordDraftRenderer(tmp_path, seconds=3).render_draft(LETTER, CONTENT_BY_KIND[LETTER])
 
 
 def test_a_kind_without_a_template_is_reported():

@@ -24,7 +24,7 @@ from tests.fixtures.service import build_test_settings, run_service
 from tests.fixtures.temporal import running_dev_server
 
 REASON = "Chờ ông Nguyễn Văn An"
-SOUGHT = "Nguyễn"
+SEARCH_TERM = "Nguyễn"
 
 
 @dataclass(frozen=True)
@@ -75,7 +75,7 @@ async def extend_a_round(caller: httpx.AsyncClient) -> None:
     extension = {"until": format_days_ahead(6), "reason": REASON}
     extended = await leader.post_act("/rounds/2024.vhxh/scoring-extension", extension)
     refused = await leader.post_act("/rounds/2024.vhxh/scoring-extension", extension)
-    response = await leader.get("/nominations", text=SOUGHT)
+    response = await leader.get("/nominations", text=SEARCH_TERM)
     answers = (opened, extended, refused, response)
     assert [answer.status_code for answer in answers] == [201, 200, 422, 200], refused.text
 

@@ -20,7 +20,7 @@ log = logging.getLogger("suyton.test")
 
 
 @pytest.fixture
-def written(tmp_path: Path) -> Iterator[Path]:
+def log_file(tmp_path: Path) -> Iterator[Path]:
     before = logging.root.handlers[:], logging.root.level
     configure_logging("INFO", tmp_path / "suyton.log")
     yield tmp_path / "suyton.log"
@@ -28,9 +28,9 @@ def written(tmp_path: Path) -> Iterator[Path]:
     logging.root.handlers[:], logging.root.level = before
 
 
-def test_a_line_names_its_event_and_gives_its_data(written):
+def test_a_line_names_its_event_and_gives_its_data(log_file):
     log.info("word.ignored", extra={"chain": "round:2023.x"})
-    line = written.read_text("utf-8").strip()
+    line = log_file.read_text("utf-8").strip()
     assert line.endswith("INFO suyton.test word.ignored chain=round:2023.x")
 
 
@@ -42,30 +42,30 @@ def test_a_warning_of_a_library_is_a_line_like_any_other(tmp_path):
     assert re.search("WARNING py.warnings .* UserWarning: this will go away", line)
 
 
-def test_less_than_the_level_is_not_written(written):
+def test_less_than_the_level_is_not_written(log_file):
     log.debug("word.ignored")
-    assert written.read_text("utf-8") == ""
+    assert log_file.read_text("utf-8") == ""
 
 
-def test_an_exception_is_one_line_with_its_location_but_not_its_message(written):
+def test_an_exception_is_one_line_with_its_location_but_not_its_message(log_file):
     try:
         check_port_free("máy của ông An", port=1)
     except CannotStart:
         log.exception("word.failed\nINFO suyton.forged")
-    (line,) = written.read_text("utf-8").splitlines()
+    (line,) = log_file.read_text("utf-8").splitlines()
     assert "word.failed INFO suyton.forged fault=CannotStart" in line
     assert "at=suyton/process.py:" in line
     assert "ông An" not in line
 
 
-def test_a_persistent_error_is_logged_once_a_minute_with_its_count(written, monkeypatch):
+def test_a_persistent_error_is_logged_once_a_minute_with_its_count(log_file, monkeypatch):
     now = 0.0
     monkeypatch.setattr("time.monotonic", lambda: now)
     for tried in range(100):
         log.warning("engine.away, tried %s times", tried)
     now = REPEAT_WARNING_AFTER_SECONDS
     log.warning("engine.away, tried 100 times")
-    first, second = written.read_text("utf-8").splitlines()
+    first, second = log_file.read_text("utf-8").splitlines()
     assert first.endswith("tried 0 times")
     assert second.endswith("tried 100 times also=99")
 

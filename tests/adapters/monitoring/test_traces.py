@@ -6,7 +6,7 @@ from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanE
 from opentelemetry.trace import SpanContext
 
 from suyton.adapters.monitoring.traces import RedactingExporter
-from tests.adapters.monitoring.conftest import REASON, SOUGHT
+from tests.adapters.monitoring.conftest import REASON, SEARCH_TERM
 from tests.fixtures.province import PASSWORD, province_file
 
 EXTENSION = "POST /api/v1/rounds/{round_id}/scoring-extension"
@@ -48,7 +48,7 @@ def test_a_refused_act_is_not_an_error_of_the_service(watched):
 def test_a_trace_contains_no_names_and_no_user_input(watched):
     exported = "\n".join(span.to_json(None) for span in watched.spans)
     people = {officer.account.name for officer in province_file().officers}
-    secrets = {REASON, SOUGHT, PASSWORD, "Bearer", "pho-khoi"} | people
+    secrets = {REASON, SEARCH_TERM, PASSWORD, "Bearer", "pho-khoi"} | people
     assert not [secret for secret in secrets if secret in exported]
 
 
@@ -56,7 +56,7 @@ def test_the_newer_span_attribute_names_are_kept_and_no_others():
     exporter = InMemorySpanExporter()
     allowed = {"http.request.method": "POST", "db.query.text": "SELECT 1", "db.system.name": "sqlite"}
     above = SpanContext(1, 1, is_remote=False)
-    query_span = ReadableSpan("SELECT", above, above, attributes={**allowed, "url.full": SOUGHT})
+    query_span = ReadableSpan("SELECT", above, above, attributes={**allowed, "url.full": SEARCH_TERM})
     own_round = ReadableSpan("SELECT", above, attributes=allowed)
     RedactingExporter(exporter).export([query_span, own_round])
     (span,) = exporter.get_finished_spans()

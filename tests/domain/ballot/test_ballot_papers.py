@@ -89,7 +89,7 @@ def test_a_paper_answers_for_everyone_on_the_slate_and_for_nobody_else():
 # --- the form of a paper, by pack ------------------------------------------------------------------
 
 THREE = tuple(build_candidate(name, MERIT) for name in "abc")
-NAMES = [item.nomination_id for item in THREE]
+NOMINATION_IDS = [item.nomination_id for item in THREE]
 
 
 def fill_paper(rule: BallotRule, **marks: Choice) -> Choices:
@@ -107,7 +107,7 @@ def test_a_paper_that_says_yes_to_more_than_the_quota_is_refused_where_the_pack_
     with pytest.raises(TooManyMarks) as refused:
         fill_paper(CAPPED, a=YES, b=YES, c=YES)
     assert refused.value.facts == {"award": MERIT, "most": "2", "marked": "3"}
-    assert fill_paper(CAPPED, a=YES, b=YES, c=ABSTAIN)[NAMES[1]] is YES
+    assert fill_paper(CAPPED, a=YES, b=YES, c=ABSTAIN)[NOMINATION_IDS[1]] is YES
     assert list(fill_paper(build_ballot_rule(quota=2), a=YES, b=YES, c=YES).values()) == [YES] * 3
 
 
@@ -117,19 +117,21 @@ def test_a_capped_paper_must_still_answer_for_everyone():
 
 
 def test_whoever_is_left_unmarked_is_not_supported():
-    assert fill_paper(CHOOSING_RULE, b=YES) == dict(zip(NAMES, (NO, YES, NO), strict=True))
+    assert fill_paper(CHOOSING_RULE, b=YES) == dict(zip(NOMINATION_IDS, (NO, YES, NO), strict=True))
     assert fill_paper(CHOOSING_RULE, b=YES) == fill_paper(CHOOSING_RULE, a=NO, b=YES, c=NO)
 
 
 def test_a_paper_that_marks_nobody_is_valid_and_supports_nobody():
-    assert fill_paper(CHOOSING_RULE) == dict.fromkeys(NAMES, NO)
+    assert fill_paper(CHOOSING_RULE) == dict.fromkeys(NOMINATION_IDS, NO)
 
 
 def test_as_many_may_be_marked_as_the_pack_says_or_else_as_the_quota():
     with pytest.raises(TooManyMarks) as refused:
         fill_paper(CHOOSING_RULE, a=YES, b=YES, c=YES)
     assert refused.value.facts["most"] == "2"
-    assert fill_paper(replace(CHOOSING_RULE, choose_at_most=3), a=YES, b=YES, c=YES) == dict.fromkeys(NAMES, YES)
+    assert fill_paper(replace(CHOOSING_RULE, choose_at_most=3), a=YES, b=YES, c=YES) == dict.fromkeys(
+        NOMINATION_IDS, YES
+    )
     with pytest.raises(TooManyMarks):
         fill_paper(replace(CHOOSING_RULE, choose_at_most=1), a=YES, b=YES)
 
@@ -144,8 +146,8 @@ def test_each_award_of_a_slate_has_its_own_form_and_limit():
     slate = (build_candidate("a", FLAG), *THREE[:2])
     rules = [AwardBallotRule(FLAG, build_ballot_rule(quota=1)), AwardBallotRule(MERIT, CHOOSING_RULE)]
     with pytest.raises(PaperIncomplete):
-        validate_ballot_paper(slate, rules, {NAMES[0]: YES})
-    whole = validate_ballot_paper(slate, rules, {slate[0].nomination_id: ABSTAIN, NAMES[0]: YES})
+        validate_ballot_paper(slate, rules, {NOMINATION_IDS[0]: YES})
+    whole = validate_ballot_paper(slate, rules, {slate[0].nomination_id: ABSTAIN, NOMINATION_IDS[0]: YES})
     assert list(whole.values()) == [ABSTAIN, YES, NO]
     assert [(part.award_id, part.max_yes_votes) for part in split_paper_by_award(slate, rules)] == [
         (FLAG, None),

@@ -20,7 +20,7 @@ from suyton.domain.sitting import paper_vote
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import ConfirmPaperCount
-from tests.domain.ballot.paper_counts import CONVENED, ENTERED, ENTRY, ITEM_ID, OFFICE, PRESENT
+from tests.domain.ballot.paper_counts import CONVENED, ENTERED, ENTRY, ITEM_ID, PRESENT, STANDING_OFFICER
 from tests.domain.cases import (
     NOW,
     apply_request,
@@ -29,7 +29,7 @@ from tests.domain.cases import (
     build_sitting,
 )
 
-CONFIRMED = apply_request(ENTERED, ConfirmPaperCount(OFFICE, ENTERED.paper_counts[0].ballot_id)).state
+CONFIRMED = apply_request(ENTERED, ConfirmPaperCount(STANDING_OFFICER, ENTERED.paper_counts[0].ballot_id)).state
 (COUNT,) = CONFIRMED.paper_counts
 BALLOT = paper_vote.build_paper_ballot(CONFIRMED, COUNT, build_rulebook())
 
@@ -80,7 +80,7 @@ def test_the_form_of_the_paper_and_recusals_limit_the_figures():
 
 def test_a_place_that_an_allowance_lost_before_the_confirmation_is_not_given():
     used_up = {CONVENED.agenda[0].award_id: 0}
-    confirmed = apply_request(ENTERED, ConfirmPaperCount(OFFICE, COUNT.ballot_id, places_left=used_up)).state
+    confirmed = apply_request(ENTERED, ConfirmPaperCount(STANDING_OFFICER, COUNT.ballot_id, places_left=used_up)).state
     tally = tally_paper_count(paper_vote.build_paper_ballot(confirmed, COUNT, build_rulebook()), COUNT)
     assert tally.line(ITEM_ID).result == "over_quota"
 
@@ -89,7 +89,7 @@ def test_a_correction_keeps_the_scan_and_must_be_read_before_it_is_confirmed():
     corrected = apply_request(ENTERED, replace(ENTRY, votes=(PaperVotes(ITEM_ID, yes=15),), minutes=None)).state
     assert [one.minutes for one in corrected.paper_counts] == [ENTRY.minutes]
     with pytest.raises(errors.CaseChanged):
-        apply_request(corrected, ConfirmPaperCount(OFFICE, COUNT.ballot_id))
+        apply_request(corrected, ConfirmPaperCount(STANDING_OFFICER, COUNT.ballot_id))
 
 
 def test_a_count_from_paper_does_not_replace_a_vote_that_is_open_here():
@@ -99,7 +99,7 @@ def test_a_count_from_paper_does_not_replace_a_vote_that_is_open_here():
 
 def test_a_result_of_a_vote_held_here_cannot_be_annulled():
     with pytest.raises(errors.NotVotedOnPaper):
-        apply_request(build_nomination(NominationStage.NOT_RECOMMENDED), AnnulPaperVote(OFFICE, "Wrong"))
+        apply_request(build_nomination(NominationStage.NOT_RECOMMENDED), AnnulPaperVote(STANDING_OFFICER, "Wrong"))
 
 
 def test_a_count_that_its_author_confirmed_violates_an_invariant():

@@ -18,7 +18,7 @@ from suyton.domain.ballot.published import build_published_count as lay_open
 from suyton.domain.rules.terms import Recusal
 from tests.support.counts import CULTURE, FLAG, HEALTH, build_published_count_from_letters, fake_paper_hash, with_votes
 
-TRUE = build_published_count_from_letters()
+HONEST_COUNT = build_published_count_from_letters()
 YES_ONCE = {HEALTH: Choice.YES, CULTURE: Choice.NO}
 
 
@@ -32,43 +32,43 @@ def list_recount_faults(count: PublishedCount) -> set[str]:
 
 
 def in_ballot(**changed: Any) -> PublishedCount:
-    return replace(TRUE, ballot=replace(TRUE.ballot, **changed))
+    return replace(HONEST_COUNT, ballot=replace(HONEST_COUNT.ballot, **changed))
 
 
 def in_tally(**changed: Any) -> PublishedCount:
-    return replace(TRUE, tally=replace(TRUE.tally, **changed))
+    return replace(HONEST_COUNT, tally=replace(HONEST_COUNT.tally, **changed))
 
 
 def test_a_true_count_holds_in_every_part():
-    assert list_recount_faults(TRUE) == set()
-    assert [line.counted for line in verify_published_count(TRUE).lines] == list(TRUE.tally.lines)
+    assert list_recount_faults(HONEST_COUNT) == set()
+    assert [line.counted for line in verify_published_count(HONEST_COUNT).lines] == list(HONEST_COUNT.tally.lines)
 
 
-FIRST, *REST = TRUE.papers
-RULE = TRUE.ballot.rules[0]
+FIRST, *REST = HONEST_COUNT.papers
+RULE = HONEST_COUNT.ballot.rules[0]
 ALTERED: list[tuple[set[str], PublishedCount]] = [
-    ({HEALTH}, with_votes(TRUE, yes=9)),
+    ({HEALTH}, with_votes(HONEST_COUNT, yes=9)),
     ({"totals"}, in_tally(cast=10)),
     ({"totals"}, in_tally(quorum_met=False)),
     ({"totals"}, in_tally(ballot_id="another")),
-    ({"candidates"}, in_tally(lines=TRUE.tally.lines[:1])),
-    ({"candidates"}, in_tally(lines=TRUE.tally.lines[::-1])),
-    ({HEALTH}, replace(TRUE, papers=(*REST, replace(FIRST, choices=dict.fromkeys((HEALTH, CULTURE), Choice.NO))))),
-    ({"lengths", "totals", HEALTH, CULTURE}, replace(TRUE, papers=tuple(REST))),
-    ({"lengths"}, replace(TRUE, sealed=TRUE.sealed[:-1])),
-    ({"once"}, replace(TRUE, sealed=(TRUE.sealed[0], *TRUE.sealed[:-1]))),
-    ({"sorted"}, replace(TRUE, sealed=TRUE.sealed[::-1])),
-    ({"sums"}, replace(TRUE, sealed=("0" * 63, *TRUE.sealed[1:]))),
-    ({"valid"}, replace(TRUE, papers=(PublishedBallotPaper({HEALTH: Choice.YES}), *REST))),
-    ({"valid"}, replace(TRUE, opinions=({**YES_ONCE, "x": Choice.YES},))),
-    ({"names_secret"}, replace(TRUE, papers=(replace(FIRST, voter_id="u0"), *REST))),
+    ({"candidates"}, in_tally(lines=HONEST_COUNT.tally.lines[:1])),
+    ({"candidates"}, in_tally(lines=HONEST_COUNT.tally.lines[::-1])),
+    ({HEALTH}, replace(HONEST_COUNT, papers=(*REST, replace(FIRST, choices=dict.fromkeys((HEALTH, CULTURE), Choice.NO))))),
+    ({"lengths", "totals", HEALTH, CULTURE}, replace(HONEST_COUNT, papers=tuple(REST))),
+    ({"lengths"}, replace(HONEST_COUNT, sealed=HONEST_COUNT.sealed[:-1])),
+    ({"once"}, replace(HONEST_COUNT, sealed=(HONEST_COUNT.sealed[0], *HONEST_COUNT.sealed[:-1]))),
+    ({"sorted"}, replace(HONEST_COUNT, sealed=HONEST_COUNT.sealed[::-1])),
+    ({"sums"}, replace(HONEST_COUNT, sealed=("0" * 63, *HONEST_COUNT.sealed[1:]))),
+    ({"valid"}, replace(HONEST_COUNT, papers=(PublishedBallotPaper({HEALTH: Choice.YES}), *REST))),
+    ({"valid"}, replace(HONEST_COUNT, opinions=({**YES_ONCE, "x": Choice.YES},))),
+    ({"names_secret"}, replace(HONEST_COUNT, papers=(replace(FIRST, voter_id="u0"), *REST))),
     ({"names_open"}, in_ballot(secret=False)),
-    ({"roll"}, in_ballot(roll=TRUE.ballot.roll[:5])),
-    ({"roll"}, in_ballot(roll=(*TRUE.ballot.roll, Voter("u0", "again")))),
+    ({"roll"}, in_ballot(roll=HONEST_COUNT.ballot.roll[:5])),
+    ({"roll"}, in_ballot(roll=(*HONEST_COUNT.ballot.roll, Voter("u0", "again")))),
     ({"electorate", "totals", HEALTH, CULTURE}, in_ballot(electorate=5)),
     ({"rules"}, in_ballot(rules=())),
     ({"rules"}, in_ballot(rules=(replace(RULE, rule=replace(RULE.rule, quota=-1)),))),
-    ({"slate"}, in_ballot(slate=(*TRUE.ballot.slate, Candidate(HEALTH, "u", "Sở Y tế", FLAG)))),
+    ({"slate"}, in_ballot(slate=(*HONEST_COUNT.ballot.slate, Candidate(HEALTH, "u", "Sở Y tế", FLAG)))),
     ({HEALTH}, in_ballot(rules=(replace(RULE, rule=replace(RULE.rule, quota=0)),))),
 ]  # fmt: skip
 
@@ -79,14 +79,14 @@ def test_a_recount_names_what_was_altered(wrong, altered):
 
 
 def test_a_count_that_cannot_be_made_is_not_made():
-    broken = replace(TRUE, papers=(PublishedBallotPaper({HEALTH: Choice.YES}), *REST))
+    broken = replace(HONEST_COUNT, papers=(PublishedBallotPaper({HEALTH: Choice.YES}), *REST))
     assert verify_published_count(broken).lines == ()
 
 
 def test_the_papers_of_an_open_ballot_bear_the_names_of_the_roll():
     named = tuple(
         replace(paper, voter_id=voter.id, voter_name=voter.name)
-        for paper, voter in zip(TRUE.papers, TRUE.ballot.roll, strict=False)
+        for paper, voter in zip(HONEST_COUNT.papers, HONEST_COUNT.ballot.roll, strict=False)
     )
     held = replace(in_ballot(secret=False), papers=named)
     assert list_recount_faults(held) == set()
@@ -97,8 +97,8 @@ def test_the_papers_of_an_open_ballot_bear_the_names_of_the_roll():
 def with_recusal(how: Recusal, *, secret: bool = True) -> PublishedCount:
     """Ten units, of which two stand and do not vote on themselves; everybody votes."""
     rules = (replace(RULE, rule=replace(RULE.rule, recusal=how)),)
-    roll = (Voter("so-y-te", "Sở Y tế"), Voter("so-vhttdl", "Sở Văn hóa"), *TRUE.ballot.roll[2:])
-    held = replace(TRUE.ballot, rules=rules, roll=roll, secret=secret)
+    roll = (Voter("so-y-te", "Sở Y tế"), Voter("so-vhttdl", "Sở Văn hóa"), *HONEST_COUNT.ballot.roll[2:])
+    held = replace(HONEST_COUNT.ballot, rules=rules, roll=roll, secret=secret)
     papers = []
     for voter in roll:
         choices = {**YES_ONCE}
@@ -132,16 +132,16 @@ def test_papers_that_must_be_cut_apart_are_so_and_whole():
     assert "cut" in list_recount_faults(replace(held, lines=(first, replace(second, nomination_id="x"))))
     mixed = replace(first, choices=(Choice.YES, Choice.NO, *first.choices[2:]))
     assert "cut" in list_recount_faults(replace(held, lines=(mixed, second)))
-    needless = replace(held.ballot, rules=TRUE.ballot.rules)
+    needless = replace(held.ballot, rules=HONEST_COUNT.ballot.rules)
     assert "cut" in list_recount_faults(replace(held, ballot=needless))
     fewer = replace(first, choices=first.choices[2:])
     assert list_recount_faults(replace(held, lines=(fewer, second))) == {"line_lengths", HEALTH}
 
 
 def test_a_receipt_is_found_as_it_is_pasted():
-    assert is_receipt_published(TRUE, f"  {fake_paper_hash(number=3).upper()}\n")
-    assert not is_receipt_published(TRUE, fake_paper_hash(number=9))
-    assert not is_receipt_published(TRUE, paper_hash="")
+    assert is_receipt_published(HONEST_COUNT, f"  {fake_paper_hash(number=3).upper()}\n")
+    assert not is_receipt_published(HONEST_COUNT, fake_paper_hash(number=9))
+    assert not is_receipt_published(HONEST_COUNT, paper_hash="")
 
 
 @given(letters=st.lists(st.sampled_from("yna"), max_size=10), flipped=st.data())

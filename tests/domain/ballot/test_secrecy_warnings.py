@@ -10,8 +10,8 @@ from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published import Leak, assess_ballot_secrecy
 from tests.domain.cases import build_ballot_rule
 
-SECRET = build_ballot_rule()
-OPEN = replace(SECRET, secret=False)
+SECRET_RULE = build_ballot_rule()
+OPEN = replace(SECRET_RULE, secret=False)
 
 Votes = tuple[Choice, ...]
 
@@ -37,18 +37,18 @@ def infer_papers(votes: Votes, *watchers: int) -> set[int]:
 
 
 def test_the_only_paper_is_known_to_all():
-    assert assess_ballot_secrecy(paper_count=1, rules=[SECRET]).leaks == (Leak.ALL,)
+    assert assess_ballot_secrecy(paper_count=1, rules=[SECRET_RULE]).leaks == (Leak.ALL,)
     assert all(infer_papers((choice,)) == {0} for choice in Choice)
 
 
 def test_each_of_two_learns_how_the_other_voted():
-    assert assess_ballot_secrecy(paper_count=2, rules=[SECRET]).leaks == (Leak.EACH_OTHER,)
+    assert assess_ballot_secrecy(paper_count=2, rules=[SECRET_RULE]).leaks == (Leak.EACH_OTHER,)
     assert all(infer_papers(votes, 0) == {1} for votes in product(Choice, repeat=2))
 
 
 @pytest.mark.parametrize("voters", [3, 4, 5])
 def test_with_more_voters_each_warning_names_something_that_a_count_can_reveal(voters):
-    assert assess_ballot_secrecy(voters, [SECRET]).leaks == (Leak.UNANIMOUS, Leak.ALL_BUT_ONE, Leak.TOGETHER)
+    assert assess_ballot_secrecy(voters, [SECRET_RULE]).leaks == (Leak.UNANIMOUS, Leak.ALL_BUT_ONE, Leak.TOGETHER)
     everyone = set(range(voters))
     alike = (Choice.YES,) * voters
     assert infer_papers(alike) == everyone
@@ -60,13 +60,16 @@ def test_with_more_voters_each_warning_names_something_that_a_count_can_reveal(v
 
 
 def test_secrecy_is_promised_to_as_many_as_the_pack_states_and_by_default_to_all():
-    five = replace(SECRET, secrecy_least=5)
+    five = replace(SECRET_RULE, secrecy_least=5)
     assert [assess_ballot_secrecy(papers, [five]).is_secrecy_promised for papers in (4, 5)] == [False, True]
-    assert assess_ballot_secrecy(paper_count=1, rules=[SECRET]).is_secrecy_promised
-    assert assess_ballot_secrecy(paper_count=4, rules=[SECRET, five, replace(SECRET, secrecy_least=3)]).least == 5
+    assert assess_ballot_secrecy(paper_count=1, rules=[SECRET_RULE]).is_secrecy_promised
+    assert (
+        assess_ballot_secrecy(paper_count=4, rules=[SECRET_RULE, five, replace(SECRET_RULE, secrecy_least=3)]).least
+        == 5
+    )
 
 
 def test_an_open_vote_hides_nothing_and_promises_nothing():
     warning = assess_ballot_secrecy(paper_count=9, rules=[OPEN])
     assert (warning.secret, warning.is_secrecy_promised, warning.leaks) == (False, False, ())
-    assert assess_ballot_secrecy(paper_count=9, rules=[OPEN, SECRET]).secret
+    assert assess_ballot_secrecy(paper_count=9, rules=[OPEN, SECRET_RULE]).secret

@@ -33,7 +33,7 @@ from tests.domain.papers import prepare_decision
 
 CHAIRMAN, VICE = build_actor(Role.CHAIRMAN), build_actor(Role.VICE_CHAIRMAN)
 STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
-LAID = build_decision(DecisionStage.IN_SIGNING)
+IN_SIGNING = build_decision(DecisionStage.IN_SIGNING)
 HIMSELF = build_rulebook(replace(build_award_rule(), signed_for_by=()))
 ISSUED = replace(build_decision(DecisionStage.ISSUED), number="7/QĐ-UBND")
 
@@ -57,7 +57,7 @@ def build_change_decision(kind: DecisionKind, *ids: str, names: dict[str, str] |
 
 @pytest.mark.parametrize("by", [VICE, CHAIRMAN], ids=["the signer", "the Chairman"])
 def test_a_name_is_left_out_before_signing_with_its_reason(by):
-    after = apply_request(LAID, StrikeRecipient(by, "n1", "to be looked at")).state
+    after = apply_request(IN_SIGNING, StrikeRecipient(by, "n1", "to be looked at")).state
     assert [one.nomination_id for one in after.standing] == ["n2"]
     left_out = after.recipients[0]
     assert (left_out.struck, left_out.struck_by_signer) == ("to be looked at", True)
@@ -65,7 +65,7 @@ def test_a_name_is_left_out_before_signing_with_its_reason(by):
 
 
 def test_the_last_name_is_not_left_out_but_the_draft_sent_back():
-    one_left = apply_request(LAID, StrikeRecipient(VICE, "n1", "why")).state
+    one_left = apply_request(IN_SIGNING, StrikeRecipient(VICE, "n1", "why")).state
     with pytest.raises(errors.LastRecipient):
         apply_request(one_left, StrikeRecipient(VICE, "n2", "why"))
     with pytest.raises(errors.NotARecipient):
@@ -73,33 +73,33 @@ def test_the_last_name_is_not_left_out_but_the_draft_sent_back():
 
 
 def test_the_standing_body_words_a_merit_within_the_room_of_the_certificate():
-    all_of_them = apply_request(LAID, WordMerit(STANDING_OFFICER, " Đã vượt  mọi\nchỉ tiêu ")).state
+    all_of_them = apply_request(IN_SIGNING, WordMerit(STANDING_OFFICER, " Đã vượt  mọi\nchỉ tiêu ")).state
     assert {one.merit for one in all_of_them.standing} == {"Đã vượt mọi chỉ tiêu"}  # exceeded every target
     one = apply_request(all_of_them, WordMerit(STANDING_OFFICER, "Đã cứu người", ("n2",))).state
     # In English: exceeded every target; saved a life
     assert [one.merit for one in one.standing] == ["Đã vượt mọi chỉ tiêu", "Đã cứu người"]
     assert hash_decision_content(one) != hash_decision_content(all_of_them), "whoever read it reads it again"
     with pytest.raises(errors.MeritTooLong):
-        apply_request(LAID, WordMerit(STANDING_OFFICER, "Đ" * 251))
+        apply_request(IN_SIGNING, WordMerit(STANDING_OFFICER, "Đ" * 251))
     with pytest.raises(errors.NotARecipient):
-        apply_request(LAID, WordMerit(STANDING_OFFICER, "Đã cứu người", ("n9",)))
+        apply_request(IN_SIGNING, WordMerit(STANDING_OFFICER, "Đã cứu người", ("n9",)))
     with pytest.raises(errors.NotAGrant):
-        apply_request(replace(LAID, kind=DecisionKind.CANCEL), WordMerit(STANDING_OFFICER, "Đã cứu người"))
+        apply_request(replace(IN_SIGNING, kind=DecisionKind.CANCEL), WordMerit(STANDING_OFFICER, "Đã cứu người"))
 
 
 def test_only_the_one_before_whom_it_lies_leaves_names_out():
     other = build_actor(Role.VICE_CHAIRMAN, account_id="another")
     with pytest.raises(errors.NotTheSigner):
-        apply_request(LAID, StrikeRecipient(other, "n1", "why"))
+        apply_request(IN_SIGNING, StrikeRecipient(other, "n1", "why"))
 
 
 @pytest.mark.parametrize("by", [STANDING_OFFICER, CHAIRMAN], ids=["the standing body", "the Chairman"])
 def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
     to_him = Reassign(by, CHAIRMAN.account_id, "he is away", CHAIRMAN.name, Role.CHAIRMAN)
-    step = apply_request(LAID, to_him)
+    step = apply_request(IN_SIGNING, to_him)
     (task,) = drafting.list_open_tasks(step.state)
     assert (task.account_id, task.role) == (CHAIRMAN.account_id, Role.CHAIRMAN)
-    assert step.state.due_at == LAID.due_at
+    assert step.state.due_at == IN_SIGNING.due_at
     with pytest.raises(errors.NotTheSigner):
         prepare_decision(step.state, VICE, build_assignment())
     assert prepare_decision(step.state, CHAIRMAN, assignment=None).state.capacity == "chairman"
@@ -107,12 +107,12 @@ def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
 
 def test_a_draft_is_not_submitted_to_the_same_signer_again():
     with pytest.raises(errors.SameSigner):
-        apply_request(LAID, Reassign(STANDING_OFFICER, LAID.signer_id, "why", LAID.signer_name))
+        apply_request(IN_SIGNING, Reassign(STANDING_OFFICER, IN_SIGNING.signer_id, "why", IN_SIGNING.signer_name))
 
 
 def test_what_the_chairman_signs_himself_goes_before_no_one_else():
     with pytest.raises(errors.OnlyChairmanMaySign):
-        apply_request(LAID, Reassign(STANDING_OFFICER, "another", "why", "Another"), HIMSELF)
+        apply_request(IN_SIGNING, Reassign(STANDING_OFFICER, "another", "why", "Another"), HIMSELF)
     with pytest.raises(errors.OnlyChairmanMaySign):
         drafting.check_role_may_sign(Role.VICE_CHAIRMAN, FLAG, HIMSELF)
     drafting.check_role_may_sign(Role.CHAIRMAN, FLAG, HIMSELF)

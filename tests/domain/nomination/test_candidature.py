@@ -19,10 +19,10 @@ from suyton.domain.nomination.candidature import (
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 
 PACKS = RulePacks.load()
-MERIT = PACKS.select_rulebook_for_year(2024).award("provincial_certificate_of_merit")
+MERIT_RULE = PACKS.select_rulebook_for_year(2024).award("provincial_certificate_of_merit")
 PERSON = Candidature(
     "so-y-te",
-    MERIT.id,
+    MERIT_RULE.id,
     2024,
     subject_kind=SubjectKind.INDIVIDUAL,
     subject_id="nguyen-van-a",
@@ -32,28 +32,28 @@ PERSON = Candidature(
 
 
 def test_a_ground_for_people_honours_a_person_and_no_collective():
-    assert validate_candidature_get_route(PERSON, MERIT)
+    assert validate_candidature_get_route(PERSON, MERIT_RULE)
     collective = replace(PERSON, subject_kind=SubjectKind.COLLECTIVE)
     with pytest.raises(errors.GroundForOthers) as refusal:
-        validate_candidature_get_route(collective, MERIT)
+        validate_candidature_get_route(collective, MERIT_RULE)
     assert refusal.value.facts["subjects"] == "individual"
 
 
 def test_a_ground_for_the_year_does_not_serve_a_sudden_achievement():
     with pytest.raises(errors.GroundForOthers):
-        validate_candidature_get_route(replace(PERSON, kind=CommendationKind.SUDDEN), MERIT)
+        validate_candidature_get_route(replace(PERSON, kind=CommendationKind.SUDDEN), MERIT_RULE)
     with pytest.raises(errors.GroundUnknown):
-        validate_candidature_get_route(replace(PERSON, ground_id="because"), MERIT)
+        validate_candidature_get_route(replace(PERSON, ground_id="because"), MERIT_RULE)
 
 
 @pytest.mark.parametrize("kind", [SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE])
 def test_a_record_without_a_name_is_not_taken_for_the_units_own(kind):
     """Else the round would list the unit where a person was meant."""
-    typed = Candidature("so-y-te", MERIT.id, 2024, subject_kind=kind, subject_id="nguyen-van-a")
+    typed = Candidature("so-y-te", MERIT_RULE.id, 2024, subject_kind=kind, subject_id="nguyen-van-a")
     with pytest.raises(errors.SubjectNameless):
-        validate_candidature_get_route(typed, MERIT)
+        validate_candidature_get_route(typed, MERIT_RULE)
     with pytest.raises(errors.SubjectNameless):
-        validate_candidature_get_route(replace(PERSON, subject_name=""), MERIT)
+        validate_candidature_get_route(replace(PERSON, subject_name=""), MERIT_RULE)
 
 
 PART = replace(PERSON, subject_kind=SubjectKind.COLLECTIVE, subject_id="phong-a", ground_id="")
@@ -63,13 +63,13 @@ HOUSEHOLD = replace(PART, subject_kind=SubjectKind.HOUSEHOLD)
 @pytest.mark.parametrize("within", [PERSON, PART, HOUSEHOLD], ids=["person", "part", "household"])
 def test_a_bloc_ranks_its_units_and_nobody_within_them(within):
     """A person's year of merit never has to win a ballot against whole departments."""
-    assert validate_candidature_get_route(within, MERIT)[0] is Station.APPRAISAL
+    assert validate_candidature_get_route(within, MERIT_RULE)[0] is Station.APPRAISAL
     with pytest.raises(errors.NoRoundNeeded):
-        validate_candidature_get_route(replace(within, round_id="2024.vhxh"), MERIT)
-    unit = Candidature("so-y-te", MERIT.id, 2024, round_id="2024.vhxh")
-    assert validate_candidature_get_route(unit, MERIT)[0] is Station.BLOC
+        validate_candidature_get_route(replace(within, round_id="2024.vhxh"), MERIT_RULE)
+    unit = Candidature("so-y-te", MERIT_RULE.id, 2024, round_id="2024.vhxh")
+    assert validate_candidature_get_route(unit, MERIT_RULE)[0] is Station.BLOC
     with pytest.raises(errors.RoundNeeded):
-        validate_candidature_get_route(replace(unit, round_id=""), MERIT)
+        validate_candidature_get_route(replace(unit, round_id=""), MERIT_RULE)
 
 
 def test_the_flag_is_refused_to_a_part_of_a_unit():
@@ -81,7 +81,7 @@ def test_the_flag_is_refused_to_a_part_of_a_unit():
 def test_nobody_is_put_forward_for_whom_the_award_has_no_ground():
     """A household could be sent in as one abroad, and no appraisal could ever have passed it."""
     with pytest.raises(errors.SubjectNotAllowed) as refusal:
-        validate_candidature_get_route(replace(HOUSEHOLD, kind=CommendationKind.EXTERNAL), MERIT)
+        validate_candidature_get_route(replace(HOUSEHOLD, kind=CommendationKind.EXTERNAL), MERIT_RULE)
     assert "household" not in refusal.value.facts["allowed"]
 
 
@@ -113,8 +113,8 @@ def test_a_sudden_achievement_has_a_name():
     """What has none could be rewarded again and again."""
     sudden = replace(PERSON, kind=CommendationKind.SUDDEN, ground_id="person_sudden")
     with pytest.raises(errors.AchievementNameless):
-        validate_candidature_get_route(sudden, MERIT)
-    assert validate_candidature_get_route(replace(sudden, achievement_id="cuu-nguoi"), MERIT)
+        validate_candidature_get_route(sudden, MERIT_RULE)
+    assert validate_candidature_get_route(replace(sudden, achievement_id="cuu-nguoi"), MERIT_RULE)
 
 
 @pytest.mark.parametrize("said", ["achieved_from", "achieved_to"])

@@ -21,7 +21,7 @@ from tests.domain.cases import AGENCY, DAY, NOW, apply_request, build_actor, bui
 
 STANDING_OFFICER, UNIT_OFFICER = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
 DISCLOSURES = map_field_disclosures(Nomination)
-LIFE = (
+REQUESTS_IN_ORDER = (
     of_nomination.Consult(STANDING_OFFICER, AGENCY, "Any case?", "Công an tỉnh"),
     of_nomination.ReturnForSupplement(STANDING_OFFICER, "a copy is missing"),
     of_nomination.AnswerConsultation(build_actor(Role.AGENCY_OFFICER), "c1", agrees=True, remark="no opinion"),
@@ -42,7 +42,7 @@ def test_lists_store_the_history_of_the_fields_that_declare_it():
 def test_a_past_day_shows_the_case_as_it_was():
     steps = []
     case = build_nomination(NominationStage.IN_APPRAISAL)
-    for day, request in enumerate(LIFE):
+    for day, request in enumerate(REQUESTS_IN_ORDER):
         steps.append(apply_request(case, request, at=NOW + day * DAY))
         case = steps[-1].state
     of_lists = [name for name, one in DISCLOSURES.items() if one.past is Past.IN_LISTS]
@@ -54,7 +54,7 @@ def test_a_past_day_shows_the_case_as_it_was():
 
 def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossier():
     case = build_nomination(NominationStage.IN_APPRAISAL)
-    for request in (LIFE[0], LIFE[4]):
+    for request in (REQUESTS_IN_ORDER[0], REQUESTS_IN_ORDER[4]):
         case = apply_request(case, request).state
     case = replace(case, subject_name="Somebody", summary="Did well")
     read, left = redact_for_other_units(case), without_personal_data(case, NOW)

@@ -16,7 +16,7 @@ from suyton.domain.record.identity import (
 from suyton.domain.rules.terms import SubjectKind
 
 LAN = Subject("lan", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", "so-y-te", "so-noi-vu", workplace="Trạm A")
-SAID = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Bà Nguyễn Thị Lan", "trạm A")
+IDENTITY = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Bà Nguyễn Thị Lan", "trạm A")
 SECTION = {"kind": SubjectKind.COLLECTIVE, "name": "Khoa Dược"}
 
 
@@ -50,7 +50,7 @@ SECTION = {"kind": SubjectKind.COLLECTIVE, "name": "Khoa Dược"}
     ],
 )
 def test_an_identity_is_compared_with_a_record(said, on_record, outcome):
-    assert match_identity(replace(SAID, **said), [replace(LAN, **on_record)]).outcome == outcome
+    assert match_identity(replace(IDENTITY, **said), [replace(LAN, **on_record)]).outcome == outcome
 
 
 @pytest.mark.parametrize(
@@ -84,16 +84,16 @@ def test_two_records_of_any_units_are_compared(record, other, resemblance):
 
 def test_two_records_that_fit_are_asked_about_unless_one_fits_better_or_they_are_joined():
     other = replace(LAN, id="other", birth="1990")
-    assert match_identity(SAID, [LAN, other]).outcome == "possible_namesake"
-    assert match_identity(replace(SAID, birth="1990"), [LAN, other]).records == (other,)
+    assert match_identity(IDENTITY, [LAN, other]).outcome == "possible_namesake"
+    assert match_identity(replace(IDENTITY, birth="1990"), [LAN, other]).records == (other,)
     joined = replace(other, earlier_id=LAN.id, workplace="Trạm B")
-    assert match_identity(SAID, [LAN, joined]).records == (joined,)
+    assert match_identity(IDENTITY, [LAN, joined]).records == (joined,)
 
 
 def test_a_new_id_is_free_and_reveals_no_personal_data():
-    first = build_new_record_id(SAID, taken_ids=())
-    assert build_new_record_id(replace(SAID, birth="1985", staff_number="7"), taken_ids=()) == first
-    assert build_new_record_id(SAID, {first}) != first
+    first = build_new_record_id(IDENTITY, taken_ids=())
+    assert build_new_record_id(replace(IDENTITY, birth="1985", staff_number="7"), taken_ids=()) == first
+    assert build_new_record_id(IDENTITY, {first}) != first
 
 
 @pytest.mark.parametrize(

@@ -40,7 +40,7 @@ from tests.domain.cases import (
 )
 
 S, R = NominationStage, RoundStage
-LEADER, OFFICE = build_actor(Role.BLOC_LEADER), build_actor(Role.STANDING_OFFICER)
+LEADER, STANDING_OFFICER = build_actor(Role.BLOC_LEADER), build_actor(Role.STANDING_OFFICER)
 RULEBOOK = build_rulebook(build_award_rule(FLAG, bloc=replace(build_award_rule(FLAG).bloc_ballot, quota=1)))
 
 
@@ -77,7 +77,7 @@ def _heed(case: Nomination, body: ListAct) -> Nomination:
 
 def uphold_complaint(case: Nomination) -> Nomination:
     made = apply_request(case, Complain(build_actor(Role.UNIT_OFFICER, case.unit_id), "a stranger voted")).state
-    return apply_request(made, AnswerComplaint(OFFICE, upheld=True, reason="so it was")).state
+    return apply_request(made, AnswerComplaint(STANDING_OFFICER, upheld=True, reason="so it was")).state
 
 
 BACK = uphold_complaint(build_nomination_of(UNIT, S.NOT_ACCLAIMED))
@@ -165,6 +165,6 @@ def test_where_the_bloc_never_voted_it_votes_as_it_does_first():
 
 
 def test_a_held_nomination_awaits_the_end_of_its_hold_and_not_the_fresh_ballot(reported):
-    held = apply_request(BACK, OpenHold(OFFICE, HoldCause.PRESS, "why")).state
+    held = apply_request(BACK, OpenHold(STANDING_OFFICER, HoldCause.PRESS, "why")).state
     (task,) = list_open_tasks(held)
     assert task.act == "close_hold"

@@ -26,12 +26,12 @@ from tests.domain.cases import (
 from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, list_member_ids
 
 ALLOWED = replace(build_rulebook(), stand_ins=StandIns.ALLOWED)
-SENT = of_sitting.RecordStandIn(
+STAND_IN_REQUEST = of_sitting.RecordStandIn(
     SECRETARY, "uy-vien-15", "pho-15", "12/GUQ", date(2023, 12, 20), build_document("stand_in_appointment"), "Deputy 15"
 )
 
 
-def apply_to_sitting(case: Sitting, sent: of_sitting.RecordStandIn = SENT) -> Sitting:
+def apply_to_sitting(case: Sitting, sent: of_sitting.RecordStandIn = STAND_IN_REQUEST) -> Sitting:
     return apply_request(case, sent, ALLOWED).state
 
 
@@ -59,40 +59,40 @@ def test_a_stand_in_counts_for_the_quorum():
     quorum = CONVENED.members * 2 // 3  # ten of fifteen
     one_too_few = list_member_ids(quorum - 1)
     assert record_presence(CONVENED, *one_too_few).times_postponed == 1
-    with_stand_in = apply_to_sitting(CONVENED, replace(SENT, member_id="uy-vien-15", account_id="pho-15"))
+    with_stand_in = apply_to_sitting(CONVENED, replace(STAND_IN_REQUEST, member_id="uy-vien-15", account_id="pho-15"))
     assert record_presence(with_stand_in, *one_too_few, "pho-15").stage is SittingStage.VOTING
 
 
 def test_nobody_may_be_sent_unless_the_pack_allows_it():
     with pytest.raises(errors.StandInsNotAllowed):
-        apply_request(CONVENED, SENT, build_rulebook())
+        apply_request(CONVENED, STAND_IN_REQUEST, build_rulebook())
 
 
 @pytest.mark.parametrize("changed", [{"number": " "}, {"paper": None}])
 def test_a_stand_in_needs_the_written_appointment(changed):
     with pytest.raises(errors.StandInIncomplete):
-        apply_to_sitting(CONVENED, replace(SENT, **changed))  # type: ignore[arg-type]
+        apply_to_sitting(CONVENED, replace(STAND_IN_REQUEST, **changed))  # type: ignore[arg-type]
 
 
 def test_one_person_has_one_vote():
     with pytest.raises(errors.StandInHasSeat):
-        apply_to_sitting(CONVENED, replace(SENT, account_id="uy-vien-01"))
+        apply_to_sitting(CONVENED, replace(STAND_IN_REQUEST, account_id="uy-vien-01"))
     with pytest.raises(errors.StandInHasSeat):
-        apply_to_sitting(apply_to_sitting(CONVENED), replace(SENT, member_id="uy-vien-14"))
+        apply_to_sitting(apply_to_sitting(CONVENED), replace(STAND_IN_REQUEST, member_id="uy-vien-14"))
     with pytest.raises(errors.MemberIsPresent):
         record_presence(apply_to_sitting(CONVENED), *list_member_ids(count=15), "pho-15")
     with pytest.raises(errors.NotASeat):
-        apply_to_sitting(CONVENED, replace(SENT, member_id="nobody"))
+        apply_to_sitting(CONVENED, replace(STAND_IN_REQUEST, member_id="nobody"))
 
 
 def test_another_appointment_for_the_same_member_takes_the_first_ones_place():
-    other = replace(SENT, account_id="pho-khac", name="Another")
+    other = replace(STAND_IN_REQUEST, account_id="pho-khac", name="Another")
     assert [one.name for one in apply_to_sitting(apply_to_sitting(CONVENED), other).stand_ins] == ["Another"]
 
 
 def test_a_letter_lasts_until_the_member_leaves_or_the_stand_in_becomes_a_member():
     council = Council(COUNCIL, "Council", CONVENED.province_id, "1", CONVENED.seats)
-    case = apply_to_sitting(CONVENED, replace(SENT, council=council))
+    case = apply_to_sitting(CONVENED, replace(STAND_IN_REQUEST, council=council))
     assert case.with_seats_of(council).stand_ins == case.stand_ins
     assert case.with_seats_of(replace(council, seats=council.seats[:-1])).stand_ins == ()
     joined = case.with_seats_of(replace(council, seats=(*council.seats, Seat("pho-15", "Deputy 15", "member"))))
@@ -108,9 +108,9 @@ def test_a_letter_gives_the_members_role_for_one_sitting_until_its_last_day_ends
 
 
 def test_the_appointment_and_who_came_are_in_the_audit_log():
-    step = apply_request(CONVENED, SENT, ALLOWED)
+    step = apply_request(CONVENED, STAND_IN_REQUEST, ALLOWED)
     assert step.entry.facts["number"] == "12/GUQ"
-    assert step.entry.attachments == (SENT.paper,)
+    assert step.entry.attachments == (STAND_IN_REQUEST.paper,)
     came, until = (*list_member_ids(count=12), "pho-15"), NOW + 2 * DAY
     there = of_sitting.RecordPresence(SECRETARY, came, until, NOW + 7 * DAY, (Guest("The press"),))
     opened = apply_request(step.state, there, ALLOWED)
@@ -158,6 +158,6 @@ def test_a_member_may_have_a_differing_opinion_on_record_but_an_outsider_may_not
 
 
 def test_the_secretary_cannot_record_themselves_as_a_stand_in():
-    SENT.check_before_accepting(CONVENED, NOW)
+    STAND_IN_REQUEST.check_before_accepting(CONVENED, NOW)
     with pytest.raises(errors.OwnSubstitute):
-        replace(SENT, account_id=SECRETARY.account_id).check_before_accepting(CONVENED, NOW)
+        replace(STAND_IN_REQUEST, account_id=SECRETARY.account_id).check_before_accepting(CONVENED, NOW)

@@ -16,21 +16,21 @@ Json = dict[str, Any]
 
 
 class Receiver:
-    """Stores the events that it accepts; ``mood`` sets its response, and 204 is success."""
+    """Stores the events that it accepts; ``choose_status`` sets its response, and 204 is success."""
 
     def __init__(self) -> None:
         self.taken: list[Json] = []
         self.seen: list[Json] = []
-        self.mood: Callable[[Json], int] = lambda event: 204
+        self.choose_status: Callable[[Json], int] = lambda event: 204
         self.pause = 0.0
-        self.rest = ""
+        self.retry_after = ""
         """What it asks for while it takes nothing (``Retry-After``)."""
         self.known: WebhookAsymmetric | Webhook | None = None
         self._came = asyncio.Event()
         self.app = FastAPI()
         self.app.add_route("/", self.handle_request, methods=["POST"])
 
-    def learn(self, subscription: Subscription) -> None:
+    def trust_keys_of(self, subscription: Subscription) -> None:
         """Enter the endpoint's id and the keys that its page shows."""
         keys = list_webhook_public_keys(subscription, subscription.stage_since)
         self.known = WebhookAsymmetric(subscription.id, list(keys))
@@ -48,14 +48,14 @@ class Receiver:
             return Response(status_code=401)
         self.seen.append(event)
         await asyncio.sleep(self.pause)
-        status = self.mood(event)
+        status = self.choose_status(event)
         if status == 204:
             self.taken.append(event)
             self._came.set()
-        asks = {"retry-after": self.rest} if self.rest and status != 204 else {}
+        asks = {"retry-after": self.retry_after} if self.retry_after and status != 204 else {}
         return Response(status_code=status, headers=asks)
 
-    async def has(self, case: str, count: int) -> None:
+    async def wait_for_events(self, case: str, count: int) -> None:
         """Wait until it has taken so many events of a case."""
         while len({event["place"] for event in self.taken if event["case"] == case}) < count:
             self._came.clear()

@@ -26,7 +26,7 @@ FRINGES = 0.001
 
 
 @pytest.fixture
-def with_pictures(own_kit: SigningKit) -> SigningKit:
+def kit_with_pictures(own_kit: SigningKit) -> SigningKit:
     keys = own_kit.folder / "keys"
     (keys / "chu-tich.png").write_bytes(render_demo_signature_png())
     (keys / "seal_bac-kan.png").write_bytes(render_demo_seal_png())
@@ -64,14 +64,14 @@ def share(picture: Image.Image, colour: Callable[[tuple[int, int, int]], bool]) 
 
 
 @pytest.mark.slow
-def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(with_pictures):
+def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(kit_with_pictures):
     places = render_decision().places
-    assert share(render_area(with_pictures.paper, places[SIGNATURE]), is_blue) == 0
-    signed = render_area(with_pictures.signed, places[SIGNATURE])
+    assert share(render_area(kit_with_pictures.paper, places[SIGNATURE]), is_blue) == 0
+    signed = render_area(kit_with_pictures.signed, places[SIGNATURE])
     assert share(signed, is_blue) > 0.01
     assert share(signed, is_red) < FRINGES
 
-    sealed = render_area(with_pictures.sealed, places[SIGNATURE])
+    sealed = render_area(kit_with_pictures.sealed, places[SIGNATURE])
     third = sealed.width // 3
     left = sealed.crop((0, 0, third, sealed.height))
     right = sealed.crop((third + 2, 0, sealed.width, sealed.height))
@@ -81,10 +81,10 @@ def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(with_pict
 
 
 @pytest.mark.slow
-def test_the_seal_is_rendered_at_its_real_size(with_pictures):
+def test_the_seal_is_rendered_at_its_real_size(kit_with_pictures):
     place = render_decision().places[SEAL]
     assert (place.width, place.height) == (36, 36)
-    image = render_area(with_pictures.sealed, place)
+    image = render_area(kit_with_pictures.sealed, place)
     reds = [
         (number % image.width, number // image.width)
         for number, pixel in enumerate(read_pixels(image))
@@ -102,8 +102,8 @@ def test_without_pictures_name_and_hanoi_time_are_written(kit):
     assert "+07:00" not in text
 
 
-def test_the_picture_of_a_signature_stands_alone(with_pictures):
-    assert "09:30" not in read_visible_text(with_pictures.signed)
+def test_the_picture_of_a_signature_stands_alone(kit_with_pictures):
+    assert "09:30" not in read_visible_text(kit_with_pictures.signed)
 
 
 @pytest.mark.parametrize("number", ["09/QĐ-UBND", "1000/QĐ-UBND", "3127/QĐ-UBND", "113127/QĐ-UBND"])
@@ -135,8 +135,8 @@ def test_demonstration_pictures_are_transparent_and_always_the_same():
         assert Image.open(BytesIO(make())).tobytes() == picture.tobytes()
 
 
-def test_fonts_are_embedded_for_every_appearance(with_pictures):
-    assert list_unembedded_fonts(with_pictures.sealed) == set()
+def test_fonts_are_embedded_for_every_appearance(kit_with_pictures):
+    assert list_unembedded_fonts(kit_with_pictures.sealed) == set()
 
 
 def list_unembedded_fonts(pdf: bytes) -> set[str]:

@@ -73,7 +73,7 @@ VALID_FILES = {
 }
 """One file of each allowed kind, by its ending."""
 
-ILL = {
+FORBIDDEN_FILES = {
     "empty": b"",
     "heic": b"\x00\x00\x00\x18ftypheic\x00\x00\x00\x00mif1heic",
     "executable": b"MZ\x90\x00\x03\x00\x00\x00",

@@ -10,7 +10,7 @@ import pytest
 from suyton.adapters.documents.uploads.kinds import OLE_MAGIC, detect_file_kind, detect_zip_kind
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.uploads.files import (
-    ILL,
+    FORBIDDEN_FILES,
     MACROS,
     TEXT,
     VALID_FILES,
@@ -30,9 +30,9 @@ def test_a_file_of_every_allowed_kind_is_detected_by_its_content(ending):
     assert detect_kind(VALID_FILES[ending]) == ("txt" if ending == "csv" else ending)
 
 
-@pytest.mark.parametrize("kind", ILL)
+@pytest.mark.parametrize("kind", FORBIDDEN_FILES)
 def test_forbidden_kinds_are_detected_too(kind):
-    assert detect_kind(ILL[kind]) == kind
+    assert detect_kind(FORBIDDEN_FILES[kind]) == kind
 
 
 @pytest.mark.parametrize("ending", MACROS)
@@ -140,5 +140,5 @@ def test_damaged_office_files_are_detected_without_an_exception(ending):
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_every_kind_has_a_word(language):
     wording = Wording.load()
-    for kind in (*VALID_FILES, *ILL, "macros", "damaged"):
+    for kind in (*VALID_FILES, *FORBIDDEN_FILES, "macros", "damaged"):
         assert wording.has_message(language, f"file_kind.{kind}"), kind

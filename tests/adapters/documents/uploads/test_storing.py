@@ -12,7 +12,7 @@ from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import ALLOWED_FILE_TYPES, MEDIA_TYPES, UploadRule
 from suyton.domain.errors import FileKindRefused, FileMisnamed
 from suyton.wording import Wording
-from tests.adapters.documents.uploads.files import ILL, MACROS, VALID_FILES, build_photo
+from tests.adapters.documents.uploads.files import FORBIDDEN_FILES, MACROS, VALID_FILES, build_photo
 
 REPORT = Path(__file__).parents[4] / "docs/dossier/achievement_report.pdf"
 
@@ -34,10 +34,10 @@ def test_a_file_is_stored_whole_under_its_plain_name_and_real_type(uploads, endi
     assert (folder / stored.sha256[:2] / stored.sha256).read_bytes() == VALID_FILES[ending]
 
 
-@pytest.mark.parametrize("kind", ILL)
+@pytest.mark.parametrize("kind", FORBIDDEN_FILES)
 def test_a_forbidden_upload_is_refused_by_its_real_type_whatever_its_name(uploads, kind, folder):
     with pytest.raises(FileKindRefused) as refusal:
-        uploads.validate_and_store(io.BytesIO(ILL[kind]), "bao-cao.pdf", "other")
+        uploads.validate_and_store(io.BytesIO(FORBIDDEN_FILES[kind]), "bao-cao.pdf", "other")
     assert refusal.value.facts["found"] == kind
     assert refusal.value.facts["allowed"] == ", ".join(ALLOWED_FILE_TYPES)
     assert not folder.exists()

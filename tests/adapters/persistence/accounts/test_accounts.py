@@ -18,13 +18,13 @@ ACCOUNT = Account("ban-dan-toc", "ban-dan-toc", "Nguyễn Thị A")
 
 
 @pytest.fixture
-def known(database: Database) -> Database:
+def database_with_account(database: Database) -> Database:
     database.accounts.save_account(ACCOUNT, "mật khẩu")
     return database
 
 
-def test_the_right_password_opens_the_account_and_nothing_else_does(known):
-    credentials = known.credentials
+def test_the_right_password_opens_the_account_and_nothing_else_does(database_with_account):
+    credentials = database_with_account.credentials
     assert credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT  # password
     assert credentials.authenticate_by_password("ban-dan-toc", "mat khau", NOW) is None
     assert credentials.authenticate_by_password("ban-dan-toc", "", NOW) is None
@@ -39,7 +39,7 @@ class _CountingHasher(PasswordHasher):
         return super().verify(hash, password)
 
 
-def test_an_unknown_login_costs_the_same_work_as_a_known_one(known, database_url):
+def test_an_unknown_login_costs_the_same_work_as_a_known_one(database_with_account, database_url):
     hasher = _CountingHasher(time_cost=1, memory_cost=8, parallelism=1)
     with Database.connect(database_url, hasher=hasher) as counted:
         counted.credentials.authenticate_by_password("nobody", "mật khẩu", NOW)
@@ -48,18 +48,18 @@ def test_an_unknown_login_costs_the_same_work_as_a_known_one(known, database_url
         assert hasher.checked == 2
 
 
-def test_a_password_is_stored_as_an_argon2id_hash(known):
-    (stored,) = read_column(known, "SELECT password_hash FROM accounts")
+def test_a_password_is_stored_as_an_argon2id_hash(database_with_account):
+    (stored,) = read_column(database_with_account, "SELECT password_hash FROM accounts")
     assert stored.startswith("$argon2id$")
     assert "mật khẩu" not in stored  # password
 
 
-def test_a_hash_made_with_weaker_parameters_is_renewed_at_sign_in(known, database_url):
+def test_a_hash_made_with_weaker_parameters_is_renewed_at_sign_in(database_with_account, database_url):
     with Database.connect(database_url) as strict:
         assert strict.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT  # password
         (stored,) = read_column(strict, "SELECT password_hash FROM accounts")
     assert "m=65536" in stored
-    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
+    assert database_with_account.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
 
 
 def test_an_account_without_a_password_cannot_be_signed_in_to(database):
@@ -67,63 +67,69 @@ def test_an_account_without_a_password_cannot_be_signed_in_to(database):
     assert database.credentials.authenticate_by_password("ban-dan-toc", "", NOW) is None
 
 
-def test_saving_an_account_keeps_its_password_unless_a_new_one_is_given(known):
+def test_saving_an_account_keeps_its_password_unless_a_new_one_is_given(database_with_account):
     renamed = replace(ACCOUNT, name="Trần Văn B")
-    known.accounts.save_account(renamed, None)
-    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == renamed  # password
-    known.accounts.save_account(renamed, "khác")
-    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) is None
-    assert known.accounts.list_accounts() == (renamed,)
-    assert known.accounts.get_account("ban-dan-toc") == renamed
+    database_with_account.accounts.save_account(renamed, None)
+    assert (
+        database_with_account.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == renamed
+    )  # password
+    database_with_account.accounts.save_account(renamed, "khác")
+    assert database_with_account.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) is None
+    assert database_with_account.accounts.list_accounts() == (renamed,)
+    assert database_with_account.accounts.get_account("ban-dan-toc") == renamed
 
 
-def test_a_session_lasts_until_it_expires_or_is_ended(known):
-    credentials = known.credentials
+def test_a_session_lasts_until_it_expires_or_is_ended(database_with_account):
+    credentials = database_with_account.credentials
     secret, session = credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
-    assert known.callers.authenticate_by_session(secret, NOW).session == session
+    assert database_with_account.callers.authenticate_by_session(secret, NOW).session == session
     assert (session.account, session.expires_at) == (ACCOUNT, add_to_now(hours=8))
-    assert known.callers.authenticate_by_session(secret, add_to_now(hours=1)) is None, "nobody used it for an hour"
+    assert database_with_account.callers.authenticate_by_session(secret, add_to_now(hours=1)) is None, (
+        "nobody used it for an hour"
+    )
     credentials.record_last_use(secret, add_to_now(hours=7.5))
-    assert known.callers.authenticate_by_session(secret, add_to_now(hours=7.9)) is not None
-    assert known.callers.authenticate_by_session(secret, add_to_now(hours=8)) is None
-    assert known.callers.authenticate_by_session("x", NOW) is None
+    assert database_with_account.callers.authenticate_by_session(secret, add_to_now(hours=7.9)) is not None
+    assert database_with_account.callers.authenticate_by_session(secret, add_to_now(hours=8)) is None
+    assert database_with_account.callers.authenticate_by_session("x", NOW) is None
     credentials.end_session(secret)
-    assert known.callers.authenticate_by_session(secret, NOW) is None
+    assert database_with_account.callers.authenticate_by_session(secret, NOW) is None
 
 
-def test_sessions_differ_in_secret_and_csrf(known):
-    opened = [known.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8)) for _ in range(2)]
+def test_sessions_differ_in_secret_and_csrf(database_with_account):
+    opened = [
+        database_with_account.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8)) for _ in range(2)
+    ]
     assert len({value for secret, session in opened for value in (secret, session.csrf)}) == 4
     assert all(len(secret) >= 43 for secret, _ in opened)
 
 
-def test_expired_sessions_are_swept_out_at_the_next_sign_in(known):
-    known.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
-    known.credentials.create_session("ban-dan-toc", add_to_now(hours=9), add_to_now(hours=17))
-    assert read_column(known, "SELECT count(*) FROM sessions") == [1]
+def test_expired_sessions_are_swept_out_at_the_next_sign_in(database_with_account):
+    database_with_account.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
+    database_with_account.credentials.create_session("ban-dan-toc", add_to_now(hours=9), add_to_now(hours=17))
+    assert read_column(database_with_account, "SELECT count(*) FROM sessions") == [1]
 
 
-def test_a_token_works_until_it_expires_or_is_revoked(known):
-    credentials = known.credentials
+def test_a_token_works_until_it_expires_or_is_revoked(database_with_account):
+    credentials = database_with_account.credentials
     secret, token = credentials.issue_token("ban-dan-toc", "máy", NOW, add_to_now(days=1))
     lasting, other = credentials.issue_token("ban-dan-toc", "khác", add_to_now(hours=1), None)
-    found = known.callers.authenticate_by_token(secret, NOW)
+    found = database_with_account.callers.authenticate_by_token(secret, NOW)
     assert (found.account, found.token) == (ACCOUNT, token)
-    assert known.callers.authenticate_by_token(secret, add_to_now(days=1)) is None
-    assert known.callers.authenticate_by_token(lasting, add_to_now(days=999)).token == other
+    assert database_with_account.callers.authenticate_by_token(secret, add_to_now(days=1)) is None
+    assert database_with_account.callers.authenticate_by_token(lasting, add_to_now(days=999)).token == other
     assert credentials.list_api_tokens("ban-dan-toc") == (other, token)
     with pytest.raises(Unknown):
         credentials.revoke_token("so-y-te", token.id)
     credentials.revoke_token("ban-dan-toc", token.id)
-    assert known.callers.authenticate_by_token(secret, NOW) is None
+    assert database_with_account.callers.authenticate_by_token(secret, NOW) is None
     with pytest.raises(Unknown):
         credentials.revoke_token("ban-dan-toc", token.id)
 
 
-def test_secrets_are_stored_as_hashes_only(known):
-    cookie, _ = known.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
-    bearer, _ = known.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
-    with known.engine.connect() as connection:
+def test_secrets_are_stored_as_hashes_only(database_with_account):
+    cookie, _ = database_with_account.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
+    bearer, _ = database_with_account.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
+    with database_with_account.engine.connect() as connection:
         stored = [
             str(row) for table in ("sessions", "tokens") for row in connection.execute(text(f"SELECT * FROM {table}"))
         ]
@@ -131,26 +137,28 @@ def test_secrets_are_stored_as_hashes_only(known):
     assert not [row for row in stored if cookie in row or bearer in row]
 
 
-def test_an_inactive_account_is_refused_by_password_session_and_token(known):
-    cookie, _ = known.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
-    bearer, _ = known.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
-    known.accounts.save_account(replace(ACCOUNT, active=False), None)
-    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) is None  # password
-    assert known.callers.authenticate_by_session(cookie, NOW) is None
-    assert known.callers.authenticate_by_token(bearer, NOW) is None
+def test_an_inactive_account_is_refused_by_password_session_and_token(database_with_account):
+    cookie, _ = database_with_account.credentials.create_session("ban-dan-toc", NOW, add_to_now(hours=8))
+    bearer, _ = database_with_account.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
+    database_with_account.accounts.save_account(replace(ACCOUNT, active=False), None)
+    assert (
+        database_with_account.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) is None
+    )  # password
+    assert database_with_account.callers.authenticate_by_session(cookie, NOW) is None
+    assert database_with_account.callers.authenticate_by_token(bearer, NOW) is None
 
 
-def test_an_actor_holds_all_their_appointments(known):
+def test_an_actor_holds_all_their_appointments(database_with_account):
     first = Appointment(Role.UNIT_OFFICER, "ban-dan-toc", LONG_AGO)
     second = Appointment(Role.BLOC_LEADER, "vhxh", NOW, add_to_now(days=365))
     for appointment in (second, first, first):
-        known.accounts.add_appointment("ban-dan-toc", appointment)
-    actor = known.accounts.get_actor("ban-dan-toc")
+        database_with_account.accounts.add_appointment("ban-dan-toc", appointment)
+    actor = database_with_account.accounts.get_actor("ban-dan-toc")
     assert (actor.account_id, actor.name) == ("ban-dan-toc", "Nguyễn Thị A")
     assert actor.appointments == (first, second)
     ended = replace(second, valid_to=add_to_now(days=1))
-    known.accounts.add_appointment("ban-dan-toc", ended)
-    assert known.accounts.get_actor("ban-dan-toc").appointments == (first, ended)
+    database_with_account.accounts.add_appointment("ban-dan-toc", ended)
+    assert database_with_account.accounts.get_actor("ban-dan-toc").appointments == (first, ended)
 
 
 def test_an_account_that_does_not_exist_cannot_be_read_appointed_or_signed_in(database):

@@ -26,8 +26,8 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import run_concurrently
 from tests.adapters.persistence.samples import CHAIRMAN, LONG_AGO, NOW, STANDING_OFFICER, add_to_now
 
-NAME = UnitName("Sở Dân tộc và Tôn giáo", date(2023, 12, 1), "12/NQ-HĐND", "Sở DT&TG")
-NEXT_YEARS_NAME = replace(NAME, valid_from=date(2024, 1, 10))
+NEW_NAME = UnitName("Sở Dân tộc và Tôn giáo", date(2023, 12, 1), "12/NQ-HĐND", "Sở DT&TG")
+NEXT_YEARS_NAME = replace(NEW_NAME, valid_from=date(2024, 1, 10))
 INTO_HEALTH = UnitEnding(date(2023, 12, 1), "7/NQ-HĐND", "so-y-te")
 
 
@@ -51,26 +51,29 @@ def get_officer(database: Database, unit_id: str) -> Actor:
 
 
 def test_a_name_is_entered_once_however_often_it_is_sent(province_database):
-    first = province_database.units.rename_unit("ban-dan-toc", NAME, STANDING_OFFICER, "k1", NOW)
-    assert province_database.units.rename_unit("ban-dan-toc", NAME, STANDING_OFFICER, "k1", add_to_now(days=3)) == first
+    first = province_database.units.rename_unit("ban-dan-toc", NEW_NAME, STANDING_OFFICER, "k1", NOW)
+    assert (
+        province_database.units.rename_unit("ban-dan-toc", NEW_NAME, STANDING_OFFICER, "k1", add_to_now(days=3))
+        == first
+    )
     unit = province_database.case_queries.get_unit_histories().get_history("ban-dan-toc")
-    assert unit.names == (NAME,)
+    assert unit.names == (NEW_NAME,)
     assert unit.name_on(date(2023, 11, 30)) == "Ban Dân tộc"
     (entered,) = province_database.case_queries.list_chain_entries("unit:ban-dan-toc")
     assert (entered.entry.tag, entered.hash) == ("standing:unit:renamed", first.hash)
 
 
 def test_setting_the_province_up_again_leaves_later_names_alone(province_database):
-    province_database.units.rename_unit("ban-dan-toc", NAME, STANDING_OFFICER, "k1", NOW)
+    province_database.units.rename_unit("ban-dan-toc", NEW_NAME, STANDING_OFFICER, "k1", NOW)
     province_database.organisation.save_unit(Unit("ban-dan-toc", "Ban Dân tộc"))
-    assert province_database.case_queries.get_unit_histories().get_history("ban-dan-toc").names == (NAME,)
+    assert province_database.case_queries.get_unit_histories().get_history("ban-dan-toc").names == (NEW_NAME,)
 
 
 def test_only_the_standing_body_of_the_province_enters_changes(province_database):
     elsewhere = samples.build_actor_with_roles("x", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
     for actor in (CHAIRMAN, elsewhere, samples.build_officer("ban-dan-toc"), samples.LEADER):
         with pytest.raises(NotAuthorised):
-            province_database.units.rename_unit("ban-dan-toc", NAME, actor, "k1", NOW)
+            province_database.units.rename_unit("ban-dan-toc", NEW_NAME, actor, "k1", NOW)
         with pytest.raises(NotAuthorised):
             province_database.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, actor, "k1", NOW)
         with pytest.raises(NotAuthorised):
@@ -83,8 +86,8 @@ def test_a_refused_change_leaves_nothing_behind(province_database):
     with pytest.raises(MergerCycle):
         province_database.units.merge_or_dissolve("ban-dan-toc", into_itself, STANDING_OFFICER, "k1", NOW)
     with pytest.raises(Unknown):
-        province_database.units.rename_unit("nobody", NAME, STANDING_OFFICER, "k1", NOW)
-    province_database.units.rename_unit("ban-dan-toc", NAME, STANDING_OFFICER, "k2", NOW)
+        province_database.units.rename_unit("nobody", NEW_NAME, STANDING_OFFICER, "k1", NOW)
+    province_database.units.rename_unit("ban-dan-toc", NEW_NAME, STANDING_OFFICER, "k2", NOW)
     with pytest.raises(ChangeTooEarly):
         province_database.units.merge_or_dissolve("ban-dan-toc", INTO_HEALTH, STANDING_OFFICER, "k3", NOW)
     with pytest.raises(IdempotencyKeyReused):
@@ -240,7 +243,7 @@ def test_two_mergers_at_once_make_no_cycle(province_database):
 
 
 def test_a_change_sent_twice_at_once_is_entered_once(province_database):
-    sending = partial(province_database.units.rename_unit, "ban-dan-toc", NAME, STANDING_OFFICER, "k1", NOW)
+    sending = partial(province_database.units.rename_unit, "ban-dan-toc", NEW_NAME, STANDING_OFFICER, "k1", NOW)
     done, errors = run_concurrently([sending] * 4)
     assert (len(set(done)), errors) == (1, [])
     assert len(province_database.case_queries.list_chain_entries("unit:ban-dan-toc")) == 1

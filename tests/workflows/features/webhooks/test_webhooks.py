@@ -39,7 +39,7 @@ from workflows.features.webhooks import SubscriptionWorkflow
 
 pytestmark = pytest.mark.slow
 
-CLOSING = Secrets(PayloadKeys({"k1": b"1" * 32}))
+KEY_ENCRYPTION = Secrets(PayloadKeys({"k1": b"1" * 32}))
 ADMINISTRATOR = samples.build_actor_with_roles("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
 
 
@@ -57,13 +57,13 @@ class Subscribed:
         rulebook, now = load_rule_packs().packs()[-1], datetime.now(UTC)
         self.database.subscriptions.apply_request(self.case, request, uuid4().hex, now, rulebook)
 
-    async def refused(self) -> Unsent:
+    async def wait_for_refused_event(self) -> Unsent:
         """The first event that its receiver has not taken."""
         unsent = partial(self.database.subscriptions.list_undelivered_events, self.case.id)
         return await wait_until(lambda: next((one for one in unsent().items if one.answer), None))
 
     @property
-    def now(self) -> Subscription:
+    def subscription(self) -> Subscription:
         return self.database.subscriptions.get_subscription(self.case.id)
 
     def record_two_acts(self, unit_id: str) -> str:
@@ -79,10 +79,10 @@ def record_two_acts(database: Database, unit_id: str) -> str:
 async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database) -> AsyncIterator[Subscribed]:
     set_up_province(sqlite_database)
     client, queue, receiver = dev_server.client, f"webhooks-{uuid4().hex}", Receiver()
-    sender = HttpWebhookSender(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), CLOSING)
+    sender = HttpWebhookSender(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), KEY_ENCRYPTION)
     worker = build_worker(client, sqlite_database, build_plain_paperwork(), courier=sender, task_queue=queue)
     async with serve_app(receiver.app) as url, worker:
-        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url), CLOSING)
+        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url), KEY_ENCRYPTION)
         case = request.build_subscription(f"s-{uuid4().hex[:10]}", "bac-kan", datetime.now(UTC))
         running = await client.start_workflow(SubscriptionWorkflow.run, case.id, id=case.chain, task_queue=queue)
         province = Subscribed(sqlite_database, receiver, case, running)
@@ -93,20 +93,20 @@ async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database)
 
 
 async def test_a_receiver_is_notified_once_it_has_shown_that_it_holds_the_key(subscribed):
-    subscribed.receiver.learn(subscribed.now)
-    await subscribed.receiver.has(subscribed.record_two_acts("so-y-te"), 2)
+    subscribed.receiver.trust_keys_of(subscribed.subscription)
+    await subscribed.receiver.wait_for_events(subscribed.record_two_acts("so-y-te"), count=2)
     subscribed.receiver.check_order()
-    assert subscribed.now.stage == "live"
+    assert subscribed.subscription.stage == "live"
 
 
 async def test_a_receiver_may_know_a_shared_secret_alone(subscribed):
     """As the libraries of most languages do: `v1` of Standard Webhooks."""
     stored = subscribed.database.subscriptions.get_delivery_state(subscribed.case.id)
-    (secret,) = list_hmac_secrets(stored, CLOSING, datetime.now(UTC))
+    (secret,) = list_hmac_secrets(stored, KEY_ENCRYPTION, datetime.now(UTC))
     subscribed.receiver.known = Webhook(secret)
     case = subscribed.record_two_acts("so-y-te")
-    await subscribed.receiver.has(case, 2)
-    assert subscribed.now.stage == "live"
+    await subscribed.receiver.wait_for_events(case, count=2)
+    assert subscribed.subscription.stage == "live"
 
 
 @pytest.fixture
@@ -117,57 +117,57 @@ def soon(monkeypatch: pytest.MonkeyPatch) -> None:
 
 async def test_a_receiver_that_fails_on_one_case_gets_the_others_meanwhile(subscribed, soon):
     receiver = subscribed.receiver
-    receiver.learn(subscribed.now)
-    receiver.mood = lambda event: 500 if "so-y-te" in event["case"] else 204
+    receiver.trust_keys_of(subscribed.subscription)
+    receiver.choose_status = lambda event: 500 if "so-y-te" in event["case"] else 204
     faulty, well = subscribed.record_two_acts("so-y-te"), subscribed.record_two_acts("ban-dan-toc")
-    await receiver.has(well, 2)
-    assert (await subscribed.refused()).answer == "500"
+    await receiver.wait_for_events(well, count=2)
+    assert (await subscribed.wait_for_refused_event()).answer == "500"
     held_up = subscribed.database.subscriptions.list_undelivered_events(subscribed.case.id).items
     assert [one.chain for one in held_up] == [faulty] * 2
 
-    receiver.mood = lambda event: 204
-    await receiver.has(faulty, 2)
+    receiver.choose_status = lambda event: 204
+    await receiver.wait_for_events(faulty, count=2)
     receiver.check_order()
 
 
 async def test_a_receiver_that_lost_its_key_gets_all_once_it_has_the_new_one(subscribed, soon):
     receiver = subscribed.receiver
-    receiver.learn(subscribed.now)
-    await receiver.has(subscribed.record_two_acts("so-y-te"), 2)
+    receiver.trust_keys_of(subscribed.subscription)
+    await receiver.wait_for_events(subscribed.record_two_acts("so-y-te"), count=2)
 
-    subscribed.do(add_new_webhook_key_pair(ChangeKey(ADMINISTRATOR), CLOSING))
+    subscribed.do(add_new_webhook_key_pair(ChangeKey(ADMINISTRATOR), KEY_ENCRYPTION))
     # For a week the key of before will do.
-    await receiver.has(subscribed.record_two_acts("so-tu-phap"), 2)
+    await receiver.wait_for_events(subscribed.record_two_acts("so-tu-phap"), count=2)
 
     receiver.known = None
     missed = subscribed.record_two_acts("ban-dan-toc")
-    assert (await subscribed.refused()).answer == "401"
-    receiver.learn(subscribed.now)
+    assert (await subscribed.wait_for_refused_event()).answer == "401"
+    receiver.trust_keys_of(subscribed.subscription)
     subscribed.do(SendAgain(ADMINISTRATOR))
-    await receiver.has(missed, 2)
+    await receiver.wait_for_events(missed, count=2)
     receiver.check_order()
 
 
 async def test_a_receiver_that_is_slow_or_unavailable_misses_nothing(subscribed, soon, monkeypatch):
     receiver = subscribed.receiver
-    receiver.learn(subscribed.now)
-    await receiver.has(subscribed.case.chain, 1)
+    receiver.trust_keys_of(subscribed.subscription)
+    await receiver.wait_for_events(subscribed.case.chain, count=1)
     monkeypatch.setattr(outbound_http, "TIMEOUT_SECONDS", 1)
     receiver.pause = 3
     late = subscribed.record_two_acts("so-y-te")
-    assert (await subscribed.refused()).answer == "slow"
+    assert (await subscribed.wait_for_refused_event()).answer == "slow"
     receiver.pause = 0
     monkeypatch.setattr(outbound_http, "TIMEOUT_SECONDS", 20)
-    await receiver.has(late, 2)
+    await receiver.wait_for_events(late, count=2)
     receiver.check_order()
 
 
 async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed):
-    subscribed.receiver.learn(subscribed.now)
-    subscribed.receiver.mood = lambda event: 410
+    subscribed.receiver.trust_keys_of(subscribed.subscription)
+    subscribed.receiver.choose_status = lambda event: 410
     subscribed.record_two_acts("so-y-te")
     await subscribed.running.result()
-    assert subscribed.now.is_closed
+    assert subscribed.subscription.is_closed
     assert len(subscribed.receiver.seen) == 1
     assert list(subscribed.database.case_queries.find_broken_audit_links()) == []
 
@@ -178,12 +178,12 @@ async def test_a_receiver_gets_only_its_chosen_events_when_it_wants_them_and_its
     rulebook, now = load_rule_packs().packs()[-1], datetime.now(UTC)
     async with serve_app(receiver.app) as url:
         request = Subscribe(ADMINISTRATOR, "Văn thư", url, ("unit:nomination:proposed",))
-        request = add_new_webhook_key_pair(request, CLOSING)
+        request = add_new_webhook_key_pair(request, KEY_ENCRYPTION)
         case = request.build_subscription("s-choosy", "bac-kan", now)
         subscription_store.apply_request(case, request, "subscribe", now, rulebook)
-        receiver.learn(subscription_store.get_subscription(case.id))
+        receiver.trust_keys_of(subscription_store.get_subscription(case.id))
 
-        async def sent(cipher: Secrets = CLOSING) -> SendResult:
+        async def sent(cipher: Secrets = KEY_ENCRYPTION) -> SendResult:
             sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), cipher)
             while (came := await sender.send(case.id)) is SendResult.SOME:
                 pass
@@ -193,10 +193,10 @@ async def test_a_receiver_gets_only_its_chosen_events_when_it_wants_them_and_its
         await sent()
         assert [one["type"] for one in receiver.taken] == ["unit:nomination:proposed"]
 
-        receiver.mood, receiver.rest = lambda event: 429, "7200"
+        receiver.choose_status, receiver.retry_after = lambda event: 429, "7200"
         late = record_two_acts(sqlite_database, "ban-dan-toc")
         await sent()
-        receiver.mood = lambda event: 204
+        receiver.choose_status = lambda event: 204
         record_two_acts(sqlite_database, "so-tu-phap")
         await sent()
         assert len(receiver.seen) == 2, "it asked to be left in peace"
@@ -222,7 +222,7 @@ async def test_deliveries_of_other_cases_bring_early_attempts_that_use_up_no_ret
     set_up_province(sqlite_database)
     monkeypatch.setattr(subscriptions, "RETRY_DELAYS", (timedelta(hours=1),))
     subscription_store, receiver, now = sqlite_database.subscriptions, Receiver(), datetime.now(UTC)
-    sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), CLOSING)
+    sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), KEY_ENCRYPTION)
 
     async def send_events_of(unit_id: str) -> tuple[Unsent, ...]:
         record_two_acts(sqlite_database, unit_id)
@@ -231,25 +231,25 @@ async def test_deliveries_of_other_cases_bring_early_attempts_that_use_up_no_ret
         return tuple(subscription_store.list_undelivered_events("s-early").items)
 
     async with serve_app(receiver.app) as url:
-        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url), CLOSING)
+        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url), KEY_ENCRYPTION)
         case = request.build_subscription("s-early", "bac-kan", now)
         subscription_store.apply_request(case, request, "subscribe", now, load_rule_packs().packs()[-1])
-        receiver.learn(subscription_store.get_subscription(case.id))
-        receiver.mood = lambda event: 504 if "so-y-te" in event["case"] else 204
+        receiver.trust_keys_of(subscription_store.get_subscription(case.id))
+        receiver.choose_status = lambda event: 504 if "so-y-te" in event["case"] else 204
         waiting = await send_events_of("so-y-te")
         assert await send_events_of("ban-dan-toc") == waiting
         assert [one.tries for one in waiting] == [1, 0]
 
-        receiver.mood = lambda event: 204
+        receiver.choose_status = lambda event: 204
         assert await send_events_of("so-tu-phap") == ()
     receiver.check_order()
 
 
 async def test_whoever_holds_no_key_is_sent_nothing(subscribed):
     """Anybody may enter somebody else's URL."""
-    subscribed.receiver.learn(replace(subscribed.now, id="s-another"))
+    subscribed.receiver.trust_keys_of(replace(subscribed.subscription, id="s-another"))
     subscribed.record_two_acts("so-y-te")
-    attempt = await subscribed.refused()
+    attempt = await subscribed.wait_for_refused_event()
     assert (attempt.place, attempt.answer) == (0, "unproved")
     assert subscribed.receiver.seen == []
 
@@ -266,13 +266,13 @@ async def test_an_import_is_announced_for_each_record_only_on_request(sqlite_dat
     subscription_store, receiver, store = sqlite_database.subscriptions, Receiver(), HeldFiles()
     now = datetime.now(UTC)
     async with serve_app(receiver.app) as url:
-        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url, types), CLOSING)
+        request = add_new_webhook_key_pair(Subscribe(ADMINISTRATOR, "Văn thư", url, types), KEY_ENCRYPTION)
         case = request.build_subscription("s-imports", "bac-kan", now)
         subscription_store.apply_request(case, request, "subscribe", now, load_rule_packs().packs()[-1])
-        receiver.learn(subscription_store.get_subscription(case.id))
+        receiver.trust_keys_of(subscription_store.get_subscription(case.id))
         start_import(sqlite_database, store, "h-1")
         finish_running_imports(sqlite_database, store)
-        sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), CLOSING)
+        sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), KEY_ENCRYPTION)
         while await sender.send(case.id) is SendResult.SOME:
             pass
     assert [one["type"] for one in receiver.taken if ":history:" in one["type"]] == expected
