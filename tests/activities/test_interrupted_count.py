@@ -26,6 +26,7 @@ class Killed(BaseException):
 
 @pytest.fixture
 def database_with_closed_ballot(database: Database) -> Iterator[Database]:
+    """Yield a database in which three units have voted on `BALLOT`, which is closed but not counted."""
     database.ballot_box.open(BALLOT, "open", NOW)
     for voter in ("u0", "u1", "u2"):
         database.ballot_box.cast(BALLOT.id, build_officer(voter), PAPER, f"{voter}:k", NOW)

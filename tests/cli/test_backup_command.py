@@ -26,6 +26,7 @@ DATABASES = ("temporal.db", "suyton.db")
 
 @pytest.fixture
 def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Return an embedded service's folder with a ballot key, whose databases each hold the note "before"."""
     monkeypatch.delenv("SUYTON_DATABASE_URL", raising=False)
     home = tmp_path / "var"
     (home / "ballot-keys").mkdir(parents=True)

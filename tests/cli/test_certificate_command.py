@@ -19,6 +19,7 @@ WHERE = ["--province", "bac-kan"]
 
 @pytest.fixture
 def file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Set up the demonstration's province, and return the path of the vice-chairman's certificate."""
     url = f"sqlite:///{tmp_path / 'register.db'}"
     with Database.connect(url, hasher=QUICK_HASHER) as database:
         database.migrate()

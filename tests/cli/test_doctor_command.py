@@ -39,6 +39,8 @@ def home(tmp_path, sqlite_template):
 
 @pytest.fixture
 def doctor(home, capsys):
+    """Return a function that runs ``suyton doctor``, and returns its exit status and output."""
+
     def run_doctor(*flags, **environ):
         capsys.readouterr()
         return run(["doctor", "--var", str(home), *map(str, flags)], environ), capsys.readouterr().out

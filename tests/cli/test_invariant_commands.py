@@ -18,6 +18,7 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture
 def awards(sqlite_database):
+    """Return a driver on a province in which one award is granted."""
     set_up_province(sqlite_database)
     awards = Awards(sqlite_database)
     awards.grant()
@@ -26,6 +27,7 @@ def awards(sqlite_database):
 
 @pytest.fixture
 def suyton(sqlite_url, tmp_path, monkeypatch, capsys):
+    """Return a function that runs the command, and returns its exit status, output and error output."""
     monkeypatch.setenv("SUYTON_DATABASE_URL", sqlite_url)
     monkeypatch.setenv("SUYTON_STORE_DIR", str(tmp_path))
     # The scans of these decisions are in no store.

@@ -23,6 +23,7 @@ pytestmark = pytest.mark.exhaustive
 
 @pytest.fixture
 def home(tmp_path, sqlite_template, monkeypatch):
+    """Return an embedded service's folder, whose two databases each hold the note "before"."""
     monkeypatch.delenv("SUYTON_DATABASE_URL", raising=False)
     (home := tmp_path / "var").mkdir()
     shutil.copyfile(sqlite_template, home / "suyton.db")
@@ -33,6 +34,7 @@ def home(tmp_path, sqlite_template, monkeypatch):
 
 @pytest.fixture
 def taken(home, tmp_path):
+    """Return a backup of `home`; the note "after" is written to the live database afterwards."""
     taken = back_up(home, tmp_path / "backups")
     note(home / "suyton.db", "after")
     return taken

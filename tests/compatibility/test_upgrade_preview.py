@@ -15,6 +15,7 @@ pytestmark = pytest.mark.exhaustive
 
 @pytest.fixture
 def database_file(home, monkeypatch):
+    """Return an earlier release's SQLite file, which the settings point to."""
     (file,) = home.glob("suyton*.db")
     monkeypatch.setenv("SUYTON_DATABASE_URL", f"sqlite:///{file}")
     monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", "bac-kan")

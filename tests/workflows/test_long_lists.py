@@ -24,6 +24,7 @@ A = NominationAct
 
 @pytest.fixture
 def held_signals(monkeypatch):
+    """Return a switch that holds back the signals of the acts in its ``acts``."""
     signals = HeldSignals()
     signals.install(monkeypatch)
     return signals

@@ -56,6 +56,7 @@ def bucket(bucket_service: str) -> Iterator[S3Store]:
 
 @pytest.fixture(params=["folder", "bucket"])
 def store(request: pytest.FixtureRequest, tmp_path: Path) -> DocumentStore:
+    """Return an empty document store: once a folder, and once a bucket."""
     if request.param == "folder":
         return FolderStore(tmp_path / "documents", 2)
     found: DocumentStore = request.getfixturevalue("bucket")

@@ -39,6 +39,8 @@ class Glyph:
 
 @dataclass(frozen=True)
 class Page:
+    """A rendered page: its size and its glyphs."""
+
     width: float
     height: float
     letters: tuple[Glyph, ...]

@@ -21,12 +21,14 @@ from tests.domain.cases import AGENCY, DAY, NOW, apply_request, build_actor, bui
 
 STANDING_OFFICER, UNIT_OFFICER = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
 DISCLOSURES = map_field_disclosures(Nomination)
+CONSULT = of_nomination.Consult(STANDING_OFFICER, AGENCY, "Any case?", "Công an tỉnh")
+OPEN_HOLD = of_nomination.OpenHold(STANDING_OFFICER, HoldCause.PRESS, "in the papers", "who said it")
 REQUESTS_IN_ORDER = (
-    of_nomination.Consult(STANDING_OFFICER, AGENCY, "Any case?", "Công an tỉnh"),
+    CONSULT,
     of_nomination.ReturnForSupplement(STANDING_OFFICER, "a copy is missing"),
     of_nomination.AnswerConsultation(build_actor(Role.AGENCY_OFFICER), "c1", agrees=True, remark="no opinion"),
     of_nomination.Resubmit(UNIT_OFFICER, summary="", dossier=(build_document("copy"),), remark="here it is"),
-    of_nomination.OpenHold(STANDING_OFFICER, HoldCause.PRESS, "in the papers", "who said it"),
+    OPEN_HOLD,
     of_nomination.CloseHold(STANDING_OFFICER, "h1", HoldConclusion.NO_FAULT, "nothing found"),
     of_nomination.Refuse(STANDING_OFFICER, "not enough"),
     of_nomination.KeepDossier(STANDING_OFFICER, date(2040, 1, 1), "a court asks for it"),
@@ -54,7 +56,7 @@ def test_a_past_day_shows_the_case_as_it_was():
 
 def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossier():
     case = build_nomination(NominationStage.IN_APPRAISAL)
-    for request in (REQUESTS_IN_ORDER[0], REQUESTS_IN_ORDER[4]):
+    for request in (CONSULT, OPEN_HOLD):
         case = apply_request(case, request).state
     case = replace(case, subject_name="Somebody", summary="Did well")
     read, left = redact_for_other_units(case), without_personal_data(case, NOW)

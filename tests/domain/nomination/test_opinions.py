@@ -52,6 +52,7 @@ def list_awaited(case):
 
 
 WAITING = recommend(build_nomination())
+"""A nomination that the council has recommended."""
 
 
 def test_the_bodies_are_asked_in_turn_and_the_name_is_published_last():

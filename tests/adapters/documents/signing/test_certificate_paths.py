@@ -49,6 +49,7 @@ def root():
 
 @pytest.fixture
 def authority(root, tmp_path):
+    """Return a certificate authority below `root`; both are in the trust folder ``tmp_path``."""
     below = root.create_sub_authority("CA")
     write_trust(tmp_path, root, below)
     return below

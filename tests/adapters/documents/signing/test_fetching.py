@@ -37,6 +37,7 @@ pytestmark = pytest.mark.exhaustive
 
 @pytest.fixture
 def online():
+    """Yield a certificate authority that a local HTTP server publishes."""
     with serve_online_authority() as serving:
         yield serving
 
@@ -48,6 +49,7 @@ def service(online, sqlite_database, tmp_path):
 
 @pytest.fixture
 def issued(online):
+    """Return a signer's certificate from the online authority."""
     return online.issue("Nông Văn A")
 
 

@@ -25,6 +25,7 @@ HOLD, REVOKED = "certificate_hold", "certificate_revoked"
 
 @pytest.fixture
 def online():
+    """Yield a certificate authority that a local HTTP server publishes."""
     with serve_online_authority() as serving:
         yield serving
 

@@ -42,6 +42,8 @@ FREE = {
 
 @dataclass
 class ITextSigner:
+    """A signing kit that also trusts a chain like the government's, whose keys iText signs with."""
+
     kit: SigningKit
     itext: IText
 

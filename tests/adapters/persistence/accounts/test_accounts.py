@@ -19,6 +19,7 @@ ACCOUNT = Account("ban-dan-toc", "ban-dan-toc", "Nguyễn Thị A")
 
 @pytest.fixture
 def database_with_account(database: Database) -> Database:
+    """Return a database with `ACCOUNT`, whose password is "mật khẩu"."""
     database.accounts.save_account(ACCOUNT, "mật khẩu")
     return database
 

@@ -29,6 +29,7 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, RULE, add_to_now, build_actor_with_roles, build_officer
 
 BALLOT = samples.unit_ballot()
+"""A bloc's secret ballot on two nominations, whose voters are the units ``u0``, ``u1`` and so on."""
 CHAIN = f"ballot:{BALLOT.id}"
 YES: Choices = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slate}
 NO: Choices = dict.fromkeys(YES, Choice.NO)
@@ -36,6 +37,7 @@ NO: Choices = dict.fromkeys(YES, Choice.NO)
 
 @pytest.fixture
 def ballot_database(database: Database) -> Database:
+    """Return a database in which `BALLOT` is open and nobody has voted."""
     database.cases.record_round(samples.build_open_round_step())
     database.ballot_box.open(BALLOT, "open", NOW)
     return database

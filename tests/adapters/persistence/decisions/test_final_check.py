@@ -2,6 +2,7 @@
 
 The fixture `people_office` records acts straight in the database. Unless a test says otherwise, each record is of a
 person named Lê Thị Hạnh in the unit ``so-y-te``, so two records may be one person or namesakes.
+Short strings such as "a" are the ids of records, and ``number`` is the number of a decision.
 """
 
 from dataclasses import replace
@@ -62,7 +63,7 @@ def test_a_granted_deed_is_not_proposed_again_but_an_open_case_stops_no_proposal
     second = people_office.propose("b", "flood")
     with pytest.raises(AchievementRewarded):
         people_office.appraise(second)
-    people_office.grant_award(first, 1)
+    people_office.grant_award(first, number=1)
     with pytest.raises(AwardRepeated, match="achievement_granted"):
         people_office.propose("b", "flood", award_id=PRAISE)
 
@@ -122,8 +123,8 @@ def test_an_import_after_the_number_stops_the_issue(people_office):
 def test_a_cancellation_is_not_annulled_if_that_would_restore_a_second_award(people_office):
     first, second = (people_office.propose_and_appraise(one, is_once_only=True) for one in "ab")
     people_office.join("a", "b")
-    cancellation = people_office.cancel(people_office.grant_award(first, 1), 2)
-    people_office.grant_award(second, 3)
+    cancellation = people_office.cancel(people_office.grant_award(first, number=1), number=2)
+    people_office.grant_award(second, number=3)
     with pytest.raises(AwardHeldOnce):
         people_office.record_request(cancellation, AnnulEntry(people_office.actor("pho-chu-tich"), "Nhập nhầm"))
 
@@ -131,8 +132,8 @@ def test_a_cancellation_is_not_annulled_if_that_would_restore_a_second_award(peo
 def test_a_paper_that_was_signed_is_entered_and_says_what_spoke_against_it(people_office):
     first, second = (people_office.draft_decision_for(people_office.propose_and_appraise(one, "flood")) for one in "ab")
     people_office.join("a", "b")
-    (usual,) = people_office.signal_award(people_office.issue_on_paper(first, 1))
-    (repeated,) = people_office.signal_award(people_office.issue_on_paper(second, 2))
+    (usual,) = people_office.signal_award(people_office.issue_on_paper(first, number=1))
+    (repeated,) = people_office.signal_award(people_office.issue_on_paper(second, number=2))
     assert read_unmet_conditions(people_office, usual) == ""
     assert "repeat.achievement_granted" in read_unmet_conditions(people_office, repeated)
     assert people_office.list_violations(Invariant.ONCE_ONLY) == [repeated.chain]
@@ -149,13 +150,13 @@ def test_a_units_award_to_somebody_under_discipline_is_noted(people_office):
 
 def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(people_office):
     movement = {"kind": CommendationKind.MOVEMENT, "route": (Station.APPRAISAL, Station.DECISION)}
-    people_office.grant_award(people_office.propose_and_appraise("a", "cuu-nguoi", **movement), 1)
+    people_office.grant_award(people_office.propose_and_appraise("a", "cuu-nguoi", **movement), number=1)
     assert (
         list_final_check_codes(people_office, people_office.propose_and_appraise("a", "cuu-tai-san", **movement)) == []
     )
     reworded = people_office.propose_and_appraise("a", "dung-cam-cuu-nguoi", **movement)
     assert list_final_check_codes(people_office, reworded) == ["repeat.similar"]
-    assert "repeat.similar" in read_unmet_conditions(people_office, people_office.grant_award(reworded, 2))
+    assert "repeat.similar" in read_unmet_conditions(people_office, people_office.grant_award(reworded, number=2))
 
 
 @pytest.mark.parametrize(("day", "codes"), [(date(YEAR, 1, 1), ["year.just_begun"]), (date(YEAR, 4, 1), [])])
@@ -180,12 +181,12 @@ def test_an_award_over_an_agencys_objection_is_noted(people_office):
     )
     Awards(people_office.database).rewrite(case.chain, consultations=(objection,))
     assert "Công an tỉnh" in read_unmet_conditions(  # the provincial police
-        people_office, people_office.grant_award(people_office.database.case_queries.get_nomination(case.id), 1)
+        people_office, people_office.grant_award(people_office.database.case_queries.get_nomination(case.id), number=1)
     )
 
 
 def test_a_namesake_who_was_rewarded_for_the_deed_leaves_the_verdict_open(people_office):
-    people_office.grant_award(people_office.propose_and_appraise("a", "flood", birth="1980-05-01"), 1)
+    people_office.grant_award(people_office.propose_and_appraise("a", "flood", birth="1980-05-01"), number=1)
 
     def judge(record_id, birth):
         case = people_office.propose(record_id, "flood", unit_id="ban-dan-toc", birth=birth)
@@ -267,7 +268,7 @@ def test_a_title_is_given_once_for_a_year_on_all_records(people_office):
 
 
 def test_the_signer_learns_what_speaks_against_the_award_on_a_namesakes_record(people_office):
-    people_office.grant_award(people_office.propose_and_appraise("a", "flood", birth="1980-05-01"), 1)
+    people_office.grant_award(people_office.propose_and_appraise("a", "flood", birth="1980-05-01"), number=1)
     people_office.declare_and_confirm("a", Discipline("warning", date(YEAR, 1, 1)))
     same, other = (
         people_office.propose(id_, "flood", unit_id="ban-dan-toc", birth=birth)
@@ -282,10 +283,10 @@ def test_the_signer_learns_what_speaks_against_the_award_on_a_namesakes_record(p
 def test_a_sheet_that_was_signed_with_the_full_prize_is_entered_and_noted(people_office):
     first, second = (draft_title(people_office, one) for one in "ab")
     people_office.database.paper_entries.record_print(second, people_office.now, shows_version=True)
-    people_office.signal_award(people_office.issue_on_paper(first, 1))
+    people_office.signal_award(people_office.issue_on_paper(first, number=1))
     people_office.join("a", "b")
     entered = people_office.issue_on_paper(
-        deduct_other_title_prizes(second, {second.recipients[0].nomination_id: 5}), 2
+        deduct_other_title_prizes(second, {second.recipients[0].nomination_id: 5}), number=2
     )
     assert entered.total_vnd == 5
     assert "repeat.prize" in read_unmet_conditions(people_office, people_office.signal_award(entered)[0])
@@ -313,15 +314,15 @@ def test_two_prizes_that_turn_out_to_be_one_persons_are_reported(people_office):
 def test_a_wrong_deduction_is_reported_until_its_award_is_cancelled(people_office):
     first, second = (draft_title(people_office, one) for one in "ab")
     people_office.join("a", "b")
-    people_office.signal_award(people_office.issue_on_paper(first, 1))
+    people_office.signal_award(people_office.issue_on_paper(first, number=1))
     reduced = people_office.issue_on_paper(
-        deduct_other_title_prizes(second, {second.recipients[0].nomination_id: 5}), 2
+        deduct_other_title_prizes(second, {second.recipients[0].nomination_id: 5}), number=2
     )
     (case,) = people_office.signal_award(reduced)
     assert people_office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
     people_office.database.subject_records.part("a", "Hai người", *people_office.stamp)
     assert people_office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == [reduced.chain]
-    people_office.cancel(case, 3)
+    people_office.cancel(case, number=3)
     assert people_office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
 
 
@@ -342,7 +343,7 @@ def test_an_import_that_takes_the_last_place_stops_signature_and_number(people_o
 def test_a_granted_award_keeps_its_place_although_a_draft_took_one_before_it(people_office):
     people_office.set_allowance_rule(MERIT, per=AllowanceScope.YEAR, number=2)
     draft = people_office.draft_decision_for(people_office.propose_and_appraise("a"))
-    people_office.grant_award(people_office.propose_and_appraise("b"), 1)
+    people_office.grant_award(people_office.propose_and_appraise("b"), number=1)
     people_office.import_facts(Honour(MERIT, YEAR), name=OTHER_NAME)
     with pytest.raises(AllowanceUsedUp):
         people_office.sign_decision(draft)
@@ -354,7 +355,7 @@ def test_an_award_that_went_over_a_place_which_an_earlier_award_had_is_reported(
     draft = people_office.draft_decision_for(people_office.propose_and_appraise("a"))
     people_office.propose("b", subject_name=OTHER_NAME)
     people_office.declare_and_confirm("b", Honour(MERIT, YEAR))
-    (case,) = people_office.signal_award(people_office.issue_on_paper(draft, 1))
+    (case,) = people_office.signal_award(people_office.issue_on_paper(draft, number=1))
     assert people_office.list_violations(Invariant.WITHIN_ALLOWANCE) == [case.chain]
 
 

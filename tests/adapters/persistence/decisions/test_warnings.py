@@ -2,6 +2,7 @@
 
 The fixture `people_office` records acts straight in the database. Unless a test says otherwise, each record is of a
 person named Lê Thị Hạnh in the unit ``so-y-te``, so two records may be one person or namesakes.
+Short strings such as "a" are the ids of records, and ``number`` is the number of a decision.
 """
 
 from collections import defaultdict
@@ -73,7 +74,7 @@ def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(peo
     draft = people_office.draft_decision_for(*cases)
     in_draft = [people_office.database.case_queries.get_nomination(one.id) for one in cases]
     assert [list_final_check_codes(people_office, one) for one in in_draft] == [["namesake.achievement_pending"]] * 2
-    awarded = people_office.signal_award(people_office.issue_on_paper(draft, 1))
+    awarded = people_office.signal_award(people_office.issue_on_paper(draft, number=1))
     assert "namesake.achievement_pending" in read_unmet_conditions(people_office, awarded[0])
     assert "namesake.achievement_granted" in read_unmet_conditions(people_office, awarded[1])
     assert people_office.list_violations(Invariant.NOTHING_UNSEEN) == []
@@ -118,7 +119,7 @@ def test_a_once_only_award_that_was_imported_without_diacritics_is_seen(people_o
     assert people_office.database.subject_records.evidence(appraisal.build_evidence_query(case)).namesake_awards == (
         MERIT,
     )
-    assert "namesake.award_granted" in read_unmet_conditions(people_office, people_office.grant_award(case, 1))
+    assert "namesake.award_granted" in read_unmet_conditions(people_office, people_office.grant_award(case, number=1))
 
 
 @pytest.mark.parametrize("dates", [build_achievement_dates(month=8, day=2), {}])
@@ -140,7 +141,7 @@ def test_a_namesake_with_the_same_birth_date_is_shown_even_if_the_deeds_are_mont
 
 
 def test_a_rewarded_deed_that_a_years_summary_tells_again_is_shown(people_office):
-    people_office.grant_award(people_office.propose_and_appraise("a", "hien-dat-xay-tram-y-te"), 1)
+    people_office.grant_award(people_office.propose_and_appraise("a", "hien-dat-xay-tram-y-te"), number=1)
     case = people_office.propose("a", kind=CommendationKind.MERIT, achievement_id="")
     assert "repeat.similar" not in list_final_check_codes(people_office, case)
     assert "repeat.similar" in list_final_check_codes(
@@ -193,7 +194,7 @@ def test_a_hold_on_one_case_is_shown_on_the_persons_others(people_office):
     held = people_office.record_request(held, CloseHold(officer, held.holds[1].id, HoldConclusion.FAULT, "Có vi phạm"))
     people_office.record_request(held, Withdraw(people_office.actor(held.unit_id), "Rút"))
     assert list_final_check_codes(people_office, replace(case, year=people_office.now.year + 2)) == []
-    assert "hold.fault" in read_unmet_conditions(people_office, people_office.grant_award(case, 1))
+    assert "hold.fault" in read_unmet_conditions(people_office, people_office.grant_award(case, number=1))
 
 
 def test_a_hold_whose_case_was_withdrawn_is_not_called_open(people_office):
@@ -246,7 +247,7 @@ def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_en
     assert not is_warned(second)
     people_office.database.paper_entries.record_print(first, people_office.now, shows_version=True)
     assert [is_warned(one) for one in (first, second, certificate)] == [False, True, False]
-    people_office.issue_on_paper(first, 1)
+    people_office.issue_on_paper(first, number=1)
     assert not is_warned(second)
 
 
@@ -255,14 +256,14 @@ def test_another_deed_of_the_year_stays_in_sight_when_the_records_are_joined(peo
     first = people_office.propose_and_appraise("a", "cuu-nguoi", **build_achievement_dates(month=6, day=10))
     case = people_office.propose("b", "vot-chau-be", unit_id=OTHER_UNIT, **build_achievement_dates(month=6, day=11))
     if is_issued:
-        people_office.grant_award(first, 1)
+        people_office.grant_award(first, number=1)
     people_office.join("a", "b")
     assert list_final_check_codes(people_office, case) == ["repeat.similar"]
 
 
 def test_a_cancelled_award_for_the_deed_is_shown_on_the_persons_and_a_namesakes_case(people_office):
-    awarded = people_office.grant_award(people_office.propose_and_appraise("a", "flood"), 1)
-    people_office.cancel(awarded, 2)
+    awarded = people_office.grant_award(people_office.propose_and_appraise("a", "flood"), number=1)
+    people_office.cancel(awarded, number=2)
     Awards(people_office.database).rewrite(awarded.chain, outcome="cancelled_false_declaration")
     assert (
         list_final_check_codes(people_office, people_office.propose("a", "flood", award_id=PRAISE))[0]
@@ -281,8 +282,10 @@ def test_an_imported_award_is_shown_unless_it_predates_the_deed(people_office, d
 
 
 def test_a_correction_that_reveals_a_namesakes_award_for_the_deed_says_so(people_office):
-    people_office.grant_award(people_office.propose_and_appraise("b", "flood", unit_id=OTHER_UNIT), 1)
-    case = people_office.grant_award(people_office.propose_and_appraise("a", "flood", subject_name="Lê Thị Hạn"), 2)
+    people_office.grant_award(people_office.propose_and_appraise("b", "flood", unit_id=OTHER_UNIT), number=1)
+    case = people_office.grant_award(
+        people_office.propose_and_appraise("a", "flood", subject_name="Lê Thị Hạn"), number=2
+    )
     doubts = people_office.database.final_checks.map_renaming_doubts({case.id: NAME})[case.id]
     assert [one.code for one in doubts] == ["namesake.achievement_granted"]
 

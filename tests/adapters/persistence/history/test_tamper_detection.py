@@ -25,6 +25,7 @@ NOMINATION = samples.new_nomination().chain
 
 @pytest.fixture
 def filled_database(database: Database) -> Database:
+    """Return a database with sample cases, whose audit chains are all intact."""
     fill(database)
     assert list_broken_chains(database) == []
     return database

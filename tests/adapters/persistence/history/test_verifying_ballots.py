@@ -16,6 +16,7 @@ YES: Choices = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slat
 
 @pytest.fixture
 def database_with_votes(database: Database) -> Database:
+    """Return a database in which the units ``u0`` and ``u1`` have voted yes on the open `BALLOT`."""
     database.ballot_box.open(BALLOT, "open", NOW)
     for voter in ("u0", "u1"):
         database.ballot_box.cast(BALLOT.id, build_officer(voter), YES, f"{voter}:k", NOW)

@@ -14,6 +14,7 @@ pytestmark = needs_postgresql
 
 @pytest.fixture
 def dumped(postgres_server, tmp_path):
+    """Yield the backup file of a new PostgreSQL database, and that database's URL."""
     with new_postgres_database(postgres_server) as url:
         backup.back_up_database(url, file := tmp_path / "dump")
         yield file, url

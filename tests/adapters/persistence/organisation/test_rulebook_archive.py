@@ -31,6 +31,7 @@ HEAD = "packs/2024-01/pack.toml"
 
 @pytest.fixture
 def home(tmp_path: Path) -> Path:
+    """Return a copy of the folder with the rule packs."""
     return copytree(Path(suyton.adapters.rules.__file__).parent, tmp_path / "rules")
 
 

@@ -2,6 +2,7 @@
 
 The fixture `people_office` records acts straight in the database. Unless a test says otherwise, each record is of a
 person named Lê Thị Hạnh in the unit ``so-y-te``, so two records may be one person or namesakes.
+Short strings such as "a" are the ids of records, and ``number`` is the number of a decision.
 """
 
 from dataclasses import replace
@@ -45,7 +46,7 @@ def propose_period(people_office, first, last, record_id="a", kind=MOVEMENT):
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", [MOVEMENT, CommendationKind.SUDDEN])
 def test_each_period_is_rewarded_once(people_office, kind):
-    people_office.grant_award(people_office.appraise(propose_period(people_office, 2024, 2024, kind=kind)), 1)
+    people_office.grant_award(people_office.appraise(propose_period(people_office, 2024, 2024, kind=kind)), number=1)
     for number, year in enumerate((2025, 2023), 2):
         judged = judge(people_office, case := propose_period(people_office, year, year, kind=kind))
         assert {one.answer for one in judged.verdict.findings if one.rule_id == "one_reward"} == {Answer.ELIGIBLE}
@@ -134,7 +135,7 @@ def test_an_appraisal_reserves_as_few_initiatives_as_its_ground_needs(earlier_of
     with pytest.raises(InitiativeUsed, match="second"):
         pass_as_judged(people_office, propose_merit(people_office, "co-author", FIGHTER, initiatives=("second",)))
     assert pass_as_judged(people_office, propose_merit(people_office, "a", FIGHTER)).counted_initiatives == ("wide",)
-    people_office.grant_award(case, 1)
+    people_office.grant_award(case, number=1)
     (honour,) = people_office.database.subject_records.record("a").honours
     assert honour.initiatives == ("first", "second")
     assert people_office.list_violations(Invariant.ONCE_ONLY) == []
@@ -196,13 +197,15 @@ def test_the_imported_holders_of_an_award_count_after_it_is_renamed(people_offic
 def test_verify_finds_an_award_that_repeats_one_under_its_former_name(people_office):
     for name in ("Danh nhân Sơn Hà", "Công dân tiêu biểu"):
         name_awards(people_office, name)
-    case = people_office.grant_award(people_office.propose_and_appraise("a", award_id="own_0", is_once_only=True), 1)
+    case = people_office.grant_award(
+        people_office.propose_and_appraise("a", award_id="own_0", is_once_only=True), number=1
+    )
     people_office.import_facts(Honour("Danh nhân Sơn Hà", 2020))
     assert people_office.list_violations(Invariant.ONCE_ONLY) == [case.chain]
 
 
 def test_another_name_is_not_advised_if_the_award_is_given_only_once(people_office):
-    people_office.grant_award(people_office.propose_and_appraise("a", "flood"), 1)
+    people_office.grant_award(people_office.propose_and_appraise("a", "flood"), number=1)
     for is_once_only, variant in ((False, "proposed_deed"), (True, "proposed")):
         with pytest.raises(AwardRepeated) as refusal:
             people_office.propose("a", "flood", id="again", is_once_only=is_once_only)

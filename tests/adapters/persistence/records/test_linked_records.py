@@ -2,6 +2,7 @@
 
 The fixture `people_office` records acts straight in the database. Unless a test says otherwise, each record is of a
 person named Lê Thị Hạnh in the unit ``so-y-te``, so two records may be one person or namesakes.
+Short strings such as "a" are the ids of records, and ``number`` is the number of a decision.
 """
 
 from datetime import date
@@ -162,11 +163,11 @@ def test_a_declared_fact_does_not_displace_an_imported_one(people_office):
 def test_an_imported_copy_neither_doubles_a_grant_nor_outlives_it(people_office):
     case = people_office.propose_and_appraise("a")
     people_office.import_facts(Honour(MERIT, YEAR, decision_number="77/QĐ-UBND"))
-    case = people_office.grant_award(case, 77)
+    case = people_office.grant_award(case, number=77)
     day = people_office.database.subject_records.record("a").honours[0].decided_on
     people_office.import_facts(Honour(MERIT, day.year, decision_number="Số 077", decided_on=day))
     assert people_office.list_awards("a") == [(YEAR, "77/QĐ-UBND")]
-    people_office.cancel(case, 78)
+    people_office.cancel(case, number=78)
     assert people_office.list_awards("a") == []
     assert people_office.database.history_imports.count_imported_awards(YEAR, Visibility(everything=True)) == {}
 

@@ -46,6 +46,7 @@ def received() -> Received:
 
 @pytest.fixture
 def mailbox(received: Received) -> Iterator[SmtpServer]:
+    """Yield a local SMTP server, which stores its e-mails in `received`."""
     server = Controller(received, hostname="127.0.0.1", port=find_free_port())
     server.start()
     yield SmtpServer(f"smtp://127.0.0.1:{server.port}", "thidua@example.vn")

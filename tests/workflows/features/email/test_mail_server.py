@@ -31,6 +31,7 @@ TODAY = date(2026, 3, 5)
 
 @pytest.fixture
 def database(sqlite_database):
+    """Return a province in which one unit has opted in to e-mail and has a notification."""
     set_up_province(sqlite_database)
     opt_in_and_notify(sqlite_database, UNIT, "lan@example.vn")
     return sqlite_database

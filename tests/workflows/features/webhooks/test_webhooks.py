@@ -77,6 +77,7 @@ def record_two_acts(database: Database, unit_id: str) -> str:
 
 @pytest.fixture
 async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database) -> AsyncIterator[Subscribed]:
+    """Yield a running subscription to a local receiver, which answers 401 until it trusts the subscription's keys."""
     set_up_province(sqlite_database)
     client, queue, receiver = dev_server.client, f"webhooks-{uuid4().hex}", Receiver()
     sender = HttpWebhookSender(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), KEY_ENCRYPTION)
