@@ -1,8 +1,6 @@
 """Knowing a file's SHA-256 gives no access: only its uploader and readers of its case have it.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `quan-tri` is the
-administrator, `so-noi-vu` is the standing body, `truong-khoi` is the bloc's leader in 2023, `chu-tich` is the chairman,
-`kiem-toan` is the auditor, and `so-y-te` and `ban-dan-toc` are units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import hashlib

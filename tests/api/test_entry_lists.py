@@ -1,7 +1,6 @@
 """Importing lists of units and people from a file into the database.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `quan-tri` is the
-administrator, `so-noi-vu` is the standing body, and `so-van-hoa` and `so-giao-duc` are units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import asyncio

@@ -1,7 +1,7 @@
 """An undo, an act on many and a review are refused if the case has changed since it was shown.
 
-``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `so-noi-vu` is the
-standing body and `so-tai-chinh` is a unit.
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. The logins are those of
+tests/seed-data.md.
 """
 
 import httpx

@@ -1,7 +1,7 @@
 """Each operation is called as the OpenAPI description says, and responds as it says.
 
-The tests share a running service, in which the demonstration has played the awards of 2023 to their end. Among the
-logins, `so-noi-vu` is the standing body, `kiem-toan` is the auditor, and `quan-tri` is the administrator.
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end. The logins are
+those of tests/seed-data.md.
 """
 
 import sqlite3

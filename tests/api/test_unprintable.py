@@ -1,7 +1,6 @@
 """A picture or a name that would break a signature is refused when it is entered.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `so-noi-vu` is the
-standing body, `quan-tri` is the administrator, `pho-chu-tich` is the vice-chairman, and `so-y-te` is a unit.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import pytest

@@ -32,6 +32,7 @@ def test_what_the_repository_enters_by_itself_has_a_type_too():
     tags = {
         tag for source in ADAPTERS.rglob("*.py") for tag in re.findall(r'"([a-z]+:[a-z]+:[a-z_]+)"', source.read_text())
     }
+    assert tags
     assert tags <= {*KINDS}
 
 

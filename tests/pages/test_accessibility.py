@@ -2,8 +2,7 @@
 
 axe checks the WCAG rules that a machine can judge; any finding fails the test.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body and
-`ban-dan-toc` and `so-y-te` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 from collections.abc import Mapping

@@ -1,7 +1,6 @@
 """On 4 January the year that ended is still worked on, and comes before the new one.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `quan-tri` is
-the administrator, and `so-tai-chinh` and `so-xay-dung` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import re

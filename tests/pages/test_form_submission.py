@@ -2,9 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored, the round
 `2024.kinh-te` is voting, the sitting `s-1` is voting, the sitting `s-2` is tied, and the decision `d-0` is issued as
-01/QĐ-UBND. The acts of ``recording_visitor`` are only recorded, not executed. Among the logins, `so-noi-vu` is the
-standing body, `thu-ky` is the council's secretary, `uy-vien-01` is the council's chair, `chu-tich` is the chairman,
-`pho-chu-tich` is the vice-chairman, and `ban-dan-toc` and `so-y-te` are units.
+01/QĐ-UBND. The acts of ``recording_visitor`` are only recorded, not executed.
 """
 
 import re
@@ -40,6 +38,7 @@ from tests.pages.page_reading import (
     read_page,
     submit_form,
 )
+from tests.pages.recorded_acts import ROUND_OF_EVERY_RECEIPT
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -150,12 +149,12 @@ async def test_a_grave_act_is_reviewed_before_being_recorded(recording_visitor, 
     assert recorded.keys == [page.form("refuse").value("key")]
 
 
-async def test_an_act_may_lead_to_the_next_case_whose_page_names_the_finished_one(recording_visitor, recorded):
+async def test_an_act_may_lead_on_to_another_page_which_links_to_the_case_of_its_receipt(recording_visitor, recorded):
     page = await open_as(recording_visitor, "so-noi-vu", f"/nominations/{APPRAISED}")
     onward = {"reason": "Thiếu biên bản", "onward": "/tasks"}
     answer = await submit_form(recording_visitor, page.form("return_for_supplement"), onward)
     assert answer.headers["location"] == "/tasks"
-    assert "/rounds/2024.vhxh" in (await open_page(recording_visitor, "/tasks")).links
+    assert f"/rounds/{ROUND_OF_EVERY_RECEIPT}" in (await open_page(recording_visitor, "/tasks")).links
 
 
 async def test_the_paper_sent_says_yes_no_or_abstain_for_each_candidate(recording_visitor, recorded):

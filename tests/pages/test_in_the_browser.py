@@ -1,8 +1,6 @@
 """What only a real browser can tell: that pages fit a phone, and that nothing is fetched elsewhere.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `truong-khoi`
-is the bloc's leader in 2023, `thu-ky` is the council's secretary, `chu-tich` is the chairman, `pho-chu-tich` is the
-vice-chairman, and `ban-dan-toc` and `so-cong-thuong` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import pytest

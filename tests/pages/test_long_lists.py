@@ -2,9 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored, the round
 `2024.noi-chinh` is tied, the round `2025.kinh-te` is launched, the sitting `s-0` is concluded, and the sitting `s-1` is
-voting. The acts of ``recording_visitor`` are only recorded, not executed. Among the logins, `so-noi-vu` is the standing
-body, `thu-ky` is the council's secretary, `kiem-toan` is the auditor, `pho-khoi` is the bloc's leader in 2024, and
-`ban-dan-toc` and `so-tai-chinh` are units.
+voting. The acts of ``recording_visitor`` are only recorded, not executed.
 """
 
 from dataclasses import replace

@@ -1,8 +1,7 @@
 """What no person would type or ask is refused or cut short, and costs nobody else their time.
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.kinh-te` is voting, the decision `d-0` is
-issued as 01/QĐ-UBND, and the draft `d-1` awaits its signature. Among the logins, `pho-chu-tich` is the vice-chairman,
-`so-noi-vu` is the standing body, and `so-xay-dung` and `so-tai-chinh` are units.
+issued as 01/QĐ-UBND, and the draft `d-1` awaits its signature.
 """
 
 import pytest

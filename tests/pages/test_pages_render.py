@@ -1,8 +1,6 @@
 """Every page, for everyone, in both languages: whole, named, linked and accessible.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `thu-ky` is
-the council's secretary, `pho-chu-tich` is the vice-chairman, `kiem-toan` is the auditor, `y-kien-bao-hiem` is a
-consulted agency, and `ban-dan-toc` and `so-cong-thuong` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import re

@@ -1,7 +1,6 @@
 """Whether people are honoured in time, and that a sudden deed comes first.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body and
-`ban-dan-toc` and `so-tai-chinh` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import re

@@ -1,8 +1,7 @@
 """The populated province's lists and statistics agree with its cases and decisions.
 
 The tests start from the cases of tests/seed-data.md, where the decision `d-0` is issued as 01/QĐ-UBND and the
-correction `d-8` is signed. Among the logins, `so-noi-vu` is the standing body and `so-y-te` and `ban-dan-toc` are
-units.
+correction `d-8` is signed.
 """
 
 from dataclasses import replace

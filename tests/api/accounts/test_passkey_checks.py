@@ -1,7 +1,6 @@
 """Binding acts require a recent passkey check from users who have a passkey, on pages and in the API.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `so-noi-vu` is the
-standing body and `quan-tri` is the administrator.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from collections.abc import Mapping

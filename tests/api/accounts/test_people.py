@@ -1,8 +1,6 @@
 """The administrator manages accounts and offices, and each act is in the audit log.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `van-thu` is the
-records clerk, `chu-tich` is the chairman, `kiem-toan` is the auditor, `so-noi-vu` is the standing body, `thu-ky` is the
-council's secretary, and `ban-dan-toc` is a unit.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from datetime import UTC, datetime, timedelta

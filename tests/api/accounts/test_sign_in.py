@@ -1,8 +1,6 @@
 """Signing in: sessions with their CSRF token, bearer tokens, and guessing slowed down.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `chu-tich` is the
-chairman, `pho-chu-tich` is the vice-chairman, `van-thu` is the records clerk, and `ban-dan-toc` and `so-y-te` are
-units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import asyncio

@@ -1,8 +1,6 @@
 """A substitute holds an absent person's offices for that period, and acts under both names.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `van-thu` is the
-records clerk, `quan-tri` is the administrator, `pho-chu-tich` is the vice-chairman, `so-noi-vu` is the standing body,
-`chu-tich` is the chairman, and `so-y-te` and `ban-dan-toc` are units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from datetime import UTC, datetime, timedelta

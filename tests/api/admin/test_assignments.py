@@ -1,8 +1,6 @@
 """The Chairman assigns signing authority, or his office enters it from his paper.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `chu-tich` is the
-chairman, `pho-chu-tich` is the vice-chairman, `van-thu` is the records clerk, `so-noi-vu` is the standing body,
-`quan-tri` is the administrator, and `ban-dan-toc` is a unit.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from datetime import UTC, datetime, timedelta

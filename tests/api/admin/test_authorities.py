@@ -1,7 +1,6 @@
 """Uploaded authorities and revocation lists: how each is filed, what it replaces, and what is remembered.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `chu-tich` is the
-chairman and `quan-tri` is the administrator.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from codecs import BOM_UTF8

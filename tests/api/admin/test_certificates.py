@@ -1,8 +1,6 @@
 """Only the administrator binds and ends certificates.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `chu-tich` is the
-chairman, `pho-chu-tich` is the vice-chairman, `quan-tri` is the administrator, `so-noi-vu` is the standing body, and
-`ban-dan-toc` is a unit.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from datetime import UTC, datetime, timedelta

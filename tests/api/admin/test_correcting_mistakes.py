@@ -1,7 +1,6 @@
 """A slip outside a case can be mended, or the page says beforehand that the act is final.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `so-noi-vu` is the
-standing body and `so-tu-phap` and `so-y-te` are units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import re

@@ -1,7 +1,6 @@
 """A year's dossiers go to the historical archive in one package that its own tools can check.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `van-thu` is the
-records clerk and `so-y-te` is a unit.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from dataclasses import replace

@@ -1,8 +1,6 @@
 """An award that the province creates on its rules page works like one of the State's.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `quan-tri` is the
-administrator, `so-noi-vu` is the standing body, `chu-tich` is the chairman, `van-thu` is the records clerk, and
-`so-y-te` is a unit.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from datetime import datetime

@@ -1,7 +1,6 @@
 """A unit under another: its parent acts and reads for it, but does not vote.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `quan-tri` is the
-administrator, `truong-khoi` is the bloc's leader in 2023, and `so-y-te` and `ban-dan-toc` are units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from dataclasses import replace

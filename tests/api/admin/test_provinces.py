@@ -1,8 +1,6 @@
 """A province is created once, and its council's posts follow from its members.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `van-thu` is the
-records clerk, `uy-vien-01` is the council's chair, `quan-tri` is the administrator, `so-noi-vu` is the standing body,
-`thu-ky` is the council's secretary, and `so-y-te` is a unit.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from datetime import UTC, datetime

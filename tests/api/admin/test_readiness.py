@@ -1,7 +1,6 @@
 """Readiness reports what is wrong and whom it affects, with 503 only if nobody can be served.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `quan-tri` is the
-administrator, `chu-tich` is the chairman, and `pho-khoi` is the bloc's leader in 2024.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import shutil

@@ -1,7 +1,6 @@
 """Two provinces in one database: neither hides the other's data from the other's own users.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `kiem-toan` is the
-auditor and `quan-tri` is the administrator.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from datetime import UTC, datetime

@@ -1,8 +1,6 @@
 """Units over time, and who leads a bloc in a year, through the API.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `truong-khoi` is
-the bloc's leader in 2023, `pho-khoi` is the bloc's leader in 2024, `quan-tri` is the administrator, `so-noi-vu` is the
-standing body, `thu-ky` is the council's secretary, and `so-y-te` and `ban-dan-toc` are units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import asyncio

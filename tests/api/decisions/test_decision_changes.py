@@ -1,8 +1,7 @@
 """Who may leave a name out, reassign a draft, or draft a correction or cancellation.
 
-The tests share a running service, in which the demonstration has played the awards of 2023 to their end. Among the
-logins, `so-noi-vu` is the standing body, `chu-tich` is the chairman, `pho-chu-tich` is the vice-chairman, `van-thu` is
-the records clerk, `uy-vien-01` is the council's chair, and `ban-dan-toc` is a unit.
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end. The logins are
+those of tests/seed-data.md.
 """
 
 from collections.abc import Callable, Iterator

@@ -1,7 +1,7 @@
 """A unit's or a higher level's decision is not older than what it follows, singly or in bulk.
 
-``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `so-noi-vu` is the
-standing body, `chu-tich` is the chairman, and `so-khoa-hoc` is a unit.
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. The logins are those of
+tests/seed-data.md.
 """
 
 from datetime import datetime, timedelta

@@ -1,7 +1,6 @@
 """Outside the province's central bodies, an issued decision shows only what its paper says.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `kiem-toan` is the
-auditor and `ban-dan-toc` and `so-y-te` are units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from dataclasses import replace

@@ -1,8 +1,7 @@
 """The papers that are rendered from an issued decision, and their content.
 
-The tests share a running service, in which the demonstration has played the awards of 2023 to their end. Among the
-logins, `van-thu` is the records clerk, `kiem-toan` is the auditor, `so-noi-vu` is the standing body, `thu-ky` is the
-council's secretary, `uy-vien-01` is the council's chair, and `ban-dan-toc` and `so-y-te` are units.
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end. The logins are
+those of tests/seed-data.md.
 """
 
 import io

@@ -1,8 +1,7 @@
 """Many drafts signed on one confirmation, then issued on one: each for itself, by the right person.
 
-The tests share a running service, in which the demonstration has played the awards of 2023 to their end. Among the
-logins, `chu-tich` is the chairman, `pho-chu-tich` is the vice-chairman, `van-thu` is the records clerk, `kiem-toan` is
-the auditor, `so-noi-vu` is the standing body, and `ban-dan-toc` is a unit.
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end. The logins are
+those of tests/seed-data.md.
 """
 
 import asyncio

@@ -1,8 +1,6 @@
 """A province signs digitally, on paper or both; acts, tasks and pages follow its choice.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `quan-tri` is the
-administrator, `chu-tich` is the chairman, `so-noi-vu` is the standing body, `pho-chu-tich` is the vice-chairman,
-`van-thu` is the records clerk, and `so-y-te` is a unit.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import asyncio

@@ -1,8 +1,7 @@
 """Every view names the signer of a paper as its signer, and the clerk as who entered it.
 
-``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `chu-tich` is the
-chairman, `van-thu` is the records clerk, `kiem-toan` is the auditor, `pho-chu-tich` is the vice-chairman, and
-`ban-dan-toc` and `so-y-te` are units.
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. The logins are those of
+tests/seed-data.md.
 """
 
 import csv

@@ -1,7 +1,6 @@
 """A follower of the event feed misses nothing that they may see, however they follow it.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `kiem-toan` is the
-auditor and `ban-dan-toc` and `so-y-te` are units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import asyncio

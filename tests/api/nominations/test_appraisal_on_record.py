@@ -1,7 +1,6 @@
 """What is on record stops an appraisal, through the whole service, and lets it go on once struck.
 
-``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md. Among the logins,
-`so-noi-vu` is the standing body, `y-kien-bao-hiem` is a consulted agency, and `bao-hiem` and `so-y-te` are units.
+``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md.
 """
 
 from datetime import datetime

@@ -1,8 +1,7 @@
 """After the demonstration story every case is closed, and each role gets the fitting refusal.
 
-The tests share a running service, in which the demonstration has played the awards of 2023 to their end. Among the
-logins, `thu-ky` is the council's secretary, `uy-vien-01` is the council's chair, `so-noi-vu` is the standing body,
-`truong-khoi` is the bloc's leader in 2023, `kiem-toan` is the auditor, and `ban-dan-toc` and `so-y-te` are units.
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end. The logins are
+those of tests/seed-data.md.
 """
 
 from datetime import UTC, datetime

@@ -1,7 +1,6 @@
 """The real day of receipt decides which rule pack applies, through the whole service.
 
-``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md. Among the logins,
-`so-noi-vu` is the standing body and `so-thong-tin` is a unit.
+``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md.
 """
 
 import pytest

@@ -1,8 +1,7 @@
 """Whoever is shown a disciplinary measure is logged as its reader, in whatever way they came to see it.
 
 ``anonymous_client`` and ``service`` belong to one shared service with Temporal. ``client_without_temporal`` reaches a
-test's own province, which has no cases. Among the logins, `so-noi-vu` is the standing body, `uy-vien-01` is the
-council's chair, and `kiem-toan` is the auditor.
+test's own province, which has no cases. The logins are those of tests/seed-data.md.
 """
 
 from datetime import UTC, date, datetime

@@ -1,8 +1,6 @@
 """The rules over HTTP: what they say of a case, to whom, and how a refusal is worded.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `so-noi-vu` is the
-standing body, `kiem-toan` is the auditor, `quan-tri` is the administrator, `truong-khoi` is the bloc's leader in 2023,
-and `ban-dan-toc` and `so-van-hoa` are units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import httpx

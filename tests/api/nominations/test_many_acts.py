@@ -1,7 +1,7 @@
 """One form acts on many cases through the whole service, and each gets its own audit entry.
 
-``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `so-noi-vu` is the
-standing body and `so-khoa-hoc` is a unit.
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. The logins are those of
+tests/seed-data.md.
 """
 
 import pytest

@@ -1,8 +1,6 @@
 """A nomination over HTTP: sent twice, sent by others, sent with a used key, seen and unseen.
 
-``service`` is a shared service with Temporal and the people of tests/seed-data.md. Among the logins, `kiem-toan` is the
-auditor, `so-noi-vu` is the standing body, `chu-tich` is the chairman, `pho-khoi` is the bloc's leader in 2024, and
-`so-van-hoa` and `ban-dan-toc` are units.
+``service`` is a shared service with Temporal and the people of tests/seed-data.md.
 """
 
 from collections.abc import AsyncIterator

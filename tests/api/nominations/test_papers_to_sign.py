@@ -1,8 +1,7 @@
 """The papers that a proposal requires are generated from the form before it is submitted.
 
 ``anonymous_client`` and ``service`` belong to one shared service with Temporal. ``client_without_temporal`` reaches a
-test's own province, which has no cases. Among the logins, `so-noi-vu` is the standing body, `kiem-toan` is the auditor,
-`thu-ky` is the council's secretary, and `so-khoa-hoc` and `ban-dan-toc` are units.
+test's own province, which has no cases. The logins are those of tests/seed-data.md.
 """
 
 import io

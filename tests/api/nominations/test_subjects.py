@@ -1,7 +1,6 @@
 """Facts through the API: who may declare, confirm and read them, and what is invalid.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `quan-tri` is the
-administrator, `truong-khoi` is the bloc's leader in 2023, and `ban-dan-toc` and `so-y-te` are units.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 import pytest

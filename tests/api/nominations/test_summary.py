@@ -1,7 +1,7 @@
 """One request says where a nomination is and who approved it, as its page does.
 
-The tests share a running service, in which the demonstration has played the awards of 2023 to their end. Among the
-logins, `kiem-toan` is the auditor, `so-noi-vu` is the standing body, and `so-y-te` and `ban-dan-toc` are units.
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end. The logins are
+those of tests/seed-data.md.
 """
 
 import pytest

@@ -1,7 +1,6 @@
 """Until its last day for proposals, the year that has ended is the default everywhere.
 
-``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md. Among the logins,
-`quan-tri` is the administrator and `so-giao-duc` and `so-y-te` are units.
+``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md.
 """
 
 from datetime import date, datetime

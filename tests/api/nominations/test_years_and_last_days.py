@@ -1,7 +1,6 @@
 """School years, last days by kind of unit and by movement, and a bloc's own score scale.
 
-A test's province is its own, and has the people of tests/seed-data.md and no cases. Among the logins, `so-noi-vu` is the
-standing body, `quan-tri` is the administrator, and `so-y-te` is a unit.
+A test's province is its own, and has the people of tests/seed-data.md and no cases.
 """
 
 from dataclasses import replace

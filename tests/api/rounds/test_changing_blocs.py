@@ -239,7 +239,6 @@ async def test_a_units_own_inspectorate_is_not_taken_for_that_of_the_province(ow
 async def test_the_successor_of_a_leader_from_another_bloc_does_not_lead(bloc):
     await bloc.end_unit(LEADER, successor_id="so-y-te")
     extension = {"until": format_days_ahead(2)} | WHY
-    assert not (
-        await (await bloc.province.sign_in("so-y-te")).post_act(f"{bloc.path}/scoring-extension", extension)
-    ).is_success
+    successor = await bloc.province.sign_in("so-y-te")
+    assert (await successor.post_act(f"{bloc.path}/scoring-extension", extension)).status_code in {403, 404}
     await bloc.post_act_ok("scoring-extension", extension, by=DEPUTY)

@@ -1,8 +1,7 @@
 """A council decides with today's members, and the signer and the clerk know what went before.
 
-Each test runs its own service with Temporal and no cases; ``office`` is the standing body. Among the logins,
-`pho-chu-tich` is the vice-chairman, `chu-tich` is the chairman, `quan-tri` is the administrator, `van-thu` is the
-records clerk, `kiem-toan` is the auditor, and `so-tu-phap` and `so-y-te` are units.
+Each test runs its own service with Temporal and no cases; ``office`` is the standing body. The logins are those of
+tests/seed-data.md.
 """
 
 from datetime import UTC, datetime, timedelta

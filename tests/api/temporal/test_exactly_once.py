@@ -1,8 +1,7 @@
 """An act is done once or refused, even if it is retried, late, or its connection is lost.
 
-``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `so-noi-vu` is the
-standing body, `chu-tich` is the chairman, `kiem-toan` is the auditor, `quan-tri` is the administrator, and
-`so-cong-thuong` and `so-y-te` are units.
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. The logins are those of
+tests/seed-data.md.
 """
 
 import asyncio

@@ -1,7 +1,7 @@
 """An act on a case whose workflow is lost restores the workflow.
 
-``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `thu-ky` is the
-council's secretary and `so-tai-chinh` and `so-xay-dung` are units.
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. The logins are those of
+tests/seed-data.md.
 """
 
 import asyncio

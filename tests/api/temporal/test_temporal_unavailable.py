@@ -1,8 +1,7 @@
 """Without Temporal, queries and voting work, and acts can be retried with the same key.
 
 ``anonymous_client`` and ``service`` belong to one shared service with Temporal. ``client_without_temporal`` reaches a
-test's own province, which has no cases. Among the logins, `pho-khoi` is the bloc's leader in 2024 and `so-tai-chinh`
-and `ban-dan-toc` are units.
+test's own province, which has no cases. The logins are those of tests/seed-data.md.
 """
 
 import pytest

@@ -1,7 +1,6 @@
 """The administrator's page of certificates.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `quan-tri` is the administrator, `chu-tich` is
-the chairman, `pho-chu-tich` is the vice-chairman, `so-noi-vu` is the standing body, and `van-thu` is the records clerk.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import httpx

@@ -1,7 +1,6 @@
 """Operators see on one page what is wrong, and whether the audit log verifies.
 
-The tests start from the cases of tests/seed-data.md, where the sitting `s-1` is voting. Among the logins, `quan-tri` is
-the administrator, `kiem-toan` is the auditor, and `so-noi-vu` is the standing body.
+The tests start from the cases of tests/seed-data.md, where the sitting `s-1` is voting.
 """
 
 import re

@@ -1,7 +1,6 @@
 """The administrator's page of people, the link by which somebody joins, and one's own account.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `quan-tri` is the administrator, `van-thu` is
-the records clerk, `so-noi-vu` is the standing body, and `so-y-te` is a unit.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import re

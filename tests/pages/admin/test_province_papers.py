@@ -1,8 +1,6 @@
 """An administrator sets the text printed on papers, previews it, and papers then carry it.
 
-The tests start from the cases of tests/seed-data.md, where the draft `d-1` awaits its signature. Among the logins,
-`van-thu` is the records clerk, `so-noi-vu` is the standing body, `pho-chu-tich` is the vice-chairman, `kiem-toan` is
-the auditor, `quan-tri` is the administrator, and `so-y-te` is a unit.
+The tests start from the cases of tests/seed-data.md, where the draft `d-1` awaits its signature.
 """
 
 from collections.abc import AsyncIterator

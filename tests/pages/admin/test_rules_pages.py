@@ -1,7 +1,6 @@
 """Every pack and every award of it can be read, by everyone who is signed in and by nobody else.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `chu-tich` is
-the chairman, `quan-tri` is the administrator, and `ban-dan-toc` is a unit.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import pytest

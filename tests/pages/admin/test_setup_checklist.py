@@ -1,7 +1,6 @@
 """The checklist of a new province asks only for what is missing, and the Chairman sees what only he can do.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `quan-tri` is the administrator, `chu-tich` is
-the chairman, and `so-y-te` is a unit.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import pytest

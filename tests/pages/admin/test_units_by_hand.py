@@ -1,7 +1,7 @@
 """Units over time, by hand in a real browser: a new name, a merger, next year's leaders.
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored and the decision `d-0`
-is issued as 01/QĐ-UBND. Among the logins, `so-noi-vu` is the standing body and `so-y-te` and `so-lao-dong` are units.
+is issued as 01/QĐ-UBND.
 """
 
 from collections.abc import AsyncIterator

@@ -1,7 +1,6 @@
 """Back never ends at the browser's error page, even where the page before answered a POST.
 
-The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal. Among the
-logins, `so-noi-vu` is the standing body and `so-y-te` is a unit.
+The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal.
 """
 
 import pytest

@@ -1,8 +1,7 @@
 """No year, name, day or scan can be chosen to take a case out of the checks of its award.
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored and the correction
-`d-8` is signed. Among the logins, `so-noi-vu` is the standing body, `quan-tri` is the administrator, `thu-ky` is the
-council's secretary, and `so-y-te` and `so-van-hoa` are units.
+`d-8` is signed.
 """
 
 from dataclasses import replace

@@ -1,8 +1,7 @@
 """The second half of a double click confirms nothing, even if the final button appears right under the pointer.
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.kinh-te` is voting, the nomination of
-`so-van-hoa` is in appraisal, and the sitting `s-1` is voting. Among the logins, `so-noi-vu` is the standing body and
-`so-van-hoa` and `so-cong-thuong` are units.
+`so-van-hoa` is in appraisal, and the sitting `s-1` is voting.
 """
 
 from contextlib import asynccontextmanager

@@ -2,8 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the round `2023.noi-chinh` is being scored by a table, the
 flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded, the nomination of `so-van-hoa` is in appraisal, and the sitting
-`s-1` is voting. The acts of ``recording_visitor`` are only recorded, not executed. Among the logins, `so-noi-vu` is the
-standing body and `so-van-hoa` and `so-cong-thuong` are units.
+`s-1` is voting. The acts of ``recording_visitor`` are only recorded, not executed.
 """
 
 import asyncio

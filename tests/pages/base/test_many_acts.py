@@ -2,7 +2,6 @@
 
 The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded
 and the nomination of `so-van-hoa` is in appraisal. The acts of ``recording_visitor`` are only recorded, not executed.
-Among the logins, `so-noi-vu` is the standing body and `thu-ky` is the council's secretary.
 """
 
 import asyncio

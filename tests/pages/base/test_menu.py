@@ -1,7 +1,6 @@
 """Each role has a short menu, and every other page that it may open is folded under “Look up”.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `kiem-toan` is the auditor and `so-y-te` is a
-unit.
+The tests start from the cases of tests/seed-data.md.
 """
 
 from collections import Counter

@@ -1,7 +1,6 @@
 """A name typed in capitals comes back with its usual writing, wherever it is entered.
 
 The tests start from the cases of tests/seed-data.md. The acts of ``recording_visitor`` are only recorded, not executed.
-Among the logins, `so-noi-vu` is the standing body, `quan-tri` is the administrator, and `ban-dan-toc` is a unit.
 """
 
 from io import BytesIO

@@ -1,9 +1,7 @@
 """A review that no longer says what its act would do is shown again, and nothing is recorded.
 
 The tests start from the cases of tests/seed-data.md, where the decision `d-0` is issued as 01/QĐ-UBND and the
-correction `d-8` is signed. The acts of ``recording_visitor`` are only recorded, not executed. Among the logins,
-`quan-tri` is the administrator, `so-noi-vu` is the standing body, `chu-tich` is the chairman, `van-thu` is the records
-clerk, and `ban-dan-toc` and `so-y-te` are units.
+correction `d-8` is signed. The acts of ``recording_visitor`` are only recorded, not executed.
 """
 
 from datetime import timedelta

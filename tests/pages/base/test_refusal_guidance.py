@@ -1,8 +1,7 @@
 """A caller who is too early, or asks for what is not theirs, is told what to do instead.
 
 The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal and the draft
-`d-1` awaits its signature. Among the logins, `thu-ky` is the council's secretary, `pho-chu-tich` is the vice-chairman,
-`kiem-toan` is the auditor, and `so-van-hoa` and `so-nong-nghiep` are units.
+`d-1` awaits its signature.
 """
 
 import pytest

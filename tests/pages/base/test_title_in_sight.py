@@ -1,8 +1,6 @@
 """A page opens with its title in sight. The style sheet sees to that if a link's fragment names an act's form.
 
-The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal. Among the
-logins, `so-noi-vu` is the standing body, `thu-ky` is the council's secretary, and `so-y-te` and `so-tai-chinh` are
-units.
+The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal.
 """
 
 import re

@@ -1,8 +1,7 @@
 """The signer reads who, for what, the votes, the sum and anything unusual; namesakes differ wherever they are listed.
 
 The tests start from the cases of tests/seed-data.md, where the sitting `s-0` is concluded and the draft `d-1` awaits
-its signature. Among the logins, `so-noi-vu` is the standing body, `thu-ky` is the council's secretary, `chu-tich` is
-the chairman, and `ban-dan-toc` and `so-y-te` are units.
+its signature.
 """
 
 from dataclasses import replace

@@ -1,9 +1,7 @@
 """A citation is changed for the chosen name, and namesakes are told apart wherever one is chosen.
 
 The tests start from the cases of tests/seed-data.md, where the sitting `s-0` is concluded. The acts of
-``recording_visitor`` are only recorded, not executed. Among the logins, `so-noi-vu` is the standing body, `chu-tich` is
-the chairman, `thu-ky` is the council's secretary, `pho-chu-tich` is the vice-chairman, `van-thu` is the records clerk,
-and `so-y-te` is a unit.
+``recording_visitor`` are only recorded, not executed.
 """
 
 import io

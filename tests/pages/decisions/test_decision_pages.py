@@ -1,9 +1,7 @@
 """A draft of several names on its page.
 
 The tests start from the cases of tests/seed-data.md, where the decision `d-0` is issued as 01/QĐ-UBND and the draft
-`d-1` awaits its signature. The acts of ``recording_visitor`` are only recorded, not executed. Among the logins,
-`so-noi-vu` is the standing body, `pho-chu-tich` is the vice-chairman, `chu-tich` is the chairman, and `so-giao-duc` and
-`ban-dan-toc` are units.
+`d-1` awaits its signature. The acts of ``recording_visitor`` are only recorded, not executed.
 """
 
 from dataclasses import replace

@@ -1,8 +1,7 @@
 """A paper is filled in as its rules say, and one that asks too much comes back as it was filled in.
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.kinh-te` is voting and the sitting `s-2` is
-tied. The acts of ``recording_visitor`` are only recorded, not executed. Among the logins, `uy-vien-01` is the council's
-chair and `so-nong-nghiep` and `ban-dan-toc` are units.
+tied. The acts of ``recording_visitor`` are only recorded, not executed.
 """
 
 from dataclasses import replace

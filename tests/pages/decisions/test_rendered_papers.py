@@ -1,7 +1,6 @@
 """Papers and drafts over HTTP: linked from pages, identical in the API, for readers of the case only.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `truong-khoi`
-is the bloc's leader in 2023, `quan-tri` is the administrator, and `ban-dan-toc` and `so-cong-thuong` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import io

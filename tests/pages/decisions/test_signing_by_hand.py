@@ -1,7 +1,7 @@
 """Many decisions signed by hand, in a real browser: some ticked, signed, watched, all issued.
 
-The tests share a running service, in which the demonstration has played the awards of 2023 to their end. Among the
-logins, `chu-tich` is the chairman and `van-thu` is the records clerk.
+The tests share a running service, in which the demonstration has played the awards of 2023 to their end. The logins are
+those of tests/seed-data.md.
 """
 
 import pytest

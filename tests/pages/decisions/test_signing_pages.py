@@ -2,9 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded,
 the decision `d-0` is issued as 01/QĐ-UBND, the draft `d-1` awaits its signature, and the correction `d-8` is signed.
-The acts of ``recording_visitor`` are only recorded, not executed. Among the logins, `pho-chu-tich` is the
-vice-chairman, `van-thu` is the records clerk, `so-noi-vu` is the standing body, `chu-tich` is the chairman, `quan-tri`
-is the administrator, and `ban-dan-toc` is a unit.
+The acts of ``recording_visitor`` are only recorded, not executed.
 """
 
 import re

@@ -1,8 +1,7 @@
 """A case's history names the people behind its automatic entries, on pages and in the API.
 
 The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded
-and the decision `d-0` is issued as 01/QĐ-UBND. Among the logins, `kiem-toan` is the auditor, `thu-ky` is the council's
-secretary, `chu-tich` is the chairman, and `ban-dan-toc` and `so-giao-duc` are units.
+and the decision `d-0` is issued as 01/QĐ-UBND.
 """
 
 from dataclasses import replace

@@ -1,8 +1,7 @@
 """The history answers in words, in two clicks: the box, and the button.
 
 The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded
-and the decision `d-0` is issued as 01/QĐ-UBND. Among the logins, `kiem-toan` is the auditor, `so-noi-vu` is the
-standing body, and `ban-dan-toc` and `so-y-te` are units.
+and the decision `d-0` is issued as 01/QĐ-UBND.
 """
 
 import re

@@ -1,8 +1,7 @@
 """A nomination has one history, in which each step has its own person and time.
 
 The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded,
-the nomination of `so-van-hoa` is in appraisal, and the decision `d-0` is issued as 01/QĐ-UBND. Among the logins,
-`kiem-toan` is the auditor, `so-noi-vu` is the standing body, and `so-van-hoa` and `so-giao-duc` are units.
+the nomination of `so-van-hoa` is in appraisal, and the decision `d-0` is issued as 01/QĐ-UBND.
 """
 
 import re

@@ -1,8 +1,6 @@
 """Lists, statistics and cases as of a day that is past: the same pages, with nothing to do on them.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `thu-ky` is
-the council's secretary, `pho-chu-tich` is the vice-chairman, `kiem-toan` is the auditor, and `so-y-te` and
-`so-tai-chinh` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import re

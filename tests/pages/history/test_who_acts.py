@@ -1,9 +1,7 @@
 """What a parent unit or a substitute does is seen: by the unit, the auditor and `suyton verify`.
 
 The tests start from the cases of tests/seed-data.md, where the round `2023.vhxh` is reported and the nomination of
-`so-van-hoa` is in appraisal. Among the logins, `truong-khoi` is the bloc's leader in 2023, `quan-tri` is the
-administrator, `so-noi-vu` is the standing body, `thu-ky` is the council's secretary, and `so-giao-duc` and
-`so-khoa-hoc` are units.
+`so-van-hoa` is in appraisal.
 """
 
 from dataclasses import replace

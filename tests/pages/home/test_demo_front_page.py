@@ -1,8 +1,7 @@
 """A demonstration has a front page and a guide. No other installation offers either.
 
 The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal, the decision
-`d-0` is issued as 01/QĐ-UBND, and the draft `d-1` awaits its signature. Among the logins, `pho-chu-tich` is the
-vice-chairman and `so-van-hoa` is a unit.
+`d-0` is issued as 01/QĐ-UBND, and the draft `d-1` awaits its signature.
 """
 
 import ast

@@ -2,9 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded,
 the nomination of `so-y-te` is returned, the nomination of `so-van-hoa` is in appraisal, and the decision `d-0` is
-issued as 01/QĐ-UBND. Among the logins, `so-noi-vu` is the standing body, `thu-ky` is the council's secretary,
-`kiem-toan` is the auditor, `pho-chu-tich` is the vice-chairman, `van-thu` is the records clerk, and `ban-dan-toc` and
-`so-cong-thuong` are units.
+issued as 01/QĐ-UBND.
 """
 
 import csv

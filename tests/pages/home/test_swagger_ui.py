@@ -1,8 +1,7 @@
 """A developer tries the API at /docs, which needs nothing from another host.
 
 ``anonymous_client`` reaches a shared service with Temporal and the people of tests/seed-data.md.
-``client_without_temporal`` reaches a test's own province, which has no cases. Among the logins, `kiem-toan` is the
-auditor and `so-xay-dung` is a unit.
+``client_without_temporal`` reaches a test's own province, which has no cases.
 """
 
 import json

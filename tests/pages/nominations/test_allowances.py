@@ -1,7 +1,6 @@
 """Allowances are set on pages, and their use is shown on the form, in a list's preview and on the case.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `quan-tri` is
-the administrator, and `ban-dan-toc` and `so-y-te` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import pytest

@@ -1,7 +1,6 @@
 """A proposal is filled in on a slow line, offline and in two tabs, and nothing is lost.
 
-The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored. Among the logins,
-`pho-khoi` is the bloc's leader in 2024 and `so-y-te` and `ban-dan-toc` are units.
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored.
 """
 
 import asyncio

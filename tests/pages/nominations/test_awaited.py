@@ -2,9 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored, the round
 `2024.kinh-te` is voting, the nomination of `so-y-te` is returned, the nomination of `so-van-hoa` is in appraisal, and
-the nomination of `so-lao-dong` awaits the council. Among the logins, `so-noi-vu` is the standing body, `kiem-toan` is
-the auditor, `thu-ky` is the council's secretary, `chu-tich` is the chairman, and `ban-dan-toc` and `so-tai-chinh` are
-units.
+the nomination of `so-lao-dong` awaits the council.
 """
 
 from dataclasses import replace

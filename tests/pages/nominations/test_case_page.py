@@ -2,8 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the round `2023.vhxh` is reported, the round `2024.vhxh` is
 being scored, the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded, the nomination of `so-y-te` is returned, and
-the nomination of `so-van-hoa` is in appraisal. Among the logins, `so-noi-vu` is the standing body, `kiem-toan` is the
-auditor, and `ban-dan-toc` and `so-y-te` are units.
+the nomination of `so-van-hoa` is in appraisal.
 """
 
 import io

@@ -2,9 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded,
 the sitting `s-0` is concluded, the sitting `s-1` is voting, the decision `d-0` is issued as 01/QĐ-UBND, and the draft
-`d-1` awaits its signature. Among the logins, `kiem-toan` is the auditor, `uy-vien-01` is the council's chair,
-`so-noi-vu` is the standing body, `thu-ky` is the council's secretary, `pho-chu-tich` is the vice-chairman, and
-`ban-dan-toc` and `so-y-te` are units.
+`d-1` awaits its signature.
 """
 
 import csv

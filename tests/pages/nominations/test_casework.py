@@ -1,8 +1,7 @@
 """In an office of several, a dossier is taken or given to a colleague, by page and by API.
 
 The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded
-and the nomination of `so-van-hoa` is in appraisal. Among the logins, `so-noi-vu` is the standing body, `quan-tri` is
-the administrator, `van-thu` is the records clerk, `kiem-toan` is the auditor, and `so-y-te` and `so-van-hoa` are units.
+and the nomination of `so-van-hoa` is in appraisal.
 """
 
 from datetime import datetime, timedelta

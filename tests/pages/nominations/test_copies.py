@@ -1,7 +1,6 @@
 """The appraiser is told when a report or summary also stands in another case.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `kiem-toan` is
-the auditor, `truong-khoi` is the bloc's leader in 2023, and `so-y-te` and `ban-dan-toc` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 from dataclasses import replace

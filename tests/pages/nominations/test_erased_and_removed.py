@@ -1,7 +1,7 @@
 """A field that is emptied on a page becomes empty, and a wrong file can be removed from a returned dossier.
 
-``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `pho-chu-tich` is the
-vice-chairman, `so-noi-vu` is the standing body, `van-thu` is the records clerk, and `so-y-te` is a unit.
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. The logins are those of
+tests/seed-data.md.
 """
 
 import pytest

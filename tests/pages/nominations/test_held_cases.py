@@ -1,7 +1,6 @@
 """A case on hold shows the hold and who can end it, but the unit does not learn who denounced it.
 
-The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal. Among the
-logins, `so-noi-vu` is the standing body and `so-van-hoa` is a unit.
+The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal.
 """
 
 import pytest

@@ -1,7 +1,6 @@
 """A dossier that was mended opens on its new file, under what was asked for and what changed.
 
-The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored. Among the logins,
-`pho-khoi` is the bloc's leader in 2024 and `so-van-hoa` and `bao-hiem` are units.
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored.
 """
 
 from dataclasses import replace

@@ -1,7 +1,6 @@
 """A name that goes up is published first; what others have against it, the unit does not read.
 
-The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal. Among the
-logins, `so-noi-vu` is the standing body and `so-van-hoa` is a unit.
+The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal.
 """
 
 from dataclasses import replace

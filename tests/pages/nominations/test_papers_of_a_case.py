@@ -2,8 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded,
 the nomination of `so-y-te` is returned, the nomination of `so-van-hoa` is in appraisal, and the decision `d-0` is
-issued as 01/QĐ-UBND. Among the logins, `so-noi-vu` is the standing body, `kiem-toan` is the auditor, and `so-y-te` and
-`ban-dan-toc` are units.
+issued as 01/QĐ-UBND.
 """
 
 import io

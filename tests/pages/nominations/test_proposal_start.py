@@ -1,7 +1,6 @@
 """A proposal from the two questions to the appraiser: suggestions, the citation, and declared facts.
 
-The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored. Among the logins,
-`so-noi-vu` is the standing body and `ban-dan-toc` and `so-y-te` are units.
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored.
 """
 
 import re

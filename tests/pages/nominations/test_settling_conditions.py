@@ -1,7 +1,6 @@
 """The appraiser confirms the conditions in the form that passes the dossier.
 
-The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal. Among the
-logins, `so-noi-vu` is the standing body and `so-van-hoa` is a unit.
+The tests start from the cases of tests/seed-data.md, where the nomination of `so-van-hoa` is in appraisal.
 """
 
 import re

@@ -1,8 +1,7 @@
 """Why a case is where it is, on its page and as JSON, to those who may read the case.
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored, the round
-`2024.kinh-te` is voting, and the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded. Among the logins, `so-noi-vu`
-is the standing body, `kiem-toan` is the auditor, and `ban-dan-toc` and `so-y-te` are units.
+`2024.kinh-te` is voting, and the flag of `ban-dan-toc` (Ban Dân tộc) for 2023 is awarded.
 """
 
 import pytest

@@ -1,7 +1,6 @@
 """The appraiser's ticks count while their pass stands, and the drafts of a stage's forms end with the stage.
 
-The tests start from the cases of tests/seed-data.md, where the sitting `s-1` is voting. Among the logins, `so-noi-vu`
-is the standing body and `so-van-hoa` is a unit.
+The tests start from the cases of tests/seed-data.md, where the sitting `s-1` is voting.
 """
 
 from dataclasses import replace

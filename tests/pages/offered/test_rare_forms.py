@@ -1,9 +1,7 @@
 """The forms of situations that the demonstration lacks. Without Temporal, nothing is sent to a webhook's address.
 
 The tests start from the cases of tests/seed-data.md, where the round `2023.noi-chinh` is being scored by a table and
-the draft `d-1` awaits its signature. Among the logins, `quan-tri` is the administrator, `pho-chu-tich` is the
-vice-chairman, `so-noi-vu` is the standing body, `van-thu` is the records clerk, `kiem-toan` is the auditor, and
-`so-lao-dong` and `so-tu-phap` are units.
+the draft `d-1` awaits its signature.
 """
 
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,6 @@
 """A record that changes after the appraisal is shown to drafter and signer, and a once-only award is not repeated.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `van-thu` is
-the records clerk, and `so-y-te` is a unit.
+The tests start from the cases of tests/seed-data.md.
 """
 
 from asyncio import to_thread

@@ -78,6 +78,10 @@ TYPED: dict[FactKind, dict[str, str]] = {
 def test_what_is_typed_into_a_form_becomes_its_fact(kind):
     fact = parse_fact(kind, build_fact_content(kind, TYPED[kind] | {"decision_number": ""}, UNIT))
     assert get_fact_kind(fact) is kind
+    converted = {"of_member": "True", "holds": "False", "value": "21/30"}
+    assert {name: str(getattr(fact, name)) for name in TYPED[kind]} == {
+        name: converted.get(name, text) for name, text in TYPED[kind].items()
+    }
     for language in LANGUAGES:
         assert format_fact(build_reader(language), kind, fact)
 

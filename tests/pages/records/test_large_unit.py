@@ -1,7 +1,6 @@
 """The lists of who is due and who was never honoured come in pages, and read only the records that they show.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body and `so-y-te`
-is a unit.
+The tests start from the cases of tests/seed-data.md.
 """
 
 from datetime import UTC, datetime

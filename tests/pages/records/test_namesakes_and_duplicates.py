@@ -1,7 +1,6 @@
 """Namesakes, nominees of another unit and duplicates, through the API and down to the stored records.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body, `quan-tri` is
-the administrator, and `so-y-te` and `so-van-hoa` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import pytest

@@ -1,7 +1,6 @@
 """A fact by hand, in a real browser: declared by the unit, found among tasks, confirmed, counted.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body and
-`so-lao-dong` is a unit.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import pytest

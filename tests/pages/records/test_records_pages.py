@@ -1,8 +1,6 @@
 """A record's pages as its unit, the standing body and an outsider see them.
 
-The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored. Among the logins,
-`so-noi-vu` is the standing body, `kiem-toan` is the auditor, `truong-khoi` is the bloc's leader in 2023, and
-`ban-dan-toc` and `so-tu-phap` are units.
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored.
 """
 
 from datetime import date

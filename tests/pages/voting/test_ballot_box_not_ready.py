@@ -1,8 +1,7 @@
 """After a ballot is opened and before its box exists, voters are asked to retry.
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.kinh-te` is voting and the sittings `s-3` to
-`s-6` vote item by item. Among the logins, `thu-ky` is the council's secretary, `pho-chu-tich` is the vice-chairman, and
-`so-tai-chinh` and `so-y-te` are units.
+`s-6` vote item by item.
 """
 
 from dataclasses import replace

@@ -1,7 +1,6 @@
 """A round's page offers to open a ballot, and to undo that, only where that can succeed.
 
-The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored. Among the logins,
-`pho-khoi` is the bloc's leader in 2024 and `so-tai-chinh` and `so-y-te` are units.
+The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored.
 """
 
 import pytest

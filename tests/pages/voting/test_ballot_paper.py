@@ -1,7 +1,7 @@
 """What a ballot paper tells a voter about the vote.
 
 The tests start from the cases of tests/seed-data.md, where the nomination of `so-lao-dong` awaits the council and the
-sitting `s-1` is voting. Among the logins, `so-noi-vu` is the standing body and `so-y-te` is a unit.
+sitting `s-1` is voting.
 """
 
 import re

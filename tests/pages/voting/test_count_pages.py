@@ -1,8 +1,6 @@
 """The published count and one's own receipts, as people read them.
 
-The tests start from the cases of tests/seed-data.md, where the round `2024.kinh-te` is voting. Among the logins,
-`quan-tri` is the administrator, `so-noi-vu` is the standing body, `chu-tich` is the chairman, `kiem-toan` is the
-auditor, and `ban-dan-toc` and `so-cong-thuong` are units.
+The tests start from the cases of tests/seed-data.md, where the round `2024.kinh-te` is voting.
 """
 
 from dataclasses import replace

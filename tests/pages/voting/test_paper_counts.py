@@ -2,8 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.vhxh` is being scored, the round
 `2024.kinh-te` is voting, and the nomination of `so-van-hoa` is in appraisal. The acts of ``recording_visitor`` are only
-recorded, not executed. Among the logins, `so-noi-vu` is the standing body, `thu-ky` is the council's secretary,
-`pho-khoi` is the bloc's leader in 2024, and `so-van-hoa` and `so-tai-chinh` are units.
+recorded, not executed.
 """
 
 from dataclasses import replace

@@ -1,9 +1,7 @@
 """The pages of a bloc that scores by its table: three sheets, why units are placed, files read.
 
 The tests start from the cases of tests/seed-data.md, where the round `2023.noi-chinh` is being scored by a table and
-the round `2024.vhxh` is being scored. The acts of ``recording_visitor`` are only recorded, not executed. Among the
-logins, `pho-khoi` is the bloc's leader in 2024, `so-noi-vu` is the standing body, `kiem-toan` is the auditor, and
-`so-y-te` is a unit.
+the round `2024.vhxh` is being scored. The acts of ``recording_visitor`` are only recorded, not executed.
 """
 
 from dataclasses import replace

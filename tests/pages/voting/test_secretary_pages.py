@@ -1,8 +1,7 @@
 """What the council's secretary and members are told about several sittings.
 
 The tests start from the cases of tests/seed-data.md, where the sitting `s-0` is concluded, the sitting `s-1` is voting,
-and the sittings `s-3` to `s-6` vote item by item. Among the logins, `thu-ky` is the council's secretary and
-`uy-vien-01` is the council's chair.
+and the sittings `s-3` to `s-6` vote item by item.
 """
 
 from dataclasses import replace

@@ -2,8 +2,7 @@
 
 The tests start from the cases of tests/seed-data.md, where the nomination of `so-lao-dong` awaits the council, the
 sitting `s-0` is concluded, the sitting `s-1` is voting, the sitting `s-2` is tied, and the sittings `s-3` to `s-6` vote
-item by item. The acts of ``recording_visitor`` are only recorded, not executed. Among the logins, `thu-ky` is the
-council's secretary and `so-noi-vu` is the standing body.
+item by item. The acts of ``recording_visitor`` are only recorded, not executed.
 """
 
 import re

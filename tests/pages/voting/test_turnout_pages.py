@@ -1,9 +1,7 @@
 """Every view of a ballot shows who is awaited, and none shows a choice before the count.
 
 The tests start from the cases of tests/seed-data.md, where the round `2024.kinh-te` is voting, the sitting `s-1` is
-voting, and the sittings `s-3` to `s-6` vote item by item. Among the logins, `thu-ky` is the council's secretary,
-`kiem-toan` is the auditor, `truong-khoi` is the bloc's leader in 2023, and `so-cong-thuong` and `so-xay-dung` are
-units.
+voting, and the sittings `s-3` to `s-6` vote item by item.
 """
 
 import json

@@ -1,8 +1,7 @@
 """Whoever leads a bloc reads why it votes again, on whom, and has the form for it.
 
 The tests start from the cases of tests/seed-data.md, where the round `2023.vhxh` is reported and the round
-`2024.kinh-te` is voting. The acts of ``recording_visitor`` are only recorded, not executed. Among the logins,
-`so-noi-vu` is the standing body and `so-giao-duc` and `so-khoa-hoc` are units.
+`2024.kinh-te` is voting. The acts of ``recording_visitor`` are only recorded, not executed.
 """
 
 from dataclasses import replace

@@ -1,7 +1,7 @@
 """Dossiers from the public-service portal, and the progress that is reported to it.
 
-``anonymous_client`` and ``service`` belong to one shared service with Temporal. Among the logins, `so-noi-vu` is the
-standing body and `so-y-te` and `so-cong-thuong` are units.
+``anonymous_client`` and ``service`` belong to one shared service with Temporal. The logins are those of
+tests/seed-data.md.
 """
 
 import asyncio

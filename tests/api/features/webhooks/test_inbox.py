@@ -1,7 +1,6 @@
 """Service accounts, and the events that other systems send through them.
 
-``service`` is a shared service with Temporal and the people of tests/seed-data.md. Among the logins, `so-noi-vu` is the
-standing body, `quan-tri` is the administrator, and `so-y-te` and `so-tu-phap` are units.
+``service`` is a shared service with Temporal and the people of tests/seed-data.md.
 """
 
 from collections.abc import AsyncIterator

@@ -1,7 +1,6 @@
 """Exemplary models by page and by API: who is shown, what counts, and what goes with the award.
 
-The tests start from the cases of tests/seed-data.md, where the round `2023.noi-chinh` is being scored by a table. Among
-the logins, `so-noi-vu` is the standing body, `van-thu` is the records clerk, and `ban-dan-toc` and `so-y-te` are units.
+The tests start from the cases of tests/seed-data.md, where the round `2023.noi-chinh` is being scored by a table.
 """
 
 import json

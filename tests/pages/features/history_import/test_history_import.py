@@ -1,7 +1,7 @@
 """Earlier awards are previewed, imported, used and undone, by page and API.
 
-Each test has a province without awards, and ``importer`` acts as its standing body. Among the logins, `so-noi-vu` is
-the standing body, `kiem-toan` is the auditor, and `so-y-te` is a unit.
+Each test has a province without awards, and ``importer`` acts as its standing body. The logins are those of
+tests/seed-data.md.
 
 Words of the lists. Quyết định, QĐ: decision; UBND: People's Committee; LĐTT: advanced worker; Bằng khen, BK:
 certificate of merit; Sở Y tế: Department of Health.

@@ -1,7 +1,7 @@
 """The preview of earlier awards: what it remembers, long lists, and reading an imported file again.
 
-Each test has a province without awards, and ``importer`` acts as its standing body. Among the logins, `so-noi-vu` is
-the standing body and `so-y-te` and `so-tai-chinh` are units.
+Each test has a province without awards, and ``importer`` acts as its standing body. The logins are those of
+tests/seed-data.md.
 
 Words of the lists. Họ (và) tên: name; Năm: year; Danh hiệu: award; Đơn vị: unit; Ngày sinh: date of birth; Quyết định,
 QĐ: decision; LĐTT: advanced worker; Bằng khen, BK: certificate of merit; Giấy khen, GK: letter of praise; Sở Y tế:

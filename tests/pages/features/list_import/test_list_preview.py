@@ -1,7 +1,6 @@
 """A list's preview is corrected on the page or through the API, with the same result.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `quan-tri` is the administrator and `so-y-te` is
-a unit.
+The tests start from the cases of tests/seed-data.md.
 
 Words of the lists. Họ (và) tên: name; STT: row number; Năm: year; Hình thức: form of award; Thành tích: achievement;
 Chức vụ: post; Đơn vị: unit; Ngày sinh: date of birth; UBND: People's Committee; Bằng khen, BK: certificate of merit;

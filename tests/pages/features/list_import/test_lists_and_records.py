@@ -1,7 +1,6 @@
 """A list is compared with what is on record: at its preview, and again at its confirmation.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `quan-tri` is the administrator and `so-y-te`
-and `so-xay-dung` are units.
+The tests start from the cases of tests/seed-data.md.
 
 Words of the lists. Họ (và) tên: name; Năm: year; Danh hiệu: award; Hình thức: form of award; Thành tích: achievement;
 Chức vụ: post; Đơn vị: unit; Bằng khen, BK: certificate of merit; Giấy khen, GK: letter of praise; Sở Y tế: Department

@@ -1,9 +1,7 @@
 """An auditor finds what was undone, late or otherwise unusual: by page, export, API and question.
 
 The tests start from the cases of tests/seed-data.md, where the round `2023.vhxh` is reported, the decision `d-0` is
-issued as 01/QĐ-UBND, and the draft `d-1` awaits its signature. Among the logins, `kiem-toan` is the auditor,
-`so-noi-vu` is the standing body, `chu-tich` is the chairman, `truong-khoi` is the bloc's leader in 2023, `thu-ky` is
-the council's secretary, and `so-giao-duc` and `so-y-te` are units.
+issued as 01/QĐ-UBND, and the draft `d-1` awaits its signature.
 """
 
 from dataclasses import replace

@@ -1,7 +1,6 @@
 """Before the year's round a unit and the standing body see who is due for what.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body and
-`so-cong-thuong` and `so-y-te` are units.
+The tests start from the cases of tests/seed-data.md.
 """
 
 from datetime import datetime, timedelta

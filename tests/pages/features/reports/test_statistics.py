@@ -1,7 +1,6 @@
 """The statistics page: every figure links to the list that it counts, and can be exported.
 
-The tests start from the cases of tests/seed-data.md, where the decision `d-0` is issued as 01/QĐ-UBND. Among the
-logins, `so-noi-vu` is the standing body, `kiem-toan` is the auditor, and `ban-dan-toc` and `so-xay-dung` are units.
+The tests start from the cases of tests/seed-data.md, where the decision `d-0` is issued as 01/QĐ-UBND.
 """
 
 import csv

@@ -1,7 +1,6 @@
 """The ministry's yearly tables: every figure opens its cases, on paper and in a file it is the same.
 
-The tests start from the cases of tests/seed-data.md. Among the logins, `so-noi-vu` is the standing body and
-`ban-dan-toc` is a unit.
+The tests start from the cases of tests/seed-data.md.
 """
 
 import re
