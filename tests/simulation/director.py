@@ -17,7 +17,7 @@ from tests.simulation.people_forms import describe_initiative, paste_rows, write
 from tests.simulation.player import list_holders
 from tests.simulation.run import Finding, Run, Stopped
 from tests.simulation.view import Case
-from tests.simulation.world import LOSE_KEYS, Step
+from tests.simulation.world import LOSE_KEYS, TICK, Step
 
 PROPOSE = "nomination.propose"
 _UNDATED = dict.fromkeys(("achieved_from", "achieved_to", "year"))
@@ -176,6 +176,17 @@ class Director:
             await self.do(
                 "fact.confirm", f"subject:{record_id}", by="so-noi-vu", fact_id=self.find_declared("initiative")
             )
+
+    async def tick_initiative(self, nomination: str, name: str) -> None:
+        """Declare an initiative of the nominee, and let the appraiser tick it for this case."""
+        record_id = self.states[nomination].subject_id
+        await self.do("fact.declare", f"subject:{record_id}", **describe_initiative(name, self.day(-30)))
+        body = {
+            "subject_id": record_id,
+            "fact_id": self.find_declared("initiative"),
+            "nomination_id": id_of(nomination),
+        }
+        await self.send(Step(0, self._run.now, "so-noi-vu", TICK, "an initiative is ticked", body))
 
     def find_declared(self, kind: str) -> str:
         return next(one.id for one in self._run.view.read_facts() if (one.kind, one.standing) == (kind, "declared"))

@@ -118,6 +118,35 @@ async def changing_bloc(d: Director) -> None:
     await d.vote(UNITS[1:2])
 
 
+async def lead_changes_twice(d: Director) -> None:
+    """Corrected scores take the lead from an endorsed unit, and then from its successor, which is under appraisal."""
+    year = await d.do("round.open_round", year=2025)
+    for unit in UNITS:
+        await d.do("round.submit_self_score", year, by=unit)
+    scores = [{"unit_id": unit, "score": str(95 - place), "reason": "Chấm lại."} for place, unit in enumerate(UNITS)]
+    await d.do("round.adopt_scores", year, finals=scores)
+    for unit in UNITS[:3]:
+        await d.propose(unit, FLAG, "merit", round_id=id_of(year), allowance_reason="Vượt chỉ tiêu.")
+    await d.do("round.open_ballot", year)
+    await d.vote(UNITS)
+    await d.do(
+        "round.adopt_scores", year, by="so-noi-vu", finals=[{"unit_id": UNITS[1], "score": "98"}], reason="Gõ nhầm."
+    )
+    await d.do("round.open_ballot", year)
+    await d.vote(UNITS)
+    await d.do("round.report_round", year)
+    await d.do(
+        "round.adopt_scores", year, by="so-noi-vu", finals=[{"unit_id": UNITS[2], "score": "99"}], reason="Gõ nhầm."
+    )
+
+
+async def ticked_initiative(d: Director) -> None:
+    """The appraiser's tick lapses when the passed case is withdrawn, and counts again when that is undone."""
+    case = await d.propose(UNITS[0], FIGHTER, "merit")
+    await d.tick_initiative(case, INITIATIVES[0])
+    await d.do_all(case, "pass_appraisal", "withdraw", "take_back")
+
+
 async def changing_council(d: Director) -> None:
     """A member is replaced after the convening, and the sitting moves to a day, to another, and back."""
     *staying, leaves = MEMBERS
@@ -485,6 +514,8 @@ OPENINGS = (
     years_of_a_movement,
     shared_initiatives,
     changing_bloc,
+    lead_changes_twice,
+    ticked_initiative,
     changing_council,
     advice_to_proposers,
     advice_to_signers,
