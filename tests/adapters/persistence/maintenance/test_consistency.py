@@ -367,7 +367,10 @@ def test_a_case_that_waits_for_a_sitting_which_dropped_it_is_listed(awards):
     execute_statement(awards, delete(TaskRow).filter_by(subject=CASE))
     assert summarise_violations(awards) == []
     awards.rewrite(sitting.chain, agenda=())
-    assert summarise_violations(awards) == [(Invariant.NO_DEAD_END, CASE, remedies.RESEND)]
+    assert summarise_violations(awards) == [
+        (Invariant.NO_DEAD_END, sitting.chain, remedies.REPAIR_DATA),  # an empty sitting lacks its task to cancel it
+        (Invariant.NO_DEAD_END, CASE, remedies.RESEND),
+    ]
 
 
 def test_lost_tasks_are_written_again(awards):
