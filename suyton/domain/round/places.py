@@ -10,6 +10,7 @@ from suyton.domain.ballot.ties import OPEN_TIE_RESULTS
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.bloc_round import BallotKind, BlocRound, CountedBallot
+from suyton.domain.round.procedure import RoundStage
 
 
 class PlaceCause(StrEnum):
@@ -64,7 +65,7 @@ _CAUSE_BY_KIND = {
 
 
 def list_places(round_: BlocRound, nominations: Iterable[Nomination] = ()) -> tuple[Place, ...]:
-    """List every counted candidate with its present result and the cause of it.
+    """List every counted candidate with its present result and the cause of it, except winners who stand again.
 
     A round is not told of a withdrawal after its result, so pass its ``nominations`` where they are at hand.
     """
@@ -91,7 +92,17 @@ def list_places(round_: BlocRound, nominations: Iterable[Nomination] = ()) -> tu
             return PlaceCause.SCORES
         return _CAUSE_BY_KIND[ballot.kind]
 
-    return tuple(Place(line, left.get(line.nomination_id) or explain(line)) for line in result.lines)
+    again = _list_ids_awaiting_fresh_count(round_)
+    lines = (one for one in result.lines if one.result is not LineResult.CARRIED or one.nomination_id not in again)
+    return tuple(Place(line, left.get(line.nomination_id) or explain(line)) for line in lines)
+
+
+def _list_ids_awaiting_fresh_count(round_: BlocRound) -> list[str]:
+    """List the candidates of a fresh ballot that is open or void. The tally still has their earlier lines."""
+    ballot = round_.second
+    if ballot and ballot.is_fresh and (ballot.void or round_.stage is RoundStage.BALLOTING):
+        return [one.nomination_id for one in ballot.slate]
+    return []
 
 
 def count_free_places(round_: BlocRound, places: Iterable[Place]) -> dict[str, int]:

@@ -153,6 +153,22 @@ def test_a_held_leader_gets_its_place_back_when_the_correction_is_corrected():
     assert (list_endorsed(bloc), bloc.stages(false_leader)) == ([B], (S.IN_APPRAISAL,))
 
 
+def test_a_winner_that_lost_and_regained_the_lead_is_not_endorsed_until_a_fresh_ballot_counts():
+    bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
+    winner = bloc.propose(B)
+    bloc.open()
+    bloc.vote()
+    bloc.correct(C, score=98)
+    bloc.correct(C, score=89)
+    bloc.open()
+    assert list_endorsed(bloc) == []
+    bloc.vote(papers=1)  # too few for the quorum
+    assert (list_endorsed(bloc), bloc.stages(winner)) == ([], (S.AWAITING_FRESH_BALLOT,))
+    bloc.open()
+    bloc.vote()
+    assert (list_endorsed(bloc), bloc.stages(winner)) == ([B], (S.ACCLAIMED,))
+
+
 def test_a_ballot_opens_only_on_the_candidates_that_the_request_names():
     bloc = BlocAtWork(scores={A: 90, B: 94, C: 89, D: 80})
     seen, unseen = bloc.propose(A, MERIT), bloc.propose(C, MERIT)
