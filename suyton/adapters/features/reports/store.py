@@ -320,6 +320,7 @@ def _count_open_cases_by_age(session: Session, filters: NominationFilter, now: d
         )
         .where(*build_nomination_conditions(under_way, row))
         .group_by(row.stage)
+        .order_by(row.stage)
     )
     return [OpenCases(*found) for found in session.execute(counted)]
 
