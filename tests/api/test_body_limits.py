@@ -112,15 +112,18 @@ UNFINISHED = (
 
 
 async def answer_to_a_part(address: str, path: str, kind: str, *pieces: bytes) -> str:
-    """Promise 100,000 bytes, send these a second apart, and wait until the service hangs up."""
+    """Promise 100,000 bytes, send these a second apart until the service answers, and wait until it hangs up."""
     place = urlsplit(address)
     reader, writer = await asyncio.open_connection(place.hostname, place.port)
     head = (f"POST {path} HTTP/1.1", f"Host: {place.netloc}", f"Content-Type: {kind}", "Content-Length: 100000")
     writer.write("\r\n".join([*head, "", ""]).encode())
+    status_line = asyncio.create_task(reader.readline())
     for piece in pieces:
         writer.write(piece)
-        await asyncio.sleep(1)
-    answer = await reader.read()
+        await asyncio.wait([status_line], timeout=1)
+        if status_line.done():
+            break
+    answer = await status_line + await reader.read()
     writer.close()
     return answer.decode()
 
@@ -148,8 +151,10 @@ async def test_a_client_that_disconnects_while_sending_is_not_a_server_error(ser
 
 
 async def test_a_trickle_is_cut_off_but_a_slow_connection_is_read_to_the_end(server_url):
-    trickle = [b"x"] * 5
-    assert (await answer_to_a_part(server_url, *UNFINISHED[0], *trickle)).startswith("HTTP/1.1 408 ")
+    trickle = [b"x"] * 60
+    async with asyncio.timeout(30):
+        answer = await answer_to_a_part(server_url, *UNFINISHED[0], *trickle)
+    assert answer.startswith("HTTP/1.1 408 ")
     slow = [b"x" * 20_000] * 5
     assert len(slow) > GRACE
     async with asyncio.timeout(30):
