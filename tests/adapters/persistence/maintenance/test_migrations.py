@@ -26,7 +26,7 @@ from suyton.adapters.persistence.tables import Base
 from suyton.adapters.persistence.tables.base import get_type_adapter
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.messages import MessageRow
-from suyton.domain.audit_exceptions import EXCEPTION_RULES
+from suyton.domain.audit_exceptions import DECLARED_DEPARTURES, EXCEPTION_RULES
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.identity import build_name_key
@@ -41,6 +41,7 @@ ONLY_POSTGRESQL = (
     "ix_nominations_stood_under_way",
     "ix_audit_entries_departures",
     "ix_audit_entries_more_departures",
+    "ix_audit_entries_own_unit_departures",
     "ix_audit_entries_case_year",
     "ix_nominations_late",
     "ix_nominations_gone_wrong",
@@ -226,6 +227,7 @@ def test_migrating_mends_the_name_key_of_a_record_that_an_old_worker_added(datab
 @needs_postgresql
 def test_every_fact_that_makes_an_exception_has_an_index(postgres_url):
     facts = [fact for rule in EXCEPTION_RULES.values() for fact in rule.facts]
+    facts += [one.fact for _, one in DECLARED_DEPARTURES if one.fact and not (one.values or one.is_listed_with_case)]
     with Database.connect(postgres_url) as database, database.engine.begin() as connection:
         connection.exec_driver_sql("SET LOCAL enable_seqscan = off")
         for fact in facts:
