@@ -18,7 +18,7 @@ from api.schemas.people import ProgramSignIn
 from api.schemas.request_bodies import Proposal
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
-from api.web.invalid_requests import TWO_VALUES_MESSAGE, build_validation_error
+from api.web.invalid_requests import NOT_AN_OBJECT_MESSAGE, TWO_VALUES_MESSAGE, build_validation_error
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import JsonRoute
 from api.web.utf8_forms import open_utf8_form
@@ -60,11 +60,21 @@ def parse_form_as_model(model: type[ModelT], form: FormData) -> ModelT:
         raise RequestValidationError(errors) from None
 
 
+async def reject_json_sent_as_form(request: Request) -> None:
+    """Ask for the JSON content type if the body is a JSON object, which `curl -d` labels as a form."""
+    if request.headers["content-type"].startswith("multipart/"):
+        return
+    body = (await request.body()).strip()
+    if body.startswith(b"{") and body.endswith(b"}"):
+        raise build_validation_error(NOT_AN_OBJECT_MESSAGE, "body")
+
+
 @router.post("/tokens", name="token_alone")
 async def issue_api_token_as_plain_text(
     request: Request, response: Response, container: AppContainer
 ) -> PlainTextResponse:
     """Issue a token as plain text, for a shell variable."""
+    await reject_json_sent_as_form(request)
     async with open_utf8_form(request) as form:
         body = parse_form_as_model(ProgramSignIn, form)
     issued = await issue_api_token(body, request, response, container)
@@ -86,6 +96,7 @@ async def propose_with_uploads(
     request: Request, caller: SignedIn, key: IdempotencyKey, response: Response, container: AppContainer
 ) -> Receipt:
     """Propose a nomination with uploads. Each file's field name is its kind of paper."""
+    await reject_json_sent_as_form(request)
     async with open_utf8_form(request, MAX_FILES) as form:
         proposal = parse_form_as_model(Proposal, form)
         request.state.form_fields = [(name, one) for name, one in form.multi_items() if isinstance(one, str)]

@@ -16,7 +16,8 @@ MAX_NAMED_FIELDS = 20
 MAX_NAME_LENGTH = 200
 
 BROKEN_JSON_MESSAGE = "JSON decode error"
-UNPARSED_BODY_MESSAGES = (BROKEN_JSON_MESSAGE, "Input should be a valid dictionary")
+NOT_AN_OBJECT_MESSAGE = "Input should be a valid dictionary"
+UNPARSED_BODY_MESSAGES = (BROKEN_JSON_MESSAGE, NOT_AN_OBJECT_MESSAGE)
 """FastAPI's messages for a body that is not JSON or lacks the JSON content type."""
 
 ONE_OF_MESSAGE = re.compile(r"give either (?P<first>\w+) or (?P<second>\w+)")

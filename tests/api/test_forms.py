@@ -56,3 +56,21 @@ async def test_a_file_input_that_a_browser_leaves_empty_is_left_out(unit):
     headers = unit.headers | {"Idempotency-Key": make_unique_key(), "Content-Type": "multipart/form-data; boundary=x"}
     answer = await unit.client.post(f"{API}/nominations", content=f"{body}--x--\r\n", headers=headers)
     assert read_problem(answer) == (422, "dossier_incomplete")
+
+
+@pytest.mark.parametrize("path", ["/tokens", "/nominations", "/rounds", "/nominations/any/withdrawal"])
+@pytest.mark.parametrize(
+    "content_type", [URL_ENCODED, {"Content-Type": "text/plain"}, {}], ids=["curl", "fetch", "no header"]
+)
+async def test_json_without_its_content_type_is_told_so(unit, path, content_type):
+    headers = unit.headers | content_type | {"Idempotency-Key": make_unique_key()}
+    answer = await unit.client.post(API + path, content='{"login": "so-y-te", "password": "hush=1"}\n', headers=headers)
+    assert read_problem(answer) == (422, "request_invalid")
+    assert "Content-Type: application/json" in answer.json()["detail"]
+    assert "hush" not in answer.text
+
+
+async def test_the_sign_in_that_takes_only_a_form_does_not_ask_for_json(client_without_temporal):
+    answer = await client_without_temporal.post(f"{API}/tokens/oauth2", content="{}", headers=URL_ENCODED)
+    assert read_problem(answer) == (422, "request_invalid")
+    assert "JSON" not in answer.json()["detail"]
