@@ -31,7 +31,7 @@ async def test_swagger_ui_lists_the_ordinary_route_first_and_then_every_operatio
     shown = [
         [one["operationId"] for one in list_operations(route) if tag["name"] in one["tags"]] for tag in route["tags"]
     ]
-    assert shown == [[name for name, _ in steps] for steps in ROUTE_SECTIONS.values()]
+    assert shown == [[step.operation_id for step in steps] for steps in ROUTE_SECTIONS.values()]
     assert {"nominations-list", "nominations-overview", "events-list"} <= {one for some in shown for one in some}
     published = (await client_without_temporal.get("/openapi.json", follow_redirects=True)).json()
     assert every["paths"].keys() == published["paths"].keys()
@@ -114,6 +114,9 @@ async def test_a_developer_signs_in_proposes_and_reads_the_summary_without_a_net
         await page.locator(".btn-done").first.click()
 
         proposal = await open_operation(page, "nominations-propose")
+        # A sudden achievement needs no round in the shared service.
+        await proposal.locator("[data-property-name=kind] select").select_option("sudden")
+        await proposal.locator("[data-property-name=achievement] [type=text]").fill("Cứu dân trong trận lũ")
         for kind in EXAMPLE_PAPERS:
             field = proposal.locator(f"[data-property-name={kind}] [type=file]")
             await field.set_input_files(ROOT / "docs" / "dossier" / f"{kind}.pdf")
