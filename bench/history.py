@@ -12,12 +12,12 @@ import httpx
 from sqlalchemy import event
 
 from api.app import create_app
+from api.services.startup import load_and_store_rulebooks
 from bench.measuring import MACHINE, row, temporary_home
 from bench.pages import NO_ENGINE, settings_without_temporal
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.temporal.connection import connect
-from suyton.cli.production import load_and_store_rulebooks
 from suyton.demo.earlier_years import YEARS, format_history_as_csv, invent_history
 from suyton.demo.province import load_province_file
 from suyton.settings import Settings

@@ -2,7 +2,6 @@
 
 import asyncio
 import gc
-import logging
 import socket
 from collections.abc import Callable, Mapping
 from functools import partial
@@ -10,25 +9,17 @@ from functools import partial
 import click
 import uvicorn
 import uvloop
-from fastapi import FastAPI
 
-from api.app import create_app, warm_up
-from suyton.adapters.documents.configured import build_document_store
-from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
+from api.app import warm_up
+from api.configured import build_app, connect_database
 from suyton.adapters.monitoring.logs import configure_logging
-from suyton.adapters.monitoring.monitor import Monitor, monitor_process
+from suyton.adapters.monitoring.monitor import monitor_process
 from suyton.adapters.outages import retry_during_outages
 from suyton.adapters.payloads.keys import PayloadKeys, read_payload_keys
-from suyton.adapters.persistence.database import Database
-from suyton.adapters.temporal.connection import connect_from_settings
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.cli.base import command, exit_on_errors
-from suyton.cli.production import build_first_run_message, load_and_store_rulebooks
+from suyton.cli.base import command, exit_on_errors, get_console_language
 from suyton.process import KEEP_ALIVE_SECONDS, CannotStart
 from suyton.settings import Settings, SettingsFault
-from suyton.transparency.configured import load_log_key_and_witnesses
-
-log = logging.getLogger("suyton")
 
 
 @command
@@ -36,23 +27,19 @@ log = logging.getLogger("suyton")
 @exit_on_errors(SettingsFault)
 @exit_on_errors(CannotStart, DataFileFault, status=1)
 def run_api(environ: Mapping[str, str]) -> None:
-    settings = Settings.read(environ)
+    settings = Settings.read_at_startup(environ)
     configure_logging(settings.log_level, log_format=settings.log_format)
     uvloop.run(_serve_api(settings, read_payload_keys(settings)))
 
 
 async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
     with (
-        Database.connect(
-            settings.database_url,
-            log_keys=load_log_key_and_witnesses(settings),
-            connections=settings.database_connections,
-            wait_seconds=settings.database_wait_seconds,
-        ) as database,
+        connect_database(settings) as database,
         monitor_process(database, settings.metrics_address, settings.traces_url) as monitor,
     ):
-        app = await retry_during_outages(partial(_build_api, settings, keys, database, monitor))
-        monitor.trace_requests(app)
+        app = await retry_during_outages(
+            partial(build_app, settings, keys, database, monitor, language=get_console_language())
+        )
         gc.freeze()  # objects created at startup are permanent, so the collector can skip them
         config = uvicorn.Config(
             app,
@@ -64,23 +51,6 @@ async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
             forwarded_allow_ips=settings.trusted_proxies,
         )
         await asyncio.gather(ProductionServer(config, app.state.container.close_streams).serve(), warm_up(app))
-
-
-async def _build_api(settings: Settings, keys: PayloadKeys | None, database: Database, monitor: Monitor) -> FastAPI:
-    rulebooks = await asyncio.to_thread(load_and_store_rulebooks, settings, database)
-    if begin := await asyncio.to_thread(build_first_run_message, database, settings.public_url):
-        log.warning(begin)
-    client = await connect_from_settings(
-        settings, keys, rules=database.rulebooks, lazy=True, runtime=monitor.runtime, interceptors=monitor.interceptors
-    )
-    paperwork = build_decision_pdf_adapters(
-        settings,
-        build_document_store(settings),
-        database.province_settings.find_province_and_settings,
-        database.province_settings.list_uploaded_files,
-        database.revocations,
-    )
-    return create_app(settings, database=database, paperwork=paperwork, rulebooks=rulebooks, client=client)
 
 
 class ProductionServer(uvicorn.Server):

@@ -1,6 +1,5 @@
 """``suyton access`` and ``province``, the check of the audit log, and what commands on a database share."""
 
-import logging
 import sys
 import traceback
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -10,7 +9,6 @@ from functools import partial
 from pathlib import Path
 
 import click
-from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.offices import IssuingOffices, read_office_file, render_sample_papers
@@ -20,7 +18,6 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.page_check import check_pages_readable
 from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.cli.base import (
     CommandGroup,
@@ -38,7 +35,6 @@ from suyton.cli.terminal import format_refusal
 from suyton.demo import province
 from suyton.demo.province_file import ProvinceFile, read_province_file
 from suyton.domain.authority import SYSTEM_ACTOR, Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DomainError, StoreUnavailable
 from suyton.domain.person import RenewAccess
 from suyton.ports import DocumentStore
@@ -46,9 +42,7 @@ from suyton.process import CannotStart
 from suyton.settings import DatabaseSettings, SettingsFault, StoreSettings
 from suyton.transparency.notes import Checkpoint
 from suyton.transparency.tree import ProofFault
-from suyton.wording import Language, Wording
-
-log = logging.getLogger("suyton")
+from suyton.wording import Wording
 
 province_group = CommandGroup()
 
@@ -231,28 +225,3 @@ def _test_render_office_papers(settings: DatabaseSettings, province_id: str) -> 
     except DomainError as refusal:
         file = f"offices/{province_id}.toml"
         raise DataFileFault(file, "(file)", format_refusal(refusal), "printable text") from refusal
-
-
-def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> ArchivedRulebooks:
-    """Load the rule packs with the province's overlay, and store them. Raises CannotStart."""
-    packs = RulePacks.load(overlay=settings.province_overlay)
-    try:
-        rulebooks = archive_rulebooks(packs, database.rulebooks)
-        for province in database.case_queries.list_provinces():
-            in_force, today = rulebooks.in_force(province.id), datetime.now(HANOI).date()
-            for rule, why in in_force.list_rejected_rules(today).items():
-                log.warning("rules.left_out %s %s: %s", province.id, rule.key.removesuffix("@"), why)
-            for conflict in in_force.list_conflicts(today):
-                log.warning("rules.conflict %s: %s", province.id, conflict)
-        return rulebooks
-    except SQLAlchemyError as error:
-        raise CannotStart(describe_operator_error(error, get_console_language()) or str(error)) from error
-
-
-def build_first_run_message(database: Database, public_url: str, language: Language = "en") -> str:
-    """Return the first-run message with its sign-up link; empty once a province exists."""
-    link = database.credentials.get_or_create_first_admin_link(datetime.now(UTC))
-    if link is None:
-        return ""
-    url = f"{public_url}/join/{link.code}"
-    return Wording.load().format_message(language, "console.no_province", address=url)

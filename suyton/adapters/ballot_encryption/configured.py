@@ -4,7 +4,7 @@ import os
 import secrets
 
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
-from suyton.settings import Settings, SettingsFault
+from suyton.settings import MISSING_BALLOT_KEYS_MESSAGE, Settings, SettingsFault
 
 
 class BallotKeysFault(SettingsFault):
@@ -15,10 +15,7 @@ def build_ballot_key_store(settings: Settings) -> FolderKeys:
     """Return a worker's key store; raise BallotKeysFault if its folder is unset, read-only or lacks hard links."""
     folder = settings.ballot_keys_dir
     if folder is None:
-        raise BallotKeysFault(
-            "SUYTON_BALLOT_KEYS_DIR is missing: a worker keeps the keys of open ballots there. "
-            "Set it to a folder that every worker shares, outside every backup."
-        )
+        raise BallotKeysFault(MISSING_BALLOT_KEYS_MESSAGE)
     try:
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         probe, link = (folder / f".{secrets.token_hex(8)}.{end}" for end in ("new", "link"))

@@ -1,0 +1,96 @@
+"""`python worker.py` and `uvicorn api.main:app` tell a developer what they need."""
+
+import asyncio
+import os
+import re
+import subprocess
+import sys
+
+import pytest
+
+import worker
+from suyton.__main__ import run
+from suyton.process import CannotStart
+from suyton.settings import SettingsFault
+from tests.architecture.source import ROOT
+from tests.cli.environment import REQUIRED_SETTINGS
+
+IMPORT_AND_PRINT_CONNECTIONS = """
+import gc, sys
+from temporalio.service import ServiceClient
+gc.disable()
+ServiceClient.connect = None  # its sockets are native code, which raises no audit event
+sys.addaudithook(lambda event, _: event in {"socket.connect", "sqlite3.connect"} and print(event))
+import api.main
+"""
+
+
+@pytest.fixture(autouse=True)
+def no_settings(monkeypatch):
+    for name in [name for name in os.environ if name.startswith("SUYTON_")]:
+        monkeypatch.delenv(name)
+
+
+@pytest.fixture
+def unreachable_database(monkeypatch, tmp_path):
+    monkeypatch.setenv("SUYTON_DATABASE_URL", f"sqlite:///{tmp_path}/missing/suyton.db")
+    monkeypatch.setenv("SUYTON_TEMPORAL_ADDRESS", "127.0.0.1:1")
+    monkeypatch.setenv("SUYTON_STORE_DIR", str(tmp_path / "documents"))
+
+
+def find_missing_settings(message):
+    return set(re.findall(r"(\w+) is missing", message))
+
+
+async def start_development_app():
+    from api.main import app
+
+    async with asyncio.timeout(30), app.router.lifespan_context(app):
+        pass
+
+
+def test_a_worker_without_settings_names_them_all_and_make_run(capsys):
+    assert worker.work({}) == 2
+    message = capsys.readouterr().err
+    assert find_missing_settings(message) == {*REQUIRED_SETTINGS, "SUYTON_BALLOT_KEYS_DIR"}
+    assert "`make run`" in message
+
+
+def test_the_api_command_without_settings_names_them_all_and_make_run(capsys):
+    assert run(["api"], environ={}) == 2
+    message = capsys.readouterr().err
+    assert find_missing_settings(message) == set(REQUIRED_SETTINGS)
+    assert "`make run`" in message
+
+
+async def test_the_development_app_without_settings_names_them_all_and_make_run():
+    with pytest.raises(SettingsFault, match="`make run`") as refusal:
+        await start_development_app()
+    assert find_missing_settings(str(refusal.value)) == set(REQUIRED_SETTINGS)
+
+
+def test_an_operator_who_has_a_database_is_not_sent_to_the_demonstration(capsys):
+    assert worker.work(REQUIRED_SETTINGS) == 2
+    assert "make run" not in capsys.readouterr().err
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("unreachable_database")
+async def test_the_development_app_does_not_wait_for_its_database(monkeypatch):
+    monkeypatch.setattr("api.main._configure_logs", lambda _: None)
+    with pytest.raises(CannotStart):
+        await start_development_app()
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("unreachable_database")
+def test_importing_the_development_app_connects_to_nothing():
+    assert subprocess.check_output([sys.executable, "-c", IMPORT_AND_PRINT_CONNECTIONS], cwd=ROOT) == b""
+
+
+@pytest.mark.slow
+def test_the_workers_help_names_its_settings_and_make_run():
+    help_text = subprocess.check_output([sys.executable, "worker.py", "--help"], cwd=ROOT, text=True)
+    assert help_text.startswith("usage: worker.py")
+    assert set(re.findall(r"SUYTON_\w+", help_text)) == {*REQUIRED_SETTINGS, "SUYTON_BALLOT_KEYS_DIR"}
+    assert "`make run`" in help_text
