@@ -19,7 +19,13 @@ async def notified_with_each_act(office: Office) -> None:
     await office.put_on_agenda(nomination)
     await office.recommend_in_council(nomination)
     await office.grant_award(nomination)
-    expected = {"ballot_opened": 1, "vote_counted": 1, "nomination_returned": 1, "nomination_awarded": 1}
+    expected = {
+        "invited_to_propose": 1,  # the unit leads its bloc, and has not proposed itself for the flag
+        "ballot_opened": 1,
+        "vote_counted": 1,
+        "nomination_returned": 1,
+        "nomination_awarded": 1,
+    }
     assert await office.count_notices(unit) == expected
     assert await office.count_notices(office.members[0]) == {"sitting_convened": 1, "vote_counted": 1}
     await office.wait_for_workflow_end(nomination)

@@ -9,6 +9,7 @@ from api.services.acts.openings import CaseOpener
 from api.services.acts.paper_entries import attach_scan_and_print_version, dry_run_paper_issue_or_correction
 from api.services.acts.round_facts import add_round_facts
 from api.services.acts.signing import SigningActs
+from api.services.acts.sitting_facts import SittingVote, add_sitting_facts
 from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
 from api.services.queries.retention import get_retention_end_date
@@ -19,7 +20,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
-from suyton.domain.calendar import start_of_day, to_local_date
+from suyton.domain.calendar import to_local_date
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.requests import (
@@ -47,7 +48,6 @@ from suyton.domain.nomination.requests import (
     ReturnForSupplement,
     SetDayOfReceipt,
 )
-from suyton.domain.nomination.vote_order import VOTE_ORDER_TAGS, find_earliest_council_day
 from suyton.domain.person import PersonStage
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound
@@ -211,21 +211,10 @@ class RequestEnricher:
         for award_id in request.award_ids:
             check_award_open_to_unit(rulebook.award(award_id), unit, name)
 
-    def _enrich_sitting_request(
-        self, act: SentAct, request: RecordStandIn | RecordPresence | EnterPaperCount | ConfirmPaperCount
-    ) -> Request[Any]:
+    def _enrich_sitting_request(self, act: SentAct, request: RecordStandIn | SittingVote) -> Request[Any]:
         if isinstance(request, RecordStandIn):
             return self._add_stand_in_name(act, request)
-        agenda = self.database.case_queries.find_nominations_by_id(
-            [one.nomination_id for one in self.sender.load_case(act).agenda]
-        )
-        if isinstance(request, EnterPaperCount | ConfirmPaperCount) and agenda:
-            entries = self.database.case_queries.map_entries_by_chain(
-                [one.chain for one in agenda.values()], VOTE_ORDER_TAGS
-            )
-            first = max(find_earliest_council_day(one, entries.get(one.chain, ())) for one in agenda.values())
-            request = replace(request, earliest=start_of_day(first.day), earliest_cause=first.cause)
-        return replace(request, places_left=self.database.allowances.count_places_for_council([*agenda.values()]))
+        return add_sitting_facts(self.database, self.sender.load_case(act), request)
 
     def _add_stand_in_name(self, act: SentAct, request: RecordStandIn) -> RecordStandIn:
         sitting, now = self.sender.load_case(act), datetime.now(UTC)
