@@ -13,10 +13,11 @@ parser.add_argument("time", type=datetime.fromisoformat)
 parser.add_argument("program")
 parser.add_argument("arguments", nargs=argparse.REMAINDER)
 options = parser.parse_args()
-offset = options.time.replace(tzinfo=options.time.tzinfo or HANOI).timestamp() - time.time()
+real_time = time.time() - int(os.environ.get("TEST_CLOCK_OFFSET", "0"))  # this process may have a moved clock too
+offset = options.time.replace(tzinfo=options.time.tzinfo or HANOI).timestamp() - real_time
 path = os.pathsep.join(filter(None, (str(Path(__file__).parent), os.environ.get("PYTHONPATH"))))
 environ = os.environ | {"PYTHONPATH": path, "TEST_CLOCK_OFFSET": str(round(offset))}
-environ["TEST_CLOCK_MOVED_AT_NS"] = str(time.time_ns())
+environ["TEST_CLOCK_MOVED_AT_NS"] = str(int(real_time * 10**9))
 # time_machine is also a pytest plugin, and pytest warns that it was imported early.
 environ["PYTEST_ADDOPTS"] = environ.get("PYTEST_ADDOPTS", "") + " -W ignore::pytest.PytestAssertRewriteWarning"
 os.execvpe(options.program, [options.program, *options.arguments], environ)

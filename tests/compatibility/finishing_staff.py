@@ -20,6 +20,11 @@ def open_fresh_ballot(staff, login, task):
     staff.perform_act(login, f"/rounds/{round_id}/ballot", {"closes_at": format_time_from_now(DAY)})
 
 
+def confirm_paper_count(staff, login, task):
+    count = staff.fetch_case(task["subject"])["paper_counts"][-1]
+    staff.perform_act(login, f"{build_task_case_path(task)}/paper-counts/{count['ballot_id']}/confirmation")
+
+
 def issue_or_send_back(staff, login, task):
     """Issue a decision. If midnight has parted it from the title that reduces its prize, do as the refusal advises."""
     try:
@@ -48,6 +53,7 @@ def close_hold_or_refuse(staff, login, task):
 DEMO_HANDLERS = {act: handler for handlers in TASK_HANDLERS.values() for act, handler in handlers.items()}
 HANDLERS = DEMO_HANDLERS | {
     "place_on_fresh_ballot": open_fresh_ballot,
+    "confirm_paper_count": confirm_paper_count,
     "issue": issue_or_send_back,
     "close_hold": close_hold_or_refuse,
 }

@@ -17,8 +17,10 @@ RELEASES = {
     "1.2.0": "c43c46d5",
     "1.3.0": "bf03d0b9",
     "1.4.0": "1bdef968",
+    "1.5.0": "99601d96",
 }
 """The commit of each version, oldest first. The first two both call themselves 1.0.0."""
+LAST_RELEASE = list(RELEASES)[-1]
 SNAPSHOTS = Path(__file__).with_name("releases")
 """A folder for each version, with the files that its own code recorded."""
 PATHS = ("activities", "api", "suyton", "workflows", "worker.py", "docs/recount.py", "docs/check-case-file.mjs")
