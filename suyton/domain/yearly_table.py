@@ -81,7 +81,8 @@ class TableLine:
     award_id: tuple[str, ...] = ()
     kind: tuple[CommendationKind, ...] = ()
     subject_kind: tuple[SubjectKind, ...] = ()
-    occupation: tuple[Occupation, ...] = ()
+    occupation: tuple[Occupation | None, ...] = ()
+    """None matches an honour without a recorded occupation."""
     reach: tuple[Reach, ...] = ()
     length: tuple[Length, ...] = ()
 
@@ -91,7 +92,7 @@ class TableLine:
         return not self.reach or not {Reach.PROVINCE, Reach.BLOC}.isdisjoint(self.reach)
 
     @property
-    def narrows(self) -> Mapping[str, tuple[str, ...]]:
+    def narrows(self) -> Mapping[str, tuple[str | None, ...]]:
         """The line's non-empty filters, as the accepted values by field name."""
         field_names = ("award_id", "kind", "subject_kind", "occupation", "reach", "length")
         return {name: getattr(self, name) for name in field_names if getattr(self, name)}
@@ -115,6 +116,10 @@ class YearlyTable:
     def is_about_movements(self) -> bool:
         """Whether the table counts movements rather than honours."""
         return not self.columns[0].award_id
+
+    def list_shown_rows(self, counts: CategoryCounts) -> list[TableLine]:
+        """List the ministry's rows, and the row of people without an occupation if it counts anybody."""
+        return [row for row in self.rows if None not in row.occupation or any(self.count_row_by_column(counts, row))]
 
     def count_row_by_column(self, counts: CategoryCounts, row: TableLine) -> tuple[int, ...]:
         row_counts = {category: count for category, count in counts.items() if row.matches_category(category)}

@@ -31,7 +31,7 @@ def build_yearly_table_paper(
                 "number": row.number,
                 "figures": [str(one or "") for one in table.count_row_by_column(counted, row)],
             }
-            for row in table.rows
+            for row in table.list_shown_rows(counted)
         ],
         "signer": {"post": office.standing.head, "name": office.standing.head_name},
     }

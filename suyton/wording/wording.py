@@ -83,6 +83,13 @@ class Wording:
             return sentence
         return self._get_formatter(language).vformat(sentence, (), facts)
 
+    def format_notice(self, language: Language, code: str, facts: Mapping[str, str]) -> str:
+        return self.format_message(language, f"notice.{code}", **facts)
+
+    def get_task_label(self, language: Language, act: str) -> str:
+        vocabulary = "todo" if self.has_message(language, f"todo.{act}") else "act"
+        return self.get_label(language, vocabulary, act)
+
     def translate_stored_reason(self, language: Language, text: str) -> str:
         """Translate a reason that the service itself wrote; return any other text unchanged."""
         return self._get_formatter(language).format_field(text, "retold")

@@ -82,7 +82,7 @@ def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
     headings = ["", ctx.say("page.yearly.number"), *map(ctx.get_localized_name, filled.table.columns)]
     rows = (
         (ctx.get_localized_name(row), row.number, *(one or None for one in filled.count_row_per_column(row)))
-        for row in filled.table.rows
+        for row in filled.table.list_shown_rows(filled.there)
     )
     written = list_writing.build_xlsx_bytes(filled.table.code, headings, rows)
     return build_file_response(written, XLSX_MEDIA_TYPE, f"{filled.file_name}.xlsx")

@@ -51,10 +51,6 @@ def list_warning_lines(wording: Wording, language: Language, summary: CaseSummar
         yield heading, format_unmet_conditions(wording, language, summary)
 
 
-def get_task_label(wording: Wording, language: Language, act: str) -> str:
-    return wording.get_label(language, "todo" if wording.has_message(language, f"todo.{act}") else "act", act)
-
-
 def format_status(
     wording: Wording,
     language: Language,

@@ -55,6 +55,7 @@ def _parse_report_row_or_column(section: Section, number: str) -> TableLine:
             section.raise_invalid_key(name, f"names {unknown[0]!r}", allowed)
         return tuple(map(enum_type, given))
 
+    is_without_occupation = section.has_key("without_occupation") and section.get_bool("without_occupation")
     line = TableLine(
         number,
         section.get_text("name_vi"),
@@ -62,7 +63,7 @@ def _parse_report_row_or_column(section: Section, number: str) -> TableLine:
         section.get_optional_texts("award_id"),
         parse_enum_list("kind", CommendationKind),
         parse_enum_list("subject_kind", SubjectKind),
-        parse_enum_list("occupation", Occupation),
+        (None,) if is_without_occupation else parse_enum_list("occupation", Occupation),
         parse_enum_list("reach", Reach),
         parse_enum_list("length", Length),
     )

@@ -1,7 +1,12 @@
 """Notices that tell a nominee's home unit about a nomination by another unit, and about its award."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
+from string import digits
 
+from sqlalchemy import ColumnElement, func, select
+
+from suyton.adapters.persistence.tables.audit_log import NoticeRow
+from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.authority import Role
 from suyton.domain.nomination.appraisal import build_nomination_subject
 from suyton.domain.nomination.nomination import Nomination
@@ -26,3 +31,13 @@ def build_home_unit_notices(before: NominationStage | None, step: Step[Nominatio
     key, record = f"{case.chain}:{case.revision}:{code}", build_nomination_subject(case).chain
     facts = {"name": case.honoured_name, "proposer": case.unit_name, "award": case.named_award}
     yield Notice(key, Role.UNIT_OFFICER, case.home_unit_id, record, code, step.entry.at, facts=facts)
+
+
+def is_home_unit_notice_from(proposer_ids: Collection[str]) -> ColumnElement[bool]:
+    """Match the notices to home units about these units' nominations. Only a notice's key names its nomination."""
+    key_without_code = func.replace(NoticeRow.key, ":" + NoticeRow.code, "")
+    key_without_revision = func.rtrim(key_without_code, digits)
+    key_prefixes = select("nomination:" + NominationRow.id + ":").where(
+        NominationRow.unit_id.in_(proposer_ids), NominationRow.home_unit_id != ""
+    )
+    return NoticeRow.subject.startswith("subject:") & key_without_revision.in_(key_prefixes)

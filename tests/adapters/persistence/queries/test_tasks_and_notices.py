@@ -4,9 +4,14 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
+from api.schemas.examples import MOVEMENT
 from suyton.adapters.persistence.audit.log import insert_tasks, replace_tasks
+from suyton.adapters.persistence.cases.home_unit_notices import build_home_unit_notices
+from suyton.adapters.persistence.cases.movements import build_movement_invitations
 from suyton.domain.authority import Appointment, Role
-from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.notices import NominationNotices
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.procedure import Step
 from suyton.domain.task import Task
 from suyton.ports import Notice
 from tests.adapters.persistence import samples
@@ -130,3 +135,34 @@ def test_notices_are_paged_from_the_latest(database):
     rest = database.case_queries.list_notices(build_officer("u1"), NOW, first.next_cursor, 3)
     assert [notice.key for notice in (*first.items, *rest.items)] == ["n4", "n3", "n2", "n1", "n0"]
     assert rest.next_cursor == ""
+
+
+def build_parent_officer(unit_id, child_id):
+    officer = build_officer(unit_id)
+    inherited_role = Appointment(Role.UNIT_OFFICER, child_id, LONG_AGO, inherited_from=unit_id)
+    return replace(officer, appointments=(*officer.appointments, inherited_role))
+
+
+def test_a_parent_unit_hears_once_of_an_award_that_it_proposed_for_its_school(database):
+    case = samples.store_nomination(database, NominationStage.IN_APPRAISAL, "department", home_unit_id="school")
+    case = replace(case, stage=NominationStage.AWARDED)
+    step = Step(case, replace(samples.build_proposal_step().entry, tag="decision:nomination:awarded"))
+    outcome_notices = NominationNotices(case, NOW, Role.CHAIRMAN).list_outcome()
+    for notice in (*outcome_notices, *build_home_unit_notices(NominationStage.IN_SIGNING, step)):
+        database.cases.notify(notice)
+
+    def list_codes(actor):
+        return [notice.code for notice in database.case_queries.list_notices(actor, NOW).items]
+
+    school_codes = ["awarded_through_other_unit", "proposed_by_other_unit"]
+    assert list_codes(build_officer("school")) == school_codes
+    assert list_codes(build_parent_officer("not-the-proposer", child_id="school")) == school_codes
+    assert list_codes(build_parent_officer("department", child_id="school")) == ["nomination_awarded"]
+
+
+def test_a_parent_unit_hears_once_what_it_and_its_school_are_both_told(database):
+    for notice in build_movement_invitations(MOVEMENT, ["school", "department"], NOW):
+        database.cases.notify(notice)
+        database.cases.notify(replace(notice, key=f"other:{notice.scope_id}", facts={"title": notice.scope_id}))
+    notices = database.case_queries.list_notices(build_parent_officer("department", child_id="school"), NOW).items
+    assert [notice.facts["title"] for notice in notices] == ["department", MOVEMENT.name, "school"]

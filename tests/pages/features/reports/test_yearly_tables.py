@@ -10,12 +10,18 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.calendar import HANOI
-from suyton.domain.yearly_table import Length, classify_movement_length
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
+from suyton.domain.yearly_table import HonourCategory, Length, classify_movement_length
+from suyton.papers.yearly_table import build_yearly_table_paper
+from tests.adapters.persistence.samples import store_nomination
 from tests.fixtures.province import load_rule_packs
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
+from tests.papers.samples import OFFICE_FILE, ON
 
 pytestmark = pytest.mark.slow
 
@@ -101,3 +107,25 @@ async def test_a_unit_has_no_table_of_the_province(visitor):
 def test_every_award_of_a_table_is_one_of_the_rules(code):
     known = {award.id for pack in load_rule_packs().packs() for award in pack.awards}
     assert {one for column in load_yearly_report_layouts()[code].columns for one in column.award_id} <= known
+
+
+@pytest.mark.parametrize("code", ["0602", "0603"])
+@pytest.mark.parametrize(("without_occupation", "last_totals"), [(8, ["1", "8"]), (0, ["1"])])
+def test_the_rows_by_occupation_add_up_to_the_individuals(code, without_occupation, last_totals):
+    table = load_yearly_report_layouts()[code]
+    people = (table.columns[0].award_id[0], CommendationKind.MERIT, SubjectKind.INDIVIDUAL)
+    counts = {HonourCategory(*people, Occupation.WORKER): 1, HonourCategory(*people, None): without_occupation}
+    rows = build_yearly_table_paper(table, counts, year=2023, office=OFFICE_FILE, counted_on=ON)["rows"]
+
+    names = [row["name"] for row in rows]
+    # From "Individuals" to the heading "By way of commendation".
+    section = rows[names.index("Cá nhân") : names.index("Chia theo phương thức khen thưởng")]
+    assert [row["figures"][0] for row in section] == [str(1 + without_occupation), "", "", "", "", *last_totals]
+
+
+def test_the_row_of_people_without_an_occupation_finds_their_cases(sqlite_database):
+    store_nomination(sqlite_database, NominationStage.IN_BLOC, "a", subject_kind=SubjectKind.INDIVIDUAL)
+    store_nomination(sqlite_database, NominationStage.IN_BLOC, "b", subject_kind=SubjectKind.COLLECTIVE)
+    (row,) = (row for row in load_yearly_report_layouts()["0603"].rows if None in row.occupation)
+    counts = sqlite_database.case_queries.count_by_report_category(NominationFilter(counted=(row,)))
+    assert list(counts.values()) == [1]

@@ -1,6 +1,7 @@
 """People get e-mails about what awaits them, through a real mail server."""
 
 import asyncio
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
@@ -9,6 +10,7 @@ import pytest
 from aiosmtpd.controller import Controller
 from temporalio.client import Client
 
+from suyton.adapters.features.email import sender
 from suyton.adapters.features.email.sender import SmtpMailer, SmtpServer
 from suyton.adapters.persistence.audit.log import replace_tasks
 from suyton.adapters.persistence.database import Database
@@ -18,13 +20,16 @@ from suyton.domain.email_preferences import EmailFrequency, EmailPreferences
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import DismissPerson
 from suyton.domain.task import Task
+from suyton.domain.units.own_rule_requests import SetAward
 from suyton.ports import MailUnavailable
 from suyton.process import find_free_port
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.organisation.own_rules import EXTRA_HOLIDAY, set_by
+from tests.adapters.rules.own_awards import CITIZEN
 from tests.factories.databases import set_up_province
 from tests.fixtures.province import load_rule_packs
 from tests.support.papers.plain_papers import build_plain_paperwork
+from tests.wording.notice_samples import build_every_notice
 from tests.workflows.features.email.mail import LONG_AGO, PUBLIC, UNIT, Received, opt_in_and_notify
 from worker import build_worker
 from workflows.features.email import EmailWorkflow
@@ -69,7 +74,7 @@ async def test_each_person_gets_one_email_a_morning(dev_server, demo_database, m
     text = message.get_content()
     assert "cho Ban Dân tộc đã được rút" in text  # has been withdrawn
     assert "bí mật" not in text, "what people wrote stays inside"  # secret
-    assert f"{PUBLIC}/tasks" in text
+    assert f"{PUBLIC}/notices" in text
     (refused,) = demo_database.emails.list_sent_emails("so-y-te")
     assert refused.refusal.startswith("550")
 
@@ -225,3 +230,52 @@ def test_email_follows_the_working_days_that_the_province_has_set(demo_database)
     mailer = SmtpMailer(demo_database)
     emails_sent = {day: mailer.deliver(day) for day in (friday, saturday)}
     assert emails_sent == {friday: 0, saturday: 1}
+
+
+def send_news(database, mailer, notices):
+    """Address the notices to the unit, and return the text of the e-mail that it gets."""
+    preferences = EmailPreferences(UNIT, "lan@example.vn", "vi", LONG_AGO, news=EmailFrequency.AT_ONCE)
+    database.emails.save_preferences(preferences)
+    for notice in notices:
+        database.cases.notify(replace(notice, role=Role.UNIT_OFFICER, account_id=UNIT, at=datetime.now(UTC)))
+    assert mailer.hurry(THURSDAY) == 1
+    return database.emails.list_sent_emails(UNIT)[0].text
+
+
+def test_no_notice_is_emailed_with_an_internal_code(demo_database, monkeypatch):
+    notices = [replace(notice, key=str(number)) for number, notice in enumerate(build_every_notice())]
+    monkeypatch.setattr(sender, "MAX_ITEMS_PER_TOPIC", len(notices))
+    text = send_news(demo_database, SmtpMailer(demo_database), notices)
+    text = re.sub(r"Holder of \w+", "", text)  # the names of the sample accounts
+    assert "Cờ thi đua" in text  # emulation flag
+    assert re.findall(r".*(?:[a-z][_:][a-z]|[{}]|keys).*", text) == []
+
+
+def test_an_email_names_an_award_that_the_province_has_just_created(demo_database):
+    mailer = SmtpMailer(demo_database)
+    notice = next(notice for notice in build_every_notice() if notice.code == "nomination_awarded")
+    send_news(demo_database, mailer, [notice])
+
+    request = SetAward(
+        EXTRA_HOLIDAY.actor,
+        name_vi=CITIZEN.name_vi,
+        category=CITIZEN.category,
+        subjects=CITIZEN.subjects,
+        kinds=CITIZEN.kinds,
+        advised_by=CITIZEN.advised_by,
+        dossier=CITIZEN.dossier,
+        source="40/QĐ",
+        is_checked=True,
+    )
+    set_by(demo_database, request, key="award")
+    (award,) = demo_database.rulebooks.get_province_rules("bac-kan").awards
+    own_notice = replace(notice, key="own", facts={**notice.facts, "award": award.id})
+    assert CITIZEN.name_vi in send_news(demo_database, mailer, [own_notice])
+
+
+def test_an_email_with_tasks_and_news_links_to_both(demo_database):
+    opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
+    await_dossier(demo_database, "a", datetime.now(UTC))
+    SmtpMailer(demo_database, PUBLIC).deliver(THURSDAY)
+    (email,) = demo_database.emails.list_sent_emails(UNIT)
+    assert re.findall(rf"{PUBLIC}(\S+)", email.text) == ["/tasks", "/notices", "/account"]
