@@ -12,7 +12,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.units.organisation import Unit
-from suyton.papers.phrases import build_unit_issuing_body
+from suyton.papers.letterheads import build_unit_issuing_body
 
 TEMPLATES = Path(__file__).with_name("papers")
 SUBMISSION_MONTH_AND_DAY = (12, 15)

@@ -40,6 +40,7 @@ def build_certificate_pages(
             {
                 **build_recipient_fields(one),
                 "name": _format_name_without_suffix(one),
+                "below_name": _format_line_below_name(one, office),
                 "granting": format_granting_verb([one]),
                 "award": format_award_name(award, [one]),
                 "golden_number": f"{one.golden_number or place:02}",
@@ -55,5 +56,12 @@ def build_certificate_pages(
 def _format_name_without_suffix(recipient: Recipient) -> str:
     """Return the name without the suffix that distinguishes namesakes."""
     is_person = recipient.subject_kind is SubjectKind.INDIVIDUAL
-    name = strip_namesake_suffix(recipient.honoured_name) if is_person else recipient.honoured_name
-    return recipient.particulars.name(name)
+    return strip_namesake_suffix(recipient.line.name) if is_person else recipient.line.name
+
+
+def _format_line_below_name(recipient: Recipient, office: IssuingOffice) -> str:
+    """Return the recipient's details. A unit has none, and gets its province unless its name says that already."""
+    if recipient.printed_line is None:  # an older decision's certificates stay as they were
+        return recipient.line.details or office.province
+    needs_province = not recipient.name and not recipient.line.mentions(office.place)
+    return office.province if needs_province else recipient.line.details

@@ -9,7 +9,7 @@ from datetime import date
 from unicodedata import normalize
 
 from suyton.domain.calendar import format_official_date
-from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind, Recipient
+from suyton.domain.decision.decision import NO_CORRECTIONS, CorrectedDetails, Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.prints import build_print_qr_url
 from suyton.domain.documents import DocumentKind
@@ -28,6 +28,8 @@ from suyton.papers.phrases import (
     build_recipient_fields,
     build_verification_link_fields,
     count_recipients_by_kind,
+    format_recipient_counts,
+    format_recipient_kinds,
     format_vnd_digits,
     list_signer_title_lines,
     spell_vnd_amount,
@@ -44,9 +46,9 @@ DOCUMENT_KINDS = {
 }
 
 
-def format_grant_title(award: AwardRule, year: int | str, recipients: Honoured = ()) -> str:
+def format_grant_title(award: AwardRule, occasion: str, recipients: Honoured = ()) -> str:
     granted = f"{format_granting_verb(recipients) or 'tặng'} {format_award_in_sentence(award, recipients)}"
-    return f"{granted[0].upper()}{granted[1:]} năm {year}"
+    return f"{granted[0].upper()}{granted[1:]} {occasion}"
 
 
 def format_correction_title(
@@ -54,7 +56,12 @@ def format_correction_title(
 ) -> str:
     corrected = {"tên"} if names else set()
     for one in corrections.values():
-        changes = {"chức vụ": one.changes_post, "đơn vị": one.unit, "thành tích": one.merit}
+        changes = {
+            "chức vụ": one.changes_post,
+            "nơi công tác": one.changes_workplace,
+            "đơn vị": one.unit,
+            "thành tích": one.merit,
+        }
         corrected |= {what for what, new in changes.items() if new}
     return (
         f"Sửa đổi {corrected.pop() if len(corrected) == 1 else 'thông tin'} trong {_format_decision_citation(issued)}"
@@ -111,16 +118,21 @@ def _build_header_and_closing_fields(decision: Decision, office: IssuingOffice, 
         "proposal": {"by": office.standing.full_head_title, "paper": decision.proposal},
         "effective": format_official_date(decision.effective_on) if decision.effective_on else "",
         "carried_out_by": list(office.carried_out_by),
-        "copies_to": list(decision.copies_to or _list_default_copy_recipients(decision, office)),
+        "copies_to": list(decision.copies_to or list_usual_copy_recipients(decision.kind, office)),
         "signatures": [{"post": list_signer_title_lines(decision, office), "name": decision.signer_name, "open": True}],
     }
 
 
-def _list_default_copy_recipients(decision: Decision, office: IssuingOffice) -> tuple[str, ...]:
+def list_usual_copy_recipients(kind: DecisionKind, office: IssuingOffice) -> tuple[str, ...]:
     """List the default recipients of copies. A submission to a higher level is not public, so it has fewer."""
-    if decision.kind is not DecisionKind.FORWARD:
+    if kind is not DecisionKind.FORWARD:
         return office.copies_to
     return (office.standing.name, *(one for one in office.copies_to if one.startswith("Lưu")))
+
+
+def put_filing_note_last(copies_to: Sequence[str]) -> tuple[str, ...]:
+    """Keep “Lưu: VT” at the end of a list to which somebody has added an office."""
+    return tuple(sorted(copies_to, key=lambda recipient: recipient.startswith("Lưu:")))
 
 
 def _build_award_and_recipients(decision: Decision, office: IssuingOffice, rulebook: Rulebook) -> Content:
@@ -131,6 +143,8 @@ def _build_award_and_recipients(decision: Decision, office: IssuingOffice, ruleb
         "award": build_award_fields(award, standing),
         "granting": format_granting_verb(standing),
         "counts": count_recipients_by_kind(standing),
+        "counted": format_recipient_counts(standing),
+        "kinds": format_recipient_kinds(standing),
         "recipients": [
             build_recipient_fields(one, describe_award_difference(one, standing)) | build_correction_fields(one)
             for one in standing
@@ -144,7 +158,7 @@ def _build_award_and_recipients(decision: Decision, office: IssuingOffice, ruleb
 
 
 def _describe_what_is_corrected(recipients: Sequence[Recipient]) -> str:
-    return "thông tin" if any(map(build_correction_fields, recipients)) else "tên"
+    return "thông tin" if any(recipient.corrected != NO_CORRECTIONS for recipient in recipients) else "tên"
 
 
 def _format_prize_money(decision: Decision) -> dict[str, object] | None:

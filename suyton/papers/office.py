@@ -23,7 +23,21 @@ HEAD_TITLES = {
     "Trường": "Hiệu trưởng",
     "Thanh tra": "Chánh Thanh tra",
     "Văn phòng": "Chánh Văn phòng",
-    "Ủy ban nhân dân": "Chủ tịch",
+    "Ủy ban": "Chủ tịch",
+    "UBND": "Chủ tịch",
+    "Hội": "Chủ tịch",
+    "Liên đoàn": "Chủ tịch",
+    "Liên minh": "Chủ tịch",
+    "Công ty": "Giám đốc",
+    "Hợp tác xã": "Giám đốc",
+    "Ngân hàng": "Giám đốc",
+    "Đài": "Giám đốc",
+    "Bảo hiểm": "Giám đốc",
+    "Công an tỉnh": "Giám đốc",
+    "Công an thành phố": "Giám đốc",
+    "Bộ Chỉ huy": "Chỉ huy trưởng",
+    "Chi cục": "Chi cục trưởng",
+    "Trạm": "Trạm trưởng",
 }
 """The title of a body's head, by the prefix of the body's name."""
 LEGAL_BASIS_RANKS = ("Luật", "Nghị định", "Thông tư")
@@ -252,7 +266,7 @@ class IssuingOffice:
 
 
 def derive_head_title(body_name: str) -> str:
-    posts = (post for kind, post in HEAD_TITLES.items() if body_name.startswith(f"{kind} "))
+    posts = (post for kind, post in HEAD_TITLES.items() if f"{body_name} ".startswith(f"{kind} "))
     return next(posts, "Thủ trưởng")
 
 

@@ -4,35 +4,49 @@ Source: Law 06/2022/QH15 Art. 90.4 (the council advises), Art. 79.4 (the Chairma
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import replace
 
+from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.ballot.paper_count import list_confirmed_counts
 from suyton.domain.calendar import format_official_date, to_local_date
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import DECIDED_STAGES, NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.state import Sitting
 from suyton.papers.office import IssuingOffice
-from suyton.papers.phrases import Awards, Content, TermLookup, format_two_digits, format_winning_rows
+from suyton.papers.phrases import (
+    Awards,
+    Content,
+    TermLookup,
+    format_sitting_body,
+    format_two_digits,
+    format_winning_rows,
+)
 
-
-@dataclass(frozen=True)
-class SubmittedCase:
-    kind: SubjectKind
-    decided_above: bool = False
-    is_barred: bool = False
-    """Whether its unit has lost the lead that the award requires, so that it is left out."""
+_RECOMMENDED_STAGES = DECIDED_STAGES | {
+    NominationStage.IN_COUNCIL,  # the result has not reached it yet
+    NominationStage.AWAITING_OPINIONS,
+    NominationStage.AWAITING_DECISION,
+    NominationStage.IN_SIGNING,
+}
 
 
 def build_submission_to_chairman(
-    sitting: Sitting, cases_by_id: Mapping[str, SubmittedCase], office: IssuingOffice, awards: Awards, terms: TermLookup
+    sitting: Sitting, cases_by_id: Mapping[str, Nomination], office: IssuingOffice, awards: Awards, terms: TermLookup
 ) -> Content:
-    minutes = build_sitting_minutes(sitting)
-    lines = [
-        one for one in minutes.lines if one.result.value == "carried" and not cases_by_id[one.nomination_id].is_barred
-    ]
-    recommended, kinds = format_winning_rows(lines, awards), [cases_by_id[one.nomination_id] for one in lines]
+    cases = []
+    lines = []
+    for line in build_sitting_minutes(sitting).lines:
+        case = cases_by_id[line.nomination_id]
+        if line.result is LineResult.CARRIED and _is_still_recommended(case, sitting):
+            remark = " (đang tạm dừng xem xét, chờ kết luận)" if case.is_held else ""
+            cases.append(case)
+            lines.append(replace(line, name=f"{line.name}{remark}"))
+
+    recommended = format_winning_rows(lines, awards)
     on = to_local_date(sitting.stage_since)
-    subject = "Về việc đề nghị khen thưởng theo kết quả họp Hội đồng Thi đua - Khen thưởng"
+    subject = f"Về việc đề nghị khen thưởng theo kết quả họp {format_sitting_body(sitting)}"
     return {
         "title": f"Tờ trình {subject[0].lower()}{subject[1:]}, {format_official_date(on)}",
         "letterhead": office.build_letterhead(office.standing, "TTr"),
@@ -40,18 +54,22 @@ def build_submission_to_chairman(
         "addressees": [f"Chủ tịch {office.committee.name}"],
         "bases": office.list_legal_basis_texts(on),
         "standing": office.standing.name,
-        "council": sitting.council_name,
+        "council": format_sitting_body(sitting),
         "body": sitting.body.value,
         "held": format_official_date(to_local_date(sitting.meets_at)),
         "counts": [
             {"kind": terms("subject_kind", kind.value), "count": format_two_digits(count)}
             for kind in SubjectKind
-            if (count := sum(one.kind is kind for one in kinds))
+            if (count := sum(case.subject_kind is kind for case in cases))
         ],
         "total": format_two_digits(len(recommended)),
-        "decided_above": format_two_digits(sum(one.decided_above for one in kinds)),
+        "decided_above": format_two_digits(sum(case.is_decided_above for case in cases)),
         "lines": recommended,
         "is_from_paper": bool(list_confirmed_counts(sitting.paper_counts)),
         "recipients": ["Như trên", "Thành viên Hội đồng", office.standing.filing_note],
         "signatures": [{"post": [office.standing.head.upper()], "name": office.standing.head_name}],
     }
+
+
+def _is_still_recommended(case: Nomination, sitting: Sitting) -> bool:
+    return case.sitting_id == sitting.id and case.stage in _RECOMMENDED_STAGES and not case.has_lost_lead

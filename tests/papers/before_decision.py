@@ -5,7 +5,8 @@ from dataclasses import replace
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.documents import DocumentKind as Kind
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.rules.terms import Station, SubjectKind
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.timeline import SittingTimeline
 from suyton.domain.units.organisation import Unit
 from suyton.papers.achievement_report import UnitScore, build_achievement_report
@@ -13,7 +14,7 @@ from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.council_minutes import build_council_minutes
 from suyton.papers.phrases import Content
 from suyton.papers.submission_letter import build_submission_letter
-from suyton.papers.submission_to_chairman import SubmittedCase, build_submission_to_chairman
+from suyton.papers.submission_to_chairman import build_submission_to_chairman
 from suyton.papers.vote_count import build_round_vote_record, build_sitting_vote_record
 from suyton.wording import Wording
 from tests.papers.earlier_states import (
@@ -36,10 +37,11 @@ from tests.papers.samples import OFFICE_FILE, RULES
 
 RULED = {one.id: one for one in RULES.awards}
 AWARD_NAMES = {one.nomination_id: RULED[one.award_id].name_vi for one in (CULTURE, HEALTH, PERSON_CANDIDATE, LATE)}
+RECOMMENDED = {"stage": NominationStage.AWAITING_DECISION, "sitting_id": SITTING.id}
 LAID = {
-    "n-1": SubmittedCase(SubjectKind.COLLECTIVE),
-    "n-2": SubmittedCase(SubjectKind.COLLECTIVE),
-    "n-3": SubmittedCase(SubjectKind.INDIVIDUAL, decided_above=True),
+    "n-1": replace(LETTER_OF_A_UNIT, **RECOMMENDED),
+    "n-2": replace(LETTER_OF_A_UNIT, **RECOMMENDED),
+    "n-3": replace(OF_A_PERSON, route=(Station.APPRAISAL, Station.COUNCIL, Station.FORWARDING), **RECOMMENDED),
 }
 MET = Meeting("Hội trường Ban Dân tộc", ("Nguyễn Văn Đếm", "Trần Thị Ghi", "Lê Văn Xem"))
 COMMUNE = Unit("phu-thong", "Xã Phủ Thông")

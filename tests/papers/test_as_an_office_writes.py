@@ -16,8 +16,9 @@ from suyton.papers.award_names import format_award_in_sentence
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.decision import format_cancellation_title, format_correction_title, format_grant_title
+from suyton.papers.letterheads import build_unit_issuing_body
 from suyton.papers.office import build_default_issuing_office
-from suyton.papers.phrases import build_recipient_fields, build_unit_issuing_body
+from suyton.papers.phrases import build_recipient_fields
 from suyton.papers.submission_letter import build_submission_letter
 from suyton.papers.vote_count import build_round_vote_record
 from tests.papers.before_decision import AWARD_NAMES, RULED, term
@@ -34,7 +35,7 @@ from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFIC
         # In English: a college; principal; the college's principal
         ("Trường Cao đẳng Bắc Kạn", "Hiệu trưởng", "Hiệu trưởng Trường Cao đẳng Bắc Kạn"),
         # In English: the farmers' union; head; head of the farmers' union
-        ("Hội Nông dân tỉnh", "Thủ trưởng", "Thủ trưởng Hội Nông dân tỉnh"),
+        ("Hội Nông dân tỉnh", "Chủ tịch", "Chủ tịch Hội Nông dân tỉnh"),
         ("Xã Phủ Thông", "Chủ tịch", "Chủ tịch Ủy ban nhân dân xã Phủ Thông"),  # chairman; chairman of the commune
         # In English: a ward's committee; chairman; chairman of the ward
         ("UBND phường 1", "Chủ tịch", "Chủ tịch Ủy ban nhân dân Phường 1"),
@@ -126,7 +127,7 @@ def test_a_unit_awards_what_its_own_head_signs():
 def test_a_decision_is_about_what_it_grants_or_changes():
     title = RULES.award("provincial_emulation_fighter")
     # In English: granting the title "Provincial Emulation Fighter"
-    assert format_grant_title(title, 2023) == ("Tặng danh hiệu “Chiến sĩ thi đua cấp tỉnh” năm 2023")
+    assert format_grant_title(title, "năm 2023") == ("Tặng danh hiệu “Chiến sĩ thi đua cấp tỉnh” năm 2023")
     cited = "Quyết định số 0051/QĐ-UBND ngày 05 tháng 01 năm 2024"
     name, merit = {"n-1": "Sở Du lịch"}, {"n-2": CorrectedDetails(merit="Đã cứu người")}
     assert format_correction_title(ISSUED, name, {}) == f"Sửa đổi tên trong {cited}"  # correcting the name in

@@ -6,8 +6,8 @@ from decimal import Decimal
 import pytest
 
 from suyton.domain.units.organisation import Unit
+from suyton.papers.letterheads import abbreviate_unit_name
 from suyton.papers.phrases import (
-    abbreviate_unit_name,
     format_decimal,
     format_official_time,
     format_percent,

@@ -82,6 +82,8 @@ class RowPreview:
     """Its `errors`, each with its field and its cell."""
     left_out: list[str] = field(default_factory=list)
     """Its texts that are skipped, such as a revoked award."""
+    printed_lines: list[str] = field(default_factory=list)
+    """For each entry, how papers will name its nominee; "" unless it is a new proposal."""
 
 
 @dataclass(frozen=True)

@@ -240,6 +240,7 @@ class _Rows:
             original_name=_shorten(entries[0][0].original_name) if entries else "",
             state=self.states[origin],
             questions=[questions.find_positions(entry, result) for entry, result in entries],
+            printed_lines=[result.printed_line for _, result in entries],
             notes=[result.note or (self._ctx.say("list.known") if result.is_known else "") for _, result in entries],
             cell_errors=self._describe_errors(origin),
             left_out=[_shorten(text) for text in (*row.left_out, *self._get_unused_texts(origin), *dropped) if text],

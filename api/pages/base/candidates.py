@@ -56,7 +56,8 @@ def build_candidate_profiles(
 def _format_nominee_and_affiliation(case: Nomination, bloc_name: str) -> tuple[str, str]:
     if not case.subject_name:
         return case.unit_name, bloc_name
-    return case.particulars.name(case.subject_name), case.particulars.details(case.unit_name, case.subject_name)
+    line = case.line
+    return line.name, line.details
 
 
 def _build_candidate_profile(case: Nomination, round_: BlocRound | None, summary: CaseSummary) -> CandidateProfile:

@@ -14,7 +14,7 @@ def build_recipient_labels(ctx: PageContext, decision: Decision) -> dict[str, st
     positions = find_namesake_positions(decision.standing, current)
     labels = {}
     for one in (*decision.standing, *current):
-        label = ", ".join(filter(None, (one.honoured_name, one.details)))
+        label = str(one.line)
         position = one.place if decision.refers_to else positions.get(one.nomination_id, 0)
         if position:
             where = ctx.say("page.correction.place", kind=one.subject_kind, place=position)

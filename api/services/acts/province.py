@@ -9,12 +9,12 @@ from tempfile import NamedTemporaryFile
 
 from api.services.acts.callers import get_actor_key_and_time
 from api.services.acts.printable_text import check_printable
-from api.services.award_labels import refresh_award_labels
 from api.services.papers.samples import check_word_template, render_letterhead_samples
 from api.services.papers.sources import PaperSources
 from api.services.queries.retention import list_awaiting_handover
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.visibility import check_administers_account
+from suyton.adapters.award_labels import refresh_award_labels
 from suyton.adapters.documents.signing.appearance import AppearanceRenderer
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool

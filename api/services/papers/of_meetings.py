@@ -19,7 +19,8 @@ from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.council_minutes import build_council_minutes
-from suyton.papers.submission_to_chairman import SubmittedCase, build_submission_to_chairman
+from suyton.papers.merits import format_occasion
+from suyton.papers.submission_to_chairman import build_submission_to_chairman
 from suyton.papers.vote_count import build_round_vote_record, build_sitting_vote_record
 
 
@@ -93,7 +94,9 @@ def render_sitting_pdf(
     check_paper_available(paper, list_sitting_paper_kinds(sitting))
     items = [*sitting.agenda, *(one.item for one in sitting.set_aside)]
     cases = sources.case_queries.find_nominations_by_id(one.nomination_id for one in items)
-    office, awards = sources.office_of(sitting.province_id), sources.get_award_names_by_case(cases.values())
+    office = sources.office_of(sitting.province_id)
+    award_names = sources.get_award_names_by_case(cases.values())
+    awards = {case.id: f"{award_names[case.id]} {format_occasion(case)}" for case in cases.values()}
     course = load_sitting_timeline(sources.case_queries, sitting)
     if paper is SittingPaper.COUNCIL_MINUTES:
         at = course.opened_at or sitting.stage_since
@@ -108,11 +111,7 @@ def render_sitting_pdf(
     elif paper is SittingPaper.VOTE_COUNT_RECORD:
         content = build_sitting_vote_record(sitting, _get_ballot_count_time(sources, sitting), office, awards, course)
     else:
-        submitted = {
-            name: SubmittedCase(one.subject_kind, one.is_decided_above, one.has_lost_lead)
-            for name, one in cases.items()
-        }
-        content = build_submission_to_chairman(sitting, submitted, office, awards, sources.get_vietnamese_label)
+        content = build_submission_to_chairman(sitting, cases, office, awards, sources.get_vietnamese_label)
     return sources.render_pdf(DocumentKind(paper.value), content, sitting.stage_since, sitting_id)
 
 

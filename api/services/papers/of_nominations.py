@@ -4,14 +4,18 @@ from dataclasses import replace
 from enum import StrEnum
 
 from api.services.papers.sources import Ending, PaperSources, Reader, RenderedFile, check_paper_available
+from api.services.queries.case_summaries import load_case_summaries
+from api.services.queries.draft_citations import map_bloc_names
 from api.services.visibility import get_visible_nomination, may_read_unit_data, read_nominee_record
 from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentKind
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Unit
 from suyton.papers.achievement_report import UnitScore, build_achievement_report
+from suyton.papers.merits import format_merit_citation
 from suyton.papers.submission_letter import build_submission_letter, get_proposal_time
 
 
@@ -52,12 +56,25 @@ def render_paper_for_draft_nomination(
 def _build_nomination_content(
     sources: PaperSources, nomination: Nomination, paper: NominationPaper, reader: Reader
 ) -> Content:
+    nomination = replace(nomination, merit=_load_citation(sources, nomination, reader))
     if paper is NominationPaper.ACHIEVEMENT_REPORT:
         return _build_achievement_report_data(sources, nomination, reader)
-    unit = _get_unit_as_proposed(sources, nomination)
+    unit, parent_name = _load_unit_and_parent_name(sources, nomination, nomination.unit_id)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
     office = sources.get_issuing_office(nomination, get_proposal_time(nomination))
-    return build_submission_letter(nomination, unit, award, office, sources.get_vietnamese_label)
+    return build_submission_letter(
+        nomination, unit, award, office, sources.get_vietnamese_label, parent_name=parent_name
+    )
+
+
+def _load_citation(sources: PaperSources, nomination: Nomination, reader: Reader) -> str:
+    """Return the citation that the case's page shows this reader, or else the one that follows from the proposal."""
+    queries = sources.case_queries
+    if nomination.stage is not NominationStage.NEW:
+        summary = load_case_summaries(queries, sources.rulebooks, reader.visibility, [nomination])[nomination.id]
+        if summary.merit:
+            return summary.merit
+    return format_merit_citation(nomination, bloc_name=map_bloc_names(queries, [nomination])[nomination.id])
 
 
 def _build_achievement_report_data(sources: PaperSources, nomination: Nomination, reader: Reader) -> Content:
@@ -68,24 +85,32 @@ def _build_achievement_report_data(sources: PaperSources, nomination: Nomination
     if record.disciplines and sources.readers:
         sources.readers.log_discipline_read(record.subject_id, record.unit_id, reader.actor, reader.at)
     granted = sources.case_queries.find_nominations_by_id(one.nomination_id for one in record.honours)
+    unit, parent_name = _load_unit_and_parent_name(sources, nomination, nomination.home_unit_id or nomination.unit_id)
     return build_achievement_report(
         nomination,
-        _get_unit_as_proposed(sources, nomination),
+        unit,
         record,
         _find_unit_score(sources, nomination),
         sources.get_all_award_rules(nomination),
         sources.get_issuing_office(nomination, at),
         sources.get_vietnamese_label,
         sources.get_award_names_by_case(granted.values()),
+        parent_name=parent_name,
     )
 
 
-def _get_unit_as_proposed(sources: PaperSources, nomination: Nomination) -> Unit:
-    """Return the unit with the name it had when it proposed; omit the short name if it was renamed since."""
-    unit = sources.case_queries.get_unit(nomination.unit_id)
-    if unit.name == nomination.unit_name:
-        return unit
-    return Unit(unit.id, nomination.unit_name)
+def _load_unit_and_parent_name(sources: PaperSources, nomination: Nomination, unit_id: str) -> tuple[Unit, str]:
+    """Return a unit and its parent's name as they were at the proposal; omit the short name if it was renamed since."""
+    day = to_local_date(get_proposal_time(nomination))
+    units = sources.case_queries.get_unit_histories()
+    history = units.get_history(unit_id)
+    name = nomination.unit_name if unit_id == nomination.unit_id else history.name_on(day)
+
+    unit = sources.case_queries.get_unit(unit_id)
+    if unit.name != name:
+        unit = replace(unit, name=name, short_name="")
+    parent_name = units.get_history(history.parent_id).name_on(day) if history.parent_id else ""
+    return unit, parent_name
 
 
 def _find_unit_score(sources: PaperSources, nomination: Nomination) -> UnitScore | None:

@@ -59,8 +59,9 @@ def list_award_suggestions(
         for award_id, (candidature, _, opening) in options.items()
         if award_id not in taken
     )
+    bloc_award_ids = {award_id for award_id, (_, _, opening) in options.items() if opening.round}
     suggestions = []
-    for fit in suggest_awards(record, claims):
+    for fit in suggest_awards(record, claims, bloc_award_ids):
         candidature, rule, opening = options[fit.claim.award_id]
         suggestions.append(
             AwardSuggestion(replace(candidature, ground_id=fit.claim.ground_id), rule, opening.round, fit)

@@ -41,14 +41,11 @@ def load_briefings(
     names = {one.nomination_id: one.corrected_name for one in listed if one.corrected_name not in {"", one.name}}
     renamings = database.final_checks.map_renaming_doubts(names)
     labels = queries.label_nominees(
-        {
-            one.nomination_id: ", ".join(filter(None, (one.honoured_name, one.details)))
-            for decision in decisions
-            for one in decision.standing
-        }
+        {one.nomination_id: str(one.line) for decision in decisions for one in decision.standing}
     )
 
     get_sitting = cache(queries.get_sitting)
+    rounds = queries.find_rounds_by_id({case.round_id for case in cases.values() if case.round_id})
 
     def brief_on_recipient(decision: Decision, recipient: Recipient) -> RecipientBriefing:
         label, case = labels[recipient.nomination_id], cases.get(recipient.nomination_id)
@@ -57,6 +54,8 @@ def load_briefings(
             return RecipientBriefing(recipient, label, unusual=tuple(list_finding_facts(doubts)))
         is_over = any(case.id in use.excess_ids for use in uses[case.id])
         sitting, own = get_sitting(case.sitting_id) if case.sitting_id else None, entries.get(case.chain, ())
+        slate = rounds[case.round_id].slate if case.round_id in rounds else ()
+        agenda = sitting.agenda if sitting else ()
         unusual = list_unusual_facts(
             case,
             own,
@@ -67,7 +66,7 @@ def load_briefings(
             violations=violations[case.id],
             is_prize_reduced=recipient.paid_before_vnd > 0,
             others=(
-                *list_earlier_acts(case, own, sources),
+                *list_earlier_acts(case, own, sources, candidates=(*slate, *agenda)),
                 *list_nominee_facts(case, decision.signer_name, sitting, units, to_local_date(reader.at)),
             ),
         )

@@ -79,6 +79,8 @@ def load_case_summaries(
         if may_read_decision(visibility, draft)
     }
 
+    bloc_names = {round_.id: round_.bloc_name for round_ in rounds}
+
     def summarise(case: Nomination) -> CaseSummary:
         reads_record = may_read_unit_data(visibility, case.record_unit_id)
         passed = find_valid_appraisal_entry(case, entries.get(case.chain, ())) if reads_record else None
@@ -87,13 +89,16 @@ def load_case_summaries(
         later = [(one, recipients[one.id, case.id]) for one in changes if (one.id, case.id) in recipients]
         if recipient:
             recipient = reduce(correct_recipient, (changed for _, changed in later), recipient)
+            merit = recipient.merit
+        else:
+            merit = worded.get(case.id) or _find_proposed_merit(case, passed, bloc_names.get(case.round_id, ""))
         return CaseSummary(
             nomination_id=case.id,
             name=case.honoured_name,
             award_id=case.named_award,
             year=case.year,
             is_school_year=case.is_school_year,
-            merit=recipient.merit if recipient else worded.get(case.id) or _find_proposed_merit(case, passed),
+            merit=merit,
             results=case.summary,
             votes=tuple(_list_votes(case, votes)),
             unclear=find_pass_with_unproven_conditions(passed),
@@ -162,11 +167,13 @@ def _list_votes(case: Nomination, votes: Mapping[str, Mapping[str, VoteResult]])
             yield replace(vote, is_superseded=is_vote_superseded(case, vote))
 
 
-def _find_proposed_merit(case: Nomination, passed: Entry | None) -> str:
+def _find_proposed_merit(case: Nomination, passed: Entry | None, bloc_name: str) -> str:
     """Return the citation that a draft would start with, or "" if it is not known to this reader."""
     if case.decision_id or case.is_closed or Station.UNIT_DECISION in case.route:
         return ""
-    return format_appraised_citation(case, passed) if case.merit or case.ground_id or passed else ""
+    return (
+        format_appraised_citation(case, passed, bloc_name=bloc_name) if case.merit or case.ground_id or passed else ""
+    )
 
 
 def _find_grant(

@@ -11,7 +11,7 @@ from datetime import datetime
 
 from suyton.domain import errors
 from suyton.domain.calendar import HANOI, format_official_date, to_local_date
-from suyton.domain.decision.changes import apply_later_decisions, correct_recipient
+from suyton.domain.decision.changes import apply_corrected_details, apply_later_decisions
 from suyton.domain.decision.decision import NO_CORRECTIONS, Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date, with_calculated_prizes, with_recipients
 from suyton.domain.decision.namesakes import with_namesake_positions
@@ -43,8 +43,12 @@ def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[
         now = granted.get(recipient.nomination_id)
         if now is None or recipient.struck:
             return recipient
+        corrected = apply_corrected_details(now, recipient.corrected_name, recipient.corrected)
         return replace(
             recipient,
+            home_unit_id=now.home_unit_id,
+            printed_line=now.printed_line,
+            corrected_line=corrected.printed_line if change.kind is DecisionKind.CORRECT else None,
             name=now.name,
             unit_name=now.unit_name,
             name_at_achievement=now.name_at_achievement,
@@ -78,9 +82,14 @@ def check_correction_has_effect(
     """Raise NameUnchanged if a correction changes nobody or, with ``for_every_recipient``, leaves anybody unchanged."""
     current = apply_later_decisions(grant, (one for one in changes if one.id != change.id)).standing
     granted = {one.nomination_id: one for one in current}
-    unchanged = [
-        now for one in change.standing if (now := granted.get(one.nomination_id)) and correct_recipient(now, one) == now
-    ]
+    unchanged = []
+    for correction in change.standing:
+        recipient = granted.get(correction.nomination_id)
+        if (
+            recipient
+            and apply_corrected_details(recipient, correction.corrected_name, correction.corrected) == recipient
+        ):
+            unchanged.append(recipient)
     if unchanged and (for_every_recipient or len(unchanged) == len(change.standing)):
         variant = "nothing_corrected" if for_every_recipient else "already_corrected"
         raise errors.NameUnchanged(recipient=unchanged[0].honoured_name, variant=variant)

@@ -92,11 +92,12 @@ def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
 
 
 def _extract_corrected_fields(correction: Recipient, printed: Recipient) -> dict[str, str]:
-    """Return the ``printed`` values of the fields (name, unit, post) that the correction changes."""
+    """Return the ``printed`` values of the fields that the correction changes."""
     candidates = (
         ("name", correction.corrected_name, printed.honoured_name),
         ("unit", correction.corrected.unit, printed.unit_name),
         ("post", correction.corrected.changes_post, printed.particulars.post),
+        ("workplace", correction.corrected.changes_workplace, printed.particulars.address),
     )
     return {part: value for part, is_corrected, value in candidates if is_corrected}
 

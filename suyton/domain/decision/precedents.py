@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date
 
 from suyton.domain.audit import CORRECTED_SCORES_FACT, Entry
-from suyton.domain.ballot.ballot import Voter
+from suyton.domain.ballot.ballot import Candidate, Voter
 from suyton.domain.decision.briefing import LEFT_DRAFT_TAGS, IrregularityKind, UnusualFact
 from suyton.domain.decision.procedure import RECIPIENT_STRUCK, SENT_BACK
 from suyton.domain.names import may_be_same_name, strip_namesake_suffix
@@ -28,16 +28,21 @@ def list_source_chains(case: Nomination, entries: Iterable[Entry]) -> list[str]:
 
 
 def list_earlier_acts(
-    case: Nomination, own: Sequence[Entry], sources: Mapping[str, Sequence[Entry]]
+    case: Nomination, own: Sequence[Entry], sources: Mapping[str, Sequence[Entry]], candidates: Sequence[Candidate]
 ) -> Iterator[UnusualFact]:
-    """Yield earlier signers' reasons for dropping the case, corrections of its bloc's scores, and a casting vote."""
+    """Yield earlier signers' reasons for dropping the case, corrections of its bloc's scores, and a casting vote.
+
+    ``candidates`` are those of the case's round and sitting. A casting vote names the case as they do, although its line
+    may have changed since.
+    """
+    ballot_names = [candidate.unit_name for candidate in candidates if candidate.nomination_id == case.id]
     reasons = {(one.facts.get("source"), one.reason) for one in own if one.tag in LEFT_DRAFT_TAGS}
     for entry in (one for chain in list_source_chains(case, own) for one in sources.get(chain, ())):
         if entry.tag in _SIGNER_KINDS and (entry.chain, entry.reason) in reasons:
             yield UnusualFact(_SIGNER_KINDS[entry.tag], entry.account_name, entry.reason)
         elif entry.tag == SCORES_CORRECTED and not case.subject_id:
             yield UnusualFact(IrregularityKind.SCORES_CORRECTED, entry.facts[CORRECTED_SCORES_FACT], entry.reason)
-        elif case.name_on_paper in entry.facts.get("chosen", "").split("; "):
+        elif any(f"; {name};" in f"; {entry.facts.get('chosen')};" for name in ballot_names):
             yield UnusualFact(IrregularityKind.CASTING_VOTE, entry.account_name, entry.reason)
 
 

@@ -15,7 +15,7 @@ from unicodedata import normalize
 from suyton.domain import errors
 from suyton.domain.authority import Assignment
 from suyton.domain.calendar import to_local_date
-from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import (
     LOOKUP_CODE_LENGTH,
     deduct_prize_already_paid,
@@ -72,14 +72,8 @@ class Print:
     """False if it was downloaded only as a copy without a version, such as the Word draft."""
 
 
-def format_printed_name(recipient: Recipient) -> str:
-    return recipient.particulars.line(recipient.name, recipient.unit_name)
-
-
 def extract_print_content(draft: Decision) -> PrintContent:
-    names = tuple(
-        PrintedName(one.nomination_id, format_printed_name(one), one.merit, one.prize_vnd) for one in draft.standing
-    )
+    names = tuple(PrintedName(one.nomination_id, str(one.line), one.merit, one.prize_vnd) for one in draft.standing)
     day = draft.refers_to_day
     grant = f"{draft.refers_to_number} ({day:%d/%m/%Y})" if day else ""
     return PrintContent(draft.signer_id, draft.signer_name, names, grant)

@@ -233,5 +233,8 @@ def hash_decision_content(decision: Decision) -> str:
     ]
     terms = decision.effective_on, decision.proposal, decision.copies_to, decision.explanation
     corrections = [one.corrected for one in decision.standing if one.corrected != NO_CORRECTIONS]
-    content = repr((decision.kind.value, decision.award_id, decision.title, recipients, terms, *corrections))
+    workplaces = [correction.workplace for correction in corrections if correction.changes_workplace]
+    content = repr(
+        (decision.kind.value, decision.award_id, decision.title, recipients, terms, *corrections, *workplaces)
+    )
     return hash_text(content)

@@ -100,7 +100,7 @@ def with_rulebook(case: Nomination, rulebook: Rulebook, claimed_ground_id: str) 
         raise errors.OtherRulesDoNotFit(pack=rulebook.pack_id)
     is_published = case.publication is not None and (case.publication.until or case.publication.objections)
     return replace(
-        case,
+        case.with_year_kind(rulebook),
         pack_id=rulebook.pack_id,
         pack_sha256=rulebook.pack_sha256,
         pack_reason=rulebook.chosen_because,
@@ -109,7 +109,6 @@ def with_rulebook(case: Nomination, rulebook: Rulebook, claimed_ground_id: str) 
         ground_id=claimed_ground_id if any(one.id == claimed_ground_id for one in rule.grounds) else "",
         rewards_year=rulebook.rewards_year(case.award_id, case.kind),
         is_once_only=rule.requires(Measure.NEVER_HELD),
-        is_school_year=rulebook.counts_school_years(case.kind, case.unit_kind),
         shares_initiatives_with=rulebook.shares_initiatives(case.award_id),
         publication=case.publication if is_published else build_appraisal_publication(rule),
     )

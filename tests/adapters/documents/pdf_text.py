@@ -25,3 +25,9 @@ def by_poppler(pdf: bytes) -> str:
 
 each_reader = pytest.mark.parametrize("read", [extract_text_with_pypdf, pytest.param(by_poppler, marks=needs_pdfsig)])
 """pdftotext comes with pdfsig."""
+
+
+def extract_words(pdf: bytes) -> str:
+    """Return the text with one space between any two words."""
+    pages = pypdf.PdfReader(io.BytesIO(pdf)).pages
+    return " ".join(" ".join(page.extract_text() for page in pages).split())

@@ -3,21 +3,35 @@
 import sqlite3
 import time
 from collections import Counter
-from contextlib import closing
+from contextlib import closing, contextmanager
 from hashlib import sha256
 
+import httpx
+
 from tests.fixtures.province import PASSWORD
+from tests.support.servers.embedded import serve_at_fixed_date
 
 WAIT_SECONDS = 90
 
 
+@contextmanager
+def run_program(folder, environ=None):
+    """Yield a program and its own new service, whose code ``environ`` may select."""
+    with (
+        serve_at_fixed_date(folder, environ or {}) as url,
+        httpx.Client(base_url=f"{url}/api/v1", timeout=WAIT_SECONDS) as http,
+    ):
+        yield Program(url, http, folder / "var" / "suyton.db")
+
+
 class Program:
-    def __init__(self, http, database_file):
+    def __init__(self, url, http, database_file):
         self.answers = {}
         """By request, such as "tie #1 van-phong POST /rounds". The number counts the same request within a scene."""
         self.scene = ""
+        self.url = url
+        self.database_file = database_file
         self._http = http
-        self._database_file = database_file
         self._tokens = {}
         self._times_sent = Counter()
 
@@ -30,7 +44,7 @@ class Program:
         request_name = self._name_request(login, "POST", path)
         response = self._send(login, "POST", path, key=request_name, json=fields)
         self._record(request_name, response)
-        self._wait_until(self._are_messages_delivered, f"the messages of {request_name}")
+        self.wait_for_messages()
         return response
 
     def act(self, login, path, **fields):
@@ -49,14 +63,22 @@ class Program:
         response = self._send(login, "POST", "/documents", files={"file": file}, data={"kind": kind})
         return self._record(request_name, response)
 
+    def download(self, login, path):
+        response = self._send(login, "GET", path)
+        assert response.is_success, response.text
+        return response.content
+
     def wait_for_count(self, login, case_path):
         """Wait until a round or sitting has counted its votes, and has told its nominations."""
 
         def is_counted():
             return self._send(login, "GET", case_path).json()["stage"] not in {"balloting", "voting"}
 
-        self._wait_until(is_counted, f"the count of {case_path}")
-        self._wait_until(self._are_messages_delivered, f"the messages of {case_path}")
+        self.wait_until(is_counted, f"the count of {case_path}")
+        self.wait_for_messages()
+
+    def wait_for_messages(self):
+        self.wait_until(self._are_messages_delivered, "the messages between cases")
 
     def _name_request(self, login, method, path):
         request = f"{login} {method} {path}"
@@ -88,11 +110,11 @@ class Program:
         return body
 
     def _are_messages_delivered(self):
-        with closing(sqlite3.connect(self._database_file, timeout=WAIT_SECONDS)) as database:
+        with closing(sqlite3.connect(self.database_file, timeout=WAIT_SECONDS)) as database:
             return database.execute("SELECT 1 FROM messages WHERE refusal IS NULL").fetchone() is None
 
     @staticmethod
-    def _wait_until(is_done, subject):
+    def wait_until(is_done, subject):
         give_up_at = time.monotonic() + WAIT_SECONDS
         while not is_done():
             assert time.monotonic() < give_up_at, f"Gave up waiting for {subject}."

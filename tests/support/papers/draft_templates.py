@@ -112,8 +112,8 @@ def letterhead(document: Any) -> None:
         line(left, f"{{%p for one in {lines} %}}", align=CENTRE, size=12)
         line(left, "{{ one }}", align=CENTRE, size=12, bold=bold)
         line(left, "{%p endfor %}", align=CENTRE, size=12)
-    line(left, "________", align=CENTRE, size=8)
-    line(left, "Số:        /{{ letterhead.symbol }}", align=CENTRE, size=13)
+    line(left, "{% if letterhead.body %}________{% endif %}", align=CENTRE, size=8)
+    line(left, "{% if letterhead.symbol %}Số:        /{{ letterhead.symbol }}{% endif %}", align=CENTRE, size=13)
     line(right, "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM", align=CENTRE, size=12, bold=True)
     line(right, "Độc lập - Tự do - Hạnh phúc", align=CENTRE, size=13, bold=True)
     line(right, "____________________", align=CENTRE, size=8)
@@ -180,6 +180,7 @@ def submission_letter() -> Any:
         "cho {{ honoured.kind | lower }}: {{ honoured.name }}"
         "{% if honoured.unit %}, {{ honoured.unit }}{% endif %}.",
         "Loại hình khen thưởng: {{ kind }}.",
+        "Thành tích: {{ merit | trim('.') }}.",
         "{%p if period %}",
         "Thời gian lập thành tích: {{ period }}.",
         "{%p endif %}",
@@ -190,7 +191,7 @@ def submission_letter() -> Any:
         "Hồ sơ kèm theo gồm:",
         "{%p endif %}",
     )
-    each(document, "attachments", "- {{ one }};")
+    each(document, "attachments", "- {{ one }}{{ '.' if loop.last else ';' }}")
     body(document, "{{ unit }} kính trình {{ addressees[0] }} xem xét, quyết định./.")
     sign_off(document, "recipients")
     return document
@@ -214,15 +215,15 @@ def decision() -> Any:
         document,
         "Điều 1. {{ granting[0] | upper }}{{ granting[1:] }} {% if award.is_title %}danh hiệu “{{ award.name }}”"
         "{% else %}{{ award.name }}{% endif %} cho "
-        "{{ recipients | length }} tập thể, cá nhân, hộ gia đình có tên sau đây:",
+        "{{ counted }} có tên sau đây:",
     )
     table(
         document,
         "recipients",
         (
             ("STT", "{{ loop.index }}", 12),
-            ("Tên tập thể, cá nhân, hộ gia đình", "{{ one.name }}", 50),
-            ("Đơn vị", "{{ one.unit }}", 30),
+            ("Tên {{ kinds }}", "{{ one.name }}{% if one.granted %} ({{ one.granted }}){% endif %}", 40),
+            ("Chức vụ, đơn vị, địa chỉ", "{{ one.unit }}", 40),
             ("Thành tích", "{{ one.merit }}", 43),
             ("Tiền thưởng (đồng)", "{{ one.prize }}", 25),
         ),
@@ -234,10 +235,10 @@ def decision() -> Any:
         "chi từ {{ money.fund }}.",
         "{%p endif %}",
         "Điều {{ 3 if money else 2 }}. Quyết định này có hiệu lực kể từ {{ effective or 'ngày ký' }}.",
-        "Điều {{ 4 if money else 3 }}. {{ carried_out_by | join(', ') }} và các tập thể, cá nhân, "
-        "hộ gia đình có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
+        "Điều {{ 4 if money else 3 }}. {{ carried_out_by | join(', ') }} và {{ 'các ' if recipients[1:] else '' }}"
+        "{{ kinds }} có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
     )
-    sign_off(document, "copies_to")
+    sign_off(document, "['Như Điều 4' if money else 'Như Điều 3'] + copies_to")
     return document
 
 
@@ -249,27 +250,36 @@ def achievement_report() -> Any:
     document = blank()
     letterhead(document)
     title(document, "{{ heading.kind }}", "{{ heading.subject }}")
-    body(document, "I. SƠ LƯỢC {% if honoured.is_person %}LÝ LỊCH{% else %}ĐẶC ĐIỂM, TÌNH HÌNH{% endif %}", bold=True)
+    body(
+        document,
+        "I. SƠ LƯỢC {% if honoured.kind == 'Cá nhân' %}LÝ LỊCH{% else %}ĐẶC ĐIỂM, TÌNH HÌNH{% endif %}",
+        bold=True,
+    )
     body(
         document,
         "1. {% if honoured.kind == 'Cá nhân' %}Họ và tên{% else %}Tên {{ honoured.kind | lower }}"
-        "{% endif %}: {{ honoured.name }}.",
-        "{%p if honoured.is_person %}",
-        "Nơi công tác, địa chỉ: {{ honoured.address or honoured.unit }}.",
+        "{% endif %}: {{ honoured.name }}{% if honoured.details %}, {{ honoured.details }}{% endif %}.",
+        "{%p if honoured.kind == 'Hộ gia đình' %}",
+        f"Nơi thường trú; điện thoại: {BLANK}",
+        f"Số thành viên: {BLANK}",
+        "{%p elif honoured.is_person %}",
         f"Ngày, tháng, năm sinh; giới tính: {BLANK}",
         f"Quê quán; nơi thường trú: {BLANK}",
-        f"Chức vụ: {{{{ honoured.post or '{BLANK}' }}}}",
+        "{%p if not honoured.post %}",
+        f"Chức vụ, nghề nghiệp: {BLANK}",
+        "{%p endif %}",
         f"Trình độ chuyên môn: {BLANK}",
         "{%p else %}",
         f"Địa điểm trụ sở; điện thoại: {BLANK}",
         f"Quá trình thành lập: {BLANK}",
-        f"Cơ cấu tổ chức; số cán bộ, công chức: {BLANK}",
+        f"Cơ cấu tổ chức; số người làm việc: {BLANK}",
         "{%p endif %}",
-        f"2. Chức năng, nhiệm vụ được giao: {BLANK}",
+        "2. {{ 'Ngành nghề chính' if honoured.kind == 'Hộ gia đình' else 'Chức năng, nhiệm vụ được giao' }}: " + BLANK,
     )
     body(document, "II. THÀNH TÍCH ĐẠT ĐƯỢC", bold=True)
     body(
         document,
+        "{{ merit | trim('.') }}.",
         "{%p if period %}",
         "Thời gian lập thành tích: {{ period }}.",
         "{%p endif %}",

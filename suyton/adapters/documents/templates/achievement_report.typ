@@ -8,26 +8,27 @@
 #letterhead(facts.letterhead)
 #title-block(facts.heading.kind, facts.heading.subject)
 
-#section-title(if who.is_person { "I. SƠ LƯỢC LÝ LỊCH" } else { "I. SƠ LƯỢC ĐẶC ĐIỂM, TÌNH HÌNH" })
-#para(if who.kind == "Cá nhân" { "1. Họ và tên: " } else { "1. Tên " + lower(who.kind) + ": " } + who.name + ".")
-#if who.is_person {
-  para(if who.address != "" { "Nơi công tác, địa chỉ: " + who.address } else { "Đơn vị: " + who.unit } + ".")
+#let is-household = who.kind == "Hộ gia đình"
+#section-title(if who.is_person and not is-household { "I. SƠ LƯỢC LÝ LỊCH" } else { "I. SƠ LƯỢC ĐẶC ĐIỂM, TÌNH HÌNH" })
+#para(if who.kind == "Cá nhân" { "1. Họ và tên: " } else { "1. Tên " + lower(who.kind) + ": " } + who.name + if who.details != "" { ", " + who.details } + ".")
+#if is-household {
+  blank-line("Nơi thường trú; điện thoại")
+  blank-line("Số thành viên")
+} else if who.is_person {
   blank-line("Ngày, tháng, năm sinh; giới tính")
   blank-line("Quê quán; nơi thường trú")
-  if who.post == "" { blank-line("Chức vụ; trình độ chuyên môn") } else {
-    para("Chức vụ: " + who.post + ".")
-    blank-line("Trình độ chuyên môn")
-  }
+  blank-line(if who.post == "" { "Chức vụ, nghề nghiệp; trình độ chuyên môn" } else { "Trình độ chuyên môn" })
   blank-line("Điện thoại")
 } else {
   blank-line("Địa điểm trụ sở; điện thoại")
   blank-line("Quá trình thành lập")
-  blank-line("Cơ cấu tổ chức; số cán bộ, công chức")
+  blank-line("Cơ cấu tổ chức; số người làm việc")
   blank-line("Tổ chức đảng, đoàn thể")
 }
-#blank-line(if who.is_person { "2. Quyền hạn, nhiệm vụ được giao" } else { "2. Chức năng, nhiệm vụ được giao" })
+#blank-line(if is-household { "2. Ngành nghề chính" } else if who.is_person { "2. Quyền hạn, nhiệm vụ được giao" } else { "2. Chức năng, nhiệm vụ được giao" })
 
 #section-title("II. THÀNH TÍCH ĐẠT ĐƯỢC")
+#para(stopped(facts.merit))
 #if facts.period != "" { para("Thời gian lập thành tích: " + facts.period + ".") }
 #if facts.summary != "" { para(facts.summary) }
 #if facts.ratings.len() > 0 {

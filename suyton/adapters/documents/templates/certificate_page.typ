@@ -10,8 +10,7 @@
   body
 }
 
-// Who is honoured is shown with the unit, or with the province where the unit itself is honoured.
-#let details(one) = raised(if one.unit != "" { one.unit } else { facts.province })
+#let details(one) = if one.below_name == "" { "" } else { raised(one.below_name) }
 
 #let merit(one) = if one.merit != "" { one.merit } else {
   "Đã có thành tích xuất sắc trong phong trào thi đua"

@@ -52,7 +52,8 @@
 #section-title("II. NỘI DUNG")
 #let unvoted = facts.agenda.filter(one => one.number not in facts.lines.map(line => line.number))
 #para(
-  "Hội đồng xem xét hồ sơ của "
+  body-words.at(facts.body)
+    + " xem xét hồ sơ của "
     + two-digits(facts.agenda.len())
     + if unvoted.len() == 0 { " trường hợp có tên tại mục III." } else { " trường hợp." },
 )
@@ -146,7 +147,7 @@
 
 #section-title("V. KẾT LUẬN")
 #if facts.recommended.len() == 0 { para("Không có trường hợp nào đủ số phiếu đề nghị khen thưởng.") } else {
-  keep-with-next(para("Hội đồng thống nhất đề nghị khen thưởng " + two-digits(facts.recommended.len()) + " trường hợp:"))
+  keep-with-next(para(body-words.at(facts.body) + " thống nhất đề nghị khen thưởng " + two-digits(facts.recommended.len()) + " trường hợp:"))
   voted-items(facts.recommended)
 }
 #if facts.not_recommended.len() > 0 {

@@ -8,8 +8,8 @@
 #listing(
   (
     (title: "STT", width: 12, align: "center"),
-    (title: "Đơn vị nhận cờ"),
-    (title: "Dòng chữ thêu trên cờ"),
+    (title: "Đơn vị nhận cờ", width: 36),
+    (title: "Dòng chữ thêu trên cờ", align: "center"),
     (title: "Số lượng", width: 18, align: "center"),
   ),
   facts
@@ -18,11 +18,11 @@
     .map(((nth, one)) => (
       str(nth + 1),
       recipient-name(one),
-      upper(facts.award.name) + "\n" + upper("Tặng " + one.name) + "\n" + upper(facts.province),
+      upper(facts.committee + "\nTặng\n" + one.name) + "\n" + one.merit,
       "01",
     )),
 )
-#para("Tổng số: " + facts.total + " cờ. Mẫu, kích thước và màu sắc theo quy định hiện hành; đơn vị nhận đặt in thử dòng chữ để duyệt trước khi thêu.")
+#para("Tổng số: " + facts.total + " " + facts.award.name + ". Mẫu, kích thước và màu sắc theo quy định hiện hành; đơn vị nhận đặt in thử dòng chữ để duyệt trước khi thêu.")
 #sign-row((
   (post: ("NGƯỜI LẬP PHIẾU",), note: "(Ký, ghi rõ họ tên)", name: ""),
   (post: (upper(facts.signer.post),), note: "(Ký, đóng dấu)", name: facts.signer.name),

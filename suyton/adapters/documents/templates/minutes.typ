@@ -17,6 +17,7 @@
   tie_open: "Số phiếu bằng nhau ở vị trí cuối, chờ người chủ trì quyết định",
   tie_lost: "Số phiếu bằng nhau ở vị trí cuối, không được chọn",
   tie_again: "Số phiếu bằng nhau ở vị trí cuối, bỏ phiếu lại",
+  annulled: "Kết quả nhập từ biên bản giấy đã bị hủy",
 )
 #let way-words = (
   put_off: "để lại phiên họp sau",

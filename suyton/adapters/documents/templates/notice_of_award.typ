@@ -7,6 +7,7 @@
 #addressees((facts.to,))
 
 #para("Tại " + decision-words() + ", " + in-sentence(recipient-name(whom)) + if whom.unit != "" { "," } + " được " + facts.granting + " " + award-words(facts.award) + ".")
+#if whom.merit != "" { para("Thành tích: " + stopped(whom.merit)) }
 #if whom.prize != "" {
   para("Tiền thưởng kèm theo là " + whom.prize + " đồng, chi từ " + facts.fund + ".")
 }

@@ -6,7 +6,7 @@
 #letterhead(facts.letterhead)
 #addressees((facts.to,))
 
-#para("Sau khi xem xét đề nghị tặng " + award-words(facts.award) + " năm " + facts.year + " cho " + in-sentence(facts.nominee) + ", " + facts.standing.name + " thông báo kết quả như sau:")
+#para(facts.standing.name + " thông báo kết quả xét đề nghị " + facts.granting + " " + award-words(facts.award) + " " + facts.occasion + " cho " + in-sentence(facts.nominee) + " như sau:")
 #para("Kết quả: " + stopped(facts.outcome))
 #if facts.reason != "" { para("Lý do: " + stopped(facts.reason)) }
 #if facts.vote != none {

@@ -25,11 +25,12 @@
 #listing(
   (
     (title: "Tên " + lower(facts.honoured.kind)),
-    ..if of-a-unit { ((title: if facts.honoured.kind == "Cá nhân" { "Chức vụ, đơn vị" } else { "Đơn vị" }, width: 50),) },
+    ..if of-a-unit { ((title: if facts.honoured.kind == "Cá nhân" { "Chức vụ, đơn vị, địa chỉ" } else { "Đơn vị, địa chỉ" }, width: 50),) },
     (title: "Loại hình khen thưởng", width: 40),
   ),
   ((facts.honoured.name, ..if of-a-unit { (facts.honoured.unit,) }, raised(facts.kind)),),
 )
+#para("Thành tích: " + stopped(facts.merit))
 #if facts.period != "" { para("Thời gian lập thành tích: " + facts.period + ".") }
 #if facts.summary != "" {
   block(sticky: true, para("Tóm tắt thành tích:"))

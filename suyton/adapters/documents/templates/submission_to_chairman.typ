@@ -9,6 +9,9 @@
 #addressees(facts.addressees)
 #bases(facts.bases)
 #par(emph("Căn cứ Biên bản họp " + facts.council + " " + facts.held + "."))
+#if facts.lines.len() == 0 {
+  para("Các trường hợp được đề nghị tại phiên họp này đã rút, bị từ chối hoặc phải xét lại; không còn trường hợp nào để trình khen thưởng.")
+} else [
 #para(
   facts.standing
     + " kính trình "
@@ -33,6 +36,7 @@
     .enumerate()
     .map(((nth, one)) => (str(nth + 1), one.name, one.award, one.yes + "/" + one.of, one.percent + "%")),
 )
+]
 #if facts.at("is_from_paper", default: false) {
   para("Số phiếu được nhập theo biên bản bỏ phiếu trên giấy; hệ thống không kiểm phiếu lại được.")
 }

@@ -347,7 +347,10 @@ def with_current_recipient_names(session: Session, recipients: Sequence[Recipien
     names = {case.id: case.subject_name for case in cases.values() if case.subject_id}
     names |= find_current_nominee_names(session, cases.values())
     named = (one if one.struck else replace(one, name=names.get(one.nomination_id) or one.name) for one in recipients)
-    return tuple(_set_recipient_unit_name(one, cases.get(one.nomination_id), units, day) for one in named)
+    return tuple(
+        _set_recipient_unit_name(recipient, cases.get(recipient.nomination_id), units, day).with_updated_line()
+        for recipient in named
+    )
 
 
 def _set_recipient_unit_name(

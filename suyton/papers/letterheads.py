@@ -1,0 +1,69 @@
+"""The letterhead and the head's title on the papers that a unit or its nominee writes."""
+
+from dataclasses import replace
+
+from suyton.domain.names import split_commune_name
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.recipient_line import is_division
+from suyton.domain.record.identity import strip_collective_words
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, SubjectKind, UnitKind
+from suyton.domain.units.organisation import Unit
+from suyton.papers.office import IssuingBody, IssuingOffice, derive_head_title
+
+_NO_LETTERHEAD = IssuingBody(name="", lines=(), symbol="", head="Đại diện tập thể")
+
+
+def build_unit_issuing_body(unit: Unit, office: IssuingOffice, parent_name: str = "") -> IssuingBody:
+    """Build a unit's issuing body. For a commune, it is its People's Committee, with the commune as place of issue."""
+    if commune := split_commune_name(unit.name):
+        kind, name = commune
+        full_name = f"{kind.capitalize() if name[0].isdigit() else kind} {name}"
+        return IssuingBody(
+            name=f"Ủy ban nhân dân {full_name}",
+            lines=("ỦY BAN NHÂN DÂN", full_name.upper()),
+            symbol="UBND",
+            head="Chủ tịch",
+            place=full_name if name[0].isdigit() else name,
+        )
+    return IssuingBody(
+        name=unit.name,
+        lines=(unit.name.upper(),),
+        symbol=abbreviate_unit_name(unit),
+        head=derive_head_title(unit.name),
+        parent=_list_parent_lines(unit, office, parent_name),
+    )
+
+
+def build_nominee_issuing_body(
+    nomination: Nomination, unit: Unit, office: IssuingOffice, parent_name: str
+) -> IssuingBody:
+    """Build the body that heads a nominee's own report. ``unit`` keeps the nominee's record."""
+    line = nomination.line
+    is_unit_itself = not nomination.subject_name or nomination.is_other_unit_itself
+    is_private = nomination.subject_kind in {SubjectKind.ENTERPRISE, SubjectKind.HOUSEHOLD}
+    if is_unit_itself or (line.mentions(unit.name) and not is_private):
+        return build_unit_issuing_body(unit, office, parent_name)
+    if nomination.subject_kind in NON_UNIT_SUBJECT_KINDS or is_division(line.name):
+        return _NO_LETTERHEAD
+    own_body = build_unit_issuing_body(Unit(nomination.subject_id, strip_collective_words(line.name)), office)
+    return replace(own_body, symbol="")  # the service does not know how this body numbers its papers
+
+
+def _list_parent_lines(unit: Unit, office: IssuingOffice, parent_name: str) -> tuple[str, ...]:
+    if commune := split_commune_name(parent_name):
+        return (" ".join(("UBND", *commune)).upper(),)
+    if parent_name:
+        return (parent_name.upper(),)
+    is_department = unit.kind is UnitKind.DEPARTMENT or unit.name.startswith("Sở ")
+    return office.council.parent if is_department else ()
+
+
+def abbreviate_unit_name(unit: Unit) -> str:
+    """Abbreviate a unit's name: ``Sở GD&ĐT`` becomes ``SGDĐT``, and ``Ban Dân tộc`` becomes ``BDT``."""
+    words = (unit.short_name or unit.name).replace("-", " ").split()
+    return "".join(_abbreviate_word(word) for word in words if word != "và")
+
+
+def _abbreviate_word(word: str) -> str:
+    capitals = [letter for letter in word if letter.isupper()]
+    return "".join(capitals) if len(capitals) > 1 else word[:1].upper()

@@ -1,0 +1,90 @@
+"""A decision keeps the words that it printed, until a correction quotes and replaces them."""
+
+from dataclasses import replace
+
+from suyton.domain.audit import Entry
+from suyton.domain.ballot.ballot import Candidate
+from suyton.domain.decision.changes import correct_recipient
+from suyton.domain.decision.decision import CorrectedDetails, Recipient
+from suyton.domain.decision.precedents import list_earlier_acts
+from suyton.domain.decision.signing import hash_decision_content
+from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.nomination.recipient_line import RecipientLine
+from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.sitting.procedure import TIE_BROKEN
+from suyton.papers.phrases import build_correction_fields
+from tests.papers.earlier_states import OF_A_PERSON
+from tests.papers.samples import CORRECT, SIGNED_AT
+
+OF_VERSION_1_5 = Recipient(
+    nomination_id="n-1",
+    unit_id="so-y-te",
+    unit_name="Sở Y tế",
+    name="Lê Thị Hạnh",
+    subject_kind=SubjectKind.INDIVIDUAL,
+    particulars=Particulars(post="Chuyên viên", address="Phòng Dược"),
+)
+OF_TODAY = replace(OF_VERSION_1_5, printed_line=RecipientLine("Lê Thị Hạnh", "Chuyên viên, Phòng Dược, Sở Y tế"))
+
+
+def correct(recipient, **details):
+    return correct_recipient(recipient, replace(recipient, corrected=CorrectedDetails(**details)))
+
+
+def test_an_older_draft_keeps_its_line_without_the_department():
+    assert OF_VERSION_1_5.with_updated_line().details == "Chuyên viên, Phòng Dược"
+
+
+def test_an_older_correction_of_the_unit_leaves_the_workplace_that_it_did_not_quote():
+    assert correct(OF_VERSION_1_5, unit="Phòng Dân số").details == "Chuyên viên, Phòng Dược"
+
+
+def test_the_workplace_of_an_older_decision_can_be_corrected():
+    assert correct(OF_VERSION_1_5, workplace="Phòng Dân số, Sở Y tế").details == "Chuyên viên, Phòng Dân số, Sở Y tế"
+
+
+def test_unit_and_workplace_each_correct_their_own_part_of_the_line():
+    assert correct(OF_TODAY, unit="Sở Nội vụ").details == "Chuyên viên, Phòng Dược, Sở Nội vụ"
+    assert correct(OF_TODAY, workplace="Phòng Dân số").details == "Chuyên viên, Phòng Dân số, Sở Y tế"
+    assert correct(OF_TODAY, erase=("workplace",)).details == "Chuyên viên, Sở Y tế"
+
+
+def test_a_corrected_citation_leaves_the_stored_line():
+    recipient = replace(OF_TODAY, printed_line=RecipientLine("Lê Thị Hạnh", "as it was signed"))
+    assert correct(recipient, merit="Đã cứu người").details == "as it was signed"
+
+
+def test_a_correction_does_not_quote_a_unit_that_was_never_printed():
+    fields = build_correction_fields(replace(OF_VERSION_1_5, corrected=CorrectedDetails(unit="Sở Nội vụ")))
+    assert fields["name"] == "Lê Thị Hạnh, Chuyên viên, Phòng Dược"
+    assert fields["corrected"].endswith("Đơn vị đề nghị: Sở Nội vụ")  # the proposing unit
+
+
+def test_the_hash_of_what_a_signer_has_read_covers_the_new_workplace():
+    recipients = [replace(OF_TODAY, corrected=CorrectedDetails(workplace=name)) for name in ("Phòng A", "Phòng B")]
+    hashes = {hash_decision_content(replace(CORRECT, recipients=(recipient,))) for recipient in recipients}
+    assert len(hashes) == 2
+
+
+def test_the_signer_is_warned_of_a_casting_vote_although_the_line_has_changed_since():
+    case = replace(OF_A_PERSON, sitting_id="s-1")
+    casting_vote = Entry(
+        chain="sitting:s-1",
+        key="k",
+        tag=TIE_BROKEN,
+        at=SIGNED_AT,
+        account_id="chair",
+        account_name="Chair",
+        role="council_member",
+        scope_id="hoi-dong",
+        stage_from="tied",
+        stage_to="concluded",
+        facts={"chosen": "Sở Tư pháp; the line at the vote"},
+    )
+
+    def list_warnings(name_on_ballot):
+        candidate = Candidate(case.id, case.unit_id, name_on_ballot, case.award_id)
+        return [fact.kind for fact in list_earlier_acts(case, (), {"sitting:s-1": [casting_vote]}, [candidate])]
+
+    assert list_warnings("the line at the vote") == ["casting_vote"]
+    assert list_warnings("somebody who was not chosen") == []

@@ -1,0 +1,24 @@
+"""`suyton serve` on a new folder, at a fixed date."""
+
+import sys
+from contextlib import contextmanager
+
+from suyton.process import find_free_port
+from tests.support.servers.processes import HOME, build_suyton_command, manage_processes, wait_for_answer
+
+START = "2026-12-22T09:00"
+"""The time in Hanoi at which the service starts, whatever the real date is."""
+
+
+@contextmanager
+def serve_at_fixed_date(folder, environ):
+    """Yield the URL of the demonstration's province without any case. Its data is in ``folder / "var"``."""
+    port = find_free_port()
+    url = f"http://127.0.0.1:{port}"
+    set_clock = [sys.executable, str(HOME / "tests/clock/__main__.py"), START]
+    serve = build_suyton_command("serve", "--var", str(folder / "var"), "--port", str(port), "--no-story")
+
+    with manage_processes(folder, environ) as processes:
+        processes.start("serve", set_clock + serve)
+        wait_for_answer(f"{url}/health/ready", expected={"engine": "ok"})
+        yield url
