@@ -39,8 +39,7 @@ def build_certificate_pages(
         "recipients": [
             {
                 **build_recipient_fields(one),
-                "name": _format_name_without_suffix(one),
-                "below_name": _format_line_below_name(one, office),
+                **_build_name_fields(one, office),
                 "granting": format_granting_verb([one]),
                 "award": format_award_name(award, [one]),
                 "golden_number": f"{one.golden_number or place:02}",
@@ -53,15 +52,17 @@ def build_certificate_pages(
     }
 
 
-def _format_name_without_suffix(recipient: Recipient) -> str:
-    """Return the name without the suffix that distinguishes namesakes."""
-    is_person = recipient.subject_kind is SubjectKind.INDIVIDUAL
-    return strip_namesake_suffix(recipient.line.name) if is_person else recipient.line.name
-
-
-def _format_line_below_name(recipient: Recipient, office: IssuingOffice) -> str:
-    """Return the recipient's details. A unit has none, and gets its province unless its name says that already."""
+def _build_name_fields(recipient: Recipient, office: IssuingOffice) -> dict[str, str]:
+    """Build the name, without the suffix that distinguishes namesakes, and the line below it."""
+    line = recipient.line
+    name = strip_namesake_suffix(line.name) if recipient.subject_kind is SubjectKind.INDIVIDUAL else line.name
     if recipient.printed_line is None:  # an older decision's certificates stay as they were
-        return recipient.line.details or office.province
-    needs_province = not recipient.name and not recipient.line.mentions(office.place)
-    return office.province if needs_province else recipient.line.details
+        return {"name": name, "below_name": line.details or office.province}
+    if recipient.name or line.mentions(office.place):
+        return {"name": name, "below_name": line.details}
+
+    # A unit is followed by its province, which completes a name such as “Thanh tra tỉnh”.
+    province_kind = office.province.removesuffix(f" {office.place}")
+    if name.endswith(f" {province_kind}"):
+        return {"name": f"{name} {office.place}", "below_name": ""}
+    return {"name": name, "below_name": office.province}

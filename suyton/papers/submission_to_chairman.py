@@ -19,7 +19,6 @@ from suyton.papers.phrases import (
     Awards,
     Content,
     TermLookup,
-    format_sitting_body,
     format_two_digits,
     format_winning_rows,
 )
@@ -46,7 +45,7 @@ def build_submission_to_chairman(
 
     recommended = format_winning_rows(lines, awards)
     on = to_local_date(sitting.stage_since)
-    subject = f"Về việc đề nghị khen thưởng theo kết quả họp {format_sitting_body(sitting)}"
+    subject = f"Về việc đề nghị khen thưởng theo kết quả họp {sitting.body_name}"
     return {
         "title": f"Tờ trình {subject[0].lower()}{subject[1:]}, {format_official_date(on)}",
         "letterhead": office.build_letterhead(office.standing, "TTr"),
@@ -54,7 +53,7 @@ def build_submission_to_chairman(
         "addressees": [f"Chủ tịch {office.committee.name}"],
         "bases": office.list_legal_basis_texts(on),
         "standing": office.standing.name,
-        "council": format_sitting_body(sitting),
+        "council": sitting.body_name,
         "body": sitting.body.value,
         "held": format_official_date(to_local_date(sitting.meets_at)),
         "counts": [

@@ -16,7 +16,7 @@ from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.citing import sync_change_with_grant
-from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import (
     check_may_print_certificates,
     deduct_other_title_prizes,
@@ -183,7 +183,19 @@ def render_decision_pdf(
         content = build_certificate_pages(
             granted, office, rulebook, on, verification_url=sources.get_verification_url(granted)
         )
+    content = {**content, "corrected_by": _list_correction_numbers(sources, granted.id, granted.standing)}
     return sources.render_pdf(DocumentKind(paper.value), content, decision.stage_since, decision_id)
+
+
+def _list_correction_numbers(sources: PaperSources, grant_id: str, recipients: Iterable[Recipient]) -> list[str]:
+    """List the numbers of the issued decisions that correct any of these recipients."""
+    nomination_ids = {recipient.nomination_id for recipient in recipients}
+    numbers = []
+    for change in sources.case_queries.list_issued_changes([grant_id]):
+        names_any = any(recipient.nomination_id in nomination_ids for recipient in change.standing)
+        if change.kind is DecisionKind.CORRECT and names_any:
+            numbers.append(change.number)
+    return numbers
 
 
 def render_unsent_decision_pdf(sources: PaperSources, decision: Decision) -> bytes:
@@ -257,7 +269,8 @@ def _build_award_notice(sources: PaperSources, nomination: Nomination) -> Conten
         day = to_local_date(nomination.decided_at)
         return build_award_notice(granting, found[0], office, award, day)
     url = sources.get_verification_url(decision)
-    return build_award_notice(decision, found[0], office, award, get_decision_date(decision), verification_url=url)
+    notice = build_award_notice(decision, found[0], office, award, get_decision_date(decision), verification_url=url)
+    return {**notice, "corrected_by": _list_correction_numbers(sources, decision.id, found)}
 
 
 def _build_non_award_notice(sources: PaperSources, nomination: Nomination) -> Content:

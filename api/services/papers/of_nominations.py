@@ -15,7 +15,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Unit
 from suyton.papers.achievement_report import UnitScore, build_achievement_report
-from suyton.papers.merits import format_merit_citation
+from suyton.papers.merits import format_expected_citation, format_merit_citation
 from suyton.papers.submission_letter import build_submission_letter, get_proposal_time
 
 
@@ -74,7 +74,13 @@ def _load_citation(sources: PaperSources, nomination: Nomination, reader: Reader
         summary = load_case_summaries(queries, sources.rulebooks, reader.visibility, [nomination])[nomination.id]
         if summary.merit:
             return summary.merit
-    return format_merit_citation(nomination, bloc_name=map_bloc_names(queries, [nomination])[nomination.id])
+
+    bloc_name = map_bloc_names(queries, [nomination])[nomination.id]
+    reads_record = may_read_unit_data(reader.visibility, nomination.record_unit_id)
+    if nomination.ground_id or not (reads_record and sources.judge_eligibility):
+        return format_merit_citation(nomination, bloc_name=bloc_name)
+    judgement = sources.judge_eligibility(nomination, sources.rulebooks.of(nomination), reader.at, reader.visibility)
+    return format_expected_citation(nomination, judgement.verdict, bloc_name=bloc_name)
 
 
 def _build_achievement_report_data(sources: PaperSources, nomination: Nomination, reader: Reader) -> Content:

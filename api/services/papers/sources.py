@@ -20,9 +20,10 @@ from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.issue import build_verification_url
 from suyton.domain.documents import DocumentKind, DocumentReference
 from suyton.domain.errors import DocumentUnavailable
+from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.papers.award_names import format_full_award_name
 from suyton.papers.office import IssuingOffice
 from suyton.ports import DecisionPapers, DocumentStore, Rulebooks, SubjectRecords
@@ -101,6 +102,8 @@ class PaperSources:
     """Records who read a disciplinary measure."""
     find_signer_name: Callable[[Decision], str] = field(default_factory=lambda: attrgetter("signer_name"))
     """Returns the name that a draft's signer has now."""
+    judge_eligibility: Callable[[Nomination, Rulebook, datetime, Visibility], Judgement] | None = None
+    """Finds the standard of a nomination that names none, on which its citation depends."""
 
     def record_draft_download(self, draft: Decision, *, shows_version: bool = False) -> int:
         """Record the download of a draft that may be printed and signed; return its version, or 0 for a past day."""

@@ -46,7 +46,7 @@ def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[
         corrected = apply_corrected_details(now, recipient.corrected_name, recipient.corrected)
         return replace(
             recipient,
-            home_unit_id=now.home_unit_id,
+            is_outsider=now.is_outsider,
             printed_line=now.printed_line,
             corrected_line=corrected.printed_line if change.kind is DecisionKind.CORRECT else None,
             name=now.name,

@@ -13,7 +13,6 @@ from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination, build_nomination_id
 from suyton.domain.nomination.particulars import Particulars
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.recipient_line import RecipientLine, build_recipient_line
 from suyton.domain.record.periods import AchievementPeriod
 from suyton.domain.rules.allowance import Allowance, AllowanceScope
 from suyton.domain.rules.rulebook import AwardRule
@@ -113,15 +112,6 @@ class Candidature:
             return day, self.achieved_to or day
         first = self.achieved_from or date(self.year, 1, 1)
         return first, self.achieved_to or date(self.year, 12, 31)
-
-    def build_line(self, unit_name: str) -> RecipientLine:
-        return build_recipient_line(
-            self.subject_name,
-            self.subject_kind,
-            self.particulars,
-            proposer_name=unit_name,
-            has_other_unit=bool(self.home_unit_id),
-        )
 
     def is_for_other_period(self, stored: Nomination) -> bool:
         """Return whether the stored, unwithdrawn case with this id is for a separate period of the achievement."""

@@ -64,7 +64,7 @@ def announce_tie(sitting: Sitting, new_tasks: Iterable[Task], at: datetime) -> I
 
 def build_sitting_notice_facts(sitting: Sitting) -> dict[str, str]:
     meets_at, until = sitting.meets_at.isoformat(), (sitting.closes_at or sitting.meets_at).isoformat()
-    return {"council": sitting.council_name, "title": sitting.council_name, "meets_at": meets_at, "until": until}
+    return {"council": sitting.body_name, "title": sitting.body_name, "meets_at": meets_at, "until": until}
 
 
 def _list_paper_opinions_only_in(sitting: Sitting, other: Sitting) -> list[str]:

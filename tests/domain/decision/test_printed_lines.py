@@ -5,16 +5,17 @@ from dataclasses import replace
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.decision.changes import correct_recipient
-from suyton.domain.decision.decision import CorrectedDetails, Recipient
+from suyton.domain.decision.decision import CorrectedDetails, Recipient, build_recipients
 from suyton.domain.decision.precedents import list_earlier_acts
 from suyton.domain.decision.signing import hash_decision_content
 from suyton.domain.nomination.particulars import Particulars
 from suyton.domain.nomination.recipient_line import RecipientLine
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.sitting.procedure import TIE_BROKEN
+from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.phrases import build_correction_fields
-from tests.papers.earlier_states import OF_A_PERSON
-from tests.papers.samples import CORRECT, SIGNED_AT
+from tests.papers.earlier_states import LETTER_OF_A_UNIT, OF_A_PERSON
+from tests.papers.samples import CORRECT, ISSUED, OFFICE_FILE, ON, RULES, SIGNED_AT
 
 OF_VERSION_1_5 = Recipient(
     nomination_id="n-1",
@@ -88,3 +89,15 @@ def test_the_signer_is_warned_of_a_casting_vote_although_the_line_has_changed_si
 
     assert list_warnings("the line at the vote") == ["casting_vote"]
     assert list_warnings("somebody who was not chosen") == []
+
+
+def test_a_corrected_post_brings_in_no_unit_that_was_not_printed():
+    director = replace(OF_TODAY, particulars=Particulars(post="Giám đốc Công ty Ba Bể")).with_updated_line()
+    assert correct(director, post="Tổng Giám đốc").details == "Tổng Giám đốc"
+
+
+def test_a_certificate_says_the_province_once():
+    case = replace(LETTER_OF_A_UNIT, unit_name="Thanh tra tỉnh")
+    grant = replace(ISSUED, recipients=build_recipients([case]))
+    (page,) = build_certificate_pages(grant, OFFICE_FILE, RULES, ON)["recipients"]
+    assert (page["name"], page["below_name"]) == ("Thanh tra tỉnh Bắc Kạn", "")

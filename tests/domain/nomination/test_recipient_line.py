@@ -10,9 +10,9 @@ DEPARTMENT = "Sở Y tế"
 COMMUNE = "Ủy ban nhân dân xã Phủ Thông"
 
 
-def build_line(name, kind, proposer, *, has_other_unit=False, **particulars):
+def build_line(name, kind, proposer, *, is_outsider=False, **particulars):
     return build_recipient_line(
-        name, SubjectKind(kind), Particulars(**particulars), proposer_name=proposer, has_other_unit=has_other_unit
+        name, SubjectKind(kind), Particulars(**particulars), proposer_name=proposer, is_outsider=is_outsider
     )
 
 
@@ -54,6 +54,7 @@ def test_a_person_is_followed_by_the_proposer_only_if_that_is_their_unit(post, a
         ("Phòng Dược", "collective", "", "Phòng Dược, Sở Y tế"),
         ("Chi cục Dân số", "collective", "", "Chi cục Dân số, Sở Y tế"),
         ("Thanh tra Sở Y tế", "collective", "", "Thanh tra Sở Y tế"),
+        ("Văn phòng Sở", "collective", "", "Văn phòng Sở Y tế"),
         ("Công an tỉnh", "collective", "", "Công an tỉnh"),
         ("Hợp tác xã Dược liệu Ba Bể", "collective", "", "Hợp tác xã Dược liệu Ba Bể"),
         ("Nhà thuốc An Bình", "enterprise", "", "Nhà thuốc An Bình"),
@@ -66,7 +67,7 @@ def test_only_a_part_of_the_proposer_is_followed_by_its_name(name, kind, address
 
 
 def test_another_unit_that_is_named_like_a_division_does_not_get_the_proposer():
-    line = build_line("Lê Thị Hạnh", "individual", DEPARTMENT, address="Ban Dân tộc", has_other_unit=True)
+    line = build_line("Lê Thị Hạnh", "individual", DEPARTMENT, address="Ban Dân tộc", is_outsider=True)
     assert line.details == "Ban Dân tộc"
 
 

@@ -164,3 +164,13 @@ async def test_a_namesake_at_another_workplace_is_asked_about(recording_visitor,
         assert (await submit_proposal_form(recording_visitor, form, {**typed, "same_as": answer})).status_code == 303
         sent = recorded.last[2]
         assert (sent.subject_id, sent.subject_name, sent.birth) == (answer, "Lường Thị Lan", "1985-03-08")
+
+
+async def test_no_form_of_address_is_preselected_and_a_proposal_without_one_is_accepted(recording_visitor, recorded):
+    form = await open_proposal_form(recording_visitor, "provincial_emulation_fighter", "merit")
+    assert "honorific" not in form.untouched
+
+    person = {"subject_name": "Hoàng Thị B", "honorific": "none", "occupation": "worker", "summary": "Giỏi"}
+    answer = await submit_proposal_form(recording_visitor, form, person)
+    assert answer.status_code == 303, answer.text
+    assert recorded.last[2].particulars.honorific is None

@@ -107,6 +107,14 @@ NOMINEES = {
         details="Bệnh viện đa khoa huyện Ba Bể",
         citation=FOR_CONTRIBUTION,
     ),
+    "entrepreneur": Nominee(
+        way="api",
+        unit="so-tai-chinh",
+        typed=person("ms", "Trần Mai Liên", post="Chủ tiệm vàng Kim Liên", occupation="entrepreneur"),
+        name="Bà Trần Mai Liên",
+        details="Chủ tiệm vàng Kim Liên",
+        citation="Đã có thành tích xuất sắc trong phong trào thi đua năm 2026",
+    ),
     "division": Nominee(
         way="api",
         unit="so-tu-phap",

@@ -36,7 +36,7 @@ BLOC_UNITS = season.UNITS_BY_BLOC["noi-chinh"]
 DOSSIER_KINDS = ("submission_letter", "achievement_report", "selection_minutes", "achievement_confirmation")
 DECISIONS = {
     "flag": ["bloc_leader"],
-    "yearly": ["bloc_member", "deputy_director", "teacher", "company", "office_clerk", "hospital_ward"],
+    "yearly": ["bloc_member", "deputy_director", "teacher", "company", "office_clerk", "hospital_ward", "entrepreneur"],
     "movement": ["household", "division", "commune_leader"],
     "deed": ["mistyped_nurse"],
     "state": ["farmer"],

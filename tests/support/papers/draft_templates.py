@@ -177,7 +177,7 @@ def submission_letter() -> Any:
         document,
         "{{ unit }} kính đề nghị {{ addressees[0] }} xem xét, "
         "{% if decided_above %}đề nghị cấp có thẩm quyền {% endif %}{{ granting }} {{ award }} năm {{ year }} "
-        "cho {{ honoured.kind | lower }}: {{ honoured.name }}"
+        "cho: {{ honoured.name }}"
         "{% if honoured.unit %}, {{ honoured.unit }}{% endif %}.",
         "Loại hình khen thưởng: {{ kind }}.",
         "Thành tích: {{ merit | trim('.') }}.",

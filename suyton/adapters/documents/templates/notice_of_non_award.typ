@@ -9,7 +9,8 @@
 #para(facts.standing.name + " thông báo kết quả xét đề nghị " + facts.granting + " " + award-words(facts.award) + " " + facts.occasion + " cho " + in-sentence(facts.nominee) + " như sau:")
 #para("Kết quả: " + stopped(facts.outcome))
 #if facts.reason != "" { para("Lý do: " + stopped(facts.reason)) }
-#if facts.vote != none {
+// The reason of a lost vote usually has these figures already.
+#if facts.vote != none and not facts.reason.contains(facts.vote.yes + "/" + facts.vote.of) {
   para("Số phiếu đồng ý: " + facts.vote.yes + "/" + facts.vote.of + " (" + facts.vote.share + "%); số phiếu cần đạt: " + facts.vote.needed + ".")
 }
 #para("Đơn vị có quyền đề nghị giải thích hoặc khiếu nại theo quy định của pháp luật về thi đua, khen thưởng và về khiếu nại. Nơi tiếp nhận: " + facts.standing.address + ".")
