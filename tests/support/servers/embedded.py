@@ -1,10 +1,11 @@
 """`suyton serve` on a new folder, at a fixed date."""
 
+import signal
 import sys
 from contextlib import contextmanager
 
 from suyton.process import find_free_port
-from tests.support.servers.processes import HOME, build_suyton_command, manage_processes, wait_for_answer
+from tests.support.servers.processes import HOME, START_SECONDS, build_suyton_command, manage_processes, wait_for_answer
 
 START = "2026-12-22T09:00"
 """The time in Hanoi at which the service starts, whatever the real date is."""
@@ -20,5 +21,10 @@ def serve_at_fixed_date(folder, environ):
 
     with manage_processes(folder, environ) as processes:
         processes.start("serve", set_clock + serve)
-        wait_for_answer(f"{url}/health/ready", expected={"engine": "ok"})
-        yield url
+        try:
+            wait_for_answer(f"{url}/health/ready", expected={"engine": "ok"})
+            yield url
+        finally:
+            # If the service were killed, its Temporal server would outlive it.
+            processes.send("serve", signal.SIGTERM)
+            processes.await_death("serve", START_SECONDS)
