@@ -100,7 +100,7 @@ def _pack_case_zip(
         raise LogUnsigned()
     entries = log.list_entries_with_positions([chain, *extra_chains], visibility=reader.visibility.unredacted)
     content = build_case_history_paper(
-        case.name_on_paper,
+        case.name_on_paper if isinstance(case, Nomination) else case.title,
         _list_cover_lines(container, reader, case),
         [(one.place, _format_entry_author(container, one.sealed), one.sealed.entry) for one in entries],
         container.paper_sources.office_of(case.province_id),

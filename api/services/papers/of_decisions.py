@@ -16,7 +16,7 @@ from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.citing import sync_change_with_grant
-from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
+from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.issue import (
     check_may_print_certificates,
     deduct_other_title_prizes,
@@ -183,19 +183,20 @@ def render_decision_pdf(
         content = build_certificate_pages(
             granted, office, rulebook, on, verification_url=sources.get_verification_url(granted)
         )
-    content = {**content, "corrected_by": _list_correction_numbers(sources, granted.id, granted.standing)}
+    content = {**content, **_cite_later_decisions(sources, granted.id)}
     return sources.render_pdf(DocumentKind(paper.value), content, decision.stage_since, decision_id)
 
 
-def _list_correction_numbers(sources: PaperSources, grant_id: str, recipients: Iterable[Recipient]) -> list[str]:
-    """List the numbers of the issued decisions that correct any of these recipients."""
-    nomination_ids = {recipient.nomination_id for recipient in recipients}
-    numbers = []
-    for change in sources.case_queries.list_issued_changes([grant_id]):
-        names_any = any(recipient.nomination_id in nomination_ids for recipient in change.standing)
-        if change.kind is DecisionKind.CORRECT and names_any:
-            numbers.append(change.number)
-    return numbers
+def _cite_later_decisions(sources: PaperSources, grant_id: str, nomination_id: str = "") -> Content:
+    """Build the fields with the numbers of the decisions that changed a grant, or only one of its recipients."""
+    numbers: dict[DecisionKind, list[str]] = {DecisionKind.CORRECT: [], DecisionKind.CANCEL: []}
+    for change in sources.case_queries.list_decision_changes(grant_id):
+        is_relevant = not nomination_id or any(
+            recipient.nomination_id == nomination_id for recipient in change.standing
+        )
+        if is_relevant and change.stage is DecisionStage.ISSUED:
+            numbers[change.kind].append(change.number)
+    return {"corrected_by": numbers[DecisionKind.CORRECT], "cancelled_by": numbers[DecisionKind.CANCEL]}
 
 
 def render_unsent_decision_pdf(sources: PaperSources, decision: Decision) -> bytes:
@@ -270,7 +271,7 @@ def _build_award_notice(sources: PaperSources, nomination: Nomination) -> Conten
         return build_award_notice(granting, found[0], office, award, day)
     url = sources.get_verification_url(decision)
     notice = build_award_notice(decision, found[0], office, award, get_decision_date(decision), verification_url=url)
-    return {**notice, "corrected_by": _list_correction_numbers(sources, decision.id, found)}
+    return {**notice, **_cite_later_decisions(sources, decision.id, nomination.id)}
 
 
 def _build_non_award_notice(sources: PaperSources, nomination: Nomination) -> Content:

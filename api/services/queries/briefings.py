@@ -17,6 +17,7 @@ from suyton.domain.decision.briefing import (
 )
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.precedents import PRECEDENT_TAGS, list_earlier_acts, list_nominee_facts, list_source_chains
+from suyton.domain.round.procedure import TIE_BROKEN
 from suyton.ports import Rulebooks
 
 
@@ -45,7 +46,7 @@ def load_briefings(
     )
 
     get_sitting = cache(queries.get_sitting)
-    rounds = queries.find_rounds_by_id({case.round_id for case in cases.values() if case.round_id})
+    get_round = cache(queries.get_round)
 
     def brief_on_recipient(decision: Decision, recipient: Recipient) -> RecipientBriefing:
         label, case = labels[recipient.nomination_id], cases.get(recipient.nomination_id)
@@ -54,7 +55,8 @@ def load_briefings(
             return RecipientBriefing(recipient, label, unusual=tuple(list_finding_facts(doubts)))
         is_over = any(case.id in use.excess_ids for use in uses[case.id])
         sitting, own = get_sitting(case.sitting_id) if case.sitting_id else None, entries.get(case.chain, ())
-        slate = rounds[case.round_id].slate if case.round_id in rounds else ()
+        had_bloc_tie = any(entry.tag == TIE_BROKEN for entry in sources.get(f"round:{case.round_id}", ()))
+        slate = get_round(case.round_id).slate if had_bloc_tie else ()
         agenda = sitting.agenda if sitting else ()
         unusual = list_unusual_facts(
             case,

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from suyton.domain.errors import HomeUnitMustPropose
-from suyton.domain.names import KnownNames
+from suyton.domain.names import KnownNames, canonicalize_name
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.identity import is_bare_section, strip_collective_words
 from suyton.domain.rules.rulebook import AwardRule
@@ -49,6 +49,15 @@ def find_unit_that_is_nominee(candidature: Candidature, unit_names: KnownNames) 
         return ""
     name = candidature.subject_name
     return unit_names.find_code_by_name(name) or unit_names.find_code_by_name(strip_collective_words(name))
+
+
+def find_unit_named_in_post(post: str, units: UnitHistories) -> str:
+    """Return the id of the unit with whose name a post ends, as in “Hiệu trưởng Trường THPT Ba Bể”, or ""."""
+    canonical_post = canonicalize_name(post)
+    for unit in units.by_id.values():
+        if any(canonical_post.endswith(f" {canonicalize_name(name)}") for name in unit.all_names if name):
+            return unit.unit_id
+    return ""
 
 
 def _split_at_each_comma(text: str) -> Iterator[tuple[str, str]]:

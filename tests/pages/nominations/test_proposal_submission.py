@@ -24,6 +24,7 @@ pytestmark = pytest.mark.slow
 
 async def test_a_movement_is_proposed_with_its_first_and_last_day(recording_visitor, recorded):
     form = await open_proposal_form(recording_visitor, "provincial_emulation_flag", "movement")
+    assert "Tên phong trào thi đua" in form.text  # "Name of the movement", so that nobody types a deed there
     typed = {"achieved_from": "2021-03-01", "achieved_to": "2024-05-30", "summary": "Dẫn đầu"}
     answer = await submit_proposal_form(recording_visitor, form, typed)
     assert answer.status_code == 303, answer.text
@@ -168,7 +169,7 @@ async def test_a_namesake_at_another_workplace_is_asked_about(recording_visitor,
 
 async def test_no_form_of_address_is_preselected_and_a_proposal_without_one_is_accepted(recording_visitor, recorded):
     form = await open_proposal_form(recording_visitor, "provincial_emulation_fighter", "merit")
-    assert "honorific" not in form.untouched
+    assert form.untouched["honorific"] == []
 
     person = {"subject_name": "Hoàng Thị B", "honorific": "none", "occupation": "worker", "summary": "Giỏi"}
     answer = await submit_proposal_form(recording_visitor, form, person)

@@ -59,7 +59,7 @@ NOMINEES = {
         way="bloc_form",
         unit="so-tu-phap",
         name="Sở Tư pháp",
-        citation="Đã có thành tích xuất sắc trong phong trào thi đua năm 2026",
+        citation="Đã có thành tích xuất sắc trong phong trào thi đua năm 2026 của Khối thi đua Nội chính",
     ),
     "deputy_director": Nominee(
         way="form",
@@ -76,6 +76,14 @@ NOMINEES = {
         name="Bà Nông Thị Huệ",
         details="Giáo viên, Trường THPT Phủ Thông",
         citation="Đã lập nhiều thành tích xuất sắc trong lao động, công tác năm học 2025-2026",
+    ),
+    "pupil": Nominee(
+        way="form",
+        unit="so-giao-duc",
+        typed=person("none", "Em Hoàng Bảo Ngọc", post=f"Học sinh {SCHOOL}"),
+        name="Em Hoàng Bảo Ngọc",
+        details="Học sinh Trường THPT Phủ Thông",
+        citation="Đã có thành tích xuất sắc trong học tập, rèn luyện năm học 2025-2026",
     ),
     "company": Nominee(
         way="form",

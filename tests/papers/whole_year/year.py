@@ -36,7 +36,16 @@ BLOC_UNITS = season.UNITS_BY_BLOC["noi-chinh"]
 DOSSIER_KINDS = ("submission_letter", "achievement_report", "selection_minutes", "achievement_confirmation")
 DECISIONS = {
     "flag": ["bloc_leader"],
-    "yearly": ["bloc_member", "deputy_director", "teacher", "company", "office_clerk", "hospital_ward", "entrepreneur"],
+    "yearly": [
+        "bloc_member",
+        "deputy_director",
+        "teacher",
+        "pupil",
+        "company",
+        "office_clerk",
+        "hospital_ward",
+        "entrepreneur",
+    ],
     "movement": ["household", "division", "commune_leader"],
     "deed": ["mistyped_nurse"],
     "state": ["farmer"],
@@ -234,6 +243,7 @@ class Year:
         )
         season.sign_and_issue(program, cancellation)
         self._read("cancellation_decision", "company", f"{cancellation}/papers/issued")
+        self._read("money_table", "cancelled", f"{self._decisions['yearly']}/drawn/money_table")
 
     # --- reading ---
 

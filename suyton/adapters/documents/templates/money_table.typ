@@ -21,6 +21,8 @@
     .map(((nth, one)) => (str(nth + 1), recipient-name(one), one.multiple, one.prize, "")),
   total: ("", strong("Tổng cộng"), "", strong(facts.total), ""),
 )
+// The signatures must not stand on a page by themselves.
+#keep-with-next[
 #par("Bằng chữ: " + facts.in_words + ".")
 #if facts.rounded_to != "" {
   par("Số tiền của mỗi trường hợp bằng số lần nhân với mức lương cơ sở, làm tròn lên thành bội số của " + facts.rounded_to + " đồng.")
@@ -28,6 +30,7 @@
 #if facts.pays_highest {
   par("Ai được tặng nhiều danh hiệu của cùng một năm trong cùng ngày thì chỉ hưởng mức cao nhất; phần đã nhận theo danh hiệu khác được trừ.")
 }
+]
 #sign-row((
   (post: ("NGƯỜI LẬP BẢNG",), note: "(Ký, ghi rõ họ tên)", name: ""),
   (post: ("KẾ TOÁN",), note: "(Ký, ghi rõ họ tên)", name: ""),
