@@ -15,6 +15,7 @@ from suyton.domain.decision.changes import apply_corrected_details, apply_later_
 from suyton.domain.decision.decision import NO_CORRECTIONS, Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date, with_calculated_prizes, with_recipients
 from suyton.domain.decision.namesakes import with_namesake_positions
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import Rulebook
 
@@ -36,7 +37,8 @@ def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[
 
     The grant's other corrections and cancellations in ``changes`` are applied first.
     """
-    current = apply_later_decisions(grant, (one for one in changes if one.id != change.id)).standing
+    other_changes = [other for other in changes if other.id != change.id]
+    current = apply_later_decisions(grant, other_changes).standing
     granted = {one.nomination_id: one for one in current}
 
     def sync_recipient_with_grant(recipient: Recipient) -> Recipient:
@@ -48,6 +50,8 @@ def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[
             recipient,
             is_outsider=now.is_outsider,
             printed_line=now.printed_line,
+            # A draft of an earlier release lacks this, and must still agree with its grant.
+            corrected_by=_list_correction_numbers(other_changes, now) if now.printed_line else (),
             corrected_line=corrected.printed_line if change.kind is DecisionKind.CORRECT else None,
             name=now.name,
             unit_name=now.unit_name,
@@ -59,6 +63,15 @@ def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[
 
     named = with_namesake_positions(map(sync_recipient_with_grant, change.recipients), grant.standing, current)
     return with_recipients(cite_current_grant_number_and_date(change, grant), named)
+
+
+def _list_correction_numbers(changes: Iterable[Decision], recipient: Recipient) -> tuple[str, ...]:
+    numbers = []
+    for change in sorted(changes, key=lambda change: change.stage_since):
+        is_issued_correction = change.kind is DecisionKind.CORRECT and change.stage is DecisionStage.ISSUED
+        if is_issued_correction and any(other.nomination_id == recipient.nomination_id for other in change.standing):
+            numbers.append(change.number)
+    return tuple(numbers)
 
 
 def check_change_matches_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> None:

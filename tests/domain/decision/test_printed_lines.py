@@ -5,8 +5,10 @@ from dataclasses import replace
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.decision.changes import correct_recipient
+from suyton.domain.decision.citing import sync_change_with_grant
 from suyton.domain.decision.decision import CorrectedDetails, Recipient, build_recipients
 from suyton.domain.decision.precedents import list_earlier_acts
+from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.signing import hash_decision_content
 from suyton.domain.nomination.particulars import Particulars
 from suyton.domain.nomination.recipient_line import RecipientLine
@@ -101,3 +103,15 @@ def test_a_certificate_says_the_province_once():
     grant = replace(ISSUED, recipients=build_recipients([case]))
     (page,) = build_certificate_pages(grant, OFFICE_FILE, RULES, ON)["recipients"]
     assert (page["name"], page["below_name"]) == ("Thanh tra tỉnh Bắc Kạn", "")
+
+
+def test_a_second_correction_names_the_first_whose_words_it_quotes():
+    def draft_correction(id_, **details):
+        return replace(CORRECT, id=id_, recipients=(replace(OF_TODAY, corrected=CorrectedDetails(**details)),))
+
+    grant = replace(ISSUED, recipients=(OF_TODAY,))
+    first = replace(draft_correction("d-2", post="Dược sĩ"), stage=DecisionStage.ISSUED, number="26/QĐ-UBND")
+    second = sync_change_with_grant(draft_correction("d-3", workplace="Phòng Dân số"), grant, [first])
+
+    quoted_words = build_correction_fields(second.recipients[0])["name"]
+    assert quoted_words == "Lê Thị Hạnh, Dược sĩ, Phòng Dược, Sở Y tế (đã được sửa đổi tại Quyết định số 26/QĐ-UBND)"

@@ -113,7 +113,7 @@ NOMINEES = {
         typed={"Tên tập thể": "Khoa Nhi", "Đơn vị công tác": " Bệnh viện đa khoa huyện Ba Bể"},
         name="Khoa Nhi",
         details="Bệnh viện đa khoa huyện Ba Bể",
-        citation=FOR_CONTRIBUTION,
+        citation="Đã có thành tích xuất sắc trong công tác năm 2026",
     ),
     "entrepreneur": Nominee(
         way="api",
