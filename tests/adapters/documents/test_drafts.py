@@ -71,7 +71,7 @@ def test_a_draft_has_the_same_text_as_the_paper(kind):
         LETTER: (
             "UBND TỈNH BẮC KẠN",
             "Sở Mẫu kính đề nghị Chủ tịch Ủy ban nhân dân tỉnh Bắc Kạn xem xét, tặng "
-            "Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm 2023 cho cá nhân: Ông Nguyễn Văn Mẫu, Sở Mẫu.",
+            "Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm 2023 cho: Ông Nguyễn Văn Mẫu, Sở Mẫu.",
             "Căn cứ Luật Thi đua, khen thưởng ngày 15 tháng 6 năm 2022;",
         ),
         DocumentKind.DECISION: (
