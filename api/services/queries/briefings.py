@@ -42,7 +42,7 @@ def load_briefings(
     names = {one.nomination_id: one.corrected_name for one in listed if one.corrected_name not in {"", one.name}}
     renamings = database.final_checks.map_renaming_doubts(names)
     labels = queries.label_nominees(
-        {one.nomination_id: str(one.line) for decision in decisions for one in decision.standing}
+        {recipient.nomination_id: str(recipient.line) for decision in decisions for recipient in decision.standing}
     )
 
     get_sitting = cache(queries.get_sitting)

@@ -73,7 +73,10 @@ class Print:
 
 
 def extract_print_content(draft: Decision) -> PrintContent:
-    names = tuple(PrintedName(one.nomination_id, str(one.line), one.merit, one.prize_vnd) for one in draft.standing)
+    names = tuple(
+        PrintedName(recipient.nomination_id, str(recipient.line), recipient.merit, recipient.prize_vnd)
+        for recipient in draft.standing
+    )
     day = draft.refers_to_day
     grant = f"{draft.refers_to_number} ({day:%d/%m/%Y})" if day else ""
     return PrintContent(draft.signer_id, draft.signer_name, names, grant)
