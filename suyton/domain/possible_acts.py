@@ -46,6 +46,7 @@ _REFUSALS_OF_ANY_INPUT = (
     *(errors.CaseHeld, errors.ConsultationOpen, errors.OpinionRequired, errors.LateUnwaived, errors.ObjectionOpen),
     *(errors.PublicationNeeded, errors.ObjectionPeriodOpen, errors.YearContradictsDates, errors.NotVotedOnPaper),
     *(errors.DossierDestroyed, errors.StillKept, errors.KeptForGood, errors.ComplaintUnsettled),
+    errors.NomineeIsUnit,
     # scores
     *(errors.NotAMember, errors.OwnScore, errors.CheckedByAnother, errors.ScoreMissing, errors.NothingToDispute),
     *(errors.ScoredByTable, errors.NoScoreTable, errors.ScoresSettled),

@@ -39,9 +39,10 @@ def build_submission_to_chairman(
     for line in build_sitting_minutes(sitting).lines:
         case = cases_by_id[line.nomination_id]
         if line.result is LineResult.CARRIED and _is_still_recommended(case, sitting):
+            name = case.name_on_paper if case.spelling_corrections else line.name
             remark = " (đang tạm dừng xem xét, chờ kết luận)" if case.is_held else ""
             cases.append(case)
-            lines.append(replace(line, name=f"{line.name}{remark}"))
+            lines.append(replace(line, name=f"{name}{remark}"))
 
     recommended = format_winning_rows(lines, awards)
     on = to_local_date(sitting.stage_since)

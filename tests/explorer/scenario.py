@@ -38,6 +38,8 @@ class Scenario:
     """Changes to the award's rule."""
     rules: Mapping[str, object] = field(default_factory=dict)
     """Changes to the rulebook."""
+    nominee: Mapping[str, object] = field(default_factory=dict)
+    """Changes to the nominations, which are otherwise for their units themselves."""
     alter: Callable | None = None
     """Changes the main nomination after the opening, to a state that only an earlier release could store."""
 
@@ -76,7 +78,7 @@ class Scenario:
             cases.build_nomination(), award_id=cases.MERIT, route=self.route, round_id=round_.id if round_ else ""
         )
         for id_, unit_id in list(NOMINATING_UNITS.items())[: 1 + self.rivals]:
-            yield replace(blank, id=id_, unit_id=unit_id, unit_name=f"Unit {id_}")
+            yield replace(blank, id=id_, unit_id=unit_id, unit_name=f"Unit {id_}", **self.nominee)
         if round_:
             yield round_
 

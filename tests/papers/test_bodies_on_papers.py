@@ -4,9 +4,11 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.documents import DocumentKind
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.requests import CorrectSpelling
 from suyton.domain.rules.terms import Station, UnitKind
 from suyton.domain.sitting.timeline import SittingTimeline
 from suyton.domain.units.organisation import Unit
@@ -16,6 +18,7 @@ from suyton.papers.submission_to_chairman import build_submission_to_chairman
 from suyton.papers.vote_count import build_sitting_vote_record
 from tests.adapters.documents.pdf_text import extract_words
 from tests.adapters.documents.samples import render_paper
+from tests.domain.cases import apply_request, build_actor
 from tests.papers.before_decision import AWARD_NAMES, LAID, term
 from tests.papers.earlier_states import SITTING
 from tests.papers.samples import OFFICE_FILE, SIGNED_AT
@@ -72,3 +75,14 @@ def test_every_result_of_a_count_is_printed_in_vietnamese():
     lines = [record["lines"][0] | {"result": result.value} for result in LineResult]
     text = read_paper(DocumentKind.VOTE_COUNT_RECORD, record | {"lines": lines})
     assert [result for result in LineResult if result.value in text] == []
+
+
+def test_the_letter_to_the_chairman_prints_a_line_that_was_corrected_after_the_vote():
+    case = next(case for case in LAID.values() if case.subject_name)
+    case = replace(case, stage=NominationStage.AWAITING_DECISION, subject_name="Lê Thị Hnah")
+    officer = build_actor(Role.STANDING_OFFICER, case.standing_body_id)
+    case = apply_request(case, CorrectSpelling(officer, reason="Lỗi đánh máy", name="Lê Thị Hành")).state
+
+    cases = {id_: case if other_case.id == case.id else other_case for id_, other_case in LAID.items()}
+    letter = build_submission_to_chairman(SITTING, cases, OFFICE_FILE, AWARD_NAMES, term)
+    assert "Lê Thị Hành" in str(letter["lines"])

@@ -89,9 +89,11 @@ def derive_expected_subject_name(
 def _may_have_renamed_record(case: Nomination, since: datetime) -> bool:
     """Return whether the nomination may have renamed its nominee's record after ``since``.
 
-    This is possible if the nomination was proposed after that time. It is also possible after an upheld complaint,
-    because a decision that the nomination no longer refers to may have been corrected.
+    This is possible if the nomination was proposed or respelled after that time. It is also possible after an upheld
+    complaint, because a decision that the nomination no longer refers to may have been corrected.
     """
+    if any(correction.at > since for correction in case.spelling_corrections):
+        return True
     is_later = case.proposed_at is not None and case.proposed_at > since
     return is_later or any(complaint.upheld for complaint in case.complaints)
 

@@ -7,7 +7,7 @@ from enum import StrEnum
 from suyton.domain.audit import Entry
 from suyton.domain.decision.decision import Recipient
 from suyton.domain.invariants import Violation
-from suyton.domain.nomination.incidents import AgencyAnswer
+from suyton.domain.nomination.incidents import AgencyAnswer, SpellingCorrection
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ANSWER_TAGS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
@@ -53,6 +53,7 @@ class IrregularityKind(StrEnum):
     HOLD = "hold"
     OPINION_MISSING = "opinion_missing"
     LATENESS_WAIVED = "lateness_waived"
+    SPELLING_CORRECTED = "spelling_corrected"
     RECEIPT_CHANGED = "receipt_changed"
     CHECK_OVERRIDDEN = "check_overridden"
     CASTING_VOTE = "casting_vote"
@@ -77,6 +78,7 @@ class UnusualFact:
     violation: Violation | None = None
     """What `suyton verify` reports."""
     unclear: PassWithUnprovenConditions | None = None
+    spelling: SpellingCorrection | None = None
 
 
 @dataclass(frozen=True)
@@ -152,6 +154,7 @@ def list_unusual_facts(
         if one.nomination_id in {"", case.id}
     ]
     found += list_finding_facts(unmet)
+    found += _list_spelling_facts(case)
     found += [UnusualFact(IrregularityKind.VIOLATION, violation=one) for one in violations]
     if is_prize_reduced:
         found.append(UnusualFact(IrregularityKind.PRIZE_REDUCED))
@@ -182,6 +185,13 @@ def list_finding_facts(findings: Sequence[Finding]) -> Iterator[UnusualFact]:
         yield UnusualFact(IrregularityKind.CONDITIONS_UNMET, findings=own)
     if of_namesakes := tuple(one for one in findings if one.rule_id == NAMESAKE):
         yield UnusualFact(IrregularityKind.NAMESAKE, findings=of_namesakes)
+
+
+def _list_spelling_facts(case: Nomination) -> Iterator[UnusualFact]:
+    for correction in case.spelling_corrections:
+        yield UnusualFact(
+            IrregularityKind.SPELLING_CORRECTED, by=correction.corrected_by, text=correction.reason, spelling=correction
+        )
 
 
 def _list_opinion_facts(case: Nomination) -> Iterator[UnusualFact]:

@@ -241,7 +241,7 @@ def findings_to_json(findings: Iterable[Finding]) -> str:
 
 def build_nomination_subject(nomination: Nomination) -> Subject:
     """Build the subject whose record gets the award. A name given only for printing does not rename a unit."""
-    address = "" if nomination.home_unit_id else nomination.particulars.address  # older cases have no workplace
+    address = "" if nomination.home_unit_id else nomination.stated_address  # older cases have no workplace
     return Subject(
         nomination.honoured_id,
         nomination.subject_kind,
@@ -268,7 +268,7 @@ def derive_subject_name_after_step(current_name: str, before: Nomination, step: 
     is_from_record = step.entry.tag in list_audit_tags(NominationAct.AWARD, NominationAct.FORWARD)
     if not name or name == before.subject_name or is_from_record:
         return current_name
-    is_corrected = step.entry.tag in list_audit_tags(NominationAct.CORRECT)
+    is_corrected = step.entry.tag in list_audit_tags(NominationAct.CORRECT, NominationAct.CORRECT_SPELLING)
     return name if is_corrected or current_name == before.subject_name else current_name
 
 

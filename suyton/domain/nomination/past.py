@@ -8,7 +8,7 @@ from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.disclosure import Past, reset_undisclosed_fields
 from suyton.domain.nomination.dossier_versions import list_removed_papers
-from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, Complaint, Objection, Publication
+from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, OLD_NAME_FACT, Complaint, Objection, Publication
 from suyton.domain.nomination.nomination import (
     ACTS_ADDING_PAPERS,
     DEFAULT_OUTCOMES,
@@ -58,7 +58,8 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
         reason=_find_past_reason(so_far),
         summary="" if later_tags & _SUMMARY_WRITING_TAGS else case.summary,
         merit="" if later_tags & _SUMMARY_WRITING_TAGS else case.merit,
-        particulars=Particulars() if later_tags & _SUMMARY_WRITING_TAGS else case.particulars,
+        particulars=Particulars() if later_tags & _SUMMARY_WRITING_TAGS else _find_past_particulars(case, at),
+        subject_name=_find_past_name(case, entries, at),
         dossier=_list_submitted_papers(so_far),
         returned_from=_find_past_resume_stage(case, so_far),
         received_at=case.received_at if is_received else None,
@@ -80,6 +81,16 @@ def _drop_undone_entries(entries: Sequence[Entry]) -> list[Entry]:
         else:
             remaining.append(entry)
     return remaining
+
+
+def _find_past_name(case: Nomination, entries: Sequence[Entry], at: datetime) -> str:
+    respellings = [entry for entry in entries if entry.at > at and entry.facts.get(OLD_NAME_FACT)]
+    return respellings[0].facts[OLD_NAME_FACT] if respellings and not case.destroyed_at else case.subject_name
+
+
+def _find_past_particulars(case: Nomination, at: datetime) -> Particulars:
+    later_corrections = [correction for correction in case.spelling_corrections if correction.at > at]
+    return later_corrections[0].old_particulars if later_corrections else case.particulars
 
 
 def _find_past_reason(entries: Sequence[Entry]) -> str:

@@ -37,6 +37,7 @@ ANSWERS: dict[str, dict[str, Answer]] = {
     "correct_exemplar": {"people": KEEP},  # a new person must consent first
     "correct_exemplar write_exemplar": {"steps.*.days": lambda number: f"{101 + number % 200}"},
     "correct_movement": {"begins_on": in_days(-2000), "ends_on": in_days(2000)},
+    "correct_spelling": {"name": KEEP},  # it may only be respelled
     "declare-*": {
         "fact:year": "2021", "fact:recognised_on": in_days(-30), "fact:since": in_days(-20), "fact:to": in_days(-10),
         "fact:value": "21/37",

@@ -1,0 +1,89 @@
+"""The act that corrects a typing slip before the signature."""
+
+from dataclasses import replace
+from typing import Literal
+
+from suyton.domain import errors
+from suyton.domain.endpoint import Endpoint
+from suyton.domain.nomination.incidents import OLD_NAME_FACT, SpellingCorrection
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.particulars import Honorific, Particulars
+from suyton.domain.nomination.requests.base import OnNomination
+from suyton.domain.procedure import Act, Change
+from suyton.domain.record.naming import differ_by_typo
+from suyton.domain.request import Reason
+from suyton.domain.rules.rulebook import Rulebook
+
+
+class CorrectSpelling(OnNomination):
+    """The standing body corrects the words by which papers name the nominee. Empty fields stay unchanged.
+
+    The votes stand, and the case counts for the same record, unit and allowances. If the case is in a draft decision,
+    withdraw that draft first.
+    """
+
+    reason: Reason
+    name: str = ""
+    """It may differ from the proposed name in diacritics and in one letter. The nominee's record gets it too."""
+    honorific: Honorific | None = None
+    post: str = ""
+    address: str = ""
+    """The printed workplace or address. The nominee's record keeps its own."""
+    erase: tuple[Literal["honorific", "post", "address"], ...] = ()
+    """The fields to empty, unless they are given a new value."""
+    endpoint = Endpoint("/spelling", "Correct a typing slip before the signature", stage="awaiting_decision")
+    example = {"post": "Chuyên viên", "reason": "Lỗi đánh máy."}
+    refusals = [
+        errors.NomineeIsUnit,
+        errors.SpellingUnchanged,
+        errors.NotARespelling,
+        errors.NameOfColleague,
+        errors.NameOnIssuedDecision,
+        errors.ParticularUnfit,
+    ]
+
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        if not self.is_called_for(case):
+            raise errors.NomineeIsUnit()
+
+        after = replace(case, subject_name=self._respell_name(case), particulars=self._rewrite_particulars(case))
+        if after == case:
+            raise errors.SpellingUnchanged()
+        if after.particulars != case.particulars:
+            after.particulars.check(case.subject_kind, rulebook.award(case.award_id))
+
+        correction = SpellingCorrection(
+            at=act.at,
+            corrected_by=act.actor.name,
+            reason=self.reason,
+            old_line=case.name_on_paper,
+            new_line=after.name_on_paper,
+            old_name=case.subject_name,
+            old_particulars=case.particulars,
+            printed_address=after.particulars.address,
+            stated_address=case.stated_address,
+        )
+        facts = {"old_line": correction.old_line, "new_line": correction.new_line}
+        if after.subject_name != case.subject_name:
+            facts[OLD_NAME_FACT] = case.subject_name
+        return Change(replace(after, spelling_corrections=(*case.spelling_corrections, correction)), facts)
+
+    def _respell_name(self, case: Nomination) -> str:
+        name = " ".join(self.name.split()) or case.subject_name
+        # Compared with the first spelling, or small steps would add up to any name.
+        if name != case.subject_name and not differ_by_typo(name, case.first_spelling):
+            raise errors.NotARespelling(name=name, proposed_name=case.first_spelling)
+        return name
+
+    def _rewrite_particulars(self, case: Nomination) -> Particulars:
+        before = case.particulars
+        return replace(
+            before,
+            honorific=self.honorific or (None if "honorific" in self.erase else before.honorific),
+            post=self.post.strip() or ("" if "post" in self.erase else before.post),
+            address=self.address.strip() or (case.home_unit_name if "address" in self.erase else before.address),
+        )
+
+    @classmethod
+    def is_called_for(cls, case: Nomination) -> bool:
+        return bool(case.subject_name) and not case.is_other_unit_itself

@@ -1,0 +1,107 @@
+"""The standing body corrects a typing slip before the signature, and the votes stand."""
+
+import httpx
+import pytest
+
+from tests.api.callers import read_problem, sign_in_client
+from tests.api.nominations.stages import STANDING_BODY, UNIT, advance_nomination, create_nomination_at
+from tests.pages.page_reading import open_page, submit_form
+from tests.pages.signing_in import open_as
+from tests.support.papers.paper_office import do_act, send_with_retries
+from tests.support.papers.plain_papers import SECRET
+from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.slow
+REASON = {"reason": "Lỗi đánh máy"}
+CITATION = "Đã có thành tích xuất sắc trong công tác hòa giải ở cơ sở"
+
+
+@pytest.fixture
+async def visitor(service):
+    async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
+        yield client
+
+
+async def nominate(client, name, *, stage="in_appraisal", **fields):
+    return await create_nomination_at(client, stage, subject_kind="individual", subject_name=name, **fields)
+
+
+async def test_a_slip_in_a_draft_costs_neither_the_vote_nor_the_citation(anonymous_client, visitor):
+    office = await sign_in_client(anonymous_client, STANDING_BODY)
+    case = await nominate(anonymous_client, "Lục Thị Hnah", stage="in_council", post="Chuyên vên")
+    case = await advance_nomination(anonymous_client, case["id"], "in_signing")
+    path = f"/nominations/{case['id']}"
+    draft_path = f"/decisions/{case['decision_id']}"
+    await do_act(office, f"{draft_path}/merits", {"merit": CITATION})
+
+    assert "Sửa lỗi đánh máy" in (await open_as(visitor, STANDING_BODY, draft_path)).words  # "Correct a typing slip"
+    await do_act(office, f"{draft_path}/taking-back", {})
+    form_url = f"{path}?open=correct_spelling"
+    assert form_url in (await visitor.get(draft_path)).text
+
+    page = await open_page(visitor, form_url)
+    bulk_return = await open_page(visitor, "/many", {"act": "return_for_supplement", "nomination_id": case["id"]})
+    for return_page in (page, bulk_return):
+        assert "phải bỏ phiếu lại" in return_page.words  # "must vote again"
+
+    words = {"name": "Lục Thị Hạnh", "honorific": "ms", "post": "Chuyên viên", "address": "Phòng Hộ tịch"}
+    assert (await submit_form(visitor, page.form("correct_spelling"), words | REASON)).status_code == 303
+    corrected_case = await office.read(path)
+    assert (corrected_case["stage"], corrected_case["sitting_id"]) == ("awaiting_decision", case["sitting_id"])
+
+    case = await advance_nomination(anonymous_client, case["id"], "in_signing")
+    (recipient,) = (await office.read(f"/decisions/{case['decision_id']}"))["recipients"]
+    assert recipient["printed_line"]["name"] == "Bà Lục Thị Hạnh"
+    assert recipient["merit"].startswith(CITATION)
+
+    history = await open_page(visitor, f"{path}/history")
+    briefing = await open_as(visitor, "pho-chu-tich", f"/signing?act=sign&decision_id={case['decision_id']}")
+    for page in (history, briefing):
+        assert "Lục Thị Hnah, Chuyên vên" in page.words
+        assert "Bà Lục Thị Hạnh, Chuyên viên, Phòng Hộ tịch" in page.words
+
+
+async def test_the_printed_workplace_never_reaches_the_record(anonymous_client, visitor):
+    office = await sign_in_client(anonymous_client, STANDING_BODY)
+    unit = await sign_in_client(anonymous_client, UNIT)
+    case = await nominate(anonymous_client, "Mạc Văn Khôii")
+    path = f"/nominations/{case['id']}"
+    address = {"address": "Phòng Bổ trợ"}
+
+    await do_act(office, f"{path}/spelling", {"name": "Mạc Văn Khôi"} | address | REASON)
+    await do_act(office, f"{path}/return", REASON)
+    await do_act(unit, f"{path}/resubmission", {"remark": "Đã bổ sung"} | address)
+
+    record = await open_as(visitor, STANDING_BODY, f"/subjects/{case['subject_id']}")
+    assert "Khôii" not in record.words
+    assert record.form("correct_record_details").value("workplace") == ""
+
+
+async def test_a_colleagues_name_is_refused_until_the_records_are_joined(anonymous_client):
+    office = await sign_in_client(anonymous_client, STANDING_BODY)
+    colleague = await nominate(anonymous_client, "Sầm Văn Tuyên")
+    case = await nominate(anonymous_client, "Sầm Văn Tuyêm")
+    path = f"/nominations/{case['id']}/spelling"
+    body = {"name": "Sầm Văn Tuyên"} | REASON
+    assert read_problem(await send_with_retries(office, path, body)) == (409, "name_of_colleague")
+
+    joining = {"earlier_id": colleague["subject_id"]} | REASON
+    await do_act(office, f"/subjects/{case['subject_id']}/joining", joining)
+    await do_act(office, path, body)
+
+
+async def test_a_name_on_an_issued_decision_is_refused_until_that_is_amended(anonymous_client):
+    office = await sign_in_client(anonymous_client, STANDING_BODY)
+    award = await nominate(anonymous_client, "Lèng Văn Quyếtt", stage="awarded")
+    case = await nominate(anonymous_client, "Lèng Văn Quyếtt", subject_id=award["subject_id"])
+    path = f"/nominations/{case['id']}/spelling"
+    body = {"name": "Lèng Văn Quyết"} | REASON
+    assert read_problem(await send_with_retries(office, path, body)) == (409, "name_on_issued_decision")
+
+    draft = {"title": "Đính chính", "signer_id": "pho-chu-tich", "names": {award["id"]: body["name"]}}
+    amendment_id = await do_act(office, f"/decisions/{award['decision_id']}/corrections", draft | REASON)
+    for login, act in (("pho-chu-tich", "signature"), ("van-thu", "issue")):
+        caller = await sign_in_client(anonymous_client, login)
+        await do_act(caller, f"/decisions/{amendment_id}/{act}", {"secret": SECRET})
+    await wait_until(lambda: office.read(f"/nominations/{award['id']}"), lambda found: found["outcome"] == "corrected")
+    await do_act(office, path, body)
