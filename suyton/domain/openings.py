@@ -11,6 +11,7 @@ from datetime import date, datetime
 from typing import Annotated, Any, ClassVar, Literal
 
 from suyton.domain import errors
+from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind
@@ -96,6 +97,8 @@ class Convening(Opening):
     body: Literal[Station.COUNCIL, Station.STANDING_COMMITTEE] = Station.COUNCIL
     guests: tuple[Guest, ...] = ()
     vote_by: VoteBy | None = None
+    was_held: bool = field(default=False, kw_only=True, metadata=HASHED_IF_SET)
+    """Whether the council has already voted, on paper. Then `meets_at` is in the past, and nobody is invited."""
     first_act = Convene
     endpoint = Endpoint("", "Convene a sitting of the council")
     example = {"council_id": "hoi-dong-tdkt", "meets_at": "2024-01-15T08:00:00+07:00",
@@ -110,6 +113,7 @@ class Convening(Opening):
         errors.NoSeats,
         errors.VotingFormFixed,
         errors.DeadlineInPast,
+        errors.DayAhead,
     ]
 
     def build_empty_sitting(self, sitting_id: str, council: Council, province: Province, at: datetime) -> Sitting:
@@ -128,6 +132,8 @@ class Convening(Opening):
             meets_at=self.meets_at,
             pack_id="",
             invited=self.guests,
+            guests=self.guests if self.was_held else (),
+            was_held=self.was_held,
         )
 
 

@@ -1,10 +1,14 @@
 """Adds to a sitting's vote what it needs to know of the nominations on its agenda."""
 
+from collections.abc import Mapping
 from dataclasses import replace
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.calendar import start_of_day
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.vote_order import VOTE_ORDER_TAGS, find_earliest_council_day
+from suyton.domain.sitting.items import with_items_restored
+from suyton.domain.sitting.paper_vote import list_items_withdrawn_after
 from suyton.domain.sitting.requests import ConfirmPaperCount, EnterPaperCount, RecordPresence
 from suyton.domain.sitting.state import Sitting
 
@@ -12,14 +16,27 @@ SittingVote = RecordPresence | EnterPaperCount | ConfirmPaperCount
 
 
 def add_sitting_facts(database: Database, sitting: Sitting, request: SittingVote) -> SittingVote:
-    """Add the places that the allowances leave and, to a vote on paper, the earliest day on which it was possible."""
+    """Add the places that the allowances leave and, to a vote on paper, its earliest day and later withdrawals."""
     queries = database.case_queries
-    nomination_ids = [candidate.nomination_id for candidate in sitting.agenda]
-    nominations = list(queries.find_nominations_by_id(nomination_ids).values())
+    cases_by_id = queries.find_nominations_by_id(sitting.numbers)
+    nominations = _list_cases_on_agenda(sitting, cases_by_id)
 
     if isinstance(request, EnterPaperCount | ConfirmPaperCount) and nominations:
         entries = queries.map_entries_by_chain([case.chain for case in nominations], VOTE_ORDER_TAGS)
         earliest = max(find_earliest_council_day(case, entries.get(case.chain, ())) for case in nominations)
         request = replace(request, earliest=start_of_day(earliest.day), earliest_cause=earliest.cause)
 
-    return replace(request, places_left=database.allowances.count_places_for_council(nominations))
+    if isinstance(request, EnterPaperCount):
+        withdrawn_items = list_items_withdrawn_after(sitting, cases_by_id.values(), request.held_at)
+        request = replace(request, withdrawn_items=withdrawn_items)
+        listed_ids = {row.nomination_id for row in request.votes}
+        sitting = with_items_restored(sitting, [item for item in withdrawn_items if item.nomination_id in listed_ids])
+    elif isinstance(request, ConfirmPaperCount):
+        sitting = with_items_restored(sitting, sitting.items_at_paper_vote)
+
+    places_left = database.allowances.count_places_for_council(_list_cases_on_agenda(sitting, cases_by_id))
+    return replace(request, places_left=places_left)
+
+
+def _list_cases_on_agenda(sitting: Sitting, cases_by_id: Mapping[str, Nomination]) -> list[Nomination]:
+    return [cases_by_id[item.nomination_id] for item in sitting.agenda if item.nomination_id in cases_by_id]

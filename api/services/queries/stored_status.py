@@ -19,7 +19,7 @@ def read_stored_status(queries: CaseQueries, case: StoredCase) -> CaseStatus:
     if isinstance(case, Nomination | Decision):
         due_at = case.due_at
     elif isinstance(case, Sitting):
-        due_at = {SittingStage.CONVENED: case.meets_at, SittingStage.VOTING: case.closes_at}.get(case.stage)
+        due_at = {SittingStage.CONVENED: case.attendance_due_at, SittingStage.VOTING: case.closes_at}.get(case.stage)
     else:
         due_at = {RoundStage.SCORING: case.scores_due_at, RoundStage.BALLOTING: case.ballot_closes_at}.get(case.stage)
     awaited = ", ".join(dict.fromkeys(f"{task.role} to {task.act}" for task in tasks))

@@ -20,7 +20,9 @@ def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
     )
 
     def tell(code: str, account_ids: Iterable[str], *others: Addressee) -> Iterator[Notice]:
-        members = (Addressee(Role.COUNCIL_MEMBER, after.council_id, one) for one in account_ids)
+        if after.was_held and not after.notified_ids:
+            account_ids = ()
+        members = (Addressee(Role.COUNCIL_MEMBER, after.council_id, account_id) for account_id in account_ids)
         return announce(code, (*members, *others), step, build_sitting_notice_facts(after))
 
     stood_in, stands_in = ({one.account_id for one in state.stand_ins} for state in (before, after))

@@ -4,10 +4,11 @@ No item is counted before the whole agenda is, so that absent members give their
 without knowing how the room voted.
 """
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Tally, apply_award_quotas
+from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.errors import ItemCounted, ItemUnknown, VotingFormFixed
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Step, build_case_step
@@ -64,6 +65,20 @@ def add_agenda_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
     return replace(after, agenda=tuple(agenda))
 
 
+def with_items_restored(sitting: Sitting, items: Iterable[Candidate]) -> Sitting:
+    """Return the sitting as if these items had not been withdrawn. An item that was set aside stays so."""
+    set_aside_ids = {aside.item.nomination_id for aside in sitting.set_aside}
+    restored = {item.nomination_id: item for item in items if item.nomination_id not in set_aside_ids}
+    if not restored or not sitting.agenda:
+        return sitting
+
+    items_by_id = restored | {item.nomination_id: item for item in sitting.agenda}
+    numbers = sitting.numbers
+    agenda = sorted(items_by_id.values(), key=lambda item: numbers.get(item.nomination_id, 0))
+    still_withdrawn = tuple(id_ for id_ in sitting.withdrawn_late if id_ not in restored)
+    return replace(sitting, agenda=tuple(agenda), withdrawn_late=still_withdrawn)
+
+
 def with_rules_of_added_items(sitting: Sitting, rulebook: Rulebook, added: Rulebook) -> Rulebook:
     """Return the rulebook extended by the added items' awards, or ``added`` itself if the sitting has no items yet."""
     return rulebook.with_awards(added.awards) if sitting.all_items else added
@@ -85,6 +100,13 @@ def is_item_by_item(sitting: Sitting) -> bool:
 
 def is_between_item_votes(sitting: Sitting) -> bool:
     return is_item_by_item(sitting) and find_open_item_vote(sitting) is None
+
+
+def awaits_next_item(sitting: Sitting) -> bool:
+    """Return whether a sitting that is voting waits for the office to open the vote on another item."""
+    if find_paper_count(sitting.paper_counts, sitting.ballot_id):
+        return False
+    return is_between_item_votes(sitting) and bool(list_items_not_put_to_vote(sitting))
 
 
 def list_items_not_put_to_vote(sitting: Sitting) -> tuple[Candidate, ...]:

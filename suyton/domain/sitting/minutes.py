@@ -34,7 +34,7 @@ class LineMinutes:
     not_returned: int
     valid: int
     invalid: int
-    """Always 0: an invalid ballot paper is refused when it is cast."""
+    """The spoilt papers of a vote on paper. Online, an invalid ballot paper is refused when it is cast."""
     opinions: int
     """Written opinions on this candidate, counted in the same total."""
     yes: int
@@ -152,7 +152,12 @@ def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMi
     def build_candidate_minutes(line: TallyLine) -> LineMinutes:
         electorate = tally.get_electorate(line)
         vote_base = electorate - (line.recused if line.award_id in dropping else 0)
-        return _build_vote_figures(line, vote_base, electorate, 0, returned=None if line.ballot_id else tally.cast)
+        count = find_paper_count(round_.paper_counts, line.ballot_id or tally.ballot_id)
+        spoilt = count.spoilt_papers if count else 0
+        valid = None if line.ballot_id else tally.cast - spoilt
+        if count and count.follows_minutes:
+            valid = count.ballot_papers
+        return _build_vote_figures(line, vote_base, electorate, opinion_count=0, valid=valid, spoilt=spoilt)
 
     lines = tuple(map(build_candidate_minutes, tally.counted_lines))
     return RoundMinutes(
@@ -177,19 +182,29 @@ def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine, ballot:
     if ballot and line.ballot_id:
         opinions = ballot.opinions
     if count := find_paper_count(sitting.paper_counts, line.ballot_id or tally.ballot_id):
-        return _build_vote_figures(line, tally.get_electorate(line), present, count.written_opinions)
+        return _build_vote_figures(
+            line, tally.get_electorate(line), present, count.written_opinions, spoilt=count.spoilt_papers
+        )
     vote = None if line.ballot_id else find_item_vote(sitting, line.nomination_id)
     issued = vote.roll if vote and vote.roll else present
     return _build_vote_figures(line, tally.get_electorate(line), issued, opinions)
 
 
 def _build_vote_figures(
-    line: TallyLine, vote_base: int, papers_issued: int, opinion_count: int, *, returned: int | None = None
+    line: TallyLine,
+    vote_base: int,
+    papers_issued: int,
+    opinion_count: int,
+    *,
+    valid: int | None = None,
+    spoilt: int = 0,
 ) -> LineMinutes:
-    """Build one candidate's figures. Pass ``returned`` if the tally line does not imply it."""
+    """Build one candidate's figures. Pass ``valid`` if the tally line does not imply it."""
     answers = line.yes + line.no + line.abstain
-    if returned is None:
-        returned = answers - opinion_count
+    if valid is None:
+        opinion_count = min(opinion_count, answers)  # item by item, an opinion may leave an item out
+        valid = answers - opinion_count
+    returned = valid + spoilt
     papers_issued = max(papers_issued, returned)  # some voters of a first ballot may have left before the second
     return LineMinutes(
         nomination_id=line.nomination_id,
@@ -198,13 +213,13 @@ def _build_vote_figures(
         issued=papers_issued,
         returned=returned,
         not_returned=papers_issued - returned,
-        valid=returned,
-        invalid=0,
+        valid=valid,
+        invalid=spoilt,
         opinions=opinion_count,
         yes=line.yes,
         no=line.no,
         abstain=line.abstain,
-        silent=returned + opinion_count - answers,
+        silent=valid + opinion_count - answers,
         needed=line.needed,
         of=vote_base,
         hundredths=compute_basis_points(line.yes, vote_base),

@@ -58,6 +58,7 @@ def map_unanswered_by_member(case: Sitting) -> dict[str, list[str]]:
             for one in vote_entitlement.list_items_owed_written_opinion(case, case.seat_of(task.account_id))
         ]
         for task in list_open_tasks(case)
+        if task.act == "give_opinion"
     }
 
 

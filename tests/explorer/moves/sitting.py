@@ -108,7 +108,9 @@ def _list_paper_count_moves(world, case):
         return
     tied = [one for one in ties.list_open_ties(case.tally) if one.nomination_id not in case.withdrawn_ids]
     for figures, name in votes.list_paper_votes(tied or case.agenda, len(EVERYBODY)):
-        request = requests.EnterPaperCount(SECRETARY, world.now, len(EVERYBODY), figures, EVERYBODY, minutes=SCAN)
+        request = requests.EnterPaperCount(
+            SECRETARY, world.now, len(EVERYBODY), figures, EVERYBODY, minutes=SCAN, withdrawn_items=()
+        )
         yield by_user(case, request, name)
 
 

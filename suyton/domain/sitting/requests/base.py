@@ -43,6 +43,12 @@ class WithCurrentSeats(OnSitting):
         return super().validate_and_apply(case, act, rulebook)
 
 
+def check_not_already_held(sitting: Sitting, act: str) -> None:
+    """Raise WrongStage for a past sitting, which can be neither opened nor moved."""
+    if sitting.was_held:
+        raise errors.WrongStage(stage=sitting.stage.value, act=act, allowed="", variant="was_held")
+
+
 def postpone_sitting(sitting: Sitting, meets_at: datetime, act: Act, reason: str = "") -> Change[Sitting]:
     check_deadline_in_future(meets_at, act.at)
     after = replace(sitting.with_postponement(reason), meets_at=meets_at, stage_since=act.at)

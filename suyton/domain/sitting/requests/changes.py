@@ -17,7 +17,13 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import StandIns, Station
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
-from suyton.domain.sitting.requests.base import OnSitting, WithCurrentSeats, get_voting_seat, postpone_sitting
+from suyton.domain.sitting.requests.base import (
+    OnSitting,
+    WithCurrentSeats,
+    check_not_already_held,
+    get_voting_seat,
+    postpone_sitting,
+)
 from suyton.domain.sitting.state import Aside, DifferingOpinion, SetAside, Sitting, StandIn
 
 
@@ -174,6 +180,7 @@ class Postpone(WithCurrentSeats):
     refusals = [errors.DeadlineInPast]
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        check_not_already_held(case, self.act.value)
         return postpone_sitting(case, self.meets_at, act, self.reason)
 
 
