@@ -14,6 +14,7 @@ from suyton.domain.nomination.procedure import DECIDED_STAGES, NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.state import Sitting
+from suyton.papers.council_minutes import name_proceedings
 from suyton.papers.office import IssuingOffice
 from suyton.papers.phrases import (
     Awards,
@@ -46,7 +47,7 @@ def build_submission_to_chairman(
 
     recommended = format_winning_rows(lines, awards)
     on = to_local_date(sitting.stage_since)
-    subject = f"Về việc đề nghị khen thưởng theo kết quả họp {sitting.body_name}"
+    subject = f"Về việc đề nghị khen thưởng theo kết quả {name_proceedings(sitting)}"
     return {
         "title": f"Tờ trình {subject[0].lower()}{subject[1:]}, {format_official_date(on)}",
         "letterhead": office.build_letterhead(office.standing, "TTr"),
@@ -65,6 +66,7 @@ def build_submission_to_chairman(
         "total": format_two_digits(len(recommended)),
         "decided_above": format_two_digits(sum(case.is_decided_above for case in cases)),
         "lines": recommended,
+        "is_in_writing": sitting.was_asked_in_writing,
         "is_from_paper": bool(list_confirmed_counts(sitting.paper_counts)),
         "recipients": ["Như trên", "Thành viên Hội đồng", office.standing.filing_note],
         "signatures": [{"post": [office.standing.head.upper()], "name": office.standing.head_name}],

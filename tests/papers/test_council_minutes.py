@@ -15,6 +15,7 @@ from suyton.papers.council_minutes import build_council_minutes
 from suyton.papers.vote_count import build_sitting_vote_record
 from tests.adapters.documents.pdf_text import extract_text_with_pypdf, strip_whitespace
 from tests.adapters.documents.samples import render_paper
+from tests.domain.ballot.paper_counts import ENTERED
 from tests.papers.before_decision import AWARD_NAMES
 from tests.papers.earlier_states import AT, ROUND, SITTING
 from tests.papers.samples import OFFICE_FILE
@@ -109,3 +110,20 @@ def test_the_minutes_of_a_cluster_name_its_leader_as_offices_do():
     found = extract_text_with_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
     assert strip_whitespace("Cụm trưởng") in found  # cluster leader
     assert strip_whitespace("khối trưởng") not in found.lower()  # bloc leader
+
+
+def test_a_blocs_minutes_give_the_spoilt_papers_of_a_vote_on_paper():
+    valid = ROUND.tally.cast
+    count = replace(
+        ENTERED.paper_counts[0],
+        ballot_id=ROUND.tally.ballot_id,
+        ballot_papers=valid,
+        spoilt_papers=1,
+        written_opinions=0,
+        confirmed_by="mai",
+    )
+    round_ = replace(ROUND, paper_counts=(count,), tally=replace(ROUND.tally, cast=valid + 1))
+    content = build_bloc_minutes(round_, AT, {}, OFFICE_FILE, AWARD_NAMES, rulebook=None)
+    assert [int(content["lines"][0][name]) for name in ("returned", "valid", "invalid")] == [valid + 1, valid, 1]
+    text = extract_text_with_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
+    assert strip_whitespace("01 phiếu không hợp lệ") in text  # "spoilt"

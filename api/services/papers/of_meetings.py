@@ -17,6 +17,7 @@ from suyton.domain.round.places import list_deciding_ballots
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
+from suyton.papers.award_names import format_award_name
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.council_minutes import build_council_minutes
 from suyton.papers.merits import format_occasion
@@ -42,12 +43,15 @@ class SittingPaper(StrEnum):
 def list_round_paper_kinds(round_: BlocRound) -> tuple[RoundPaper, ...]:
     """List a round's papers: none before the count, and only the vote count record during a tie.
 
-    A vote on paper has its own signed minutes, so the service prints none unless the bloc has also voted here.
+    A vote on paper has its own signed count record, so the service prints none unless the bloc has also voted here.
     """
     on_paper = {one.ballot_id for one in list_confirmed_counts(round_.paper_counts)}
     is_all_on_paper = on_paper and all(one.tally.ballot_id in on_paper for one in list_deciding_ballots(round_))
-    if round_.tally is None or round_.stage is RoundStage.BALLOTING or is_all_on_paper:
+    if round_.tally is None or round_.stage is RoundStage.BALLOTING:
         return ()
+    if is_all_on_paper:
+        has_minutes = _has_printed_minutes(round_) and round_.stage is not RoundStage.TIED
+        return (RoundPaper.BLOC_MINUTES,) if has_minutes else ()
     if round_.stage is RoundStage.TIED:
         return (RoundPaper.VOTE_COUNT_RECORD,)
     return tuple(RoundPaper)
@@ -63,9 +67,17 @@ def list_sitting_paper_kinds(sitting: Sitting) -> tuple[SittingPaper, ...]:
         papers.insert(0, SittingPaper.COUNCIL_MINUTES)
         if any(line.result is LineResult.CARRIED for line in lines):
             papers.append(SittingPaper.SUBMISSION_TO_CHAIRMAN)
-    if list_confirmed_counts(sitting.paper_counts):  # a vote on paper has its own signed minutes
-        return tuple(one for one in papers if one is SittingPaper.SUBMISSION_TO_CHAIRMAN)
+    if not _has_printed_minutes(sitting):
+        return tuple(paper for paper in papers if paper is SittingPaper.SUBMISSION_TO_CHAIRMAN)
+    if list_confirmed_counts(sitting.paper_counts):  # a vote on paper has its own signed count record
+        return tuple(paper for paper in papers if paper is not SittingPaper.VOTE_COUNT_RECORD)
     return tuple(papers)
+
+
+def _has_printed_minutes(case: BlocRound | Sitting) -> bool:
+    """Return False if the last count from paper is from before version 1.6.0, and so may differ from its minutes."""
+    counts = list_confirmed_counts(case.paper_counts)
+    return not counts or counts[-1].follows_minutes
 
 
 def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, visibility: Visibility) -> RenderedFile:
@@ -74,6 +86,10 @@ def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, vi
     cases = sources.case_queries.find_nominations_by_id(one.nomination_id for one in round_.slate)
     office, awards = sources.get_issuing_office(round_), sources.get_award_names_by_case(cases.values())
     counted_at, rulebook = _get_ballot_count_time(sources, round_), find_rulebook(sources.rulebooks, round_)
+    for candidate in round_.slate:
+        if candidate.nomination_id not in awards:  # a row of the minutes whose dossier has not come
+            awards[candidate.nomination_id] = format_award_name(sources.rulebooks.of(round_).award(candidate.award_id))
+
     if paper is RoundPaper.VOTE_COUNT_RECORD:
         content = build_round_vote_record(round_, counted_at, office, awards, rulebook)
     else:

@@ -4,14 +4,15 @@
 
 #let there = facts.attendance
 #let vote = facts.vote
+#let in-writing = facts.at("is_in_writing", default: false)
 #let several = facts.ballots.len() > 1
 
 #letterhead(facts.letterhead)
-#title-block("BIÊN BẢN", "Họp " + facts.council + "\nxét, đề nghị khen thưởng")
+#title-block("BIÊN BẢN", if in-writing { "Lấy ý kiến bằng văn bản của " } else { "Họp " } + facts.council + "\nxét, đề nghị khen thưởng")
 
-#section-title("I. THỜI GIAN, ĐỊA ĐIỂM, THÀNH PHẦN")
+#section-title("I. THỜI GIAN, " + if in-writing { "HÌNH THỨC" } else { "ĐỊA ĐIỂM" } + ", THÀNH PHẦN")
 #para("1. Thời gian: " + facts.held + if facts.convened != "" { " (dự kiến họp lúc " + facts.convened + ")" } + ".")
-#told-or-blank("2. Địa điểm", facts.place)
+#if in-writing { para("2. Hình thức: lấy ý kiến bằng văn bản.") } else { told-or-blank("2. Địa điểm", facts.place) }
 #para("3. Chủ trì: " + named(there.chair))
 #if there.secretary.len() > 0 { para("Thư ký: " + there.secretary.map(one => one.name).join("; ") + ".") } else { blank-line("Thư ký") }
 #para(
@@ -26,8 +27,10 @@
   if change in facts.seat_changes { para(words + " kể từ khi triệu tập: " + facts.seat_changes.at(change) + ".") }
 }
 #if facts.leavers.len() > 0 { para("Thôi là thành viên khi đang bỏ phiếu: " + facts.leavers.join("; ") + ".") }
-#para("5. Thành viên có mặt: " + there.present + "/" + there.members + ", gồm: " + named(there.present_people))
-#para("6. Thành viên vắng mặt: " + named(there.absent_people))
+#if in-writing { para("5. Thành viên được lấy ý kiến: " + named(there.absent_people)) } else {
+  para("5. Thành viên có mặt: " + there.present + "/" + there.members + ", gồm: " + named(there.present_people))
+  para("6. Thành viên vắng mặt: " + named(there.absent_people))
+}
 #if there.stand_ins.len() > 0 {
   keep-with-next(para("7. Người dự thay, có quyền bỏ phiếu thay thành viên vắng mặt:"))
   items(there.stand_ins.map(one => (
@@ -41,7 +44,7 @@
 #if there.without_vote.len() > 0 {
   para("Có mặt, không bỏ phiếu: " + named(there.without_vote))
 }
-#if there.guests.len() > 0 {
+#if there.guests.len() > 0 and not in-writing {
   para(
     "Khách mời (không bỏ phiếu): "
       + there.guests.map(one => if one.position == "" { one.name } else { one.name + ", " + one.position }).join("; ")
@@ -79,9 +82,14 @@
     + vote.electorate
     + "; số người bỏ phiếu tối thiểu: "
     + vote.quorum_needed
-    + if facts.vote_by == "item_by_item" { ". Bỏ phiếu từng trường hợp." } else { ". Bỏ phiếu một lần cho cả danh sách." },
+    + if in-writing { "." } else if facts.vote_by == "item_by_item" { ". Bỏ phiếu từng trường hợp." } else { ". Bỏ phiếu một lần cho cả danh sách." },
 ) }
+#for note in facts.at("paper_notes", default: ()) { para(note) }
 #for (nth, one) in facts.ballots.enumerate(start: 1) {
+  if one.present == "00" {
+    para("Lần " + str(nth) + ": nhận được " + one.opinions + "/" + one.members + " ý kiến bằng văn bản.")
+    continue
+  }
   para(
     "Bỏ phiếu lần "
       + str(nth)
@@ -154,5 +162,6 @@
   para("Không đề nghị " + two-digits(facts.not_recommended.len()) + " trường hợp:")
   voted-items(facts.not_recommended)
 }
-#ended
+#for name in facts.at("withdrawn_late", default: ()) { para(name + " đã rút đề nghị sau khi bỏ phiếu.") }
+#if in-writing { keep-with-next(para("Biên bản được lập theo các ý kiến bằng văn bản đã nhận./.")) } else { ended }
 #sign-row(facts.signatures)

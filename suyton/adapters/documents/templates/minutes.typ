@@ -54,6 +54,9 @@
   parts.filter(one => one.at(1) != "").map(one => one.join() + ".").join(" ", default: "")
 }
 
+// Says that a ballot was held on paper, if it was.
+#let paper-note(ballot) = if ballot.at("paper_note", default: "") != "" { para(ballot.paper_note) }
+
 #let turnout-words(vote) = (
   "Số đơn vị có quyền bỏ phiếu: "
     + vote.electorate

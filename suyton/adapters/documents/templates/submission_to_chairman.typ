@@ -4,13 +4,15 @@
 #show: paper
 #show: fit-letter
 
+#let in-writing = facts.at("is_in_writing", default: false)
+
 #letterhead(facts.letterhead)
 #title-block(facts.heading.kind, facts.heading.subject)
 #addressees(facts.addressees)
 #bases(facts.bases)
-#par(emph("Căn cứ Biên bản họp " + facts.council + " " + facts.held + "."))
+#par(emph("Căn cứ Biên bản " + if in-writing { "lấy ý kiến bằng văn bản của " } else { "họp " } + facts.council + " " + facts.held + "."))
 #if facts.lines.len() == 0 {
-  para("Các trường hợp được đề nghị tại phiên họp này đã rút, bị từ chối hoặc phải xét lại; không còn trường hợp nào để trình khen thưởng.")
+  para("Các trường hợp được đề nghị " + if in-writing { "lần này" } else { "tại phiên họp này" } + " đã rút, bị từ chối hoặc phải xét lại; không còn trường hợp nào để trình khen thưởng.")
 } else [
 #para(
   facts.standing
@@ -37,12 +39,14 @@
     .map(((nth, one)) => (str(nth + 1), one.name, one.award, one.yes + "/" + one.of, one.percent + "%")),
 )
 ]
-#if facts.at("is_from_paper", default: false) {
+#if in-writing {
+  para("Số phiếu là số ý kiến bằng văn bản, được nhập theo biên bản giấy; hệ thống không kiểm phiếu lại được.")
+} else if facts.at("is_from_paper", default: false) {
   para("Số phiếu được nhập theo biên bản bỏ phiếu trên giấy; hệ thống không kiểm phiếu lại được.")
 }
 #if facts.decided_above != "00" {
   para("Trong đó có " + facts.decided_above + " trường hợp thuộc thẩm quyền của cấp trên, kính trình Chủ tịch ký tờ trình.")
 }
-#para("(Kèm theo biên bản họp, biên bản kiểm phiếu và hồ sơ đề nghị khen thưởng.)")
+#para("(Kèm theo " + if in-writing { "biên bản lấy ý kiến" } else { "biên bản họp, biên bản kiểm phiếu" } + " và hồ sơ đề nghị khen thưởng.)")
 #keep-with-next(para("Kính trình " + facts.addressees.first() + " xem xét, quyết định./."))
 #sign-off(facts.recipients, facts.signatures)

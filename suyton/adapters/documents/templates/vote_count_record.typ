@@ -24,6 +24,7 @@
 )
 #para("3. Thời gian kiểm phiếu: " + facts.counted + ".")
 #if facts.again != "" { para("4. " + facts.again) }
+#paper-note(facts)
 
 #section-title("III. KẾT QUẢ KIỂM PHIẾU")
 #if facts.quorum_met or facts.lines.len() > 0 {
@@ -36,6 +37,7 @@
   keep-with-next(par(strong(ballot.heading)))
   para("Thời gian kiểm phiếu: " + ballot.counted + ". " + meeting-words(ballot))
   para(turnout-words(ballot.vote))
+  paper-note(ballot)
   if ballot.vote.quorum_met {
     count-table(ballot.lines)
     count-notes(ballot.lines)

@@ -1,0 +1,26 @@
+"""What printed minutes say of a vote that was held on paper and entered afterwards."""
+
+from suyton.domain.ballot.paper_count import PaperCount
+from suyton.domain.calendar import format_official_date, to_local_date
+from suyton.papers.phrases import format_official_time, format_two_digits
+
+
+def describe_paper_count(count: PaperCount) -> str:
+    """Say how the vote was held, with how many papers, and who entered and confirmed it."""
+    held = format_official_time(count.held_at)
+    opinions = format_two_digits(count.written_opinions)
+    if count.written_opinions and not count.present:
+        vote = f"Không tổ chức họp; lấy ý kiến bằng văn bản, tổng hợp lúc {held}: nhận được {opinions} ý kiến"
+    else:
+        vote = f"Bỏ phiếu trên giấy lúc {held}: {format_two_digits(count.ballot_papers)} phiếu hợp lệ"
+        if count.spoilt_papers:
+            vote += f"; {format_two_digits(count.spoilt_papers)} phiếu không hợp lệ, chỉ tính vào số người bỏ phiếu"
+        if count.written_opinions:
+            vote += f"; {opinions} ý kiến bằng văn bản của thành viên vắng mặt"
+
+    entered = format_official_date(to_local_date(count.entered_at))
+    return (
+        f"{vote}. Số liệu được nhập sau theo biên bản giấy, vào {entered} "
+        f"(người nhập: {count.entered_by_name}; người xác nhận: {count.confirmed_by_name}). "
+        "Bản in này không thay thế biên bản giấy đã ký."
+    )
