@@ -138,7 +138,7 @@ FORM_EXAMPLES = [FormExample(*row) for row in _ROWS]
 OTHERS: list[tuple[str, str, str, dict[str, Any], tuple[Any, ...]]] = [
     ("thu-ky", "/sittings/new", "convene",
      {"council_id": "hoi-dong-tdkt", "meets_at": SOON, "nomination_id": ["a", "b"], "body": "standing_committee",
-      "guests": "Bà Khách, Báo tỉnh\n\nÔng Mời", "vote_by": "item_by_item"},
+      "guests": "Bà Khách, Báo tỉnh\n\nÔng Mời", "vote_by": "item_by_item", "was_held": []},
      ("open_case", Convening(
          "hoi-dong-tdkt", SOON_UTC, ("a", "b"), Station.STANDING_COMMITTEE,
          (Guest("Bà Khách", "Báo tỉnh"), Guest("Ông Mời")), VoteBy.ITEM_BY_ITEM))),

@@ -21,7 +21,8 @@ def in_days(days: int, pattern: str = "%Y-%m-%d") -> Callable[[int], str]:
 ANSWERS: dict[str, dict[str, Answer]] = {
     "/rounds/*/paper-count/*": {"ballot_papers": "10", "yes:*": "6", "no:*": "3", "abstain:*": "1"},
     "/sittings/*/paper-count/*": {
-        "present": slice(13), "ballot_papers": "13", "written_opinions": "1", "yes:*": "9", "no:*": "3", "abstain:*": "2",
+        "present": slice(14), "ballot_papers": "13", "spoilt_papers": "1", "written_opinions": "1",
+        "yes:*": "9", "no:*": "3", "abstain:*": "2",
     },
     "admit_person": {"login": "nguoi-moi", "office": -1, "replaces": KEEP},
     "adopt_score_table": {
@@ -33,7 +34,7 @@ ANSWERS: dict[str, dict[str, Answer]] = {
     "change_password": {"password": "một mật khẩu dài và mới", "again": "một mật khẩu dài và mới"},
     "choose_mail": {"address": "van-thu@example.vn"},
     "close_year": {"year": "2021"},
-    "convene": {"body": KEEP},
+    "convene": {"body": KEEP, "was_held": KEEP},
     "correct_exemplar": {"people": KEEP},  # a new person must consent first
     "correct_exemplar write_exemplar": {"steps.*.days": lambda number: f"{101 + number % 200}"},
     "correct_movement": {"begins_on": in_days(-2000), "ends_on": in_days(2000)},
