@@ -25,6 +25,7 @@ from suyton.domain.request import LookedUp, Request, map_field_markers, map_inpu
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import sheets
 from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.paper_vote import list_replaceable_counts
 from suyton.domain.round.score_table import FinalScore, FinalSheet
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import requests as of_sitting
@@ -128,6 +129,11 @@ class Trial:
         for values in product(*choices.values()):
             inputs: dict[str, Any] = known | dict(zip(choices, values, strict=True))
             yield kind(actor, **inputs)
+            if kind is of_round.EnterPaperCount and isinstance(self.case, BlocRound):
+                for count in list_replaceable_counts(self.case):
+                    yield of_round.EnterPaperCount(
+                        actor, **inputs | {"replaces": count.ballot_id, "votes": count.votes}
+                    )
 
     def _list_choices(self, kind: type[Request[Any]], name: str, hint: Any) -> list[Any]:
         """List the values to try in a field: those that the case has for it, or else a placeholder."""

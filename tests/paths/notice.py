@@ -23,6 +23,7 @@ async def notified_with_each_act(office: Office) -> None:
         "invited_to_propose": 1,  # the unit leads its bloc, and has not proposed itself for the flag
         "ballot_opened": 1,
         "vote_counted": 1,
+        "nomination_acclaimed": 1,
         "nomination_returned": 1,
         "nomination_awarded": 1,
     }

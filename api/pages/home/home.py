@@ -55,7 +55,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Answer
 from suyton.domain.round.ballot import has_missed_ballot
-from suyton.domain.round.bloc_round import BlocRound, build_round_id
+from suyton.domain.round.bloc_round import BlocRound, build_round_id, list_awaited_winners
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
@@ -280,6 +280,15 @@ SITTINGS_READ = 10
 MAX_SIMILAR_CASES_LISTED = 3
 
 
+def _map_awards_won_without_dossier(rounds: Sequence[BlocRound]) -> dict[tuple[str, str], str]:
+    """Map a round's audit chain and a unit's id to the award for which the bloc has endorsed that unit."""
+    award_ids = {}
+    for round_ in rounds:
+        for awaited in list_awaited_winners(round_):
+            award_ids[round_.chain, awaited.candidate.unit_id] = awaited.candidate.award_id
+    return award_ids
+
+
 def _render_unit_home(ctx: PageContext) -> Response:
     units = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
     queries = ctx.container.case_queries
@@ -313,6 +322,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         unopened=_list_led_blocs_without_round(ctx),
         open_rounds=[one for one in rounds if has_award_left_to_propose(ctx, one)],
         invited={(one.chain, each.unit_id): each.award_id for one in rounds for each in one.invited},
+        won=_map_awards_won_without_dossier(rounds),
         # These rounds' pages open with the ballot, so the report's task has to ask for its form.
         addresses={
             (one.chain, RoundAct.REPORT.value): f"/rounds/{one.id}?report=1#report_round"

@@ -33,7 +33,9 @@ def require_reason_to_skip_open_dossiers(ctx: PageContext, round_id: str, reques
     """Raise FormError if a vote would leave out returned dossiers without a reason. The JSON API requires none."""
     if isinstance(request, OpenBallot | EnterPaperCount) and not request.reason:
         round_ = ctx.get_visible_round(round_id)
-        if _list_returned_dossiers(ctx, round_, list_round_nominations(ctx, round_)):
+        listed_ids = {row.nomination_id for row in request.votes} if isinstance(request, EnterPaperCount) else set()
+        unlisted = [case for case in list_round_nominations(ctx, round_) if case.id not in listed_ids]
+        if _list_returned_dossiers(ctx, round_, unlisted):
             raise FormError("missing", "reason")
 
 

@@ -14,7 +14,7 @@ from suyton.domain.errors import DomainError
 from suyton.domain.nomination.candidature import is_ready_for_new_attempt
 from suyton.domain.nomination.nomination import Nomination, build_nomination_id
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.round.bloc_round import BlocRound, check_may_propose
+from suyton.domain.round.bloc_round import STAGES_TAKING_NOMINATIONS, BlocRound, check_may_propose, list_awards_asked_of
 from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, Station, UnitKind
@@ -61,9 +61,14 @@ def list_awards_left_to_propose(
         return ()
     unit_kind = names.unit_histories.get_history(unit_id).kind
     of_kind = list_awards_open_to_unit_kind(unit_kind, rulebook, CommendationKind.MERIT, in_bloc=True)
-    awards = [one for one in of_kind if can_unit_still_propose(round_, unit_id, one.id)]
+    awards = [award for award in of_kind if _is_worth_proposing(round_, unit_id, award.id)]
     taken = find_nominations_by_award(queries, round_, unit_id, (one.id for one in awards))
     return tuple(one for one in awards if one.id not in taken)
+
+
+def _is_worth_proposing(round_: BlocRound, unit_id: str, award_id: str) -> bool:
+    """Return False after the vote unless the unit is asked for a dossier. A loser's is accepted, but ends at once."""
+    return round_.stage in STAGES_TAKING_NOMINATIONS or award_id in list_awards_asked_of(round_, unit_id)
 
 
 def list_awards_proposable_today(

@@ -16,7 +16,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.rules.terms import CommendationKind
 
-_ENDORSEMENT_TAGS = list_audit_tags(NominationAct.ACCLAIM)
+_ENDORSEMENT_TAGS = list_audit_tags(NominationAct.ACCLAIM, NominationAct.NOTE_NEW_COUNT)
 VOTE_ORDER_TAGS = receipt.RECEIPT_HISTORY_TAGS | _ENDORSEMENT_TAGS
 """The audit entries that `find_earliest_council_day` reads."""
 

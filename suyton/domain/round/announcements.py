@@ -1,13 +1,16 @@
 """The notices that follow from a change of a round, whichever act made it."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain.audit import CORRECTED_SCORES_FACT, UNRANKED_FACT
 from suyton.domain.authority import Role
+from suyton.domain.ballot.paper_count import REPLACED_COUNT_FACT
 from suyton.domain.notices import Addressee, Notice, announce, choose_vote_notice_code
 from suyton.domain.procedure import Step
-from suyton.domain.round.bloc_round import BlocRound, build_role_scopes
+from suyton.domain.round.bloc_round import BlocRound, build_role_scopes, list_awaited_winners
+from suyton.domain.round.paper_effects import FORMER_WINNERS_FACT
 from suyton.domain.round.places import list_places
 from suyton.domain.round.procedure import MEMBERS_CHANGED, SCORES_CORRECTED, RoundStage
 
@@ -28,6 +31,8 @@ def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]
         is_emptied = after.tally is not None and not after.tally.lines and not entry.reason
         code = "ballot_emptied" if is_emptied else choose_vote_notice_code(entry)
         yield from tell(code, [*units, office] if entry.reason else units)
+    if before.stage is not after.stage and REPLACED_COUNT_FACT in entry.facts:
+        yield from tell("paper_count_replaced", [*units, office], reason=after.paper_counts[-1].reason)
     if entry.tag == MEMBERS_CHANGED:
         former = (
             Addressee(Role.UNIT_OFFICER, one.unit_id) for one in before.voters if not after.find_line(one.unit_id)
@@ -64,6 +69,24 @@ def _announce_places(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notic
         leader = Addressee(Role.BLOC_LEADER, build_role_scopes(after)[Role.BLOC_LEADER])
         code = "tie_again" if after.needs_second_ballot else "tie_changed"
         yield from announce(code, [leader], step, facts | {"names": ", ".join(is_tied)})
+
+
+def announce_to_units_without_dossier(
+    before: BlocRound, step: Step[BlocRound], missing_ids: Collection[str]
+) -> Iterator[Notice]:
+    """Tell a unit that it has won, or has lost its place again, if it has no nomination that would tell it."""
+    after = step.state
+    old_winners = [awaited.candidate for awaited in list_awaited_winners(before)]
+    winners = [awaited.candidate for awaited in list_awaited_winners(after)]
+    placeless_ids = {*step.entry.facts.get(FORMER_WINNERS_FACT, "").split(", "), *after.withdrawn_ids}
+
+    news = [("endorsed_without_dossier", winner) for winner in winners if winner not in old_winners]
+    news += [("no_longer_endorsed", winner) for winner in old_winners if winner.nomination_id in placeless_ids]
+    for code, candidate in news:
+        if candidate.nomination_id in missing_ids:
+            facts = build_round_notice_facts(after) | {"award": candidate.award_id}
+            (notice,) = announce(code, [Addressee(Role.UNIT_OFFICER, candidate.unit_id)], step, facts)
+            yield replace(notice, key=f"{notice.key}:{candidate.award_id}")
 
 
 def announce_changed_lead(round_: BlocRound, key: str, at: datetime) -> Notice:

@@ -18,6 +18,7 @@ from suyton.domain.round.bloc_round import (
     build_role_scopes,
     count_leading_places,
     leads_bloc,
+    list_awaited_candidates,
     list_unwithdrawn_candidates,
     may_unit_be_candidate,
     with_quotas,
@@ -137,6 +138,7 @@ def with_invitations(
     due_at = start_stage_clock(NominationStage.RETURNED, at, rulebook).due_at
     new = (LateInvitation(*one, at, due_at) for one in _list_new_leaders(before, round_, rulebook))
     proposed = {(one.unit_id, one.award_id) for one in nominations if one.stage is not NominationStage.WITHDRAWN}
+    proposed |= {(candidate.unit_id, candidate.award_id) for candidate in list_awaited_candidates(round_)}
     leaders = (one for one in (*before.invited, *new) if _may_stand(round_, one, rulebook))
     return replace(round_, invited=tuple(one for one in leaders if (one.unit_id, one.award_id) not in proposed))
 

@@ -81,7 +81,7 @@ def check_new_leader_can_stand(bloc, before):
     for unit in (
         line.unit_id for line in bloc.round.voters if leads(bloc, line.unit_id) and not leads(before, line.unit_id)
     ):
-        case = bloc.cases.get(f"{unit}.{FLAG}")
+        case = bloc.cases.get(bloc.build_id(unit, FLAG))
         if case is None or case.stage is S.WITHDRAWN:
             copy_bloc(bloc).propose(unit)
         elif bloc.round.ballots_held == before.round.ballots_held:  # after a dissolution, it has to complain

@@ -1,4 +1,4 @@
-"""The results that a vote can have. All voters vote alike, so any two winners are tied."""
+"""The results that a vote can have. In a ballot box all voters vote alike, so any two winners are tied."""
 
 from itertools import combinations
 
@@ -33,3 +33,12 @@ def list_paper_votes(candidates, voters):
     """Yield the figures of minutes in which all candidates win, and of minutes in which all lose."""
     yield tuple(PaperVotes(one.nomination_id, yes=voters) for one in candidates), "for all"
     yield tuple(PaperVotes(one.nomination_id, yes=0, no=voters) for one in candidates), "for nobody"
+
+
+def list_ranked_paper_votes(candidates, voters):
+    """Yield minutes in which all lose, and for each candidate minutes in which its rivals have one vote less."""
+    ids = [candidate.nomination_id for candidate in candidates]
+    yield tuple(PaperVotes(row_id, yes=0, no=voters) for row_id in ids), "for nobody"
+    for best_id in ids:
+        rivals = [PaperVotes(row_id, yes=voters - 1, no=1) for row_id in ids if row_id != best_id]
+        yield (PaperVotes(best_id, yes=voters), *rivals), f"best {best_id}"

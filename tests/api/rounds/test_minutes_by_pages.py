@@ -1,0 +1,125 @@
+"""A bloc's minutes are entered, confirmed and corrected through the pages of a running service.
+
+``bloc`` drives this year's round of three units: `LEADER`, `DEPUTY` and `UNIT`. It has one flag and two certificates.
+"""
+
+from datetime import datetime
+
+import pytest
+
+from suyton.domain.calendar import HANOI
+from tests.api.callers import FLAG, MERIT
+from tests.api.nominations.stages import DEPUTY, LEADER, STANDING_BODY, UNIT
+from tests.api.rounds.bloc import list_notice_codes
+from tests.pages.page_reading import open_page, read_page, submit_form
+from tests.pages.signing_in import open_as
+from tests.provinces.province import get_id
+from tests.support.papers.plain_papers import build_plain_pdf
+from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.slow
+SCORES = {LEADER: 95, DEPUTY: 90, UNIT: 89}
+SCAN = {"paper:ballot_minutes": ("bien-ban.pdf", build_plain_pdf(), "application/pdf")}
+
+
+@pytest.fixture(autouse=True)
+async def adopted_scores(bloc):
+    await bloc.score(SCORES)
+    await bloc.adopt(SCORES)
+
+
+def type_row(bloc, unit_id, yes, award_id=MERIT):
+    row_id = f"{get_id(bloc.path)}.{unit_id}.{award_id}"
+    return {f"yes:{row_id}": str(yes), f"no:{row_id}": str(3 - yes)}
+
+
+async def enter_minutes(bloc, typed, scan=SCAN):
+    """Follow the leader's link from the round's page, and send its form."""
+    client = bloc.province.client
+    (url,) = {link for link in (await open_as(client, LEADER, bloc.path)).links if "/paper-count" in link}
+    form = (await open_page(client, url)).form("enter_paper_count")
+    head = {"held_at": f"{datetime.now(HANOI):%Y-%m-%dT%H:%M}", "ballot_papers": "3"}
+    answer = await submit_form(client, form, head | typed, scan)
+    assert answer.status_code == 303, read_page(answer.text).words
+
+
+async def confirm_minutes(bloc):
+    """Confirm as the standing body, and return the words that it saw beforehand."""
+    page = await open_as(bloc.province.client, STANDING_BODY, f"{bloc.path}/paper-count")
+    assert (await submit_form(bloc.province.client, page.form("confirm_paper_count"), {})).status_code == 303
+    await wait_until(bloc.read, lambda round_: round_["stage"] == "counted")
+    return page.words
+
+
+async def wait_for_stage(bloc, path, stage):
+    await wait_until(lambda: bloc.office.read(path), lambda case: case["stage"] == stage)
+
+
+async def test_winners_send_their_dossiers_after_the_report(bloc, own_province):
+    await enter_minutes(bloc, type_row(bloc, LEADER, 3, FLAG) | type_row(bloc, UNIT, 3) | type_row(bloc, DEPUTY, 1))
+    assert "Chưa gửi hồ sơ" in await confirm_minutes(bloc)  # "No dossier has been sent"
+    await bloc.post_act_ok("report", {})
+    for tab in ("", "/ballots", "/papers", "/history"):
+        page = await open_page(own_province.client, bloc.path + tab)
+        assert not [link for link in page.links if link.startswith(f"/nominations/{get_id(bloc.path)}")], tab
+    minutes = " ".join((await own_province.read_paper(bloc.path, "bloc_minutes", "papers")).split())
+    assert "đề nghị khen thưởng 02 trường hợp" in minutes  # "proposes 2 awards"
+    assert await (await own_province.sign_in(DEPUTY)).read_list("/tasks") == []
+
+    for unit_id, award_id in ((LEADER, FLAG), (UNIT, MERIT)):
+        unit = await own_province.sign_in(unit_id)
+        assert "endorsed_without_dossier" in await list_notice_codes(unit, bloc.path)
+        assert [(task["act"], task["until"]) for task in await unit.read_list("/tasks")] == [("propose", None)]
+        assert "đã được khối suy tôn" in (await open_as(own_province.client, unit_id, "/tasks")).words  # "endorsed"
+        assert award_id in (await own_province.client.get(f"{bloc.path}/proposal")).headers["location"]
+
+        case = await own_province.propose(unit_id, award_id=award_id)
+        assert (await unit.read(case))["stage"] == "in_appraisal"
+        assert await list_notice_codes(unit, case) == ["nomination_acclaimed"]
+        assert await unit.read_list("/tasks") == []
+
+
+@pytest.mark.completes("/rounds/{round_id}/paper-count/acts/{name}")
+async def test_swapped_rows_are_corrected_after_the_report(bloc, own_province):
+    winner, true_winner, false_winner = [await bloc.propose(unit_id, MERIT) for unit_id in SCORES]
+    await enter_minutes(bloc, type_row(bloc, LEADER, 3) | type_row(bloc, DEPUTY, 2) | type_row(bloc, UNIT, 3))
+    await confirm_minutes(bloc)
+    await bloc.post_act_ok("report", {})
+    await wait_for_stage(bloc, false_winner, "in_appraisal")
+    round_ = await bloc.read()
+    assert round_["next_acts"][-1]["body"] == {"replaces": round_["ballot_id"]}
+
+    await enter_minutes(bloc, type_row(bloc, DEPUTY, 3) | type_row(bloc, UNIT, 2) | {"reason": "Nhầm dòng"}, scan=None)
+    assert (await confirm_minutes(bloc)).count("Thay đổi. Trước đây") == 2  # "Changes. Until now"
+    await wait_for_stage(bloc, false_winner, "not_acclaimed")
+    await bloc.post_act_ok("report", {})
+    await wait_for_stage(bloc, true_winner, "in_appraisal")
+    assert (
+        "kết quả của hồ sơ không đổi" in (await open_page(own_province.client, f"{winner}/history")).words
+    )  # "stands"
+    assert "không còn giá trị" in (await open_page(own_province.client, bloc.path)).words  # "no longer applies"
+    assert "paper_count_replaced" in await list_notice_codes(await own_province.sign_in(UNIT), bloc.path)
+
+
+async def test_a_dossier_that_the_minutes_omit_is_ticked_and_ends_with_the_reason(bloc):
+    omitted = await bloc.propose(UNIT, MERIT)
+    await enter_minutes(
+        bloc, type_row(bloc, DEPUTY, 3) | {"not_voted_on": get_id(omitted), "reason": "Gửi sau hội nghị"}
+    )
+    words = await confirm_minutes(bloc)
+    assert "Không được đưa ra bỏ phiếu" in words  # "Not voted on"
+    assert "Gửi sau hội nghị" in words
+    await wait_for_stage(bloc, omitted, "not_acclaimed")
+
+
+async def test_corrected_scores_displace_a_winner_that_has_no_dossier(bloc, own_province):
+    await enter_minutes(bloc, type_row(bloc, LEADER, 3, FLAG))
+    await confirm_minutes(bloc)
+    correction = {"finals": [{"unit_id": UNIT, "score": 98}], "reason": "Cộng sai"}
+    await bloc.post_act_ok("adoption", correction, by=STANDING_BODY)
+    assert "no_longer_endorsed" in await list_notice_codes(await own_province.sign_in(LEADER), bloc.path)
+
+    new_leader = await bloc.propose(UNIT, FLAG)
+    await bloc.open_ballot()
+    await bloc.vote_yes(SCORES)
+    await wait_for_stage(bloc, new_leader, "acclaimed")
