@@ -4,11 +4,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date, datetime
 
-from suyton.domain.audit import Entry
+from suyton.domain.audit import OLD_NAME_FACT, Entry
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.disclosure import Past, reset_undisclosed_fields
 from suyton.domain.nomination.dossier_versions import list_removed_papers
-from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, OLD_NAME_FACT, Complaint, Objection, Publication
+from suyton.domain.nomination.incidents import LISTED_BY_MISTAKE, Complaint, Objection, Publication
 from suyton.domain.nomination.nomination import (
     ACTS_ADDING_PAPERS,
     DEFAULT_OUTCOMES,

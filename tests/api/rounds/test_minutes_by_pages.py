@@ -38,7 +38,7 @@ async def enter_minutes(bloc, typed, scan=SCAN):
     client = bloc.province.client
     (url,) = {link for link in (await open_as(client, LEADER, bloc.path)).links if "/paper-count" in link}
     form = (await open_page(client, url)).form("enter_paper_count")
-    head = {"held_at": f"{datetime.now(HANOI):%Y-%m-%dT%H:%M}", "ballot_papers": "3"}
+    head = {"held_at": f"{datetime.now(HANOI):%Y-%m-%dT%H:%M}", "ballot_papers": "3", "not_voted_on": []}
     answer = await submit_form(client, form, head | typed, scan)
     assert answer.status_code == 303, read_page(answer.text).words
 
@@ -79,7 +79,6 @@ async def test_winners_send_their_dossiers_after_the_report(bloc, own_province):
         assert await unit.read_list("/tasks") == []
 
 
-@pytest.mark.completes("/rounds/{round_id}/paper-count/acts/{name}")
 async def test_swapped_rows_are_corrected_after_the_report(bloc, own_province):
     winner, true_winner, false_winner = [await bloc.propose(unit_id, MERIT) for unit_id in SCORES]
     await enter_minutes(bloc, type_row(bloc, LEADER, 3) | type_row(bloc, DEPUTY, 2) | type_row(bloc, UNIT, 3))

@@ -19,7 +19,9 @@ def in_days(days: int, pattern: str = "%Y-%m-%d") -> Callable[[int], str]:
 
 # fmt: off
 ANSWERS: dict[str, dict[str, Answer]] = {
-    "/rounds/*/paper-count/*": {"ballot_papers": "10", "yes:*": "6", "no:*": "3", "abstain:*": "1"},
+    "/rounds/*/paper-count/*": {
+        "ballot_papers": "9", "spoilt_papers": "1", "yes:*": "6", "no:*": "2", "abstain:*": "1", "not_voted_on": KEEP,
+    },
     "/sittings/*/paper-count/*": {
         "present": slice(14), "ballot_papers": "13", "spoilt_papers": "1", "written_opinions": "1",
         "yes:*": "9", "no:*": "3", "abstain:*": "2",

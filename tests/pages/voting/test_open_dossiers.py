@@ -148,8 +148,8 @@ async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(
     registrar, round_, cases, recording_visitor, recorded
 ):
     page = await open_as(recording_visitor, LEADER, f"/rounds/{round_.id}/paper-count")
-    assert f"{cases[1].unit_name} được bổ sung hồ sơ" in page.words  # "may supplement its dossier"
-    count = {"held_at": "2023-12-15T09:00", "ballot_papers": "10", f"yes:{cases[0].id}": "10"}
+    assert "sẽ dừng mà không được bỏ phiếu" in page.words  # "ends without a vote"
+    count = {"not_voted_on": [], "held_at": "2023-12-15T09:00", "ballot_papers": "10", f"yes:{cases[0].id}": "10"}
     assert (await submit_form(recording_visitor, page.form("enter_paper_count"), count)).status_code == 422
     await submit_form(recording_visitor, page.form("enter_paper_count"), count | {"reason": "Đã họp"})
 

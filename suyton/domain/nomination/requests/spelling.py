@@ -4,8 +4,9 @@ from dataclasses import replace
 from typing import Literal
 
 from suyton.domain import errors
+from suyton.domain.audit import OLD_NAME_FACT
 from suyton.domain.endpoint import Endpoint
-from suyton.domain.nomination.incidents import OLD_NAME_FACT, SpellingCorrection
+from suyton.domain.nomination.incidents import SpellingCorrection
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.requests.base import OnNomination
