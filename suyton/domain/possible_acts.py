@@ -14,6 +14,7 @@ from typing import Annotated, Any, get_args, get_origin
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
+from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.decision import Decision
@@ -25,7 +26,7 @@ from suyton.domain.request import LookedUp, Request, map_field_markers, map_inpu
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import sheets
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.paper_vote import list_replaceable_counts
+from suyton.domain.round.paper_vote import list_possible_rows, list_replaceable_counts
 from suyton.domain.round.score_table import FinalScore, FinalSheet
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import requests as of_sitting
@@ -128,12 +129,18 @@ class Trial:
         actor = replace(self.actor, is_unproved=False)  # a passkey is asked for when the act is sent
         for values in product(*choices.values()):
             inputs: dict[str, Any] = known | dict(zip(choices, values, strict=True))
-            yield kind(actor, **inputs)
-            if kind is of_round.EnterPaperCount and isinstance(self.case, BlocRound):
-                for count in list_replaceable_counts(self.case):
-                    yield of_round.EnterPaperCount(
-                        actor, **inputs | {"replaces": count.ballot_id, "votes": count.votes}
-                    )
+            request = kind(actor, **inputs)
+            yield request
+            if isinstance(request, of_round.EnterPaperCount) and isinstance(self.case, BlocRound):
+                yield from self._build_counts_with_rows(self.case, request)
+
+    def _build_counts_with_rows(self, round_: BlocRound, entry: of_round.EnterPaperCount) -> Iterator[Request[Any]]:
+        """Yield the counts that are possible although no nomination waits: on other rows, or in place of a wrong one."""
+        if self._is_refused(entry, (errors.NoCandidates,)):
+            for candidate in list_possible_rows(round_, entry.nominations or (), self.rulebook)[:1]:
+                yield replace(entry, votes=(PaperVotes(candidate.nomination_id, yes=0),))
+        for count in list_replaceable_counts(round_):
+            yield replace(entry, votes=count.votes, replaces=count.ballot_id)
 
     def _list_choices(self, kind: type[Request[Any]], name: str, hint: Any) -> list[Any]:
         """List the values to try in a field: those that the case has for it, or else a placeholder."""

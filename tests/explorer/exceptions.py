@@ -46,7 +46,8 @@ EXCEPTIONS = {
     "A ballot that left out a unit for not leading has ended that unit's nomination.": (
         "open_ballot cannot be undone at once",
     ),
-    "The moves try only one input, and another is accepted: other scores, members, item or signer.": (
+    "The moves try only one input, and another is accepted: other scores, members, rows, item or signer.": (
+        "enter_paper_count is offered on a round, but refused with no_candidates",
         "adopt_scores is offered on a round, but refused with scores_unchanged",
         "correct_presence is offered on a sitting, but refused with already_voted",
         "set_aside_item is offered on a sitting, but refused with item_counted",
