@@ -108,7 +108,13 @@ def list_grant_lines(wording: Wording, language: Language, grant: AwardGrant) ->
 def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
     """Format a vote: the votes in favour, other non-zero counts, the date, and the result unless it is a pass."""
     say = partial(wording.format_message, language)
-    others = {"no": vote.no, "abstain": vote.abstain, "recused": vote.recused, "not_cast": vote.not_cast}
+    others = {
+        "no": vote.no,
+        "abstain": vote.abstain,
+        "recused": vote.recused,
+        "spoilt": vote.spoilt,
+        "not_cast": vote.absent,
+    }
     counts = [say(f"summary.votes.{name}", count=count) for name, count in others.items() if count]
     parts = [", ".join((say("summary.yes", yes=vote.yes, of=vote.of), *counts))]
     if vote.counted_at:

@@ -50,12 +50,18 @@ class VoteResult:
     abstain: int
     recused: int
     not_cast: int
-    """Members who neither cast a ballot paper nor answered in writing."""
+    """Members who neither cast a valid ballot paper nor answered in writing."""
     counted_at: datetime | None
     """The time of the count or, for a vote on paper, of the vote."""
     is_from_paper: bool
     is_superseded: bool = False
     """True if the dossier was returned after this vote, so that the body votes again."""
+    spoilt: int = 0
+    """How many of `not_cast` handed in an invalid paper."""
+
+    @property
+    def absent(self) -> int:
+        return max(0, self.not_cast - self.spoilt)
 
 
 @dataclass(frozen=True)
@@ -165,6 +171,7 @@ def map_vote_results(
             not_cast=tally.get_electorate(tally.line(line.nomination_id)) - line.yes - line.no - line.abstain - own,
             counted_at=on_paper.held_at if on_paper else count_times.get(ballot_id),
             is_from_paper=on_paper is not None,
+            spoilt=line.invalid,
         )
 
     return {one.nomination_id: build_result(one) for one in lines}

@@ -8,6 +8,7 @@ from suyton.domain import errors
 from suyton.domain.ballot import paper_count
 from suyton.domain.ballot.ballot import Candidate, LineResult, Tally, TallyLine
 from suyton.domain.ballot.paper_count import PaperCount
+from suyton.domain.ballot.ties import TieSettledByScores, list_ties_settled_by_scores
 from suyton.domain.decision.decision import build_ballot_candidate
 from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination
@@ -74,6 +75,7 @@ class CountPreview:
     """The round with the count's ballot."""
     tally: Tally
     rows: tuple[RowEffect, ...]
+    ties_settled_by_scores: tuple[TieSettledByScores, ...]
 
 
 def preview_count(
@@ -81,13 +83,19 @@ def preview_count(
 ) -> CountPreview:
     """Check and tally a count that is not confirmed yet. Raise whatever would refuse its confirmation."""
     voting = paper_vote.with_ballot_of_minutes(round_, count, nominations, rulebook)
-    paper_count.check_paper_count(build_bloc_ballot(voting, rulebook), count)
+    ballot = build_bloc_ballot(voting, rulebook)
+    try:
+        paper_count.check_paper_count(ballot, count)
+    except errors.VotesMissing as refusal:
+        if voting.second and (count.replaces or not voting.second.is_fresh):
+            raise  # the rows of this ballot are fixed
+        raise errors.VotesMissing(**refusal.facts, variant="bloc_minutes") from None
     tally = paper_vote.tally_bloc_paper_count(voting, count, nominations, rulebook)
 
     rows = tuple(_list_row_effects(round_, count, tally, nominations, rulebook))
     if count.replaces and (names := [row.candidate.unit_name for row in rows if row.is_too_late]):
         raise errors.ResultTakenFurther(names=errors.ListFact(names, separator="; "))
-    return CountPreview(voting, tally, rows)
+    return CountPreview(voting, tally, rows, tuple(list_ties_settled_by_scores(tally, ballot.rules)))
 
 
 def _list_row_effects(
@@ -130,6 +138,8 @@ def apply_confirmed_count(
     if count.follows_minutes:
         called_ids = tuple(row.candidate.nomination_id for row in preview.rows if row.calls_nomination)
         count = replace(count, called_ids=called_ids)
+        if voting.second and len(paper_vote.list_rows_entered_again(voting.second, nominations)) == len(count.votes):
+            count = replace(count, mends_earlier_count=True)
         proposed_ids = {case.id for case in nominations}
         without_dossier = [candidate for candidate in voting.slate if candidate.nomination_id not in proposed_ids]
         voting = replace(voting, awaited_dossiers=tuple(AwaitedDossier(candidate, at) for candidate in without_dossier))

@@ -122,3 +122,19 @@ async def test_corrected_scores_displace_a_winner_that_has_no_dossier(bloc, own_
     await bloc.open_ballot()
     await bloc.vote_yes(SCORES)
     await wait_for_stage(bloc, new_leader, "acclaimed")
+
+
+async def test_a_spoilt_paper_is_not_shown_as_a_unit_that_did_not_vote(bloc):
+    case = await bloc.propose(UNIT, MERIT)
+    await enter_minutes(bloc, {"ballot_papers": "2", "spoilt_papers": "1", f"yes:{get_id(case)}": "2"})
+    await confirm_minutes(bloc)
+    await wait_for_stage(bloc, case, "acclaimed")
+    words = (await open_page(bloc.province.client, case)).words
+    assert "1 phiếu không hợp lệ" in words  # "1 spoilt"
+    assert "1 không bỏ phiếu" not in words  # "1 did not vote"
+
+
+async def test_a_row_without_a_dossier_does_not_hide_why_a_count_is_refused(bloc):
+    rows = [{"nomination_id": f"{get_id(bloc.path)}.{UNIT}.{MERIT}", "yes": 3}]
+    entry = {"held_at": datetime.now(HANOI).isoformat(), "ballot_papers": 3, "votes": rows}
+    assert (await bloc.post_act_ok("paper-counts", entry, status=422))["code"] == "paper_not_attached"

@@ -105,3 +105,11 @@ async def test_a_name_on_an_issued_decision_is_refused_until_that_is_amended(ano
         await do_act(caller, f"/decisions/{amendment_id}/{act}", {"secret": SECRET})
     await wait_until(lambda: office.read(f"/nominations/{award['id']}"), lambda found: found["outcome"] == "corrected")
     await do_act(office, path, body)
+
+
+async def test_a_name_is_not_respelled_behind_the_back_of_another_nominations_signer(anonymous_client):
+    office = await sign_in_client(anonymous_client, STANDING_BODY)
+    drafted = await nominate(anonymous_client, "La Văn Tiên", stage="in_signing")
+    case = await nominate(anonymous_client, "La Văn Tiên", subject_id=drafted["subject_id"])
+    answer = await send_with_retries(office, f"/nominations/{case['id']}/spelling", {"name": "La Văn Tiến"} | REASON)
+    assert read_problem(answer) == (409, "name_in_draft")

@@ -4,14 +4,14 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.records.namesakes import map_namesakes_of_new_names
 from suyton.adapters.persistence.records.subject_names import list_same_subject_nominations
-from suyton.domain.errors import NameOfColleague, NameOnIssuedDecision
+from suyton.domain.errors import NameInDraft, NameOfColleague, NameOnIssuedDecision
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.identity import build_name_key
 
 
 def check_record_may_be_respelled(session: Session, case: Nomination, name_on_record: str) -> None:
-    """Raise NameOfColleague or NameOnIssuedDecision unless the record may take the name that the case now has."""
+    """Raise a refusal unless the record may take the name that the case now has."""
     if case.subject_name != name_on_record:
         _check_no_colleague_has_name(session, case)
         _check_no_decision_bears_name(session, case, name_on_record)
@@ -30,6 +30,8 @@ def _check_no_colleague_has_name(session: Session, case: Nomination) -> None:
 
 def _check_no_decision_bears_name(session: Session, case: Nomination, name: str) -> None:
     for other_case in list_same_subject_nominations(session, case):
+        if other_case.stage is NominationStage.IN_SIGNING:
+            raise NameInDraft(name=name)  # its paper would take the new name behind the signer's back
         # The province cannot amend a unit's or a higher level's decision, so that would block the case for ever.
         is_by_province = bool(other_case.decision_id) and not other_case.is_decided_above
         if is_by_province and other_case.stage is NominationStage.AWARDED and other_case.subject_name == name:

@@ -39,6 +39,7 @@ class CorrectSpelling(OnNomination):
         errors.SpellingUnchanged,
         errors.NotARespelling,
         errors.NameOfColleague,
+        errors.NameInDraft,
         errors.NameOnIssuedDecision,
         errors.ParticularUnfit,
     ]
