@@ -11,7 +11,7 @@ from suyton.domain.notices import Addressee, Notice, announce, choose_vote_notic
 from suyton.domain.procedure import Step
 from suyton.domain.round.bloc_round import BlocRound, build_role_scopes, list_awaited_winners
 from suyton.domain.round.paper_effects import FORMER_WINNERS_FACT
-from suyton.domain.round.places import list_places
+from suyton.domain.round.places import list_places, list_tie_losers_by_old_scores
 from suyton.domain.round.procedure import MEMBERS_CHANGED, SCORES_CORRECTED, RoundStage
 
 
@@ -47,6 +47,9 @@ def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]
     if changes := entry.facts.get(CORRECTED_SCORES_FACT):
         yield from tell("scores_corrected", units, changes=changes)
         yield from tell("scores_corrected", [office], changes=changes, variant="office")
+        if names := "; ".join(line.unit_name for line in list_tie_losers_by_old_scores(after)):
+            leader_role = Addressee(Role.BLOC_LEADER, build_role_scopes(after)[Role.BLOC_LEADER])
+            yield from tell("tie_rests_on_old_scores", [office, leader_role], names=names)
 
 
 def _announce_places(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:

@@ -36,7 +36,7 @@ async def test_a_slip_in_a_draft_costs_neither_the_vote_nor_the_citation(anonymo
 
     assert "Sửa lỗi đánh máy" in (await open_as(visitor, STANDING_BODY, draft_path)).words  # "Correct a typing slip"
     await do_act(office, f"{draft_path}/taking-back", {})
-    form_url = f"{path}?open=correct_spelling"
+    form_url = f"{path}?open=correct_spelling#correct_spelling"
     assert form_url in (await visitor.get(draft_path)).text
 
     page = await open_page(visitor, form_url)
