@@ -33,6 +33,8 @@ nominations (default 6,000).
 
 ``python -m bench history [COUNT]`` measures importing COUNT rows of earlier awards (default 100,000),
 and a tenth of them.
+
+``python -m bench preview [COUNT]`` measures the preview of a list of COUNT proposals (default 500).
 """
 
 import argparse
@@ -40,7 +42,20 @@ import sys
 from collections.abc import Callable
 from dataclasses import replace
 
-from bench import against, eligibility, exports, history, long_lists, pages, papers, past, signing, start, whole
+from bench import (
+    against,
+    eligibility,
+    exports,
+    history,
+    long_lists,
+    pages,
+    papers,
+    past,
+    preview,
+    signing,
+    start,
+    whole,
+)
 from bench.ballots import run
 from bench.december import healing
 from bench.december import run as december
@@ -59,6 +74,7 @@ OF_ANY_SIZE: dict[str, Callable[..., None]] = {
     "exports": exports.report,
     "lists": long_lists.report,
     "history": history.report,
+    "preview": preview.report,
     "healing": healing.report,
 }
 

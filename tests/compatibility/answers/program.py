@@ -15,10 +15,10 @@ WAIT_SECONDS = 90
 
 
 @contextmanager
-def run_program(folder, environ=None):
+def run_program(folder, environ=None, *, is_empty=False):
     """Yield a program and its own new service, whose code ``environ`` may select."""
     with (
-        serve_at_fixed_date(folder, environ or {}) as url,
+        serve_at_fixed_date(folder, environ or {}, is_empty=is_empty) as url,
         httpx.Client(base_url=f"{url}/api/v1", timeout=WAIT_SECONDS) as http,
     ):
         yield Program(url, http, folder / "var" / "suyton.db")

@@ -12,12 +12,16 @@ START = "2026-12-22T09:00"
 
 
 @contextmanager
-def serve_at_fixed_date(folder, environ):
-    """Yield the URL of the demonstration's province without any case. Its data is in ``folder / "var"``."""
+def serve_at_fixed_date(folder, environ, *, is_empty=False):
+    """Yield the URL of the demonstration's province without any case, or of a service without a province.
+
+    Its data is in ``folder / "var"``.
+    """
     port = find_free_port()
     url = f"http://127.0.0.1:{port}"
     set_clock = [sys.executable, str(HOME / "tests/clock/__main__.py"), START]
-    serve = build_suyton_command("serve", "--var", str(folder / "var"), "--port", str(port), "--no-story")
+    content_flag = "--empty" if is_empty else "--no-story"
+    serve = build_suyton_command("serve", "--var", str(folder / "var"), "--port", str(port), content_flag)
 
     with manage_processes(folder, environ) as processes:
         processes.start("serve", set_clock + serve)
