@@ -13,6 +13,7 @@ from api.features.history_import.differences import list_differences
 from api.features.history_import.discipline import find_discipline_errors
 from api.features.history_import.labels import FACTS
 from api.features.history_import.people import SAME_PERSON, ask_about_namesakes
+from api.features.history_import.rival_titles import warn_of_rival_titles
 from api.features.history_import.rows import HistoryRowReader
 from api.features.history_import.setting import HistoryImportContext, UnitFinder
 from api.features.list_import.import_steps import format_grouped_cell_errors
@@ -149,6 +150,7 @@ def _plan_import(
     """Plan the import and return its findings and encoded batches; ``rows`` is keyed by index in ``filled.rows``."""
     setting, positions = check.setting, list(rows)
     warnings = [setting.say("list.years_stay_open")] if filled.rows and not check.complete_years else []
+    warnings += islice(warn_of_rival_titles(setting, filled), NAMES_SHOWN)
     if faults or not rows:
         return SpreadsheetFindings(
             faults=faults or [CellError("", "cell_fault.no_history_rows", {})], warnings=warnings

@@ -96,9 +96,13 @@ class HistoryFormat:
             labels=[
                 Column(
                     SECTION,
-                    self._heading("unit"),
+                    self._heading(SECTION),
                     choices={names[0]: names[0] for names in self._setting.unit_names.values()},
-                    clues=Clues(read_label=self._read_section_label, is_label_also_a_name=True),
+                    clues=Clues(
+                        read_label=self._read_section_label,
+                        nest_label=cache(self._nest_section),
+                        is_label_also_a_name=True,
+                    ),
                 ),
                 Column(
                     labels.AWARDING_BODY,
@@ -188,6 +192,7 @@ class HistoryFormat:
                 is_needed=True,
                 parse=self._read_years,
                 not_understood="cell_fault.no_past_year",
+                ambiguous="cell_fault.which_year",
                 asks_if_empty=True,
                 lists_values=True,
                 clues=Clues(year, read_label=labels.read_year_label, spans_rows=True, repeats=True),
@@ -219,7 +224,7 @@ class HistoryFormat:
                 ratings,
                 parse=lambda text: Read(levels[text]) if text in levels else history_phrases.read_rating(text),
                 clues=Clues(
-                    "(kết quả |mức )?(xếp loại|đánh giá|phân loại)|mức độ hoàn thành",
+                    labels.RATING_HEADING,
                     recognize=history_phrases.guess_rating,
                     repeats=True,
                 ),
@@ -234,7 +239,7 @@ class HistoryFormat:
                 "initiative",
                 self._heading("initiative"),
                 40,
-                clues=Clues("(tên )?(sáng kiến|đề tài)", repeats=True),
+                clues=Clues(labels.INITIATIVE_HEADING, repeats=True),
                 shown_under="award",
             ),
             Column(
@@ -331,6 +336,11 @@ class HistoryFormat:
                 return fix_all_caps(line)
         return ""
 
+    def _nest_section(self, section: str, outer: str) -> str:
+        """Keep a group row's division within the unit above it, unless the user has given it a unit."""
+        stands_alone = labels.read_body_label(section) or section in self._mapping.answers.get("unit", {})
+        return f"{section}, {outer}" if not stands_alone and self.units.may_be_division(section, outer) else section
+
     def _read_body_label(self, label: str) -> str:
         awarding_body = labels.read_body_label(label)
         is_letterhead = (
@@ -406,6 +416,9 @@ class HistoryFormat:
             if unit and not workplace:  # “Phòng Kế hoạch, Sở Y tế”
                 texts[NAME], workplace = name, unit
         place, unit = units.split_workplace(workplace)
+        if unit and section and not texts["unit"] and units.may_be_division(workplace, section):
+            place = workplace
+            unit = ""
         if section and not (unit or texts["unit"]):
             section_place, unit = units.split_workplace(section)
             place = place or section_place

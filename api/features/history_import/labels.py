@@ -23,6 +23,8 @@ NAME, YEAR = "name", "year"
 DETAILS = (YEAR, *DECISION, "kind", "scope")
 AWARDING_BODY = "giver"
 """The body or level that a title or heading names. It decides whose award it is, and is not stored."""
+RATING_HEADING = "(kết quả |mức )?(xếp loại|đánh giá|phân loại)|mức độ hoàn thành"
+INITIATIVE_HEADING = "(tên )?(sáng kiến|đề tài)"
 
 _LEVEL = re.compile(r"(?i)\b(?:c[ấa]p (?!khen|quy[ếe]t|c[ôo]ng|k[ýy])|c[ủu]a )(.+)")
 _GROUNDS = "thành tích|công trạng|nội dung|trích yếu|lý do|căn cứ|tiêu chuẩn|điều kiện|minh chứng"

@@ -102,6 +102,14 @@ class UnitFinder:
                 )
         return text, ""
 
+    def may_be_division(self, name: str, outer: str) -> bool:
+        """Return whether a name can mean a part of the unit that ``outer`` names, as “Thanh tra” can under a “Sở”."""
+        _, outer_unit = self.split_workplace(outer)
+        if not outer_unit or name.casefold().split()[:1] == outer_unit.casefold().split()[:1]:
+            return False  # one “Sở” is no part of another
+        _, unit = self.split_workplace(name)
+        return not unit or (unit == name and is_unit_name(name) and self._is_part_of_name(name))
+
     def _is_part_of_name(self, text: str) -> bool:
         """Return whether a text is a short name such as “Thanh tra” or “Tài chính”, which is also a line of work."""
         words = fold_for_search(normalize_phrase(text))

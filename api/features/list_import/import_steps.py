@@ -1,5 +1,6 @@
 """The plan of a spreadsheet import: its steps, ambiguous names and errors."""
 
+from collections import Counter
 from collections.abc import Container, Coroutine, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
@@ -71,7 +72,9 @@ def count_done_steps(ctx: ImportContext, key: str) -> int:
     """Count the steps that were run under an import's idempotency key."""
     prefix = build_update_id(ctx.actor.account_id, f"{key}.")
     keys = ctx.database.case_queries.list_idempotency_keys(ctx.actor.account_id, prefix)
-    return len({one[: len(prefix) + _KEY_SUFFIX_LENGTH] for one in keys})  # a step may extend its key
+    # A step may extend its key, and steps that give one office to several people share theirs.
+    counts = {key[: len(prefix) + _KEY_SUFFIX_LENGTH]: count for key, count in Counter(keys).items()}
+    return sum(counts.values())
 
 
 @dataclass(frozen=True)
@@ -102,6 +105,11 @@ class ImportPlan:
     faults: list[CellError] = field(default_factory=list)
     skipped_blocs: list[str] = field(default_factory=list)
     """New blocs that are only named in group rows, without leaders."""
+    year: int | None = None
+    """The year for which the blocs' members are set, if the spreadsheet names any bloc."""
+    warnings: list[str] = field(default_factory=list)
+    recipients: dict[str, int] = field(default_factory=dict)
+    """See `SpreadsheetFindings.recipients`."""
 
 
 SAME_AS = "same_as"
@@ -231,7 +239,7 @@ def summarize_steps_for_preview(ctx: ImportContext, outcome: ImportPlan) -> Iter
             by_kind.setdefault(step.kind, []).extend(sure)
     for kind, names in by_kind.items():
         yield (
-            ctx.say(f"list_step.{kind}", count=len(names)),
+            ctx.say(f"list_step.{kind}", count=len(names), year=str(outcome.year)),
             join_first_names_and_count_rest(ctx, names, MAX_NAMES_SHOWN),
         )
     if outcome.skipped_blocs:

@@ -19,7 +19,7 @@ from suyton.domain.text.office_phrases import (
     is_unit_name,
     split_person_cell,
 )
-from suyton.domain.text.phrases import find_all
+from suyton.domain.text.phrases import MAX_PHRASE_LENGTH, find_all
 
 UNIT_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
 """The roles that are held at a unit. Each of the others has one scope in a province."""
@@ -31,6 +31,7 @@ _WORKPLACES: dict[str, str] = {
     Role.STANDING_OFFICER: "thi đua|t[đd]kt",
 }
 """Where the holders of these roles work. The clerk of a department is not the province's clerk."""
+_ROLE_SEPARATOR = re.compile(r"\s*[;,/+\n]\s*(?:kiêm )?| (?:và|kiêm) ")
 
 
 def format_role_and_scope(ctx: ImportContext, office: Office) -> str:
@@ -129,12 +130,35 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
         if find_code("office", texts["office"]) not in UNIT_ROLES:
             del texts["unit"]
 
+    def split_row_by_role(texts: dict[str, str]) -> list[dict[str, str]]:
+        if " ".join(texts["office"].split()) in mapping.answers.get("office", {}):
+            return [texts]
+        return [texts | {"office": role} for role in _split_roles(columns[2], texts["office"])]
+
     return SpreadsheetFormat(
         columns,
         normalise_staff_row,
+        expand=split_row_by_role,
         is_unused=lambda texts, _: not (texts["name"] or texts["login"]),
         has_doubtful_name=lambda texts, _: has_several_names_or_remark(texts["name"], is_person=True),
     )
+
+
+def _split_roles(roles: Column, text: str) -> list[str]:
+    """Split “Cán bộ đơn vị, Sở Y tế; Thành viên Hội đồng” wherever another role begins."""
+
+    def names_role(part: str) -> bool:
+        role_text, _ = _split_role_and_workplace(roles, part)
+        # Beside another role, “Thường trực” is a position in the council, not the standing body.
+        return bool(roles.find_choice(role_text)) or guess_user_role(role_text) not in {"", Role.STANDING_OFFICER}
+
+    first = text
+    others: list[str] = []
+    for separator in reversed(list(_ROLE_SEPARATOR.finditer(text[:MAX_PHRASE_LENGTH]))):
+        if names_role(last := first[separator.end() :]):
+            others.insert(0, last)
+            first = first[: separator.start()]
+    return [first, *others] if others and (names_role(first) or guess_user_role(first)) else [text]
 
 
 def _split_role_and_workplace(roles: Column, text: str) -> tuple[str, str]:

@@ -1,7 +1,7 @@
 """Import of people and their offices from a spreadsheet."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 from functools import partial
 
 from api.features.list_import.context import ImportContext
@@ -14,13 +14,13 @@ from api.features.list_import.import_steps import (
     find_unprintable_name_errors,
 )
 from api.features.list_import.people_columns import UNIT_ROLES, format_role_and_scope
-from suyton.adapters.spreadsheets.mapping import Answers
 from suyton.adapters.spreadsheets.sheet_reading import CellError
-from suyton.adapters.spreadsheets.spreadsheet_format import Question, SpreadsheetEntry
+from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, Question, SpreadsheetEntry
 from suyton.domain.authority import Role
 from suyton.domain.errors import DomainError, OfficeUnknown
-from suyton.domain.names import is_same_name, slugify_name
+from suyton.domain.names import canonicalize_name, is_same_name, slugify_name
 from suyton.domain.person import LOGIN_PATTERN, AdmitPerson, Appoint, Office, Person, PersonStage
+from suyton.domain.text.readings import get_value
 from suyton.domain.units.province_settings import REQUIRED_ROLES
 
 SEATS = 9
@@ -42,20 +42,52 @@ def _make_login(name: str) -> str:
     return slugify_name(name).replace("-", ".")
 
 
-def plan_people_import(ctx: ImportContext, rows: Sequence[SpreadsheetEntry], answers: Answers) -> ImportPlan:
+def plan_people_import(ctx: ImportContext, filled: ParsedSpreadsheet) -> ImportPlan:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
-    planner = _PeoplePlanner(ctx)
-    for row in rows:
+    planner = _PeoplePlanner(ctx, filled)
+    for row in filled.rows:
         if row.values["name"] or row.values["login"]:  # otherwise the office stays empty
-            planner.add_row(row, answers.get("login", {}))
-    return planner.outcome
+            planner.add_row(row)
+    return planner.finish()
+
+
+def _read_workplaces(filled: ParsedSpreadsheet) -> dict[tuple[int, int], str]:
+    """Read each row's unit, as its id or else its name. An entry has the unit only if its role is held there."""
+    units = next(column for column in filled.spreadsheet_format.columns if column.id == "unit")
+    workplaces = {}
+    for table in filled.tables:
+        column = next((number for number, name in table.columns.items() if name == units.id), 0)
+        for row in table.rows:
+            text = row.cells[column].text if column in row.cells else row.inherited.get(units.id, "")
+            workplaces[table.mapping.table, row.number] = get_value(units.read(text)) or canonicalize_name(text)
+    return workplaces
+
+
+@dataclass(frozen=True)
+class _ListedRole:
+    """A role that a row gives to a person."""
+
+    origin: tuple[int, int]
+    name: str
+    office: str
+    workplace: str
+
+    def may_share_holder(self, other: "_ListedRole") -> bool:
+        """Return whether both are probably one person's. The same role twice, or two workplaces, suggest namesakes."""
+        workplaces = {self.workplace, other.workplace} - {""}
+        return is_same_name(self.name, other.name) and self.office != other.office and len(workplaces) < 2
 
 
 class _PeoplePlanner:
     """Plans row by row, trying each act on the accounts as the earlier rows would leave them."""
 
-    def __init__(self, ctx: ImportContext) -> None:
+    def __init__(self, ctx: ImportContext, filled: ParsedSpreadsheet) -> None:
         self.outcome = ImportPlan()
+        self._answers = filled.mapping.answers.get("login", {})
+        self._workplaces = _read_workplaces(filled)
+        self._roles_by_login: dict[str, list[_ListedRole]] = {}
+        self._logins_by_cell: dict[tuple[tuple[int, int], str], str] = {}
+        self._changing_rows: set[tuple[int, int]] = set()
         self._ctx, self._province_id = ctx, ctx.get_staff_user_province_id()
         people = ctx.database.people
         self._people = {person.login: person for person in people.list_province_staff(self._province_id)}
@@ -66,32 +98,57 @@ class _PeoplePlanner:
         self._office_names = {str(office): format_role_and_scope(ctx, office) for office in offices}
         self._central_offices = {office.role.value: str(office) for office in offices if office.role not in UNIT_ROLES}
 
-    def add_row(self, row: SpreadsheetEntry, logins: Mapping[str, str]) -> None:
-        name, role = row.values["name"], row.values["office"]
-        office = self._central_offices.get(role) or f"{role}/{row.values['unit']}"
-        login = row.values["login"].lower() or _make_login(name)
-        stored = self._stored.get(login)
-        if (
-            not row.values["login"]
-            and stored
-            and is_same_name(stored.name, name)
-            and self._holds_office(stored, office)
-        ):
-            self.outcome.known.append(row.origin)  # the same list was imported before
-            return
-        if not row.values["login"] and (login in self._people or login in self._taken_logins):
-            text = f"{name}, {self._office_names.get(office, '')}"
-            question = self.outcome.questions[row.origin] = Question("login", text, "", logins.get(text, "").lower(), 1)
-            row, login = replace(row, values=row.values | {"login": question.answer}), question.answer or login
+    def add_row(self, row: SpreadsheetEntry) -> None:
+        name = row.values["name"]
+        office = self._central_offices.get(row.values["office"]) or f"{row.values['office']}/{row.values['unit']}"
+        role = _ListedRole(row.origin, name, office, workplace=row.values["unit"] or self._workplaces[row.origin])
+
+        cell = (row.origin, name)
+        if cell not in self._logins_by_cell:  # a row has an entry for each of its roles
+            self._logins_by_cell[cell] = row.values["login"].lower() or self._choose_login(role)
+        row = replace(row, values=row.values | {"login": self._logins_by_cell[cell]})
+        login = row.values["login"] or _make_login(name)
         if errors := list(self._find_row_errors(row, login)):
             self.outcome.faults += errors
-        elif self._holds_office(self._people.get(login), office):
+            return
+
+        self._roles_by_login.setdefault(login, []).append(role)
+        if self._holds_office(self._people.get(login), office):
             self.outcome.known.append(row.origin)
-        else:
-            try:
-                self.outcome.steps.append(self._plan_account_or_appointment(login, name, office))
-            except DomainError as refusal:
-                self.outcome.faults.append(convert_refusal_to_cell_error(self._ctx, row, "office", refusal))
+            return
+
+        self._changing_rows.add(row.origin)
+        try:
+            self.outcome.steps.append(self._plan_account_or_appointment(login, name, office))
+        except DomainError as refusal:
+            self.outcome.faults.append(convert_refusal_to_cell_error(self._ctx, row, "office", refusal))
+
+    def finish(self) -> ImportPlan:
+        known = [origin for origin in self.outcome.known if origin not in self._changing_rows]
+        recipients = {} if self.outcome.faults else {"people": len(self._roles_by_login)}
+        return replace(self.outcome, known=known, recipients=recipients)
+
+    def _choose_login(self, role: _ListedRole) -> str:
+        """Choose the login for a row without one; return "" while the user has yet to give it."""
+        login = _make_login(role.name)
+        if login not in self._people and login not in self._taken_logins:
+            return login
+        stored = self._stored.get(login)
+        if stored and is_same_name(stored.name, role.name) and self._holds_office(stored, role.office):
+            return login  # the same list was imported before
+
+        earlier_roles = self._roles_by_login.get(login, [])
+        guess = login if earlier_roles and all(map(role.may_share_holder, earlier_roles)) else ""
+        text = f"{role.name}, {self._office_names.get(role.office, '')}"
+        question = Question("login", text, guess=guess, answer=self._answers.get(text, "").lower(), rows=1)
+        self.outcome.questions[role.origin] = question
+        if guess and not question.answer:
+            self.outcome.notes[role.origin] = self._ctx.say("list.person_of_row", row=self._get_first_row(login))
+        return question.value
+
+    def _get_first_row(self, login: str) -> str:
+        _, row_number = self._roles_by_login[login][0].origin
+        return str(row_number)
 
     def _find_row_errors(self, row: SpreadsheetEntry, login: str) -> Iterator[CellError]:
         """Yield errors for missing cells, and for a login or a name that cannot be used."""
@@ -107,6 +164,10 @@ class _PeoplePlanner:
                 yield row.build_cell_error("login", "error.login_unfit", login=login)
             elif login in self._taken_logins:  # in another province, so its owner is not named
                 yield row.build_cell_error("login", "error.login_taken", login=login)
+        elif not row.values["login"] and login not in self._stored:
+            yield row.build_cell_error(
+                "login", "cell_fault.namesake_above", login=login, row=self._get_first_row(login)
+            )
         elif not row.values["login"]:
             # Without a login, a namesake cannot be told from one person with two offices.
             yield row.build_cell_error("login", "cell_fault.namesake", login=login)

@@ -48,7 +48,7 @@ SAMPLES_SHOWN = 3
 UNUSED_TEXTS_SHOWN = 10
 MAX_TEXT_SHOWN = 160
 MAX_OPTIONS_SHOWN = 20_000
-"""Limits the options of all questions together. Further questions follow in the next preview."""
+"""Limits the options of all questions together. Open questions follow later, and a warning counts the guesses."""
 OPTIONS_PER_TEXT_ANSWER, OPTIONS_PER_REMARK = 20, 8
 MAX_TITLES_SHOWN = 300
 """Further titles are shown with their rows."""
@@ -69,6 +69,9 @@ def build_spreadsheet_preview(
     tables = [_build_table_preview(table, rows, shown, questions) for table in filled.tables]
     has_capitals = any(word.isupper() for entry in filled.rows for word in entry.original_name.split()[-1:])
     columns, title_columns = filled.spreadsheet_format.columns, _list_title_columns(filled)
+    warnings = [*_warn_of_unused_words(ctx, filled), *_warn_of_unread_text(ctx, tables), *findings.warnings]
+    if questions.omitted_guess_count:
+        warnings.append(ctx.say("list.guesses_without_room", count=questions.omitted_guess_count))
     return ListPreview(
         tables=tables,
         fields=[
@@ -78,12 +81,12 @@ def build_spreadsheet_preview(
         questions=questions.previews,
         has_capitals=has_capitals or not filled.mapping.fix_capitals,
         errors=format_grouped_cell_errors(ctx, findings.faults)[: ROWS_PER_PAGE if is_long else None],
-        warnings=[*_warn_of_unused_words(ctx, filled), *_warn_of_unread_text(ctx, tables), *findings.warnings],
+        warnings=warnings,
         missing_papers=list(findings.missing_papers),
         changes=[PlannedChange(*change) for change in findings.summary],
         confirms=list(findings.hashes),
         is_ready=findings.is_ready and bool(filled.tables),
-        recipients=_count_recipients(filled),
+        recipients=findings.recipients or _count_recipients(filled),
         row_counts={state: rows.counts[state] for state in RowState},
         pages=pages,
         list_errors=format_grouped_cell_errors(ctx, (one for one in findings.faults if one.place not in rows.places)),
@@ -271,6 +274,16 @@ class _Rows:
 _STATE_RANKS = {state: rank for rank, state in enumerate(RowState)}
 
 
+def _rank_questions(questions: Iterable[Question]) -> list[Question]:
+    """Sort open questions first. The fields take turns, so that thousands of remarks push out no guessed year."""
+    turns: Counter[str] = Counter()
+    ranks = {}
+    for question in sorted(questions, key=lambda question: -question.rows):
+        turns[question.field] += 1
+        ranks[question] = (bool(question.guess), question.is_name, turns[question.field])
+    return sorted(ranks, key=ranks.__getitem__)
+
+
 class _Questions:
     """The questions that a preview shows.
 
@@ -286,13 +299,15 @@ class _Questions:
         self.previews = [self._describe_similar_name(name) for name in findings.similar_names]
         self._positions = {(SAME_AS, one.text): position for position, one in enumerate(self.previews)}
         others = [*filled.questions, *(one for result in findings.results.values() for one in result.questions)]
-        others.sort(key=lambda one: (bool(one.guess), one.is_name, -one.rows))
+        self.omitted_guess_count = 0
         room, chosen = MAX_OPTIONS_SHOWN, []
-        for question in dict.fromkeys((*sorted(shown, key=lambda one: bool(one.guess)), *others)):
+        for question in dict.fromkeys((*sorted(shown, key=lambda one: bool(one.guess)), *_rank_questions(others))):
             size = OPTIONS_PER_REMARK if question.field == REMARK else len(self._options.get(question.field, ()))
             room -= 0 if question.answer else size or OPTIONS_PER_TEXT_ANSWER
             if room >= 0 or question.answer:
                 chosen.append(question)
+            elif question.guess and not question.is_name:
+                self.omitted_guess_count += 1
         for question in sorted(chosen, key=lambda one: bool(one.guess)):
             self._positions[question.field, question.text] = len(self.previews)
             self.previews.append(self._describe(question))

@@ -13,7 +13,7 @@ from api.features.list_import.import_steps import (
     summarize_steps_for_preview,
 )
 from api.features.list_import.list_review import RowResult, SpreadsheetImport, SpreadsheetPlan, SpreadsheetSource
-from suyton.adapters.spreadsheets.mapping import Answers, SpreadsheetMapping
+from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import (
     Column,
@@ -33,7 +33,7 @@ class SetupImport:
     list_template_columns: Callable[[ImportContext], list[Column]]
     list_template_rows: Callable[[ImportContext], Iterable[Mapping[str, str]]]
     build_format: Callable[[ImportContext, SpreadsheetMapping], SpreadsheetFormat]
-    plan: Callable[[ImportContext, Sequence[SpreadsheetEntry], Answers], ImportPlan]
+    plan: Callable[[ImportContext, ParsedSpreadsheet], ImportPlan]
     roles: tuple[Role, ...]
     """The roles that may run the import."""
     next_page: str
@@ -89,7 +89,7 @@ def prepare_unit_or_staff_import(
         faults = [fault for row in rows for fault in (*row.faults, *find_long_or_unprintable_cells(row))]
         outcome = ImportPlan(faults=faults)
         if rows and not faults:
-            outcome = setup.plan(ctx, rows, mapping.answers)
+            outcome = setup.plan(ctx, filled)
         elif source.is_given and not rows:
             outcome.faults.append(CellError("", "cell_fault.no_rows", {}))
         papers = (source.file,) if source.file else ()
@@ -100,6 +100,8 @@ def prepare_unit_or_staff_import(
             faults=outcome.faults,
             summary=list(summarize_steps_for_preview(ctx, outcome)) if rows and not faults else (),
             hashes=[step.content_hash for step in outcome.steps],
+            warnings=outcome.warnings,
+            recipients=outcome.recipients,
             similar_names=outcome.doubts,
             results={} if faults else _describe_row_results(rows, outcome),
         )

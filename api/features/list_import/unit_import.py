@@ -16,11 +16,12 @@ from api.features.list_import.import_steps import (
     find_all_caps_name_errors,
     find_unprintable_name_errors,
 )
+from api.features.list_import.list_review import find_other_title_year
 from api.features.list_import.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
-from suyton.adapters.spreadsheets.mapping import IGNORED, Answers
+from suyton.adapters.spreadsheets.mapping import IGNORED
 from suyton.adapters.spreadsheets.sheet_reading import CellError
-from suyton.adapters.spreadsheets.spreadsheet_format import Question, SpreadsheetEntry
+from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, Question, SpreadsheetEntry
 from suyton.domain.errors import DomainError
 from suyton.domain.names import KnownNames, canonicalize_name
 from suyton.domain.rules.terms import UnitKind
@@ -60,8 +61,10 @@ def _get_province_unit_histories(ctx: ImportContext) -> dict[str, UnitHistory]:
     return {one: ctx.name_lookup.unit_histories.get_history(one) for one in kept}
 
 
-def plan_units_import(ctx: ImportContext, rows: Sequence[SpreadsheetEntry], answers: Answers) -> ImportPlan:
+def plan_units_import(ctx: ImportContext, filled: ParsedSpreadsheet) -> ImportPlan:
     """Plan the import: new units, then new blocs, then each bloc's members."""
+    rows = filled.rows
+    answers = filled.mapping.answers
     outcome = ImportPlan()
     own, bloc_ids = (
         _get_province_unit_histories(ctx),
@@ -105,6 +108,8 @@ def plan_units_import(ctx: ImportContext, rows: Sequence[SpreadsheetEntry], answ
     changed = {canonicalize_name(name) for step in outcome.steps if step.kind != "bloc" for name in step.names}
     outcome.known = [row.origin for row in rows if canonicalize_name(row.values["name"]) not in changed]
     plan_bloc_membership_changes(ctx, members, histories, outcome)
+    if outcome.year and (title_year := find_other_title_year(filled, outcome.year)):
+        outcome.warnings.append(ctx.say("list.other_bloc_year", named=str(title_year), year=str(outcome.year)))
     return outcome
 
 

@@ -477,15 +477,22 @@ class _EntryBuilder:
             self.dropped.append(entry)
             return
         open_questions = (one for one in questions if one.text and not one.value)
-        errors = [
-            entry.build_cell_error(q.field, self._columns[q.field].not_understood, given=q.text) for q in open_questions
-        ]
+        errors = [_build_question_error(entry, self._columns[question.field], question) for question in open_questions]
         entry.faults = [*entry.faults, *errors]
         listed = next((name for name in texts if self._columns[name].lists_values and ", " in values[name]), "")
         if not listed:
             yield entry
         for value in values[listed].split(", ") if listed else ():
             yield replace(entry, values=values | {listed: value}, faults=[*entry.faults], questions=[*entry.questions])
+
+
+def _build_question_error(entry: SpreadsheetEntry, column: Column, question: Question) -> CellError:
+    if column.ambiguous and len(question.options) > 1:
+        *others, last = question.options.values()
+        return entry.build_cell_error(
+            column.id, column.ambiguous, given=question.text, others=", ".join(others), last=last
+        )
+    return entry.build_cell_error(column.id, column.not_understood, given=question.text)
 
 
 def _list_texts_around_names(cell: str, names: Sequence[str]) -> list[tuple[str, str]]:

@@ -31,6 +31,8 @@ class Clues:
     """Returns whether a cell's text is typical of the field."""
     read_label: Callable[[str], str] | None = None
     """Returns the value that a title or a group row gives to the rows below it, or ""."""
+    nest_label: Callable[[str, str], str] | None = None
+    """Combines a group row's value with the value above the group, which it would otherwise replace."""
     is_label_also_a_name: bool = False
     """Whether such a label could be a row's name, and so counts only outside the name's column or as a section."""
     spans_rows: bool = False

@@ -86,6 +86,7 @@ class OpenGroups:
 
     def __init__(self, headings: Sequence[Heading]) -> None:
         self._main_fields = {heading.id for heading in headings if heading.is_needed or heading.has_choices}
+        self._nest_labels = {heading.id: heading.clues.nest_label for heading in headings}
         self._titles: dict[str, str] = {}
         self._groups: list[Group] = []
         self._earlier_titles: dict[str, str] = {}
@@ -140,10 +141,19 @@ class OpenGroups:
         main, other_main = (self._main_fields & one.values.keys() for one in (group, other))
         return bool(main & other_main) or not (main or other_main)
 
+    def _add_group_values(self, outer_values: Mapping[str, str], groups: Sequence[Group]) -> dict[str, str]:
+        values = dict(outer_values)
+        for group in groups:
+            for name, text in group.values.items():
+                if text != IGNORED:
+                    nest = self._nest_labels[name]
+                    values[name] = nest(text, values[name]) if nest and name in values else text
+        return values
+
     def _collect_values(self) -> None:
-        groups, count = [group.values for group in self._groups], self._earlier_group_count
-        sources = self._earlier_titles, *groups[:count], self._titles, *groups[count:]
-        self.values = {name: text for values in sources for name, text in values.items() if text != IGNORED}
+        count = self._earlier_group_count
+        earlier_values = self._add_group_values(self._earlier_titles, self._groups[:count])
+        self.values = self._add_group_values(earlier_values | self._titles, self._groups[count:])
         self.labels = (self._sheet,), self._title_texts, *(group.texts for group in self._groups), self._note
 
 

@@ -51,6 +51,8 @@ class Column:
     """Reads a text, in place of the choices and `guess`."""
     not_understood: str = "cell_fault.no_choice"
     """The wording key of the error for a text that is not understood."""
+    ambiguous: str = ""
+    """The wording key to use instead if the text has several meanings, which it gets as `others` and `last`."""
     clues: Clues = field(default_factory=Clues)
     asks_if_empty: bool = False
     """Whether the user is asked for one value for all rows that have none."""

@@ -63,7 +63,7 @@ _PROVINCE = (
 )
 _AWARDS = {
     "prime_minister_certificate_of_merit": r"bằng khen( của)? (thủ tướng|chính phủ)",
-    "provincial_certificate_of_merit": rf"bằng khen({_PROVINCE}|{_COUNT})",
+    "provincial_certificate_of_merit": rf"bằng khen( đột xuất| chuyên đề)?({_PROVINCE}|{_COUNT})",
     "government_emulation_flag": r"cờ( thi đua)?( của)?( thủ tướng)? chính phủ",
     "provincial_emulation_flag": rf"cờ thi đua( xuất sắc)?({_PROVINCE}|{_COUNT})",
     "national_emulation_fighter": r"chiến sĩ thi đua toàn quốc",

@@ -232,6 +232,11 @@ def guess_rating(text: str) -> str:
     return find_key_by_start(_RATINGS, normalize_phrase(text))
 
 
+def speaks_of_duties(text: str) -> bool:
+    """Return whether a text says how duties were fulfilled, which a bare grade such as “Xuất sắc” does not."""
+    return bool(find_all(r"hoàn thành|k?ht\w*", normalize_phrase(text)))
+
+
 def read_rating(text: str) -> Reading:
     if level := guess_rating(text):
         is_abbreviation = text.isupper() and " " not in text

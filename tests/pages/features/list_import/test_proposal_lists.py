@@ -130,7 +130,7 @@ async def test_a_file_replaced_after_its_preview_is_previewed_again_and_not_prop
     }
     data = drop_file_fields(preview.form("propose").untouched)
     answer = await recording_visitor.post("/proposals/list", data=data, files=files)
-    assert (answer.status_code, "Lý Thị Khác" in answer.text) == (422, True)
+    assert (answer.status_code, "Lý Thị Khác" in answer.text) == (200, True)
     assert not recorded.sent
 
 
