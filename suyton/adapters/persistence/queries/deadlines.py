@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, case, func, literal, or_, select
+from sqlalchemy import ColumnElement, case, func, literal, or_, select, type_coerce
 
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import NominationRow
@@ -15,10 +15,16 @@ def match_due_before(row: type[NominationRow], time: datetime, *, is_staff: bool
     return or_(row.due_at < time, _build_awaited_chain(row, is_staff=is_staff).in_(due_lists))
 
 
-def select_list_deadline(*, is_staff: bool) -> ColumnElement[datetime | None]:
-    """Select the earliest deadline of the round, sitting or decision that a nomination waits for."""
+def select_earliest_deadline(*, is_staff: bool) -> ColumnElement[datetime | None]:
+    """Select the earliest deadline of a nomination and of the round, sitting or decision that it waits for."""
+    own_deadline = NominationRow.due_at
     chain = _build_awaited_chain(NominationRow, is_staff=is_staff)
-    return select(func.min(TaskRow.until)).where(TaskRow.subject == chain).scalar_subquery()
+    earlier_deadline = select(func.min(TaskRow.until)).where(TaskRow.subject == chain, TaskRow.until < own_deadline)
+    # Most nominations are closed, and skip the subquery.
+    deadline = case(
+        (NominationRow.is_closed, own_deadline), else_=func.coalesce(earlier_deadline.scalar_subquery(), own_deadline)
+    )
+    return type_coerce(deadline, own_deadline.type).label("earliest_deadline")
 
 
 def _build_awaited_chain(row: type[NominationRow], *, is_staff: bool) -> ColumnElement[str]:

@@ -1,7 +1,8 @@
 """Rows of lists: what they show, how they are sorted, counted and found again."""
 
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from functools import partial
+from itertools import chain, product
 
 import pytest
 
@@ -12,6 +13,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     Facet,
     NominationFilter,
     StageCount,
+    Visibility,
 )
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -20,6 +22,7 @@ from suyton.domain.text.alphabet import vietnamese_sort_key
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, add_to_now, build_keyed_act, build_officer
+from tests.factories.populated import populate
 
 
 @pytest.fixture
@@ -137,3 +140,21 @@ def test_a_persons_tasks_are_counted_by_what_they_are_on(database_with_returns):
         "round": (1, 0),
     }
     assert database_with_returns.case_queries.count_tasks_by_case_type(build_officer("nobody"), NOW) == {}
+
+
+@pytest.mark.slow
+def test_the_pages_of_a_list_follow_the_deadline_that_is_shown(database):
+    queries = populate(database).database.case_queries
+    of_bloc = Visibility(everything=False, round_ids=("2023.vhxh", "2024.vhxh", "2024.kinh-te"))
+    for visibility, turned in product((EVERYTHING, of_bloc), (False, True)):
+        filters = NominationFilter(visible_to=visibility)
+        own_rows = queries.list_nomination_rows(filters, limit=500).items
+        shown_rows = queries.add_list_deadlines(own_rows, visibility)
+        assert shown_rows != own_rows
+        deadlines = {row.id: row.due_at or datetime.max.replace(tzinfo=UTC) for row in shown_rows}
+
+        read_page = partial(queries.list_nomination_rows, filters, CaseOrder.DUE, limit=3, turned=turned)
+        ids = [row.id for row in chain.from_iterable(iterate_pages(read_page))]
+
+        assert sorted(ids) == sorted(deadlines)
+        assert [deadlines[id_] for id_ in ids] == sorted(deadlines.values(), reverse=turned)
