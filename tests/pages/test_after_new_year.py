@@ -4,12 +4,14 @@ The tests start from the cases of tests/seed-data.md.
 """
 
 import re
+from dataclasses import replace
 from datetime import UTC, datetime
 
 import pytest
 
 from api.pages.base import context
 from suyton.domain.calendar import HANOI
+from suyton.domain.rules.terms import YearPlan
 from suyton.domain.units.organisation import BlocYear
 from tests.factories.registrar import Registrar
 from tests.pages.page_reading import open_page
@@ -72,3 +74,17 @@ async def test_whoever_leads_a_bloc_begins_the_year_that_ended_first(visitor):
 
 async def test_statistics_are_those_of_the_year_that_ended(visitor):
     assert f"/{ENDED}" in (await open_as(visitor, "so-noi-vu", "/statistics/tables/0602")).text
+
+
+@pytest.mark.parametrize(("year", "act"), [(ENDED, "open_round"), (RUNS, "launch_year")])
+async def test_a_year_that_ended_begins_with_scoring_and_the_new_one_with_its_plan(visitor, year, act):
+    url = f"/blocs/kinh-te?year={year}#{act}"
+    assert url in (await open_as(visitor, MEMBERS[0], "/tasks")).links
+    assert (await open_page(visitor, url)).form(act).untouched["year"] == [str(year)]
+
+
+async def test_a_year_that_ended_begins_with_its_plan_if_the_rules_demand_one(visitor, app, monkeypatch):
+    rules = app.state.container.rulebooks.in_force("bac-kan")
+    rulebook = replace(rules.select_rulebook_for_year(ENDED), year_plan=YearPlan.NEEDED)
+    monkeypatch.setattr(type(rules), "select_rulebook_for_year", lambda *_: rulebook)
+    assert f"/blocs/kinh-te?year={ENDED}#launch_year" in (await open_as(visitor, MEMBERS[0], "/tasks")).links

@@ -41,6 +41,7 @@ from suyton.adapters.persistence.decisions.queries import DecisionFilter, Decisi
 from suyton.adapters.persistence.queries.nomination_queries import (
     CaseIndexRow,
     CaseOrder,
+    Facet,
     NominationFilter,
     sort_urgent_first,
 )
@@ -57,6 +58,7 @@ from suyton.domain.record.record import Answer
 from suyton.domain.round.ballot import has_missed_ballot
 from suyton.domain.round.bloc_round import BlocRound, build_round_id, list_awaited_winners
 from suyton.domain.round.procedure import RoundAct
+from suyton.domain.rules.terms import YearPlan
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.text.alphabet import vietnamese_sort_key
@@ -115,7 +117,17 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
         sittings=queries.list_open_sittings(ctx.visibility) if is_secretary else (),
         last_sitting=_find_last_concluded_sitting(ctx) if is_secretary else None,
         unplanned_blocs=_list_unplanned_blocs(ctx),
+        lacks_earlier_awards=bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now)) and not _has_earlier_awards(ctx),
     )
+
+
+def _has_earlier_awards(ctx: PageContext) -> bool:
+    """Return whether the province has used the service in an earlier year, or has imported its earlier awards."""
+    years = ctx.container.case_queries.get_visible_year_range(ctx.visibility)
+    if years and years[0] < ctx.year:
+        return True
+    imports = ctx.container.database.history_imports.list_imports(ctx.province_id)
+    return any(progress.case.is_imported for progress in imports)
 
 
 def _find_last_concluded_sitting(ctx: PageContext) -> Sitting | None:
@@ -307,6 +319,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         for one in list_user_todos(ctx)
         if (one.task.subject, one.task.act) not in named and one.task.subject not in missed
     ]
+    open_rounds = [round_ for round_ in rounds if has_award_left_to_propose(ctx, round_)]
     alike = _collapse_similar_cases(cases)
     pieces = group_by(waiting, lambda one: one.task.piece)
     return ctx.render_page(
@@ -319,8 +332,10 @@ def _render_unit_home(ctx: PageContext) -> Response:
         missed=missed,
         open_round_ids={one.id for one in rounds},
         notes={one.id: describe_missing_scores(ctx, one) for one, _ in led},
-        unopened=_list_led_blocs_without_round(ctx),
-        open_rounds=[one for one in rounds if has_award_left_to_propose(ctx, one)],
+        unopened=[
+            (bloc_id, year, _choose_opening_act(ctx, year)) for bloc_id, year in _list_led_blocs_without_round(ctx)
+        ],
+        open_rounds=open_rounds,
         invited={(one.chain, each.unit_id): each.award_id for one in rounds for each in one.invited},
         won=_map_awards_won_without_dossier(rounds),
         # These rounds' pages open with the ballot, so the report's task has to ask for its form.
@@ -331,12 +346,18 @@ def _render_unit_home(ctx: PageContext) -> Response:
         },
         cases=alike[:MOST_SHOWN],
         has_more=len(alike) > MOST_SHOWN or len(cases) == MOST_READ,
-        sent=Counter(one.round_id for one in cases),
+        sent={round_.id: _count_sent_nominations(ctx, round_, units) for round_ in open_rounds},
         honours=queries.list_nomination_rows(honoured, limit=HONOURS_SHOWN).items if units else (),
         not_endorsed=queries.list_nomination_rows(lost, limit=HONOURS_SHOWN).items if units else (),
         stations=[*OPEN_STATIONS, "honoured"],
         step_of={stage: n for n, stages in enumerate(OPEN_STATIONS.values()) for stage in stages},
     )
+
+
+def _count_sent_nominations(ctx: PageContext, round_: BlocRound, unit_ids: tuple[str, ...]) -> int:
+    filters = NominationFilter(round_id=round_.id, unit_ids=unit_ids, visible_to=ctx.visibility)
+    counts = ctx.container.case_queries.count_cases_by_facet(filters, Facet.STAGE)
+    return sum(count for stage, count in counts.items() if stage != NominationStage.WITHDRAWN)
 
 
 def _name_draft(ctx: PageContext, draft: FormDraft) -> str:
@@ -371,6 +392,14 @@ def _list_led_blocs_without_round(ctx: PageContext) -> list[tuple[str, int]]:
     ]
     begun = ctx.container.case_queries.find_rounds_by_id(build_round_id(*one) for one in years) if years else {}
     return [one for one in years if build_round_id(*one) not in begun]
+
+
+def _choose_opening_act(ctx: PageContext, year: int) -> RoundAct:
+    """Begin a year that has ended with its scores, unless the rules demand a plan."""
+    if year >= ctx.today.year:
+        return RoundAct.LAUNCH
+    rulebook = ctx.rules_in_force.select_rulebook_for_year(year)
+    return RoundAct.LAUNCH if rulebook.year_plan is YearPlan.NEEDED else RoundAct.OPEN
 
 
 def _is_round_leader(ctx: PageContext, round_: BlocRound) -> bool:

@@ -6,6 +6,9 @@ The tests start from the cases of tests/seed-data.md.
 import pytest
 
 from suyton.domain.units.organisation import Unit
+from tests.api.callers import sign_in_client
+from tests.factories.databases import set_up_province
+from tests.pages.features.history_import.importing import HistoryImporter
 from tests.pages.page_reading import open_page, submit_through_review
 from tests.pages.signing_in import open_as
 from tests.support.in_process import build_app, open_http_client
@@ -45,3 +48,16 @@ async def test_the_chairman_is_told_when_no_vice_chairman_may_sign(visitor, regi
         # In English: "End the responsibility"
         accounts.revoke_assignment(assignment.id, registrar.build_act(registrar.actor("chu-tich"), "Thôi phụ trách"))
     assert note in (await open_page(visitor, "/tasks")).words
+
+
+async def test_the_standing_body_is_offered_the_import_while_there_are_no_earlier_awards(sqlite_database, tmp_path):
+    set_up_province(sqlite_database)
+    app = await build_app(sqlite_database, tmp_path)
+    async with open_http_client(app) as client:
+        assert "/history-imports" not in (await open_as(client, "thu-ky", "/tasks")).links
+        assert "/history-imports" in (await open_as(client, "so-noi-vu", "/tasks")).links
+
+        standing_body = await sign_in_client(client, "so-noi-vu")
+        importer = HistoryImporter(client, standing_body, sqlite_database, app.state.container.store)
+        await importer.import_rows("Sở Y tế|||2022|Bằng khen|88/QĐ-UBND||UBND tỉnh Bắc Kạn|")
+        assert "/history-imports" not in (await open_page(client, "/tasks")).links
