@@ -28,6 +28,7 @@ from api.pages.history.filters import (
     parse_audit_filter,
     suggest_action_chips,
     suggest_chips_for_unused_words,
+    suggest_exception_chips,
     suggest_period_chips,
 )
 from api.pages.history.questions import DeclinedSearch, resolve_search
@@ -74,7 +75,7 @@ def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         cases=cases,
         asked=params,
         chips=tuple(list_active_chips(ctx)),
-        similar=suggest_chips_for_unused_words(ctx),
+        similar=(*suggest_chips_for_unused_words(ctx), *suggest_exception_chips(ctx)),
         offered=(*suggest_period_chips(ctx), *suggest_action_chips(ctx)),
         whole_year=find_whole_year(params),
         turned=ctx.build_url_with_params(order="" if oldest_first else "oldest"),

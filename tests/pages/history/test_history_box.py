@@ -13,6 +13,7 @@ import pytest
 
 from api.pages.history.filters import TAGS_BY_ACTION
 from suyton.domain.calendar import to_local_date
+from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
@@ -227,3 +228,28 @@ async def test_the_question_parameter_of_an_older_url_runs_a_search(visitor):
     # In English: "Who signed hastily?"
     found = await visitor.get("/history", params={"question": "Ai ký vội?"}, follow_redirects=True)
     assert (read_filters(found), read_unused_words(found)) == ({"act": "signed"}, ["vội"])  # "hastily"
+
+
+@pytest.mark.parametrize(
+    ("text", "url"),
+    [
+        ("Did anyone approve their own nomination?", "/exceptions?kind=against_record"),
+        # The same in Vietnamese, for 2023
+        ("Có ai tự duyệt hồ sơ của mình năm 2023 không?", "/exceptions?kind=against_record&year=2023"),
+        ("Was any decision changed after it was signed?", "/exceptions?kind=corrected"),
+    ],
+)
+async def test_a_partly_understood_search_gets_the_matching_exceptions_and_no_summary(visitor, text, url):
+    await sign_in(visitor, "kiem-toan")
+    found = await search_history(visitor, text)
+    assert 'class="card"' not in found.text
+    assert url in read_page(found.text).links, read_unused_words(found)
+
+    await sign_in(visitor, "so-y-te")
+    assert "/exceptions" not in (await search_history(visitor, text)).text
+
+
+@pytest.mark.parametrize("text", ["who approved Ban Dân tộc, and when?", "Who finally approved Ban Dân tộc?"])
+async def test_a_named_nominee_keeps_its_summary(visitor, text):
+    await sign_in(visitor, "kiem-toan")
+    assert 'class="card"' in (await search_history(visitor, text)).text
