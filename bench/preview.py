@@ -20,7 +20,7 @@ GIVEN_NAMES = ("An", "Bình", "Cường", "Dung", "Giang", "Hạnh", "Khuyên", 
 
 def report(rows: int = ROWS) -> None:
     """Print the processor seconds and SQL statements for this many rows, and for a tenth of them."""
-    costs = asyncio.run(_measure(rows // SMALLER_BY, rows))
+    costs = asyncio.run(measure_previews(rows // SMALLER_BY, rows))
     print(MACHINE)
     print(row("preview of", "s", "SQL"))
     for step, cost in costs.items():
@@ -35,7 +35,7 @@ def _build_list(rows: int) -> str:
     return "\n".join(lines)
 
 
-async def _measure(*row_counts: int) -> dict[str, Cost]:
+async def measure_previews(*row_counts: int) -> dict[str, Cost]:
     with temporary_home() as home, open_test_database(home) as database:
         database.migrate()
         load_province_file(database)
