@@ -1,11 +1,12 @@
 """The facts that a unit can declare with a proposal, and the verdict once they are confirmed."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject, build_subject_record
-from suyton.domain.record.record import Answer, FactKind, SubjectRecord, Verdict
+from suyton.domain.record.fact_copies import build_fact_key
+from suyton.domain.record.record import Answer, Attestation, FactKind, SubjectRecord, Verdict, build_fact_code
 
 SUPPORTING_FACT_KINDS = frozenset(FactKind) - {FactKind.DISCIPLINE, FactKind.HOLD}
 """The kinds of fact that can prove a condition."""
@@ -28,6 +29,23 @@ def list_declarable_facts(verdict: Verdict) -> list[str]:
 def list_unconfirmed_facts(facts: Iterable[RecordedFact]) -> list[RecordedFact]:
     """List the supporting facts that await the standing body's confirmation."""
     return [one for one in facts if one.standing is FactStanding.DECLARED and one.kind in SUPPORTING_FACT_KINDS]
+
+
+def is_disputed(fact: RecordedFact, record_facts: Sequence[RecordedFact]) -> bool:
+    """Return whether a fact denies a condition, or another declared or confirmed fact contradicts it."""
+    if isinstance(fact.content, Attestation) and not fact.content.holds:
+        return True
+    code = build_fact_code(fact.content)
+    contents = [
+        other.content for other in record_facts if other.standing in {FactStanding.DECLARED, FactStanding.CONFIRMED}
+    ]
+    statements = {build_fact_key(content) for content in contents if code and build_fact_code(content) == code}
+    return len(statements) > 1
+
+
+def has_unconfirmed_obstacle(facts: Iterable[RecordedFact]) -> bool:
+    """Return whether a disciplinary measure or an open matter awaits the standing body's confirmation."""
+    return any(fact.standing is FactStanding.DECLARED and fact.kind not in SUPPORTING_FACT_KINDS for fact in facts)
 
 
 def build_record_as_if_confirmed(subject: Subject, facts: Iterable[RecordedFact]) -> SubjectRecord:

@@ -56,7 +56,7 @@ async def test_passing_many_cases_with_unproven_conditions_asks_for_one_reason_f
     await sign_in(anonymous_client, "so-noi-vu")
     ticked = {"act": "pass_appraisal", "nomination_id": cases}
     page = await open_page(anonymous_client, "/many", ticked)
-    assert "2 hồ sơ còn điều kiện chưa có căn cứ" in page.text  # "2 cases have unproven conditions"
+    assert "Điều kiện cần xác nhận" in page.text  # "Conditions to confirm"
     form = page.form("pass_appraisal")
     assert (await anonymous_client.post("/many", data=form.untouched)).status_code == 422
     sent = {**form.untouched, "remark": "Đã đối chiếu bản giấy"}
