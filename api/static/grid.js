@@ -88,6 +88,13 @@ function paste(event) {
   event.target.dispatchEvent(new Event("input", { bubbles: true }));
 }
 
+// An unusual sum of a score table needs a tick, which holds only for that sum.
+function offerScale(tick, scale) {
+  if (tick.value !== scale) tick.checked = false;
+  tick.value = scale;
+  tick.closest("[data-scale]").hidden = !scale;
+}
+
 async function reckon(form) {
   const typed = new FormData(form);
   for (const [name, value] of [...typed]) if (value instanceof File) typed.delete(name);
@@ -95,6 +102,7 @@ async function reckon(form) {
   if (!answer.ok) return;
   const { faults, ...results } = await answer.json();
   for (const output of form.querySelectorAll("output")) output.value = results[output.name || "total"];
+  if (form.elements.scale) offerScale(form.elements.scale, results.scale);
   for (const field of form.querySelectorAll(`table :is(${FIELDS})`)) {
     const wrong = faults[field.name] ?? "";
     field.ariaInvalid = wrong ? "true" : null;

@@ -121,6 +121,21 @@ async def test_a_task_leads_to_its_form_already_unfolded(browser, site):
         await expect(page.locator("#submit_self_score [name=score]")).to_be_visible(timeout=30_000)
 
 
+async def test_the_tick_for_a_scale_follows_the_typed_sum(browser, site):
+    async with open_window(browser, site, script=True) as page:
+        await sign_in_browser(page, "van-phong")
+        await page.goto("/rounds/2023.noi-chinh/score-table")
+        maximum = page.locator('[name="maximum:0"]')
+        tick = page.locator('[name="scale"]')
+        await expect(tick).to_be_hidden()
+
+        await maximum.fill("910")
+        await tick.check()
+        await maximum.fill("900")
+        await expect(tick).to_have_attribute("value", "940")
+        await expect(tick).not_to_be_checked()
+
+
 async def test_a_person_walks_from_the_rules_to_a_verdict(browser, site):
     async with open_window(browser, site) as page:
         await sign_in_browser(page, "ban-dan-toc")

@@ -94,6 +94,8 @@ class SettableRule:
 
     @property
     def display_group(self) -> str:
+        if self.rule == _USUAL_SCALE_RULE:
+            return "bloc_score_maximum"
         head, dot, _ = self.rule.partition(".")
         return {"money": "prize"}.get(head, head) if dot else "award"
 
@@ -102,6 +104,7 @@ class SettableRule:
         return self.is_set_per_award and self.rule.partition(".")[0] in _KEYS_WITH_DEFAULTS
 
 
+_USUAL_SCALE_RULE = "limit.score_maximum"
 _KEYS_WITH_DEFAULTS = {*tables.DEFAULT_KEYS, *tables.BALLOT_TABLES, tables.UNIT_CUT_OFF}
 _COMPANION_RULES = {"form": "choose_at_most", "equal_scores": "equal_scores_group", "given_name": "given_name_en"}
 
@@ -145,7 +148,8 @@ def _list_settable_rules() -> Iterator[SettableRule]:
         yield SettableRule(f"prize.{subject}", Shape.MULTIPLE)
     yield SettableRule(BASE_WAGE_RULE, Shape.WAGE)
     for name in (*tables.CORE_LIMITS, *tables.FURTHER_LIMITS, *tables.CALENDAR_DAY_LIMITS):
-        yield SettableRule(f"limit.{name}", Shape.COUNT)
+        if f"limit.{name}" != _USUAL_SCALE_RULE:
+            yield SettableRule(f"limit.{name}", Shape.COUNT)
     for name in tables.POLICY_ROLES:
         yield SettableRule(f"policy.{name}", Shape.ONE, tables.ROLES_IN_EVERY_CASE)
     for name, terms in tables.POLICY_ENUMS.items():
@@ -156,6 +160,7 @@ def _list_settable_rules() -> Iterator[SettableRule]:
     yield SettableRule("policy.fund", Shape.TEXT)
     yield SettableRule("general.one_reward_a_year", Shape.MANY)
     yield SettableRule(tables.LAST_YEAR_UNTIL, Shape.DAY)
+    yield SettableRule(_USUAL_SCALE_RULE, Shape.COUNT)  # last, because the blocs' own scales follow it
 
 
 SETTABLE_RULES: Mapping[str, SettableRule] = {one.rule: one for one in _list_settable_rules()}

@@ -205,6 +205,17 @@ def count_unchecked_scores(round_: BlocRound) -> int:
     return sum(line.self_score is not None and line.cross_score is None for line in round_.scores)
 
 
+def is_scoring_method_open(round_: BlocRound) -> bool:
+    """Return whether the bloc has neither adopted a table nor begun to score by totals."""
+    return round_.table is None and all(line.self_score is None for line in round_.scores)
+
+
+def are_checks_unassigned(round_: BlocRound) -> bool:
+    """Return whether a cross-check is still to come, and no unit has been assigned one."""
+    is_check_missing = any(line.cross_score is None for line in round_.voters)
+    return is_check_missing and not any(line.checker for line in round_.scores)
+
+
 def adopt_final_scores(
     round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], at: datetime, rulebook: Rulebook
 ) -> ScoredChange:

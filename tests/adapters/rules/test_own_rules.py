@@ -259,3 +259,8 @@ def test_a_year_that_ended_is_worked_on_first_until_a_day_that_the_province_sets
     assert packs.list_open_award_years(date(2027, 3, 1)) == (2027,)
     editions = [(one.id, one.sha256) for one in packs.list_editions()]
     assert editions == [(one.id, one.sha256) for one in PACKS.list_editions()], "they may share a list"
+
+
+def test_the_maximum_score_is_listed_last_with_the_scales_of_the_blocs():
+    last = list(SETTABLE_RULES.values())[-1]
+    assert (last.rule, last.display_group) == ("limit.score_maximum", "bloc_score_maximum")

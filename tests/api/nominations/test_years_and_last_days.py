@@ -87,8 +87,8 @@ async def test_a_school_sees_its_year_and_last_day(admin, client_without_tempora
         read_problem(await admin.post_act(RULES, SOURCE | {"rule": "bloc_score_maximum.none", "value": ["9"]}))[0]
         == 404
     )
-    # In English: "Each bloc's scale: Bloc …"
-    assert "Thang điểm của từng khối: Khối" in (await open_as(client_without_temporal, "quan-tri", "/rules")).words
+    # In English: "Usual score scale: Bloc …"
+    assert "Thang điểm thường dùng: Khối" in (await open_as(client_without_temporal, "quan-tri", "/rules")).words
     for rule in ("", "/policy.school_year_units", "/unit_cut_off.school", "/bloc_score_maximum.vhxh"):
         await open_page(client_without_temporal, f"/rules/own{rule}")
 

@@ -30,6 +30,7 @@ ANSWERS: dict[str, dict[str, Answer]] = {
     "adopt_score_table": {
         "code:[0-6]": lambda number: f"M{number}", "maximum:0": "49,5", "maximum:1": "20,5", "*:7": KEEP,
         "maximum:*": KEEP, "kind:*": KEEP, "pasted": KEEP, "paper:*": KEEP, "decimals": "2", "bonus_maximum": "3,5",
+        "scale": KEEP,
     },
     "assign": {"decided_on": in_days(-3)},
     "change_members": {"deputy_unit_id": -1},

@@ -47,8 +47,7 @@ async def adopt_the_table(browser: Browser, site: str) -> None:
         await leader.open("/blocs/noi-chinh")
         await leader.do("open_round", {"year": "2022", "scores_due_at": format_days_ahead(5)})
         await leader.open(f"/rounds/{ROUND}")
-        await leader.follow("Thông qua tiêu chí chấm điểm")  # "Adopt the criteria"
-        await leader.page.get_by_text("Lấy từ bảng tính", exact=True).click()  # "Take from a spreadsheet"
+        await leader.follow("Lập bảng điểm")  # "Set up the score table"
         file = {"name": "bang-diem.csv", "mimeType": "text/csv", "buffer": TABLE.encode()}
         await leader.page.locator("main [type=file]").set_input_files(file)
         await leader.page.get_by_role("button", name="Đọc vào bảng").click()  # "Read into the table"
