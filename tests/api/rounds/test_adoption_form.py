@@ -166,12 +166,15 @@ async def test_the_leaders_home_and_the_round_name_the_same_next_step(bloc, has_
         home, round_ = await read_main_buttons(bloc)
         assert (home, home.startswith(words), bool(home)) == (round_, True, bool(words))
 
+    await assert_next("Lập bảng điểm")  # "Set up the score table"
     if has_table:
         await bloc.post_act_ok("score-table", {"criteria": CRITERIA})
+        await assert_next("Phân công chấm chéo")  # "Assign cross-checks"
+        await bloc.post_act_ok("checks", {"checks": [{"unit_id": UNIT, "by_unit_id": DEPUTY}]})
+    await score(DEPUTY)
     await assert_next("Tự chấm")  # "Self-score"
     await score(LEADER)
     await assert_next("")
-    await score(DEPUTY)
     await score(UNIT)
     await assert_next("Chốt điểm")  # "Adopt the scores"
     pairs = {DEPUTY: LEADER, UNIT: DEPUTY, LEADER: UNIT}
