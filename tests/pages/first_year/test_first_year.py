@@ -171,7 +171,7 @@ def enter_vote_of_bloc(people):
 def appraise_in_bulk(office):
     (task_list,) = [form for form in office.open("/tasks").forms if form.action == "/many"]
     office.open(httpx.URL("/many", params=task_list.fields | {"act": "pass_appraisal"}))
-    office.do("pass_appraisal", office.tick_all("pass_appraisal", "confirm"))
+    office.do("pass_appraisal", office.tick_all("pass_appraisal", "conditions_proven"))
     office.wait_for_words("4 xong")  # "4 done"
 
 
