@@ -26,6 +26,7 @@ from api.pages.nominations.nomination_list import PAGE_SIZE, list_allowed_bulk_a
 from api.pages.rounds.adoption import name_score_draft
 from api.pages.rounds.rounds import (
     FRESH_BALLOT_ACT,
+    RoundLink,
     describe_missing_scores,
     find_case_rulebook,
     find_next_step,
@@ -116,6 +117,7 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
         peek=_build_case_preview(ctx, tasks),
         sittings=queries.list_open_sittings(ctx.visibility) if is_secretary else (),
         last_sitting=_find_last_concluded_sitting(ctx) if is_secretary else None,
+        blocs=_load_led_blocs(ctx, _list_own_open_rounds(ctx)),
         unplanned_blocs=_list_unplanned_blocs(ctx),
         lacks_earlier_awards=bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now)) and not _has_earlier_awards(ctx),
     )
@@ -301,6 +303,26 @@ def _map_awards_won_without_dossier(rounds: Sequence[BlocRound]) -> dict[tuple[s
     return award_ids
 
 
+@dataclass(frozen=True)
+class LedBlocs:
+    """What the user has to do next in the blocs that they lead."""
+
+    next_steps: list[tuple[BlocRound, RoundLink | None]]
+    notes_by_round_id: dict[str, str]
+    unopened: list[tuple[str, int, RoundAct]]
+    """The bloc's id, the year and the opening act of each year that has no round."""
+
+
+def _load_led_blocs(ctx: PageContext, own_rounds: Sequence[BlocRound]) -> LedBlocs:
+    rounds = [round_ for round_ in own_rounds if _is_round_leader(ctx, round_)]
+    unopened_years = _list_led_blocs_without_round(ctx)
+    return LedBlocs(
+        next_steps=[(round_, find_next_step(ctx, round_)) for round_ in rounds],
+        notes_by_round_id={round_.id: describe_missing_scores(ctx, round_) for round_ in rounds},
+        unopened=[(bloc_id, year, _choose_opening_act(ctx, year)) for bloc_id, year in unopened_years],
+    )
+
+
 def _render_unit_home(ctx: PageContext) -> Response:
     units = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
     queries = ctx.container.case_queries
@@ -309,9 +331,9 @@ def _render_unit_home(ctx: PageContext) -> Response:
     lost = replace(honoured, stages=(NominationStage.NOT_ACCLAIMED,), year=ctx.year)
     rounds = _list_own_open_rounds(ctx)
     cases = queries.list_nomination_rows(under_way, limit=MOST_READ).items if units else ()
-    led = [(one, find_next_step(ctx, one)) for one in rounds if _is_round_leader(ctx, one)]
+    blocs = _load_led_blocs(ctx, rounds)
     # A round's next step stands for its task.
-    named = {(step.subject or one.chain, step.act) for one, step in led if step}
+    named = {(step.subject or one.chain, step.act) for one, step in blocs.next_steps if step}
     missed = _find_cases_that_missed_ballot(ctx, rounds, [one.id for one in cases if one.round_id])
     # Mending a dossier no longer helps once the bloc votes without it.
     waiting = [
@@ -327,21 +349,17 @@ def _render_unit_home(ctx: PageContext) -> Response:
         units=units,
         todos=[first for first, *_ in pieces.values()],
         together=Counter(one.task.piece for one in waiting),
-        led=led,
+        blocs=blocs,
         drafts=[(one, name) for one in ctx.saved_form_drafts if (name := _name_draft(ctx, one))],
         missed=missed,
         open_round_ids={one.id for one in rounds},
-        notes={one.id: describe_missing_scores(ctx, one) for one, _ in led},
-        unopened=[
-            (bloc_id, year, _choose_opening_act(ctx, year)) for bloc_id, year in _list_led_blocs_without_round(ctx)
-        ],
         open_rounds=open_rounds,
         invited={(one.chain, each.unit_id): each.award_id for one in rounds for each in one.invited},
         won=_map_awards_won_without_dossier(rounds),
         # These rounds' pages open with the ballot, so the report's task has to ask for its form.
         addresses={
             (one.chain, RoundAct.REPORT.value): f"/rounds/{one.id}?report=1#report_round"
-            for one, step in led
+            for one, step in blocs.next_steps
             if step and step.act == FRESH_BALLOT_ACT
         },
         cases=alike[:MOST_SHOWN],
@@ -380,6 +398,8 @@ def _find_cases_that_missed_ballot(ctx: PageContext, rounds: Sequence[BlocRound]
 
 
 def _list_own_open_rounds(ctx: PageContext) -> list[BlocRound]:
+    if not ctx.visibility.round_ids:
+        return []
     found = ctx.container.case_queries.list_open_rounds(ctx.visibility.round_ids)
     return sorted(found, key=lambda one: (-one.year, vietnamese_sort_key(one.bloc_name)))
 

@@ -438,6 +438,7 @@ def with_hypothetical_facts(stored: SubjectRecord, hypothetical: SubjectRecord) 
     return replace(
         stored,
         known_years=stored.known_years | hypothetical.known_years,
+        imported_years=stored.imported_years - hypothetical.known_years,
         ratings=stored.ratings + hypothetical.ratings,
         honours=stored.honours + hypothetical.honours,
         initiatives=stored.initiatives + hypothetical.initiatives,

@@ -138,6 +138,10 @@ class ClaimFacts:
         """Return NOT_ELIGIBLE if the year's record is complete, else CANNOT_TELL."""
         return Answer.NOT_ELIGIBLE if year in self.known_years else Answer.CANNOT_TELL
 
+    def judge_missing_declaration(self, year: int) -> Answer:
+        """Judge a missing attestation or share, about which a list of earlier awards says nothing."""
+        return Answer.CANNOT_TELL if year in self.record.imported_years else self.judge_missing_fact(year)
+
     def list_usable_initiatives(self) -> list[Initiative]:
         """List claimed initiatives (all, if none is named) that are recognised, unused and clear of discipline."""
         named = {build_initiative_key(one) for one in self.record.initiatives if one.id in self.claim.initiatives}

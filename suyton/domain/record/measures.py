@@ -78,7 +78,7 @@ def _judge_minimum_ratio_condition(claim_facts: ClaimFacts, condition: Condition
     facts = (("at_least", str(condition.at_least or "")),)
     if any(_is_ratio_at_least(value, condition.at_least) for value in counted):
         return RuleResult(Answer.ELIGIBLE, used, (), facts)
-    answer = Answer.NOT_ELIGIBLE if counted else claim_facts.judge_missing_fact(year)
+    answer = Answer.NOT_ELIGIBLE if counted else claim_facts.judge_missing_declaration(year)
     return RuleResult(answer, used, (f"share:{name}:{year}",), facts)
 
 
@@ -131,7 +131,7 @@ def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int)
         return RuleResult(Answer.CANNOT_TELL, used, remedies)
     if proven:
         return RuleResult(Answer.ELIGIBLE, used)
-    return RuleResult(Answer.NOT_ELIGIBLE if denied else claim_facts.judge_missing_fact(year), used, remedies)
+    return RuleResult(Answer.NOT_ELIGIBLE if denied else claim_facts.judge_missing_declaration(year), used, remedies)
 
 
 def _judge_each_year(rule: YearRule, claim_facts: ClaimFacts, condition: Condition) -> RuleResult:

@@ -175,6 +175,8 @@ class SubjectRecord:
     """The periods of the named achievements that were rewarded here, by nomination id."""
     initiative_uses: tuple[InitiativeUse, ...] | None = None
     """None if they were not read, as in the evidence of an appraisal under version 1.2.0."""
+    imported_years: frozenset[int] = frozenset()
+    """The known years that only a list of earlier awards has closed. Such a list has no attestations or shares."""
 
     def get_period(self, honour: Honour) -> AchievementPeriod:
         return self.periods.get(honour.nomination_id) or AchievementPeriod(honour.kind, honour.year)

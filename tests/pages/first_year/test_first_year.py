@@ -27,12 +27,11 @@ PEOPLE_LIST = [
     ("Họ và tên", "Đơn vị", "Vai trò"),
     ("Lê Văn An", "", "Chủ tịch UBND tỉnh; Thành viên Hội đồng"),
     ("Phạm Thị Bình", "", "Phó Chủ tịch UBND tỉnh; Thành viên Hội đồng"),
-    ("Hoàng Văn Cường", "", "Thành viên Hội đồng"),
     ("Ngô Thị Hạnh", "", "Cơ quan thường trực"),
     ("Ngô Thị Hạnh", "", "Thư ký Hội đồng"),
     ("Bùi Thị Khuyên", "", "Văn thư"),
     ("Đinh Văn Long", "", "Cán bộ kiểm tra, giám sát"),
-    ("Trần Thị Mai", "Sở Y tế", "Cán bộ thi đua"),
+    ("Trần Thị Mai", "Sở Y tế", "Cán bộ thi đua; Thành viên Hội đồng"),
     ("Lý Văn Nam", "Sở Xây dựng", "Cán bộ thi đua"),
     ("Hà Thị Oanh", "Sở Tư pháp", "Cán bộ thi đua"),
 ]
@@ -50,11 +49,11 @@ NOMINEE_LIST = [
 
 CHAIRMAN = "le.van.an"
 SIGNER = "pham.thi.binh"
-MEMBERS = [CHAIRMAN, SIGNER, "hoang.van.cuong"]
 OFFICE = "ngo.thi.hanh"
 CLERK = "bui.thi.khuyen"
 AUDITOR = "dinh.van.long"
 LEADER = "tran.thi.mai"
+MEMBERS = [CHAIRMAN, SIGNER, LEADER]
 UNIT_OFFICERS = [LEADER, "ly.van.nam", "ha.thi.oanh"]
 
 

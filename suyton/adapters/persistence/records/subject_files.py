@@ -122,9 +122,14 @@ def build_subject_records(
             member_honours=(*record.member_honours, *of_members[record.subject_id]),
             periods={id_: periods[id_] for id_ in sorted(ids) if id_ in periods},
             initiative_uses=tuple(use for one in record.initiatives for use in uses.get(one.id, ())),
+            imported_years=_find_imported_years(file),
         )
-        for record, ids in zip(records, named, strict=True)
+        for file, record, ids in zip(files, records, named, strict=True)
     ]
+
+
+def _find_imported_years(file: SubjectFile) -> frozenset[int]:
+    return frozenset(closed.year for closed in file.closed_years if closed.closed_by.startswith("history_import:"))
 
 
 def _resolve_former_award_names(
