@@ -4,7 +4,7 @@ import re
 import unicodedata
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import groupby, pairwise
 from urllib.parse import urlencode
 
 from api.pages.base.context import PageContext
@@ -204,7 +204,8 @@ def _parse(ctx: PageContext, text: str) -> ParsedSearch:
     if parsed.list_phrases() and "act" in (of_setback := parse(setbacks)).values:
         known, parsed = setbacks, of_setback
     if honoured := _find_recipients_in_search(ctx, parsed):
-        parsed = parse({**known, "honoured": honoured})
+        people = [person for person in known["person"] if person not in honoured]
+        parsed = parse({**known, "person": people, "honoured": honoured})
     return parsed
 
 
@@ -227,7 +228,7 @@ MAX_PHRASES = 6
 def _find_recipients_in_search(ctx: PageContext, parsed: ParsedSearch) -> list[tuple[str, str]]:
     """Look up the recipients whom a search may name; there are too many to preload.
 
-    A name that also belongs to a user account is taken as a recipient's only if it follows the word “for”.
+    A name that also belongs to a user account is taken as a recipient's only if it follows “for” or the action.
     """
     official, unknown = parsed.values.get("person", ""), parsed.list_phrases()
     capitalised = (
@@ -236,9 +237,10 @@ def _find_recipients_in_search(ctx: PageContext, parsed: ParsedSearch) -> list[t
     phrases = sorted({*unknown, *capitalised}, key=len, reverse=True)[:MAX_PHRASES]
     names = ctx.container.case_queries.search_honoured_names(filter(None, (official, *phrases)), ctx.visibility)
     before = [word for _, word in _list_words(ctx, "search_words", {"before_nominee": ""})]
+    follows_action = ("act", "person") in pairwise(field for _, field in parsed.words)
     return [
         *((name, f"{word} {name}") for name in names for word in before),
-        *((name, name) for name in names if name != official),
+        *((name, name) for name in names if follows_action or name != official),
     ]
 
 

@@ -115,7 +115,7 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
         acts=list_allowed_bulk_acts(ctx),
         letters=_count_cases_by_letter_agency(ctx, tasks),
         peek=_build_case_preview(ctx, tasks),
-        sittings=queries.list_open_sittings(ctx.visibility) if is_secretary else (),
+        sittings=queries.list_open_sittings(ctx.visibility) if is_secretary else _list_sittings_of_member(ctx),
         last_sitting=_find_last_concluded_sitting(ctx) if is_secretary else None,
         blocs=_load_led_blocs(ctx, _list_own_open_rounds(ctx)),
         unplanned_blocs=_list_unplanned_blocs(ctx),
@@ -350,6 +350,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
         todos=[first for first, *_ in pieces.values()],
         together=Counter(one.task.piece for one in waiting),
         blocs=blocs,
+        sittings=_list_sittings_of_member(ctx),
         drafts=[(one, name) for one in ctx.saved_form_drafts if (name := _name_draft(ctx, one))],
         missed=missed,
         open_round_ids={one.id for one in rounds},
@@ -442,6 +443,8 @@ def _render_signing_home(ctx: PageContext) -> Response:
         "home/papers.html",
         lacks_delegate=bool(vices) and not any(may_sign for _, may_sign in vices),
         papers=papers,
+        blocs=_load_led_blocs(ctx, _list_own_open_rounds(ctx)),
+        sittings=_list_sittings_of_member(ctx),
         doing=_choose_headline_act(ctx, *papers[0]) if papers else "",
         print_url=build_printable_draft_url,
         money=sum(decision.total_vnd for _, decision in papers if decision.kind is DecisionKind.GRANT),
@@ -476,8 +479,13 @@ def _list_taskless_paper_drafts(ctx: PageContext, chains_with_task: Container[st
     ]
 
 
+def _list_sittings_of_member(ctx: PageContext) -> Sequence[Sitting]:
+    is_member = ctx.actor.scopes(Role.COUNCIL_MEMBER, ctx.now)
+    return ctx.container.case_queries.list_open_sittings(ctx.visibility) if is_member else ()
+
+
 def _render_council_home(ctx: PageContext) -> Response:
-    sittings = ctx.container.case_queries.list_open_sittings(ctx.visibility)
+    sittings = _list_sittings_of_member(ctx)
     return ctx.render_page(
         "home/council.html",
         todos=list_user_todos(ctx),

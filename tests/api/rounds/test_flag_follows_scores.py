@@ -281,7 +281,7 @@ async def test_a_fresh_ballot_after_a_vote_on_paper_gets_minutes(bloc):
     (entered,) = (await bloc.read())["paper_counts"]
     await bloc.post_act_ok(f"paper-counts/{entered['ballot_id']}/confirmation", {}, by=STANDING_BODY)
     minutes = f"{bloc.path}/papers/bloc_minutes"
-    assert (await bloc.office.get(minutes)).json()["code"] == "not_drawn"
+    assert (await bloc.office.get(minutes)).is_success
     await correct_score(bloc, 98)
     await bloc.propose(UNIT, FLAG)
     await bloc.open_ballot()

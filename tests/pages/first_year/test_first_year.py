@@ -44,7 +44,7 @@ SCORE_TABLE = [
 NOMINEE_LIST = [
     ("DANH SÁCH ĐỀ NGHỊ TẶNG BẰNG KHEN CỦA CHỦ TỊCH UBND TỈNH NĂM 2026",),
     ("STT", "Họ và tên", "Chức vụ", "Đơn vị công tác", "Thành tích"),
-    (1, "Bà Ma Thị Yến", "Chuyên viên", "Văn phòng Sở", "Số hóa toàn bộ sổ hộ tịch"),
+    (1, "Bà Hà Thị Oanh", "Chuyên viên", "Văn phòng Sở", "Số hóa toàn bộ sổ hộ tịch"),
 ]
 
 CHAIRMAN = "le.van.an"
@@ -78,6 +78,10 @@ def test_an_empty_province_ends_its_first_year_without_a_task_or_a_needless_exce
             assert official.read_api("/tasks")["items"] == [], login
         exceptions = people[AUDITOR].read_api("/exceptions")["items"]
         assert {exception["kind"] for exception in exceptions} == {"on_paper"}
+
+        # In English: "who approved". This nominee also has an account.
+        answer = people[AUDITOR].open("/history?q=ai đã duyệt Hà Thị Oanh?")
+        assert "2052/QĐ-UBND" in answer.words
 
 
 def set_up_province(program, administrator):
@@ -178,6 +182,8 @@ def hold_sitting(people):
     secretary = people[OFFICE]
     secretary.follow_from_home("/sittings/new")
     secretary.do("convene", {"meets_at": "2026-12-22T09:30"})
+    for login in MEMBERS:
+        assert secretary.path in people[login].open("/tasks").links
     secretary.do("record_presence", {"present": MEMBERS})
 
     for login in MEMBERS:
