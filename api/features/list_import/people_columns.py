@@ -1,7 +1,9 @@
 """The columns of a list of users, and the ways in which offices write them."""
 
 import re
+from collections.abc import Mapping
 from dataclasses import replace
+from functools import partial
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.proposal_columns import NAME_HEADINGS, NAME_PARTS, NAME_PATTERN
@@ -19,7 +21,13 @@ from suyton.domain.text.office_phrases import (
     is_unit_name,
     split_person_cell,
 )
-from suyton.domain.text.phrases import MAX_PHRASE_LENGTH, find_all
+from suyton.domain.text.phrases import (
+    MAX_PHRASE_LENGTH,
+    find_all,
+    find_code_by_label_words,
+    match_start,
+    normalize_phrase,
+)
 
 UNIT_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
 """The roles that are held at a unit. Each of the others has one scope in a province."""
@@ -49,6 +57,8 @@ def list_template_columns(ctx: ImportContext) -> list[Column]:
 def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
     province_id = ctx.get_staff_user_province_id()
     roles = dict.fromkeys(office.role for office in ctx.name_lookup.list_assignable_roles(province_id))
+    roles |= dict.fromkeys(sorted(UNIT_ROLES))  # understood even before the province has a unit
+    roles_by_label = {ctx.wording.get_label(lang, "role", role): role for lang in ctx.languages for role in roles}
     unit_ids = ctx.name_lookup.list_active_units(province_id)
     units = {
         unit: (ctx.name_lookup.get_unit_name(unit), ctx.name_lookup.get_unit_short_name(unit)) for unit in unit_ids
@@ -73,9 +83,9 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
             "office",
             ctx.say("field.office"),
             70,
-            {ctx.wording.get_label(lang, "role", role): role for lang in ctx.languages for role in roles},
+            roles_by_label,
             is_needed=True,
-            guess=lambda text: "" if "," in text else guess_user_role(text),
+            guess=partial(_guess_role, roles_by_label),
             clues=Clues(
                 pattern="vai trò|(phân |nhóm )?quyền|chức (danh|vụ) (trong )?hội đồng",
                 recognize=guess_user_role,
@@ -100,6 +110,14 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
             asks_if_empty=True,
         ),
     ]
+
+
+def _guess_role(roles_by_label: Mapping[str, str], text: str) -> str:
+    if "," not in text and (role := guess_user_role(text)):
+        return role
+    role = find_code_by_label_words(roles_by_label, text)
+    # Part of a label is too little for these powers: “Phó Chủ tịch” may be a commune's or the council's.
+    return "" if role in {*_WORKPLACES, Role.ADMINISTRATOR} else role
 
 
 def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMapping) -> SpreadsheetFormat:
@@ -139,26 +157,37 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
         columns,
         normalise_staff_row,
         expand=split_row_by_role,
+        recipient_details=("login",),
         is_unused=lambda texts, _: not (texts["name"] or texts["login"]),
         has_doubtful_name=lambda texts, _: has_several_names_or_remark(texts["name"], is_person=True),
     )
 
 
 def _split_roles(roles: Column, text: str) -> list[str]:
-    """Split “Cán bộ đơn vị, Sở Y tế; Thành viên Hội đồng” wherever another role begins."""
+    """Split “Cán bộ đơn vị, Sở Y tế; Thành viên Hội đồng” wherever another role begins, known or not."""
 
     def names_role(part: str) -> bool:
         role_text, _ = _split_role_and_workplace(roles, part)
         # Beside another role, “Thường trực” is a position in the council, not the standing body.
         return bool(roles.find_choice(role_text)) or guess_user_role(role_text) not in {"", Role.STANDING_OFFICER}
 
+    def may_name_role(part: str) -> bool:
+        words = normalize_phrase(part)
+        if match_start("thường trực", words):
+            return False
+        return bool(guess_user_role(part) or (words and not is_unit_name(part)))
+
     first = text
     others: list[str] = []
     for separator in reversed(list(_ROLE_SEPARATOR.finditer(text[:MAX_PHRASE_LENGTH]))):
-        if names_role(last := first[separator.end() :]):
+        last = first[separator.end() :]
+        is_between_roles = ";" in separator[0] or "kiêm" in separator[0]  # a comma may begin the workplace
+        if names_role(last) or (is_between_roles and may_name_role(last)):
             others.insert(0, last)
             first = first[: separator.start()]
-    return [first, *others] if others and (names_role(first) or guess_user_role(first)) else [text]
+    return (
+        [first, *others] if others and (names_role(first) or guess_user_role(first) or may_name_role(first)) else [text]
+    )
 
 
 def _split_role_and_workplace(roles: Column, text: str) -> tuple[str, str]:

@@ -95,6 +95,7 @@ class _PeoplePlanner:
         self._taken_logins = people.list_taken_logins()
         self._rulebook = ctx.rulebooks.packs()[-1]
         offices = ctx.name_lookup.list_assignable_roles(self._province_id)
+        self._has_units = any(office.role in UNIT_ROLES for office in offices)
         self._office_names = {str(office): format_role_and_scope(ctx, office) for office in offices}
         self._central_offices = {office.role.value: str(office) for office in offices if office.role not in UNIT_ROLES}
 
@@ -152,6 +153,10 @@ class _PeoplePlanner:
 
     def _find_row_errors(self, row: SpreadsheetEntry, login: str) -> Iterator[CellError]:
         """Yield errors for missing cells, and for a login or a name that cannot be used."""
+        if row.values["office"] in UNIT_ROLES and not self._has_units:
+            yield row.build_cell_error("office", "cell_fault.no_units_yet")
+            return
+
         name, owner = row.values["name"], self._people.get(login)
         needed = ["name", "office", *(["unit"] if row.values["office"] in UNIT_ROLES else [])]
         yield from (row.build_cell_error(field, "fault.missing") for field in needed if not row.values[field])

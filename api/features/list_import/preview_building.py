@@ -124,7 +124,8 @@ def _shorten(text: str, most: int = MAX_TEXT_SHOWN) -> str:
 
 
 def _count_recipients(filled: ParsedSpreadsheet) -> dict[str, int]:
-    name, details = filled.spreadsheet_format.name_column.id, ["birth", "staff_number", "address", "workplace", "unit"]
+    name = filled.spreadsheet_format.name_column.id
+    details = filled.spreadsheet_format.recipient_details
     if name == "subject_name":  # nominees with different posts are different people
         details += ("post",)
     recipients = {

@@ -182,6 +182,8 @@ class SpreadsheetFormat:
     """The wording key of the error for a text that puts an entry in doubt."""
     recipient_kind: str = "individual"
     """What all rows name, if there is no column for that."""
+    recipient_details: tuple[str, ...] = ("birth", "staff_number", "address", "workplace", "unit")
+    """The fields by which the preview tells namesakes apart when it counts the recipients."""
 
     @property
     def name_column(self) -> Column:

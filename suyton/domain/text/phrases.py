@@ -47,6 +47,18 @@ def _compile_with_or_without_accents(pattern: str, words: str) -> re.Pattern[str
     return compile_phrase(pattern, without_accents=words.isascii())
 
 
+def find_code_by_label_words(codes_by_label: Mapping[str, str], text: str) -> str:
+    """Return the only code whose label has all the words of the text, or ""."""
+    phrase = normalize_phrase(text)
+    words = set(phrase.split())
+    codes = set()
+    for label, code in codes_by_label.items():
+        label_phrase = normalize_phrase(fold_for_search(label) if phrase.isascii() else label)
+        if words and words.issubset(label_phrase.split()):
+            codes.add(code)
+    return codes.pop() if len(codes) == 1 else ""
+
+
 def match_start(pattern: str, words: str) -> re.Match[str] | None:
     """Match whole words at the beginning of a normalized phrase."""
     return _compile_with_or_without_accents(rf"(?:{pattern})\b", words).match(words)
