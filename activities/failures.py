@@ -53,7 +53,8 @@ def refusals_as_application_errors(revision: int | None = None, input_hash: str 
     try:
         yield
     except DomainError as error:
-        error.revision, error.input_hash = revision, input_hash
+        error.revision = revision
+        error.input_hash = input_hash
         raise to_application_error(error) from error
 
 

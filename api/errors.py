@@ -35,99 +35,121 @@ class ApiFault(Exception):
 
 
 class IdempotencyKeyMissing(ApiFault):
-    code, status = "idempotency_key_missing", 400
+    code = "idempotency_key_missing"
+    status = 400
 
 
 class RequestRefused(ApiFault):
     """The HTTP request is malformed, for example a form that cannot be parsed."""
 
-    code, status = "request_refused", 400
+    code = "request_refused"
+    status = 400
 
 
 class NotSignedIn(ApiFault):
-    code, status = "not_signed_in", 401
+    code = "not_signed_in"
+    status = 401
 
 
 class SignInRefused(ApiFault):
     """The login or the password is wrong; the caller is not told which."""
 
-    code, status = "sign_in_refused", 401
+    code = "sign_in_refused"
+    status = 401
 
 
 class CsrfMissing(ApiFault):
-    code, status = "csrf_missing", 403
+    code = "csrf_missing"
+    status = 403
 
 
 class TokenReadsOnly(ApiFault):
-    code, status = "token_reads_only", 403
+    code = "token_reads_only"
+    status = 403
 
 
 class TokenNarrow(ApiFault):
     """The API token is restricted to another part of the API."""
 
-    code, status = "token_narrow", 403
+    code = "token_narrow"
+    status = 403
 
 
 class CaseFileRestricted(ApiFault):
-    code, status = "case_file_restricted", 403
+    code = "case_file_restricted"
+    status = 403
 
 
 class PasskeyRefused(ApiFault):
-    code, status = "key_refused", 403
+    code = "key_refused"
+    status = 403
 
 
 class PathNotFound(ApiFault):
-    code, status = "not_found", 404
+    code = "not_found"
+    status = 404
 
 
 class MethodNotAllowed(ApiFault):
-    code, status = "method_not_allowed", 405
+    code = "method_not_allowed"
+    status = 405
 
 
 class RequestTooSlow(ApiFault):
-    code, status = "request_too_slow", 408
+    code = "request_too_slow"
+    status = 408
 
 
 class LogUnsigned(ApiFault):
     """A case file or archive package cannot be built, because the transparency log has no key or no proofs yet."""
 
-    code, status = "log_unsigned", 409
+    code = "log_unsigned"
+    status = 409
 
 
 class RequestTooLarge(ApiFault):
-    code, status = "request_too_large", 413
+    code = "request_too_large"
+    status = 413
 
 
 class CharsetRefused(ApiFault):
-    code, status = "charset_refused", 415
+    code = "charset_refused"
+    status = 415
 
 
 class RequestInvalid(ApiFault):
-    code, status = "request_invalid", 422
+    code = "request_invalid"
+    status = 422
 
 
 class ParameterUnknown(ApiFault):
-    code, status = "parameter_unknown", 422
+    code = "parameter_unknown"
+    status = 422
 
 
 class TooManyAttempts(ApiFault):
-    code, status = "too_many_attempts", 429
+    code = "too_many_attempts"
+    status = 429
 
 
 class TooManyRequests(ApiFault):
-    code, status = "too_many_requests", 429
+    code = "too_many_requests"
+    status = 429
 
 
 class InternalError(ApiFault):
-    code, status = "internal_error", 500
+    code = "internal_error"
+    status = 500
 
 
 class DatabaseUnavailable(ApiFault):
-    code, status = "register_away", 503
+    code = "register_away"
+    status = 503
 
 
 class ExportsBusy(ApiFault):
-    code, status = "exports_busy", 503
+    code = "exports_busy"
+    status = 503
 
 
 API_ERROR_STATUSES = {fault.code: fault.status for fault in ApiFault.__subclasses__()}

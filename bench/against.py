@@ -68,7 +68,8 @@ def report(version: str, shape: Workload, statements: int = 0) -> None:
         ours, theirs = _measure_both(other, shape)
 
     def compare(name: str, *processes: str) -> str:
-        here, there = ours.processor_ms(*processes), theirs.processor_ms(*processes)
+        here = ours.processor_ms(*processes)
+        there = theirs.processor_ms(*processes)
         return row(name, here, there, f"{here / there:.2f}")
 
     lines = (

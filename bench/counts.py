@@ -50,7 +50,8 @@ class Histories:
         """Add one history to the totals."""
         scheduled = started = 0.0
         for event in history.events:
-            kind, at = event.event_type, event.event_time.ToMicroseconds() / 1e6
+            kind = event.event_type
+            at = event.event_time.ToMicroseconds() / 1e6
             self.counts["history events"] += 1
             self.counts["history bytes"] += event.ByteSize()
             if kind in EVENTS:
@@ -58,7 +59,8 @@ class Histories:
             if event.marker_recorded_event_attributes.marker_name == "core_local_activity":
                 self.counts["local activities"] += 1
             if kind == EventType.EVENT_TYPE_WORKFLOW_TASK_SCHEDULED:
-                scheduled, started = at, 0.0
+                scheduled = at
+                started = 0.0
             elif kind == EventType.EVENT_TYPE_WORKFLOW_TASK_STARTED:
                 started = at
                 self.longest_wait = max(self.longest_wait, at - scheduled)

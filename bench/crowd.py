@@ -191,7 +191,8 @@ def begin_province(home: Path, cluster: Cluster, name: str) -> Database:
     province_id = database.case_queries.list_units()[0].province_id
     with Transactions(database.engine).open_write_session() as session:
         for number in range(COMMUNES):
-            unit_id, name = f"xa-{number:03}", f"Ủy ban nhân dân xã số {number}"
+            unit_id = f"xa-{number:03}"
+            name = f"Ủy ban nhân dân xã số {number}"
             unit = UnitRow(id=unit_id, name=name, short_name=f"Xã {number}")
             unit.province_id = province_id
             session.add(unit)

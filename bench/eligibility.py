@@ -35,7 +35,8 @@ from suyton.domain.rules.terms import (
 )
 
 YEAR = 2024
-CHECKS, ROUNDS = 10_000, 5
+CHECKS = 10_000
+ROUNDS = 5
 AIM_PER_SECOND = 10_000 / 2
 SOURCE = Citation("made for the measurement", confirmed=False)
 LEVELS = (RatingLevel.EXCELLENT, RatingLevel.EXCELLENT, RatingLevel.GOOD, RatingLevel.COMPLETED)
@@ -45,7 +46,8 @@ PERSON = (SubjectKind.INDIVIDUAL,)
 def report() -> None:
     """Check many different records repeatedly; print the rate and the distribution of answers."""
     chance = random.Random(3)
-    rulebook, claim = _rulebook(), Claim("certificate", YEAR, achievement_id="work-2024")
+    rulebook = _rulebook()
+    claim = Claim("certificate", YEAR, achievement_id="work-2024")
     records = [_record(chance, number) for number in range(CHECKS)]
     rates = []
     for _ in range(ROUNDS):

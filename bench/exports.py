@@ -23,7 +23,8 @@ NOMINATIONS = 6_000
 EXPORTS = 10
 ALONE_SECONDS = 15
 EVERY_SECONDS = 0.25
-PAGE, EXPORT = "/tasks", "/nominations.xlsx"
+PAGE = "/tasks"
+EXPORT = "/nominations.xlsx"
 
 
 def report(nominations: int = NOMINATIONS) -> None:
@@ -80,8 +81,10 @@ async def _measure(database: Database, base_url: str, nominations: int) -> None:
 
     over = asyncio.Event()
     asyncio.get_running_loop().call_later(ALONE_SECONDS, over.set)
-    alone, over = await look(over), asyncio.Event()
-    looking, start = asyncio.create_task(look(over)), time.monotonic()
+    alone = await look(over)
+    over = asyncio.Event()
+    looking = asyncio.create_task(look(over))
+    start = time.monotonic()
     export_total = sum(await asyncio.gather(*(export() for _ in range(EXPORTS))))
     took = time.monotonic() - start
     over.set()

@@ -29,7 +29,8 @@ from suyton.domain.decision.certificates import seal_holder_id
 from suyton.papers.decision import build_decision_content
 from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 
-SIGNER, OFFICE_SEAL = "pho-chu-tich", seal_holder_id("bac-kan")
+SIGNER = "pho-chu-tich"
+OFFICE_SEAL = seal_holder_id("bac-kan")
 PAPERS = 9
 Result = TypeVar("Result")
 
@@ -38,9 +39,11 @@ class PaperTools:
     """The renderer, signer, verifier and document store, with their files in one folder."""
 
     def __init__(self, home: Path) -> None:
-        keys, trust = home / "keys", home / "trust"
+        keys = home / "keys"
+        trust = home / "trust"
         create_demo_keys_and_ca(keys, trust, {SIGNER: "Lê Thị Hạnh", OFFICE_SEAL: "UBND tỉnh"})
-        trusted, appearances = TrustFolder(trust), AppearanceRenderer(system_fonts=False)
+        trusted = TrustFolder(trust)
+        appearances = AppearanceRenderer(system_fonts=False)
         self.prints = {
             holder: (read_x509_certificate(build_certificate_path(keys, holder)).fingerprint,)
             for holder in (SIGNER, OFFICE_SEAL)
@@ -69,7 +72,8 @@ class PaperTools:
         with_fields = self.timed("lay fields", lambda: self.fields.add_empty_fields(rendered))
         signed = self.timed("sign", lambda: self._signed(with_fields, SIGNER, SIGNATURE, at))
         self.timed("check", lambda: self._checked(with_fields, signed, SIGNER, SIGNATURE))
-        number, dated = f"{nth}/QĐ-UBND", OFFICE.format_place_and_date(at.date())
+        number = f"{nth}/QĐ-UBND"
+        dated = OFFICE.format_place_and_date(at.date())
         numbered = self.timed("number", lambda: self.fields.fill_number_and_date(signed, number, dated))
         sealed = self.timed("seal", lambda: self._signed(numbered, OFFICE_SEAL, SEAL, at))
         self.timed("check seal", lambda: self._checked(numbered, sealed, OFFICE_SEAL, SEAL))

@@ -17,7 +17,9 @@ import argon2
 from sqlalchemy import Engine, event
 
 COMMIT = "COMMIT"
-REQUESTS, FEED, BACKGROUND = "requests", "event feed", "background"
+REQUESTS = "requests"
+FEED = "event feed"
+BACKGROUND = "background"
 
 _cause = ContextVar("cause", default=BACKGROUND)
 _counts: Counter[tuple[str, str]] = Counter()

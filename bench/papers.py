@@ -18,8 +18,11 @@ from suyton.papers.decision import build_decision_content
 from tests.factories.blanks import MERIT, blank_decision
 
 SIZES = (1, 40, 400, 2_000)
-AIM_RECIPIENTS, AIM_MS, AIM_MB = 400, 1_000, 200
-ROUNDS, MANY = 9, 30
+AIM_RECIPIENTS = 400
+AIM_MS = 1_000
+AIM_MB = 200
+ROUNDS = 9
+MANY = 30
 AT = datetime(2024, 1, 5, tzinfo=UTC)
 OFFICE = read_office_file("bac-kan")
 RULES = RulePacks.load().select_rulebook_for_year(2023)
@@ -41,7 +44,8 @@ def report() -> None:
     print(f"{PYTHON}; {ROUNDS} rounds, each with other names\n")
     print(f"{'recipients':>10} {'first ms':>10} {'median ms':>10} {'kB':>8} {'to one':>8}")
     for size in SIZES:
-        kb, to_one = later[size][0][1] / 1000, ms[size] / ms[SIZES[0]]
+        kb = later[size][0][1] / 1000
+        to_one = ms[size] / ms[SIZES[0]]
         print(f"{size:>10} {first[size]:>10.1f} {ms[size]:>10.1f} {kb:>8.0f} {to_one:>8.1f}")
     print(
         f"\n{AIM_RECIPIENTS} recipients, first drawing of a process: {cost.first_ms:.0f} ms "
@@ -76,7 +80,8 @@ def render_in_subprocess(papers: int) -> Cost:
 
 def print_cost(papers: int) -> None:
     """Render this many papers in this process, and print the fields of `Cost`."""
-    before, renderer = peak_mb(), TypstRenderer(system_fonts=False)
+    before = peak_mb()
+    renderer = TypstRenderer(system_fonts=False)
     first_ms, _ = _time_rendering(renderer, AIM_RECIPIENTS, 0)
     one = peak_mb()
     for nth in range(1, papers):

@@ -34,7 +34,8 @@ TIMES = 5
 ACTS = 30
 ALONE = "max_parallel_workers_per_gather=0"
 """Otherwise parallel workers, whose CPU time is not counted, would do part of the work."""
-FIRST, DAYS = date(2017, 1, 1), 3652
+FIRST = date(2017, 1, 1)
+DAYS = 3652
 LAST = FIRST + timedelta(days=DAYS)
 EVENINGS = {
     "now": None,
@@ -136,7 +137,8 @@ def _act(database: Database) -> None:
 
 def _propose(database: Database) -> None:
     """Record a proposal by a new unit, without loading anything first."""
-    unit, now = f"new-{next(_NUMBERS)}", datetime.now(UTC)
+    unit = f"new-{next(_NUMBERS)}"
+    now = datetime.now(UTC)
     officer = Actor(unit, unit, (Appointment(Role.UNIT_OFFICER, unit, now),))
     blank = blank_nomination("2023.vhxh", unit, FLAG, now)
     act = Act("k", officer, now, "", (PAPER,))

@@ -73,7 +73,8 @@ def _measure_first_requests(http: httpx.Client) -> Figures:
 
 
 def _measure_start(checkout: Path, home: Path) -> Figures:
-    port, begun = find_free_port(), time.perf_counter()
+    port = find_free_port()
+    begun = time.perf_counter()
     command = [sys.executable, "-m", "suyton", "serve", "--var", str(home), "--port", str(port), "--no-story"]
     with (
         subprocess.Popen(command, cwd=checkout, stdout=subprocess.DEVNULL) as service,

@@ -96,12 +96,16 @@ class Run:
 async def measure(world: World, nominations: int, work: Callable[[], Awaitable[object]]) -> Run:
     """Measure ``work``, including what the service does after the last response."""
     await world.come_to_rest()
-    writes, since = world.temporal.count_writes(), datetime.now(UTC)
-    sql, worked, start = world.count_sql(), world.worked(), time.perf_counter()
+    writes = world.temporal.count_writes()
+    since = datetime.now(UTC)
+    sql = world.count_sql()
+    worked = world.worked()
+    start = time.perf_counter()
     await work()
     seconds = time.perf_counter() - start
     await world.come_to_rest()
-    worked, sql = world.worked() - worked, world.count_sql() - sql
+    worked = world.worked() - worked
+    sql = world.count_sql() - sql
     await asyncio.sleep(1)  # Temporal publishes its metrics once a second
     writes = world.temporal.count_writes() - writes
     histories = await read_histories(await connect(world.temporal.address), since)

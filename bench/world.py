@@ -111,10 +111,12 @@ class World:
 
     async def come_to_rest(self) -> None:
         """Wait until worker and API have been idle for a second."""
-        before, now = Counter[str](), self.worked()
+        before = Counter[str]()
+        now = self.worked()
         while any(now[name] - before[name] > AT_REST_SECONDS for name in self.processes):
             await asyncio.sleep(1)
-            before, now = now, self.worked()
+            before = now
+            now = self.worked()
 
     def resident(self) -> dict[str, int]:
         """Return the resident memory of each process in bytes."""
@@ -168,7 +170,8 @@ async def serving(
 
     Waits until the API responds with success at the path ``sign``.
     """
-    started, processes = [], {}
+    started = []
+    processes = {}
     with (home / "processes.log").open("ab") as log:
         for name in commands:
             ours, theirs = Pipe()

@@ -18,7 +18,8 @@ def least(share, total):
 
 def counted(document):
     """Compute the lines of the tally from the papers and written opinions."""
-    ballot, total = document["ballot"], document["ballot"]["electorate"]
+    ballot = document["ballot"]
+    total = document["ballot"]["electorate"]
     rules = {line["award_id"]: line["rule"] for line in ballot["rules"]}
     papers = [paper["choices"] for paper in document["papers"]] + document["opinions"]
     cut = {line["nomination_id"]: line["choices"] for line in document.get("lines", ())}
@@ -28,7 +29,8 @@ def counted(document):
     quorum = max(least(rules[one["award_id"]]["quorum"], total) for one in ballot["slate"])
     lines = []
     for one in ballot["slate"]:
-        rule, name = rules[one["award_id"]], one["nomination_id"]
+        rule = rules[one["award_id"]]
+        name = one["nomination_id"]
         said = [paper[name] for paper in papers if name in paper] + cut.get(name, [])
         recusal = rule.get("recusal", "none")
         own = [voter for voter in ballot["roll"] if voter["id"] == one["unit_id"]]
@@ -49,7 +51,9 @@ def counted(document):
 
 def within_quota(lines, rule, document):
     """Mark the carried lines that exceed the quota or tie for the last place."""
-    tie, quota, again = rule.get("tie", "ranking"), rule["quota"], rule.get("second_ballots", 0)
+    tie = rule.get("tie", "ranking")
+    quota = rule["quota"]
+    again = rule.get("second_ballots", 0)
     ranks = enumerate(document["ranking"] if tie == "ranking" else ())
     places = {name: place for place, equals in ranks for name in equals}
     passed = [line for line in lines if line["result"] == "carried"]

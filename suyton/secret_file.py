@@ -29,7 +29,8 @@ def replace_file_atomically(file: Path, text: str) -> None:
 
 
 def _copy_owner_and_mode(source: Path, target: Path) -> None:
-    old, new = source.stat(), target.stat()
+    old = source.stat()
+    new = target.stat()
     if (old.st_uid, old.st_gid) != (new.st_uid, new.st_gid):
         os.chown(target, old.st_uid, old.st_gid)
     shutil.copystat(source, target)  # includes an access control list

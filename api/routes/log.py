@@ -28,7 +28,8 @@ def get_log_checkpoint(request: Request, container: AppContainer) -> Response:
 def get_log_tile(path: str, request: Request, container: AppContainer) -> Response:
     """Return a tile of up to 256 hashes, or under ``entries`` the length-prefixed leaves."""
     container.public_limits.tiles.consume_token(get_client_ip(request))
-    log, is_entries = container.database.transparency_log, path.startswith("entries/")
+    log = container.database.transparency_log
+    is_entries = path.startswith("entries/")
     try:
         level, index, width = parse_tile_path(path.replace("entries/", "0/", 1) if is_entries else path)
     except ProofFault as error:

@@ -126,7 +126,8 @@ def redeem_link_for_api_token(body: ProgramJoining, response: Response, containe
 
     The account can then no longer sign in with a password. A new link revokes the token.
     """
-    now, code = datetime.now(UTC), body.link.rpartition("/")[2]
+    now = datetime.now(UTC)
+    code = body.link.rpartition("/")[2]
     account = container.database.credentials.redeem_link_as_service_account(code, now)
     return _issue_api_token_for_account(container, response, account, body, now)
 

@@ -91,7 +91,9 @@ class NomineeFinder:
         rules: Mapping[str, AwardRule],
         at: datetime,
     ) -> None:
-        self._database, self.unit_id, self._rules = database, unit_id, rules
+        self._database = database
+        self.unit_id = unit_id
+        self._rules = rules
         self._readable_unit_ids = {unit_id, *actor.scopes(Role.UNIT_OFFICER, at)}
         self._today = to_local_date(at)
         self._units = units
@@ -123,7 +125,8 @@ class NomineeFinder:
         """Add a spreadsheet row's details to the cached record, so that later rows are compared with them."""
         typed = build_new_record(TypedNominee(candidature, True).to_identity(), "", ())
         known = self._candidates.by_id.get(candidature.subject_id) or replace(typed, id=candidature.subject_id)
-        birth, number = max(known.birth, typed.birth, key=len), known.staff_number or typed.staff_number
+        birth = max(known.birth, typed.birth, key=len)
+        number = known.staff_number or typed.staff_number
         self._candidates.add(replace(known, birth=birth, staff_number=number))
 
     def find(self, nominee: TypedNominee) -> NomineeMatch:

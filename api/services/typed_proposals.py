@@ -65,7 +65,8 @@ def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
     Skip each number whose stored case was cancelled for the office's error or covers another period.
     """
     as_released = replace(candidature, keeps_long_id=True)
-    id_, long_id = candidature.nomination_id, as_released.nomination_id
+    id_ = candidature.nomination_id
+    long_id = as_released.nomination_id
     found = database.case_queries.find_nominations_by_id([id_, long_id])
     stored = found.get(id_) or found.get(long_id)
     if stored and (is_ready_for_new_attempt(stored) or candidature.is_for_other_period(stored)):
@@ -77,7 +78,8 @@ def check_movement_and_year(database: Database, candidature: Candidature, rule: 
     """Check the proposal's movement and year, since a wrong one would let it avoid the allowances that apply."""
     is_for_movement = candidature.kind is CommendationKind.MOVEMENT
     if is_for_movement or (candidature.achievement_id and rule.ways(CommendationKind.MOVEMENT)):
-        queries, movements = database.case_queries, database.movements.list_movements()
+        queries = database.case_queries
+        movements = database.movements.list_movements()
         own_ids = {
             id_
             for id_ in {one.province_id for one in movements}

@@ -64,9 +64,11 @@ def collect_field_errors(error: RequestValidationError) -> Facts:
     """Map the first invalid fields to their messages, without the input values, which may be passwords or votes."""
     found = {}
     for one in error.errors()[:MAX_NAMED_FIELDS]:
-        location, message = [*one["loc"]], one["msg"]
+        location = [*one["loc"]]
+        message = one["msg"]
         if one["type"] == "union_tag_not_found":
-            location, message = [*location, one["ctx"]["discriminator"].strip("'")], MISSING_FIELD_MESSAGE
+            location = [*location, one["ctx"]["discriminator"].strip("'")]
+            message = MISSING_FIELD_MESSAGE
         found[".".join(map(str, location))[:MAX_NAME_LENGTH]] = str(message)
     return found
 

@@ -23,7 +23,8 @@ from suyton.domain.ballot.ballot import Ballot
 from suyton.process import build_sqlite_url
 from tests.factories.postgres_cluster import DURABLE, lack_of_cluster, running_cluster
 
-VOTERS, NAMES = 400, 10
+VOTERS = 400
+NAMES = 10
 ROWS = 2_000
 ROUNDS = 3
 CLIENTS = (1, 8)
@@ -59,12 +60,16 @@ def migrated(home: Path, url: str = "") -> Iterator[Database]:
 async def _compare(home: Path, database: Database, clients: int) -> None:
     """Alternate the three measurements, so that other load on the machine affects all equally."""
     _make_table(database.engine)
-    cast, committed, updated = [], [], []
+    cast = []
+    committed = []
+    updated = []
     for _ in range(ROUNDS):
         committed.append(commits_per_second(database.engine, clients))
         cast.append(papers_per_second(database, clients))
         updated.append(await updates_per_second(home, database, clients))
-    votes, commits, updates = median(cast), median(committed), median(updated)
+    votes = median(cast)
+    commits = median(committed)
+    updates = median(updated)
     print(
         f"{database.engine.dialect.name:<12}{clients:>3} client{'s' if clients > 1 else ' '}     "
         f"{votes / updates:10.1f}  {votes / commits:10.3f} "

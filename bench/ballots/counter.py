@@ -24,7 +24,8 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Ballot
 from tests.factories.workload import PASSWORD, Workload
 
-MEMBERS, NAMES = 50, 10
+MEMBERS = 50
+NAMES = 10
 LONE_BALLOTS = 4
 
 
@@ -51,7 +52,8 @@ async def report() -> None:
         ("one voter alone", lone[MEMBERS:]),  # the first ballot is a warm-up
         (f"{len(crowd)} in the same second", crowd),
     ):
-        p50, p95 = median(waits), quantiles(waits, n=20, method="inclusive")[-1]
+        p50 = median(waits)
+        p95 = quantiles(waits, n=20, method="inclusive")[-1]
         print(f"{name:<26} {p50 / median(empty):10.1f}  {p50:10.1f} {p95:10.1f} {max(waits):10.1f}")
     print(f"papers counted of those: {tally.cast}")
 

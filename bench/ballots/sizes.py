@@ -16,7 +16,9 @@ from suyton.domain.units.organisation import Council, Seat
 from tests.factories.blanks import blank_sitting
 from workflows.messages import SittingCase
 
-MEMBERS, ABSENT, ITEMS = 15, 5, 300
+MEMBERS = 15
+ABSENT = 5
+ITEMS = 300
 YEAR = 2024
 
 

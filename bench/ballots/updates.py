@@ -23,7 +23,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 
 QUEUE = "suyton-bench-votes"
-VOTES, NAMES = 100, 10
+VOTES = 100
+NAMES = 10
 AT_LEAST_PER_CLIENT = 25
 
 

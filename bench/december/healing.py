@@ -61,7 +61,8 @@ def _act_while_healing(world: World, ids: Iterator[str]) -> list[str]:
 
 
 async def _measure(installation: Installation, count: int) -> None:
-    home, environ = installation.home, installation.environ
+    home = installation.home
+    environ = installation.environ
     async with running_service(home, environ) as world:
         settings = Settings.read(environ | {"SUYTON_TEMPORAL_ADDRESS": world.temporal.address})
         dossier = upload_dossier(world.base_url)

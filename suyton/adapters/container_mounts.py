@@ -16,7 +16,8 @@ def check_folder_outlives_container(folder: Path) -> None:
     own = [Path(one) for one in os.environ.get(OWN_MOUNTS, "").split()]
     if not own:
         return
-    path, file_systems = folder.resolve(), _read_file_systems()
+    path = folder.resolve()
+    file_systems = _read_file_systems()
     mount_point = next(one for one in (path, *path.parents) if one in file_systems)
     if mount_point in own or file_systems[mount_point] == "tmpfs":
         raise CannotStart(cause="folder_in_container", folder=path)

@@ -97,7 +97,8 @@ class Section:
 
     def list_inner_tables(self, name: str) -> tuple["Section", ...]:
         """List the TOML tables at a key, without marking the key as read; empty if its value is not a table."""
-        value, path = self._values[name], self.format_key_path(name)
+        value = self._values[name]
+        path = self.format_key_path(name)
         items = (
             {f"{path}[{number}]": one for number, one in enumerate(value, 1)}
             if isinstance(value, list)

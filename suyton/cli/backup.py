@@ -56,7 +56,8 @@ class Stores:
         if "SUYTON_DATABASE_URL" in environ:
             settings = Settings.read(environ)
             temporal = {f"engine-{n}": url for n, url in enumerate(settings.engine_database_urls, 1)}
-            owner, service = settings.owner_database_url, settings.database_url
+            owner = settings.owner_database_url
+            service = settings.database_url
             database = {MAIN_DATABASE: owner or service}
             return cls(temporal | database, settings.store_dir, service=service if owner else "")
         temporal = {"engine-1": f"sqlite:///{(home / 'temporal.db').absolute()}"}
@@ -196,7 +197,8 @@ def verify_newest_backup(stores: Stores, folder: Path) -> int:
     """Test-restore each database, then verify the audit log and the documents. Return 1 on damage."""
     from suyton.cli.production import verify_audit_log_and_documents
 
-    checked, server = BackupFolder.find(folder), stores.databases[MAIN_DATABASE]
+    checked = BackupFolder.find(folder)
+    server = stores.databases[MAIN_DATABASE]
     click.echo(f"Checking {checked.path}: {checked.read_description()}.")
     parts = sorted(checked.list_parts() | set(stores.databases))
     intact = [name for name in parts if _report_whether_part_is_intact(checked, name)]

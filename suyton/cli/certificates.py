@@ -38,7 +38,8 @@ def _connect_database(environ: Mapping[str, str]) -> Iterator[Database]:
 
 def _open_trust_store(database: Database, environ: Mapping[str, str]) -> TrustFolder:
     """Open the store of trusted certificate authorities; raise SettingsFault if it is not configured."""
-    settings, folder = StoreSettings.read(environ), environ.get(to_env_var_name("trust_dir"))
+    settings = StoreSettings.read(environ)
+    folder = environ.get(to_env_var_name("trust_dir"))
     uploaded = MirroredFiles(build_document_store(settings), database.province_settings.list_uploaded_files).sync_folder
     return TrustFolder(Path(folder) if folder else None, uploaded, database.revocations)
 
@@ -62,7 +63,8 @@ def bind_certificate(environ: Mapping[str, str], holder: str, file: Path, provin
         try:
             trust, unchecked = _open_trust_store(database, environ), ""
         except SettingsFault as error:
-            trust, unchecked = TrustFolder(None), f"Its path was not validated. {error}"
+            trust = TrustFolder(None)
+            unchecked = f"Its path was not validated. {error}"
         binder = CertificateBinder(trust, database.certificates, database.revocations)
         content = file.read_bytes()
         asyncio.run(binder.validate_and_bind(bound, content, actor, f"command:{found.fingerprint}"))
@@ -82,7 +84,8 @@ def bind_certificate(environ: Mapping[str, str], holder: str, file: Path, provin
 def unbind_certificate(environ: Mapping[str, str], fingerprint: str, reason: str, administrator: str) -> None:
     """Stop accepting a certificate's signatures."""
     with _connect_database(environ) as database:
-        actor, key = _find_actor(database, administrator), f"command:{fingerprint}:unbound"
+        actor = _find_actor(database, administrator)
+        key = f"command:{fingerprint}:unbound"
         database.certificates.unbind(fingerprint, actor, key, datetime.now(UTC), reason)
     click.echo(f"{fingerprint}: can no longer sign. Its earlier signatures stay valid.")
 
@@ -94,7 +97,8 @@ def list_certificates(environ: Mapping[str, str], province_id: str) -> None:
     """List a province's certificates."""
     with _connect_database(environ) as database:
         for bound in database.certificates.all_bound(province_id):
-            status, found = "in use" if bound.unbound_at is None else "ended ", bound.certificate
+            status = "in use" if bound.unbound_at is None else "ended "
+            found = bound.certificate
             until = f"until {found.valid_to.astimezone(HANOI):%Y-%m-%d}"
             click.echo(f"{status}  {bound.holder}  {found.subject}  {until}  {found.fingerprint}")
 

@@ -39,7 +39,8 @@ def report_checks(checks: Mapping[str, Check]) -> Iterator[Severity]:
     """
     first_with_cause: dict[str, str] = {}
     for name, check in checks.items():
-        title, diagnoses = format_console_message(f"console.doctor.check.{name}"), list[Diagnosis]()
+        title = format_console_message(f"console.doctor.check.{name}")
+        diagnoses = list[Diagnosis]()
         try:
             for diagnosis in check():
                 diagnoses.append(diagnosis)

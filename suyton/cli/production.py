@@ -126,7 +126,8 @@ def open_ready_database(settings: StoreSettings) -> Iterator[Database]:
 @exit_on_errors(SettingsFault, CannotStart)
 @exit_on_errors(DomainError, describe=format_refusal)
 def reset_password(environ: Mapping[str, str], login: str, reason: str, home: Path) -> None:
-    now, renew = datetime.now(UTC), RenewAccess(SYSTEM_ACTOR, reason)
+    now = datetime.now(UTC)
+    renew = RenewAccess(SYSTEM_ACTOR, reason)
     with open_ready_database(locate_stores(environ, home)) as database:
         person = database.people.get_person(database.credentials.find_id_by_login(login) or login)
         rules = RulePacks.load().packs()[-1]
@@ -208,7 +209,8 @@ def _check_names_printable(settings: DatabaseSettings, province_file: ProvinceFi
         try:
             renderer.check_name_printable(name)
         except DomainError as refusal:
-            problem, allowed = f"{name!r} cannot be printed", "one line of printable characters"
+            problem = f"{name!r} cannot be printed"
+            allowed = "one line of printable characters"
             raise DataFileFault(str(file), "name", problem, allowed) from refusal
 
 
@@ -217,7 +219,8 @@ def _test_render_office_papers(settings: DatabaseSettings, province_id: str) -> 
     folder = settings.templates_dir
     if not IssuingOffices(folder).has_office_file(province_id):
         return
-    office, wording = read_office_file(province_id, folder), Wording.load()
+    office = read_office_file(province_id, folder)
+    wording = Wording.load()
     rulebook = RulePacks.load(overlay=settings.province_overlay).packs()[-1]
     terms = partial(wording.get_label, "vi")
     try:

@@ -19,7 +19,8 @@ from suyton.wording import Wording
 VERSION = "1.7.0"
 """The Temporal CLI version to download; its server's minor version matches docker-compose.yml."""
 
-CHANNEL, PACKAGE = "conda-forge", f"temporalio-cli=={VERSION}"
+CHANNEL = "conda-forge"
+PACKAGE = f"temporalio-cli=={VERSION}"
 
 Download = Callable[[Path], Coroutine[None, None, Path]]
 """Downloads the CLI into an empty folder, and returns its path."""
@@ -34,7 +35,8 @@ def find_or_download_temporal_cli() -> Path:
 
 
 def _download_from_first_working_source(target: Path) -> Path:
-    wording, language = Wording.load(), detect_console_language(os.environ)
+    wording = Wording.load()
+    language = detect_console_language(os.environ)
     failures = []
     for source, download in _list_sources():
         sys.stderr.write(wording.format_message(language, "console.fetching_temporal", source=source) + "\n")

@@ -16,7 +16,9 @@ class Terminal:
     """Prints output in one language, as tables or as JSON."""
 
     def __init__(self, language: Language, as_json: bool = False) -> None:
-        self._wording, self._language, self.prints_json = Wording.load(), language, as_json
+        self._wording = Wording.load()
+        self._language = language
+        self.prints_json = as_json
 
     def format_message(self, key: str, **facts: object) -> str:
         return self._wording.format_message(self._language, f"client.{key}", **facts)
@@ -32,7 +34,8 @@ class Terminal:
 
     def format_signer_and_enterer(self, signature: Mapping[str, Any]) -> str:
         """Format the names of a decision's signer and of whoever entered the signature."""
-        say, language = self._wording.format_message, self._language
+        say = self._wording.format_message
+        language = self._language
         signed = say(language, "cause.signed", **signature)
         return say(language, f"signature.{signature['status']}", signed=signed, **signature)
 

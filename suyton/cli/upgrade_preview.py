@@ -32,7 +32,8 @@ from suyton.process import CannotStart
 def describe_upgrade(engine: Engine, overlay: str, today: date) -> Iterator[str]:
     """Yield the report's lines. Raise DataFileFault or CannotStart where migrating would."""
     packs = RulePacks.load(overlay=overlay)
-    revision, latest = read_schema_revision(engine), get_latest_migration_revision()
+    revision = read_schema_revision(engine)
+    latest = get_latest_migration_revision()
     if not revision:
         yield "The database is empty, so nothing is affected."
         return

@@ -30,7 +30,8 @@ class Refused(Exception):
     """
 
     def __init__(self, path: str, status: int, problem: Json, key: str = "") -> None:
-        self.status, self.key = status, key
+        self.status = status
+        self.key = key
         self.code = str(problem.get("code", "no_problem_document"))
         self.facts: Json = problem.get("facts", {})
         self.lists: Json = problem.get("lists", {})
@@ -43,7 +44,8 @@ class NoAnswer(Exception):
     """The service did not answer, but may have done the act. Resending with idempotency key `key` is safe."""
 
     def __init__(self, address: str, fault: httpx.TransportError, key: str) -> None:
-        self.address, self.key = address, key
+        self.address = address
+        self.key = key
         super().__init__(f"{address} does not answer: {str(fault) or type(fault).__name__}")
 
 

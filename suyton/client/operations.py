@@ -48,7 +48,8 @@ class Suyton(ServiceConnection, OperationGroups):
         super().__init__(address, transport=transport)
         bearer = {"Authorization": f"Bearer {token}", "Accept-Language": language}
         self._http.headers.update(bearer)
-        self._job, self._acts_sent = job, Counter[str]()
+        self._job = job
+        self._acts_sent = Counter[str]()
 
     @classmethod
     def by_password(
@@ -70,7 +71,8 @@ class Suyton(ServiceConnection, OperationGroups):
     @cached_property
     def groups(self) -> Mapping[str, SimpleNamespace]:
         """All operations by group and name, fetched from the service on first use."""
-        described, found = self.send("GET", "/openapi.json"), dict[str, Any]()
+        described = self.send("GET", "/openapi.json")
+        found = dict[str, Any]()
         for path, methods in described["paths"].items():
             for method, spec in methods.items():
                 group, _, name = spec["operationId"].partition("-")

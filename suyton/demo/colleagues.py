@@ -51,7 +51,8 @@ class DemoColleagues:
 
     def render_paper(self, unit_id: str, kind: str, year: int, achievement: str) -> bytes:
         province = self._describe_tour(unit_id, year)
-        unit, title = get_officers_unit(province, unit_id), Wording.load().get_label("vi", "paper", kind)
+        unit = get_officers_unit(province, unit_id)
+        title = Wording.load().get_label("vi", "paper", kind)
         return render_unit_paper(province, unit, UnitPaper(kind, title, year, achievement, unit.name))
 
     def _describe_tour(self, unit_id: str, year: int) -> ProvinceFile:

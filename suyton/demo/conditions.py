@@ -13,7 +13,8 @@ CONFIRMATION = "Giấy xác nhận giả định của Suy Tôn. Tài liệu min
 
 def record_facts_for_award_conditions(player: StoryPlayer, unit_id: str, award_id: str, year: int) -> None:
     """Have the unit declare the facts that its record lacks for the award, and the standing body confirm them."""
-    path, unit = f"/subjects/{unit_id}", player.site.get_or_sign_in_user(unit_id)
+    path = f"/subjects/{unit_id}"
+    unit = player.site.get_or_sign_in_user(unit_id)
     attestations = ATTESTATIONS_BY_AWARD[award_id]
 
     def list_attestations() -> dict[str, Json]:

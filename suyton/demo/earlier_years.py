@@ -50,7 +50,8 @@ def invent_history(units: Sequence[Unit], last_year: int, people_per_unit: int =
         rows += (HistoryRow(identity, tuple(_invent_unit_year(unit, position, year)), is_unit=True) for year in years)
         for number in range(people_per_unit):
             name = " ".join(map(rng.choice, (_FAMILY_NAMES, _MIDDLE_NAMES, _GIVEN_NAMES)))
-            birth, staff_number = str(last_year - rng.randint(33, 55)), f"CB{position:02}{number:04}"
+            birth = str(last_year - rng.randint(33, 55))
+            staff_number = f"CB{position:02}{number:04}"
             person = SubjectIdentity(unit.id, SubjectKind.INDIVIDUAL, name, "", birth, staff_number)
             for year in years:
                 # Each unit's first two people have excelled lately, so that they are due.
@@ -89,7 +90,8 @@ def _invent_honour(award_id: str, year: int, body: str) -> Honour:
 
 def format_history_as_csv(rows: Sequence[HistoryRow], units: Sequence[Unit]) -> bytes:
     """Write invented rows as the CSV file that an office would import."""
-    text, unit_names = StringIO(), {unit.id: unit.name for unit in units}
+    text = StringIO()
+    unit_names = {unit.id: unit.name for unit in units}
     writer = csv.writer(text)
     writer.writerow(_HEADINGS)
     for row in rows:
@@ -111,7 +113,8 @@ def format_history_as_csv(rows: Sequence[HistoryRow], units: Sequence[Unit]) -> 
 
 def import_demo_history(database: Database, store: DocumentStore, demo: ProvinceFile, last_year: int) -> None:
     """Import the years up to ``last_year`` as the standing body, synchronously, since no worker is running yet."""
-    imports, rows = database.history_imports, invent_history(demo.units, last_year)
+    imports = database.history_imports
+    rows = invent_history(demo.units, last_year)
     file = store.put(BytesIO(format_history_as_csv(rows, demo.units)), "text/csv", "khen-thuong.csv", "history_list")
     plan = imports.plan_import(rows, demo.province.standing_body_id, range(last_year - YEARS + 1, last_year + 1))
     officer = database.accounts.get_actor(demo.get_role_holder_login(Role.STANDING_OFFICER))

@@ -58,7 +58,8 @@ class _CertificateAuthority:
 
 
 def _load_or_create_authority(keys: Path, trust: Path) -> _CertificateAuthority:
-    key_path, root = keys / "authority.key", trust / ROOTS / "authority.crt"
+    key_path = keys / "authority.key"
+    root = trust / ROOTS / "authority.crt"
     if key_path.exists() and root.exists():
         key = serialization.load_pem_private_key(key_path.read_bytes(), None)
         assert isinstance(key, ec.EllipticCurvePrivateKey)  # noqa: S101 (we wrote it)
@@ -177,7 +178,8 @@ PICTURE_MARK = "BẢN MINH HỌA"
 PIXELS_PER_MM = 12
 """About 300 dpi, like the stored images of real signatures and seals."""
 
-SIGNATURE_MM, SEAL_MM = (50, 22), (36, 36)
+SIGNATURE_MM = (50, 22)
+SEAL_MM = (36, 36)
 
 
 @cache

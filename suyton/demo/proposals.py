@@ -22,7 +22,8 @@ INITIATIVE = "initiative"
 def open_round_with_cross_checks(staff: Staff, bloc_id: str) -> list[str]:
     """Open the bloc's round, assign the cross-checks, and return the ids of its members."""
     of_year = _get_or_rotate_bloc_leaders(staff, bloc_id)
-    leader, members = staff.get_unit_officer_login(of_year["leader_unit_id"]), of_year["member_unit_ids"]
+    leader = staff.get_unit_officer_login(of_year["leader_unit_id"])
+    members = of_year["member_unit_ids"]
     body = {"bloc_id": bloc_id, "year": staff.year, "scores_due_at": format_time_from_now(SCORING_TIME)}
     staff.perform_act_once(leader, "/rounds", bloc_id, body)
     ring = zip(members, [*members[1:], members[0]], strict=True)
@@ -44,7 +45,8 @@ def _get_or_rotate_bloc_leaders(staff: Staff, bloc_id: str) -> Json:
 
 
 def submit_dossier(staff: Staff, dossier: Dossier) -> str:
-    login, claim = staff.get_unit_officer_login(dossier.unit_id), dossier.claim
+    login = staff.get_unit_officer_login(dossier.unit_id)
+    claim = dossier.claim
     award = staff.awards[claim.award_id]
     award_route = get_award_route(award, claim.kind, within=bool(dossier.subject_name))
     is_first_in_bloc = award_route["stations"][0] == "bloc"
@@ -100,7 +102,8 @@ def _build_achievement_fields(year: int, dossier: Dossier, award: Json) -> dict[
             text = f"{dossier.deed}, ngày {day:%d/%m/%Y}"
             return {"achievement": text, "achieved_from": str(day), "achieved_to": str(day)}
         case "movement":
-            first, last = date(year - 4, 1, 1), date(year, 10, 31)
+            first = date(year - 4, 1, 1)
+            last = date(year, 10, 31)
             return {"achieved_from": first.isoformat(), "achieved_to": last.isoformat()}
         case "merit" if any(one["measure"] == INITIATIVE for one in conditions):
             return {"initiatives": [f"{dossier.unit_id}-{year}-{dossier.number}"]}

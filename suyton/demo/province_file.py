@@ -60,7 +60,8 @@ def read_province_file(file: Path) -> ProvinceFile:
     province = _parse_province(root.get_table("province"), root.get_table("council"))
     units = tuple(_parse_unit(section, province.id) for section in root.get_tables("unit"))
     blocs = tuple(_parse_bloc(section, province.id) for section in root.get_tables("bloc"))
-    bloc_ids, unit_ids = [bloc.id for bloc in blocs], [unit.id for unit in units]
+    bloc_ids = [bloc.id for bloc in blocs]
+    unit_ids = [unit.id for unit in units]
     logins = [officer.account.login for officer in officers]
     for table, ids in (("unit", unit_ids), ("bloc", bloc_ids), ("account", logins)):
         if len(set(ids)) != len(ids):

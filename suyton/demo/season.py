@@ -91,7 +91,8 @@ class Season:
         staff = self._staff
         staff.player.sign_in_users(staff.list_logins())
         for phase in Phase:
-            began, done = time.monotonic(), staff.player.done
+            began = time.monotonic()
+            done = staff.player.done
             is_last = phase is self._request.until
             if phase is Phase.PROPOSALS:
                 self._open_rounds_and_propose(submit_only_half=is_last)
@@ -103,7 +104,8 @@ class Season:
                 return
 
     def _open_rounds_and_propose(self, *, submit_only_half: bool) -> None:
-        staff, options = self._staff, self._request
+        staff = self._staff
+        options = self._request
         for bloc in staff.province.blocs:
             members = open_round_with_cross_checks(staff, bloc.id)
             staff.round_of |= dict.fromkeys(members, f"{options.year}.{bloc.id}")
@@ -150,7 +152,8 @@ class Season:
     def _list_task_handlers(self, phases: list[Phase], *, skip_half: bool) -> Iterator[tuple[str, Callable[[], None]]]:
         handlers = {act: habit for phase in phases for act, habit in TASK_HANDLERS[phase].items()}
         for login, task in self._staff.list_open_tasks():
-            act, name = task["act"], f"{task['act']} {task['subject']} {login}"
+            act = task["act"]
+            name = f"{task['act']} {task['subject']} {login}"
             if act in handlers and not (skip_half and self._should_skip_every_second_task(act, name)):
                 yield name, partial(handlers[act], self._staff, login, task)
 

@@ -139,7 +139,8 @@ def _parse_candidate_script(section: Section) -> CandidateScript:
 
 def _parse_sitting_script(section: Section) -> SittingScript:
     _check_marked_as_invented(section)
-    against, votes = section.get_table("against"), section.get_table("votes")
+    against = section.get_table("against")
+    votes = section.get_table("votes")
     sitting = SittingScript(
         members=section.get_positive_int("members"),
         present=section.get_texts("present"),

@@ -47,7 +47,8 @@ def load_demo_records(
 ) -> None:
     """Declare each unit's facts as its officer, and confirm them as the standing body."""
     now = at or datetime.now(UTC)
-    records, accounts = database.subject_records, database.accounts
+    records = database.subject_records
+    accounts = database.accounts
     file = read_records_file()
     paper = io.BytesIO(file.paper.encode())
     evidence = store.put(paper, "text/plain", "giay-xac-nhan.txt", "evidence")

@@ -16,7 +16,10 @@ from suyton.demo.story import STORY_FILES, play_and_compare_story
 from suyton.demo.story_file import Story, read_story
 from suyton.wording import Language, Wording
 
-SUBMITS, VOTES, SIGNS, AUDITS = "so-van-hoa", "uy-vien-01", "pho-chu-tich", "kiem-toan"
+SUBMITS = "so-van-hoa"
+VOTES = "uy-vien-01"
+SIGNS = "pho-chu-tich"
+AUDITS = "kiem-toan"
 TASKS_WIDTH = 56
 """The width of the column of tasks, which keeps a line of the console within 100 characters."""
 FEATURED_LOGINS = (SUBMITS, "pho-khoi", "so-noi-vu", "thu-ky", VOTES, SIGNS, RECORDS_CLERK, AUDITS)

@@ -28,7 +28,8 @@ class TourBloc:
 
     def describe(self, province: ProvinceFile, year: int) -> ProvinceFile:
         """Return the province file with only this bloc and its units, and with their officers added."""
-        province_id, unit_ids = province.province.id, tuple(self.names_by_unit_id)
+        province_id = province.province.id
+        unit_ids = tuple(self.names_by_unit_id)
         usual = next(one for each in province.officers for one in each.appointments if one.role is Role.UNIT_OFFICER)
         officers = (
             Officer(Account(unit_id, unit_id, name), (replace(usual, scope_id=unit_id),))

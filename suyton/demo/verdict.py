@@ -49,7 +49,8 @@ def _compare_council_votes(story: Story, sitting: Json) -> Iterator[str]:
     if sitting["tally"] is None:
         yield f"phiên họp Hội đồng chưa kết thúc: {sitting['stage']}"
         return
-    script, tally = story.sitting, sitting["tally"]
+    script = story.sitting
+    tally = sitting["tally"]
     if tally["electorate"] != script.members:
         yield f"Hội đồng: cần {script.members} thành viên, có {tally['electorate']}"
     cast = len(script.present) + len(script.opinions)

@@ -97,7 +97,8 @@ def _add_working_days(day: date, days: int, stride: timedelta, rulebook: Ruleboo
 
 def count_working_days(start: datetime, end: datetime, rulebook: Rulebook) -> int:
     """Count the working days after the day of ``start``, up to and including the day of ``end``."""
-    day, last = to_local_date(start), to_local_date(end)
+    day = to_local_date(start)
+    last = to_local_date(end)
     total = 0
     while day < last:
         day += _DAY

@@ -348,7 +348,8 @@ class EnterAbsence(OnPerson):
         if self.substitute == act.actor.account_id != case.id:
             raise errors.OwnSubstitute()
         if self.ends_on < self.begins_on:
-            first, last = self.begins_on.isoformat(), self.ends_on.isoformat()
+            first = self.begins_on.isoformat()
+            last = self.ends_on.isoformat()
             raise errors.PeriodReversed(first=first, last=last)
         begins, ends = self.compute_period(act.at)
         check_deadline_in_future(ends, begins)
@@ -503,7 +504,8 @@ def _add_appointment(
     if last_day is not None and last_day < first_day:
         raise errors.PeriodReversed(first=first_day.isoformat(), last=last_day.isoformat())
     # Never backdate an office: that would contradict the audit log.
-    office, begins = parse_role_and_scope(role_and_scope), max(start_of_day(first_day), at)
+    office = parse_role_and_scope(role_and_scope)
+    begins = max(start_of_day(first_day), at)
     ends = None if last_day is None else start_of_day(last_day + _DAY)
     if ends is not None:
         check_deadline_in_future(ends, begins)

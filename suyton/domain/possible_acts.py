@@ -123,7 +123,8 @@ class Trial:
         return False
 
     def _build_requests(self, kind: type[Request[Any]]) -> Iterator[Request[Any]]:
-        markers, hints = map_field_markers(kind), map_input_field_types(kind)
+        markers = map_field_markers(kind)
+        hints = map_input_field_types(kind)
         known = {name: value for name, value in self.looked_up.items() if markers.get(name) == LookedUp}
         choices = {name: self._list_choices(kind, name, hints[name]) for name in _list_fields_to_fill(kind)}
         actor = replace(self.actor, is_unproved=False)  # a passkey is asked for when the act is sent
@@ -201,6 +202,7 @@ def _is_allowed_at(kind: type[Request[Any]], stage: str) -> bool:
 @cache
 def _list_fields_to_fill(kind: type[Request[Any]]) -> tuple[str, ...]:
     """List a request's required fields, and its reasons and files, which some cases require."""
-    markers, inputs = map_field_markers(kind), map_input_field_types(kind)
+    markers = map_field_markers(kind)
+    inputs = map_input_field_types(kind)
     required = {one.name for one in fields(kind) if one.default is MISSING and one.default_factory is MISSING}
     return tuple(name for name in inputs if name in required or markers.get(name) in _EMPTY_BY_MARKER)

@@ -108,7 +108,8 @@ def find_awaited_chain(nomination: Nomination) -> str:
 
 def build_withdrawal(nomination: Nomination, list_chain: str, occasion: str) -> Message:
     """Build the message that tells a list to leave a nomination out; ``occasion`` makes its key unique."""
-    reason, key = nomination.reason or incidents.NO_LONGER_THERE, f"{nomination.chain}:{occasion}"
+    reason = nomination.reason or incidents.NO_LONGER_THERE
+    key = f"{nomination.chain}:{occasion}"
     return Message(nomination.chain, list_chain, NominationWithdrawn(nomination.id, reason, key, is_stored=True))
 
 

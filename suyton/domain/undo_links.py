@@ -90,7 +90,8 @@ class UndoLinks:
         return UndoLink(self._undoes.get(_get_key(entry)), self._undone_by.get(_get_key(entry)))
 
     def _apply_undo(self, undo: SealedEntry, rule: UndoRule, earlier: Sequence[SealedEntry]) -> None:
-        undone, shared = [], undo.entry.facts.get(rule.same_fact)
+        undone = []
+        shared = undo.entry.facts.get(rule.same_fact)
         for one in reversed(earlier):
             if _get_key(one) in self._undone_by:
                 continue

@@ -33,7 +33,8 @@ def list_unsent_acts_of_round(
 
     ``changed_ids`` are the nominations that have a new audit entry since the round reached its current stage.
     """
-    is_voting, tally = round_.stage is RoundStage.BALLOTING, round_.tally
+    is_voting = round_.stage is RoundStage.BALLOTING
+    tally = round_.tally
     candidates = {line.nomination_id for line in tally.lines} if tally and tally.quorum_met else set()
     results = dict(round_outcomes.list_acts_on_count(round_, tally)) if tally and not is_voting else {}
     if is_voting:
@@ -74,7 +75,8 @@ def _find_act_adding_to_ballot(round_: BlocRound, candidate: Nomination) -> List
 
 def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
     """Yield the acts that a sitting has not delivered to the nominations that it reserved or that still wait for it."""
-    ids, listed = [one.id for one in reserved], {one.nomination_id for one in sitting.all_items}
+    ids = [one.id for one in reserved]
+    listed = {one.nomination_id for one in sitting.all_items}
     waiting = (one.id for one in reserved if one.stage is NominationStage.AWAITING_COUNCIL)
     acts = [*sitting_outcomes.list_acts_on_listing(sitting, waiting)]
     acts += sitting_outcomes.list_acts_on_undone_listing(sitting, (one for one in ids if one not in listed))
@@ -92,7 +94,8 @@ def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]
 
 def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
     """Yield the acts that a decision may not have delivered. Idempotency keys identify any that were delivered."""
-    ids, standing = {one.id for one in reserved}, {one.nomination_id for one in decision.standing}
+    ids = {one.id for one in reserved}
+    standing = {one.nomination_id for one in decision.standing}
     yield from decision_outcomes.list_acts_on_annulment(decision)
     as_drafted = replace(decision, recipients=tuple(replace(one, struck="") for one in decision.recipients))
     acts = [*decision_outcomes.list_acts_on_drafting(as_drafted), *decision_outcomes.list_acts_on_strike(decision)]

@@ -273,7 +273,8 @@ def derive_head_title(body_name: str) -> str:
 def build_default_issuing_office(province: Province, model: IssuingOffice) -> IssuingOffice:
     """Build the office of a province that has no office file: standard names, the rest from ``model``."""
     written = next((one for one in PARTY_COMMITTEE_BY_KIND if province.name.lower().startswith(one)), "")
-    kind, place = written or "tỉnh", province.name[len(written) :].strip()
+    kind = written or "tỉnh"
+    place = province.name[len(written) :].strip()
     name = f"{kind} {place}"
     above = (f"UBND {name.upper()}",)
     body = province.standing_body_name.partition(" (")[0]  # drop the description in brackets

@@ -191,7 +191,8 @@ class Note:
 
 def _verify_note_signature(text: str, signature: NoteSignature, key: Verifier) -> datetime:
     split = 0 if key.kind == LOG else 8
-    seconds, raw_signature = int.from_bytes(signature.body[:split]), signature.body[split:]
+    seconds = int.from_bytes(signature.body[:split])
+    raw_signature = signature.body[split:]
     try:
         if key.kind == NEWER_WITNESS:
             newer = MLDSA44PublicKey.from_public_bytes(key.key)

@@ -55,7 +55,9 @@ class MerkleTree:
 
     def build_inclusion_proof(self, index: int) -> list[bytes]:
         """Build the audit path of the leaf at ``index``, counted from 0 (RFC 6962, 2.1.1)."""
-        start, end, path = 0, self.size, []
+        start = 0
+        end = self.size
+        path = []
         while end - start > 1:
             middle = start + _compute_left_subtree_size(end - start)
             if index < middle:
@@ -70,7 +72,9 @@ class MerkleTree:
         """Build the proof that this tree extends its first ``old_size`` leaves (RFC 6962, 2.1.2)."""
         if old_size in (0, self.size):
             return []
-        start, end, path = 0, self.size, []
+        start = 0
+        end = self.size
+        path = []
         while end != old_size:
             middle = start + _compute_left_subtree_size(end - start)
             if old_size <= middle:
@@ -117,7 +121,8 @@ class StreamedTree:
     def append_leaf_hash(self, leaf: bytes) -> None:
         beside = self.size
         while beside & 1:
-            leaf, beside = hash_node(self._full.pop(), leaf), beside >> 1
+            leaf = hash_node(self._full.pop(), leaf)
+            beside = beside >> 1
         self._full.append(leaf)
         self.size += 1
 
@@ -165,7 +170,8 @@ def _compute_old_and_new_roots(old_size: int, size: int, path: Hashes, old_root:
         return old_root, old_root
     if old_size == size or not path:
         raise ProofFault("the proof has another length than the trees")
-    split, sibling = _compute_left_subtree_size(size), path[-1]
+    split = _compute_left_subtree_size(size)
+    sibling = path[-1]
     if old_size <= split:
         before, after = _compute_old_and_new_roots(old_size, split, path[:-1], old_root)
         return before, hash_node(after, sibling)

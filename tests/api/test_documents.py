@@ -86,7 +86,8 @@ async def test_an_accounts_unused_uploads_have_a_quota(sqlite_database, tmp_path
     set_up_province(sqlite_database)
     app = await build_app(sqlite_database, tmp_path, upload_unused_mb=1)
     async with open_http_client(app) as client:
-        unit, other = await sign_in_client(client, "ban-dan-toc"), await sign_in_client(client, "so-y-te")
+        unit = await sign_in_client(client, "ban-dan-toc")
+        other = await sign_in_client(client, "so-y-te")
         proof = (await unit.upload("a.pdf", "evidence", half)).json()
         assert read_problem(await unit.upload("b.pdf", "other", half + b"b")) == (413, "files_unused")
         assert (await other.upload("b.pdf", "other", half + b"b")).status_code == 201

@@ -90,7 +90,8 @@ async def test_the_host_header_does_not_affect_redirects(client_without_temporal
 
 @pytest.mark.parametrize("path", ["/health/live", f"{API}/openapi.json", "/sign-in", "/nowhere"])
 async def test_head_is_answered_as_get_is_without_the_body(client_without_temporal, path):
-    get_response, head = await client_without_temporal.get(path), await client_without_temporal.head(path)
+    get_response = await client_without_temporal.get(path)
+    head = await client_without_temporal.head(path)
     assert (head.status_code, head.content) == (get_response.status_code, b"")
     assert head.headers["content-length"] == get_response.headers["content-length"]
 

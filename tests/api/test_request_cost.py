@@ -39,7 +39,9 @@ def cost(service, monkeypatch):
     """Give the statements and the trips of the request that got this answer."""
     monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
     monkeypatch.setattr("api.web.auth.identity.LAST_USE_UPDATE_INTERVAL", timedelta(days=1))
-    counts, run_sync, engine = defaultdict(Counter), to_thread.run_sync, service.database.engine
+    counts = defaultdict(Counter)
+    run_sync = to_thread.run_sync
+    engine = service.database.engine
 
     def count_statement(*_):
         counts[request_id.get()]["statements"] += 1
@@ -63,10 +65,8 @@ def cost(service, monkeypatch):
 
 @pytest.mark.slow
 async def test_the_commonest_requests_stay_within_their_limits_of_statements_and_threads(anonymous_client, cost):
-    unit, standing_body = (
-        await sign_in_client(anonymous_client, "so-y-te"),
-        await sign_in_client(anonymous_client, "so-noi-vu"),
-    )
+    unit = await sign_in_client(anonymous_client, "so-y-te")
+    standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
     await unit.read("/tasks")
     first_use = await standing_body.get("/me")
     # The first proposal stores the rules that it names.
@@ -84,6 +84,7 @@ async def test_the_commonest_requests_stay_within_their_limits_of_statements_and
         "act": await standing_body.post_act(f"{case}/return", {"reason": "Thiếu xác nhận"}),
     }
     for name, answer in answers.items():
-        (statements, trips), (most_statements, most_trips) = cost(answer), MOST[name]
+        statements, trips = cost(answer)
+        most_statements, most_trips = MOST[name]
         assert 0 < statements <= most_statements, name
         assert 0 < trips <= most_trips, name

@@ -24,7 +24,8 @@ LISTS = {
     "pho-chu-tich": ("/tasks", "/signing", "/decisions"),
     "kiem-toan": ("/history", "/history?noun=nomination", "/nominations"),
 }
-FEW, MANY = 1, 30
+FEW = 1
+MANY = 30
 MOST = 24
 """No page needs more statements than this, apart from the signer's card."""
 FOR_SIGNERS_CARD = {"/signing": 36}

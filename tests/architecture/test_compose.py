@@ -210,7 +210,8 @@ def list_stated_defaults():
 @pytest.mark.slow
 def test_every_stated_default_is_the_settings_own_and_the_handbook_omits_none():
     needed = {"SUYTON_DATABASE_URL": "sqlite://", "SUYTON_TEMPORAL_ADDRESS": "temporal:7233", "SUYTON_STORE_DIR": "/a"}
-    defaults, stated = Settings.read(needed), list(list_stated_defaults())
+    defaults = Settings.read(needed)
+    stated = list(list_stated_defaults())
     assert [(name, value) for name, value in stated if Settings.read(needed | {name: value}) != defaults] == []
     with_default = {to_env_var_name(one.name) for one in fields(Settings) if getattr(defaults, one.name)}
     assert with_default - needed.keys() <= {name for name, _ in stated}
@@ -241,7 +242,8 @@ def test_no_secret_has_a_default():
 
 
 def test_doctor_asks_the_api_in_its_container():
-    doctor, api = Settings.read(read_service_settings("backup")), Settings.read(read_service_settings("api"))
+    doctor = Settings.read(read_service_settings("backup"))
+    api = Settings.read(read_service_settings("api"))
     assert (doctor.api_host, doctor.api_port) == ("api", api.api_port)
 
 

@@ -40,7 +40,8 @@ def read_settings(checkout):
 
 def test_a_second_run_changes_nothing(checkout):
     assert set_up(checkout, URL).returncode == 0
-    settings, keys = read_settings(checkout), (checkout / "config/payload.keys").read_text()
+    settings = read_settings(checkout)
+    keys = (checkout / "config/payload.keys").read_text()
     assert len({value for name, value in settings.items() if name.endswith("_DB_PASSWORD") and len(value) == 32}) == 3
     assert (settings["SUYTON_PUBLIC_URL"], settings["SUYTON_PAYLOAD_KEYS_FILE"]) == (URL, "/etc/suyton/payload.keys")
     assert (checkout / ".env").stat().st_mode & 0o777 == 0o600

@@ -55,7 +55,8 @@ def evidence(tmp_path: Path) -> Evidence:
     stored.parent.mkdir(parents=True)
     stored.write_bytes(PAPER)
     (tmp_path / "ballot-keys").mkdir()
-    proposed, cast = _entry("nomination:n"), _entry("ballot:b")
+    proposed = _entry("nomination:n")
+    cast = _entry("ballot:b")
     receipts = [
         _acknowledged(proposed, "/nominations", {"chain": proposed.chain}),
         _acknowledged(cast, "/ballots/b/papers", {"ballot_id": "b", "paper": "sealed"}),

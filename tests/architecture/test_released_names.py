@@ -36,7 +36,8 @@ def list_aliases(source: Source) -> Iterator[tuple[ast.ClassDef | None, ast.stmt
     """Yield the class, if any, and the statement of each definition between the heading and the end of its scope."""
     lines = source.text.splitlines()
     for scope in (source.tree, *(one for one in source.tree.body if isinstance(one, ast.ClassDef))):
-        end, is_below_heading = getattr(scope, "lineno", 0), False
+        end = getattr(scope, "lineno", 0)
+        is_below_heading = False
         for statement in scope.body:
             is_below_heading |= any(map(HEADING.match, lines[end : statement.lineno]))
             end = statement.end_lineno

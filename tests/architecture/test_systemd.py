@@ -72,7 +72,8 @@ def test_a_first_installation_has_private_settings_and_is_not_overwritten_while_
 
 
 def test_a_second_version_keeps_the_settings_and_is_linked_only_once_installed(run_install, tmp_path):
-    settings, link = tmp_path / "etc/suyton/env", tmp_path / "opt/suyton"
+    settings = tmp_path / "etc/suyton/env"
+    link = tmp_path / "opt/suyton"
     for folder in (settings.parent, tmp_path / "opt/suyton-0.9"):
         folder.mkdir(parents=True)
     settings.write_text("SUYTON_BALLOT_KEYS_DIR=/var/lib/suyton/ballot-keys\n")

@@ -36,7 +36,8 @@ def suyton(sqlite_url, tmp_path, monkeypatch, capsys):
     )
 
     def command(*words):
-        status, printed = run(list(words)), capsys.readouterr()
+        status = run(list(words))
+        printed = capsys.readouterr()
         return status, printed.out, printed.err
 
     return command

@@ -43,7 +43,8 @@ def test_a_witness_is_begun_with_a_name_and_goes_on_without(tmp_path, capsys):
 def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(tmp_path, sqlite_template, monkeypatch, capsys):
     monkeypatch.delenv("SUYTON_DATABASE_URL", raising=False)
     shutil.copyfile(sqlite_template, tmp_path / "suyton.db")
-    kept, asked = tmp_path / "kept", ["verify", "--var", str(tmp_path), "--checkpoint"]
+    kept = tmp_path / "kept"
+    asked = ["verify", "--var", str(tmp_path), "--checkpoint"]
     url = f"sqlite:///{tmp_path}/suyton.db"
     with Database.connect(url, log_keys=LogKeys(LOG_KEYS.own)) as database:
         for year in (2023, 2024):
@@ -61,7 +62,8 @@ def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(tmp_path, sqlite_te
 
 
 def test_a_paper_without_its_own_proof_proves_nothing(tmp_path, capsys):
-    desk, file = SigningKit(tmp_path), tmp_path / "paper.pdf"
+    desk = SigningKit(tmp_path)
+    file = tmp_path / "paper.pdf"
     asked = ["verify", "paper", str(file), "--log", LOG, "--lang", "en"]
     file.write_bytes(desk.sealed)
     assert run(asked) == 1

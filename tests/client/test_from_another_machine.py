@@ -46,7 +46,8 @@ class Workstation:
     """A machine other than the service's, with one user."""
 
     def __init__(self, url: str, monkeypatch: pytest.MonkeyPatch, home: Path) -> None:
-        self._address, self._monkeypatch = url, monkeypatch
+        self._address = url
+        self._monkeypatch = monkeypatch
         self.file = home / "token"
         monkeypatch.setenv("SUYTON_CLIENT_FILE", str(self.file))
 

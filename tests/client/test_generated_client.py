@@ -27,7 +27,9 @@ from tests.support.papers.plain_papers import build_plain_pdf
 pytestmark = pytest.mark.slow
 
 UNITS = NOMINEE, LEADER, DEPUTY = "so-tu-phap", "van-phong", "thanh-tra"
-STANDING_LOGIN, SECRETARY, SIGNER = "so-noi-vu", "thu-ky", "pho-chu-tich"
+STANDING_LOGIN = "so-noi-vu"
+SECRETARY = "thu-ky"
+SIGNER = "pho-chu-tich"
 
 
 @pytest.fixture(scope="module")
@@ -72,7 +74,8 @@ def test_a_code_of_a_later_release_is_read_as_a_string(theirs):
 
 @pytest.mark.usefixtures("patient_receipts")
 async def test_a_generated_client_takes_a_nomination_from_proposal_to_issued_decision(theirs, tmp_path):
-    models, headers = theirs.models, {}
+    models = theirs.models
+    headers = {}
 
     async def read(login: str, operation: str, *path: object, **given: object) -> Any:
         if login not in headers:

@@ -36,7 +36,8 @@ async def serve_api(app: FastAPI, port: int = 0) -> AsyncIterator[int]:
 
 async def test_a_program_reads_and_acts_across_restarts(sqlite_database, tmp_path, monkeypatch):
     set_up_province(sqlite_database)
-    temporal, loop = await connect(NO_SERVER, lazy=True), asyncio.get_running_loop()
+    temporal = await connect(NO_SERVER, lazy=True)
+    loop = asyncio.get_running_loop()
     async with AsyncExitStack() as server:
 
         async def start(port: int = 0) -> int:

@@ -144,7 +144,8 @@ def test_the_stubs_have_the_parameters_of_every_operation():
 
 
 def test_a_date_or_a_receipt_is_converted_at_any_depth():
-    answers, receipt = ScriptedService(httpx.Response(200, json={})), {"chain": "round:r", "sequence": 1, "hash": ""}
+    answers = ScriptedService(httpx.Response(200, json={}))
+    receipt = {"chain": "round:r", "sequence": 1, "hash": ""}
     with answers.suyton() as suyton:
         suyton.nominations.withdraw("a", reason=[{"days": {date(2026, 1, 2)}, "round_id": receipt}])
     assert json.loads(answers.asked[0].content) == {"reason": [{"days": ["2026-01-02"], "round_id": "r"}]}
@@ -185,7 +186,8 @@ OUTAGES = pytest.mark.parametrize("outage", [httpx.ConnectError, httpx.Response(
 
 @OUTAGES
 def test_a_list_goes_on_after_a_restart_between_its_pages(outage):
-    first, last = {"items": [1], "next_cursor": "b"}, {"items": [2], "next_cursor": ""}
+    first = {"items": [1], "next_cursor": "b"}
+    last = {"items": [2], "next_cursor": ""}
     with ScriptedService(
         httpx.Response(200, json=first), outage, outage, httpx.Response(200, json=last)
     ).suyton() as suyton:

@@ -13,8 +13,10 @@ import time_machine
 from google.protobuf.timestamp_pb2 import Timestamp
 from temporalio.worker._workflow_instance import _WorkflowInstanceImpl
 
-OFFSET, MOVED_AT_NS = int(os.environ["TEST_CLOCK_OFFSET"]), int(os.environ["TEST_CLOCK_MOVED_AT_NS"])
-to_datetime, workflow_time_ns = Timestamp.ToDatetime, _WorkflowInstanceImpl.workflow_time_ns
+OFFSET = int(os.environ["TEST_CLOCK_OFFSET"])
+MOVED_AT_NS = int(os.environ["TEST_CLOCK_MOVED_AT_NS"])
+to_datetime = Timestamp.ToDatetime
+workflow_time_ns = _WorkflowInstanceImpl.workflow_time_ns
 
 
 def get_moved_workflow_time_ns(instance):

@@ -31,7 +31,8 @@ SENT_FORMATS = {"date": "dt.date | str", "date-time": "dt.datetime | str", "bina
 
 
 def render_stubs(document: Json) -> str:
-    types, groups = TypeRenderer(document["components"]["schemas"]), defaultdict[str, list[str]](list)
+    types = TypeRenderer(document["components"]["schemas"])
+    groups = defaultdict[str, list[str]](list)
     for spec in (one for path in document["paths"].values() for one in path.values()):
         group, _, name = spec["operationId"].partition("-")
         signature = f"({', '.join(list_parameters(spec, types))}) -> {render_result(spec, types)}"
@@ -86,7 +87,8 @@ class TypeRenderer:
         return SCALARS.get(schema.get("type", ""), "Any")
 
     def _define(self, schema_name: str, *, is_sent: bool) -> str:
-        name, schema = to_class_name(schema_name), self._schemas[schema_name]
+        name = to_class_name(schema_name)
+        schema = self._schemas[schema_name]
         if name not in self._named:
             self._named[name] = schema_name
             is_sent &= not schema_name.endswith("-Output")

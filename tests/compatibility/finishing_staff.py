@@ -30,7 +30,8 @@ def issue_or_send_back(staff, login, task):
     try:
         TASK_HANDLERS[Phase.SIGNING]["issue"](staff, login, task)
     except Refused as refusal:
-        decision, path = staff.fetch_case(task["subject"]), build_task_case_path(task)
+        decision = staff.fetch_case(task["subject"])
+        path = build_task_case_path(task)
         if refusal.code != "other_title_not_issued":
             raise
         reason = {"reason": "Tính lại tiền thưởng."}

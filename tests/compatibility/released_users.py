@@ -31,7 +31,8 @@ from suyton.persistence.database import Database
 from suyton.persistence.migrating import let_serve
 
 PROVINCE_FILE = province.DEMONSTRATIONS["son-ha"]
-YEAR, DOSSIERS = 2026, 16
+YEAR = 2026
+DOSSIERS = 16
 LATE_NOMINEES = ("Bà Lý Thị Hà", "Ông Vũ Văn Nam")
 TIMEOUT_SECONDS = 400
 HANDLERS = {act: handler for handlers in HABITS.values() for act, handler in handlers.items()}
@@ -41,7 +42,8 @@ POSTPONED = {
     "awaiting_council": 2,
 }
 """How many tasks of each act stay undone, and how many cases of each stage are put on no list."""
-MERIT, FIGHTER = "provincial_certificate_of_merit", "provincial_emulation_fighter"
+MERIT = "provincial_certificate_of_merit"
+FIGHTER = "provincial_emulation_fighter"
 TWINS = ("Bà Đỗ Thị Trước", "Ông Đỗ Văn Sau")
 OPEN_STAGES = set(NominationStage) - set(CLOSED) - {"new", "awaiting_fresh_ballot"}
 
@@ -173,7 +175,8 @@ class Users:
         return stages
 
     def _do_open_tasks(self):
-        staff, done_before = self._staff, self._staff.player.done
+        staff = self._staff
+        done_before = self._staff.player.done
         acts = [partial(HANDLERS[task["act"]], staff, login, task) for login, task in staff.tasks()]
         with ThreadPoolExecutor(4) as pool:
             list(pool.map(try_act, acts))

@@ -2,7 +2,9 @@
 
 from tests.adapters.rules.own_awards import load_file
 
-COMMUNE, OLD_NAME, NEW_NAME = "exemplary_commune", "leads_provincial_movement", "notable_in_provincial_movement"
+COMMUNE = "exemplary_commune"
+OLD_NAME = "leads_provincial_movement"
+NEW_NAME = "notable_in_provincial_movement"
 
 
 def load_override(tmp_path, name, fact):

@@ -32,7 +32,8 @@ async def connect(url):
 @asynccontextmanager
 async def serve_release(folder, rules):
     """Run version 1.4.0 on a new data folder, with these rules in the place of its demonstration's."""
-    checkout, port = check_out_release("1.4.0", folder), find_free_port()
+    checkout = check_out_release("1.4.0", folder)
+    port = find_free_port()
     (checkout / "suyton/adapters/rules/overlays/bac-kan.toml").write_text(rules, "utf-8")
     with manage_processes(folder, build_release_environment(checkout)) as started:
         options = ("--var", str(folder / "var"), "--port", str(port), "--no-story")
@@ -80,10 +81,8 @@ async def test_cases_rounds_and_sittings_keep_their_rules_and_new_cases_get_the_
 
     (file := tmp_path / "own.toml").write_text(RULES, "utf-8")
     async with serve_upgraded(tmp_path, str(file)) as province:
-        new_flag, new_certificate = (
-            await propose_flag(province, "so-khoa-hoc"),
-            await propose_certificate(province, "Ngô Thị Thu"),
-        )
+        new_flag = await propose_flag(province, "so-khoa-hoc")
+        new_certificate = await propose_certificate(province, "Ngô Thị Thu")
         for case in (new_flag, new_certificate):
             await province.appraise(case)
         in_round = await province.propose("so-y-te", award_id=MERIT, round_id=get_id(round_))

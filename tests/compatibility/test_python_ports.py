@@ -129,14 +129,16 @@ async def test_the_service_signs_a_test_page_with_a_programs_own_adapters(
     paperwork = Paperwork(papers, signer, PlainChecker(), build_document_store(settings))
     app = build_application(settings, sqlite_database, await connect(NO_SERVER, lazy=True), paperwork=paperwork)
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://service.test") as http:
-        holder, path = await sign_in_client(http, SIGNER), f"/certificates/{build_certificate_for(SIGNER).fingerprint}"
+        holder = await sign_in_client(http, SIGNER)
+        path = f"/certificates/{build_certificate_for(SIGNER).fingerprint}"
         assert (await holder.get(f"{path}/test-page")).content == PAGE
         assert (await holder.post_act_ok(f"{path}/test", {"secret": SECRET}))["tag"] == "signer:certificate:tried"
 
 
 @pytest.mark.parametrize("name", ["for_year", "select_rulebook_for_year"])
 async def test_the_service_selects_rules_from_a_programs_own_rulebooks(sqlite_database, tmp_path, name):
-    settings, packs = build_test_settings(tmp_path), RulePacks.load()
+    settings = build_test_settings(tmp_path)
+    packs = RulePacks.load()
     rules = build_adapter(**{name: packs.select_rulebook_for_year})
     app = create_app(
         settings,
@@ -163,7 +165,8 @@ def test_the_activities_call_a_programs_own_repository(bases, names):
 @pytest.mark.parametrize("bases", [(), (RulebookArchive,)], ids=["duck-typed", "subclass"])
 @pytest.mark.parametrize("names", [("keep_carried", "carried"), ("save_rules_by_hash", "find_rules_by_hash")])
 async def test_the_codec_stores_rules_in_a_programs_own_archive(bases, names):
-    stored, case = {}, {"rulebook": {"pack_id": "2024-01"}}
+    stored = {}
+    case = {"rulebook": {"pack_id": "2024-01"}}
     codec = RulesByHashCodec(build_adapter(*bases, **dict(zip(names, (stored.__setitem__, stored.get), strict=True))))
     decoded = await codec.decode(await codec.encode(await DataConverter.default.encode([case])))
     assert (await DataConverter.default.decode(decoded), len(stored)) == ([case], 1)
@@ -188,7 +191,8 @@ def test_a_subject_file_without_linked_records_is_that_of_its_own_record(sqlite_
 
 
 def test_the_newest_archived_rulebook_is_found_under_the_released_name(sqlite_database):
-    archive, (first, *_, last) = sqlite_database.rulebooks, RulePacks.load().packs()
+    archive = sqlite_database.rulebooks
+    first, *_, last = RulePacks.load().packs()
     assert archive.newest() is None
     archive.keep([last], datetime(2024, 1, 1, tzinfo=UTC))
     archive.keep([first], datetime(2025, 1, 1, tzinfo=UTC))

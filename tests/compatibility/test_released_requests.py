@@ -39,7 +39,8 @@ async def test_a_release_plays_its_story_and_verifies_the_counts(version, tmp_pa
         standing_body = await sign_in_client(client, "so-noi-vu")
         for path in WRITTEN_BY_HAND:
             assert (await client.get(API + path, headers=standing_body.headers)).status_code == 200, path
-        (round_,), (sitting,) = await standing_body.read_list("/rounds"), await standing_body.read_list("/sittings")
+        (round_,) = await standing_body.read_list("/rounds")
+        (sitting,) = await standing_body.read_list("/sittings")
         for owner in (f"round:{round_['id']}", f"sitting:{sitting['id']}"):
             ballot, *_ = await standing_body.read_list("/ballots", owner=owner)
             count = await client.get(f"{API}/ballots/{ballot['id']}/count", headers=standing_body.headers)

@@ -48,7 +48,8 @@ USERS_SCRIPT = Path(__file__).with_name("released_users.py")
 @contextmanager
 def released_users(url, environ):
     """Yield a function that has the release's users play a step, and returns the stages by nomination."""
-    command, pipe = [sys.executable, USERS_SCRIPT, url], subprocess.PIPE
+    command = [sys.executable, USERS_SCRIPT, url]
+    pipe = subprocess.PIPE
     with subprocess.Popen(command, env=os.environ | environ, stdin=pipe, stdout=pipe, text=True, bufsize=1) as users:
 
         def play(step):
@@ -67,7 +68,8 @@ def released_users(url, environ):
 def assert_always_ready(url):
     """Ask for readiness before, twice a second during, and after the block; every answer must be ok."""
     wait_for_answer(f"{url}/health/ready", expected={"status": "ok"})
-    seen, is_over = [], threading.Event()
+    seen = []
+    is_over = threading.Event()
 
     def ask():
         try:
@@ -139,11 +141,13 @@ VERSIONS_AND_PACKS = {
 def test_cases_at_every_stage_finish_across_a_rolling_upgrade(version, postgres_server, tmp_path):
     reported_version, pack_id = VERSIONS_AND_PACKS[version]
     environs = {one: build_release_environment(check_out_release(one, tmp_path)) for one in {"1.0.0", version}}
-    released, users = environs[version], environs["1.0.0"]
+    released = environs[version]
+    users = environs["1.0.0"]
     is_pack_corrected = pack_id not in {pack.pack_id for pack in RulePacks.load(overlay="").packs()}
     # Until the version is raised, the last release marks its rows as today's code does.
     stale_after_old_writes = [] if reported_version == VERSION else ["nominations", "rounds", "sittings", "decisions"]
-    temporal_port, api_port = find_free_port(), find_free_port()
+    temporal_port = find_free_port()
+    api_port = find_free_port()
     url = f"http://127.0.0.1:{api_port}"
     with new_postgres_database(postgres_server) as database_url:
         settings = {

@@ -66,7 +66,8 @@ def test_a_commune_that_leads_the_movement_has_notable_achievements_in_it(attest
 
 @pytest.mark.parametrize("name", [OLD_NAME, NEW_NAME])
 def test_an_overlay_overrides_the_condition_by_either_name(tmp_path, name):
-    packs, national = load_override(tmp_path, name, name), RulePacks.load(overlay="").packs()[-1].award(COMMUNE)
+    packs = load_override(tmp_path, name, name)
+    national = RulePacks.load(overlay="").packs()[-1].award(COMMUNE)
     requirements = packs.packs()[-1].award(COMMUNE).requirements
     assert [one.id for one in requirements] == [one.id for one in national.requirements]
     # In English: the province's regulation, Article 7

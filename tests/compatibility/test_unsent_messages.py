@@ -76,6 +76,7 @@ def test_an_item_that_was_added_and_undone_is_placed_and_released():
 
 
 def test_a_name_that_was_struck_out_for_a_lost_withdrawal_is_released():
-    draft, case = build_decision(DecisionStage.IN_SIGNING), build_nomination(S.IN_SIGNING)
+    draft = build_decision(DecisionStage.IN_SIGNING)
+    case = build_nomination(S.IN_SIGNING)
     struck = replace(draft.recipients[0], nomination_id=case.id, struck="Rút")
     assert names(list_unsent_acts_of_decision(replace(draft, recipients=(struck,)), [case]))[-1] == "send_back"

@@ -89,7 +89,8 @@ def test_a_dry_run_names_the_rounds_in_which_several_places_will_lead(database_f
 def test_the_folder_of_an_embedded_service_needs_no_settings(version, overlay, database_file, monkeypatch, capsys):
     monkeypatch.setenv("SUYTON_PROVINCE_OVERLAY", overlay)
     assert run(["migrate", "--dry-run"]) == 0
-    with_settings, folder = capsys.readouterr().out, ["--var", str(database_file.parent)]
+    with_settings = capsys.readouterr().out
+    folder = ["--var", str(database_file.parent)]
     assert run(["migrate", "--dry-run", *folder], {}) == 0
     assert capsys.readouterr().out == with_settings
     assert run(["migrate", *folder], {}) == 0

@@ -13,12 +13,15 @@ pytestmark = pytest.mark.slow
 
 
 async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp_path):
-    database, store = sqlite_database, build_document_store(build_test_settings(tmp_path))
+    database = sqlite_database
+    store = build_document_store(build_test_settings(tmp_path))
     for _ in range(2):
         rulebooks = migrate_and_seed_database(database, store, "son-ha")
     [imported] = database.history_imports.list_imports("son-ha")
-    today, rules = imported.case.started_at.date(), rulebooks.in_force("son-ha")
-    year, units = rules.list_open_award_years(today)[0], [unit.id for unit in database.case_queries.list_units()]
+    today = imported.case.started_at.date()
+    rules = rulebooks.in_force("son-ha")
+    year = rules.list_open_award_years(today)[0]
+    units = [unit.id for unit in database.case_queries.list_units()]
     records = database.subject_records.read_records(
         database.subject_records.list_distinct_subjects(units, with_people=True)
     )

@@ -86,7 +86,8 @@ def test_loading_again_changes_nothing_that_people_changed(sqlite_database):
 
 def test_loading_again_leaves_whom_an_administrator_has_changed(sqlite_database):
     load_province_file(sqlite_database)
-    people, keeper = sqlite_database.people, sqlite_database.accounts.get_actor("quan-tri")
+    people = sqlite_database.people
+    keeper = sqlite_database.accounts.get_actor("quan-tri")
     clerk = people.get_person("van-thu")
     relieve = Relieve(keeper, "records_clerk/bac-kan", "Chuyển công tác")
     people.apply_request(clerk, relieve, "k1", NOW, load_rule_packs().packs()[-1])

@@ -261,10 +261,15 @@ async def test_the_first_example_takes_the_whole_route_and_can_be_run_again(play
 
 @pytest.mark.usefixtures("patient_receipts")
 async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_next(users):
-    year, leader, office = get_this_year(), "so-tai-chinh", "so-noi-vu"
-    round_, early, follow = f"/rounds/{year}.kinh-te", users.send_too_early, users.follow
+    year = get_this_year()
+    leader = "so-tai-chinh"
+    office = "so-noi-vu"
+    round_ = f"/rounds/{year}.kinh-te"
+    early = users.send_too_early
+    follow = users.follow
     units = (leader, "so-xay-dung", "so-nong-nghiep", "so-cong-thuong")
-    yes, closing = {"choices": {}, "rest": "yes"}, {"closes_at": format_days_ahead(days=1)}
+    yes = {"choices": {}, "rest": "yes"}
+    closing = {"closes_at": format_days_ahead(days=1)}
     proposal = {"award_id": MERIT, "dossier": await (await users.get(leader)).upload_dossier()}
     opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": format_days_ahead(days=1)}
 
@@ -301,7 +306,8 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
     await follow(office, case, "pass_appraisal", {"remark": "Đã đối chiếu."})
     await early(office, "/decisions", draft, "place_on_agenda", "standing_officer")
     sitting_id = (await follow(office, case, "place_on_agenda", convening, 201))["id"]
-    sitting, members = f"/sittings/{sitting_id}", [f"uy-vien-{nth:02}" for nth in range(1, 16)]
+    sitting = f"/sittings/{sitting_id}"
+    members = [f"uy-vien-{nth:02}" for nth in range(1, 16)]
     await early(members[0], f"/ballots/{sitting_id}.b1/papers", yes, "record_presence", "council_secretary")
     await follow("thu-ky", sitting, "record_presence", closing | {"present": members})
     for member in members:

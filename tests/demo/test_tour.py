@@ -22,7 +22,8 @@ pytestmark = [
     pytest.mark.usefixtures("patient_receipts"),
 ]
 
-FIRST_TOUR, SECOND_TOUR = "/demo/tours/du-an-1", "/demo/tours/du-an-2"
+FIRST_TOUR = "/demo/tours/du-an-1"
+SECOND_TOUR = "/demo/tours/du-an-2"
 
 
 @pytest.fixture
@@ -55,7 +56,8 @@ async def press_twice(tourist, step):
 
 @pytest.mark.completes("/demo/tours/{bloc_id}")
 async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
-    users, no = Users(tourist), {"choices": {}, "rest": "no"}
+    users = Users(tourist)
+    no = {"choices": {}, "rest": "no"}
 
     async def act(login, path, body):
         assert (await (await users.get(login)).post_act(path, body)).is_success

@@ -21,7 +21,10 @@ from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
 pytestmark = pytest.mark.usefixtures("patient_receipts")
 
-STANDING_LOGIN, SECRETARY, SIGNER, CLERK = "so-noi-vu", "thu-ky", "pho-chu-tich", "van-thu"
+STANDING_LOGIN = "so-noi-vu"
+SECRETARY = "thu-ky"
+SIGNER = "pho-chu-tich"
+CLERK = "van-thu"
 MEMBERS = [f"uy-vien-{number:02}" for number in range(1, 16)]
 
 
@@ -48,9 +51,12 @@ async def http(live_service):
 
 
 async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
-    users, year, closing = Users(http), get_this_year(), {"closes_at": format_days_ahead(days=1)}
+    users = Users(http)
+    year = get_this_year()
+    closing = {"closes_at": format_days_ahead(days=1)}
     units = nominee, leader, deputy = "so-tu-phap", "van-phong", "thanh-tra"
-    round_, office = f"/rounds/{year}.noi-chinh", await users.get(STANDING_LOGIN)
+    round_ = f"/rounds/{year}.noi-chinh"
+    office = await users.get(STANDING_LOGIN)
 
     async def do(login, path, body, stage=""):
         answer = await (await users.get(login)).post_act(path, body)
@@ -106,10 +112,13 @@ def format_time_in(**delay):
 
 @pytest.mark.slow
 async def test_each_form_of_the_ordinary_route_updates_the_nominations_stage_at_once(live_service, http):
-    year, queries, tomorrow = get_this_year(), live_service.database.case_queries, format_time_in(days=1)
+    year = get_this_year()
+    queries = live_service.database.case_queries
+    tomorrow = format_time_in(days=1)
     units = leader, deputy, nominee, _ = "so-tai-chinh", "so-cong-thuong", "so-xay-dung", "so-nong-nghiep"
     round_id = f"{year}.kinh-te"
-    round_, case = f"/rounds/{round_id}", f"{round_id}.{nominee}.{MERIT}"
+    round_ = f"/rounds/{round_id}"
+    case = f"{round_id}.{nominee}.{MERIT}"
 
     async def do(login, url, act, stage="", **typed):
         path = await submit(http, login, url, act, **typed)

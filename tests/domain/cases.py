@@ -265,4 +265,5 @@ def subject() -> Subject:
     return Subject(UNIT, SubjectKind.COLLECTIVE, "Ban Dân tộc", UNIT, SCOPE_OF[Role.STANDING_OFFICER])
 
 
-LEADER, DEPUTY = build_actor(Role.BLOC_LEADER), build_actor(Role.BLOC_DEPUTY)
+LEADER = build_actor(Role.BLOC_LEADER)
+DEPUTY = build_actor(Role.BLOC_DEPUTY)

@@ -33,10 +33,15 @@ YEAR = 2024
 BADGE, TITLE = "badge", "title"
 """The award that is claimed, and one that it may build on."""
 
-ELIGIBLE, NOT_ELIGIBLE, CANNOT_TELL = Answer.ELIGIBLE, Answer.NOT_ELIGIBLE, Answer.CANNOT_TELL
-EXCELLENT, GOOD = RatingLevel.EXCELLENT, RatingLevel.GOOD
-PERSON, COLLECTIVE = SubjectKind.INDIVIDUAL, SubjectKind.COLLECTIVE
-SUDDEN, MERIT = CommendationKind.SUDDEN, CommendationKind.MERIT
+ELIGIBLE = Answer.ELIGIBLE
+NOT_ELIGIBLE = Answer.NOT_ELIGIBLE
+CANNOT_TELL = Answer.CANNOT_TELL
+EXCELLENT = RatingLevel.EXCELLENT
+GOOD = RatingLevel.GOOD
+PERSON = SubjectKind.INDIVIDUAL
+COLLECTIVE = SubjectKind.COLLECTIVE
+SUDDEN = CommendationKind.SUDDEN
+MERIT = CommendationKind.MERIT
 ALL_GENERAL = tuple(GeneralRuleId)
 DECADE = frozenset(range(2016, 2026))
 """Ten years around `YEAR`."""

@@ -11,8 +11,10 @@ from suyton.domain.procedure import Step
 from tests.domain.cases import NOW, apply_request, build_act, build_document
 from tests.support.acting import act_of
 
-PREPARED_FILE, SIGNED_FILE = build_document("prepared", "a"), build_document("signature", "b")
-NUMBERED_FILE, SEALED_FILE = build_document("numbered", "c"), build_document("sealed", "d")
+PREPARED_FILE = build_document("prepared", "a")
+SIGNED_FILE = build_document("signature", "b")
+NUMBERED_FILE = build_document("numbered", "c")
+SEALED_FILE = build_document("sealed", "d")
 
 
 def prepare_decision(

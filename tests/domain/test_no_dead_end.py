@@ -109,7 +109,8 @@ class ACaseOnItsWay(RuleBasedStateMachine):
             return
         one = data.draw(st.sampled_from(called))
         if what == "set_aside" and one.agenda:
-            way, item = data.draw(st.sampled_from(Aside)), data.draw(st.sampled_from(one.agenda))
+            way = data.draw(st.sampled_from(Aside))
+            item = data.draw(st.sampled_from(one.agenda))
             request = SetAsideItem(SECRETARY, item.nomination_id, way, "Chờ xác minh")
             self.tries("set_aside", one, request)
         elif what == "meet":

@@ -122,10 +122,8 @@ def test_a_report_never_ends_a_nomination_that_won_the_ballot(winner):
 
 
 def test_a_loser_that_missed_the_count_ends_with_its_result():
-    counted, loser = (
-        replace(COUNTED_ROUND, tally=build_one_line_tally(LineResult.OVER_QUOTA)),
-        build_nomination(S.IN_BLOC),
-    )
+    counted = replace(COUNTED_ROUND, tally=build_one_line_tally(LineResult.OVER_QUOTA))
+    loser = build_nomination(S.IN_BLOC)
     signals = round_outcomes.list_acts_on_report(counted, [loser])
     check_named(apply_only_signal(loser, signals), Outcome.BLOC_OVER_QUOTA, S.NOT_ACCLAIMED)
 

@@ -12,7 +12,8 @@ from suyton.domain.rules.sharing import CaseRules
 from suyton.domain.rules.terms import Citation, Limit, Prize, Ratio, StandIns, SubjectKind
 from tests.domain.cases import FLAG, MERIT, SOURCE, build_award_rule, build_ballot_rule, build_rulebook
 
-PERSON, TEAM = SubjectKind.INDIVIDUAL, SubjectKind.COLLECTIVE
+PERSON = SubjectKind.INDIVIDUAL
+TEAM = SubjectKind.COLLECTIVE
 OTHER_SOURCE = Citation("another article", confirmed=False)
 
 

@@ -29,7 +29,8 @@ def test_every_act_of_a_person_has_a_way_back(noun):
 
 
 def test_an_act_that_came_in_between_is_not_undone_too():
-    officer, rulebook = build_actor(Role.STANDING_OFFICER), load_rule_packs().packs()[-1]
+    officer = build_actor(Role.STANDING_OFFICER)
+    rulebook = load_rule_packs().packs()[-1]
     before = replace(cases.build_nomination(), stage=NominationStage.IN_APPRAISAL)
     returned = apply_nomination_act(before, NominationAct.RETURN, Act("k1", officer, NOW, "Thiếu giấy tờ")).state
     request = TakeBack(officer, before=before)

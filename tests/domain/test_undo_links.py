@@ -11,9 +11,12 @@ from suyton.domain.event import EVENT_TYPES
 from suyton.domain.undo_links import LINKED_TAGS, UNDO_RULES, UndoLinks
 
 TAGS = {tag for tags in EVENT_TYPES.values() for tag in tags}
-OPINION, REMOVED = "council:opinion:recorded", "council:opinion:removed"
-ACCLAIMED, ANNULLED = "bloc:nomination:acclaimed", "bloc:paper_count:annulled"
-ON_PAPER, CORRECTED = "clerk:decision:issued_on_paper", "clerk:decision:entry_corrected"
+OPINION = "council:opinion:recorded"
+REMOVED = "council:opinion:removed"
+ACCLAIMED = "bloc:nomination:acclaimed"
+ANNULLED = "bloc:paper_count:annulled"
+ON_PAPER = "clerk:decision:issued_on_paper"
+CORRECTED = "clerk:decision:entry_corrected"
 
 
 def map_undone_to_undo(acts):

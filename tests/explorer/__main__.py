@@ -10,7 +10,8 @@ from tests.explorer.scenarios import SCENARIOS
 
 
 def main(names):
-    report, by_name = Report(), {scenario.name: scenario for scenario in SCENARIOS}
+    report = Report()
+    by_name = {scenario.name: scenario for scenario in SCENARIOS}
     for name in names or by_name:
         began = time.process_time()
         graph = report.add(by_name[name])

@@ -79,7 +79,8 @@ class Graph:
 
     def find_states_leading_to(self, goals, may_take):
         """Return the goals, and the states from which edges that satisfy ``may_take`` lead to one."""
-        found, unvisited = set(goals), list(goals)
+        found = set(goals)
+        unvisited = list(goals)
         while unvisited:
             for edge in self._edges_by_target[unvisited.pop()]:
                 if edge.source not in found and may_take(edge):
@@ -90,7 +91,8 @@ class Graph:
 
 def explore(scenario):
     start = State(scenario.build_world(), scenario.opening)
-    graph, known = Graph(scenario, [start]), {build_key(start.world, scenario): start}
+    graph = Graph(scenario, [start])
+    known = {build_key(start.world, scenario): start}
     for state in graph.states:  # the list grows, and so is the queue
         for move in list_moves(state.world):
             if not (_is_worth_trying(scenario, move) and (after := state.world.play(move))):

@@ -34,7 +34,9 @@ from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.factories.registrar import FILE, PAPER, Registrar
 
-NAME, UNIT, YEAR = "Lê Thị Hạnh", "so-y-te", 2025
+NAME = "Lê Thị Hạnh"
+UNIT = "so-y-te"
+YEAR = 2025
 
 
 @cache
@@ -80,7 +82,9 @@ class PeopleOffice(Registrar):
         self, record_id: str, deed: str = "", award_id: str = MERIT, unit_id: str = UNIT, **fields: Any
     ) -> Nomination:
         """Propose the person of a record for a sudden deed, which by default is their own."""
-        kind, rule, deed = fields.get("kind", CommendationKind.SUDDEN), self.rulebook.award(award_id), deed or record_id
+        kind = fields.get("kind", CommendationKind.SUDDEN)
+        rule = self.rulebook.award(award_id)
+        deed = deed or record_id
         known = {
             "id": f"{award_id}.{record_id}.{deed}",
             "subject_id": record_id,
@@ -119,11 +123,10 @@ class PeopleOffice(Registrar):
 
     def issue_on_paper(self, draft: Decision, number: int) -> Decision:
         """Enter a paper that was signed by hand."""
-        clerk, assignment = (
-            self.actor("van-thu"),
-            self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now),
-        )
-        day, scan = self.build_act(clerk).at.astimezone(HANOI).date(), replace(FILE, sha256=f"{number:064}")
+        clerk = self.actor("van-thu")
+        assignment = self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now)
+        day = self.build_act(clerk).at.astimezone(HANOI).date()
+        scan = replace(FILE, sha256=f"{number:064}")
         return self.record_request(draft, IssueOnPaper(clerk, number, day, "", scan, None, assignment))
 
     def signal_award(self, grant: Decision) -> list[Nomination]:
@@ -171,7 +174,9 @@ class PeopleOffice(Registrar):
 
     def import_rows(self, *rows: HistoryRow) -> str:
         """Import these rows as a list of past awards."""
-        imports, store, act = self.database.history_imports, HeldFiles(), self.build_act(self.actor("so-noi-vu"))
+        imports = self.database.history_imports
+        store = HeldFiles()
+        act = self.build_act(self.actor("so-noi-vu"))
         plan = imports.plan_import(rows, "so-noi-vu", range(0))
         file = store.put(BytesIO(act.key.encode()), "text/csv", "list.csv", "history_list")
         imports.start_import(

@@ -105,7 +105,8 @@ def run(seed: int, minutes: float, folder: Path) -> int:
 def main() -> None:
     if DISK not in os.environ:
         begin_apart()
-    seed, minutes = int(sys.argv[1]), float(sys.argv[2])
+    seed = int(sys.argv[1])
+    minutes = float(sys.argv[2])
     folder = Path(*sys.argv[3:] or ["var/faults"]).resolve()
     status = run(seed, minutes, folder)
     sys.stdout.flush()

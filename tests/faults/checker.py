@@ -172,7 +172,8 @@ def broken_hashes(evidence: Evidence) -> Iterator[str]:
         content = {name: row[name] for name in row if name not in OUTSIDE_THE_SEAL}
         if not row["state_sum"]:
             del content["state_sum"]
-        salt, personal_hash = content.pop("salt"), row["told_sum"]
+        salt = content.pop("salt")
+        personal_hash = row["told_sum"]
         personal = {name: content.pop(name) for name in TOLD_OF_PEOPLE}
         if personal_hash != hash_of([salt, personal]):
             yield f"{row['chain']} {row['sequence']}: what it tells of people was changed"

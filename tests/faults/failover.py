@@ -23,7 +23,8 @@ def fail_over(service: ServiceUnderFaults, site: Doors, crowd: Crowd, lost_bloc:
     site.note({"failover": "put_back", "numbers": numbers})
     site.forget_tokens()
     with ThreadPoolExecutor() as crews:
-        again, other = crews.submit(crowd.play, lost_bloc), crews.submit(crowd.play, other_bloc)
+        again = crews.submit(crowd.play, lost_bloc)
+        other = crews.submit(crowd.play, other_bloc)
         while not (site.has_been_refused_a_number.wait(1) or other.done()):
             service.keep_up()
         print(service.accept_loss(), flush=True)

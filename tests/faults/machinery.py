@@ -52,7 +52,8 @@ class ServiceUnderFaults:
         self._cluster = cluster
         self._ports = ports
         self._lines = Lines(ports)
-        self._engine, self._backup = home / "temporal.db", home / "backup.db"
+        self._engine = home / "temporal.db"
+        self._backup = home / "backup.db"
         self._backups = str(started.folder / "backups")
         self._ballast = home / "ballast"
         self._down: set[str] = set()

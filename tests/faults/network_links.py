@@ -17,7 +17,8 @@ class Line:
         self.port = 0
         self._behind = port_behind
         self._is_cut = False
-        self._forth, self._back = asyncio.Event(), asyncio.Event()
+        self._forth = asyncio.Event()
+        self._back = asyncio.Event()
         self._open: set[asyncio.StreamWriter] = set()
         self.reconnect()
 

@@ -57,7 +57,8 @@ class Doors(Site):
 
     def all_is_well(self) -> None:
         """From now on there is no excuse."""
-        self.done_at, self._seconds_left = time.monotonic(), PATIENCE_SECONDS
+        self.done_at = time.monotonic()
+        self._seconds_left = PATIENCE_SECONDS
 
     def is_hopeless(self) -> bool:
         return time.monotonic() > self.done_at + self._seconds_left

@@ -71,15 +71,18 @@ def _faults(chance: Random, end: float) -> Iterator[Fault]:
     free_at: dict[str, float] = {}
     at = chance.uniform(*PAUSE_SECONDS)
     weights = [kind.weight for kind in FAULT_KINDS.values()]
-    chores, operator_at = cycle(("backup", "restore")), OPERATOR_SECONDS
+    chores = cycle(("backup", "restore"))
+    operator_at = OPERATOR_SECONDS
     while True:
         if operator_at <= at < end - OPERATOR_SECONDS / 2:
-            chore, operator_at = next(chores), operator_at + OPERATOR_SECONDS
+            chore = next(chores)
+            operator_at = operator_at + OPERATOR_SECONDS
             if chore == "restore":  # once all that is under way is over
                 at = max(at, *free_at.values())
             yield Fault(round(at, 1), 0, chore, "everything")
         name, kind = chance.choices(list(FAULT_KINDS.items()), weights)[0]
-        target, seconds = chance.choice(kind.targets), round(chance.uniform(0.2, kind.longest), 1)
+        target = chance.choice(kind.targets)
+        seconds = round(chance.uniform(0.2, kind.longest), 1)
         if at + seconds > end:
             return
         if free_at.get(target, 0.0) <= at:

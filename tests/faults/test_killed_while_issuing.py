@@ -44,7 +44,8 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(s
         store_dossier(FolderStore(machine.folder / "documents"))
         *nominations, draft = await office.create_nominations_with_draft()
         path = f"/decisions/{draft}"
-        signer, clerk = service.get_or_sign_in_user("pho-chu-tich"), service.get_or_sign_in_user("van-thu")
+        signer = service.get_or_sign_in_user("pho-chu-tich")
+        clerk = service.get_or_sign_in_user("van-thu")
         await kill_workers_during(machine, ("signed",), signer, f"{path}/signature")
         await kill_workers_during(machine, ("numbered", "filled", "issued"), clerk, f"{path}/issue")
         for nomination in nominations:

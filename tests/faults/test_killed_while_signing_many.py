@@ -22,7 +22,8 @@ SIGNED = "signer:decision:signed"
 def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_done_again(sqlite_machine):
     machine = sqlite_machine
     with machine.database() as database, Site(machine.base_url, PASSWORD) as service:
-        office, signer = service.get_or_sign_in_user(STANDING_OFFICER), service.get_or_sign_in_user("chu-tich")
+        office = service.get_or_sign_in_user(STANDING_OFFICER)
+        signer = service.get_or_sign_in_user("chu-tich")
         drafts = [draft(service.get_or_sign_in_user(unit), office, unit, "chu-tich") for unit in UNITS]
         body = {"act": "sign", "decision_ids": drafts, "secret": KEY_PASSWORD}
         batch = signer.post_act("/signing-batches", "first", body)

@@ -47,7 +47,8 @@ def temporals_page_is_encrypted(service_processes, name, home):
 
 
 def test_the_demonstration_survives_a_killed_temporal_and_stops_without_leaving_a_child(service_processes, tmp_path):
-    home, port = tmp_path / "var", find_free_port()
+    home = tmp_path / "var"
+    port = find_free_port()
     process = start_serving(service_processes, "serve", home, port)
     assert not temporals_page_is_encrypted(service_processes, "serve", home)
     second = service_processes.run(*serve(home, find_free_port()))
@@ -82,7 +83,8 @@ def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(
 ):
     """Two servers would write one database. A narrow terminal hides none of them."""
     monkeypatch.setenv("COLUMNS", "80")
-    home, port = tmp_path / "var", find_free_port()
+    home = tmp_path / "var"
+    port = find_free_port()
     killed = start_serving(service_processes, "killed", home, port, "--empty")
     assert temporals_page_is_encrypted(service_processes, "killed", home)
     [left] = children_of(killed.pid)

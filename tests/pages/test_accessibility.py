@@ -54,7 +54,8 @@ def populated(tmp_path_factory):
 @pytest.mark.parametrize("language", LANGUAGES)
 async def test_pages_are_accessible_in_every_display_mode(browser, site, login, language):
     # Another language changes nothing but how long words are.
-    found, look = [], find_violations if language == "vi" else find_layout_faults
+    found = []
+    look = find_violations if language == "vi" else find_layout_faults
     async with open_window(browser, site, script=True) as page:
         await page.context.add_cookies([{"name": "language", "value": language, "url": site}])
         if login != "-":

@@ -26,7 +26,10 @@ from tests.support.papers.plain_papers import SECRET
 pytestmark = [needs_chromium, pytest.mark.timeout(300)]
 
 ROUND = "2022.kinh-te"
-LEADER, CHECKER, SCORED, PROPOSER = ("so-tai-chinh", "so-cong-thuong", "so-nong-nghiep", "so-xay-dung")
+LEADER = "so-tai-chinh"
+CHECKER = "so-cong-thuong"
+SCORED = "so-nong-nghiep"
+PROPOSER = "so-xay-dung"
 
 
 class Mouse:
@@ -245,7 +248,8 @@ async def test_the_auditor_has_each_answer_in_1_click(browser, live_service):
         question = f"Ai đã ký cho Ban Dân tộc năm {YEAR}, thay mặt ai?"  # "Who signed for Ethnic Affairs in …"
         await auditor.page.locator("main").get_by_role("searchbox").fill(question)
         await mouse.button("Tìm")  # "Search"
-        vice, chairman = "Vi Thị Hoài An", "Lường Minh Khải"
+        vice = "Vi Thị Hoài An"
+        chairman = "Lường Minh Khải"
         await auditor.assert_sees(f"{vice} ký, thay mặt {chairman}")  # "signed on behalf of"
         assert mouse.clicks == 1
         await auditor.open("/tasks")
@@ -268,7 +272,8 @@ async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, live_service):
     came = await asyncio.gather(*(propose_people(live_service, unit, "movement", PEOPLE) for unit in UNITS))
     cases = {case for several in came for case in several}
     async with open_browser_as(browser, live_service.base_url, "so-noi-vu", script=True) as clerk:
-        mouse, page = Mouse(clerk), clerk.page
+        mouse = Mouse(clerk)
+        page = clerk.page
         await mouse.click(page.locator('main tbody th a[href^="/nominations/"]'))
         for number in range(len(cases)):
             for paper in PAPERS:
@@ -295,7 +300,8 @@ async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, live_service):
 async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(browser, live_service):
     cases = await propose_people(live_service, "so-lao-dong", "movement", ["Hà Văn Chuột", "Hà Thị Phím"])
     async with open_browser_as(browser, live_service.base_url, "so-noi-vu", script=True) as clerk:
-        mouse, remark = Mouse(clerk), clerk.page.locator("#pass_appraisal-remark")
+        mouse = Mouse(clerk)
+        remark = clerk.page.locator("#pass_appraisal-remark")
         await clerk.open(f"/nominations/{cases[0]}")
         verdict = clerk.page.locator(".act:has(#pass_appraisal) > summary")
         await mouse.tick(verdict)
@@ -317,7 +323,8 @@ async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(brow
 async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(browser, live_service):
     decision = await draft_decision(live_service, "so-lao-dong", "Lý Văn Giấy")
     async with open_browser_as(browser, live_service.base_url, "van-thu") as clerk:
-        mouse, form = Mouse(clerk), clerk.page.locator("#issue_on_paper")
+        mouse = Mouse(clerk)
+        form = clerk.page.locator("#issue_on_paper")
         await mouse.click(clerk.page.locator(f'main a[href$="{decision}#issue_on_paper"]'))
         await form.locator("[name=number]").fill("3128/QĐ-UBND")
         await form.locator("[name=signed_on]").fill(str(datetime.now(HANOI).date()))

@@ -20,7 +20,8 @@ from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
 
-SUDDEN, APPRAISAL = CommendationKind.SUDDEN, NominationStage.IN_APPRAISAL
+SUDDEN = CommendationKind.SUDDEN
+APPRAISAL = NominationStage.IN_APPRAISAL
 
 
 def test_a_stage_that_exceeds_its_limit_is_late_unless_the_case_was_held(populated):
@@ -44,7 +45,8 @@ async def test_only_visible_cases_are_timed(visitor):
 
 
 async def test_a_sudden_deed_is_listed_first_even_if_due_last_and_not_the_newest(populated, visitor, monkeypatch):
-    there, unit = populated, populated.actor("ban-dan-toc")
+    there = populated
+    unit = populated.actor("ban-dan-toc")
     blank = replace(
         there.database.case_queries.get_nomination(AWARDED),
         stage=NominationStage.NEW,

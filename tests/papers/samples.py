@@ -103,7 +103,8 @@ FLAG_DECISION = replace(
     recipients=(replace(GRANT.recipients[0], prize_vnd=14_400_000),),
     total_vnd=14_400_000,
 )
-CERTIFICATE_RULE, FLAG_RULE = RULES.award(GRANT.award_id), RULES.award(FLAG_DECISION.award_id)
+CERTIFICATE_RULE = RULES.award(GRANT.award_id)
+FLAG_RULE = RULES.award(FLAG_DECISION.award_id)
 
 
 def mixed_grant(recipients: int) -> Decision:

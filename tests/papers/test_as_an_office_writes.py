@@ -129,7 +129,8 @@ def test_a_decision_is_about_what_it_grants_or_changes():
     # In English: granting the title "Provincial Emulation Fighter"
     assert format_grant_title(title, "năm 2023") == ("Tặng danh hiệu “Chiến sĩ thi đua cấp tỉnh” năm 2023")
     cited = "Quyết định số 0051/QĐ-UBND ngày 05 tháng 01 năm 2024"
-    name, merit = {"n-1": "Sở Du lịch"}, {"n-2": CorrectedDetails(merit="Đã cứu người")}
+    name = {"n-1": "Sở Du lịch"}
+    merit = {"n-2": CorrectedDetails(merit="Đã cứu người")}
     assert format_correction_title(ISSUED, name, {}) == f"Sửa đổi tên trong {cited}"  # correcting the name in
     # In English: correcting the achievement in
     assert format_correction_title(ISSUED, {}, merit) == f"Sửa đổi thành tích trong {cited}"

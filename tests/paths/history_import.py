@@ -16,8 +16,12 @@ from workflows.features.history_import import HistoryImportWorkflow, HistoryUndo
 
 async def earlier_awards_imported_and_undone(office: Office) -> None:
     """An import is written in several batches, then undone."""
-    demo, imports, store = province_file(), office.database.history_imports, office.paperwork.store
-    import_id, officer, now = f"h-{uuid4().hex[:10]}", actor("so-noi-vu"), await office.now()
+    demo = province_file()
+    imports = office.database.history_imports
+    store = office.paperwork.store
+    import_id = f"h-{uuid4().hex[:10]}"
+    officer = actor("so-noi-vu")
+    now = await office.now()
     rows = invent_history(demo.units[:1], 2022, 1)
     plan = imports.plan_import(rows, demo.province.standing_body_id, range(2020, 2023))
     file = store.put(BytesIO(b"list"), "text/csv", "list.csv", "history_list")

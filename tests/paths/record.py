@@ -126,5 +126,6 @@ async def refused_initiative_used(office: Office) -> None:
 
 async def _claim(office: Office, unit: str, **claimed: object) -> str:
     """A case that goes to appraisal at once and to the Chairman from there."""
-    route, merit = (Station.APPRAISAL, Station.DECISION), CommendationKind.MERIT
+    route = (Station.APPRAISAL, Station.DECISION)
+    merit = CommendationKind.MERIT
     return await office.propose_outside_bloc(*route, unit=unit, kind=merit, **claimed)

@@ -109,7 +109,8 @@ async def too_few_vote_again_at_the_council(office: Office) -> None:
     await office.record_presence(sitting, office.members)
     await office.cast_votes(office.members, [first, second])
     await office.wait_for_outcome(first, "tie_open")
-    chain, chair = f"sitting:{sitting}", office.members[0]
+    chain = f"sitting:{sitting}"
+    chair = office.members[0]
     await office.hold_second_ballot(chain, chair)
     await office.cast_second_votes(f"{sitting}.again1", office.members[:2], {first: 2, second: 0})
     await office.environment.sleep(TWO_DAYS)

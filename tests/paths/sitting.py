@@ -83,7 +83,9 @@ async def members_change_while_opinions_are_asked(office: Office) -> None:
     """
     sitting, nomination = await office.create_sitting_with_nominations()
     await office.record_presence(sitting, office.members[:12])
-    newcomer, left, ended = member(16), office.members[13], office.members[14]
+    newcomer = member(16)
+    left = office.members[13]
+    ended = office.members[14]
     seats = tuple(seat for seat in office.seats if seat.account_id != left.account_id)
     joined = Seat(newcomer.account_id, newcomer.name, "member")
     changed = replace(office.council, id=f"hoi-dong-{office.bloc}", seats=(*seats, joined))

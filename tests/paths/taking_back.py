@@ -65,7 +65,8 @@ async def drafted_by_mistake(office: Office) -> None:
 async def put_right_in_the_bloc(office: Office) -> None:
     """The leader adopts scores and opens the ballot too early; from the first paper on it goes on."""
     nomination = await office.create_nomination_at("in_bloc")
-    chain, undoing = f"round:{office.round_id}", TakeBackRoundAct(office.leader, "Nhầm")
+    chain = f"round:{office.round_id}"
+    undoing = TakeBackRoundAct(office.leader, "Nhầm")
     await office.put_to_vote(nomination)
     await office.send_update(chain, undoing)
     await office.wait_for_stage(nomination, "in_bloc")
@@ -88,7 +89,8 @@ async def put_right_at_a_sitting(office: Office) -> None:
     assert office.get_sitting(wrong).stage == "cancelled"
 
     sitting = await office.convene([first])
-    chain, adding = f"sitting:{sitting}", AddItems(office.secretary, (second,))
+    chain = f"sitting:{sitting}"
+    adding = AddItems(office.secretary, (second,))
     await office.send_update(chain, adding)
     await office.wait_for_stage(second, "in_council")
     await office.send_update(chain, undoing)

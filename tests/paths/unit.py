@@ -74,7 +74,8 @@ def store_province(office: Office) -> None:
     names = {FIRST_UNIT: "Ban Dân tộc", SECOND_UNIT: "Sở Văn hóa"}
     for unit_id in office.units:
         organisation.save_unit(Unit(unit_id, names.get(unit_id, f"Đơn vị {unit_id}")))
-    leader, deputy = office.units[3], office.units[4]
+    leader = office.units[3]
+    deputy = office.units[4]
     organisation.save_bloc_year(BlocYear(office.bloc, 2023, leader, FIRST_UNIT, office.units))
     organisation.save_bloc_year(BlocYear(office.bloc, 2024, deputy, FIRST_UNIT, office.units))
 

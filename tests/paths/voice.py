@@ -14,7 +14,8 @@ async def members_come_and_go_between_items(office: Office) -> None:
     """Three leave after the first item, one of them without having voted, and one comes late."""
     office.change_ballot_rules("bloc_ballot", quota=None)
     sitting, first, second = await office.create_sitting_with_nominations(2, vote_by=VoteBy.ITEM_BY_ITEM)
-    chain, members = f"sitting:{sitting}", office.members
+    chain = f"sitting:{sitting}"
+    members = office.members
     await office.record_presence(sitting, members[:14])
     ballot = await office.open_item(sitting, first)
     await office.cast_votes(members[1:6], [first])
@@ -37,7 +38,8 @@ async def members_come_and_go_between_items(office: Office) -> None:
 async def entered_opinions_are_put_right(office: Office) -> None:
     """One is entered for the wrong member and removed, one undone, one replaced by its member."""
     sitting, nomination = await office.create_sitting_with_nominations()
-    chain, (wronged, right, third) = f"sitting:{sitting}", office.members[12:]
+    chain = f"sitting:{sitting}"
+    wronged, right, third = office.members[12:]
     await office.record_presence(sitting, office.members[:12])
 
     async def enter(member_id: str, signed: bytes) -> None:

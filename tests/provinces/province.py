@@ -20,7 +20,9 @@ class Province:
     """Cases are named by their API paths. ``office`` is the standing body."""
 
     def __init__(self, client, office, temporal):
-        self.client, self.office, self.temporal = client, office, temporal
+        self.client = client
+        self.office = office
+        self.temporal = temporal
         self._clients = {}
 
     async def sign_in(self, login):

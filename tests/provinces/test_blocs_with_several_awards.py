@@ -19,7 +19,8 @@ async def play_round(province, bloc_id, flags, certificates):
     Each award has one nominee more than the bloc may endorse. Return the cases by award, best first.
     """
     bloc = next(one for one in province_file().bloc_years if (one.bloc_id, one.year) == (bloc_id, YEAR))
-    members, leader = bloc.member_unit_ids, await province.sign_in(bloc.leader_unit_id)
+    members = bloc.member_unit_ids
+    leader = await province.sign_in(bloc.leader_unit_id)
     opening = {"bloc_id": bloc_id, "year": YEAR, "scores_due_at": format_days_ahead(days=1)}
     round_ = "/rounds/" + await leader.open_case("/rounds", opening)
     nominees = {FLAG: members[: flags + 1], MERIT: members[-certificates - 1 :]}
@@ -56,10 +57,8 @@ async def play_round(province, bloc_id, flags, certificates):
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("rule_file", ["hung-yen"])
 async def test_each_bloc_gets_its_own_number_of_flags_and_certificates(province):
-    large, small = (
-        await play_round(province, "vhxh", flags=3, certificates=2),
-        await play_round(province, "kinh-te", flags=2, certificates=1),
-    )
+    large = await play_round(province, "vhxh", flags=3, certificates=2)
+    small = await play_round(province, "kinh-te", flags=2, certificates=1)
     flags, certificates = ([*large[award_id], *small[award_id]] for award_id in (FLAG, MERIT))
     for case in (*flags, *certificates):
         await province.wait_until_past(case, "acclaimed")

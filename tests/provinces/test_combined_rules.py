@@ -14,7 +14,8 @@ pytestmark = pytest.mark.exhaustive
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("rule_file", ["bloc-award"])
 async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(province):
-    admin, leader = await province.sign_in("quan-tri"), await province.sign_in("truong-khoi")
+    admin = await province.sign_in("quan-tri")
+    leader = await province.sign_in("truong-khoi")
     members = next(
         one for one in province_file().bloc_years if (one.bloc_id, one.year) == ("vhxh", 2023)
     ).member_unit_ids

@@ -9,7 +9,8 @@ from tests.provinces.province import YEAR, get_id
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(300), pytest.mark.parametrize("rule_file", ["lenient"])]
 
 PAPERS = (*KINDS, "ballot_result", "initiative_recognition")
-UNIT, SCHOOL = "so-y-te", "cao-dang"
+UNIT = "so-y-te"
+SCHOOL = "cao-dang"
 GOVERNMENT_FLAG = "government_emulation_flag"
 
 

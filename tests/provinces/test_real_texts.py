@@ -43,7 +43,8 @@ async def test_schools_have_their_own_last_day_and_the_committee_is_asked_after_
 
 @pytest.mark.parametrize("rule_file", ["ha-noi-outstanding-citizen"])
 async def test_the_tenth_outstanding_citizen_of_a_year_takes_the_last_place(province):
-    office, proposal = province.office, {"award_id": "outstanding_citizen", "year": YEAR}
+    office = province.office
+    proposal = {"award_id": "outstanding_citizen", "year": YEAR}
     holders = [("Đỗ Văn Cũ", 2015), *((f"Phạm Văn {name}", YEAR) for name in "ABCDEGHIK")]
     rows = (f"{name}||Sở Y tế|{year}|Công dân Thủ đô ưu tú|1/QĐ-UBND||UBND tỉnh|" for name, year in holders)
     imported = await office.open_case("/history-imports", {"pasted": build_pasted_table(*rows)})

@@ -18,7 +18,8 @@ NOMINEE = {"subject_kind": "individual", "subject_name": "Lê Thị Hạnh", "oc
 
 
 async def award_and_cancel(province, case):
-    grant, chairman = await province.award(case), await province.sign_in("chu-tich")
+    grant = await province.award(case)
+    chairman = await province.sign_in("chu-tich")
     body = {"title": "Hủy bỏ", "signer_id": "chu-tich", "ground": "unlawful_appraisal", "reason": "Thiếu ý kiến"}
     draft = await province.office.open_case(f"{grant}/cancellations", body | {"nomination_ids": [get_id(case)]})
     await do_with_retries(chairman, f"/decisions/{draft}/preparation", {})
@@ -28,14 +29,16 @@ async def award_and_cancel(province, case):
 
 
 async def test_two_periods_of_one_year_get_two_cases_and_an_unlawful_appraisal_is_not_reused(province):
-    unit, year = await province.sign_in("so-y-te"), datetime.now(HANOI).year - 1
+    unit = await province.sign_in("so-y-te")
+    year = datetime.now(HANOI).year - 1
     dossier = [await unit.upload_paper(kind) for kind in (*KINDS, "achievement_confirmation")]
 
     async def send(first, last):
         period = {"achieved_from": f"{year}-{first}", "achieved_to": f"{year}-{last}", "kind": "movement"}
         return await unit.post_act("/nominations", DEED | NOMINEE | period | {"dossier": dossier})
 
-    first, second = (await send("01-02", "03-31")).json(), (await send("04-01", "11-30")).json()
+    first = (await send("01-02", "03-31")).json()
+    second = (await send("04-01", "11-30")).json()
     assert second["id"] == f"{first['id']}~2"
     assert (await send("03-01", "05-31")).json()["facts"]["whom"] == "other_period"
 
@@ -52,9 +55,11 @@ async def test_two_periods_of_one_year_get_two_cases_and_an_unlawful_appraisal_i
 
 
 async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(province):
-    unit, chairman = await province.sign_in("so-y-te"), await province.sign_in("chu-tich")
+    unit = await province.sign_in("so-y-te")
+    chairman = await province.sign_in("chu-tich")
     dossier = [await unit.upload_paper(kind) for kind in (*KINDS, "achievement_confirmation")]
-    proposal, key = DEED | NOMINEE | {"dossier": dossier}, make_unique_key()
+    proposal = DEED | NOMINEE | {"dossier": dossier}
+    key = make_unique_key()
     receipt = await unit.post_act_ok("/nominations", proposal, 201, key=key)
     first = f"/nominations/{receipt['id']}"
     await province.appraise(first)

@@ -28,10 +28,8 @@ async def test_each_item_is_voted_on_by_its_own_rules_and_only_a_differing_rule_
     first = await bring_to_council(province, "Lê Thị Hạnh")
     sitting = await province.convene(first)
     await set_rule(province, "council_ballot.threshold", "1/1", MERIT)
-    second, merit = (
-        await bring_to_council(province, "Hà Văn Nam"),
-        await bring_to_council(province, "Ngô Thị Thu", MERIT),
-    )
+    second = await bring_to_council(province, "Hà Văn Nam")
+    merit = await bring_to_council(province, "Ngô Thị Thu", MERIT)
     await set_rule(province, "council_ballot.threshold", "1/1", FIGHTER)
     stricter = await bring_to_council(province, "Mai Văn Sơn")
 

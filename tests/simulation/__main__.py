@@ -60,7 +60,8 @@ async def print_failure(report: Report, options, postgres_server: str) -> None:
 
 async def play_seeds(options: argparse.Namespace, postgres_server: str) -> AsyncIterator[Report]:
     """Play seed after seed until the steps or the time are used up."""
-    ends_at, left = time.monotonic() + options.minutes * 60, options.steps
+    ends_at = time.monotonic() + options.minutes * 60
+    left = options.steps
     for seed in count(options.seed):
         if left <= 0 or time.monotonic() > ends_at:
             return
@@ -81,7 +82,10 @@ async def play_recoveries(options: argparse.Namespace, postgres_server: str) -> 
 
 async def simulate(options: argparse.Namespace, server: str) -> int:
     """Play and report; return the exit status."""
-    played, taken, met, has_failed = 0, set(), set(), False
+    played = 0
+    taken = set()
+    met = set()
+    has_failed = False
     play = play_recoveries if options.recovery else play_seeds
     async for report in take_every_row(server) if options.every_row else play(options, server):
         played += len(report.steps)
@@ -116,7 +120,8 @@ def main() -> int:
         logging.getLogger(name).addFilter(_is_worth_logging)
     Runtime.set_default(Runtime(telemetry=TelemetryConfig(logging=None)))  # Python logs a failed task too
     gc.set_threshold(50_000)  # as the command `suyton` has it
-    options, server = parse_options(), ""
+    options = parse_options()
+    server = ""
     with ExitStack() as stack:
         if options.database == "postgresql":
             server = os.environ.get(POSTGRES_URL) or stack.enter_context(running_cluster()).url

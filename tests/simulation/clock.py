@@ -26,7 +26,8 @@ class Clock:
 
     def __init__(self, traveller) -> None:
         self._traveller = traveller
-        self._server_now, self._wait_condition = workflow.now, workflow.wait_condition
+        self._server_now = workflow.now
+        self._wait_condition = workflow.wait_condition
         self._offsets: list[tuple[datetime, timedelta]] = []
         """Each with the real time from which it holds, so that a replay reads the same times."""
         self.deadlines: dict[object, tuple[datetime, str]] = {}
@@ -47,7 +48,8 @@ class Clock:
         if (timeout := options.get("timeout")) is None:
             await self._wait_condition(is_met)
             return
-        until, token = self.workflow_now() + timeout, object()
+        until = self.workflow_now() + timeout
+        token = object()
         self.deadlines[token] = until, workflow.info().workflow_id
         try:
             await self._wait_condition(lambda: is_met() or self.workflow_now() >= until)

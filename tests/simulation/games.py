@@ -42,7 +42,8 @@ class Game:
         One starts where attendance changes during a vote, before anybody has answered. The last
         takes the other openings in turn, and breaks one off by chance.
         """
-        rng, (turn, kind) = Random(seed), divmod(seed, 4)
+        rng = Random(seed)
+        turn, kind = divmod(seed, 4)
         if kind == 0:
             return cls(seed, changing_attendance, min(rng.randint(7, 11), steps), steps=steps)
         if kind in {1, 2}:
@@ -68,7 +69,8 @@ async def explore_game(
         with suppress(Stopped):
             if game.opening:
                 await game.opening(Director(run, game.seed, play))
-        run.must_stop, saboteur.is_scripted = is_over, False
+        run.must_stop = is_over
+        saboteur.is_scripted = False
         player = Player(game.seed, run.view, report, run.next_number, is_about_people=game.is_about_people)
         with suppress(Stopped):
             while step := player.seek(game.wanted, run.next_number, run.now):

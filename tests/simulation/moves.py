@@ -95,10 +95,12 @@ def _find_moves() -> Iterator[Move]:
             continue
         if takes_upload and route.name not in UPLOADS:
             continue
-        case_type, rows = "ballot", ()
+        case_type = "ballot"
+        rows = ()
         if tag:
             first = next(row for row in ROWS if row.transition.tag == tag[1])
-            case_type, acts = first.noun, {first.transition.act, SAME_ROUTE.get(first.transition.act)}
+            case_type = first.noun
+            acts = {first.transition.act, SAME_ROUTE.get(first.transition.act)}
             rows = tuple(row for row in ROWS if row.noun == case_type and row.transition.act in acts)
         fields = bodies[0].model_fields if bodies else {}
         example = bodies[0].model_config["json_schema_extra"]["examples"][0] if bodies else {}

@@ -49,7 +49,8 @@ class OwnRules:
     """A case keeps the edition under which it, or its round, began."""
 
     def __init__(self, view: View, persons: Persons) -> None:
-        self._view, self._persons = view, persons
+        self._view = view
+        self._persons = persons
         self._current = Edition()
         self._by_hash: dict[str, Edition] = {}
         self._by_chain: dict[str, Edition] = {}
@@ -59,7 +60,8 @@ class OwnRules:
 
     def enter(self, step: Step) -> None:
         """Note an act that was accepted."""
-        body, current = step.body, self._current
+        body = step.body
+        current = self._current
         if step.move in {"province.set_allowance", "movement.set_movement_allowance"}:
             per = body["per"] if step.move.startswith("province") else "movement"
             self.ever_set.add(allowance := Allowance(body["award_id"], per, body["number"], body["if_exceeded"]))
@@ -91,7 +93,8 @@ class OwnRules:
 
     def count_least_taken(self, allowance: Allowance, case) -> int:
         """Count the places that others certainly hold before this case."""
-        pool, persons = find_pool(allowance, case.year, case.unit_id), self._persons
+        pool = find_pool(allowance, case.year, case.unit_id)
+        persons = self._persons
         cases = [one for one in self._view.list_states("nomination") if pool.includes(one)]
         granted = [one for one in cases if one.stage == "awarded" and one.id not in {case.id, *self.paper_ids}]
         holders = set()

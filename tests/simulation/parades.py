@@ -22,7 +22,8 @@ from tests.simulation.people import (
 )
 from tests.simulation.world import MEMBERS, UNITS
 
-HOME, SUCCESSOR = UNITS[2], UNITS[0]
+HOME = UNITS[2]
+SUCCESSOR = UNITS[0]
 PERSON, TWIN = f"{HOME}-0", f"{HOME}-twin"
 """Two records of one person, which nobody has joined yet."""
 _DETAILS = {PERSON: {"birth": BIRTHS[0], "address": WORKPLACES[1]}, TWIN: {"address": WORKPLACES[2]}}
@@ -67,7 +68,8 @@ async def on_the_way_to_a_decision(d: Director) -> None:
     and each case that is still refused follows the advice.
     """
     await _create_awards(d, OWN_AWARD, OWN_TITLE)
-    cases, rivals = [], []
+    cases = []
+    rivals = []
     contested = dict(zip(range(4, 10), d.rng.sample(_CONTESTED, len(_CONTESTED)), strict=True))
     for number, (acts, award) in enumerate(_WAYS):
         award = award or contested.get(number) or d.rng.choice((MERIT, OWN_TITLE))

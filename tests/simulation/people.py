@@ -7,9 +7,14 @@ WORKPLACES = ("", "Phòng Kế hoạch", "Phòng Tài vụ")
 INITIATIVES = ("so-hoa", "mot-cua", "lo-dot", "giong-lua")
 """Whoever declares one of these is its co-author."""
 
-MERIT, FIGHTER, LETTER = "provincial_certificate_of_merit", "provincial_emulation_fighter", "letter_of_praise"
-FLAG, ABOVE = "provincial_emulation_flag", "prime_minister_certificate_of_merit"
-OWN_AWARD, OWN_TITLE, OWN_BLOC_AWARD = "own_cong_dan_uu_tu", "own_guong_sang", "own_don_vi_tieu_bieu"
+MERIT = "provincial_certificate_of_merit"
+FIGHTER = "provincial_emulation_fighter"
+LETTER = "letter_of_praise"
+FLAG = "provincial_emulation_flag"
+ABOVE = "prime_minister_certificate_of_merit"
+OWN_AWARD = "own_cong_dan_uu_tu"
+OWN_TITLE = "own_guong_sang"
+OWN_BLOC_AWARD = "own_don_vi_tieu_bieu"
 
 _TITLE = {
     "category": "emulation_title",

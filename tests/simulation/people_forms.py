@@ -126,7 +126,9 @@ class _Stranger:
     """Somebody who need not have a record."""
 
     def __init__(self, form: "Form", unit_id: str) -> None:
-        self.name, self.birth, self.workplace = form.pick(NAMES), form.pick(BIRTHS), form.pick(WORKPLACES)
+        self.name = form.pick(NAMES)
+        self.birth = form.pick(BIRTHS)
+        self.workplace = form.pick(WORKPLACES)
         self.unit_id = unit_id
 
 
@@ -148,7 +150,8 @@ def _write_any_row(form: "Form", case: Any) -> str:
         return write_row(form, record, form.now.year - 1, rating=_pick_rating(form, record))
     award = form.pick(list_awards(form))
     if case and case.award_id in list_awards(form) and form.chance(0.6):
-        award, year = case.award_id, case.year
+        award = case.award_id
+        year = case.year
     if award == LETTER and form.chance(0.5):
         return write_row(form, record, year, award, number=f"{year}1/QĐ-CĐ", body="Công đoàn ngành")
     if form.chance(0.5):

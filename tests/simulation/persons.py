@@ -33,7 +33,8 @@ class Fact:
     @classmethod
     def from_content(cls, kind: str, year: int, content: dict[str, Any]) -> "Fact":
         day = content.get("decided_on")
-        what, number = content.get("award_id") or content.get("level", ""), content.get("decision_number", "")
+        what = content.get("award_id") or content.get("level", "")
+        number = content.get("decision_number", "")
         return cls(kind, year, what, number, date.fromisoformat(day) if day else None)
 
     @classmethod
@@ -62,7 +63,8 @@ class Persons:
     """A person is a set of linked records. A unit is a person with one record."""
 
     def __init__(self, view: View, offices: Offices) -> None:
-        self._view, self._offices = view, offices
+        self._view = view
+        self._offices = offices
         self.earlier_ids: dict[str, str] = {}
         self._facts: dict[str, Fact] = {}
         """By the id of a declared fact, or by import and row."""
@@ -131,7 +133,8 @@ class Persons:
         for row in self._list_new_rows(self._view.read_facts()):
             if row.standing == "declared":
                 fact = self._facts[row.id] = Fact.from_row(row)
-                fact.record_ids, fact.is_confirmed = {row.subject_id}, False
+                fact.record_ids = {row.subject_id}
+                fact.is_confirmed = False
 
     def _enter_strike(self, fact_id: str) -> None:
         row = next(one for one in self._view.read_facts() if one.id == fact_id)
@@ -149,7 +152,8 @@ class Persons:
             persons = {id_ for one in namesake_ids for id_ in self.find_person(one)}
             copies = [one for one in stored if one.subject_id in persons and fact.may_be(Fact.from_row(one))]
             holders = {one.subject_id for one in copies if one in added and fact.must_be(Fact.from_row(one))}
-            fact.record_ids, fact.import_id = holders or persons, import_id
+            fact.record_ids = holders or persons
+            fact.import_id = import_id
             if not holders:
                 fact.is_of_other_body = False  # the copy that stands for it may not say so
                 if copies and not any(Fact.from_row(one).number for one in copies):

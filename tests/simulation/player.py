@@ -103,7 +103,8 @@ class Player:
     def __init__(self, seed: int, view: View, report: Report, first_number: int, *, is_about_people: bool) -> None:
         self._rng = Random(seed)
         self._view = view
-        self._taken, self._met = report.taken, report.met
+        self._taken = report.taken
+        self._met = report.met
         self._is_about_people = is_about_people
         self._favourites = dict(PEOPLE_WEIGHTS) if is_about_people else {}
         self._has_waited_years = False
@@ -114,7 +115,8 @@ class Player:
         self._left_open: list[Step] = []
         self._recent: list[str] = []
         self._forms = count(first_number)
-        self._number, self._now = 0, START
+        self._number = 0
+        self._now = START
         # Each seed has favourites of its own, which reaches further than one mix for all.
         self._bias = {
             name: self._rng.choice((0.4, 1, 1, 2)) for name in sorted({*MOVES, *(move.noun for move in MOVES.values())})
@@ -127,7 +129,8 @@ class Player:
 
     def seek(self, target_rows: Sequence[Row], number: int, now: datetime) -> Step | None:
         """Try the least tried of the target rows that are still missing; None if none can be."""
-        self._number, self._now = number, now
+        self._number = number
+        self._now = now
         missing = (row for row in target_rows if row not in self._taken)
         for row in sorted(missing, key=self._sought.__getitem__):
             for _ in range(30 if self._sought[row] < TRIES_A_ROW else 0):
@@ -140,7 +143,8 @@ class Player:
         return None
 
     def choose(self, number: int, now: datetime) -> Step:
-        self._number, self._now = number, now
+        self._number = number
+        self._now = now
         if number % 300 == 0:  # what was not possible earlier may be now
             self._tried.clear()
         self._recent = [*self._view.touched, *self._recent][:4]

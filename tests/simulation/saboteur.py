@@ -32,7 +32,8 @@ class Saboteur:
     """Plays a step for whoever chose it, and then steps of its own."""
 
     def __init__(self, run: Run, seed: int) -> None:
-        self._run, self._rng = run, Random(f"damage {seed}")
+        self._run = run
+        self._rng = Random(f"damage {seed}")
         self._mishap_rng = Random(f"mishaps {seed}")
         self.is_scripted = True
         """An opening needs each act to be accepted, so damage is then repaired at once."""
@@ -40,7 +41,8 @@ class Saboteur:
         self._plan()
 
     def _plan(self) -> None:
-        rng, now = self._rng, self._run.next_number
+        rng = self._rng
+        now = self._run.next_number
         self._harm = rng.choices(list(HARMS), list(HARMS.values()))[0]
         self._due_at = now + rng.randint(*STEPS_BETWEEN)
         self._at_rest_from = self._due_at + rng.choice((0, STEPS_TO_FIND_SIGNALS))
@@ -68,7 +70,8 @@ class Saboteur:
         return answer
 
     def _add_mishaps(self, step: Step) -> Step:
-        rng, sends_signals = self._mishap_rng, self._sends_signals(step)
+        rng = self._mishap_rng
+        sends_signals = self._sends_signals(step)
         if rng.random() < STALLING_SHARE * (3 if sends_signals else 1):
             step = replace(step, stalls_at_write=rng.choice((1, 2, 2, 3)) if sends_signals else 1)
         if rng.random() < RESENT_SHARE * (4 if self._run.is_damaged else 1):
@@ -88,7 +91,8 @@ class Saboteur:
         return self._rng.choices(cases, weights)[0].chain if cases else ""
 
     def _choose_damage(self, chain: str, signals_sent: int = 0) -> Damage:
-        harm, is_repaired = self._harm, self.is_scripted or self._rng.random() < 0.5
+        harm = self._harm
+        is_repaired = self.is_scripted or self._rng.random() < 0.5
         self._repair_at = self._run.next_number + self._rng.randint(*STEPS_BEFORE_REPAIR)
         self._plan()
         return Damage(harm, chain if harm is Harm.TERMINATE else "", signals_sent, is_repaired)

@@ -25,8 +25,10 @@ class Server:
     """Always listens on the same port, so that a client outlives a restart."""
 
     def __init__(self, started: Processes, port: int) -> None:
-        self._processes, self._port = started, port
-        self._data, self._backup = started.folder / "temporal.db", started.folder / "temporal-backup.db"
+        self._processes = started
+        self._port = port
+        self._data = started.folder / "temporal.db"
+        self._backup = started.folder / "temporal-backup.db"
 
     async def start(self) -> Client:
         """Start the server, and return a client once it answers."""

@@ -15,7 +15,8 @@ T = TypeVar("T")
 
 async def minimise(items: Sequence[T], fails: Callable[[list[T]], Awaitable[bool]], seconds: float) -> list[T]:
     """Leave out ever smaller runs of items while the rest fails, until the time is over."""
-    items, give_up_at = list(items), time.monotonic() + seconds
+    items = list(items)
+    give_up_at = time.monotonic() + seconds
     size = max(len(items) // 2, 1)
     while size:
         for end in range(len(items), 0, -size):

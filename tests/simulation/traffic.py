@@ -43,10 +43,12 @@ class Traffic(client.Interceptor, worker.Interceptor):
 
     def hold_signals(self, after: int, *, of_one_sender: bool) -> None:
         """Let so many signals pass. The senders of the others wait for ever, so they must be destroyed."""
-        self._signals_left, self._holds_one_sender = after, of_one_sender
+        self._signals_left = after
+        self._holds_one_sender = of_one_sender
 
     def stop_holding(self) -> None:
-        self._signals_left, self.held_senders = math.inf, []
+        self._signals_left = math.inf
+        self.held_senders = []
 
     async def _wait_if_held(self) -> None:
         sender = workflow.info().workflow_id
@@ -79,7 +81,8 @@ class Traffic(client.Interceptor, worker.Interceptor):
 
     async def follow(self, receiver: str, sending: Awaitable):
         """Note a workflow's message to another. The answer gives its sender work too."""
-        token, sender = object(), workflow.info().workflow_id
+        token = object()
+        sender = workflow.info().workflow_id
         self._under_way[token] = workflow.info()
         try:
             answer = await sending

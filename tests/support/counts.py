@@ -12,7 +12,8 @@ from suyton.domain.rules.terms import Citation, Ratio
 from tests.factories.blanks import FLAG
 
 OPENED = datetime(2023, 11, 2, 1, 0, tzinfo=UTC)
-HEALTH, CULTURE = "2023.vhxh.so-y-te.flag", "2023.vhxh.so-vhttdl.flag"
+HEALTH = "2023.vhxh.so-y-te.flag"
+CULTURE = "2023.vhxh.so-vhttdl.flag"
 RULE = BallotRule(Ratio(4, 5), Ratio(2, 3), True, 1, Citation("Điều 30 khoản 7", False))
 
 

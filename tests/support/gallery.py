@@ -25,7 +25,8 @@ from tests.support.servers.processes import STOP_SECONDS, Processes, build_suyto
 
 FOLDER = Path(__file__).parents[2] / "docs" / "pictures"
 LANGUAGES = {"en": "en-GB", "vi": "vi-VN"}
-SCREEN, PHONE = (1280, 800), (390, 800)
+SCREEN = (1280, 800)
+PHONE = (390, 800)
 STORY_SECONDS = 600
 
 QUESTIONS = {
@@ -86,7 +87,8 @@ def keep(file: Path, picture: bytes) -> None:
 def demonstration() -> Iterator[str]:
     """Run a service that has played the story, and yield its URL."""
     with tempfile.TemporaryDirectory() as folder:
-        home, port = Path(folder) / "var", find_free_port()
+        home = Path(folder) / "var"
+        port = find_free_port()
         processes = Processes(Path(folder))
         processes.start("serve", build_suyton_command("serve", "--port", str(port), "--var", str(home)))
         try:

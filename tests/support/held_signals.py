@@ -6,7 +6,8 @@ from temporalio import workflow
 
 from workflows.base.signal_queue import SignalQueue
 
-NAMES, BATCH = 5, 2
+NAMES = 5
+BATCH = 2
 
 
 @dataclass

@@ -87,7 +87,8 @@ def rehash_audit_log(database: Database) -> None:
             row.place = number
         heads = {row.chain: row for row in session.scalars(select(ChainRow))}
         for head in heads.values():
-            head.length, head.hash = 0, GENESIS_HASH
+            head.length = 0
+            head.hash = GENESIS_HASH
         for one in session.scalars(select(EntryRow).order_by(EntryRow.chain, EntryRow.sequence)):
             head = heads[one.chain]
             one.previous_hash, one.sequence = head.hash, head.length + 1

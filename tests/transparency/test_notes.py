@@ -32,7 +32,8 @@ NOW = datetime(2026, 3, 4, 5, 6, 7, tzinfo=UTC)
 
 
 def test_published_notes_are_read_and_signed_to_the_letter():
-    go_note, c2sp_note = Note.parse_unverified(GO_NOTE), Note.parse_unverified(C2SP_NOTE)
+    go_note = Note.parse_unverified(GO_NOTE)
+    c2sp_note = Note.parse_unverified(C2SP_NOTE)
     peter = SigningKey.parse_private_key(PETER_PRIVATE_KEY)
     assert str(go_note) == GO_NOTE
     assert (str(peter.public_key), peter.serialize_private_key()) == (PETER_PUBLIC_KEY, PETER_PRIVATE_KEY)
@@ -53,7 +54,8 @@ def test_a_note_with_a_false_signature_of_a_known_key_is_refused():
 
 def test_a_witness_signs_the_time_too():
     key = SigningKey.generate_key("noivu.example.vn", WITNESS)
-    verifier, signature = Verifier.parse_public_key(str(key.public_key)), key.sign_note("x\n", NOW)
+    verifier = Verifier.parse_public_key(str(key.public_key))
+    signature = key.sign_note("x\n", NOW)
     assert Note.parse_unverified(str(Note("x\n", (signature,)))).verify_and_get_signing_time(verifier) == NOW
 
     # The signature's first eight bytes are the time in seconds.
@@ -65,7 +67,9 @@ def test_a_witness_signs_the_time_too():
 
 def test_a_witness_may_have_a_key_that_quantum_computers_do_not_break():
     """C2SP, tlog-cosignature: ML-DSA-44 signs a structure in place of the text."""
-    key, name, root = MLDSA44PrivateKey.generate(), b"w.example/1", bytes(range(32))
+    key = MLDSA44PrivateKey.generate()
+    name = b"w.example/1"
+    root = bytes(range(32))
     text = f"example.vn/log\n7\n{encode_base64(root)}\n"
     time = int(NOW.timestamp()).to_bytes(8)
     message = b"subtree/v1\n\x00\x0bw.example/1" + time + b"\x0eexample.vn/log"

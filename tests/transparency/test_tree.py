@@ -63,7 +63,8 @@ def test_an_empty_tree_is_the_hash_of_nothing():
 
 def test_every_proof_of_small_trees_is_the_other_implementations():
     for size in range(1, 34):
-        tree, leaves = build_tree(MANY, size), MANY[:size]
+        tree = build_tree(MANY, size)
+        leaves = MANY[:size]
         assert tree.compute_root_hash() == merkle.merkle_root(leaves)
         for index in range(size):
             assert tree.build_inclusion_proof(index) == merkle.inclusion_proof(index, leaves)
@@ -78,12 +79,14 @@ def test_every_proof_of_small_trees_is_the_other_implementations():
 
 @pytest.mark.parametrize("size", [255, 256, 257, 511, 512, 65_535, 65_536, 65_537, 70_000])
 def test_tiles_of_several_levels_hold_the_same_tree(size):
-    tree, leaves = build_tree(MANY, size), MANY[:size]
+    tree = build_tree(MANY, size)
+    leaves = MANY[:size]
     assert tree.compute_root_hash() == merkle.merkle_root(leaves)
     for index in {0, 255, size // 2, size - 1} - {size}:
         merkle.verify_inclusion(index, size, MANY[index], tree.build_inclusion_proof(index), tree.compute_root_hash())
     for old, new in pairwise(sorted({1, 128, 255, size // 3, size - 1, size})):
-        later, earlier = build_tree(MANY, new), build_tree(MANY, old).compute_root_hash()
+        later = build_tree(MANY, new)
+        earlier = build_tree(MANY, old).compute_root_hash()
         merkle.verify_consistency(old, earlier, new, later.compute_root_hash(), later.build_consistency_proof(old))
 
 
@@ -91,8 +94,10 @@ def test_tiles_of_several_levels_hold_the_same_tree(size):
 def test_a_proof_with_anything_changed_is_refused(data):
     size = data.draw(some.integers(2, 600))
     old = data.draw(some.integers(1, size - 1))
-    tree, earlier = build_tree(MANY, size), build_tree(MANY, old).compute_root_hash()
-    path, way = tree.build_inclusion_proof(old), tree.build_consistency_proof(old)
+    tree = build_tree(MANY, size)
+    earlier = build_tree(MANY, old).compute_root_hash()
+    path = tree.build_inclusion_proof(old)
+    way = tree.build_consistency_proof(old)
     for changed in _changed(path, data.draw(some.integers(0, 30))):
         with pytest.raises(ProofFault):
             check_inclusion_proof(MANY[old], old, size, changed, tree.compute_root_hash())
@@ -166,7 +171,8 @@ BETWEEN = [
 
 
 def test_a_log_of_a_billion_leaves_is_checked_as_it_is_served():
-    (old, before), (size, root) = EARLIER, ARGON
+    old, before = EARLIER
+    size, root = ARGON
     path = [decode_base64_or_empty(one) for one in BETWEEN]
     check_consistency_proof(old, decode_base64_or_empty(before), size, decode_base64_or_empty(root), path)
     with pytest.raises(ProofFault):

@@ -53,7 +53,8 @@ def test_no_key_stands_in_two_files(language):
 
 
 def test_both_languages_take_the_same_facts_in_the_same_form():
-    vietnamese, english = WORDING.sentences["vi"], WORDING.sentences["en"]
+    vietnamese = WORDING.sentences["vi"]
+    english = WORDING.sentences["en"]
     differing = {key for key in vietnamese if placeholders(vietnamese[key]) != placeholders(english[key])}
     assert differing == set()
 

@@ -15,7 +15,8 @@ from workflows.base.ids import build_update_id
 async def withdraw(office: Office, nomination: str, key: str = "withdraw") -> str:
     """Withdraw as the API does it, or say by which refusal it could not be."""
     unit = office.get_nomination(nomination).unit_id
-    chain, done_as = f"nomination:{nomination}", build_update_id(unit, key)
+    chain = f"nomination:{nomination}"
+    done_as = build_update_id(unit, key)
     refused = ""
     while office.database.case_queries.find_act_receipt(chain, done_as) is None:
         if refused:

@@ -14,7 +14,8 @@ async def test_an_annulment_is_not_undone_once_the_round_has_reported_without_th
     await office.send_update(office.round_chain, await build_bloc_count(office, {case: len(office.units)}))
     await office.send_update(office.round_chain, build_bloc_confirmation(office))
     await office.wait_for_stage(case, "acclaimed")
-    annulment, undo = AnnulPaperVote(office.standing, "Nhập nhầm"), TakeBack(office.standing)
+    annulment = AnnulPaperVote(office.standing, "Nhập nhầm")
+    undo = TakeBack(office.standing)
     await office.act_on_nomination(case, annulment)
     assert (await office.act_on_nomination(case, undo)).stage == "acclaimed"
     await office.act_on_nomination(case, annulment)

@@ -13,7 +13,8 @@ pytestmark = pytest.mark.slow
 
 async def test_opinions_cannot_change_while_they_are_counted(office):
     sitting, nomination = await office.create_sitting_with_nominations()
-    chain, absent = f"sitting:{sitting}", office.members[14]
+    chain = f"sitting:{sitting}"
+    absent = office.members[14]
     await office.record_presence(sitting, office.members[:14])
     key_file(office, office.get_sitting(sitting).ballot_id).unlink()  # keeps the count waiting
     await office.cast_votes(office.members[:14], [nomination])

@@ -20,7 +20,8 @@ async def test_a_letter_cannot_be_corrected_to_a_day_after_its_answer(office, is
     draft = await office.put_in_draft(nomination)
     await office.issue_on_paper(draft, 7)
     await office.wait_for_stage(nomination, "forwarded")
-    letter, repository = office.get_decision(draft), office.database.cases
+    letter = office.get_decision(draft)
+    repository = office.database.cases
     in_two_days = await office.time_from_now(days=2)
 
     def correct(days):

@@ -43,7 +43,8 @@ FILES: dict[str, type[DomainError]] = {
 def build_spoilt_file(office: Office, before: DocumentReference, how: str, field: str) -> DocumentReference:
     """A file that is not ``before`` with the signature that is asked for."""
     other, own = (SEAL, "pho-chu-tich") if field == SIGNATURE else (SIGNATURE, SEALED_BY)
-    paper, by = office.read_file(before), build_certificate_for(own).fingerprint
+    paper = office.read_file(before)
+    by = build_certificate_for(own).fingerprint
     files = {
         "unsigned": paper,
         "altered": add_signature(paper.replace(b"\n", b" \n", 1), field, by),
@@ -140,7 +141,8 @@ async def test_a_signature_without_office_or_assignment_spends_no_number(office)
     await office.prepare_pdf(draft)
     signed = office.add_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
     before = office.get_decision(draft)
-    chairman, clerk = replace(office, signer=CHAIRMAN), replace(office, signer=office.clerk)
+    chairman = replace(office, signer=CHAIRMAN)
+    clerk = replace(office, signer=office.clerk)
     await assert_signature_refused(chairman, draft, NotTheSigner, signed)
     await assert_signature_refused(clerk, draft, NotAuthorised, signed)
     with pytest.raises(NotTheSigner):  # the office may prepare the file; another signer may not

@@ -13,7 +13,8 @@ from tests.paths.score import adopt_table, cross_check_sheet, submit_all_self_sh
 
 pytestmark = pytest.mark.slow
 
-CRITERIA, UNITS = 60, 12
+CRITERIA = 60
+UNITS = 12
 STATE_AT_MOST_BYTES = 60_000
 MAXIMA = [Decimal("1.6")] * (CRITERIA - 1) + [Decimal("5.6")]
 LARGE = ScoreTable(

@@ -185,7 +185,8 @@ async def put_in(polling: Polling, voter: str, papers: dict[str, Choices]) -> No
 
 
 async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_voter(polling):
-    office, database = polling.office, polling.database
+    office = polling.office
+    database = polling.database
     papers = build_distinct_papers(office)
     assert len({tuple(choices.values()) for choices in papers.values()}) == len(office.units)
     size = paper.compute_padded_size(database.case_queries.get_ballot_view(polling.ballot_id).ballot)
@@ -261,7 +262,8 @@ def test_the_search_finds_what_would_reveal_a_paper(planted):
 
 def test_over_many_ballots_a_voters_paper_comes_out_at_every_position(sqlite_database):
     """The papers' order follows neither the casting order, nor the roll, nor the hashes."""
-    box, patterns = sqlite_database.ballot_box, list(product(Choice, repeat=2))
+    box = sqlite_database.ballot_box
+    patterns = list(product(Choice, repeat=2))
     met: set[tuple[int, int]] = set()
     position_pairs: set[tuple[int, int]] = set()
     for number in range(BALLOTS):

@@ -25,7 +25,8 @@ async def test_a_case_and_the_body_that_has_it_report_who_is_awaited(dev_server,
     async with run_office(dev_server, database) as office:
         await office.open_round()
         flag = await office.propose("ban-dan-toc", FLAG)
-        case, bloc_year = f"nomination:{flag}", f"round:{office.round_id}"
+        case = f"nomination:{flag}"
+        bloc_year = f"round:{office.round_id}"
         await office.score_units()
         stage, whom, acts = await query_awaited(office, bloc_year)
         assert (stage, acts) == ("adopted", {"open_ballot"})

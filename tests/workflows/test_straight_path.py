@@ -24,7 +24,8 @@ async def test_a_flag_and_a_certificate_go_from_proposal_to_signature(dev_server
         await office.send_to_appraisal(*names)
         await office.pass_appraisal(*names)
         sitting = await office.convene(names)
-        present, absent = office.members[:12], office.members[12:]
+        present = office.members[:12]
+        absent = office.members[12:]
         await office.record_presence(sitting, present)
         await office.cast_votes(present[:11], names)
         await office.cast_votes(present[11:], [])

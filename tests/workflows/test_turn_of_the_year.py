@@ -32,7 +32,8 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
         await office.wait_for_stage(nomination, "awarded")
 
         queries = sqlite_database.case_queries
-        decision, case = queries.get_decision(decision_id), queries.get_nomination(nomination)
+        decision = queries.get_decision(decision_id)
+        case = queries.get_nomination(nomination)
         assert (get_signing_date(decision), get_decision_date(decision)) == (new_years_eve, new_year)
         assert decision.number == "01/QĐ-UBND"
         assert queries.peek_next_decision_number(decision, new_year.year) == "02/QĐ-UBND"

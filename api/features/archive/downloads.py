@@ -91,11 +91,10 @@ def _pack_case_zip(
     extra_chains: Collection[str] = (),
     minutes: NamedFiles = (),
 ) -> BinaryIO:
-    log, chain = container.database.transparency_log, case.chain
-    key, proofs = (
-        log.public_key,
-        log.build_inclusion_proofs([chain, *(f"ballot:{one}" for one in ballots), *extra_chains]),
-    )
+    log = container.database.transparency_log
+    chain = case.chain
+    key = log.public_key
+    proofs = log.build_inclusion_proofs([chain, *(f"ballot:{one}" for one in ballots), *extra_chains])
     if key is None or not proofs:
         raise LogUnsigned()
     entries = log.list_entries_with_positions([chain, *extra_chains], visibility=reader.visibility.unredacted)
@@ -127,14 +126,13 @@ def _pack_case_zip(
 
 
 def _list_cover_lines(container: Container, reader: Reader, case: Nomination | Decision) -> Iterator[tuple[str, str]]:
-    wording, label = container.wording, container.paper_sources.get_vietnamese_label
+    wording = container.wording
+    label = container.paper_sources.get_vietnamese_label
     if isinstance(case, Decision):
         yield wording.format_message("vi", "summary.award"), label("award", case.award_id)
         yield wording.format_message("vi", "summary.stage"), label("stage.decision", case.stage)
-        names, others = (
-            "; ".join(one.honoured_name for one in case.standing[:NAMES_ON_COVER]),
-            case.names - NAMES_ON_COVER,
-        )
+        names = "; ".join(one.honoured_name for one in case.standing[:NAMES_ON_COVER])
+        others = case.names - NAMES_ON_COVER
         listed = wording.format_message("vi", "summary.and_others", names=names, count=others) if others > 0 else names
         yield wording.format_message("vi", "summary.recipients"), listed
         yield from list_grant_lines(wording, "vi", summarise_decision(container.case_queries, case))
@@ -157,12 +155,14 @@ def _list_minutes(container: Container, case: Nomination) -> Iterator[tuple[str,
     for vote in load_case_summaries(container.case_queries, container.rulebooks, EVERYTHING, [case])[case.id].votes:
         voters: BlocRound | Sitting
         if vote.body is Station.BLOC:
-            voters, kind = container.case_queries.get_round(case.round_id), DocumentKind.BLOC_MINUTES
+            voters = container.case_queries.get_round(case.round_id)
+            kind = DocumentKind.BLOC_MINUTES
             if RoundPaper.BLOC_MINUTES in list_round_paper_kinds(voters):
                 pdf = render_round_pdf(sources, voters.id, RoundPaper.BLOC_MINUTES, EVERYTHING)
                 yield f"{FILE_NAMES[kind]}.pdf", BytesIO(pdf.content)
         else:
-            voters, kind = container.case_queries.get_sitting(case.sitting_id), DocumentKind.COUNCIL_MINUTES
+            voters = container.case_queries.get_sitting(case.sitting_id)
+            kind = DocumentKind.COUNCIL_MINUTES
             if SittingPaper.COUNCIL_MINUTES in list_sitting_paper_kinds(voters):
                 pdf = render_sitting_pdf(sources, voters.id, SittingPaper.COUNCIL_MINUTES, EVERYTHING)
                 yield f"{FILE_NAMES[kind]}.pdf", BytesIO(pdf.content)
@@ -180,7 +180,8 @@ _EXTENSION_BY_MEDIA_TYPE = {media_type: ending for ending, media_type in MEDIA_T
 
 def list_named_papers(container: Container, entries: Iterable[Entry]) -> list[tuple[str, Entry, DocumentReference]]:
     """List each attached document once, with its file name and the first audit entry that refers to it."""
-    label, found = container.paper_sources.get_vietnamese_label, dict[str, tuple[str, Entry, DocumentReference]]()
+    label = container.paper_sources.get_vietnamese_label
+    found = dict[str, tuple[str, Entry, DocumentReference]]()
     for entry in entries:
         for paper in (one for one in entry.attachments if one.sha256 not in found):
             found[paper.sha256] = _build_file_name(label("paper", paper.kind).partition(" (")[0], paper), entry, paper

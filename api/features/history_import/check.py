@@ -74,7 +74,8 @@ def check_history_spreadsheet(
     check: HistoryCheck, worksheets: bytes, imports: SqlHistoryImports, begin_step: Callable[[CheckStep], object]
 ) -> CheckedHistory:
     """Check the ``worksheets`` that the sandboxed process has read. An unusable file is an error of the preview."""
-    setting, history = check.setting, HistoryFormat(check.setting, check.mapping)
+    setting = check.setting
+    history = HistoryFormat(check.setting, check.mapping)
     filled = ParsedSpreadsheet(history.build(), check.mapping)
     begin_step(CheckStep.READING)
     try:
@@ -148,7 +149,8 @@ def _plan_import(
     imports: SqlHistoryImports,
 ) -> tuple[SpreadsheetFindings, list[bytes]]:
     """Plan the import and return its findings and encoded batches; ``rows`` is keyed by index in ``filled.rows``."""
-    setting, positions = check.setting, list(rows)
+    setting = check.setting
+    positions = list(rows)
     warnings = [setting.say("list.years_stay_open")] if filled.rows and not check.complete_years else []
     warnings += islice(warn_of_rival_titles(setting, filled), NAMES_SHOWN)
     if faults or not rows:
@@ -175,7 +177,9 @@ def _plan_import(
 
 
 def _summarize_plan(check: HistoryCheck, plan: HistoryPlan) -> Iterator[tuple[str, str]]:
-    ctx, changes, years = check.setting, plan.changes, check.complete_years
+    ctx = check.setting
+    changes = plan.changes
+    years = check.complete_years
     awards = Counter(honour.award_id for change in changes for honour in change.honours)
     namesakes = [change.subject for change in changes if change.namesake_id]
     unplaced = Counter(one.subject.workplace for one in changes if one.subject.unit_id == ctx.province.id)

@@ -59,7 +59,8 @@ class HistoryFormat:
     """Builds the spreadsheet format for a province's earlier awards, and parses its province-specific cells."""
 
     def __init__(self, setting: HistoryImportContext, mapping: SpreadsheetMapping) -> None:
-        self._setting, self._mapping = setting, mapping
+        self._setting = setting
+        self._mapping = mapping
         self.units = UnitFinder(setting)
         names = (
             (rule, (rule.name_vi, rule.name_en)[:: 1 if setting.language == "vi" else -1]) for rule in setting.awards
@@ -121,7 +122,9 @@ class HistoryFormat:
     # --- columns ---
 
     def _map_labels_to_codes(self, vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
-        wording, languages, codes = self._setting.wording, self._setting.languages, list(codes)
+        wording = self._setting.wording
+        languages = self._setting.languages
+        codes = list(codes)
         return {
             wording.get_label(language, vocabulary, code): code for language in languages for code in map(str, codes)
         }
@@ -374,7 +377,8 @@ class HistoryFormat:
 
     def _refine_recipient(self, texts: dict[str, str], find_code: FindCode) -> str:
         """Determine and return the recipient's kind; move a person's honorific, post and alias out of the name cell."""
-        cell, stated = texts[NAME], find_code("subject_kind", texts["subject_kind"])
+        cell = texts[NAME]
+        stated = find_code("subject_kind", texts["subject_kind"])
         person, alias = self._split_name(cell)
         if stated or not texts["subject_kind"]:
             is_unit = not stated and self.units.find_unit(cell)
@@ -401,7 +405,8 @@ class HistoryFormat:
 
     def _refine_workplace(self, texts: dict[str, str], kind: str) -> Iterator[str]:
         """Fill in the workplace and unit in ``texts``; yield "unit" if the unit came from a title or group row."""
-        units, section = self.units, texts.pop(SECTION, "")
+        units = self.units
+        section = texts.pop(SECTION, "")
         workplace = texts["workplace"].replace("\n", ", ")
         if workplace and office_phrases.is_job_title(workplace) and not office_phrases.is_unit_name(workplace):
             post, workplace = units.split_post(workplace)
@@ -411,10 +416,12 @@ class HistoryFormat:
         if kind not in NON_UNIT_SUBJECT_KINDS:
             name, unit = units.split_workplace(texts[NAME].replace("\n", ", "))
             if unit and not name:
-                texts["unit"], texts["workplace"] = unit, ""
+                texts["unit"] = unit
+                texts["workplace"] = ""
                 return
             if unit and not workplace:  # “Phòng Kế hoạch, Sở Y tế”
-                texts[NAME], workplace = name, unit
+                texts[NAME] = name
+                workplace = unit
         place, unit = units.split_workplace(workplace)
         if unit and section and not texts["unit"] and units.may_be_division(workplace, section):
             place = workplace
@@ -447,7 +454,8 @@ class HistoryFormat:
         return name if isinstance(own, Read) and own == self._awards.read(joined) else joined
 
     def _refine_award(self, texts: dict[str, str], kind: str, find_code: FindCode) -> None:
-        written, awarding_body = texts["award"], texts.pop(labels.AWARDING_BODY, "")
+        written = texts["award"]
+        awarding_body = texts.pop(labels.AWARDING_BODY, "")
         if not written:
             return
         texts["award"] = self._name_award(written, texts["decided_by"], texts["decision_number"], awarding_body)

@@ -19,7 +19,8 @@ from suyton.domain.text.reservations import says_revoked
 
 FACTS = AWARD, RATING, INITIATIVE = "award", "rating", "initiative"
 DECISION = NUMBER, DAY, BODY = "decision_number", "decided_on", "decided_by"
-NAME, YEAR = "name", "year"
+NAME = "name"
+YEAR = "year"
 DETAILS = (YEAR, *DECISION, "kind", "scope")
 AWARDING_BODY = "giver"
 """The body or level that a title or heading names. It decides whose award it is, and is not stored."""

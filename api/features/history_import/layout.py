@@ -35,7 +35,8 @@ class HistoryLayout:
     fields: Collection[str] = frozenset((*FACTS, *DETAILS))
 
     def __init__(self, table: Table, read_years: Callable[[str], Reading], answered: Collection[str]) -> None:
-        self._table, self._read_years = table, read_years
+        self._table = table
+        self._read_years = read_years
         columns = {column: name for column, name in table.columns.items() if name in self.fields}
         self._named = {c: read_headings(table.header.texts.get(c, ()), name == AWARD) for c, name in columns.items()}
         self._slots = [Slot(c, name, self._named[c]) for c, name in columns.items() if name in FACTS]

@@ -12,7 +12,8 @@ from suyton.domain.text.written_dates import convert_to_stored_birth
 
 SAME_PERSON = "same_person"
 """The field under which a mapping holds the answers."""
-SAME, DIFFERENT = "same", "different"
+SAME = "same"
+DIFFERENT = "different"
 _IDENTIFIERS = "birth", "staff_number"
 _DETAILS = "honorific", "other_detail", "post"
 _VARIANTS_SHOWN = 4
@@ -29,7 +30,8 @@ def ask_about_namesakes(ctx: Translator, entries: Sequence[SpreadsheetEntry], an
     for entry in entries:
         values = entry.values
         is_person = values["subject_kind"] in NON_UNIT_SUBJECT_KINDS
-        name, workplace = canonicalize_name(values["name"]), canonicalize_name(values["workplace"])
+        name = canonicalize_name(values["name"])
+        workplace = canonicalize_name(values["workplace"])
         groups[is_person, values["unit"], name, workplace].append(entry)
     for namesakes in groups.values():
         for group in _split_by_identifiers(namesakes):

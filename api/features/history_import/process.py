@@ -21,7 +21,8 @@ from suyton.domain.errors import CheckerBusy
 MAX_WAITING = 2
 """How many lists may wait for the one that is being checked. Each can take a gigabyte."""
 _LOW_PRIORITY = 10
-_turn, _places = threading.Lock(), threading.BoundedSemaphore(1 + MAX_WAITING)
+_turn = threading.Lock()
+_places = threading.BoundedSemaphore(1 + MAX_WAITING)
 
 
 def check_in_own_process(
@@ -33,7 +34,8 @@ def check_in_own_process(
     """
     if not _places.acquire(blocking=False):
         raise CheckerBusy()
-    command, root = [sys.executable, "-m", __name__], Path(__file__).parents[3]
+    command = [sys.executable, "-m", __name__]
+    root = Path(__file__).parents[3]
     try:
         with _turn, subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=root) as process:  # noqa: S603 (our own module)
             with cast(BinaryIO, process.stdin) as given:

@@ -120,7 +120,10 @@ class RowFacts:
         *,
         heeds_revocations: bool = True,
     ) -> None:
-        self._table, self._row, self._texts, self._read_years = table, row, texts, read_years
+        self._table = table
+        self._row = row
+        self._texts = texts
+        self._read_years = read_years
         self._left_out: list[str] = []
         self._heeds_revocations = heeds_revocations
         self._is_revoked = False
@@ -185,9 +188,11 @@ class RowFacts:
         decision = split_decision(piece)
         years, rest = split_off_years(decision.before)
         later_years, after = split_off_years(decision.after)
-        rest, body = trim(rest), decision.body
+        rest = trim(rest)
+        body = decision.body
         if not rest and find_award_name(after):  # the decision comes first
-            rest, body = re.sub(r"(?i)^(v/v|về việc):? ", "", trim(after)), ""
+            rest = re.sub(r"(?i)^(v/v|về việc):? ", "", trim(after))
+            body = ""
         is_revoked = says_revoked(piece) and self._heeds_revocations
         if is_revoked or (says_no_award_or_rating(rest) and not guess_rating(rest)):
             self._left_out.append(trim(piece))
@@ -250,7 +255,8 @@ class RowFacts:
         ]
         if not filled:
             return found
-        column, text = filled[0], self._texts[filled[0]]
+        column = filled[0]
+        text = self._texts[filled[0]]
         is_doubtful = column in self._row.carried or any(self._texts[other] != text for other in filled)
         parts = [part for _, part in described]
         if name != YEAR:  # a decision beside an award and a rating is the award's
@@ -325,12 +331,14 @@ class RowFacts:
             elif own and key == BODY:
                 part.texts[key] = _join_bodies(own, value)
             elif not own or key in {name, YEAR}:
-                part.texts[key], part.columns[key] = value, column
+                part.texts[key] = value
+                part.columns[key] = column
                 part.guessed |= {key} if is_doubtful else set()
 
     def _complete(self, slot: Slot, part: RowPart) -> RowPart:
         """Fill in a fact's missing award, year, decision and body from column headings, titles and group rows."""
-        texts, context = part.texts, {**self._row.inherited, **slot.named}
+        texts = part.texts
+        context = {**self._row.inherited, **slot.named}
         headings = (one for one in slot.doubts if one != texts.get(AWARD))  # an award's own name is asked about anyway
         decisions = (self._texts[c] for name, c in part.columns.items() if name in DECISION and c != slot.column)
         part.doubts = [*headings, *part.doubts, *filter(says_not_granted, decisions)]
@@ -361,7 +369,8 @@ class RowFacts:
 
     def _guess_year(self, part: RowPart, decision_label: str) -> None:
         """Take the year that the row's grounds or its decision's words state, or else the decision's date."""
-        headings, day = self._table.header.texts, part.texts.get(DAY, "")
+        headings = self._table.header.texts
+        day = part.texts.get(DAY, "")
         grounds = (
             text
             for c, text in self._texts.items()
@@ -388,7 +397,8 @@ class RowFacts:
         return next(filter(None, map(read_body_remark, remarks)), "")
 
     def _inherit_decision(self, part: RowPart, label: str) -> None:
-        decision, own = split_decision(label), part.texts
+        decision = split_decision(label)
+        own = part.texts
         if label and own.get(NUMBER, decision.number) == decision.number and own.get(DAY, decision.day) == decision.day:
             body = split_decision(re.sub(r"(?is)\)(?! ?(của|do) ).*", "", label)).body
             own |= {NUMBER: decision.number, DAY: decision.day, BODY: own.get(BODY) or body}

@@ -23,7 +23,8 @@ class HistoryRowReader:
 
     def __init__(self, setting: HistoryImportContext, units: UnitFinder) -> None:
         self.faults: list[CellError] = []
-        self._setting, self._units = setting, units
+        self._setting = setting
+        self._units = units
         self._names_discipline = cache(names_disciplinary_measure)
         # Only people are told from the rest: a list rarely says whether a collective is an enterprise.
         self._recipients: defaultdict[str, set[bool]] = defaultdict(set)
@@ -32,7 +33,8 @@ class HistoryRowReader:
 
     def read_row(self, entry: SpreadsheetEntry) -> HistoryRow | None:
         """Return the entry's row, or None if it has errors."""
-        values, day = entry.values, convert_to_day(entry.values["decided_on"])
+        values = entry.values
+        day = convert_to_day(entry.values["decided_on"])
         faults = [*self._find_cell_errors(entry, day), *entry.faults, *find_long_or_unprintable_cells(entry)]
         self.faults += faults
         if faults:
@@ -50,7 +52,8 @@ class HistoryRowReader:
     def _identify(self, entry: SpreadsheetEntry) -> tuple[SubjectIdentity, bool]:
         """Return the identity of an entry's recipient, and whether the recipient is the unit itself."""
         values = entry.values
-        kind, unit_id = SubjectKind(values["subject_kind"]), values["unit"] or self._setting.province.id
+        kind = SubjectKind(values["subject_kind"])
+        unit_id = values["unit"] or self._setting.province.id
         if kind not in NON_UNIT_SUBJECT_KINDS and self._units.find_unit(values["name"]) == unit_id:
             return SubjectIdentity(unit_id, kind, self._setting.unit_names[unit_id][0]), True
         workplace = values["workplace"] or (None if "workplace" in entry.lacking else "")
@@ -66,7 +69,8 @@ class HistoryRowReader:
         if day and has_year and is_day_before_period(day, int(values["year"]), entry.texts["year"]):
             given = {"given": values["decided_on"], "period": values["year"]}
             yield entry.build_cell_error("decided_on", "cell_fault.decided_too_early", **given)
-        award, is_person = values["award"], values["subject_kind"] == SubjectKind.INDIVIDUAL
+        award = values["award"]
+        is_person = values["subject_kind"] == SubjectKind.INDIVIDUAL
         if self._names_discipline(written := award or (entry.texts["award"] if entry.faults else "")):
             yield entry.build_cell_error("award", "cell_fault.discipline_as_award", given=written)
         elif values["subject_kind"] and award in self._recipients and is_person not in self._recipients[award]:
@@ -75,7 +79,9 @@ class HistoryRowReader:
 
     def _build_facts(self, entry: SpreadsheetEntry, unit_id: str, year: int, day: date | None) -> Iterator[ListedFact]:
         values = entry.values
-        number, body, award = values["decision_number"], values["decided_by"], values["award"]
+        number = values["decision_number"]
+        body = values["decided_by"]
+        award = values["award"]
         initiative_ids: tuple[str, ...] = ()
         if name := " ".join(values["initiative"].split()):
             initiative_ids = (build_initiative_id(name, unit_id),)

@@ -17,7 +17,9 @@ Check = Callable[[Callable[[CheckStep], object]], CheckedHistory]
 
 class _RunningCheck:
     def __init__(self, key: str, check: Check) -> None:
-        self.key, self.step, self.started_at = key, CheckStep.OPENING, time.monotonic()
+        self.key = key
+        self.step = CheckStep.OPENING
+        self.started_at = time.monotonic()
         self.result: Future[CheckedHistory] = Future()
         threading.Thread(target=self._run, args=[check], daemon=True).start()
 

@@ -75,7 +75,8 @@ class HistoryImportActs:
         import_id, act = _build_import_id_and_act(actor, key, input_hash)
 
         def record_import() -> Receipt:
-            province, file = self.get_importing_province(actor, act.at), source
+            province = self.get_importing_province(actor, act.at)
+            file = source
             if isinstance(file, str):
                 file = self.store.put(BytesIO(file.encode()), "text/plain", "danh-sach.txt", HISTORY_LIST)
             return self.database.history_imports.start_import(import_id, province, file, batches, self.store, act)

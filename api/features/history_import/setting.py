@@ -38,7 +38,8 @@ class HistoryImportContext(Localized):
 
 
 def load_history_import_context(ctx: ImportContext, province: Province) -> HistoryImportContext:
-    names, provinces = ctx.name_lookup, ctx.name_lookup.provinces_by_id
+    names = ctx.name_lookup
+    provinces = ctx.name_lookup.provinces_by_id
     own = [one for one in provinces if get_responsible_province(provinces, one).id == province.id]
     unit_ids = sorted(
         ctx.database.case_queries.list_unit_ids(own), key=lambda one: (not names.is_unit_active(one), one)
@@ -92,7 +93,8 @@ class UnitFinder:
         if self.find_unit(text):
             return "", text
         for separator in list(re.finditer(r", ?| [-–] | (trực )?thuộc | \(| (?=Sở )", text))[:10]:
-            place, unit = text[: separator.start()], text[separator.end() :].rstrip(")")
+            place = text[: separator.start()]
+            unit = text[separator.end() :].rstrip(")")
             if unit_id := self.find_unit(unit):
                 inner_place, inner = self.split_workplace(place)
                 return (
@@ -119,7 +121,8 @@ class UnitFinder:
     def _split_post(self, text: str) -> tuple[str, str]:
         """Split “Giáo viên Trường A, Sở B” into the post and the place of work. Either may be empty."""
         for word in list(re.finditer(r"\w+", text))[:30]:
-            before, rest = text[: word.start()], text[word.start() :]
+            before = text[: word.start()]
+            rest = text[word.start() :]
             if re.search(r"(?i)(^|, )(phó |quyền )?(chánh|trưởng|phó) $", before) and not self.find_unit(rest):
                 continue  # “Chánh Văn phòng” is one post
             if self._is_part_of_name(rest) and not re.search(r"(?:[,;(–-]|\b(?:tại|thuộc)) ?$", before):

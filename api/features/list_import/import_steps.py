@@ -132,8 +132,10 @@ class ImportNameMatcher:
         self._known = KnownNames(known)
         self._similar = SimilarUnitNames(known, province.name)
         self._names = {code: next(iter(names)) for code, names in known.items()}
-        self._taken, self._province_id = taken, province.id
-        self._answers, self._doubts = answers, doubts
+        self._taken = taken
+        self._province_id = province.id
+        self._answers = answers
+        self._doubts = doubts
 
     def find_code(self, name: str) -> str:
         """Return the existing or a new code for a name, and remember it for later rows."""

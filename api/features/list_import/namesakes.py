@@ -19,7 +19,8 @@ class RowMatcher:
         self, ctx: ImportContext, finder: NomineeFinder, rows: Collection[TypedNominee], answers: Mapping[str, str]
     ) -> None:
         self.questions: dict[str, AmbiguousName] = {}
-        self._finder, self._answers = finder, answers
+        self._finder = finder
+        self._answers = answers
         self._chosen: dict[str, Subject] = {}
         """The records that the user chose, by the description of the rows."""
         finder.load_records(rows)
@@ -113,7 +114,8 @@ def label_nominees(candidatures: Sequence[Candidature]) -> dict[str, str]:
             for id_, row in group.items()
         }
         for id_, row in group.items():
-            rivals, shown = [other for other_id, other in details.items() if other_id != id_], []
+            rivals = [other for other_id, other in details.items() if other_id != id_]
+            shown = []
             for position, detail in enumerate(details[id_]):
                 alike = [other for other in rivals if other[position] == detail]
                 if detail and len(alike) < len(rivals):

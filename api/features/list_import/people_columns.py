@@ -63,7 +63,8 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
     units = {
         unit: (ctx.name_lookup.get_unit_name(unit), ctx.name_lookup.get_unit_short_name(unit)) for unit in unit_ids
     }
-    known, similar = KnownNames(units), SimilarUnitNames(units, ctx.name_lookup.provinces_by_id[province_id].name)
+    known = KnownNames(units)
+    similar = SimilarUnitNames(units, ctx.name_lookup.provinces_by_id[province_id].name)
 
     def guess_unit(name: str) -> str:
         codes = similar.find_codes(name)
@@ -137,7 +138,8 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
             texts["unit"] = texts["unit"] or person.post
         role_text, workplace = _split_role_and_workplace(columns[2], texts["office"])
         workplace = texts["unit"] = workplace or texts["unit"]
-        role, words = find_code("office", role_text), normalize_heading_text(workplace)
+        role = find_code("office", role_text)
+        words = normalize_heading_text(workplace)
         is_elsewhere = (
             role_text
             and words

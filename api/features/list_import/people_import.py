@@ -88,7 +88,8 @@ class _PeoplePlanner:
         self._roles_by_login: dict[str, list[_ListedRole]] = {}
         self._logins_by_cell: dict[tuple[tuple[int, int], str], str] = {}
         self._changing_rows: set[tuple[int, int]] = set()
-        self._ctx, self._province_id = ctx, ctx.get_staff_user_province_id()
+        self._ctx = ctx
+        self._province_id = ctx.get_staff_user_province_id()
         people = ctx.database.people
         self._people = {person.login: person for person in people.list_province_staff(self._province_id)}
         self._stored = dict(self._people)
@@ -157,7 +158,8 @@ class _PeoplePlanner:
             yield row.build_cell_error("office", "cell_fault.no_units_yet")
             return
 
-        name, owner = row.values["name"], self._people.get(login)
+        name = row.values["name"]
+        owner = self._people.get(login)
         needed = ["name", "office", *(["unit"] if row.values["office"] in UNIT_ROLES else [])]
         yield from (row.build_cell_error(field, "fault.missing") for field in needed if not row.values[field])
         if not name:
@@ -189,7 +191,8 @@ class _PeoplePlanner:
         request: AdmitPerson | Appoint
         if person := self._people.get(login):
             request = Appoint(ctx.actor, office, ctx.today)
-            kind, act = "office", partial(ctx.acts.perform_act, person.id, request=request)
+            kind = "office"
+            act = partial(ctx.acts.perform_act, person.id, request=request)
         else:
             request = AdmitPerson(ctx.actor, login, name, office, ctx.today)
             person = request.build_new_account(self._province_id, ctx.now)

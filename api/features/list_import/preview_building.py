@@ -49,7 +49,8 @@ UNUSED_TEXTS_SHOWN = 10
 MAX_TEXT_SHOWN = 160
 MAX_OPTIONS_SHOWN = 20_000
 """Limits the options of all questions together. Open questions follow later, and a warning counts the guesses."""
-OPTIONS_PER_TEXT_ANSWER, OPTIONS_PER_REMARK = 20, 8
+OPTIONS_PER_TEXT_ANSWER = 20
+OPTIONS_PER_REMARK = 8
 MAX_TITLES_SHOWN = 300
 """Further titles are shown with their rows."""
 ROWS_PER_PAGE = 100
@@ -68,7 +69,8 @@ def build_spreadsheet_preview(
     questions = _Questions(ctx, filled, findings, rows.list_questions(sorted(shown, key=rows.rank)))
     tables = [_build_table_preview(table, rows, shown, questions) for table in filled.tables]
     has_capitals = any(word.isupper() for entry in filled.rows for word in entry.original_name.split()[-1:])
-    columns, title_columns = filled.spreadsheet_format.columns, _list_title_columns(filled)
+    columns = filled.spreadsheet_format.columns
+    title_columns = _list_title_columns(filled)
     warnings = [*_warn_of_unused_words(ctx, filled), *_warn_of_unread_text(ctx, tables), *findings.warnings]
     if questions.omitted_guess_count:
         warnings.append(ctx.say("list.guesses_without_room", count=questions.omitted_guess_count))
@@ -145,7 +147,8 @@ class _Rows:
     """The rows of the tables that are read, each with its entries, errors and state."""
 
     def __init__(self, ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings) -> None:
-        self._ctx, self._columns = ctx, {column.id: column for column in filled.spreadsheet_format.columns}
+        self._ctx = ctx
+        self._columns = {column.id: column for column in filled.spreadsheet_format.columns}
         self._open_names = {name.name for name in findings.similar_names if not name.answer}
         self._entries: defaultdict[Origin, list[tuple[SpreadsheetEntry, RowResult]]] = defaultdict(list)
         for position, entry in enumerate(filled.rows):
@@ -178,7 +181,8 @@ class _Rows:
         )
 
     def _find_state(self, origin: Origin) -> RowState:
-        (table, row), entries = self._rows[origin], self._entries.get(origin)
+        table, row = self._rows[origin]
+        entries = self._entries.get(origin)
         if not entries:
             is_heading = row.reason in HEADING_REASONS and not table.should_import_row(row)
             return RowState.HEADING if is_heading else RowState.SKIPPED
@@ -201,7 +205,8 @@ class _Rows:
         words = fold_for_search(row_filter.text).split()
 
         def is_wanted(origin: Origin) -> bool:
-            state, (_, row) = self.states[origin], self._rows[origin]
+            state = self.states[origin]
+            _, row = self._rows[origin]
             has_partly_skipped = row_filter.state is RowState.SKIPPED and (
                 row.left_out or self._get_unused_texts(origin)
             )
@@ -230,7 +235,8 @@ class _Rows:
                 yield from (*entry.questions, *result.questions)
 
     def describe(self, origin: Origin, questions: "_Questions") -> RowPreview:
-        (table, row), entries = self._rows[origin], self._entries.get(origin, [])
+        table, row = self._rows[origin]
+        entries = self._entries.get(origin, [])
         dropped = (
             one.text for entry in self._dropped.get(origin, ()) for one in entry.questions if one.answer == IGNORED
         )
@@ -295,13 +301,15 @@ class _Questions:
     def __init__(
         self, ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings, shown: Iterable[Question]
     ) -> None:
-        self._ctx, self._columns = ctx, {column.id: column for column in filled.spreadsheet_format.columns}
+        self._ctx = ctx
+        self._columns = {column.id: column for column in filled.spreadsheet_format.columns}
         self._options = {name: self._list_choices(column) for name, column in self._columns.items()}
         self.previews = [self._describe_similar_name(name) for name in findings.similar_names]
         self._positions = {(SAME_AS, one.text): position for position, one in enumerate(self.previews)}
         others = [*filled.questions, *(one for result in findings.results.values() for one in result.questions)]
         self.omitted_guess_count = 0
-        room, chosen = MAX_OPTIONS_SHOWN, []
+        room = MAX_OPTIONS_SHOWN
+        chosen = []
         for question in dict.fromkeys((*sorted(shown, key=lambda one: bool(one.guess)), *_rank_questions(others))):
             size = OPTIONS_PER_REMARK if question.field == REMARK else len(self._options.get(question.field, ()))
             room -= 0 if question.answer else size or OPTIONS_PER_TEXT_ANSWER
@@ -330,7 +338,8 @@ class _Questions:
 
     def _describe(self, question: Question) -> QuestionPreview:
         if answers := LAYOUT_QUESTIONS.get(question.field):
-            say, key = self._ctx.say, f"list_question.{question.field}"
+            say = self._ctx.say
+            key = f"list_question.{question.field}"
             choices = {one: say(f"{key}_{'skip' if one == IGNORED else one}", **question.facts) for one in answers}
             question = replace(question, options=choices, label=say(key))
         column = self._columns.get(question.field)

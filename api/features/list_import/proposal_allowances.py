@@ -59,7 +59,8 @@ class SpreadsheetAllowances:
     def summarize(self, ctx: ImportContext) -> Iterator[tuple[str, str]]:
         """Yield a line of the preview for each allowance."""
         for use in {use.pool: use for uses in self.uses.values() for use in uses}.values():
-            rule, listed = use.pool.allowance, len(self.uses.keys() & use.holder_ids)
+            rule = use.pool.allowance
+            listed = len(self.uses.keys() & use.holder_ids)
             facts = {"per": rule.per, "recipients": rule.recipients or "all", "source": rule.source}
             yield (
                 ctx.say("allowance.heading", award=rule.award_id, **facts),

@@ -336,7 +336,8 @@ class _ProposalRefiner:
         if is_same_name(texts["address"], self.unit_name):
             texts["address"] = ""
         if self.fix_capitals:
-            name, is_person = texts["subject_name"], kind in NON_UNIT_SUBJECT_KINDS
+            name = texts["subject_name"]
+            is_person = kind in NON_UNIT_SUBJECT_KINDS
             texts["subject_name"] = fix_all_caps(name, is_person=is_person)
         if texts.get("state_order") == "":
             if not (rule and requires_state_order(rule)):
@@ -373,10 +374,12 @@ class _ProposalRefiner:
         texts["honorific"] = texts["honorific"] or person.honorific
         post = person.post
         if post and not phrases.is_job_title(post):
-            texts["address"], post = texts["address"] or post.replace("\n", ", "), ""
+            texts["address"] = texts["address"] or post.replace("\n", ", ")
+            post = ""
         post = (post if texts["post"] in post else texts["post"]).replace("\n", ", ")
         if self.columns["occupation"].find_choice(post):
-            texts["occupation"], post = texts["occupation"] or post, ""
+            texts["occupation"] = texts["occupation"] or post
+            post = ""
         if not texts["occupation"]:
             # “Giám đốc” tells nothing without the workplace.
             placed = f"{post}, {texts['address'] or self.unit_name}"

@@ -18,7 +18,9 @@ class SpreadsheetGrounds:
     """Guesses each row's ground and asks the user about it. One answer covers all rows with that award and guess."""
 
     def __init__(self, ctx: ImportContext, answers: Mapping[str, str], dossier: Sequence[DocumentReference]) -> None:
-        self._ctx, self._answers, self._sent = ctx, answers, {paper.kind for paper in dossier}
+        self._ctx = ctx
+        self._answers = answers
+        self._sent = {paper.kind for paper in dossier}
         self._questions: dict[str, Question] = {}
         self.lacking_papers: dict[str, str] = {}
         """The papers that a chosen ground needs and the spreadsheet lacks, each with the ground's name."""
@@ -30,7 +32,9 @@ class SpreadsheetGrounds:
 
         Return "" if no ground fits, or if the chosen ground needs a paper that was not uploaded.
         """
-        rule, kind, subject_kind = rulebook.award(candidature.award_id), candidature.kind, candidature.subject_kind
+        rule = rulebook.award(candidature.award_id)
+        kind = candidature.kind
+        subject_kind = candidature.subject_kind
         fitting = {one.id: one for one in rule.grounds if kind in one.kinds and subject_kind in one.subjects}
         claim = Claim(rule.id, candidature.year, kind, on=self._ctx.today)
         if (guess := fitting.get(choose_ground_id(record, claim, rulebook))) is None:

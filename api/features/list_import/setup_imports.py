@@ -111,7 +111,8 @@ def prepare_unit_or_staff_import(
 
 
 def _describe_row_results(rows: Sequence[SpreadsheetEntry], outcome: ImportPlan) -> dict[int, RowResult]:
-    doubts, known = {doubt.name for doubt in outcome.doubts}, set(outcome.known)
+    doubts = {doubt.name for doubt in outcome.doubts}
+    known = set(outcome.known)
     return {
         position: RowResult(
             note=outcome.notes.get(row.origin, ""),

@@ -40,7 +40,8 @@ def list_unit_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
     now = find_year_to_plan(ctx.database.case_queries, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
     year = [one for one in ctx.database.units.list_bloc_years() if one.year == now]
     for unit_id in ctx.name_lookup.list_active_units(ctx.province_id):
-        unit, name = ctx.name_lookup.unit_histories.get_history(unit_id), ctx.name_lookup.get_unit_name(unit_id)
+        unit = ctx.name_lookup.unit_histories.get_history(unit_id)
+        name = ctx.name_lookup.get_unit_name(unit_id)
         row = {"name": name, "short_name": unit.short_name_on(ctx.today)}
         if kind := unit.kind or guess_unit_kind(name):
             row["kind"] = ctx.get_label("unit_kind", kind)
@@ -66,10 +67,8 @@ def plan_units_import(ctx: ImportContext, filled: ParsedSpreadsheet) -> ImportPl
     rows = filled.rows
     answers = filled.mapping.answers
     outcome = ImportPlan()
-    own, bloc_ids = (
-        _get_province_unit_histories(ctx),
-        ctx.database.case_queries.list_administered_blocs(ctx.province_id),
-    )
+    own = _get_province_unit_histories(ctx)
+    bloc_ids = ctx.database.case_queries.list_administered_blocs(ctx.province_id)
     province = ctx.name_lookup.provinces_by_id[ctx.province_id]
     named = {one: (*it.all_names, it.short_name_on(ctx.today)) for one, it in own.items()}
     units = ImportNameMatcher(
@@ -122,7 +121,8 @@ def _dry_run_unit_changes(
     ctx: ImportContext, listed: Sequence[tuple[str, SpreadsheetEntry]], outcome: ImportPlan
 ) -> UnitHistories:
     """Add the errors that the units' steps would meet, and return the units as they would be."""
-    act, stored = build_dry_run_act(ctx), ctx.name_lookup.unit_histories
+    act = build_dry_run_act(ctx)
+    stored = ctx.name_lookup.unit_histories
     body_id = ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id
     namesakes = changes.UnitNameIndex(_get_province_unit_histories(ctx).values(), ctx.today)
     reported = {error.place for error in outcome.faults}
@@ -160,7 +160,8 @@ def _plan_parent_changes(
     scopes = changes.build_role_scopes(
         ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id, ctx.province_id
     )
-    act, units = build_dry_run_act(ctx), dict(histories.by_id)
+    act = build_dry_run_act(ctx)
+    units = dict(histories.by_id)
     own_ids = {*_get_province_unit_histories(ctx), *(unit_id for unit_id, _ in listed)} & units.keys()
     options = dict(sorted(((id_, units[id_].name_on(ctx.today)) for id_ in own_ids), key=lambda pair: pair[1]))
     asked: dict[str, Question] = {}
@@ -189,9 +190,11 @@ def _build_unit_import_steps(
     ctx: ImportContext, listed: Sequence[tuple[str, SpreadsheetEntry]]
 ) -> Iterator[ImportStep]:
     """Yield the steps that create new units and update the kind of existing ones."""
-    acts, new = ctx.acts, []
+    acts = ctx.acts
+    new = []
     for unit_id, row in listed:
-        known, unit = ctx.name_lookup.unit_histories.by_id.get(unit_id), _build_unit(ctx, unit_id, row)
+        known = ctx.name_lookup.unit_histories.by_id.get(unit_id)
+        unit = _build_unit(ctx, unit_id, row)
         if known is None:
             new.append(unit)
         elif unit.kind and unit.kind is not known.kind:
@@ -214,7 +217,8 @@ def _find_unit_name_errors(ctx: ImportContext, listed: Sequence[tuple[str, Sprea
     )
     seen: set[str] = set()
     for unit_id, row in listed:
-        name, short_name = row.values["name"], row.values["short_name"]
+        name = row.values["name"]
+        short_name = row.values["short_name"]
         if not name:
             yield row.build_cell_error("name", "fault.missing")
         elif not any(letter.isalpha() for letter in name):

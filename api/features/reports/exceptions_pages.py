@@ -44,7 +44,8 @@ class ExceptionRow:
 @router.get("/exceptions")
 def show_exceptions(ctx: SignedIn, cursor: str = "") -> Response:
     """Show the exceptions of an award year, a period or the last twelve months, with the count of each kind."""
-    filters, kind = _parse_filter(ctx), _parse_kind(ctx)
+    filters = _parse_filter(ctx)
+    kind = _parse_kind(ctx)
     found = find_procedure_departures(ctx.container.database, filters)
     page = found.load_page(kind, cursor)
     return ctx.render_page(

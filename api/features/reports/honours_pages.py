@@ -61,12 +61,14 @@ def _build_awards_by_year_row(ctx: PageContext, honoured: YearsHonoured, years: 
     )
 
     def format_award(year: int, award_id: str) -> str:
-        name, file_hash = ctx.get_label("award", award_id), honoured.imported_from.get(year, {}).get(award_id)
+        name = ctx.get_label("award", award_id)
+        file_hash = honoured.imported_from.get(year, {}).get(award_id)
         return f"{name} ({ctx.say('page.history_import.mark', hash=file_hash[:8])})" if file_hash else name
 
     return (*who, *("; ".join(format_award(year, id_) for id_ in honoured.awards.get(year, ())) for year in years))
 
 
 def _build_honour_index(ctx: PageContext, award_id: str, unit_id: str) -> HonourIndex:
-    database, rulebooks = ctx.container.database, ctx.container.rulebooks
+    database = ctx.container.database
+    rulebooks = ctx.container.rulebooks
     return HonourIndex(database, rulebooks, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now)

@@ -195,7 +195,8 @@ def _build_waiting_time_bars(ctx: PageContext, open_cases: Iterable[OpenCases]) 
         )
         pieces = [(shade, n, ctx.say(f"waited.{age}", count=n)) for age, shade, n in ages]
         url = _build_nomination_index_url(ctx, stage=name, only="open", order="waiting", year="")
-        total, parts = sum(n for _, _, n in ages), tuple(_lay_out_bar_segments(pieces, longest))
+        total = sum(n for _, _, n in ages)
+        parts = tuple(_lay_out_bar_segments(pieces, longest))
         bars.append(Bar(ctx.get_label("stations", name), url, total, parts))
     return bars
 
@@ -220,7 +221,8 @@ def _build_processing_time_chart(ctx: PageContext, pace: Pace) -> ProcessingTime
     total_days = sum(days.values())
     if not total_days:
         return None
-    bars, start = [], 0.0
+    bars = []
+    start = 0.0
     for name, took in days.items():
         part = _lay_out_bar_segments([("blue", took if took >= 1 else 0, "")], total_days, start)
         bars.append(Bar(ctx.get_label("stations", name), "", _round_days(took), tuple(part)))

@@ -38,7 +38,8 @@ def list_attainable_subject_awards(
     The year defaults to the first that is still open. Covers the given unit or the caller's own units, with their
     people; otherwise every visible unit. In a large unit, a page may be short or empty although more follow.
     """
-    units, today = database.case_queries.get_unit_histories(), caller.today_in_vietnam
+    units = database.case_queries.get_unit_histories()
+    today = caller.today_in_vietnam
     unit_ids, with_people = select_units_to_search(visibility, caller.actor, units, unit_id, caller.at)
     rules = rulebooks.in_force(get_user_province_id(database.case_queries, caller.actor, caller.at))
     year = year or get_year_under_review(rules, today)

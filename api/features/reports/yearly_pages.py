@@ -64,7 +64,8 @@ class FilledTable:
 
 def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
     """Fill the table with one year's counts; raise Unknown if it does not exist or the user may not see it."""
-    table, province = load_yearly_report_layouts().get(code), find_sole_readable_province(ctx)
+    table = load_yearly_report_layouts().get(code)
+    province = find_sole_readable_province(ctx)
     if table is None or province is None:
         raise Unknown(noun="yearly_table", id=code)
     year = parse_year(ctx.query_params.get("year", "")) or ctx.year
@@ -90,7 +91,8 @@ def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
 
 @router.get("/{code}.pdf")
 def download_yearly_table_pdf(code: str, ctx: SignedIn) -> Response:
-    filled, sources = _compute_yearly_table(ctx, code), ctx.container.paper_sources
+    filled = _compute_yearly_table(ctx, code)
+    sources = ctx.container.paper_sources
     office = sources.office_of(filled.province.id)
     content = build_yearly_table_paper(filled.table, filled.there, filled.year, office, ctx.today)
     counted_at = start_of_day(ctx.today)

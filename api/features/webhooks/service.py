@@ -29,7 +29,8 @@ class SubscriptionActs:
     async def create_subscription(self, actor: Actor, key: str, request: Subscribe) -> Receipt:
         check_event_types(request.types)
         _, act_id, now = get_actor_key_and_time(actor, key)
-        id_, province_id = derive_id_from_key(act_id, "s"), find_administered_province(actor, now)
+        id_ = derive_id_from_key(act_id, "s")
+        province_id = find_administered_province(actor, now)
         return await self._record_act(request.build_subscription(id_, province_id, now), key, request)
 
     async def perform_subscription_act(self, id_: str, key: str, request: OnSubscription) -> Receipt:
@@ -40,7 +41,8 @@ class SubscriptionActs:
         _, act_id, now = get_actor_key_and_time(request.actor, key)
         if isinstance(request, Subscribe | ChangeKey):
             request = add_new_webhook_key_pair(request, self.secrets)
-        rulebook, do = self.rulebooks.packs()[-1], self.database.subscriptions.apply_request
+        rulebook = self.rulebooks.packs()[-1]
+        do = self.database.subscriptions.apply_request
         receipt = await run_in_threadpool(do, case, request, act_id, now, rulebook)
         self.wake_subscription_starter()
         return receipt

@@ -27,7 +27,8 @@ class Invitation:
     """The label of the invited person's first office."""
 
     def format_letter_paragraphs(self, ctx: PageContext, inviting_body: str) -> tuple[str, ...]:
-        say, person = ctx.say, self.person
+        say = ctx.say
+        person = self.person
         return (
             say("page.invitations.to", name=person.name, office=self.office),
             say("page.invitations.invites"),
@@ -62,7 +63,8 @@ def show_invitation_letters(ctx: PasskeyConfirmed) -> Response:
 @router.post("/renewal")
 @form_route(list_invitations, "/people/invitations")
 async def renew_expired_invitations(ctx: PasskeyConfirmed, form: Form) -> AnyReceipt | None:
-    receipt, why = None, ctx.say("page.invitations.over_reason")
+    receipt = None
+    why = ctx.say("page.invitations.over_reason")
     every = await run_in_threadpool(_list_pending_invitations, ctx)
     for one in (one for one in every if not one.is_unexpired(ctx)):
         key = f"{form.idempotency_key}.{one.person.id}"

@@ -27,7 +27,8 @@ def list_certificates(ctx: SignedIn) -> Response:
     if not province_id:
         raise HTTPException(404)
     bound = ctx.container.database.certificates.all_bound(province_id)
-    holders, condition = list_signers_and_seal_holder(ctx, province_id), ctx.container.health
+    holders = list_signers_and_seal_holder(ctx, province_id)
+    condition = ctx.container.health
     is_fetching = ctx.container.paper_sources.office_of.get_document_settings(province_id).fetches_revocations
     return ctx.render_page(
         "province/certificates.html",

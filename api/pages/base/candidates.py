@@ -45,7 +45,8 @@ def load_candidate_profiles(ctx: PageContext, candidates: Iterable[Candidate]) -
 def build_candidate_profiles(
     ctx: PageContext, cases: Collection[Nomination], *, checks_conditions: bool = True
 ) -> dict[str, CandidateProfile]:
-    queries, summaries = ctx.queries_as_of_day, ctx.load_case_summaries(cases, checks_conditions=checks_conditions)
+    queries = ctx.queries_as_of_day
+    summaries = ctx.load_case_summaries(cases, checks_conditions=checks_conditions)
     rounds = queries.find_rounds_by_id({one.round_id for one in cases})
     profiles = {one.id: _build_candidate_profile(one, rounds.get(one.round_id), summaries[one.id]) for one in cases}
     lines = {id_: f"{one.name}, {one.details}" for id_, one in profiles.items()}

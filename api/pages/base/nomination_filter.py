@@ -53,7 +53,8 @@ def parse_nomination_filter(
     params: QueryParams, visibility: Visibility, actor: Actor, now: datetime, names: DisplayNames
 ) -> NominationFilter:
     """Parse query parameters into a nomination filter, ignoring invalid values."""
-    stage, only = params.get("stage", ""), params.get("only", "")
+    stage = params.get("stage", "")
+    only = params.get("only", "")
     due_from, due_before = _parse_due_month(params.get("due", ""))
     on = parse_past_day(params.get("on", ""), now)
     as_of = end_of_day(on) if on else now

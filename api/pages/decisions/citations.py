@@ -25,11 +25,9 @@ router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 def show_merit_citation_form(decision_id: str, ctx: SignedIn) -> Response:
     decision = ctx.get_visible_decision(decision_id)
     acts = PROCEDURE.open_acts(decision.stage, ctx.actor_for_forms, build_role_scopes(decision), ctx.now)
-    labels, q, chosen_id = (
-        build_recipient_labels(ctx, decision),
-        ctx.get_form_or_query_value("q"),
-        ctx.get_form_or_query_value("chosen"),
-    )
+    labels = build_recipient_labels(ctx, decision)
+    q = ctx.get_form_or_query_value("q")
+    chosen_id = ctx.get_form_or_query_value("chosen")
     if len(labels) == 1 and not chosen_id:
         (chosen_id,) = labels
     return ctx.render_page(
@@ -58,7 +56,8 @@ async def change_merit_citation(decision_id: str, ctx: SignedIn, form: Form) -> 
 
 def _parse_merit_citation_change(ctx: PageContext, form: Form, decision_id: str) -> WordMerit:
     decision = ctx.get_visible_decision(decision_id)
-    chosen, for_all = form.require_text("chosen"), form.get_text("whose") == "alike"
+    chosen = form.require_text("chosen")
+    for_all = form.get_text("whose") == "alike"
     # The hash covers only what was typed: once the act is done, other names share the text.
     request = WordMerit(ctx.actor, form.require_text("merit"), (chosen,)).with_input_hash(for_all)
     if for_all:
@@ -76,7 +75,8 @@ def _build_old_and_new_citation_rows(ctx: PageContext, decision_id: str, request
     decision = ctx.get_visible_decision(decision_id)
     request.require_permission(decision, ctx.now)
     request.check_citation(decision)
-    labels, ids = build_recipient_labels(ctx, decision), request.nomination_ids
+    labels = build_recipient_labels(ctx, decision)
+    ids = request.nomination_ids
     old = next(one.merit for one in decision.standing if one.nomination_id in ids)
     return [
         (ctx.say("page.citation.names", count=len(ids)), "; ".join(labels[one] for one in ids)),

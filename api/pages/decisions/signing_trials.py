@@ -50,10 +50,8 @@ def _get_own_signing_certificate(ctx: PageContext, fingerprint: str) -> BoundCer
 @form_route(show_own_signing_certificates, "/signing/test")
 async def try_signing_certificate(fingerprint: str, ctx: PasskeyConfirmed, form: Form) -> AnyReceipt:
     """Test a certificate: sign the test page with a PIN, or check an uploaded signed copy."""
-    acts, certificate = (
-        ctx.container.acts.signing,
-        await run_in_threadpool(_get_own_signing_certificate, ctx, fingerprint),
-    )
+    acts = ctx.container.acts.signing
+    certificate = await run_in_threadpool(_get_own_signing_certificate, ctx, fingerprint)
     if form.find_uploaded_file("signed") or "secret" not in form.fields:
         signed = await form.require_uploaded_file("signed").read()
         return await acts.verify_test_page(ctx.actor, form.idempotency_key, certificate, signed)

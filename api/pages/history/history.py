@@ -138,7 +138,8 @@ def export_audit_log(kind: FileKind, ctx: SignedIn) -> Response:
 
 
 def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
-    filters, oldest_first = parse_audit_filter(ctx), ctx.query_params.get("order") == "oldest"
+    filters = parse_audit_filter(ctx)
+    oldest_first = ctx.query_params.get("order") == "oldest"
     load_page = partial(
         ctx.container.case_queries.list_audit_entries, filters, limit=EXPORT_BATCH_SIZE, oldest_first=oldest_first
     )
@@ -146,7 +147,8 @@ def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple
         titles = CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in page})
         undo_links = ctx.container.database.exceptions.find_undo_links(page)
         for one in page:
-            entry, link = one.entry, undo_links.get_link(one)
+            entry = one.entry
+            link = undo_links.get_link(one)
             yield (
                 format_export_time(ctx, entry.at, kind),
                 ctx.actors.format_name(one),
@@ -216,7 +218,9 @@ def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry)
     If a clerk entered a signature from paper, that is the signer when `action` is signing or approval, else the
     clerk.
     """
-    entry, cause, signature = audit_entry.entry, audit_entry.caused_by, audit_entry.signature
+    entry = audit_entry.entry
+    cause = audit_entry.caused_by
+    signature = audit_entry.signature
     if entry.tag in COLLECTIVE_RESULT_TAGS:
         return ActionPerformer("", "", result_tag=entry.tag)
     if signature and not cause and action not in {*SIGNING_ACTIONS, "approved"}:

@@ -111,7 +111,8 @@ def _choose_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms]:
 
 
 def _choose_overview_page(terms: Terms) -> tuple[str, Terms] | None:
-    action, wanted = terms.get("act"), terms.get("list")
+    action = terms.get("act")
+    wanted = terms.get("list")
     if DECISION_WORD in terms and wanted in {None, "open"} and terms.keys() <= _DECISION_LIST_TERMS:
         return "/decisions", _take(terms, "award_id", "year") | ({"only": terms.pop("list")} if wanted else {})
     if wanted in _LISTS_BY_STATUS and action != "assigned":
@@ -202,7 +203,8 @@ def _parse(ctx: PageContext, text: str) -> ParsedSearch:
     parsed = parse(known)
     setbacks = {**known, "act": [one for one in known["act"] if one[0] in _SETBACKS]}
     if parsed.list_phrases() and "act" in (of_setback := parse(setbacks)).values:
-        known, parsed = setbacks, of_setback
+        known = setbacks
+        parsed = of_setback
     if honoured := _find_recipients_in_search(ctx, parsed):
         people = [person for person in known["person"] if person not in honoured]
         parsed = parse({**known, "person": people, "honoured": honoured})
@@ -230,7 +232,8 @@ def _find_recipients_in_search(ctx: PageContext, parsed: ParsedSearch) -> list[t
 
     A name that also belongs to a user account is taken as a recipient's only if it follows “for” or the action.
     """
-    official, unknown = parsed.values.get("person", ""), parsed.list_phrases()
+    official = parsed.values.get("person", "")
+    unknown = parsed.list_phrases()
     capitalised = (
         " ".join(run) for one in unknown for is_name, run in groupby(one.split(), key=str.istitle) if is_name
     )

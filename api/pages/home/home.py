@@ -90,10 +90,13 @@ class TodoGroup:
 
 
 def _render_standing_body_home(ctx: PageContext) -> Response:
-    params, queries = ctx.query_params, ctx.container.case_queries
-    sorts, task_filter = queries.count_by_category(ctx.actor, ctx.now), _parse_queue_filter(params)
+    params = ctx.query_params
+    queries = ctx.container.case_queries
+    sorts = queries.count_by_category(ctx.actor, ctx.now)
+    task_filter = _parse_queue_filter(params)
     first = parse_count_or_none(params.get("from", "")) or 0
-    tasks, urgent = _list_queued_tasks(ctx, first, PAGE_SIZE), _list_queued_tasks(ctx, 0, 1) if first else ()
+    tasks = _list_queued_tasks(ctx, first, PAGE_SIZE)
+    urgent = _list_queued_tasks(ctx, 0, 1) if first else ()
     remaining = sum(n for one, n in sorts.items() if one.matches_filter(task_filter)) - first - len(tasks)
     is_secretary = bool(ctx.actor.scopes(Role.COUNCIL_SECRETARY, ctx.now))
     may_convene = bool(list_convenable_provinces(ctx)) and _is_any_case_awaiting_council(ctx)
@@ -288,7 +291,8 @@ def _build_task_export_row(ctx: PageContext, todo: Todo) -> tuple[Value, ...]:
 
 # --- units and blocs -----------------------------------------------------------------------------
 
-MOST_SHOWN, MOST_READ = 40, 500
+MOST_SHOWN = 40
+MOST_READ = 500
 HONOURS_SHOWN = 6
 SITTINGS_READ = 10
 MAX_SIMILAR_CASES_LISTED = 3

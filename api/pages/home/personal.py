@@ -23,7 +23,8 @@ def list_bookmarks(ctx: SignedIn) -> Response:
 @router.post("/links")
 @form_route(list_bookmarks, str)
 def add_bookmark(ctx: SignedIn, form: Form) -> str:
-    name, url = form.get_text("name")[:MAX_BOOKMARK_NAME_LENGTH], to_safe_local_path(form.get_text("address"))
+    name = form.get_text("name")[:MAX_BOOKMARK_NAME_LENGTH]
+    url = to_safe_local_path(form.get_text("address"))
     if not name:
         raise FormError("link_unnamed")
     if len(url) > MAX_STORED_URL_CHARS:
@@ -46,7 +47,8 @@ def list_notices(ctx: SignedIn, cursor: str = "", new_after: float | None = None
 
     The link to the next page therefore carries `new_after`, the time of the previous visit, to tell which are new.
     """
-    personal, account_id = ctx.container.database.user_data, ctx.actor.account_id
+    personal = ctx.container.database.user_data
+    account_id = ctx.actor.account_id
     if new_after is None:
         seen_at = personal.find_notices_seen_at(account_id)
         new_after = seen_at.timestamp() if seen_at else 0

@@ -39,8 +39,10 @@ router = APIRouter(route_class=SnapshotRoute)
 
 @router.get("/nominations")
 def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
-    params, queries = ctx.query_params, ctx.container.case_queries
-    filters, order = ctx.parse_nomination_filter(params), parse_sort_order(params, CaseOrder.NEWEST)
+    params = ctx.query_params
+    queries = ctx.container.case_queries
+    filters = ctx.parse_nomination_filter(params)
+    order = parse_sort_order(params, CaseOrder.NEWEST)
     ctx.on = filters.on
     awards = queries.count_cases_by_facet(filters, Facet.AWARD)
     cases = _load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE)
@@ -118,7 +120,8 @@ def _format_decision_period(ctx: PageContext, text: str) -> str:
 def format_yearly_table_cell_label(ctx: PageContext, cell: YearlyTableCell | None) -> str:
     if cell is None:
         return ""
-    row, column = ctx.get_localized_name(cell.row), ctx.get_localized_name(cell.column)
+    row = ctx.get_localized_name(cell.row)
+    column = ctx.get_localized_name(cell.column)
     return f"{cell.table.code}, {cell.year}: {row}, {column}"
 
 

@@ -106,7 +106,8 @@ SheetLinesByUnit = Mapping[tuple[str, SheetKind], Mapping[str, SheetLine]]
 
 def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
     table = round_.table or _build_total_only_table(ctx, round_)
-    sheets, ranks_by_unit = _load_sheet_lines(ctx, round_), compute_unit_ranks(round_.scores)
+    sheets = _load_sheet_lines(ctx, round_)
+    ranks_by_unit = compute_unit_ranks(round_.scores)
     units = sorted(round_.scores, key=lambda line: ranks_by_unit.get(line.unit_id, len(round_.scores)))
 
     def build_cell(line: ScoreLine, criterion: Criterion) -> ScoreCell:

@@ -88,7 +88,8 @@ async def link_signing_certificate(
     A certificate that could never sign is refused. If only its trusted authority or a revocation list is missing,
     it is linked, and `problem` says what is missing.
     """
-    bind_, content = container.acts.certificates.bind_certificate, body.certificate.encode()
+    bind_ = container.acts.certificates.bind_certificate
+    content = body.certificate.encode()
     receipt = await bind_(caller.actor, key, body.holder, content, "PEM")
     response.headers["Location"] = "/api/v1/certificates"
     listed = await run_in_threadpool(_list_certificates, request, caller, container)
@@ -129,7 +130,9 @@ async def try_signing_certificate(
     fingerprint: str, body: Signature, caller: SignedIn, key: IdempotencyKey, container: AppContainer
 ) -> Receipt:
     """Sign the test page like a decision, as the holder. The page is verified, not stored."""
-    signing, actor, certificates = (container.acts.signing, caller.actor, container.database.certificates)
+    signing = container.acts.signing
+    actor = caller.actor
+    certificates = container.database.certificates
     certificate = await run_in_threadpool(get_own_signing_certificate, certificates, actor, fingerprint, caller.at)
     if body.document is None:
         return await signing.sign_test_page(actor, key, certificate, body.plain_secret)
@@ -173,7 +176,8 @@ _FETCHING = {
 )
 def get_revocation_fetch_status(caller: SignedIn, database: DatabaseDep) -> RevocationFetching:
     """List each source URL with its last attempt and last success. For administrators."""
-    province_ids, store = caller.actor.scopes(Role.ADMINISTRATOR, caller.at), database.revocations
+    province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
+    store = database.revocations
     check_visible(bool(province_ids), "certificate", "")
     return RevocationFetching(any(one in province_ids for one in store.list_fetching_provinces()), store.list_sources())
 

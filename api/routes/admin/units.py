@@ -21,7 +21,8 @@ blocs_router = APIRouter(prefix="/blocs", tags=["units"], route_class=JsonRoute)
 @router.get("", summary="The units", responses=describe_list(examples.CURRENT_UNIT))
 def list_units(caller: SignedIn, records: RecordsAsOf, on: AsOf, page: OptionalPage) -> Listed[UnitNow]:
     """List all units under their names today or on `on`. Ended units are marked inactive."""
-    histories, day = records.get_unit_histories(), on or caller.today_in_vietnam
+    histories = records.get_unit_histories()
+    day = on or caller.today_in_vietnam
     return paginate_list([UnitNow.from_unit_histories(histories, unit_id, day) for unit_id in histories.by_id], page)
 
 

@@ -42,7 +42,8 @@ class AssignmentActs:
     def _record_assignment(self, actor: Actor, key: str, request: Assign) -> Receipt:
         _, act_id, now = get_actor_key_and_time(actor, key)
         province_id = self._find_province_id(request, now) if request.province_id is None else request.province_id
-        signer_id, given = request.signer_id, request.paper
+        signer_id = request.signer_id
+        given = request.paper
         paper = PaperAssignment(given.number, given.decided_on, given.scan) if given else None
         roles = (Role.RECORDS_CLERK, Role.STANDING_OFFICER) if paper else (Role.CHAIRMAN,)
         # Look up the account only for an authorised actor, so that others learn nothing.

@@ -17,7 +17,8 @@ class CaseworkActs:
     database: Database
 
     def set_officer(self, nomination_id: str, key: str, request: OnCasework) -> Receipt:
-        actor, instead_of = request.actor, request.instead_of or ""
+        actor = request.actor
+        instead_of = request.instead_of or ""
         officer_id = (request.officer_id or actor.account_id) if isinstance(request, AssignOfficer) else ""
         _, act_id, now = get_actor_key_and_time(actor, key)
         queries = self.database.case_queries

@@ -80,7 +80,8 @@ class CertificateActs:
 
         signers = list_possible_crl_signers(self._load_trust(), self.database.certificates.list_files())
         found = split_authority_file(content, name, signers)
-        whole, parts = store(content, name), []
+        whole = store(content, name)
+        parts = []
         for one in found:
             file = store(one.content, name if len(found) == 1 else f"{one.issuer} - {name}")
             parts.append(AuthorityPart(file, one.place, one.issuer, one.valid_to.isoformat() if one.valid_to else ""))

@@ -158,7 +158,8 @@ class RequestEnricher:
         For a case outside a round, also add the rules that will apply: the national rules of the new day, with the
         provincial rules that the case began with.
         """
-        case, now = self.sender.load_case(act), datetime.now(UTC)
+        case = self.sender.load_case(act)
+        now = datetime.now(UTC)
         request.require_permission(case, now)  # before revealing anything
         day_of_receipt.check_day_of_receipt(case, request.received_on, now)
         entries = self.database.case_queries.map_entries_by_chain([case.chain], day_of_receipt.RECEIPT_HISTORY_TAGS)
@@ -191,7 +192,8 @@ class RequestEnricher:
 
     def _resolve_consulted_agency(self, act: SentAct, request: Consult, receipt: Receipt | None) -> Consult:
         """Resolve the agency by id or name; an unknown agency keeps the given name."""
-        now, units = datetime.now(UTC), self.database.case_queries.list_units()
+        now = datetime.now(UTC)
+        units = self.database.case_queries.list_units()
         id_or_name = request.agency_id
         found = next((one for one in units if one.id == id_or_name or is_same_name(one.name, id_or_name)), None)
         agency = found.id if found else id_or_name
@@ -204,10 +206,12 @@ class RequestEnricher:
 
     def _check_awards_open_to_unit(self, act: SentAct, request: Register) -> None:
         """Raise AwardForOthers if the unit registers for an award not open to its kind."""
-        round_, now = self.sender.load_case(act), datetime.now(UTC)
+        round_ = self.sender.load_case(act)
+        now = datetime.now(UTC)
         request.require_permission(round_, now)  # before revealing anything
         unit = self.database.case_queries.get_unit_histories().get_history(request.unit_id)
-        name, rulebook = unit.name_on(to_local_date(now)), self.rulebooks.of(round_)
+        name = unit.name_on(to_local_date(now))
+        rulebook = self.rulebooks.of(round_)
         for award_id in request.award_ids:
             check_award_open_to_unit(rulebook.award(award_id), unit, name)
 
@@ -217,7 +221,8 @@ class RequestEnricher:
         return add_sitting_facts(self.database, self.sender.load_case(act), request)
 
     def _add_stand_in_name(self, act: SentAct, request: RecordStandIn) -> RecordStandIn:
-        sitting, now = self.sender.load_case(act), datetime.now(UTC)
+        sitting = self.sender.load_case(act)
+        now = datetime.now(UTC)
         # Check permission first, so that an unauthorised user learns nothing about accounts.
         request.require_permission(sitting, now)
         stand_in = load_colleague_as_actor(self.database, request.actor, request.account_id, now)

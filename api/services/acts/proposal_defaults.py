@@ -50,7 +50,8 @@ def fill_proposal_defaults(
         candidature = replace(candidature, unit_id=own_units[0])
     if candidature.unit_id not in units:
         return fill_in_year(candidature, today, today.year)  # reveal nothing to an unauthorised user
-    queries, candidature = database.case_queries, match_achievement(database, candidature)
+    queries = database.case_queries
+    candidature = match_achievement(database, candidature)
     if not candidature.round_id:
         rules = rulebooks.in_force(queries.get_province_of_unit(candidature.unit_id).id)
         this_year = get_year_under_review(rules, today)

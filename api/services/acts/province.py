@@ -76,7 +76,8 @@ class ProvinceActs:
         return self._compare_editions(self._load_province(province_id), request)
 
     def _compare_editions(self, case: ProvinceSettings, request: OnOwnRules) -> tuple[Edition, Edition]:
-        province_id, now = case.province.id, datetime.now(UTC)
+        province_id = case.province.id
+        now = datetime.now(UTC)
         request.require_permission(case, now)
         today = to_local_date(now)
         check_printable(self.papers.renderer.check_printable, request)
@@ -94,7 +95,8 @@ class ProvinceActs:
         requires_passkeys = isinstance(request, DemandKeys) and request.keyed_roles
         if requires_passkeys and not self.database.passkeys.has_passkey(request.actor.account_id):
             raise OwnPasskeyMissing()  # so that nobody locks everyone out
-        case, now = self._load_province(province_id), datetime.now(UTC)
+        case = self._load_province(province_id)
+        now = datetime.now(UTC)
         request.require_permission(case, now)  # render and reveal nothing for an unauthorised user
         match request:
             case OnOwnRules():
@@ -154,7 +156,8 @@ class ProvinceActs:
             AppearanceRenderer(system_fonts=False).check_picture(Path(file.name))
 
     def _load_province(self, province_id: str) -> ProvinceSettings:
-        province, now = self.database.case_queries.get_province(province_id), datetime.now(UTC)
+        province = self.database.case_queries.get_province(province_id)
+        now = datetime.now(UTC)
         if province.id != province_id:
             raise Unknown(noun="province", id=province_id)
         council = self.database.accounts.get_council(province.council_id, now)

@@ -88,7 +88,8 @@ class SigningActs:
         decision = self._sender.load_case(sent_act)
         if receipt := self._sender.find_receipt(sent_act):
             return self._sender.load_case(sent_act), receipt
-        request, now = sent_act.request, datetime.now(UTC)
+        request = sent_act.request
+        now = datetime.now(UTC)
         try:
             # Numbering and sealing are open in any province, so that a signed decision can still be issued.
             if isinstance(request, Prepare | Sign | IssueOnPaper) and decision.stage is DecisionStage.IN_SIGNING:
@@ -133,7 +134,8 @@ class SigningActs:
         Raises the errors of the Signer port, or ChangedSinceReading if the signer read a different file. In both cases
         nothing is signed.
         """
-        sent_act, now = SentAct(decision_id, Sign(actor), key), datetime.now(UTC)
+        sent_act = SentAct(decision_id, Sign(actor), key)
+        now = datetime.now(UTC)
         draft, receipt = await run_in_threadpool(self.load_and_check, sent_act)
         if receipt:  # the workflow may not know the act, so send the same file again
             return await self._sender.send_act(replace(sent_act, request=Sign(actor, draft.signed_paper)))
@@ -167,7 +169,8 @@ class SigningActs:
 
         The key is checked first, so a wrong password or expired certificate wastes no number.
         """
-        sent_act, now = SentAct(decision_id, Issue(actor, None, publish), key), datetime.now(UTC)
+        sent_act = SentAct(decision_id, Issue(actor, None, publish), key)
+        now = datetime.now(UTC)
         state, receipt = await run_in_threadpool(self.load_and_check, sent_act)
         if receipt:
             return await self._sender.send_act(replace(sent_act, request=Issue(actor, state.issued_paper, publish)))
@@ -239,7 +242,8 @@ class SigningActs:
         fingerprint = bound.certificate.fingerprint
         check = self._paperwork.checker.check_added
         await run_in_threadpool(check, page, signed, _get_signature_field_name(bound), (fingerprint,))
-        record_test, act_id = self._certificates.note_tried, build_update_id(actor.account_id, key)
+        record_test = self._certificates.note_tried
+        act_id = build_update_id(actor.account_id, key)
         return await run_in_threadpool(record_test, fingerprint, actor, act_id, datetime.now(UTC))
 
     def _sign_and_store_pdf(

@@ -29,7 +29,8 @@ class RevocationRefresher(PeriodicTask):
         super().trigger_run_now()
 
     async def run_once(self) -> None:
-        everything, self._is_everything_due = self._is_everything_due, False
+        everything = self._is_everything_due
+        self._is_everything_due = False
         await run_in_threadpool(self._remember_revocations)
         if provinces := await run_in_threadpool(self._database.revocations.list_fetching_provinces):
             files = await run_in_threadpool(self._load_unexpired_certificates, provinces)
@@ -46,7 +47,8 @@ class RevocationRefresher(PeriodicTask):
 
         A lost token's certificate may be revoked with a date before the signatures that it made.
         """
-        certificates, now = self._database.certificates, datetime.now(UTC)
+        certificates = self._database.certificates
+        now = datetime.now(UTC)
         files = (
             certificates.file(bound.certificate.fingerprint)
             for province_id in provinces

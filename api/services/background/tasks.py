@@ -229,7 +229,8 @@ class BatchSigner:
     async def _sign_or_issue(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> None:
         # Reload for each decision: the actor's role may end during a long batch.
         actor = await run_in_threadpool(self._database.accounts.get_actor, batch.account_id)
-        key, secret_value = f"{batch.id}:{decision_id}", secret.get_secret_value()
+        key = f"{batch.id}:{decision_id}"
+        secret_value = secret.get_secret_value()
         if batch.act is BatchAct.SIGN:
             await self._signing.sign_decision(actor, key, decision_id, secret_value)
         else:
@@ -300,7 +301,8 @@ class BulkActRunner:
         await self._running_tasks.finish_or_cancel_all()
 
     async def _run_bulk_act(self, many: BulkAct, action: CaseAction, concurrency: int) -> None:
-        slots, writing = asyncio.Semaphore(concurrency), asyncio.Lock()
+        slots = asyncio.Semaphore(concurrency)
+        writing = asyncio.Lock()
 
         async def act_on_case_and_save_result(case_id: str) -> None:
             nonlocal many

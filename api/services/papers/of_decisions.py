@@ -172,7 +172,8 @@ def render_decision_pdf(
     if paper in DRAFT_PAPERS:
         is_printed = paper is DecisionPaper.PRINTED_DRAFT
         return _render_draft_pdf(sources, decision, is_printed=is_printed, is_download=is_download)
-    office, rulebook = sources.office_of(decision.province_id), get_decision_rulebook(sources, decision)
+    office = sources.office_of(decision.province_id)
+    rulebook = get_decision_rulebook(sources, decision)
     granted = apply_later_amendments(sources, decision)
     on = get_decision_date(granted)
     if paper is DecisionPaper.FLAG_ORDER_SHEET:

@@ -84,8 +84,10 @@ def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, vi
     round_ = get_visible_round(sources.case_queries, visibility, round_id)
     check_paper_available(paper, list_round_paper_kinds(round_))
     cases = sources.case_queries.find_nominations_by_id(one.nomination_id for one in round_.slate)
-    office, awards = sources.get_issuing_office(round_), sources.get_award_names_by_case(cases.values())
-    counted_at, rulebook = _get_ballot_count_time(sources, round_), find_rulebook(sources.rulebooks, round_)
+    office = sources.get_issuing_office(round_)
+    awards = sources.get_award_names_by_case(cases.values())
+    counted_at = _get_ballot_count_time(sources, round_)
+    rulebook = find_rulebook(sources.rulebooks, round_)
     for candidate in round_.slate:
         if candidate.nomination_id not in awards:  # a row of the minutes whose dossier has not come
             awards[candidate.nomination_id] = format_award_name(sources.rulebooks.of(round_).award(candidate.award_id))

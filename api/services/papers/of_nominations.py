@@ -38,7 +38,8 @@ def render_nomination_pdf(
 ) -> RenderedFile:
     nomination = get_visible_nomination(sources.case_queries, reader.visibility, nomination_id)
     check_paper_available(paper, list_nomination_paper_kinds(reader.visibility, nomination))
-    content, at = (_build_nomination_content(sources, nomination, paper, reader), get_proposal_time(nomination))
+    content = _build_nomination_content(sources, nomination, paper, reader)
+    at = get_proposal_time(nomination)
     return sources.render_pdf(DocumentKind(paper.value), content, at, nomination_id)
 
 
@@ -46,7 +47,8 @@ def render_paper_for_draft_nomination(
     sources: PaperSources, nomination: Nomination, paper_kind: NominationPaper, file_format: Ending, reader: Reader
 ) -> RenderedFile:
     """Render a paper of an unsent nomination, to be signed and submitted with it."""
-    kind, content = (DocumentKind(paper_kind.value), _build_nomination_content(sources, nomination, paper_kind, reader))
+    kind = DocumentKind(paper_kind.value)
+    content = _build_nomination_content(sources, nomination, paper_kind, reader)
     if file_format is Ending.DOCX:
         return sources.render_docx(kind, content, nomination.province_id, nomination.id)
     paper = sources.render_pdf(kind, content, nomination.stage_since, nomination.id)

@@ -74,7 +74,8 @@ def render_sample_pdf(sources: PaperSources, province_id: str, kind: DocumentKin
 
 
 def render_print_alignment_page(sources: PaperSources, province_id: str, award_id: str, at: datetime) -> RenderedFile:
-    rulebook, office = sources.rulebooks.in_force(province_id).packs()[-1], sources.office_of(province_id)
+    rulebook = sources.rulebooks.in_force(province_id).packs()[-1]
+    office = sources.office_of(province_id)
     content = build_alignment_test_page(office, rulebook, award_id, to_local_date(at))
     return sources.render_pdf(DocumentKind.CERTIFICATE_OVERPRINT, content, at, "in-thu")
 

@@ -29,7 +29,8 @@ class ActorFormatter:
 
     def format_name_and_capacity(self, sealed: SealedEntry) -> str:
         """Format who did an act, whom they substituted for, and on behalf of which unit or body."""
-        entry, by = sealed.entry, sealed.caused_by or sealed.entry
+        entry = sealed.entry
+        by = sealed.caused_by or sealed.entry
         absent = by.in_place_of if isinstance(by, Cause) else entry.author.in_place_of
         besides = []
         if parent_id := entry.author.inherited_from:
@@ -43,7 +44,8 @@ class ActorFormatter:
 
     def format_represented_party(self, sealed: SealedEntry) -> str:
         """Name on whose behalf an act was done or, for a signature, on whose behalf the signer signed."""
-        signature, by = sealed.signature, sealed.caused_by or sealed.entry
+        signature = sealed.signature
+        by = sealed.caused_by or sealed.entry
         if signature and signature.entered_by:
             is_current = signature.status is SignatureStatus.CURRENT
             return self.names.names_by_account_id.get(signature.on_behalf_of, "") if is_current else ""

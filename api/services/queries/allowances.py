@@ -34,7 +34,8 @@ class AllowanceStatus:
 
     @classmethod
     def from_use(cls, use: AllowanceUse, case: Nomination) -> "AllowanceStatus":
-        rule, is_over = use.pool.allowance, use.lacks_place_for(case.id)
+        rule = use.pool.allowance
+        is_over = use.lacks_place_for(case.id)
         is_refused = is_over and is_excess_refused(rule, case)
         needs_reason = is_over and not is_refused and not is_excess_justified(rule, case)
         return cls(rule, use.size, use.used, case.id in use.holder_ids, is_over, needs_reason, is_refused)

@@ -25,7 +25,8 @@ def load_briefings(
     database: Database, rulebooks: Rulebooks, reader: Reader, decisions: Sequence[Decision]
 ) -> dict[str, Briefing]:
     """Map each decision's id to its briefing, if the reader belongs to its province's central offices."""
-    queries, visibility = database.case_queries, reader.visibility
+    queries = database.case_queries
+    visibility = reader.visibility
     decisions = [one for one in decisions if visibility.can_read_whole_province(one.province_id)]
     # A correction or cancellation follows no vote.
     cases = queries.find_nominations_by_id(
@@ -33,7 +34,8 @@ def load_briefings(
     )
     entries = queries.map_entries_by_chain([one.chain for one in cases.values()], BRIEFING_TAGS)
     chains = {chain for one in cases.values() for chain in list_source_chains(one, entries.get(one.chain, ()))}
-    sources, units = queries.map_entries_by_chain([*chains], PRECEDENT_TAGS), queries.get_unit_histories()
+    sources = queries.map_entries_by_chain([*chains], PRECEDENT_TAGS)
+    units = queries.get_unit_histories()
     summaries = load_case_summaries(queries, rulebooks, visibility, cases.values())
     uses = database.allowances.list_uses(list(cases.values()))
     unmet = load_findings(database, reader, cases.values(), decisions)
@@ -49,12 +51,14 @@ def load_briefings(
     get_round = cache(queries.get_round)
 
     def brief_on_recipient(decision: Decision, recipient: Recipient) -> RecipientBriefing:
-        label, case = labels[recipient.nomination_id], cases.get(recipient.nomination_id)
+        label = labels[recipient.nomination_id]
+        case = cases.get(recipient.nomination_id)
         if case is None:
             doubts = renamings.get(recipient.nomination_id, ())
             return RecipientBriefing(recipient, label, unusual=tuple(list_finding_facts(doubts)))
         is_over = any(case.id in use.excess_ids for use in uses[case.id])
-        sitting, own = get_sitting(case.sitting_id) if case.sitting_id else None, entries.get(case.chain, ())
+        sitting = get_sitting(case.sitting_id) if case.sitting_id else None
+        own = entries.get(case.chain, ())
         had_bloc_tie = any(entry.tag == TIE_BROKEN for entry in sources.get(f"round:{case.round_id}", ()))
         slate = get_round(case.round_id).slate if had_bloc_tie else ()
         agenda = sitting.agenda if sitting else ()

@@ -76,10 +76,8 @@ def _load_confirmations(
     except Unknown:
         return {}, []
     claim = build_eligibility_check_input(case, None, case.stage_since)
-    needed, papers = (
-        list_facts_needed_for_award(claim, case.subject_kind, rulebook),
-        {one.sha256 for one in case.dossier},
-    )
+    needed = list_facts_needed_for_award(claim, case.subject_kind, rulebook)
+    papers = {one.sha256 for one in case.dossier}
     facts = {
         one.id: one
         for one in on_record

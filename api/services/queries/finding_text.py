@@ -76,7 +76,8 @@ def format_lacking_fact(wording: Wording, language: Language, change: str) -> st
 
 def format_entry_actor(wording: Wording, language: Language, audit_entry: SealedEntry, *details: str) -> str:
     """Format who is responsible for an audit entry, or "" if that is simply its actor."""
-    signature, cause = audit_entry.signature, audit_entry.caused_by
+    signature = audit_entry.signature
+    cause = audit_entry.caused_by
     if signature and signature.entered_by:
         text = format_signer_and_entered_by(wording, language, signature, cause.number if cause else "", *details)
         if signature.is_from_later_correction:

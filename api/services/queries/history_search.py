@@ -199,7 +199,8 @@ def _read_time(words: tuple[QuestionWord, ...], today: date) -> tuple[dict[str, 
     """
     years = [at for at, one in enumerate(words) if _YEAR.fullmatch(one.letters)]
     periods = _find_periods_with_word_indexes(words, today, int(words[years[0]].letters) if years else 0)
-    values, fields = {}, {at: UNKNOWN for _, place in periods for at in _include_relation(words, place)}
+    values = {}
+    fields = {at: UNKNOWN for _, place in periods for at in _include_relation(words, place)}
     if found := _read_date_range(words, periods):
         first, last, taken = found
         values["period"] = f"{first or ''}/{last or ''}"
@@ -232,7 +233,8 @@ def _read_date_range(
     """Parse one period, or “from A until B”, into (first day, last day, indexes of the words used)."""
     match periods:
         case [(period, place)]:
-            (first, last), whole = period.span, _include_relation(words, place)
+            first, last = period.span
+            whole = _include_relation(words, place)
             if _find_phrase_before(words, place.start, _FROM):
                 runs_to_now = _count_matching_leading_words(words[place.stop :], _TO_NOW) == len(_TO_NOW)
                 return first, None, range(whole.start, whole.stop + (len(_TO_NOW) if runs_to_now else 0))

@@ -83,7 +83,8 @@ def list_awards_proposable_today(
     own_units = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
     active_units = set(filter(names.is_unit_active, actor.scopes(Role.UNIT_OFFICER, now)))
     units = sorted(active_units, key=lambda unit_id: (unit_id not in own_units, unit_id))
-    today, merit = to_local_date(now), CommendationKind.MERIT
+    today = to_local_date(now)
+    merit = CommendationKind.MERIT
     openings = []
     for unit, round_ in product(units, queries.list_open_rounds(visibility.round_ids)):
         has_say = limit_actor_to_round(actor, round_, now).holds(Role.UNIT_OFFICER, unit, now)

@@ -12,10 +12,8 @@ from workflows.messages import CaseStatus, build_status
 
 
 def read_stored_status(queries: CaseQueries, case: StoredCase) -> CaseStatus:
-    tasks, holder = (
-        queries.list_case_tasks(case.chain),
-        find_awaited_chain(case) if isinstance(case, Nomination) else "",
-    )
+    tasks = queries.list_case_tasks(case.chain)
+    holder = find_awaited_chain(case) if isinstance(case, Nomination) else ""
     if isinstance(case, Nomination | Decision):
         due_at = case.due_at
     elif isinstance(case, Sitting):

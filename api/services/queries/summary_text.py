@@ -26,7 +26,8 @@ MAX_RESULTS_CHARS = 240
 
 def list_summary_lines(wording: Wording, language: Language, summary: CaseSummary) -> Iterator[tuple[str, str]]:
     """Yield (label, text) for each known part of a summary, except the nominee and award, which are its heading."""
-    say, label = partial(wording.format_message, language), partial(wording.get_label, language)
+    say = partial(wording.format_message, language)
+    label = partial(wording.get_label, language)
     if summary.merit:
         yield say("field.merit"), summary.merit
     if summary.results:
@@ -61,7 +62,8 @@ def format_status(
     is_off_ballot: bool,
 ) -> str:
     """Format a case's status: its stage, unless it is on hold, missed the ballot, or is signed but not issued."""
-    label, reader = partial(wording.get_label, language), "unit" if is_own else "office"
+    label = partial(wording.get_label, language)
+    reader = "unit" if is_own else "office"
     if case.is_held and not case.is_closed:
         return label(f"outcome.{reader}", "held" if case.open_holds else "hold_confirmed")
     if is_off_ballot:

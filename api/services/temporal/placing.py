@@ -12,7 +12,8 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.threads import run_in_threadpool
 
-FIRST_POLL_SECONDS, POLL_SECONDS = 0.03, 0.3
+FIRST_POLL_SECONDS = 0.03
+POLL_SECONDS = 0.3
 STALLED_SECONDS = 10.0
 """After this long without progress the act is sent anyway; its workflow or the database then refuses it if it must."""
 RECEIPT_STALLED_SECONDS = 3.0
@@ -36,10 +37,12 @@ async def wait_for_effects(count_pending: Callable[[], int]) -> None:
 
 async def _poll_until_zero(count_pending: Callable[[], int], stalled_seconds: float) -> bool:
     pending = await run_in_threadpool(count_pending)
-    changed_at, pause = monotonic(), FIRST_POLL_SECONDS
+    changed_at = monotonic()
+    pause = FIRST_POLL_SECONDS
     while pending and monotonic() - changed_at < stalled_seconds:
         await asyncio.sleep(pause)
-        before, pending = pending, await run_in_threadpool(count_pending)
+        before = pending
+        pending = await run_in_threadpool(count_pending)
         pause = min(pause * 1.5, POLL_SECONDS)
         if pending != before:
             changed_at = monotonic()

@@ -36,7 +36,9 @@ log = logging.getLogger("suyton.upgrade")
 
 class RunningCaseUpgrade:
     def __init__(self, client: Client, database: Database, load_rulebooks: Callable[[], Rulebooks]) -> None:
-        self._client, self._database, self._load_rulebooks = client, database, load_rulebooks
+        self._client = client
+        self._database = database
+        self._load_rulebooks = load_rulebooks
         self._run_id = ""
         """The run whose history is being replayed."""
         self._restarted = 0

@@ -84,7 +84,8 @@ def authenticate_caller(
         ApiFault: NotSignedIn, TokenReadsOnly, TokenNarrow, or CsrfMissing for a write by
             session without the CSRF token.
     """
-    container, now = get_app_container(request), datetime.now(UTC)
+    container = get_app_container(request)
+    now = datetime.now(UTC)
     with container.database.bypass_snapshot():
         found = (
             _identify_by_token(request, bearer.credentials, now) if bearer else _identify_with_csrf_check(request, now)
@@ -130,7 +131,8 @@ def find_session(request: Request, now: datetime) -> SignInSession | None:
 
 
 def _identify_by_cookie(request: Request, now: datetime) -> Identity | None:
-    secret, container = read_session_secret(request), get_app_container(request)
+    secret = read_session_secret(request)
+    container = get_app_container(request)
     if not secret:
         return None
     idle = timedelta(minutes=container.settings.session_idle_minutes)
@@ -176,8 +178,10 @@ def _identify_with_csrf_check(request: Request, now: datetime) -> Identity | Non
 
 async def authenticate_with_password(request: Request, login: str, password: str, at: datetime) -> Account:
     """Return the account; raise SignInRefused for a wrong login or password, or ApiFault if rate limited."""
-    container, ip_address = get_app_container(request), get_client_ip(request)
-    credentials, limits = container.database.credentials, container.sign_in_limits
+    container = get_app_container(request)
+    ip_address = get_client_ip(request)
+    credentials = container.database.credentials
+    limits = container.sign_in_limits
     device_cookie = _read_cookie(request, DEVICE_COOKIE)
     device = await run_in_threadpool(credentials.verify_device_cookie, login, device_cookie)
     async with limits.limit_password_attempt(login.strip().lower(), ip_address, device):
@@ -211,7 +215,8 @@ def start_session(
     container: Container, response: Response, account: Account, at: datetime
 ) -> tuple[str, SignInSession]:
     """Open a session, set the session and device cookies, and return secret and session."""
-    settings, credentials = container.settings, container.database.credentials
+    settings = container.settings
+    credentials = container.database.credentials
     expires_at = at + timedelta(hours=settings.session_hours)
     secret, session = credentials.create_session(account.id, at, expires_at)
     device = credentials.create_device_cookie(account.id)
@@ -277,7 +282,8 @@ def _parse_accept_language(request: Request) -> Language:
         language = next((one for one in LANGUAGES if name.strip().lower().split("-")[0] == one), None)
         quality = _parse_quality_value(options)
         if language is not None and quality > weight:
-            best, weight = language, quality
+            best = language
+            weight = quality
     return best
 
 

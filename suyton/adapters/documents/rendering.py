@@ -43,7 +43,8 @@ class RenderedPdf:
     places: Mapping[str, FieldPosition] = field(default_factory=dict)
 
 
-BLANK, SIGNS = "blank.typ", "signs.typ"
+BLANK = "blank.typ"
+SIGNS = "signs.typ"
 BLANKS_AFTER_EACH = 4
 """Blank pages compiled after each paper, to evict Typst's cache sooner.
 

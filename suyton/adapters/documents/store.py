@@ -141,7 +141,8 @@ def is_sha256(text: str) -> bool:
 
 def copy_and_hash(content: BinaryIO, target: IO[bytes], limit_mb: float) -> tuple[str, int]:
     """Copy a stream and return its SHA-256 and size. Raises FileTooLarge."""
-    digest, size = hashlib.sha256(), 0
+    digest = hashlib.sha256()
+    size = 0
     while chunk := content.read(CHUNK_BYTES):
         size += len(chunk)
         if size > limit_mb * BYTES_PER_MB:

@@ -8,7 +8,8 @@ from suyton.wording import Language, Wording
 
 
 def format_loss(language: Language, loss: Loss, keyless_ballots: Collection[str]) -> Iterator[str]:
-    say, acts = partial(_format, language), loss.acts_on_cases
+    say = partial(_format, language)
+    acts = loss.acts_on_cases
 
     def say_act(key: str, act: LostAct, **facts: str) -> str:
         return say(key, at=act.at, tag=act.tag, title=act.title, chain=act.chain, **facts)

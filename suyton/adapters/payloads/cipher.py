@@ -36,7 +36,8 @@ class Cipher:
                 f"Data was encrypted with the key {key_id}, which is not in the key file; put it "
                 "back (see docs/operations.md)."
             )
-        nonce, ciphertext = encrypted[:NONCE_BYTES], encrypted[NONCE_BYTES:]
+        nonce = encrypted[:NONCE_BYTES]
+        ciphertext = encrypted[NONCE_BYTES:]
         try:
             return cipher.decrypt(nonce, ciphertext, key_id.encode())
         except InvalidTag as error:

@@ -76,7 +76,8 @@ def create_key_file(file: Path) -> str:
 
 def append_new_key_to_file(file: Path) -> str:
     """Append a new encryption key to the key file and return its id; until promoted, it only decrypts."""
-    keys, used = PayloadKeys.read(file).keys, _read_used_key_ids(file)
+    keys = PayloadKeys.read(file).keys
+    used = _read_used_key_ids(file)
     key_id, line = _generate_key_line()
     _rewrite_key_file(file, [*_read_key_lines(file).values(), line.strip()], used or keys)
     return key_id

@@ -92,7 +92,8 @@ class ArchivedRulebooks:
         proposed_on = to_local_date(begun.proposed_at or begun.stage_since)
         at_first, now = (packs.select_for_day_of_receipt(begun, day) for day in (proposed_on, received_on))
         if extract_pack_name(now.pack_id) in map(extract_pack_name, (at_first.pack_id, begun.pack_id)):
-            pack_id, sha256 = begun.pack_id, begun.pack_sha256
+            pack_id = begun.pack_id
+            sha256 = begun.pack_sha256
         else:
             pack_id, sha256 = self._find_edition_with_own_rules(begun, now.pack_id)
         reason = now.chosen_because.replace(now.pack_id, pack_id)

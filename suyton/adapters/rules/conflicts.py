@@ -118,7 +118,8 @@ def _check_allowance(pack: Pack, award: AwardRule, allowance: Allowance) -> Iter
 
 def _is_cap_on(award: AwardRule, cap: Allowance, allowance: Allowance) -> bool:
     """Return whether every case that counts against ``allowance`` is also limited by ``cap``."""
-    refuses, steps = cap.if_exceeded is IfExceeded.REFUSE, list(Milestone)
+    refuses = cap.if_exceeded is IfExceeded.REFUSE
+    steps = list(Milestone)
     # Many may be proposed for few awards, so a lower number at a later step is no conflict.
     refuses_first = refuses and steps.index(cap.milestone) <= steps.index(allowance.milestone)
     if allowance.per is not AllowanceScope.BLOC:
@@ -172,7 +173,8 @@ def _check_condition_fits_routes(award: AwardRule, condition: Condition) -> Iter
 
 def _check_condition(rulebook: Rulebook, condition: Condition) -> Iterator[Facts]:
     """Yield a conflict if a condition lacks its accepted values, or names a value that no fact can have."""
-    awards, ratings = [one.id for one in rulebook.awards], [one.value for one in RatingLevel]
+    awards = [one.id for one in rulebook.awards]
+    ratings = [one.value for one in RatingLevel]
     known = {
         Measure.RATING: ratings,
         Measure.HONOUR: awards,

@@ -52,7 +52,8 @@ def _correct_defaults(pack: Pack, national_pack: Pack) -> Iterator[tuple[str, Pr
     """Give each national award the file's default, or the pack's value if the default is looser."""
     for key, default in _list_file_defaults(pack):
         for award in national_pack.awards:
-            path, applied = f"award.{award.id}.{key}", find_award_provision(pack, award.id, key) or default
+            path = f"award.{award.id}.{key}"
+            applied = find_award_provision(pack, award.id, key) or default
             if path in pack.provisions and applied.origin is not Origin.STATE:
                 continue
             national = _find_national_provision(national_pack, award.id, key, default)
@@ -87,5 +88,6 @@ def _find_national_provision(national_pack: Pack, award_id: str, key: str, defau
 
 
 def _have_same_value(key: str, one: Provision, other: Provision) -> bool:
-    first, second = describe_provision(key, one), describe_provision(key, other)
+    first = describe_provision(key, one)
+    second = describe_provision(key, other)
     return (first.code, first.facts) == (second.code, second.facts)

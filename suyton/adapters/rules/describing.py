@@ -17,7 +17,8 @@ ORDER_CLASSES = ("first", "second", "third")
 
 
 def describe_edition(pack: Pack) -> Edition:
-    its_own, text = list_uninherited_provisions(pack), serialize_pack(pack)
+    its_own = list_uninherited_provisions(pack)
+    text = serialize_pack(pack)
     return Edition(
         id=pack.edition_id,
         title=pack.title,
@@ -38,7 +39,8 @@ def describe_edition(pack: Pack) -> Edition:
 def describe_provision(
     path: str, provision: Provision, *, is_uninherited: bool = True, amended: tuple[str, ...] = ()
 ) -> Stated:
-    value, citation = provision.value, provision.citation
+    value = provision.value
+    citation = provision.citation
     checked_against = find_cited_instrument(citation.source) if citation.confirmed and provision.phrase else ""
     code, facts = _describe_provision_value(path, value)
     return Stated(
@@ -107,7 +109,8 @@ def _describe_prize(prize: Prize) -> tuple[str, Facts]:
 
 
 def _describe_simple_value(path: str, value: object) -> tuple[str, Facts]:
-    head, key = path.partition(".")[0], path.rpartition(".")[2]
+    head = path.partition(".")[0]
+    key = path.rpartition(".")[2]
     if isinstance(value, Allowance):
         return describe_allowance(value)
     if head == "general":
@@ -152,7 +155,9 @@ def _describe_condition(condition: Condition) -> tuple[str, Facts]:
 
 
 def _list_condition_facts(condition: Condition) -> Facts:
-    accepted, years, count = ", ".join(condition.any_of), str(condition.years), str(condition.count)
+    accepted = ", ".join(condition.any_of)
+    years = str(condition.years)
+    count = str(condition.count)
     match condition.measure:
         case Measure.RATING | Measure.HONOUR:
             return {"accepted": accepted, "years": years}

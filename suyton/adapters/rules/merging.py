@@ -60,7 +60,8 @@ def resolve_former_names(pack: Pack, overrides: Provisions) -> Provisions:
     moved = {old: new for old, new in _map_former_paths(pack).items() if new not in overrides}
     resolved = {moved.get(path, path): found for path, found in overrides.items()}
     for path, found in resolved.items():
-        ours, law = found.value, pack.provisions[path].value if path in pack.provisions else None
+        ours = found.value
+        law = pack.provisions[path].value if path in pack.provisions else None
         if isinstance(ours, Condition) and isinstance(law, Condition):
             formerly = ours.formerly or (law.formerly if ours.any_of == law.any_of else ())
             resolved[path] = replace(found, value=replace(ours, id=law.id, formerly=formerly))

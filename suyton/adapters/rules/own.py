@@ -393,7 +393,8 @@ def apply_allowed_rules(
 
 def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pack) -> dict[str, Provision | None]:
     """Map the path of each provision that a province's rule sets to its new value, or to None to remove it."""
-    known, found = get_settable_rule(own_rule.rule), parse_own_rule(own_rule)
+    known = get_settable_rule(own_rule.rule)
+    found = parse_own_rule(own_rule)
     paths = tuple(_list_paths_set_by_rule(own_rule, found, pack, national_pack))
     if isinstance(found.value, Route):
         return {path: _check_route_and_inherit_dossier(found, found.value, pack, path) for path in paths}

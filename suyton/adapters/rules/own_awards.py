@@ -30,7 +30,9 @@ def add_own_awards(
 
     A stored award can become invalid through a later rules file.
     """
-    after, added, rejected = pack, [], {}
+    after = pack
+    added = []
+    rejected = {}
     for award in awards:
         try:
             after = _add_award(after, award, paper_kinds)

@@ -90,7 +90,8 @@ def read_pack(file: Path) -> Pack:
 def read_overlay(file: Path) -> Overlay:
     root = _read_rule_file(file)
     head = root.get_table("overlay")
-    overlay_id, province_id = head.get_text("id"), head.get_text("province_id")
+    overlay_id = head.get_text("id")
+    province_id = head.get_text("province_id")
     version = head.get_positive_int("version") if head.has_key("version") else 1
     calendar = head.get_text("calendar", "")
     names, provisions = parse_awards_and_provisions(root)
@@ -143,8 +144,10 @@ def parse_awards_and_provisions(root: Section) -> tuple[tuple[AwardName, ...], d
 
 
 def _parse_award_name(award_id: str, award: Section) -> AwardName:
-    name_vi, name_en = award.get_text("name_vi"), award.get_text("name_en")
+    name_vi = award.get_text("name_vi")
+    name_en = award.get_text("name_en")
     category = values.parse_enum(award, "category", AwardCategory)
     created = award.get_table("created_by")
-    citation, phrase = read_citation(created), created.get_text("phrase", "")
+    citation = read_citation(created)
+    phrase = created.get_text("phrase", "")
     return AwardName(award_id, name_vi, name_en, citation, phrase, category)

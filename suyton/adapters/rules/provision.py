@@ -45,6 +45,7 @@ def read_citation(section: Section) -> Citation:
 
 def read_provision(section: Section, value: object) -> Provision:
     citation = read_citation(section)
-    phrase, note = section.get_text("phrase", ""), section.get_text("note", "")
+    phrase = section.get_text("phrase", "")
+    note = section.get_text("note", "")
     section.check_all_keys_read("does not go with the other keys")
     return Provision(value, citation, phrase, note, section.file)

@@ -48,8 +48,13 @@ def _each(meaning: str, names: Iterable[str], table: TableSpec) -> KeySpec:
     return KeySpec(meaning, TableSpec(dict.fromkeys(names, KeySpec(meaning, table))))
 
 
-TEXT, COUNT, YES_NO, DATE = "a text", "a whole number from 1", "`true` or `false`", "a date"
-SHARE, PAPERS, AWARDS = 'a share such as `"4/5"`', "a list of kinds of paper", "a list of award ids"
+TEXT = "a text"
+COUNT = "a whole number from 1"
+YES_NO = "`true` or `false`"
+DATE = "a date"
+SHARE = 'a share such as `"4/5"`'
+PAPERS = "a list of kinds of paper"
+AWARDS = "a list of award ids"
 
 SOURCE = TableSpec(
     {

@@ -46,7 +46,8 @@ def load_retention_periods() -> Retention:
     root = Section.from_toml_file(Path(__file__).with_suffix(".toml"))
     citation = read_citation(root)
     root.get_text("note")
-    given, years = root.get_table("years"), {}
+    given = root.get_table("years")
+    years = {}
     for authority in LAST_STATION_BY_AUTHORITY:
         value = given.get_raw_value(authority, "a whole number from 0")
         if not isinstance(value, int) or value < 0:

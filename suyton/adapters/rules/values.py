@@ -176,7 +176,8 @@ def _parse_wage_multiple(section: Section, name: str, text: str) -> Decimal:
 
 
 def parse_submission_deadline(section: Section) -> CutOff:
-    month, day = section.get_positive_int("month"), section.get_positive_int("day")
+    month = section.get_positive_int("month")
+    day = section.get_positive_int("day")
     later = section.get_positive_int("years_later") if section.has_key("years_later") else 0
     # Only yearly merit has such a deadline.
     found = CutOff(month, day, later, read_citation(section), (CommendationKind.MERIT,))

@@ -53,7 +53,8 @@ class WorkingCalendar:
 def read_calendar(file: Path, province_file: Path | None = None) -> WorkingCalendar:
     root = Section.from_toml_file(file)
     head = root.get_table("calendar")
-    first, last = head.get_positive_int("first_year"), head.get_positive_int("last_year")
+    first = head.get_positive_int("first_year")
+    last = head.get_positive_int("last_year")
     swaps_known_to = head.get_positive_int("swaps_known_to")
     citation = read_citation(head)
     head.get_text("note", "")
@@ -84,7 +85,8 @@ def _list_weekday_holidays(years: range) -> Iterator[date]:
 def _parse_announced_days(root: Section, years: range) -> tuple[AnnouncedDay, ...]:
     found: list[AnnouncedDay] = []
     for swap in root.get_optional_tables("swap"):
-        off, worked = _parse_date_within_years(swap, "off", years), _parse_date_within_years(swap, "worked", years)
+        off = _parse_date_within_years(swap, "off", years)
+        worked = _parse_date_within_years(swap, "worked", years)
         if off.weekday() > FRIDAY:
             swap.raise_invalid_key("off", f"is {off}", "a day from Monday to Friday")
         if worked.weekday() <= FRIDAY:
@@ -94,7 +96,8 @@ def _parse_announced_days(root: Section, years: range) -> tuple[AnnouncedDay, ..
         found.append(AnnouncedDay(worked, True, f"thay cho {off:%d/%m/%Y}", citation))
     for kind in ("day_off", "day_worked"):
         for table in root.get_optional_tables(kind):
-            day, name = _parse_date_within_years(table, "day", years), table.get_text("name")
+            day = _parse_date_within_years(table, "day", years)
+            name = table.get_text("name")
             found.append(AnnouncedDay(day, kind == "day_worked", name, _parse_day_citation(table)))
     root.check_all_keys_read()
     return tuple(found)

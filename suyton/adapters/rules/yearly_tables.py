@@ -20,7 +20,8 @@ def load_yearly_report_layouts() -> Mapping[str, YearlyTable]:
     root = Section.from_toml_file(Path(__file__).with_suffix(".toml"))
     citation = read_citation(root)
     root.get_text("note")
-    rows, tables = root.get_tables("row"), root.get_table("table")
+    rows = root.get_tables("row")
+    tables = root.get_table("table")
     numbers = [one.get_table("number") if one.has_key("number") else None for one in rows]
     root.check_all_keys_read()
     found = {}

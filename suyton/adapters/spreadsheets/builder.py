@@ -57,7 +57,9 @@ class WorkbookBuilder:
             sheet.columns.add(column)
             _check_limit(len(sheet.columns), MAX_COLUMNS, "too_many_columns")
         self._count_against_size_limits(1, displayed.text)
-        text, number, fault = displayed.text, displayed.number, displayed.fault
+        text = displayed.text
+        number = displayed.number
+        fault = displayed.fault
         sheet.rows[row][column] = Cell(reference, text, number, fault, is_struck, displayed.date_style)
 
     def add_comment(self, text: str, row: int = 0) -> None:
@@ -93,7 +95,8 @@ class WorkbookBuilder:
         return tuple(self._build_worksheet(sheet) for sheet in self._sheets if sheet.rows)
 
     def _build_worksheet(self, sheet: _Sheet) -> WorksheetPage:
-        last_row, last_column = max(sheet.rows), max(sheet.columns)
+        last_row = max(sheet.rows)
+        last_column = max(sheet.columns)
         merged = []
         for top, left, bottom, right in sheet.merged:
             # Cut to just beyond the filled area, so that callers can walk through a range.

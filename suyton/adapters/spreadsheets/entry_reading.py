@@ -40,7 +40,8 @@ from suyton.domain.text.reservations import says_revoked
 
 ENTRIES_PER_ROW = 3
 """One cell can name many awards or units. This and the extra entries keep the work proportional to the rows."""
-EXTRA_ENTRIES, EXTRA_ENTRIES_IF_LONG = 2_000, 50_000
+EXTRA_ENTRIES = 2_000
+EXTRA_ENTRIES_IF_LONG = 50_000
 
 
 def parse_spreadsheet(
@@ -109,10 +110,13 @@ class _RepeatedValueSplitter:
 
     def __init__(self, table: Table, column: Column, heading: Heading) -> None:
         self.fields: Collection[str] = [column.id]
-        self._table, self._column, self._heading = table, column, heading
+        self._table = table
+        self._column = column
+        self._heading = heading
 
     def split_row(self, row: SheetRow, texts: Mapping[int, str]) -> list[RowPart]:
-        column, values = self._column, {}
+        column = self._column
+        values = {}
         for number in (number for number in texts if self._table.columns.get(number) == column.id):
             text = convert_tick_to_heading_value(self._heading, self._table.header.texts.get(number, ()), texts[number])
             is_whole = column.find_choice(text) or UNCLEAR_MARK in text
@@ -133,7 +137,9 @@ class _TableReader:
         most_entries: int,
     ) -> None:
         self._most_entries = most_entries
-        self._builder, self._format, self._table = builder, spreadsheet_format, table
+        self._builder = builder
+        self._format = spreadsheet_format
+        self._table = table
         self._columns = {column.id: column for column in spreadsheet_format.columns}
         self._name = spreadsheet_format.name_column.id
         self._name_heading = spreadsheet_format.name_column.heading
@@ -166,7 +172,8 @@ class _TableReader:
             has_own_part = any(self._table.columns.get(column) in self._split_fields for column in cells)
             continues = above and has_own_part and not own[self._name] and not is_numbered  # the name is written once
             texts = above | {name: text for name, text in own.items() if text} if continues else self._inherit(row, own)
-            above, carried = texts, self._list_carried_fields(row) & (carried if continues else self._columns.keys())
+            above = texts
+            carried = self._list_carried_fields(row) & (carried if continues else self._columns.keys())
             if not (self._table.should_import_row(row) and (parts := self._split_row(row, cells, texts, empty_entry))):
                 continue
             if continues and not self._builder.ask_about_missing_name(self._name_heading, empty_entry):
@@ -214,7 +221,9 @@ class _TableReader:
 
     def _read_cells(self, row: SheetRow) -> tuple[dict[int, str], SpreadsheetEntry]:
         """Return the texts of a row's visible cells, and an entry that has only their locations and errors so far."""
-        table, cells, faults = self._table, {}, []
+        table = self._table
+        cells = {}
+        faults = []
         places = {name: self._locate(number, row) for number, name in reversed(list(table.columns.items()))}
         for number, cell in sorted(row.cells.items()):
             text = normalize_text_keeping_lines(cell.text)
@@ -239,7 +248,8 @@ class _TableReader:
         """Return the texts that all entries of a row share, by field id."""
         texts = dict.fromkeys(self._columns, "")
         for number, name in self._table.columns.items():
-            column, text = self._columns[name], cells.get(number, "")
+            column = self._columns[name]
+            text = cells.get(number, "")
             if not text or name in self._split_fields:
                 continue
             if column.clues.date_field in texts and text[0].isdigit() and len(text) > 1:
@@ -310,7 +320,9 @@ class _EntryBuilder:
         saved: SavedMapping,
         titles: TitleReader,
     ) -> None:
-        self._format, self._mapping, self._saved = spreadsheet_format, mapping, saved
+        self._format = spreadsheet_format
+        self._mapping = mapping
+        self._saved = saved
         self._columns = {column.id: column for column in spreadsheet_format.columns}
         self._name = spreadsheet_format.name_column.id
         self._look_up = cache(self._resolve_value_or_question)
@@ -370,8 +382,10 @@ class _EntryBuilder:
         self, texts: dict[str, str], guessed: set[str], entry: SpreadsheetEntry
     ) -> Iterator[SpreadsheetEntry]:
         """Build the entries for the name in the spreadsheet, or for each name that the user typed instead."""
-        original, (refined, also_guessed) = " ".join(texts[self._name].split()), self._apply_cross_field_rules(texts)
-        name, has_doubt = refined[self._name].replace("\n", " "), self._format.has_doubtful_name
+        original = " ".join(texts[self._name].split())
+        refined, also_guessed = self._apply_cross_field_rules(texts)
+        name = refined[self._name].replace("\n", " ")
+        has_doubt = self._format.has_doubtful_name
         answer = normalize_text_keeping_lines(self._mapping.answers.get(self._name, {}).get(original, ""))
         is_doubtful = bool(name and has_doubt and has_doubt(refined, self._find_code))
         if answer or is_doubtful or name not in {original, strip_honorific(original)}:

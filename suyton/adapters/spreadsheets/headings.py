@@ -150,7 +150,9 @@ class HeaderReader:
     """Reads rows of one worksheet as headings."""
 
     def __init__(self, page: WorksheetPage, headings: Sequence[Heading], saved: Mapping[str, str]) -> None:
-        self._rows, self._headings, self._saved = page.rows, headings, saved
+        self._rows = page.rows
+        self._headings = headings
+        self._saved = saved
         self._name = get_name_heading(headings)
         self._hidden_columns = page.hidden_columns
         self._name_words = _join_words(self._name)
@@ -237,7 +239,8 @@ class HeaderReader:
         )
         doubtful: set[int] = set()
         for (lacks_accents, height, *_), position, column in ranked:
-            heading, own = self._headings[position], shown[column]
+            heading = self._headings[position]
+            own = shown[column]
             others = {c for c in fields if fields[c] == heading.id}
             is_continued = column - 1 in others and shown[column - 1] == own
             is_part = height < 0 or _matches_normalized_text(heading.clues.parts, own[-1])

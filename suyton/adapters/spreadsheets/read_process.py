@@ -19,7 +19,8 @@ from suyton.adapters.spreadsheets.cells import Cell, DateStyle, FileUnusable, Ro
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_rows
 from suyton.adapters.spreadsheets.limits import get_read_limits
 
-GUESS_ENCODING, LONG_SPREADSHEET = "--guess-encoding", "--long-list"
+GUESS_ENCODING = "--guess-encoding"
+LONG_SPREADSHEET = "--long-list"
 _HIDDEN_PARTS = "hidden_rows", "hidden_columns"
 _CELLS_PER_LINE = 5_000
 """Parsing one line holds the interpreter lock, and so stops the service's event loop."""

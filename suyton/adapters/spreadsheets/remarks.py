@@ -50,7 +50,9 @@ class RemarkFinder:
     """Finds the remarks about each row of one table. Any text about a row counts if the user has ``answered`` it."""
 
     def __init__(self, table: Table, spreadsheet_format: SpreadsheetFormat, answered: Collection[str]) -> None:
-        self._table, self._answered, self._decision_field = table, answered, spreadsheet_format.decision_field
+        self._table = table
+        self._answered = answered
+        self._decision_field = spreadsheet_format.decision_field
         self._rows = [row for row in table.rows if table.should_import_row(row)]
         self._list_title_remarks = cache(self._find_title_remarks)
         filled = {column for row in self._rows for column in row.cells}
@@ -112,7 +114,8 @@ class RemarkFinder:
 
     def _has_passed_row(self, column: int) -> bool:
         """Return whether a column of outcomes is also filled for rows that passed, so that an empty cell stands out."""
-        heading, texts = self._get_heading(column), self._collect_texts(column)
+        heading = self._get_heading(column)
+        texts = self._collect_texts(column)
         return not self._stops(heading) and any(
             _is_short(text) and not (self._stops(text) or NO_TICK.fullmatch(text)) for text in texts
         )

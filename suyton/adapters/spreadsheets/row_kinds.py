@@ -100,9 +100,11 @@ class OpenGroups:
 
     def start_page(self, name: str, values: Mapping[str, str]) -> None:
         """Start a worksheet, or the next table of a Word file, where earlier titles apply until they are replaced."""
-        self._earlier_titles, self._titles = self._earlier_titles | self._titles, {}
+        self._earlier_titles = self._earlier_titles | self._titles
+        self._titles = {}
         self._earlier_group_count, self._earlier_text_count = len(self._groups), len(self._title_texts)
-        self._sheet, self._note = name, ()
+        self._sheet = name
+        self._note = ()
         self.add_title(values, ())
 
     def add_title(self, values: Mapping[str, str], texts: Sequence[str], *, begins_table: bool = False) -> None:
@@ -166,7 +168,8 @@ def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: in
         cells[:1] = [(cells[0][0], number["label"])] if number["label"] else []
     if not cells or cells[0][0] > name_column or (cells[0][0] < name_column and name_column in row):
         return None
-    label, others = cells[0][1], [text for _, text in cells[1:] if not _GROUP_SIZE.fullmatch(text)]
+    label = cells[0][1]
+    others = [text for _, text in cells[1:] if not _GROUP_SIZE.fullmatch(text)]
     is_section = level in {"roman", "letter"}
     if others and not is_section:
         return None

@@ -283,7 +283,9 @@ def _join_lines_that_share_points(lines: Sequence[_Line]) -> tuple[list[_Line], 
     kept: list[_Line] = []
     joined: list[SkippedRow] = []
     for _, (first, *others) in groupby(lines, key=lambda line: line.points_place):
-        names, evidence, guidance = [first.typed.name], first.typed.evidence, []
+        names = [first.typed.name]
+        evidence = first.typed.evidence
+        guidance = []
         for line in others:
             evidence = evidence or line.typed.evidence
             if line.is_bulleted and not first.is_bulleted:

@@ -142,7 +142,8 @@ def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
 def _collect_points_per_criterion(page: SheetPage, reading: SheetReading) -> None:
     codes = {one.code for one in reading.sheet.table.criteria}
     for number, row in _list_data_rows(page, reading):
-        code, cell = _read_criterion_code(row.get(CODE)), row.get(POINTS)
+        code = _read_criterion_code(row.get(CODE))
+        cell = row.get(POINTS)
         if is_total(row) or (cell is None and code not in codes):
             continue  # a group, a note, a signature
         if not code:
@@ -164,7 +165,8 @@ def _collect_points_per_criterion(page: SheetPage, reading: SheetReading) -> Non
 def _attach_evidence_to_scores(page: SheetPage, reading: SheetReading) -> None:
     papers: dict[str, list[DocumentReference]] = {}
     for number, row in _list_data_rows(page, reading):
-        code, sha256 = _read_criterion_code(row.get(CODE)), _get_text(row.get(SHA256))
+        code = _read_criterion_code(row.get(CODE))
+        sha256 = _get_text(row.get(SHA256))
         size = _parse_number(row.get(SIZE))
         if code not in reading.places:
             reading.add_error(page.format_original_cell_reference(CODE, number), "code_missing")

@@ -14,8 +14,13 @@ from suyton.domain.names import fold_for_search
 from suyton.domain.text.readings import Empty, Read, Reading, guess_or_not_understood
 from suyton.domain.text.short_forms import canonicalize_award_name, index_name_variants
 
-REMARK, NO_NAME, DAY_ORDER = "remark", "no_name", "day_order"
-TAKE, DAY_FIRST, MONTH_FIRST, EACH_DATE = "take", "day_first", "month_first", "each_date"
+REMARK = "remark"
+NO_NAME = "no_name"
+DAY_ORDER = "day_order"
+TAKE = "take"
+DAY_FIRST = "day_first"
+MONTH_FIRST = "month_first"
+EACH_DATE = "each_date"
 LAYOUT_QUESTIONS = {
     REMARK: (TAKE, IGNORED),  # whether the rows with a remark, heading or title are imported
     NO_NAME: (TAKE, IGNORED),  # a row without a name may belong to the name above it
@@ -262,7 +267,8 @@ class SpreadsheetEntry:
     def build_cell_error(self, column: str, sentence: str, **facts: str) -> CellError:
         """Build an error for this row's cell in ``column``."""
         if sentence == "fault.missing" and column in self.lacking:
-            sentence, facts = "cell_fault.column_missing", {"column": self.lacking[column]}
+            sentence = "cell_fault.column_missing"
+            facts = {"column": self.lacking[column]}
         return CellError(self.places[column], sentence, facts)
 
 

@@ -137,7 +137,8 @@ def find_tables(
                     tables.append(finder.read_table(own_header, own_rows, mapping, guess_more_columns))
                     leftmost[position] = first
     visible = [table for table in tables if not table.reason]
-    name, needed = get_name_heading(headings).id, [one.id for one in headings if one.is_needed]
+    name = get_name_heading(headings).id
+    needed = [one.id for one in headings if one.is_needed]
     named = [table for table in visible if name in table.header.fields.values()] or [
         table for table in visible if name in table.guessed_columns.values()
     ]
@@ -177,7 +178,9 @@ class _TableFinder:
     ) -> None:
         """Create the finder. ``header_cells`` counts the cells tried as headings in all the file's worksheets."""
         self._header_cells = header_cells
-        self._page, self._headings, self._saved = page, headings, saved
+        self._page = page
+        self._headings = headings
+        self._saved = saved
         self._name = get_name_heading(headings)
         self._headers = HeaderReader(page, headings, saved)
         self._filled = _fill_merged_cells(page)
@@ -186,7 +189,8 @@ class _TableFinder:
 
     def split_sheet_into_tables(self) -> Iterator[tuple[Header, list[int]]]:
         """Yield each table's header and row numbers. Different headings begin a new table."""
-        header, found = self._find_first_header(), 1
+        header = self._find_first_header()
+        found = 1
         numbers: list[int] = []
         for number, row in self._page.rows.items():
             is_below = number > header.last_row and number not in self._repeated_headers
@@ -196,7 +200,9 @@ class _TableFinder:
                     self._repeated_headers.update(range(number, other.last_row + 1))
                 elif self._is_header(other, 2) and found < MAX_TABLES_PER_SHEET:
                     yield header, numbers
-                    header, numbers, found = other, [], found + 1
+                    header = other
+                    numbers = []
+                    found = found + 1
             numbers.append(number)
         yield header, numbers
 
@@ -274,7 +280,8 @@ class _TableFinder:
         if mapping.header_row not in {None, guessed.first_row}:
             header = self._headers.read_header_containing_row(mapping.header_row or 0)
         body = [number for number in numbers if number > header.last_row]
-        samples, remembered = self._sample_columns(body), find_remembered_fields(header.texts, self._saved).keys()
+        samples = self._sample_columns(body)
+        remembered = find_remembered_fields(header.texts, self._saved).keys()
         guesses = guess_field_of_each_column(header, samples, self._headings, remembered)
         rows = [self._read_header_or_title_row(n, header) for n in numbers if n <= header.last_row]
         if guess_more_columns:
@@ -369,9 +376,11 @@ class _TableFinder:
         classifier = RowClassifier(self._page, self._headings, columns)
         spread = self._list_merged_values(columns)
         above: Row = {}
-        reason, follows_note = "heading", False
+        reason = "heading"
+        follows_note = False
         for number in numbers:
-            own, cells = self._page.rows[number], self._filled[number]
+            own = self._page.rows[number]
+            cells = self._filled[number]
             group = parse_group_title_row(own, self._headings, classifier.name_column)
             if number in self._repeated_headers or (reason == "heading" and is_column_numbering(own)):
                 reason = "heading"
@@ -415,7 +424,8 @@ class _TableFinder:
 
 def _fill_merged_cells(page: WorksheetPage) -> dict[int, Row]:
     """Copy each vertically merged cell into the non-empty rows that it spans."""
-    rows, numbers = dict(page.rows), list(page.rows)
+    rows = dict(page.rows)
+    numbers = list(page.rows)
     for top, left, bottom, _ in page.merged:
         if cell := page.rows.get(top, {}).get(left):
             for number in numbers[bisect_right(numbers, top) : bisect_right(numbers, bottom)]:

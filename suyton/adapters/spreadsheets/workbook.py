@@ -55,7 +55,8 @@ def read_encoded_worksheets(content: BinaryIO, *, guess_encoding: bool = True, i
     try:
         return read(data, guess_encoding)
     except FileTooComplex:
-        seconds, memory = str(limits.cpu_seconds), f"{limits.memory_mb} MB"
+        seconds = str(limits.cpu_seconds)
+        memory = f"{limits.memory_mb} MB"
         raise FileUnusable("too_complex", seconds=seconds, memory=memory) from None
 
 

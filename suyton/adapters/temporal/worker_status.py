@@ -101,7 +101,8 @@ async def sample_keys_in_use(client: Client, started_before: datetime, *, within
 
     Comparing them with the key file reveals a wrong file even if all processes use that same file.
     """
-    service, found = client.workflow_service, set[str]()
+    service = client.workflow_service
+    found = set[str]()
     query = f'ExecutionStatus = "Running" AND StartTime < "{started_before.isoformat()}"'
     with suppress(*TEMPORAL_UNAVAILABLE_ERRORS):
         async with asyncio.timeout(within.total_seconds()):

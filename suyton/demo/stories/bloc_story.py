@@ -73,14 +73,18 @@ def submit_and_check_scores(player: StoryPlayer, script: RoundScript) -> None:
 
 
 def submit_self_score(player: StoryPlayer, script: RoundScript, candidate: CandidateScript) -> None:
-    unit, score = candidate.unit_id, str(candidate.self_score)
-    body, message = {"unit_id": unit, "score": score}, f"Tự chấm {score} điểm"
+    unit = candidate.unit_id
+    score = str(candidate.self_score)
+    body = {"unit_id": unit, "score": score}
+    message = f"Tự chấm {score} điểm"
     act_on_round(player, script, unit, "self-scores", f"self:{unit}", body, message)
 
 
 def submit_cross_check(player: StoryPlayer, script: RoundScript, candidate: CandidateScript) -> None:
-    unit, score = candidate.unit_id, str(candidate.checked_score)
-    checker, message = script.get_cross_checker_id(candidate), f"Chấm chéo {unit}: {score} điểm"
+    unit = candidate.unit_id
+    score = str(candidate.checked_score)
+    checker = script.get_cross_checker_id(candidate)
+    message = f"Chấm chéo {unit}: {score} điểm"
     body = {"unit_id": unit, "by_unit_id": checker, "score": score, "reason": CHECK_REASON}
     act_on_round(player, script, checker, "cross-checks", f"check:{unit}", body, message)
 
@@ -93,7 +97,8 @@ def adopt_checked_scores(player: StoryPlayer, script: RoundScript) -> None:
 
 def play_bloc_ballot(player: StoryPlayer, script: RoundScript) -> Json:
     """Open the ballot, cast every unit's vote, and return the round once it is counted."""
-    leader, path = script.leader_login, f"/rounds/{script.id}"
+    leader = script.leader_login
+    path = f"/rounds/{script.id}"
     closes_at = {"closes_at": format_time_from_now(BALLOT_TIME)}
     act_on_round(player, script, leader, "ballot", "ballot", closes_at, "Mở bỏ phiếu kín suy tôn")
     ballot_id = player.fetch_json(leader, path)["ballot_id"]
@@ -138,14 +143,16 @@ def list_nomination_ids(script: RoundScript) -> list[str]:
 
 def upload_bloc_minutes(player: StoryPlayer, leader: str, round_id: str) -> Json:
     """Download the rendered minutes, and upload them as if signed and scanned."""
-    person, name = player.site.get_or_sign_in_user(leader), player.translate_term("paper", "conference_minutes")
+    person = player.site.get_or_sign_in_user(leader)
+    name = player.translate_term("paper", "conference_minutes")
     path = f"/rounds/{round_id}/papers/bloc_minutes"
     pdf: bytes = player.site.send("GET", path, headers=person.headers)
     return person.upload_document(f"{name}.pdf", "selection_minutes", pdf)
 
 
 def upload_dossier_paper(player: StoryPlayer, login: str, kind: str, year: int) -> Json:
-    person, title = player.site.get_or_sign_in_user(login), player.translate_term("paper", kind)
+    person = player.site.get_or_sign_in_user(login)
+    title = player.translate_term("paper", kind)
     province = read_province_file(BAC_KAN)
     try:
         unit = get_officers_unit(province, login)

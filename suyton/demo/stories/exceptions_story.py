@@ -8,7 +8,8 @@ from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.domain.calendar import to_local_date
 
 MOVEMENT = "Chuyển đổi số trong cơ quan nhà nước"
-LATE_UNIT, CHAIRMAN = "so-y-te", "chu-tich"
+LATE_UNIT = "so-y-te"
+CHAIRMAN = "chu-tich"
 DAYS_LATE = timedelta(days=12)
 """More than the days off at Tết, past which a last day moves."""
 
@@ -47,6 +48,7 @@ def play_late_dossier(player: StoryPlayer, award_id: str) -> None:
 def play_undone_refusal(player: StoryPlayer, nomination: str) -> None:
     """Refuse the wrong dossier at its appraisal, and undo that."""
     here = f"/nominations/{nomination}"
-    refusal, remark = {"reason": "Báo cáo không có số liệu."}, {"remark": "Ghi nhầm sang hồ sơ của đơn vị khác."}
+    refusal = {"reason": "Báo cáo không có số liệu."}
+    remark = {"remark": "Ghi nhầm sang hồ sơ của đơn vị khác."}
     player.perform_act(STANDING_OFFICER, f"{here}/refusal", "refusal", refusal, "Thẩm định không đạt")
     player.perform_act(STANDING_OFFICER, f"{here}/taking-back", "undo", remark, "Rút lại kết quả thẩm định")

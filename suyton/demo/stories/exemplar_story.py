@@ -8,7 +8,9 @@ from suyton.domain.errors import NotAwarded
 from suyton.domain.features.exemplars.model import build_exemplar_id
 
 NOMINATION_ID = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
-OFFICE, UNIT, PERSON = "so-noi-vu", "ban-dan-toc", "Triệu Thị Mai"
+OFFICE = "so-noi-vu"
+UNIT = "ban-dan-toc"
+PERSON = "Triệu Thị Mai"
 DONE, UNDER_WAY = "so-khoa-hoc", "so-lao-dong"
 """The units that apply it."""
 TITLE_AND_SECTOR: Json = {"title": "Nhận hồ sơ ngay tại chợ phiên", "sector": "administration"}

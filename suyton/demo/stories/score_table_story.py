@@ -81,14 +81,16 @@ def build_score_sheet_lines(self_score: Decimal, checked_score: Decimal) -> list
 
 
 def submit_self_score_sheet(player: StoryPlayer, script: RoundScript, candidate: CandidateScript) -> None:
-    unit, score = candidate.unit_id, candidate.self_score
+    unit = candidate.unit_id
+    score = candidate.self_score
     body = {"unit_id": unit, "table_version": VERSION, "lines": build_score_sheet_lines(score, score)}
     message = f"Tự chấm theo bảng điểm: {score} điểm"
     act_on_round(player, script, unit, "self-sheets", f"self:{unit}", body, message)
 
 
 def submit_cross_check_sheet(player: StoryPlayer, script: RoundScript, candidate: CandidateScript) -> None:
-    unit, checker = candidate.unit_id, script.get_cross_checker_id(candidate)
+    unit = candidate.unit_id
+    checker = script.get_cross_checker_id(candidate)
     lines = build_score_sheet_lines(candidate.self_score, candidate.checked_score)
     body = {"unit_id": unit, "by_unit_id": checker, "table_version": VERSION, "lines": lines}
     message = f"Chấm chéo {unit} theo bảng điểm: {candidate.checked_score} điểm"

@@ -290,7 +290,8 @@ def tally_turnout(ballot: Ballot, voters: Collection[str], opinions: int, author
     Raises:
         TooManyVotes: somebody would be counted twice, or there are more votes than voters.
     """
-    cast, everyone = len(voters) + opinions, (*voters, *authors)
+    cast = len(voters) + opinions
+    everyone = (*voters, *authors)
     if cast > ballot.electorate or len(set(everyone)) < len(everyone):
         raise errors.TooManyVotes(ballot=ballot.id)
     return tally_grouped_choices(ballot, cast, {one.nomination_id: () for one in ballot.slate})

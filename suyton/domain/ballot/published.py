@@ -98,7 +98,8 @@ def build_published_count(
 
 
 def recount_published_votes(published: PublishedCount) -> Tally:
-    ballot, opinions = published.ballot, published.opinions
+    ballot = published.ballot
+    opinions = published.opinions
     if not published.lines:
         choices = [*(paper.choices for paper in published.papers), *opinions]
         return tally_ballot(ballot, choices, published.ranking)
@@ -320,7 +321,9 @@ def _is_split_by_candidate_correct(published: PublishedCount) -> bool:
 
 def _verify_papers_against_roll(published: PublishedCount) -> Iterator[CountFinding]:
     """Compare the lists of encrypted and decrypted papers with each other and with the roll."""
-    ballot, paper_hashes, papers = published.ballot, published.sealed, published.papers
+    ballot = published.ballot
+    paper_hashes = published.sealed
+    papers = published.papers
     yield _verify_all_papers_decrypted(published)
     broken = [one for one in paper_hashes if not _SHA256_PATTERN.fullmatch(one)]
     yield CountFinding("sums", not broken, {"broken": ", ".join(broken)})
@@ -339,7 +342,8 @@ def _verify_papers_against_roll(published: PublishedCount) -> Iterator[CountFind
 
 def _verify_all_papers_decrypted(published: PublishedCount) -> CountFinding:
     """Check that as many papers were decrypted as cast, allowing for voters recused from a candidate."""
-    ballot, encrypted_count = published.ballot, len(published.sealed)
+    ballot = published.ballot
+    encrypted_count = len(published.sealed)
     if not published.lines:
         lengths = {"sealed": str(encrypted_count), "papers": str(len(published.papers))}
         return CountFinding("lengths", encrypted_count == len(published.papers), lengths)

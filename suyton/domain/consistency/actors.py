@@ -112,7 +112,8 @@ class UnitTimeline:
         return UnitHistories(self._units)
 
     def build_changed_unit(self, change: UnitChange) -> UnitHistory:
-        unit, today = self._units[change.unit_id], self._today.get_history(change.unit_id)
+        unit = self._units[change.unit_id]
+        today = self._today.get_history(change.unit_id)
         if change.tag != PARENT_SET:
             return replace(unit, ending=change.ending)
         if change.id == self._last_parent_change[change.unit_id]:
@@ -155,7 +156,8 @@ def list_parent_acts(
 
 def verify_parent_act_authorised(found: ParentAct, round_unit_ids: Collection[str]) -> Iterator[Violation]:
     """Check that the author's unit was above the unit it acted for at the time, and was not in the same round."""
-    act, author = found.act, found.author
+    act = found.act
+    author = found.author
     did = f"the account {act.account_id} of {found.parent_id} acted for {act.unit_id} by entry {act.sequence}"
     if not author.holds(Role.UNIT_OFFICER, act.unit_id, act.at):
         detail = f"{did}, when that unit was no longer under it"

@@ -239,7 +239,8 @@ class DuplicateNumberFinder:
         self._holders: defaultdict[tuple[str, int], dict[str | int, str]] = defaultdict(dict)
 
     def add_and_find_duplicates(self, decision: Decision) -> Iterator[Violation]:
-        year, chain = get_decision_date(decision).year, decision.chain
+        year = get_decision_date(decision).year
+        chain = decision.chain
         holders = self._holders[decision.province_id, year]
         golden = (one.golden_number for one in decision.standing if one.golden_number)
         numbers: list[str | int] = [decision.number, *golden]

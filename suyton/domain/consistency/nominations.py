@@ -74,7 +74,8 @@ def report_lost_deadline(case: Nomination) -> Violation:
 
 
 def verify_stored_tasks(chain: str, expected_tasks: Collection[Task], stored: Collection[Task]) -> Iterator[Violation]:
-    expected, found = set(map(identify_task, expected_tasks)), set(map(identify_task, stored))
+    expected = set(map(identify_task, expected_tasks))
+    found = set(map(identify_task, stored))
     if differing := sorted({act for act, *_ in expected ^ found}):
         detail = f"its task list is wrong about {', '.join(differing)}"
         yield Violation(Invariant.NO_DEAD_END, chain, detail, remedies.REPAIR_DATA)
@@ -146,7 +147,8 @@ def verify_year_follows_achievement(case: Nomination) -> Iterator[Violation]:
 
 def verify_movement_identified(case: Nomination, movements: Collection[Movement]) -> Iterator[Violation]:
     """Check that the case does not bypass an existing movement's allowances by using another name or kind for it."""
-    is_for_movement, ids = case.kind is CommendationKind.MOVEMENT, {one.id for one in movements}
+    is_for_movement = case.kind is CommendationKind.MOVEMENT
+    ids = {one.id for one in movements}
     for one in movements:
         is_other_kind = is_named_by(one, case.achievement_id) and limits_award(one, case.award_id)
         if is_misnamed_in_case(one, case, ids) if is_for_movement else is_other_kind:
@@ -180,7 +182,8 @@ def verify_council_voted_last(case: Nomination, entries: Sequence[Entry]) -> Ite
     result = next((one for one in reversed(entries) if one.tag in _RECOMMENDATION_TAGS), None)
     if result is None or case.paper_vote is not Station.COUNCIL or case.stage not in _STAGES_AFTER_COUNCIL:
         return
-    day, earliest = vote_order.get_day_of_vote(result), vote_order.find_earliest_council_day(case, entries)
+    day = vote_order.get_day_of_vote(result)
+    earliest = vote_order.find_earliest_council_day(case, entries)
     if day < earliest.day:
         detail = f"the council's vote is dated {day}, before the {earliest.cause.replace('_', ' ')} of {earliest.day}"
         may_annul = case.stage in STAGES_AFTER_VOTE[Station.COUNCIL]

@@ -47,9 +47,13 @@ def _list_false_notices(
     facts = build_sitting_notice_facts(case) if isinstance(case, Sitting) else build_round_notice_facts(case)
     readers = case.invitee_ids if isinstance(case, Sitting) else [line.unit_id for line in case.voters]
     if case.stage is SittingStage.CONVENED:
-        codes, fact, correction = _OF_MEETING, "meets_at", "sitting_postponed"
+        codes = _OF_MEETING
+        fact = "meets_at"
+        correction = "sitting_postponed"
     elif case.stage is SittingStage.VOTING or case.stage is RoundStage.BALLOTING:
-        codes, fact, correction = _OF_CLOSING, "until", "ballot_moved"
+        codes = _OF_CLOSING
+        fact = "until"
+        correction = "ballot_moved"
         sent = [one for one in sent if one.at >= case.stage_since]
     else:
         return

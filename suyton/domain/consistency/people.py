@@ -50,7 +50,8 @@ def verify_awarded_once(
 
 def verify_doubts_recorded(check: FinalCheck, award: Entry) -> Iterator[Violation]:
     """Check that an award's audit entry records each kind of warning that applied when it was granted."""
-    case, evidence = check.case, check.evidence
+    case = check.case
+    evidence = check.evidence
     found = {one.rule_id for one in list_holds_and_measures(case, evidence.facts, evidence.other_cases, award.at)}
     for namesake in evidence.namesakes:
         # Of two cases, the later one is reported.

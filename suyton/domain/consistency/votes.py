@@ -22,7 +22,8 @@ _CANCELLATION_NOTICES = {"sitting_cancelled", "sitting_act_taken_back"}
 def verify_votes_within_electorate(chain: str, tally: Tally | None, members: int) -> Iterator[Violation]:
     """Check that no candidate has more votes than ``members``, or than the ballot's voting members if more."""
     for line in tally.lines if tally else ():
-        votes, electorate = line.yes + line.no + line.abstain, max(members, tally.get_electorate(line) if tally else 0)
+        votes = line.yes + line.no + line.abstain
+        electorate = max(members, tally.get_electorate(line) if tally else 0)
         if votes > electorate:
             detail = f"{line.nomination_id} has {votes} votes of {electorate} voters"
             yield Violation(Invariant.ONE_VOICE, chain, detail, remedies.REVIEW)

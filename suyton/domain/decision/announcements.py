@@ -11,7 +11,9 @@ from suyton.domain.procedure import Step
 
 def announce_decision(before: Decision, step: Step[Decision]) -> Iterator[Notice]:
     """Notify a signer or the records clerk that a decision no longer needs their signature or issuing."""
-    after, entry, facts = step.state, step.entry, {"title": step.state.title}
+    after = step.state
+    entry = step.entry
+    facts = {"title": step.state.title}
     is_over = after.stage in {DecisionStage.SENT_BACK, DecisionStage.LAPSED} and not after.is_taken_back
     is_reassigned = after.stage is DecisionStage.IN_SIGNING and after.signer_id != before.signer_id
     if before.stage is DecisionStage.IN_SIGNING and (

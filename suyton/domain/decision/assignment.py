@@ -264,7 +264,8 @@ def revoke_overlapping_assignments(
 
     An assignment that is in force now is kept if the revoked one had not begun yet.
     """
-    start, end = max(revoked.valid_from, act.at), revoked.valid_to
+    start = max(revoked.valid_from, act.at)
+    end = revoked.valid_to
     return [
         revoke_assignment(one, act)
         for one in others

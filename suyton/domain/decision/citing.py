@@ -135,7 +135,8 @@ def check_undo_keeps_current_number(restored: Nomination, decisions: Iterable[De
     This can happen because a reopened nomination is not updated when the number or date of its former decision is
     corrected.
     """
-    recovery, decided_at = restored.recovery, restored.decided_at
+    recovery = restored.recovery
+    decided_at = restored.decided_at
     cited = restored.decision_number, decided_at and to_local_date(decided_at)
     for one in (one for one in decisions if one.numbers_before):
         if one.id == restored.decision_id and cited != (one.number, get_decision_date(one)):

@@ -30,7 +30,8 @@ def find_namesake_positions(printed: Sequence[Recipient], renamed: Iterable[Reci
     for one in (*printed, *renamed):
         bearers[canonicalize_name(strip_namesake_suffix(one.honoured_name))].add(one.nomination_id)
     namesakes = {one for same in bearers.values() if len(same) > 1 for one in same}
-    counted, positions = Counter[SubjectKind](), {}
+    counted = Counter[SubjectKind]()
+    positions = {}
     for one in printed:
         counted[one.subject_kind] += 1
         if one.nomination_id in namesakes:

@@ -122,7 +122,8 @@ def list_acts_on_strike(decision: Decision) -> Iterator[AddressedAct]:
 
 
 def _build_strike_act(decision: Decision, recipient: Recipient) -> ListAct:
-    key, outcome = f"{decision.chain}:struck", Outcome.STRUCK_BY_SIGNER.value
+    key = f"{decision.chain}:struck"
+    outcome = Outcome.STRUCK_BY_SIGNER.value
     return ListAct(NominationAct.SEND_BACK, decision.chain, key, recipient.struck, outcome=outcome)
 
 
@@ -136,12 +137,14 @@ def _build_act_keyed_by_annulments(
     decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]
 ) -> ListAct:
     """Build an act that can recur after an annulment, with a new idempotency key each time."""
-    made, annulments = _build_nomination_act(decision, act, reason, facts), len(decision.annulled_entries)
+    made = _build_nomination_act(decision, act, reason, facts)
+    annulments = len(decision.annulled_entries)
     return replace(made, key=f"{made.key}:annulled-{annulments}") if annulments else made
 
 
 def _build_nomination_act(
     decision: Decision, act: NominationAct, reason: str = "", facts: Mapping[str, str] | None = None
 ) -> ListAct:
-    key, number = f"{decision.chain}:{act.value}", decision.number
+    key = f"{decision.chain}:{act.value}"
+    number = decision.number
     return ListAct(act, decision.chain, key, reason, facts=facts or {}, decision_number=number)

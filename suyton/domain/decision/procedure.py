@@ -57,14 +57,16 @@ OFFICE_ROLES = (Role.RECORDS_CLERK, Role.STANDING_OFFICER)
 SIGNED_STAGES = frozenset({DecisionStage.SIGNED, DecisionStage.NUMBERED, DecisionStage.ISSUED})
 
 
-SIGNED, NUMBERED = "signer:decision:signed", "clerk:decision:numbered"
+SIGNED = "signer:decision:signed"
+NUMBERED = "clerk:decision:numbered"
 RENUMBERED = "clerk:decision:renumbered"
 """The audit tag of the act that makes the database assign another number."""
 ENTRY_CORRECTED = "clerk:decision:entry_corrected"
 """The audit tag of the act that makes the database renumber a decision signed on paper."""
 NUMBER_RELEASED = "clerk:decision:number_released"
 SIGNED_FILE_HANDED_IN = "office:decision:signed"
-SENT_BACK, RECIPIENT_STRUCK = "signer:decision:sent_back", "signer:recipient:struck"
+SENT_BACK = "signer:decision:sent_back"
+RECIPIENT_STRUCK = "signer:recipient:struck"
 MERIT_WORDED = "standing:merit:worded"
 ISSUED_ON_PAPER = "clerk:decision:issued_on_paper"
 ANNULMENT_REQUESTED = "clerk:decision:annulment_requested"

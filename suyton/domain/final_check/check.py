@@ -145,7 +145,8 @@ class FinalCheck:
         return tuple(dict.fromkeys((*repeats, *self._list_unmet_conditions(at), *self.list_doubts(at))))
 
     def describe(self, repeat: Repeat) -> Finding:
-        case, state = self.case, "granted" if repeat.progress is Progress.GRANTED else "pending"
+        case = self.case
+        state = "granted" if repeat.progress is Progress.GRANTED else "pending"
         facts = {
             "achievement": case.achievement_name or case.achievement_id,
             "year": str(case.year),
@@ -174,7 +175,9 @@ class FinalCheck:
 
     def list_doubts(self, at: datetime) -> Iterator[Finding]:
         """Yield warnings that refuse nothing, such as a hold on another case, a namesake or a similar deed."""
-        case, evidence, record = self.case, self.evidence, self.evidence.record
+        case = self.case
+        evidence = self.evidence
+        record = self.evidence.record
         yield from list_holds_and_measures(case, evidence.facts, evidence.other_cases, at)
         yield from list_related_awards(case, record, evidence.other_cases, self.rulebook)
         for namesake in evidence.namesakes:
@@ -190,7 +193,8 @@ class FinalCheck:
 
     def _list_unmet_conditions(self, at: datetime) -> Iterator[Finding]:
         """Yield each condition that fails now, or that was proven at the appraisal and no longer is."""
-        evidence, passed = self.evidence, self.evidence.appraisal_facts
+        evidence = self.evidence
+        passed = self.evidence.appraisal_facts
         if self.rulebook is None:
             return
         known = Evidence(evidence.record, evidence.leads_bloc)

@@ -42,7 +42,8 @@ def list_holds_and_measures(
                     code, award=other.award_id, cause=hold.cause, since=since.isoformat(), reason=hold.reason
                 )
     for fact in facts:
-        one, is_confirmed = fact.content, fact.standing is FactStanding.CONFIRMED
+        one = fact.content
+        is_confirmed = fact.standing is FactStanding.CONFIRMED
         is_known = fact.standing is not FactStanding.STRUCK and (fact.declared_at or at) <= at
         if is_known and isinstance(one, RecordedHold) and (one.to is None or day < one.to):
             code = "hold.recorded" if is_confirmed else "hold.declared"
@@ -126,6 +127,7 @@ def _may_be_same_deed(case: Nomination, other: Nomination) -> bool:
 
 def _is_reworded(achievement_id: str, other_id: str) -> bool:
     """Return whether two achievement ids differ, but one contains all the words of the other."""
-    words, other = set(achievement_id.split("-")), set(other_id.split("-"))
+    words = set(achievement_id.split("-"))
+    other = set(other_id.split("-"))
     are_different = bool(achievement_id and other_id) and achievement_id != other_id
     return are_different and (words <= other or other <= words)

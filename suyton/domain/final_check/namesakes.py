@@ -119,7 +119,8 @@ def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repea
 
 def _are_dates_near(case: Nomination, other: Nomination) -> bool:
     """Return whether two cases' periods are close enough to be one deed. A case without dates covers its whole year."""
-    (first, last), (other_first, other_last) = case.period.days, other.period.days
+    first, last = case.period.days
+    other_first, other_last = other.period.days
     return max(first, other_first) - min(last, other_last) <= _SLIP_IN_DATES
 
 

@@ -25,7 +25,8 @@ def check_movement_identified(candidature: Candidature, movements: Collection[Mo
         PeriodOutsideMovement: its dates are not within those of the movement that it names.
         MovementNotEntered: it names none of them, although it may mean one.
     """
-    first, last = candidature.achieved_from, candidature.achieved_to
+    first = candidature.achieved_from
+    last = candidature.achieved_to
     if candidature.kind is not CommendationKind.MOVEMENT:
         if named := next((one for one in movements if is_named_by(one, candidature.achievement_id)), None):
             raise MovementKindNeeded(movement=named.name)
@@ -87,7 +88,8 @@ def overlaps_movement(movement: Movement, first: date | None, last: date | None)
 
 def has_similar_name(movement: Movement, achievement_id: str) -> bool:
     """Return whether one name has all the words of the other, apart from numbers and words such as “movement”."""
-    own, given = _extract_distinctive_words(slugify_name(movement.name)), _extract_distinctive_words(achievement_id)
+    own = _extract_distinctive_words(slugify_name(movement.name))
+    given = _extract_distinctive_words(achievement_id)
     return bool(own and given) and (own <= given or given <= own)
 
 

@@ -225,7 +225,8 @@ class CorrectMovement(OnMovement):
 
 
 def _set_name_and_period(case: Movement, name: str, begins_on: date, ends_on: date) -> Change[Movement]:
-    first, last = begins_on.isoformat(), ends_on.isoformat()
+    first = begins_on.isoformat()
+    last = ends_on.isoformat()
     if last < first:
         raise errors.PeriodReversed(first=first, last=last)
     allowances = tuple(replace(one, source=name) for one in case.allowances)

@@ -120,7 +120,8 @@ def find_pool(allowance: Allowance, claim: AllowanceClaim) -> Pool | None:
     """Return the set of cases with which this case shares the allowance, or None if the allowance does not apply."""
     if not allowance.counts(claim.kind, claim.subject_kind, claim.ground_id):
         return None
-    province, unit = claim.province_id, claim.unit_id if allowance.per is AllowanceScope.UNIT else ""
+    province = claim.province_id
+    unit = claim.unit_id if allowance.per is AllowanceScope.UNIT else ""
     if allowance.is_within_movement:
         return Pool(allowance, province, movement_id=claim.movement_id, unit_id=unit) if claim.movement_id else None
     if allowance.per is AllowanceScope.BLOC:
@@ -208,7 +209,9 @@ def check_within_allowances(case: Nomination, uses: Iterable[AllowanceUse]) -> N
     for use in sorted(unjustified, key=lambda one: not is_excess_refused(one.pool.allowance, case)):
         rule = use.pool.allowance
         others = use.used - (case.id in use.holder_ids)
-        name, per, source = case.honoured_name, rule.per.value, rule.source
+        name = case.honoured_name
+        per = rule.per.value
+        source = rule.source
         if is_excess_refused(rule, case):
             raise AllowanceUsedUp(name=name, used=others, size=use.size, per=per, source=source)
         raise AllowanceReasonNeeded(
@@ -227,7 +230,8 @@ def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools
     if step.entry.tag in _COMPLAINT_ANSWER_TAGS:
         return  # the case needs its place when it next passes appraisal, or is put on a decision
     after = step.state
-    was, now = AllowanceClaim.from_nomination(before) if before else None, AllowanceClaim.from_nomination(after)
+    was = AllowanceClaim.from_nomination(before) if before else None
+    now = AllowanceClaim.from_nomination(after)
     was_cleared = before is not None and before.stage in DECIDED_STAGES
     loses_reason = before is not None and before.allowance_reason is not None and after.allowance_reason is None
     checks_all = step.entry.tag in _APPRAISAL_TAGS or (

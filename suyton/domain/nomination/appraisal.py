@@ -148,7 +148,8 @@ def check_eligible_to_pass_appraisal(verdict: Verdict, rulebook: Rulebook, reaso
         raise errors.NotEligible(findings=findings_to_json(failing))
     if verdict.answer is Answer.CANNOT_TELL:
         undetermined = list_decisive_findings(verdict, Answer.CANNOT_TELL)
-        unproven, open_ = list_unproven_conditions(verdict), findings_to_json(undetermined)
+        unproven = list_unproven_conditions(verdict)
+        open_ = findings_to_json(undetermined)
         if unproven and rulebook.unproven is Unproven.REFUSE:
             raise errors.EligibilityUnproven(findings=findings_to_json(unproven))
         if not reason_for_passing:
@@ -214,7 +215,8 @@ def _fails_for_reused_initiative(verdict: Verdict) -> bool:
 
 def _count_movement_years(nomination: Nomination) -> int | None:
     """Count the whole years of the movement under review, first and last day included."""
-    first, last = nomination.achieved_from, nomination.achieved_to
+    first = nomination.achieved_from
+    last = nomination.achieved_to
     if nomination.kind is not CommendationKind.MOVEMENT or first is None or last is None:
         return None
     end = last + timedelta(days=1)
@@ -290,7 +292,8 @@ def retract_annul_or_amend_honour(
     subject: Subject, fact: RecordedFact, step: Step[Nomination], act: Act
 ) -> Step[RecordedFact]:
     """Update a recorded honour after its award was cancelled, undone or renumbered."""
-    stage, honour = step.state.stage, build_honour_from_nomination(step.state)
+    stage = step.state.stage
+    honour = build_honour_from_nomination(step.state)
     is_cancelled = stage in CANCELLED_STAGES
     if not is_cancelled and stage is not NominationStage.AWARDED:
         return fact_acts.strike_mistaken_honour(subject, fact, act)

@@ -173,7 +173,8 @@ def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Ach
     NoAchievementYet for an id that is not on record.
     """
     by_id = {one.id: one for one in known}
-    name, code = candidature.achievement_name, candidature.achievement_id
+    name = candidature.achievement_name
+    code = candidature.achievement_id
     if name and not (code in by_id and by_id[code].is_movement):
         code = slugify_name(name)
         movements_first = sorted(by_id.values(), key=lambda one: not one.is_movement)
@@ -230,7 +231,8 @@ def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, to
         YearContradictsDates: the merit, deed or movement ended in another year.
         EarlierYearNeedsDate: no date shows that it belongs to an earlier year, and a yearly allowance binds the award.
     """
-    kind, last = candidature.kind, candidature.stated_last_day
+    kind = candidature.kind
+    last = candidature.stated_last_day
     year = derive_achievement_year(last, today)
     if candidature.year in {year, (last or today).year}:  # a round may be open for the coming year
         return

@@ -37,7 +37,8 @@ class OfficerFilter(StrEnum):
 
 
 _STANDING = (Role.STANDING_OFFICER,)
-ASSIGNED_TAG, RELEASED_TAG = "standing:casework:assigned", "standing:casework:released"
+ASSIGNED_TAG = "standing:casework:assigned"
+RELEASED_TAG = "standing:casework:released"
 
 PROCEDURE: Procedure[CaseworkAct, CaseworkStage] = Procedure(
     "casework",
@@ -121,10 +122,8 @@ def build_casework_entry(
     To take a dossier from a colleague, the actor must name that colleague in ``instead_of``. So if two officers
     take a dossier at the same time, the second gets DossierTaken.
     """
-    stage, kind = (
-        CaseworkStage.ASSIGNED if current else CaseworkStage.UNASSIGNED,
-        CaseworkAct.ASSIGN if officer else CaseworkAct.RELEASE,
-    )
+    stage = CaseworkStage.ASSIGNED if current else CaseworkStage.UNASSIGNED
+    kind = CaseworkAct.ASSIGN if officer else CaseworkAct.RELEASE
     permit = PROCEDURE.permit(kind, stage, act.actor, {Role.STANDING_OFFICER: case.standing_body_id}, act.at)
     if officer and not needs_officer(case):
         raise errors.CaseNeedsNoOfficer()

@@ -73,7 +73,8 @@ def sort_dossier_versions(case: Nomination, entries: Sequence[SealedEntry]) -> D
             attached |= {_identify(one): one for one in entry.attachments}
             gone = list_removed_papers(entry)
             added = {one for one in given if one[0] == entry.facts.get(ADDED_FACT)}
-            before, latest = latest, (_replace_papers(latest, sent, given - added) | added) - {*gone}
+            before = latest
+            latest = (_replace_papers(latest, sent, given - added) | added) - {*gone}
             sent = (sent | latest) - {*gone}
             just_removed = tuple(attached[one] for one in gone if one in attached)
             removed = [*just_removed, *removed] if entry.tag in _RESUBMISSION_TAGS else []

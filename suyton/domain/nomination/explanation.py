@@ -228,7 +228,8 @@ def _get_station_status(nomination: Nomination, index: int, passed_count: int) -
 
 
 def _explain_case_dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
-    first, last = nomination.achieved_from, nomination.achieved_to
+    first = nomination.achieved_from
+    last = nomination.achieved_to
     if nomination.is_undated_deed:
         achieved = build_explanation_line("achieved_undated", year=str(nomination.year))
     elif first is None or last is None:
@@ -237,7 +238,8 @@ def _explain_case_dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
         achieved = build_explanation_line("achieved_day", day=first.isoformat())
     else:
         achieved = build_explanation_line("achieved", since=first.isoformat(), until=last.isoformat())
-    received, decided = nomination.received_at, nomination.decided_at
+    received = nomination.received_at
+    decided = nomination.decided_at
     return (
         achieved,
         build_explanation_line("received", at=received.isoformat())
@@ -321,7 +323,8 @@ def _explain_outcome(nomination: Nomination) -> ExplanationLine | None:
 def explain_station_rules(
     station: Station, award: AwardRule, rulebook: Rulebook, bloc_id: str = ""
 ) -> tuple[ExplanationLine, ...]:
-    by, source = award.decided_by, award.decided_by_source
+    by = award.decided_by
+    source = award.decided_by_source
     match station:
         case Station.BLOC:
             stands = build_explanation_line("candidates", award.citation, who=award.candidates.value)

@@ -44,10 +44,12 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
     later_tags = {entry.tag for entry in entries[len(so_far) :]}
     if not later_tags:
         return case
-    revision, so_far = len(so_far), _drop_undone_entries(so_far)
+    revision = len(so_far)
+    so_far = _drop_undone_entries(so_far)
     earlier_tags = {entry.tag for entry in so_far}
     is_received = case.received_at is not None and case.received_at <= at
-    late, published = case.lateness, case.publication
+    late = case.lateness
+    published = case.publication
     if late and not earlier_tags & list_audit_tags(NominationAct.WAIVE_LATENESS):
         late = replace(late, waived_by="", reason="")
     retention = next((one for one in reversed(so_far) if one.tag in _RETENTION_TAGS), None)

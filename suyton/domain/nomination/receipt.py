@@ -77,7 +77,8 @@ def check_day_of_receipt(case: Nomination, day: date, at: datetime) -> None:
 def with_day_of_receipt(case: Nomination, day: date, rulebook: Rulebook) -> Nomination:
     """Set the day of receipt and judge lateness again. A waiver stays while the dossier is still late."""
     received_at = start_of_day(day)
-    rule, before = rulebook.award(case.award_id), case.lateness
+    rule = rulebook.award(case.award_id)
+    before = case.lateness
     late = None if case.has_complained_rightly else find_dossier_lateness(case, rule, received_at, rulebook)
     if late and before:
         late = replace(late, waived_by=before.waived_by, reason=before.reason)

@@ -154,10 +154,12 @@ def map_vote_results(
     if (tally := voters.tally) is None:
         return {}
     body = voters.body if isinstance(voters, Sitting) else Station.BLOC
-    ballot_ids, recused = map_ballot_ids(voters), {one.nomination_id: one.recused for one in tally.lines}
+    ballot_ids = map_ballot_ids(voters)
+    recused = {one.nomination_id: one.recused for one in tally.lines}
 
     def build_result(line: LineMinutes) -> VoteResult:
-        ballot_id, own = ballot_ids[line.nomination_id], recused[line.nomination_id]
+        ballot_id = ballot_ids[line.nomination_id]
+        own = recused[line.nomination_id]
         on_paper = find_paper_count(voters.paper_counts, ballot_id)
         return VoteResult(
             body=body,

@@ -131,7 +131,8 @@ def _find_body_before_award(text: str) -> str:
 
 def strip_lead_in(text: str) -> str:
     """Remove known words such as “Được tặng danh hiệu” before an award's name; otherwise return the text unchanged."""
-    words, name = normalize_award_phrase(text), find_award_name(text)
+    words = normalize_award_phrase(text)
+    name = find_award_name(text)
     rest = strip_start(r"((đã|được|đạt|tặng|thưởng|nhận|công nhận|danh hiệu( thi đua)?|0?1|[a-d])\b ?)*", words)
     return name if name and (match_start(ANY_AWARD, rest) or is_body_name(text)) else text
 

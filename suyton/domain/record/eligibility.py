@@ -85,7 +85,8 @@ def _judge_condition(claim_facts: ClaimFacts, condition: Condition, ground_id: s
 
 def _judge_award_grounds(claim_facts: ClaimFacts, award: AwardRule) -> dict[str, list[Finding]]:
     """Return findings by ground: the claimed one, or all that fit the kind and subject."""
-    claim, record = claim_facts.claim, claim_facts.record
+    claim = claim_facts.claim
+    record = claim_facts.record
     if claim.ground_id:
         claimed = [ground for ground in award.grounds if ground.id == claim.ground_id]
         if not claimed:
@@ -100,7 +101,8 @@ def _judge_award_grounds(claim_facts: ClaimFacts, award: AwardRule) -> dict[str,
 
 
 def _judge_ground(claim_facts: ClaimFacts, ground: Ground) -> list[Finding]:
-    kind, subject = claim_facts.claim.kind, claim_facts.record.kind
+    kind = claim_facts.claim.kind
+    subject = claim_facts.record.kind
     found = []
     if kind not in ground.kinds:
         kinds = ("kinds", ", ".join(one.value for one in ground.kinds))
@@ -118,7 +120,8 @@ def _judge_ground(claim_facts: ClaimFacts, ground: Ground) -> list[Finding]:
 
 def _judge_years_used_for_same_award(claim_facts: ClaimFacts, ground: Ground) -> Iterator[Finding]:
     """Require an attestation of another achievement if the same award was given in an earlier year of the period."""
-    claim, rule = claim_facts.claim, claim_facts.rulebook.general_rule(GeneralRuleId.YEARS_ONCE)
+    claim = claim_facts.claim
+    rule = claim_facts.rulebook.general_rule(GeneralRuleId.YEARS_ONCE)
     if rule is None or claim.award_id not in rule.awards:
         return
     years = claim_facts.list_years_up_to_award_year(max([one.years for one in ground.conditions], default=1))
@@ -217,7 +220,8 @@ def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
 
 def _judge_one_award_per_year(claim_facts: ClaimFacts) -> RuleResult:
     """Judge the rule that a year's merit earns only one of the awards that the rule pack lists."""
-    claim, rewards_year = claim_facts.claim, claim_facts.rulebook.rewards_year
+    claim = claim_facts.claim
+    rewards_year = claim_facts.rulebook.rewards_year
     found = [
         one
         for one in claim_facts.list_other_valid_honours()

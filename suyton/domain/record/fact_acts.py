@@ -313,7 +313,8 @@ def list_fact_review_tasks(subject: Subject, since: datetime | None) -> tuple[Ta
     """List the standing body's task to review declared facts, open from ``since``; no task if ``since`` is None."""
     if since is None:
         return ()
-    act, role = FactAct.CONFIRM.value, Role.STANDING_OFFICER
+    act = FactAct.CONFIRM.value
+    role = Role.STANDING_OFFICER
     return (Task(subject.chain, act, role, subject.standing_body_id, since, title=subject.name),)
 
 

@@ -46,7 +46,8 @@ def _rank_by_reliability(fact: RecordedFact) -> tuple[bool, bool, bool, str]:
 def _is_copy_of(fact: RecordedFact, original: RecordedFact) -> bool:
     if fact.standing is not FactStanding.CONFIRMED:  # each case has its own award
         return False
-    copy, award = fact.content, original.content
+    copy = fact.content
+    award = original.content
     if not (isinstance(copy, Honour) and isinstance(award, Honour)):
         return True
     if award.nomination_id and award.decided_on and fact.declared_at and not copy.decision_number:

@@ -43,7 +43,8 @@ class RecordAct(StrEnum):
 
 
 _STANDING = (Role.STANDING_OFFICER,)
-CARRIED, PARTED = "standing:record:carried", "standing:record:parted"
+CARRIED = "standing:record:carried"
+PARTED = "standing:record:parted"
 JOINED, CORRECTED = "standing:record:joined", "unit:record:corrected"
 """The audit tags of the acts."""
 
@@ -176,7 +177,8 @@ def correct_record_details(file: SubjectFile, details: RecordDetails, act: Act) 
         ParticularUnfit: a unit has no workplace, and only a person has a date of birth or a staff number.
         BirthsDiffer: a linked record has another date of birth.
     """
-    record, status = file.subject, get_record_link_status(file.subject)
+    record = file.subject
+    status = get_record_link_status(file.subject)
     permission = PROCEDURE.permit(RecordAct.CORRECT, status, act.actor, build_role_scopes(record), act.at)
     if details.workplace and record.id == record.unit_id:
         raise ParticularUnfit(particular="address")

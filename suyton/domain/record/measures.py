@@ -56,10 +56,8 @@ def _judge_honour_condition(claim_facts: ClaimFacts, condition: Condition, year:
 
 
 def _judge_rating_or_honour(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
-    rating, honour = (
-        _judge_rating_condition(claim_facts, condition, year),
-        _judge_honour_condition(claim_facts, condition, year),
-    )
+    rating = _judge_rating_condition(claim_facts, condition, year)
+    honour = _judge_honour_condition(claim_facts, condition, year)
     answer = combine_answers_with_or((rating.answer, honour.answer))
     used = rating.used + honour.used
     facts = (
@@ -180,7 +178,8 @@ def choose_initiatives(claim_facts: ClaimFacts, ground_id: str) -> tuple[str, ..
     Prefer an initiative that can be shared with a title that already uses it, then the narrowest scope, then the
     oldest. Choose none if the rules let an initiative count more than once.
     """
-    claim, rulebook = claim_facts.claim, claim_facts.rulebook
+    claim = claim_facts.claim
+    rulebook = claim_facts.rulebook
     if not rulebook.general_rule(GeneralRuleId.INITIATIVE_ONCE):
         return ()
     uses = claim_facts.record.initiative_uses or ()
@@ -215,7 +214,8 @@ def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -
 
 
 def _judge_leads_bloc(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
-    year, leads = claim_facts.claim.year, claim_facts.claim.leads_bloc
+    year = claim_facts.claim.year
+    leads = claim_facts.claim.leads_bloc
     facts = (("year", str(year)),)
     if leads is None:
         return RuleResult(Answer.CANNOT_TELL, (), (f"scores:{year}",), facts)

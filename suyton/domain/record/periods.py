@@ -32,6 +32,7 @@ class AchievementPeriod:
 
         Two periods of movements may be in the same year.
         """
-        (first, last), (other_first, other_last) = self.days, other.days
+        first, last = self.days
+        other_first, other_last = other.days
         is_movement = self.kind is other.kind is CommendationKind.MOVEMENT
         return (last < other_first or other_last < first) and (is_movement or self.year != other.year)

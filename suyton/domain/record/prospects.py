@@ -54,7 +54,9 @@ class ProspectFinder:
     """Finds the prospects of many records for one year."""
 
     def __init__(self, year: int, rulebook: Rulebook, on: date, award_id: str = "") -> None:
-        self._year, self._rulebook, self._on = year, rulebook, on
+        self._year = year
+        self._rulebook = rulebook
+        self._on = on
         self._award_ids_by_name = index_awards_by_name(rulebook.awards)
         awards = [one for one in rulebook.awards if award_id in {"", one.id} and not one.is_retired]
         self._candidates = {
@@ -115,7 +117,9 @@ class ProspectFinder:
         verdict = judge_eligibility(record, claim, self._rulebook)
         if verdict.answer is Answer.NOT_ELIGIBLE:
             return None
-        used, lacking, to_come = list[str](), list[Gap](), list[Gap]()
+        used = list[str]()
+        lacking = list[Gap]()
+        to_come = list[Gap]()
         for finding in verdict.findings:
             condition = candidate.conditions.get(finding.rule_id)
             is_about_past = (

@@ -16,7 +16,8 @@ from suyton.domain.round.procedure import MEMBERS_CHANGED, SCORES_CORRECTED, Rou
 
 
 def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
-    after, entry = step.state, step.entry
+    after = step.state
+    entry = step.entry
     units = [Addressee(Role.UNIT_OFFICER, line.unit_id) for line in after.voters]
     office = Addressee(Role.STANDING_OFFICER, after.standing_body_id)
 
@@ -54,7 +55,8 @@ def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]
 
 def _announce_places(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
     """Tell a unit that it may propose itself or leads again, and the leader that a tie has fewer candidates."""
-    after, facts = step.state, build_round_notice_facts(step.state)
+    after = step.state
+    facts = build_round_notice_facts(step.state)
     for one in (one for one in after.invited if one not in before.invited):
         offer = {"award": one.award_id, "until": (one.due_at or one.at).isoformat()}
         yield from announce("invited_to_propose", [Addressee(Role.UNIT_OFFICER, one.unit_id)], step, facts | offer)
@@ -62,10 +64,8 @@ def _announce_places(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notic
     still_out = {one.candidate for one in after.withdrawn}
     restored = (one.candidate for one in before.withdrawn if one.is_displaced and one.candidate not in still_out)
     for case in restored if step.entry.tag == SCORES_CORRECTED else ():
-        told, names = (
-            [Addressee(Role.UNIT_OFFICER, case.unit_id), office],
-            {"unit": case.unit_name, "award": case.award_id},
-        )
+        told = [Addressee(Role.UNIT_OFFICER, case.unit_id), office]
+        names = {"unit": case.unit_name, "award": case.award_id}
         yield from announce("leads_again", told, step, facts | names)
     was_tied, is_tied = ([one.line.unit_name for one in list_places(state) if one.is_tied] for state in (before, after))
     if before.stage is after.stage is RoundStage.TIED and was_tied != is_tied:
@@ -94,7 +94,8 @@ def announce_to_units_without_dossier(
 
 def announce_changed_lead(round_: BlocRound, key: str, at: datetime) -> Notice:
     """Ask the standing body to apply a change of units that has changed who leads the bloc."""
-    office, facts = build_role_scopes(round_)[Role.STANDING_OFFICER], build_round_notice_facts(round_)
+    office = build_role_scopes(round_)[Role.STANDING_OFFICER]
+    facts = build_round_notice_facts(round_)
     return Notice(f"{key}:{round_.id}", Role.STANDING_OFFICER, office, round_.chain, "lead_changed", at, facts=facts)
 
 

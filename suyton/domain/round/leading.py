@@ -74,7 +74,8 @@ def do_endings_change_lead(
 
     A round records them when its ballot opens. The standing body applies a later change by correcting the scores.
     """
-    today, contenders = round_.with_endings(endings), list_contenders(nominations, rulebook)
+    today = round_.with_endings(endings)
+    contenders = list_contenders(nominations, rulebook)
     if today == round_ or any(one.stage in _SIGNED_STAGES for one in contenders):
         return False
     running = [one for one in contenders if not one.is_closed and _may_stand(round_, one, rulebook)]

@@ -25,7 +25,8 @@ def limit_request_to_round(
     Raises:
         ParentInSameRound: only an inherited role would have allowed it.
     """
-    limited, scopes = limit_actor_to_round(request.actor, round_, at), request.get_role_scopes(case)
+    limited = limit_actor_to_round(request.actor, round_, at)
+    scopes = request.get_role_scopes(case)
 
     def is_open_to(actor: Actor) -> bool:
         return request.act in request.procedure.open_acts(case.stage, actor, scopes, at)

@@ -58,7 +58,8 @@ _BEFORE_VOTE = {RoundStage.ADOPTED, RoundStage.TIED, RoundStage.COUNTED, RoundSt
 """Stages in which a vote can be due. A count from paper never replaces a ballot that is open here."""
 STAGES_BEFORE_ADOPTION = {RoundStage.LAUNCHED, RoundStage.SCORING}
 
-SCORES_ADOPTED, SCORES_CORRECTED = "bloc:score:adopted", "bloc:score:corrected"
+SCORES_ADOPTED = "bloc:score:adopted"
+SCORES_CORRECTED = "bloc:score:corrected"
 MEMBERS_CHANGED, TIE_BROKEN = "standing:members:changed", "bloc:ballot:tie_broken"
 """The audit tags of the acts that the minutes name."""
 

@@ -81,7 +81,8 @@ class TableScale:
     table: ScoreTable
 
     def validate_and_score(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> SheetScore:
-        table, lines = self.table, filled.lines
+        table = self.table
+        lines = filled.lines
         before = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
         if kind is SheetKind.SELF:
             for error in score_table.find_missing_evidence(table, lines):
@@ -240,7 +241,8 @@ def correct_final_scores(
     round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], reason: str, rulebook: Rulebook
 ) -> ScoredChange:
     """Replace adopted scores. Omitted units keep their scores, and ``reason`` is the default reason for each change."""
-    scored, changes = {}, []
+    scored = {}
+    changes = []
     for final in finals:
         line = round_.line(final.unit_id)
         adopted = replace(line.unscored, self_score=line.final_score, self_sheet=line.final_sheet)
@@ -269,13 +271,15 @@ def _apply_final_scores(
     round_: BlocRound, scores: Mapping[str, tuple[FilledSheet, SheetScore]], rulebook: Rulebook, noted: dict[str, str]
 ) -> ScoredChange:
     facts: dict[str, str] = {}
-    sheets, above_check = [], []
+    sheets = []
+    above_check = []
     for unit, (final, scored) in scores.items():
         line = round_.line(unit)
         adopted = replace(
             line, final_score=scored.total, final_sheet=scored.sheet_hash_and_points, final_reason=final.reason
         )
-        round_, facts[unit] = with_unit_scores(round_, adopted), str(scored.total)
+        round_ = with_unit_scores(round_, adopted)
+        facts[unit] = str(scored.total)
         if scored.sheet:
             sheets.append(scored.sheet)
             sheet_facts = {"sheet": scored.sheet.sha256, **scored.changes}
@@ -313,7 +317,8 @@ def rank_units_with_tie_break(lines: Sequence[ScoreLine], table: ScoreTable, rul
 
 
 def _compute_tie_break_points(points: Sequence[Decimal], table: ScoreTable, rulebook: Rulebook) -> Decimal:
-    scored, group = zip(table.criteria, points, strict=True), rulebook.equal_scores_group
+    scored = zip(table.criteria, points, strict=True)
+    group = rulebook.equal_scores_group
     if rulebook.equal_scores is EqualScores.BONUS:
         given = sum((p for one, p in scored if one.kind is CriterionKind.BONUS), ZERO)
         return min(given, table.bonus_maximum)

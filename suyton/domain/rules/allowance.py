@@ -230,7 +230,8 @@ _SCOPE_BY_BASE = {
 
 def check_allowance(allowance: Allowance) -> None:
     """Raise AllowanceInvalid, naming the first term that is missing or contradicts another."""
-    base, per = allowance.share_of, allowance.per
+    base = allowance.share_of
+    per = allowance.per
     unit_filters = sum(map(bool, (allowance.unit_ids, allowance.unit_kind, allowance.other_units)))
     is_valid = {
         "name": re.fullmatch(r"[a-z0-9][a-z0-9_-]{0,79}", allowance.id) is not None,

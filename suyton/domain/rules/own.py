@@ -139,7 +139,8 @@ class OwnRules:
 
     def choose_new_award_id(self, name: str) -> str:
         """Derive an unused award id from the name, adding the next edition's number if another award has that id."""
-        taken, first = {one.id for one in self.awards}, derive_own_code(name)
+        taken = {one.id for one in self.awards}
+        first = derive_own_code(name)
         return f"{first}_{self.edition + 1}" if first in taken else first
 
     def get_rule(self, rule: str, award_id: str) -> OwnRule:

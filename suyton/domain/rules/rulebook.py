@@ -88,7 +88,8 @@ class BallotRule:
         """Return whether the limit on marks per ballot paper lets this many candidates all reach the threshold."""
         if self.marks is None:
             return True
-        needed, given = candidates * self.threshold.numerator, self.marks * self.threshold.denominator
+        needed = candidates * self.threshold.numerator
+        given = self.marks * self.threshold.denominator
         return needed < given if self.threshold.more_than else needed <= given
 
     def limit_quota(self, places: int | None) -> "BallotRule":

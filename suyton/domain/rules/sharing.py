@@ -110,7 +110,8 @@ def build_decision_rulebook(cases: Sequence[CaseRules]) -> Rulebook:
 
     The prize for each kind of nominee comes from the first case of that kind.
     """
-    first, by_kind = cases[0], {one.subject_kind: one for one in reversed(cases)}
+    first = cases[0]
+    by_kind = {one.subject_kind: one for one in reversed(cases)}
     prizes = [one for one in first.award.prizes if one.subject not in by_kind]
     prizes += [one for kind, case in by_kind.items() for one in case.award.prizes if one.subject is kind]
     return replace(first.rulebook, awards=(replace(first.award, prizes=tuple(prizes)),))

@@ -30,7 +30,8 @@ def compare_case_rules(old: CaseRules, newest: Rulebook) -> CaseEffect:
         *_list_changed_fields(old.award, new.award),
         *_list_changed_fields(old.rulebook.with_dated_rules_of(newest), newest),
     )
-    (_, sitting), (_, decision) = list_sitting_refusals([old, new]), list_decision_refusals([old, new])
+    _, sitting = list_sitting_refusals([old, new])
+    _, decision = list_decision_refusals([old, new])
     return CaseEffect(changed, sitting.facts["rule"] if sitting else "", decision.facts["rule"] if decision else "")
 
 

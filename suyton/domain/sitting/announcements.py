@@ -13,7 +13,8 @@ from suyton.domain.units.organisation import Council
 
 
 def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
-    after, entry = step.state, step.entry
+    after = step.state
+    entry = step.entry
     offices = (
         Addressee(Role.COUNCIL_SECRETARY, after.council_id),
         Addressee(Role.STANDING_OFFICER, after.standing_body_id),
@@ -65,7 +66,8 @@ def announce_tie(sitting: Sitting, new_tasks: Iterable[Task], at: datetime) -> I
 
 
 def build_sitting_notice_facts(sitting: Sitting) -> dict[str, str]:
-    meets_at, until = sitting.meets_at.isoformat(), (sitting.closes_at or sitting.meets_at).isoformat()
+    meets_at = sitting.meets_at.isoformat()
+    until = (sitting.closes_at or sitting.meets_at).isoformat()
     return {"council": sitting.body_name, "title": sitting.body_name, "meets_at": meets_at, "until": until}
 
 
@@ -80,7 +82,8 @@ def invite_new_members(sitting: Sitting, council: Council, at: datetime) -> Iter
     """Yield invitations to a coming sitting for members who joined the council since it was convened or postponed."""
     is_coming = sitting.stage is SittingStage.CONVENED and sitting.meets_at > at
     for account_id in {*sitting.with_seats_of(council).invitee_ids} - {*sitting.invitee_ids} if is_coming else ():
-        key, role = f"{sitting.chain}:{sitting.times_postponed}:joined:{account_id}", Role.COUNCIL_MEMBER
+        key = f"{sitting.chain}:{sitting.times_postponed}:joined:{account_id}"
+        role = Role.COUNCIL_MEMBER
         yield Notice(
             key,
             role,

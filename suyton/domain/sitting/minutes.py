@@ -106,7 +106,8 @@ def compute_basis_points(votes: int, total: int) -> int:
 
 def build_sitting_minutes(sitting: Sitting, ballots: Iterable[TimelineBallot] = ()) -> MinutesData:
     """Collect a sitting's figures. Without its ``ballots``, the attendance of the latest one is assumed for all."""
-    tally, by_id = sitting.tally, {one.ballot_id: one for one in ballots if sitting.second}
+    tally = sitting.tally
+    by_id = {one.ballot_id: one for one in ballots if sitting.second}
     lines = (
         tuple(_build_item_minutes(sitting, tally, line, by_id.get(line.ballot_id)) for line in tally.counted_lines)
         if tally

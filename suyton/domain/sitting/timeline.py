@@ -74,7 +74,8 @@ def _apply_entry_to_timeline(timeline: SittingTimeline, entry: Entry) -> Sitting
             ballot = TimelineBallot(timeline.second_ballot_id, entry.at, *figures)
             return replace(timeline, ballots=(*timeline.ballots, ballot))
         case SittingAct.CORRECT_PRESENCE:
-            came, left = entry.facts.get("came", ""), entry.facts.get("left", "")
+            came = entry.facts.get("came", "")
+            left = entry.facts.get("left", "")
             change = PresenceChange(entry.at, came, left)
             return replace(timeline, presence_changes=(*timeline.presence_changes, change))
         case SittingAct.ADD_ITEMS:

@@ -134,7 +134,8 @@ def build_bloc_year_facts(plan: BlocYear) -> dict[str, str]:
 
 
 def check_bloc_year(plan: BlocYear, units: UnitHistories, act: Act, other_bloc_members: Collection[str]) -> None:
-    leader_unit_id, deputy_unit_id = plan.leader_unit_id, plan.deputy_unit_id
+    leader_unit_id = plan.leader_unit_id
+    deputy_unit_id = plan.deputy_unit_id
     if leader_unit_id == deputy_unit_id:
         raise LeaderIsAlsoDeputy()
     day = to_local_date(act.at)
@@ -149,7 +150,8 @@ def check_bloc_year(plan: BlocYear, units: UnitHistories, act: Act, other_bloc_m
 
 
 def _check_actor_gains_no_leader_role(plan: BlocYear, units: UnitHistories, act: Act) -> None:
-    actor, scope_id = act.actor.without_inherited_roles(), build_bloc_year_scope(plan.bloc_id, plan.year)
+    actor = act.actor.without_inherited_roles()
+    scope_id = build_bloc_year_scope(plan.bloc_id, plan.year)
     for role, unit_id in ((Role.BLOC_LEADER, plan.leader_unit_id), (Role.BLOC_DEPUTY, plan.deputy_unit_id)):
         is_officer = actor.holds_during(Role.UNIT_OFFICER, unit_id, act.at, None)
         if is_officer and not actor.holds_during(role, scope_id, act.at, None):

@@ -51,5 +51,6 @@ def is_award_open_to_unit_kind(rule: AwardRule, kind: UnitKind | None) -> bool:
 
 def check_award_open_to_unit(rule: AwardRule, unit: UnitHistory, name: str) -> None:
     if rule.units and unit.kind not in rule.units:
-        kinds, kind = ", ".join(rule.units), unit.kind or "unknown"
+        kinds = ", ".join(rule.units)
+        kind = unit.kind or "unknown"
         raise AwardForOthers(award=rule.id, kinds=kinds, unit=name, kind=kind)

@@ -257,7 +257,8 @@ class UnitHistories:
         unit = self.get_history(unit_id)
         if unit.ending is None or unit.is_active_on(day):
             return
-        name, ended_on = unit.name_on(day), unit.ending.ended_on.isoformat()
+        name = unit.name_on(day)
+        ended_on = unit.ending.ended_on.isoformat()
         successor = self.resolve_active_unit_id(unit_id, day)
         if not successor:
             raise UnitDissolved(unit=name, day=ended_on)
@@ -304,9 +305,11 @@ def derive_bloc_roles(
     An appointment ends when its unit is dissolved, or merged into a unit outside the bloc. If the leader leaves in
     this way, the deputy leads until the standing body names another leader.
     """
-    officer, derived = [one for one in appointments if one.role is Role.UNIT_OFFICER], []
+    officer = [one for one in appointments if one.role is Role.UNIT_OFFICER]
+    derived = []
     for year in years:
-        leader, deputy = year.leader_unit_id, year.deputy_unit_id
+        leader = year.leader_unit_id
+        deputy = year.deputy_unit_id
         posts = [(Role.BLOC_LEADER, leader, _EVER), (Role.BLOC_DEPUTY, deputy, _EVER)]
         if vacant_from := _find_time_of_leaving(units, year, leader):
             posts.append((Role.BLOC_LEADER, deputy, vacant_from))

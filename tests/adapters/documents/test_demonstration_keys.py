@@ -17,7 +17,8 @@ HOLDERS = {"pho-chu-tich": "Phó Chủ tịch", "seal:bac-kan": "Ủy ban nhân 
 @pytest.fixture
 def folders(tmp_path: Path) -> tuple[Path, Path]:
     """Return the demonstration's folder of keys and its trust folder."""
-    keys, trust = tmp_path / "keys", tmp_path / "trust"
+    keys = tmp_path / "keys"
+    trust = tmp_path / "trust"
     create_demo_keys_and_ca(keys, trust, HOLDERS)
     return keys, trust
 

@@ -19,7 +19,10 @@ pytestmark = pytest.mark.slow
 
 MM = 72 / 25.4
 # In millimetres, on a page of 210 by 297.
-LEFT_MARGIN, RIGHT_EDGE, TOP_MARGIN, BOTTOM_EDGE = 30, 210 - 20, 20, 297 - 25
+LEFT_MARGIN = 30
+RIGHT_EDGE = 210 - 20
+TOP_MARGIN = 20
+BOTTOM_EDGE = 297 - 25
 FIRST_LINE_INDENT = 12.7
 PORTRAIT = [name for name in DRAWN if not name.startswith("certificate")]
 
@@ -56,7 +59,8 @@ class Page:
 
 
 def extract_glyphs(page: pypdfium2.PdfPage) -> Iterator[Glyph]:
-    text, height = page.get_textpage(), page.get_height()
+    text = page.get_textpage()
+    height = page.get_height()
     for nth in range(text.count_chars()):
         sign = chr(pdfium.FPDFText_GetUnicode(text, nth))
         if sign.isspace():
@@ -102,7 +106,8 @@ def test_a_certificate_is_a4_landscape(name):
 
 def test_sizes_and_faces_are_those_of_the_decree():
     page, last = measure_sample("decision")
-    bold, plain = "LiberationSerif-Bold", "LiberationSerif"
+    bold = "LiberationSerif-Bold"
+    plain = "LiberationSerif"
     assert page.style("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM") == {(12, bold)}  # the national title
     assert page.style("Độc lập - Tự do - Hạnh phúc") == {(13, bold)}  # the national motto
     assert page.style("ỦY BAN NHÂN DÂN") == {(12, bold)}  # People's Committee
@@ -118,7 +123,8 @@ def test_sizes_and_faces_are_those_of_the_decree():
 
 def test_the_national_name_stands_on_the_right_and_the_body_on_the_left():
     page = measure_sample("decision")[0]
-    national, body = page.find_glyphs("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM"), page.find_glyphs("TỈNH BẮC KẠN")
+    national = page.find_glyphs("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM")
+    body = page.find_glyphs("TỈNH BẮC KẠN")
     assert min(glyph.left for glyph in national) > max(glyph.right for glyph in body)
     assert abs(national[0].bottom - page.find_glyphs("ỦY BAN NHÂN DÂN")[0].bottom) < 0.5  # People's Committee
 

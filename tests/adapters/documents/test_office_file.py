@@ -139,7 +139,8 @@ def test_texts_that_name_the_standing_body_follow_its_new_name():
 
 
 def test_a_province_adds_bases_of_its_own_and_leaves_others_out():
-    along, today = read_office_file("bac-kan"), date(2026, 12, 24)
+    along = read_office_file("bac-kan")
+    today = date(2026, 12, 24)
     law, *others = along.list_legal_basis_texts(today)
     typed = "Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024;"
     own = OwnOffice(

@@ -38,7 +38,8 @@ def store_pdf(store: FolderStore, content: bytes) -> str:
 
 @pytest.mark.parametrize(("form", "pages"), [("PDF", 2), ("PNG", 1), ("JPEG", 1)])
 def test_a_scan_is_seen_page_by_page(store, form, pages):
-    previews, sha256 = PagePreviews(store), store_pdf(store, build_scanned_sheets(form, pages))
+    previews = PagePreviews(store)
+    sha256 = store_pdf(store, build_scanned_sheets(form, pages))
     assert len(previews.words(sha256)) == pages
     for page in range(1, pages + 1):
         seen = Image.open(io.BytesIO(previews.picture(sha256, page)))
@@ -67,7 +68,8 @@ def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, 
         raise FileTooComplex()
 
     monkeypatch.setattr(SandboxedProcess, "run_module", hard)
-    previews, sha256 = PagePreviews(store), store_pdf(store, build_scanned_sheets("PDF"))
+    previews = PagePreviews(store)
+    sha256 = store_pdf(store, build_scanned_sheets("PDF"))
     for page in range(1, 5):
         with pytest.raises(FileTooComplex):
             previews.picture(sha256, page)
@@ -76,7 +78,8 @@ def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, 
 
 
 def test_few_wait_for_a_hard_file_and_the_rest_of_the_service_goes_on(monkeypatch):
-    over, begun = threading.Event(), threading.Semaphore(0)
+    over = threading.Event()
+    begun = threading.Semaphore(0)
 
     def hard(_: SandboxedProcess, module: str, *, stdin: bytes) -> bytes:
         begun.release()

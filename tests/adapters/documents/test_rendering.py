@@ -68,7 +68,8 @@ def test_every_face_is_in_the_file():
 def test_the_places_left_open_lie_where_the_decree_puts_them():
     places = render_paper(DECISION).places
     assert set(places) == {"Number", "Date", "Signature", "Seal"}
-    signature, seal = places["Signature"], places["Seal"]
+    signature = places["Signature"]
+    seal = places["Seal"]
     covered = seal.left + seal.width - signature.left
     assert covered == pytest.approx(signature.width / 3)
     assert seal.top + seal.height / 2 == pytest.approx(signature.top + signature.height / 2)
@@ -78,7 +79,8 @@ def test_the_places_left_open_lie_where_the_decree_puts_them():
 
 def test_an_annex_bears_the_number_and_day_of_its_decision():
     rendered = render_paper(build_paper_content(build_long_grant(recipients=45)))
-    first, again = rendered.places["Number"], rendered.places["AnnexNumber"]
+    first = rendered.places["Number"]
+    again = rendered.places["AnnexNumber"]
     assert (first.page, again.page, rendered.places["AnnexDate"].page) == (1, 2, 2)
     filled = FIELDS.fill_number_and_date(
         FIELDS.add_empty_fields(rendered), "2051/QĐ-UBND", "Bắc Kạn, ngày 05 tháng 01 năm 2024"

@@ -33,7 +33,8 @@ def build_environment(folder, database_url, address):
 
 def subscribe(database, keys):
     set_up_province(database)
-    administrator, now = samples.build_actor_with_roles("a", (Role.ADMINISTRATOR, "bac-kan")), datetime.now(UTC)
+    administrator = samples.build_actor_with_roles("a", (Role.ADMINISTRATOR, "bac-kan"))
+    now = datetime.now(UTC)
     request = add_new_webhook_key_pair(Subscribe(administrator, "Văn thư", "https://a.test"), Secrets(keys))
     case = request.build_subscription("s-1", "bac-kan", now)
     database.subscriptions.apply_request(case, request, "key", now, load_rule_packs().packs()[-1])

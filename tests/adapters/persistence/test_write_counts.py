@@ -75,7 +75,8 @@ def test_convening_reserves_all_its_nominations_at_once(database, names):
 
 
 def test_an_act_and_its_notices_are_written_together_or_not_at_all(database):
-    step, (notice,) = samples.build_proposal_step(), build_notices_to("u0")
+    step = samples.build_proposal_step()
+    (notice,) = build_notices_to("u0")
     without_zone = replace(notice, at=NOW.replace(tzinfo=None))
     with pytest.raises(Unrecordable):
         database.cases.record_nomination(step, [without_zone])

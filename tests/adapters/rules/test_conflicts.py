@@ -104,7 +104,8 @@ def set_rules(*rules):
 
 
 def test_a_change_by_page_is_refused_for_a_new_conflict_but_not_for_one_that_a_release_accepted():
-    two_flags, quota = ("allowance.x", ("per=bloc", "number=2", "if_exceeded=refuse")), ("bloc_ballot.quota", ("2",))
+    two_flags = ("allowance.x", ("per=bloc", "number=2", "if_exceeded=refuse"))
+    quota = ("bloc_ballot.quota", ("2",))
     packs = RulePacks.load(overlay="")
     with pytest.raises(RuleConflict):
         packs.proposed("", set_rules(two_flags), TODAY)

@@ -13,7 +13,8 @@ from tests.adapters.rules.own_awards import load_file, write_rules
 from tests.factories.blanks import FLAG, MERIT
 from tests.provinces.province import FILES
 
-FIGHTER, GOVERNMENT_FLAG = "provincial_emulation_fighter", "government_emulation_flag"
+FIGHTER = "provincial_emulation_fighter"
+GOVERNMENT_FLAG = "government_emulation_flag"
 
 
 def load_newest(tmp_path, *rules):
@@ -29,7 +30,8 @@ def test_stricter_defaults_reach_the_awards_that_have_values_in_the_pack(tmp_pat
         'default.council_ballot.threshold = { value = "2/3"}',
         'default.signed_for_by = { value = ["chairman"]}',
     )
-    flag, certificate = rulebook.award(FLAG), rulebook.award(MERIT)
+    flag = rulebook.award(FLAG)
+    certificate = rulebook.award(MERIT)
     for award in (flag, certificate):
         assert (award.bloc_ballot.threshold, award.council_ballot.quorum) == (Ratio(4, 5), Ratio(4, 5))
         assert award.signed_for_by == (Role.CHAIRMAN,)

@@ -19,7 +19,8 @@ from tests.adapters.rules.own_awards import CITED, CITIZEN, SOURCE, load_file
 from tests.domain import cases
 from tests.fixtures.province import load_rule_packs
 
-TODAY, PERSON = date(2026, 12, 1), SubjectKind.INDIVIDUAL
+TODAY = date(2026, 12, 1)
+PERSON = SubjectKind.INDIVIDUAL
 FILE = f"""
 overlay = {{ id = "own", province_id = "own" }}
 [award.commemorative_medal]
@@ -146,7 +147,8 @@ def test_a_proposal_that_no_evidence_can_mend_is_refused_at_once(rulebook, parti
 
 
 def test_a_second_grant_of_a_once_only_award_is_a_violation_of_the_later_case():
-    case, repeats = cases.build_nomination(), [Repeat(Repeated.AWARD, Progress.GRANTED, "b")]
+    case = cases.build_nomination()
+    repeats = [Repeat(Repeated.AWARD, Progress.GRANTED, "b")]
     day = timedelta(days=1)
     assert not list(verify_awarded_once(case, repeats, {"b": case.stage_since + day}))
     assert [one.invariant for one in verify_awarded_once(case, repeats, {"b": case.stage_since - day})] == ["once_only"]

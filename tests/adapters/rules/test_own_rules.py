@@ -150,7 +150,8 @@ def test_an_own_rule_cannot_be_removed_while_another_rule_needs_it():
 
 def test_a_rule_that_a_newer_law_forbids_is_skipped_and_reported_and_blocks_nothing():
     """The rule was never checked against the Law, as if the Law had changed since."""
-    below, tie = build_own_rule("council_ballot.quorum", "1/2"), build_own_rule("council_ballot.tie", "nobody")
+    below = build_own_rule("council_ballot.quorum", "1/2")
+    tie = build_own_rule("council_ballot.tie", "nobody")
     packs = PACKS.apply_province_rules(build_own_rules(below, tie))
     assert [*packs.list_rejected_rules(TODAY)] == [below]
     assert isinstance(packs.list_rejected_rules(TODAY)[below], RuleBelowLaw)
@@ -182,7 +183,8 @@ def test_a_change_names_its_source_and_who_says_so():
 
 
 def test_a_day_of_the_provinces_own_takes_precedence():
-    friday, sunday = date(2027, 6, 11), date(2027, 6, 13)
+    friday = date(2027, 6, 11)
+    sunday = date(2027, 6, 13)
     days = (
         OwnDay(friday, is_worked=False, occasion="Lễ", citation=SOURCE),
         OwnDay(sunday, is_worked=True, occasion="Làm bù", citation=SOURCE),

@@ -107,7 +107,8 @@ def test_the_fingerprint_tells_rules_apart_and_ignores_layout(rule_files):
 
 
 def test_the_same_pack_gives_the_same_rulebook_but_for_the_reason(packs):
-    first, second = packs.select_rulebook_for_year(2023), packs.select_rulebook_for_year(2024)
+    first = packs.select_rulebook_for_year(2023)
+    second = packs.select_rulebook_for_year(2024)
     assert replace(first, chosen_because="") == replace(second, chosen_because="")
 
 

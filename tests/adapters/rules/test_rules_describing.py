@@ -14,7 +14,8 @@ PACKS = load_rule_packs()
 EDITIONS = PACKS.list_editions()
 ELSEWHERE = RulePacks.load(overlay="son-ha").list_editions()
 """Those of the province that overrides what can be overridden."""
-OLD, NEW = EDITIONS[0], EDITIONS[1]
+OLD = EDITIONS[0]
+NEW = EDITIONS[1]
 WORDING = Wording.load()
 CALLED_OTHERWISE = {"route", "prize", "ground", "requirement", "base_wage", "unconfirmed_cut_off"}
 """Groups whose rows are named by kind, subject or ground, not by the last word of their path."""

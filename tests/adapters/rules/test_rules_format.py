@@ -24,7 +24,8 @@ from suyton.domain.rules.terms import (
     VotingForms,
 )
 
-FLAG, CERTIFICATE = "provincial_emulation_flag", "provincial_certificate_of_merit"
+FLAG = "provincial_emulation_flag"
+CERTIFICATE = "provincial_certificate_of_merit"
 MERIT_OF_FLAG = f"[award.{FLAG}.route.merit]\nstations = "
 STATIONS = '["bloc", "appraisal", "council", "decision"]'
 FILLED = "packs/2026-10/pack.toml"
@@ -115,7 +116,8 @@ def test_one_path_may_stand_in_one_file_of_a_pack_only(rule_files):
 
 
 def test_a_later_pack_takes_over_what_it_does_not_replace(packs):
-    older, later = packs.select_rulebook_for_year(2024), packs.select_rulebook_for_year(2025)
+    older = packs.select_rulebook_for_year(2024)
+    later = packs.select_rulebook_for_year(2025)
     assert later.base_wages == older.base_wages
     flag = later.award(FLAG).council_ballot
     assert flag.threshold == older.award(FLAG).council_ballot.threshold

@@ -24,7 +24,8 @@ PEOPLE = [
 
 
 def build_workbook_file(fill: Callable[[Workbook], object]) -> bytes:
-    book, out = Workbook(), BytesIO()
+    book = Workbook()
+    out = BytesIO()
     fill(book)
     book.save(out)
     return out.getvalue()

@@ -45,7 +45,8 @@ def list_date_questions(filled):
     ],
 )
 def test_a_column_that_can_be_read_in_two_ways_is_asked_about_once(births, number_format):
-    book, asked = build_births(births, number_format), "Ngày sinh: 03/04/1985"
+    book = build_births(births, number_format)
+    asked = "Ngày sinh: 03/04/1985"
     filled = parse_sheets("proposals", book)
     assert [(one.text, one.value) for one in filled.questions if one.field == "day_order"] == [(asked, "")]
     assert [fault.place for fault in filled.rows[0].faults] == ["Sheet!B2"]
@@ -58,7 +59,8 @@ def test_a_column_that_can_be_read_in_two_ways_is_asked_about_once(births, numbe
 
 @pytest.mark.parametrize("number_format", ["mm/dd/yyyy", "m/d/yy"])
 def test_real_dates_that_are_shown_with_the_month_first_are_guessed_to_be_as_they_are_stored(number_format):
-    book, asked = build_births([date(1985, 3, 4), date(1990, 1, 2)], number_format), "Ngày sinh: 03/04/1985"
+    book = build_births([date(1985, 3, 4), date(1990, 1, 2)], number_format)
+    asked = "Ngày sinh: 03/04/1985"
     filled = parse_sheets("proposals", book)
     assert [(one.text, one.guess) for one in filled.questions if one.field == "day_order"] == [(asked, "month_first")]
     assert pick_fields(filled, "birth") == ["04/03/1985", "02/01/1990"]

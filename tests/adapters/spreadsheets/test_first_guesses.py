@@ -7,7 +7,8 @@ from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping, TableMapping
 from tests.adapters.spreadsheets.list_reading import MERIT, build_book, parse_book, pick_fields
 
-WORKER, FIGHTER = "advanced_worker", "grassroots_emulation_fighter"
+WORKER = "advanced_worker"
+FIGHTER = "grassroots_emulation_fighter"
 
 
 @pytest.mark.parametrize(

@@ -76,7 +76,9 @@ def test_ods_marks_hidden_sheets_and_hidden_or_struck_rows():
 
 
 def test_xls_marks_hidden_sheets_and_hidden_or_struck_rows():
-    sheet, row, font = 0x85, 0x208, 0x31
+    sheet = 0x85
+    row = 0x208
+    font = 0x31
     [plain] = read_sheets(XLS)
     [marked] = read_sheets(set_xls_flags({sheet: (4, 0x01), row: (12, 0x20), font: (2, 0x08)}))
     assert (plain.is_hidden, plain.hidden_rows, list_struck_rows(plain)) == (False, set(), [])
@@ -114,7 +116,8 @@ def test_a_workbook_with_faults_that_excel_tolerates_is_read_with_its_formatting
 
 
 def test_a_workbook_that_xlrd_refuses_is_read_without_its_formatting():
-    cell_style, unknown_font = 0xE0, (1, 0x7F)
+    cell_style = 0xE0
+    unknown_font = (1, 0x7F)
     [page] = read_sheets(set_xls_flags({cell_style: unknown_font}))
     assert list_texts(page)[1] == ["Nguyễn Thị Lan", "LĐTT", "01/07/2026"]  # Advanced Worker
     assert (page.merged, page.lacks_formatting) == (((2, 2, 4, 2),), True)

@@ -105,7 +105,8 @@ def test_any_text_is_read_or_refused(content):
 @fuzz
 @given(st.lists(st.tuples(*[join_some(*';,"\n ệ').map("ệ{}ệ".format)] * 2), min_size=1), st.data())
 def test_a_csv_with_quoted_cells_is_read_as_it_was_written(rows, data):
-    text, separator = StringIO(), data.draw(st.sampled_from("\t;,"))
+    text = StringIO()
+    separator = data.draw(st.sampled_from("\t;,"))
     csv.writer(text, delimiter=separator, quoting=csv.QUOTE_ALL).writerows(rows)
     [page] = read_with_formatting(text.getvalue().encode())
     assert [tuple(cell.text for cell in row.values()) for row in page.rows.values()] == rows

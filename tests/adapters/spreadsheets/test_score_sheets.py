@@ -180,7 +180,9 @@ def test_a_sheet_of_another_unit_year_or_table_is_refused(wanted):
 def test_evidence_that_was_changed_by_hand_is_refused():
     def spoil(workbook: Workbook) -> None:
         page: Any = workbook.worksheets[1]
-        page["B4"], page["C5"], page["A6"] = "xyz", "lớn", "Z"
+        page["B4"] = "xyz"
+        page["C5"] = "lớn"
+        page["A6"] = "Z"
 
     assert list_faults(build_edited_file(spoil)) == [
         ("Minh chứng!B4", "no_sha256"),
@@ -210,7 +212,8 @@ def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread():
 
 def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
     """Several programs write no dimension, which ECMA-376 leaves free."""
-    book, out = Workbook(write_only=True), BytesIO()
+    book = Workbook(write_only=True)
+    out = BytesIO()
     rows = book.create_sheet("Đơn vị")
     for number in range(LIMITS.rows + 1):
         rows.append([f"Đơn vị {number}"])
@@ -222,7 +225,8 @@ def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
 
 def with_first_page(content: bytes) -> bytes:
     """The file with the part of its first page exchanged."""
-    parts, page = unzip_parts(build_sheet_file(build_sheet())), "xl/worksheets/sheet1.xml"
+    parts = unzip_parts(build_sheet_file(build_sheet()))
+    page = "xl/worksheets/sheet1.xml"
     assert page in parts
     return build_zip(parts | {page: content})
 
@@ -248,7 +252,8 @@ def test_a_total_a_note_and_a_pasted_sum_do_no_harm():
 def test_a_hidden_earlier_copy_of_the_sheet_is_passed_over():
     def add_copy(workbook: Workbook) -> None:
         copy = workbook.copy_worksheet(workbook.worksheets[0])
-        copy["E4"], copy.sheet_state = 1, "hidden"
+        copy["E4"] = 1
+        copy.sheet_state = "hidden"
         workbook.move_sheet(copy, -2)
 
     assert parse_sheet_file(build_edited_file(add_copy)) == parse_sheet_file(build_sheet_file(build_sheet()))

@@ -17,7 +17,8 @@ from tests.adapters.spreadsheets.file_builders import (
     save_workbook,
 )
 
-SHEET, STYLES = "xl/worksheets/sheet1.xml", "xl/styles.xml"
+SHEET = "xl/worksheets/sheet1.xml"
+STYLES = "xl/styles.xml"
 
 
 def read_texts(content):

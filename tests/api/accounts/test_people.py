@@ -108,7 +108,8 @@ async def test_a_user_with_a_leaving_date_hands_each_role_to_a_successor(admin, 
     """Both accounts get an audit entry. A mistake can be undone before and after that day."""
     await admin.post_act("/people", LAN)
     now = datetime.now(UTC)
-    last, after = now.astimezone(HANOI).date() + timedelta(3), now + timedelta(5)
+    last = now.astimezone(HANOI).date() + timedelta(3)
+    after = now + timedelta(5)
     heir = {"office": LAN["office"], "account_id": "van-thu"}
     leaves = {**WHY, "last_day": f"{last}", "successors": [heir]}
     foreign = {**leaves, "successors": [{**heir, "account_id": "nobody"}]}

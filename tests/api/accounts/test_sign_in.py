@@ -119,7 +119,8 @@ async def test_right_passwords_are_not_counted(client_without_temporal):
 
 async def test_a_slow_password_check_blocks_no_other_request(client_without_temporal, monkeypatch):
     """Forty at once took every thread of the service, and 2.4 GB."""
-    over, checked = threading.Event(), []
+    over = threading.Event()
+    checked = []
 
     def slowly(_: Credentials, login: str, *__: object) -> None:
         checked.append(login)

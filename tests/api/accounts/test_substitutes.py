@@ -175,7 +175,8 @@ async def test_a_substitute_who_is_absent_too_is_refused(admin):
 
 
 async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_off(admin, sqlite_database):
-    clerk, unit = "records_clerk/bac-kan", "unit_officer/ban-dan-toc"
+    clerk = "records_clerk/bac-kan"
+    unit = "unit_officer/ban-dan-toc"
     await admin.post_act_ok("/people", {"login": "lan", "name": "Lan", "office": clerk} | build_period(0, 30), 201)
     await admin.post_act_ok("/people/lan/offices", {"office": unit, "begins_on": f"{TODAY}"})
     successors = [{"office": one, "account_id": "so-y-te"} for one in (clerk, unit)]

@@ -119,7 +119,8 @@ async def test_an_entry_needs_its_scan_a_vice_chairman_and_a_start_not_before_th
 
 
 async def test_an_entry_starts_on_the_day_of_its_paper_by_default(client_without_temporal, clerk):
-    paper, signer = await upload_assignment_paper(clerk, -30), {"signer_id": "pho-chu-tich"}
+    paper = await upload_assignment_paper(clerk, -30)
+    signer = {"signer_id": "pho-chu-tich"}
     receipt = await clerk.post_act_ok_twice("/assignments", signer | {"paper": paper}, 201)
     entered = await find_assignment(clerk, receipt["chain"].removeprefix("assignment:"))
     start = datetime.fromisoformat(f"{paper['decided_on']}T00:00+07:00")
@@ -160,7 +161,8 @@ async def test_the_scan_is_a_pdf_or_photos_turned_into_one(clerk):
 
 
 async def test_only_a_newer_paper_restores_what_the_chairman_revoked(clerk, sqlite_database):
-    signer, first = {"signer_id": "pho-chu-tich"}, await upload_assignment_paper(clerk, -30)
+    signer = {"signer_id": "pho-chu-tich"}
+    first = await upload_assignment_paper(clerk, -30)
     id_ = await clerk.open_case("/assignments", signer | {"paper": first})
     revoke_earlier(sqlite_database, id_, days=10)
     newer = await upload_assignment_paper(clerk, -9, "quyết định mới")
@@ -182,7 +184,8 @@ async def test_the_office_may_enter_again_an_assignment_that_the_office_ended(cl
     id_ = await clerk.open_case("/assignments", body)
     await clerk.post_act_ok(f"/assignments/{id_}/revocation", {"reason": "Sai ngày", "from_start": True})
     again = await clerk.open_case("/assignments", body)
-    ended, entered = await find_assignment(clerk, id_), await find_assignment(clerk, again)
+    ended = await find_assignment(clerk, id_)
+    entered = await find_assignment(clerk, again)
     assert ended["valid_to"] == ended["valid_from"]
     assert entered["valid_from"] == ended["valid_from"]
     assert datetime.fromisoformat(entered["valid_to"]) == datetime.fromisoformat(body["valid_to"])
@@ -230,7 +233,8 @@ async def test_an_assignment_that_the_chairman_gave_himself_cannot_be_voided(cli
 async def test_an_authority_without_a_start_that_is_sent_twice_at_once_gets_one_receipt(
     client_without_temporal, sqlite_database, monkeypatch
 ):
-    chairman, key = await sign_in_client(client_without_temporal, "chu-tich"), make_unique_key()
+    chairman = await sign_in_client(client_without_temporal, "chu-tich")
+    key = make_unique_key()
     first = await chairman.post_act_ok("/assignments", {"signer_id": "pho-chu-tich"}, 201, key=key)
 
     def read_before_the_twin_commits(*_):

@@ -57,8 +57,10 @@ async def authority(admin):
 @pytest.mark.parametrize("has_new_root", [False, True])
 async def test_a_renewed_authoritys_list_leaves_the_old_keys_list_in_use(admin, authority, places, has_new_root):
     root = Authority.root("Gốc mới") if has_new_root else authority
-    old, new = authority.create_sub_authority("CA"), root.create_sub_authority("CA")
-    good, revoked = old.issue("A"), old.issue("B")
+    old = authority.create_sub_authority("CA")
+    new = root.create_sub_authority("CA")
+    good = old.issue("A")
+    revoked = old.issue("B")
     old.revoke(revoked, VALID_FROM)
     await upload_authorities(
         admin, root.own.der, old.own.der, new.own.der, old.build_crl(FIRST), new.build_crl(THIRD), old.build_crl(SECOND)
@@ -95,7 +97,8 @@ async def test_of_two_revocation_lists_of_the_same_second_the_higher_number_is_n
 
 
 async def test_a_revocation_list_from_an_unknown_authority_replaces_and_revokes_nothing(admin, authority):
-    issued, namesake = authority.issue("A"), Authority.root("Gốc")
+    issued = authority.issue("A")
+    namesake = Authority.root("Gốc")
     namesake.revoke(issued, VALID_FROM)
     await upload_authorities(admin, authority.build_crl(FIRST), namesake.build_crl(THIRD), authority.build_crl(SECOND))
     assert await link_certificate(admin, issued) == "good"
@@ -109,7 +112,8 @@ async def test_a_revocation_list_uploaded_before_its_authority_can_be_replaced_a
 
 @pytest.mark.parametrize("leaves_by", ["replacement", "removal"])
 async def test_a_revocation_outlasts_its_uploaded_list(admin, authority, places, leaves_by):
-    issued, without_entry = authority.issue("A"), authority.build_crl(SECOND)
+    issued = authority.issue("A")
+    without_entry = authority.build_crl(SECOND)
     authority.revoke(issued, VALID_FROM)
     await upload_authorities(admin, authority.build_crl(FIRST))
     if leaves_by == "removal":
@@ -119,8 +123,11 @@ async def test_a_revocation_outlasts_its_uploaded_list(admin, authority, places,
 
 
 async def test_a_revocation_list_stored_by_an_earlier_release_counts_until_replaced(admin, sqlite_database, places):
-    old, new = Authority.root("CA"), Authority.root("CA")
-    good, revoked, successor = old.issue("A"), old.issue("B"), old.build_crl(THIRD)
+    old = Authority.root("CA")
+    new = Authority.root("CA")
+    good = old.issue("A")
+    revoked = old.issue("B")
+    successor = old.build_crl(THIRD)
     old.revoke(revoked, VALID_FROM)
     store = admin.client._transport.app.state.container.paper_sources.store
     file = store.put(BytesIO(old.build_crl(SECOND)), "application/octet-stream", "ca.crl", "authority")
@@ -187,7 +194,8 @@ async def test_an_authority_may_renew_with_another_kind_of_key(admin, authority,
 
 
 async def test_the_revocation_list_of_another_key_neither_clears_nor_revokes_a_certificate(admin, authority):
-    old, new = authority.create_sub_authority("CA"), authority.create_sub_authority("CA")
+    old = authority.create_sub_authority("CA")
+    new = authority.create_sub_authority("CA")
     same_serial = old.issue("A")
     new.revoke(same_serial, VALID_FROM)
     await upload_authorities(admin, old.own.der, new.own.der, new.build_crl(FIRST))
@@ -201,7 +209,8 @@ async def test_the_revocation_list_of_another_key_neither_clears_nor_revokes_a_c
 @pytest.mark.parametrize("arrives", ["with its successor", "after its successor"])
 async def test_a_revocation_list_that_never_becomes_current_still_revokes(admin, arrives):
     root = Authority.root("Gốc")
-    issued, bundle = root.issue("A"), root.own.pem + pem.armor("X509 CRL", root.build_crl(SECOND))
+    issued = root.issue("A")
+    bundle = root.own.pem + pem.armor("X509 CRL", root.build_crl(SECOND))
     root.revoke(issued, VALID_FROM)
     if arrives == "with its successor":
         await upload_authorities(admin, bundle + pem.armor("X509 CRL", root.build_crl(FIRST)))
@@ -236,7 +245,8 @@ async def test_a_revocation_list_dated_in_the_future_is_refused(admin, authority
 
 @pytest.mark.slow
 async def test_an_authority_under_which_nobody_can_sign_is_listed_with_the_cause(admin, authority):
-    revoked, halved = authority.create_sub_authority("A"), authority.create_sub_authority("B")
+    revoked = authority.create_sub_authority("A")
+    halved = authority.create_sub_authority("B")
     below = revoked.create_sub_authority("C")
     expired = Authority(authority.issue("D", valid_to=FIRST, is_ca=True))
     authority.revoke(revoked.own, VALID_FROM)

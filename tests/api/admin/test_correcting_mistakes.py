@@ -15,7 +15,8 @@ from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow
 
-UNIT, WHY = "/units/so-y-te", {"reason": "Ghi nhầm"}
+UNIT = "/units/so-y-te"
+WHY = {"reason": "Ghi nhầm"}
 LAUNCH = {"name": "Chuyển đỏi xanh", "begins_on": "2026-01-01", "ends_on": "2072-12-31", "plan": "Kế hoạch"}
 CORRECTION = {"name": "Giao thông nông thôn", "begins_on": "2026-01-01", "ends_on": "2027-12-31"}
 FINAL = "không thể rút lại"  # "cannot be undone"

@@ -31,7 +31,8 @@ ARCHIVE = "/provinces/bac-kan/archive"
 
 def create_case_sent_to_state(database: Database, unit_id: str) -> Nomination:
     """A case of 2025 that the province has sent to the Government."""
-    step, rules = samples.build_proposal_step(unit_id, 2025), load_rule_packs().select_rulebook_for_year(2025)
+    step = samples.build_proposal_step(unit_id, 2025)
+    rules = load_rule_packs().select_rulebook_for_year(2025)
     state = replace(
         step.state,
         award_id=STATE_AWARD,

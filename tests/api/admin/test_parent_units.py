@@ -56,7 +56,8 @@ def test_a_parent_has_no_vote_for_its_child_unit():
 async def test_a_parent_is_set_and_removed_and_never_forms_a_cycle(client_without_temporal):
     admin = await sign_in_client(client_without_temporal, "quan-tri")
     parent = await sign_in_client(client_without_temporal, "so-y-te")
-    url, under = "/units/ban-dan-toc/parent", {"parent_id": "so-y-te"}
+    url = "/units/ban-dan-toc/parent"
+    under = {"parent_id": "so-y-te"}
     fact = "/subjects/ban-dan-toc/facts", {"kind": "rating", "content": {"year": 2022, "level": "good"}}
     assert read_problem(await parent.post_act(url, under)) == (403, "not_authorised")
     assert (await parent.post_act(*fact)).status_code == 404
@@ -118,7 +119,8 @@ async def test_a_parent_cannot_act_for_its_child_in_a_shared_round_and_nominates
 
 
 async def test_a_parents_act_stays_right_when_its_name_is_corrected_later(client_without_temporal, sqlite_database):
-    people_office, admin = PeopleOffice.open(sqlite_database), await sign_in_client(client_without_temporal, "quan-tri")
+    people_office = PeopleOffice.open(sqlite_database)
+    admin = await sign_in_client(client_without_temporal, "quan-tri")
     await admin.post_act_ok("/units/ban-dan-toc/parent", {"parent_id": "so-y-te"})
     people_office.now = datetime.now(UTC)
     people_office.record_request(

@@ -88,11 +88,9 @@ async def test_a_retry_that_races_with_its_own_signature_or_issue_is_not_refused
     draft = await standing_body.open_case(f"/decisions/{decision['id']}/corrections", body)
     queries = service_after_story.database.case_queries
     for login, act in (("chu-tich", "signature"), ("van-thu", "issue")):
-        person, path, key = (
-            await sign_in_client(anonymous_client, login),
-            f"/decisions/{draft}/{act}",
-            make_unique_key(),
-        )
+        person = await sign_in_client(anonymous_client, login)
+        path = f"/decisions/{draft}/{act}"
+        key = make_unique_key()
         before = queries.get_decision(draft)
         receipt = await person.post_act_ok(path, {"secret": SECRET}, key=key)
         with monkeypatch.context() as patch:
@@ -110,10 +108,8 @@ def _stale_then_current(early: Iterator[bool], before: object, query: Callable[.
 
 
 async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(service_after_story, anonymous_client):
-    standing_body, clerk = (
-        await sign_in_client(anonymous_client, "so-noi-vu"),
-        await sign_in_client(anonymous_client, "van-thu"),
-    )
+    standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
+    clerk = await sign_in_client(anonymous_client, "van-thu")
     decision = await find_issued_grant(standing_body)
     corrections = {decision["recipients"][0]["nomination_id"]: {"merit": "Đã cứu người"}}
     body = MISPRINT | {"signer_id": "pho-chu-tich", "corrections": corrections}

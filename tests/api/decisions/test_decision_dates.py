@@ -44,7 +44,8 @@ async def send_in_bulk(caller, login, act, case, typed):
 async def test_a_units_decision_may_precede_its_nomination_but_not_the_achievement(anonymous_client):
     unit = await sign_in_client(anonymous_client, UNIT)
     case = await propose_worker(unit, "Lường Văn Ánh", achieved_from=f"{LAST_YEAR}-03-01")
-    path, number = f"/nominations/{case}/unit-decision", {"number": "12/QĐ-SKHCN"}
+    path = f"/nominations/{case}/unit-decision"
+    number = {"number": "12/QĐ-SKHCN"}
     for day, refusal in (
         (f"{LAST_YEAR - 20}-12-20", "day_before_award_year"),
         (f"{LAST_YEAR - 1}-12-31", "day_before_award_year"),
@@ -67,7 +68,8 @@ async def test_a_higher_levels_answer_and_its_correction_do_not_precede_the_lett
     draft = {"title": "Trình Thủ tướng", "signer_id": "chu-tich"}
     award_id = "prime_minister_certificate_of_merit"
     forwarded = await create_nomination_at(anonymous_client, "forwarded", UNIT, award_id=award_id, draft=draft)
-    case, letter = forwarded["id"], forwarded["decision_id"]
+    case = forwarded["id"]
+    letter = forwarded["decision_id"]
     standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
 
     dated = service.database.case_queries.get_decision(letter).dated_on

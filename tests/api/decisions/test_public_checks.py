@@ -19,7 +19,8 @@ FILE = {"file": ("a.pdf", b"%PDF-1.7", "application/pdf")}
 async def test_of_fifty_concurrent_file_checks_few_run_and_the_others_must_retry_later(
     client_without_temporal, monkeypatch
 ):
-    over, examined = threading.Event(), threading.Semaphore(0)
+    over = threading.Event()
+    examined = threading.Semaphore(0)
 
     def slowly(_: SandboxedExaminer, file: Path) -> Examination:
         examined.release()

@@ -32,8 +32,10 @@ async def rename_signer(client, name):
 
 
 async def test_a_name_that_is_corrected_after_drafting_is_on_the_draft_the_print_and_the_issued_decision(client):
-    case, name = await create_nomination_at(client, "in_signing"), "Vi Thị Hoài Ân"
-    path, standing_body = f"/decisions/{case['decision_id']}", await sign_in_client(client, "so-noi-vu")
+    case = await create_nomination_at(client, "in_signing")
+    name = "Vi Thị Hoài Ân"
+    path = f"/decisions/{case['decision_id']}"
+    standing_body = await sign_in_client(client, "so-noi-vu")
     await rename_signer(client, name)
     for paper in ("draft", "printed_draft"):
         assert name in read_pdf_text((await standing_body.get(f"{path}/drawn/{paper}")).content)
@@ -46,7 +48,8 @@ async def test_a_name_that_is_corrected_after_drafting_is_on_the_draft_the_print
 
 
 async def test_a_file_that_was_prepared_under_the_former_name_must_be_prepared_again(client):
-    case, signer = await create_nomination_at(client, "in_signing"), await sign_in_client(client, SIGNER)
+    case = await create_nomination_at(client, "in_signing")
+    signer = await sign_in_client(client, SIGNER)
     path = f"/decisions/{case['decision_id']}"
     await signer.post_act_ok(f"{path}/preparation", {})
     await rename_signer(client, "Vi Hoài An")

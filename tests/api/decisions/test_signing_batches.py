@@ -57,10 +57,8 @@ def list_item_results(batch: Json) -> list[tuple[str, str]]:
 async def test_a_batch_is_signed_and_issued_and_a_refusal_affects_only_its_own_decision(
     service_after_story, anonymous_client
 ):
-    chairman, clerk = (
-        await sign_in_client(anonymous_client, "chu-tich"),
-        await sign_in_client(anonymous_client, "van-thu"),
-    )
+    chairman = await sign_in_client(anonymous_client, "chu-tich")
+    clerk = await sign_in_client(anonymous_client, "van-thu")
     first, other, last = await submit_drafts(anonymous_client, "chu-tich", "pho-chu-tich", "chu-tich")
     batch = await run_batch(chairman, build_batch_body([first, other, "d-none", last]))
     assert batch["standing"] == "finished"
@@ -83,10 +81,8 @@ async def test_recent_steps_name_a_decision_that_was_signed_in_a_batch(service_a
 
 
 async def test_sending_back_is_an_exception_only_after_the_signature(service_after_story, anonymous_client):
-    chairman, auditor = (
-        await sign_in_client(anonymous_client, "chu-tich"),
-        await sign_in_client(anonymous_client, "kiem-toan"),
-    )
+    chairman = await sign_in_client(anonymous_client, "chu-tich")
+    auditor = await sign_in_client(anonymous_client, "kiem-toan")
     signed, unsigned = await submit_drafts(anonymous_client, "chu-tich", "chu-tich")
     await run_batch(chairman, build_batch_body([signed]))
     for draft in (signed, unsigned):
@@ -98,7 +94,8 @@ async def test_sending_back_is_an_exception_only_after_the_signature(service_aft
 async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_cannot_be_reused(
     service_after_story, anonymous_client
 ):
-    chairman, key = await sign_in_client(anonymous_client, "chu-tich"), make_unique_key()
+    chairman = await sign_in_client(anonymous_client, "chu-tich")
+    key = make_unique_key()
     (draft,) = await submit_drafts(anonymous_client, "chu-tich")
     answers = [await chairman.post_act("/signing-batches", build_batch_body([draft]), key=key) for _ in range(2)]
     assert len({answer.json()["id"] for answer in answers}) == 1

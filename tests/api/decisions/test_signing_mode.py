@@ -30,7 +30,9 @@ from tests.support.people import ADMINISTRATOR, LONG_AGO
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(300)]
 
 MODE = "/provinces/bac-kan/signing"
-CERTIFIED, UNCERTIFIED, CLERK = "pho-chu-tich", "chu-tich", "van-thu"
+CERTIFIED = "pho-chu-tich"
+UNCERTIFIED = "chu-tich"
+CLERK = "van-thu"
 
 
 def without_the_chairmans_certificate(database):
@@ -54,7 +56,9 @@ class Province:
     """Acts by the API and opens pages, as any of the province's people."""
 
     def __init__(self, api, browser):
-        self.api, self.browser, self.drafts = api, browser, []
+        self.api = api
+        self.browser = browser
+        self.drafts = []
 
     async def post_act(self, login, path, body):
         return await (await sign_in_client(self.api, login)).post_act(path, body)
@@ -218,7 +222,8 @@ async def test_a_province_that_signs_digitally_refuses_a_paper_signature_on_a_ne
 
 async def test_existing_drafts_continue_after_the_signing_mode_changes(province):
     await province.choose("both")
-    signed, printed = await province.draft(CERTIFIED), await province.draft(CERTIFIED)
+    signed = await province.draft(CERTIFIED)
+    printed = await province.draft(CERTIFIED)
     await province.post_act_ok(CERTIFIED, f"{signed}/signature", {"secret": SECRET})
     assert await province.tasks(CLERK, printed) == []
 

@@ -32,7 +32,8 @@ from tests.workflows.signing import submit_for_signature
 
 pytestmark = needs_softhsm
 
-SIGNER, SEAL = "pho-chu-tich", seal_holder_id("bac-kan")
+SIGNER = "pho-chu-tich"
+SEAL = seal_holder_id("bac-kan")
 
 
 @dataclass(frozen=True)
@@ -78,7 +79,8 @@ async def signing(
 ) -> AsyncIterator[Signing]:
     """Run the workflows with signing keys on software PKCS#11 tokens."""
     set_up_province(sqlite_database)
-    keys, trust = tmp_path / "keys", tmp_path / "trust"
+    keys = tmp_path / "keys"
+    trust = tmp_path / "trust"
     _plug_in(tokens, sqlite_database, keys, trust)
     settings = replace(build_test_settings(tmp_path), signing_keys_dir=keys, trust_dir=trust)
     paperwork = build_decision_pdf_adapters(settings, FolderStore(tmp_path / "documents", 5))

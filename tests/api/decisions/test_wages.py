@@ -34,8 +34,10 @@ async def test_a_decisions_prizes_follow_the_current_base_wage_until_the_signatu
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as client,
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
-        admin, standing_body = await sign_in_client(client, "quan-tri"), await sign_in_client(client, "so-noi-vu")
-        signer, clerk = await sign_in_client(client, "chu-tich"), await sign_in_client(client, "van-thu")
+        admin = await sign_in_client(client, "quan-tri")
+        standing_body = await sign_in_client(client, "so-noi-vu")
+        signer = await sign_in_client(client, "chu-tich")
+        clerk = await sign_in_client(client, "van-thu")
         await enter_wage(admin, "2530000")
         cases = await propose(await sign_in_client(client, "so-y-te"))
         for case in cases:

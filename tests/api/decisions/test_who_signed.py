@@ -26,7 +26,8 @@ from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 
-SIGNER, CHAIRMAN = "Vi Thị Hoài An", "Lường Minh Khải"
+SIGNER = "Vi Thị Hoài An"
+CHAIRMAN = "Lường Minh Khải"
 NUMBERS = count(3217, 10)
 
 
@@ -55,7 +56,8 @@ def records(service):
 async def enter_paper(caller, service, unit_id, name):
     person = {"subject_kind": "individual", "occupation": "worker", "subject_name": name}
     drafted = await create_nomination_at(caller, "in_signing", unit_id, **person)
-    case, id_ = drafted["id"], drafted["decision_id"]
+    case = drafted["id"]
+    id_ = drafted["decision_id"]
     clerk = await sign_in_client(caller, "van-thu")
     scan = (await clerk.upload("quet.pdf", "paper_original", build_plain_pdf(id_))).json()
     entry = {"number": next(NUMBERS), "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
@@ -74,7 +76,8 @@ async def ask(caller, question):
 
 async def test_the_auditor_sees_the_signer_and_who_entered_the_paper(anonymous_client, service):
     paper = await enter_paper(anonymous_client, service, "so-y-te", "Giàng A Sử")
-    number, clerk = f"{paper.entry['number']}/QĐ-UBND", paper.clerk_name
+    number = f"{paper.entry['number']}/QĐ-UBND"
+    clerk = paper.clerk_name
     await sign_in(anonymous_client, "kiem-toan")
     for question in (
         "Ai đã ký cho Sở Y tế, thay mặt ai?",  # "Who signed for the Department of Health, on whose behalf?"
@@ -164,7 +167,8 @@ async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(anonymous_cl
 async def test_api_clients_find_signatures_by_their_signer(anonymous_client, service, records):
     paper = await enter_paper(anonymous_client, service, "bao-hiem", "Hà Văn Tú")
     await paper.correct(records, number=paper.entry["number"] + 1, signer_id="chu-tich")
-    auditor, chain = await sign_in_client(anonymous_client, "kiem-toan"), f"decision:{paper.id}"
+    auditor = await sign_in_client(anonymous_client, "kiem-toan")
+    chain = f"decision:{paper.id}"
     *_, first, second = await auditor.read_list("/history", chain=chain)
     assert first["entry"]["account_id"] == second["entry"]["account_id"] == "van-thu"
     assert (first["signature"]["name"], first["signature"]["status"]) == (SIGNER, "corrected")

@@ -49,10 +49,8 @@ async def test_a_refusal_names_only_fields_that_the_request_has(anonymous_client
 
 async def test_each_office_is_offered_only_the_answers_that_it_may_give(anonymous_client):
     where = await propose_for_appraisal(await sign_in_client(anonymous_client, UNIT), "Dập lửa")
-    body, agency = (
-        await sign_in_client(anonymous_client, "so-noi-vu"),
-        await sign_in_client(anonymous_client, "y-kien-bao-hiem"),
-    )
+    body = await sign_in_client(anonymous_client, "so-noi-vu")
+    agency = await sign_in_client(anonymous_client, "y-kien-bao-hiem")
     for asked in ({"agency_id": "bao-hiem"}, {"agency_id": "Bộ Công an", "letter": "1"}):
         await body.post_act_ok(f"{where}/consultations", asked | {"question": "Xin ý kiến"})
     for reader, own in ((agency, "c1"), (body, "c2")):
@@ -63,7 +61,8 @@ async def test_each_office_is_offered_only_the_answers_that_it_may_give(anonymou
 
 
 async def test_a_pending_matter_on_record_blocks_an_appraisal_until_the_fact_is_struck(anonymous_client):
-    unit, body = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, "so-noi-vu")
+    unit = await sign_in_client(anonymous_client, UNIT)
+    body = await sign_in_client(anonymous_client, "so-noi-vu")
     where = await propose_for_appraisal(unit, "Cứu hộ trong lũ")
     matter = {"kind": "hold", "content": {"cause": "inspection", "since": TODAY.isoformat()}}
     await unit.post_act_ok(f"{RECORD}/facts", matter, 201)

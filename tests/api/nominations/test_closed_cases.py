@@ -164,7 +164,8 @@ async def test_sittings_and_drafts_are_visible_only_to_the_central_bodies(servic
 
     person = {"subject_kind": "individual", "occupation": "worker", "subject_name": "Lục Văn Thảo"}
     case = await create_nomination_at(anonymous_client, "in_signing", "ban-dan-toc", **person)
-    draft, standing_body = f"/decisions/{case['decision_id']}", await sign_in_client(anonymous_client, "so-noi-vu")
+    draft = f"/decisions/{case['decision_id']}"
+    standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
     assert (await standing_body.get(draft)).status_code == 200
     assert read_problem(await unit.get(draft)) == (404, "unknown")
     await advance_nomination(anonymous_client, case["id"], "awarded")
@@ -173,10 +174,8 @@ async def test_sittings_and_drafts_are_visible_only_to_the_central_bodies(servic
 
 async def test_an_exported_case_can_be_verified_without_the_service(service_after_story, anonymous_client):
     decision = (await find_sitting_and_decision_ids(service_after_story))["decision"]
-    auditor, unit = (
-        await sign_in_client(anonymous_client, "kiem-toan"),
-        await sign_in_client(anonymous_client, "ban-dan-toc"),
-    )
+    auditor = await sign_in_client(anonymous_client, "kiem-toan")
+    unit = await sign_in_client(anonymous_client, "ban-dan-toc")
     for case, judged in ((f"/nominations/{NOMINATION}", 1), (f"/decisions/{decision}", 0)):
         taken = await auditor.get(f"{case}/case-file")
         assert taken.status_code == 200, taken.text

@@ -21,7 +21,9 @@ from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
 
-MEMBER, STANDING_BODY, AUDITOR = "uy-vien-01", "so-noi-vu", "kiem-toan"
+MEMBER = "uy-vien-01"
+STANDING_BODY = "so-noi-vu"
+AUDITOR = "kiem-toan"
 
 
 def take_readers(database, subject_id: str) -> set[str]:
@@ -33,7 +35,8 @@ def take_readers(database, subject_id: str) -> set[str]:
 
 
 def record_facts(database, subject_id: str, *facts) -> None:
-    standing_body, now = database.accounts.get_actor(STANDING_BODY), datetime.now(UTC)
+    standing_body = database.accounts.get_actor(STANDING_BODY)
+    now = datetime.now(UTC)
     for fact in facts:
         id_ = make_unique_key()
         database.subject_records.declare(subject_id, id_, fact, None, standing_body, f"d{id_}", now)
@@ -49,8 +52,10 @@ async def propose_person(client, stage: str):
 async def awarded(service):
     """Award a person whose unit declared a measure after the appraisal, and return the names that URLs need."""
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
-        case, unit = await propose_person(client, "in_signing"), await sign_in_client(client, UNIT)
-        id_, subject = case["id"], case["subject_id"]
+        case = await propose_person(client, "in_signing")
+        unit = await sign_in_client(client, UNIT)
+        id_ = case["id"]
+        subject = case["subject_id"]
         measure = {"kind": "discipline", "content": {"level": "demotion", "since": f"{get_this_year() - 1}-06-01"}}
         await unit.post_act_ok(
             f"/subjects/{subject}/facts", measure | {"evidence": await unit.upload_paper("other")}, 201
@@ -115,10 +120,8 @@ async def test_an_officer_is_logged_as_a_reader_when_their_recent_acts_show_a_me
 
 
 async def test_a_refusal_that_names_a_measure_logs_its_reader(anonymous_client, service):
-    case, standing_body = (
-        await propose_person(anonymous_client, "in_appraisal"),
-        await sign_in_client(anonymous_client, STANDING_BODY),
-    )
+    case = await propose_person(anonymous_client, "in_appraisal")
+    standing_body = await sign_in_client(anonymous_client, STANDING_BODY)
     record_facts(service.database, case["subject_id"], Discipline("warning", date(case["year"] - 1, 1, 1), None))
     assert (
         read_problem(await standing_body.post_act(f"/nominations/{case['id']}/appraisal", {"remark": "Đạt"}))[1]

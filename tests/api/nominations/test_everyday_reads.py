@@ -81,7 +81,8 @@ async def test_a_consulted_agency_finds_the_case_in_the_audit_log(anonymous_clie
 async def test_a_measure_declared_after_the_appraisal_logs_those_who_see_its_warning(anonymous_client, service):
     person = {"subject_kind": "individual", "subject_name": "Hà Văn Kỷ", "honorific": "mr", "post": "Chuyên viên"}
     case = await create_nomination_at(anonymous_client, "in_signing", **person)
-    subject_id, unit = case["subject_id"], await sign_in_client(anonymous_client, UNIT)
+    subject_id = case["subject_id"]
+    unit = await sign_in_client(anonymous_client, UNIT)
     measure = {"kind": "discipline", "content": {"level": "demotion", "since": f"{get_this_year() - 1}-06-01"}}
     await unit.post_act_ok(
         f"/subjects/{subject_id}/facts", measure | {"evidence": await unit.upload_paper("other")}, 201

@@ -68,13 +68,12 @@ async def test_a_draft_shows_no_record_of_another_unit(client_without_temporal, 
 
 
 async def test_reading_a_disciplinary_measure_in_a_report_a_verdict_or_its_evidence_is_noted(anonymous_client, service):
-    unit, standing_body = (
-        await sign_in_client(anonymous_client, "so-khoa-hoc"),
-        await sign_in_client(anonymous_client, "so-noi-vu"),
-    )
+    unit = await sign_in_client(anonymous_client, "so-khoa-hoc")
+    standing_body = await sign_in_client(anonymous_client, "so-noi-vu")
     proposal = await unit.build_sudden_proposal("so-khoa-hoc", "Vớt người") | PERSON
     case = await unit.open_case("/nominations", proposal)
-    database, long_ago = service.database, datetime(2020, 1, 1, tzinfo=UTC)
+    database = service.database
+    long_ago = datetime(2020, 1, 1, tzinfo=UTC)
     subject = database.case_queries.get_nomination(case).subject_id
     body = build_actor_with_roles("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
     body = replace(body, appointments=(replace(body.appointments[0], valid_from=long_ago),))
@@ -104,7 +103,9 @@ async def test_a_form_accepts_only_the_kinds_of_paper_that_json_accepts(client_w
 
 
 async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(client_without_temporal, sqlite_database):
-    records, unit_id, now = sqlite_database.subject_records, "ban-dan-toc", datetime.now(UTC)
+    records = sqlite_database.subject_records
+    unit_id = "ban-dan-toc"
+    now = datetime.now(UTC)
     body = sqlite_database.accounts.get_actor("so-noi-vu")
     measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
     records.declare(unit_id, "measure", measure, None, body, "d", now)

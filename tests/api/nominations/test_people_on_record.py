@@ -22,7 +22,8 @@ async def build_proposal(unit: ApiClient, unit_id: str) -> Json:
 
 
 async def test_a_proposed_person_has_a_record_that_their_unit_manages(anonymous_client):
-    unit, other = await sign_in_client(anonymous_client, "bao-hiem"), await sign_in_client(anonymous_client, "cao-dang")
+    unit = await sign_in_client(anonymous_client, "bao-hiem")
+    other = await sign_in_client(anonymous_client, "cao-dang")
     assert read_problem(await unit.get(f"/subjects/{PERSON}")) == (404, "unknown")
     before = {one["id"] for one in await unit.read_list("/subjects", unit_id="bao-hiem")}
     proposed = await unit.post_act("/nominations", await build_proposal(unit, "bao-hiem"))

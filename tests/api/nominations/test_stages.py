@@ -18,7 +18,8 @@ async def service(tmp_path_factory):
 
 async def test_a_nomination_stops_at_each_stage_from_its_bloc_to_its_award(anonymous_client, service):
     case_id = (await create_nomination_at(anonymous_client, "in_bloc"))["id"]
-    bloc, council = ("in_bloc", "in_ballot", "acclaimed"), ("awaiting_council", "in_council")
+    bloc = ("in_bloc", "in_ballot", "acclaimed")
+    council = ("awaiting_council", "in_council")
     for stage in (*bloc, "in_appraisal", *council, "awaiting_decision", "in_signing", "awarded"):
         await advance_nomination(anonymous_client, case_id, stage)
         assert service.database.case_queries.get_nomination(case_id).stage == stage

@@ -59,7 +59,8 @@ async def test_each_reader_gets_what_the_page_shows_them(english, login, sees_co
 
 
 async def test_an_open_case_says_who_must_act_and_marks_what_was_undone(english):
-    unit, standing_body = await sign_in_client(english, "so-y-te"), await sign_in_client(english, "so-noi-vu")
+    unit = await sign_in_client(english, "so-y-te")
+    standing_body = await sign_in_client(english, "so-noi-vu")
     proposed = await unit.post_act_ok(
         "/nominations", await unit.build_sudden_proposal("so-y-te", "Cấp cứu tại chỗ"), 201
     )
@@ -77,7 +78,8 @@ async def test_an_open_case_says_who_must_act_and_marks_what_was_undone(english)
     assert awaited["due_at"] == (await unit.read(path))["due_at"]
 
     await standing_body.post_act_ok(f"{path}/appraisal", {"remark": "Đã xem bản giấy"})
-    summary, page = await unit.read(f"{path}/summary"), (await open_as(english, "so-y-te", path)).words
+    summary = await unit.read(f"{path}/summary")
+    page = (await open_as(english, "so-y-te", path)).words
     assert (summary["achievement"], summary["results"]) == ("Cấp cứu tại chỗ", (await unit.read(path))["summary"])
     assert summary["decision_forecast"] in page
     assert summary["decision_expected_by"] >= summary["waiting_for"][0]["due_at"][:10]

@@ -51,10 +51,8 @@ def test_a_file_sets_school_years_last_days_and_scales(tmp_path):
 
 
 def test_a_last_day_moves_off_a_day_of_rest_except_in_a_case_that_is_already_running(tmp_path):
-    rulebook, case = (
-        load_file(tmp_path, FILE).packs()[-1],
-        replace(cases.build_nomination(), year=2028, award_id=MERIT),
-    )
+    rulebook = load_file(tmp_path, FILE).packs()[-1]
+    case = replace(cases.build_nomination(), year=2028, award_id=MERIT)
 
     def find_last_day(rules, day):
         late = record_dossier_arrival(case, rules, datetime(2028, 12, day, 3, tzinfo=UTC)).lateness

@@ -29,7 +29,9 @@ class Bloc:
     """
 
     def __init__(self, province, path):
-        self.province, self.office, self.path = province, province.office, path
+        self.province = province
+        self.office = province.office
+        self.path = path
 
     @classmethod
     async def open_round(cls, province, days=1):

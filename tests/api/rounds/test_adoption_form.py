@@ -123,7 +123,8 @@ async def test_the_draft_of_a_correction_is_offered_by_its_name_until_the_vote_h
     await submit_adoption_form(
         scored, await open_form(scored, "?correct=1"), {f"points:{DEPUTY}:A": "57", "review": "keep"}
     )
-    home, link = await open_page(scored.province.client, "/tasks"), f"{scored.path}/scores?correct=1#adopt_scores"
+    home = await open_page(scored.province.client, "/tasks")
+    link = f"{scored.path}/scores?correct=1#adopt_scores"
     # In English: "Correct the scores", "Adopt the scores"
     assert (link in home.links, "Sửa điểm" in home.words, "Chốt điểm" in home.words) == (True, True, False)
     await scored.propose(UNIT, MERIT)

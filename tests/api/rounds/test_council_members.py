@@ -25,7 +25,8 @@ from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
 *STAYING, LEAVER = MEMBERS
-OUTSIDER, OTHER = "ban-dan-toc", "so-tai-chinh"
+OUTSIDER = "ban-dan-toc"
+OTHER = "so-tai-chinh"
 
 
 @pytest.fixture
@@ -91,7 +92,8 @@ async def test_a_count_from_paper_has_the_chair_of_that_day_and_a_member_whose_a
         MEMBERS[5]
     ]
 
-    ids, held_at = await council.nominate("so-y-te"), format_now()
+    ids = await council.nominate("so-y-te")
+    held_at = format_now()
     await council.relieve(LEAVER)
     await council.appoint(OUTSIDER, "2025-01-01")
     sitting = await council.convene(ids)
@@ -101,14 +103,16 @@ async def test_a_count_from_paper_has_the_chair_of_that_day_and_a_member_whose_a
 
 
 async def test_a_member_who_later_stands_in_was_still_a_member_at_an_earlier_vote(council):
-    (ids, other), held_at = [await council.nominate(one) for one in ("so-tu-phap", "so-y-te")], format_now()
+    ids, other = [await council.nominate(one) for one in ("so-tu-phap", "so-y-te")]
+    held_at = format_now()
     await council.relieve(LEAVER)
     assert (await council.record_stand_in(await council.convene(other), CHAIR, LEAVER)).is_success
     assert (await council.enter_paper_count(await council.convene(ids), ids, held_at, MEMBERS)).is_success
 
 
 async def test_a_vote_on_paper_may_be_older_than_the_accounts_of_the_members(council):
-    ids, held_at = await council.nominate("so-tu-phap"), format_now()
+    ids = await council.nominate("so-tu-phap")
+    held_at = format_now()
     with council.province.database.engine.begin() as connection:
         connection.execute(update(AppointmentRow).filter_by(role="council_member").values(valid_from=datetime.now(UTC)))
     sitting = await council.convene(ids)
@@ -172,7 +176,8 @@ async def test_the_minutes_state_the_turnout_of_each_ballot(council):
 @pytest.mark.parametrize("vote_by", ["one_paper", "item_by_item"])
 async def test_a_stand_in_letter_gives_a_vote_at_one_sitting_and_nothing_else(council, vote_by):
     here, elsewhere = await council.nominate("so-tu-phap", "so-y-te")
-    sitting, other = await council.convene([here], vote_by=vote_by), await council.convene([elsewhere])
+    sitting = await council.convene([here], vote_by=vote_by)
+    other = await council.convene([elsewhere])
     form = (await open_as(council.province.client, SECRETARY, sitting)).form("record_stand_in")
     letter = {"member_id": LEAVER, "account_id": OUTSIDER, "number": "12/GUQ", "dated_on": format_today()}
     scan = {"paper:stand_in_appointment": ("giay-uy-quyen.pdf", build_plain_pdf(), "application/pdf")}
@@ -199,7 +204,8 @@ async def test_a_stand_in_letter_gives_a_vote_at_one_sitting_and_nothing_else(co
     assert read_problem(await stand_in.post_act(f"{sitting}/opinions", {"choices": {}, "rest": "yes"}))[0] == 403
     await stand_in.post_act_ok(f"{sitting}/differing-opinions", {"text": "Cần xem lại"})
 
-    client, ballot_id = council.province.client, (await stand_in.read(sitting))["ballot_id"]
+    client = council.province.client
+    ballot_id = (await stand_in.read(sitting))["ballot_id"]
     assert "record_differing" in (await open_as(client, OUTSIDER, sitting)).acts
     parts = ("people", "minutes", "history", "wall")
     for url in ("/tasks", "/sittings", "/notices", f"/nominations/{here}", *(f"{sitting}/{one}" for one in parts)):
@@ -233,7 +239,8 @@ async def test_a_stand_in_whose_letter_has_lapsed_reads_nothing(council, ending)
 
 async def test_a_former_member_who_stands_in_does_not_get_back_their_vote_at_another_sitting(council):
     here, elsewhere = await council.nominate("so-tu-phap", "so-y-te")
-    sitting, other = await council.convene([here]), await council.convene([elsewhere])
+    sitting = await council.convene([here])
+    other = await council.convene([elsewhere])
     await council.open_vote(other, MEMBERS)
     await council.relieve(LEAVER)
     assert (await council.record_stand_in(sitting, MEMBERS[5], LEAVER)).is_success
@@ -245,7 +252,8 @@ async def test_a_former_member_who_stands_in_does_not_get_back_their_vote_at_ano
 async def test_a_role_that_was_given_for_standing_in_gives_no_seat_but_a_later_appointment_does(council):
     await council.appoint(OUTSIDER)
     here, elsewhere = await council.nominate("so-tu-phap", "so-y-te")
-    sitting, other = await council.convene([here]), await council.convene([elsewhere])
+    sitting = await council.convene([here])
+    other = await council.convene([elsewhere])
     assert read_problem(await council.record_stand_in(sitting, LEAVER, MEMBERS[5])) == (422, "stand_in_has_seat")
     assert (await council.record_stand_in(sitting, LEAVER, OUTSIDER)).is_success
     assert await council.list_seats(sitting) == await council.list_seats(other) == MEMBERS

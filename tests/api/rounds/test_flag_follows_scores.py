@@ -58,7 +58,8 @@ async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_
     former = await report_first_leader(bloc)
     await correct_score(bloc, 98)
     assert (await read_hold(bloc, former))["cause"] == "lead_lost"
-    leader, unit = await own_province.sign_in(LEADER), await own_province.sign_in(UNIT)
+    leader = await own_province.sign_in(LEADER)
+    unit = await own_province.sign_in(UNIT)
     assert (await list_notice_codes(leader, former))[0] == "nomination_held"
     assert "invited_to_propose" in await list_notice_codes(unit, bloc.path)
     assert await list_task_acts(unit) == ["propose"]
@@ -94,7 +95,8 @@ async def test_a_draft_with_a_former_leader_is_not_signed_and_a_signature_settle
     drafted = await advance_nomination(own_province.client, get_id(former), "in_signing")
     await correct_score(bloc, 98)
     await read_hold(bloc, former)
-    signer, signature = await own_province.sign_in("pho-chu-tich"), f"/decisions/{drafted['decision_id']}/signature"
+    signer = await own_province.sign_in("pho-chu-tich")
+    signature = f"/decisions/{drafted['decision_id']}/signature"
     assert (await do_with_retries(signer, signature, {"secret": SECRET}, 409)).json()["code"] == "not_leading"
     await correct_score(bloc, 89)
     await do_with_retries(signer, signature, {"secret": SECRET}, 200)
@@ -129,7 +131,8 @@ async def test_the_runner_up_gets_the_flag_when_the_top_scorer_is_dissolved(bloc
 
 
 async def test_the_leader_hears_of_a_resent_dossier_and_opens_the_ballot_only_on_named_candidates(bloc, own_province):
-    seen, resent = await bloc.propose(DEPUTY, MERIT), await bloc.propose(UNIT, MERIT)
+    seen = await bloc.propose(DEPUTY, MERIT)
+    resent = await bloc.propose(UNIT, MERIT)
     await bloc.score(SCORES)
     await bloc.adopt(SCORES)
     leader = await own_province.sign_in(LEADER)
@@ -202,7 +205,8 @@ async def test_a_leader_whose_own_unit_comes_first_is_led_through_the_supplement
     await bloc.propose(DEPUTY, FLAG)
     await bloc.propose(UNIT, MERIT)
     await bloc.score(SCORES)
-    client, form_url = bloc.province.client, f"{bloc.path}/proposal"
+    client = bloc.province.client
+    form_url = f"{bloc.path}/proposal"
     # In English: "Would miss the ballot on the scores so far"
     assert "Với điểm hiện nay sẽ không được lên phiếu" in (await open_as(client, LEADER, bloc.path)).words
     await bloc.adopt(SCORES)
@@ -248,7 +252,8 @@ async def test_the_lead_returns_to_a_unit_whose_dissolution_is_taken_back(bloc, 
     await bloc.post_act_ok("report", {})
     drafted = await advance_nomination(own_province.client, get_id(runner_up), "in_signing")
     await bloc.office.post_act_ok(f"/units/{UNIT}/taking-back", {"reason": "Ghi nhầm đơn vị"})
-    signer, signature = await own_province.sign_in("pho-chu-tich"), f"/decisions/{drafted['decision_id']}/signature"
+    signer = await own_province.sign_in("pho-chu-tich")
+    signature = f"/decisions/{drafted['decision_id']}/signature"
     assert (await do_with_retries(signer, signature, {"secret": SECRET}, 409)).json()["code"] == "not_leading"
     await apply_change_of_units(bloc)
     assert (await read_hold(bloc, runner_up))["cause"] == "lead_lost"
@@ -310,7 +315,8 @@ async def test_a_fresh_ballot_that_had_to_wait_opens_with_the_same_key_after_the
     await report_first_leader(bloc)
     await correct_score(bloc, 98)
     await bloc.propose(UNIT, FLAG)
-    leader, body = await bloc.province.sign_in(LEADER), {"closes_at": format_days_ahead(1)}
+    leader = await bloc.province.sign_in(LEADER)
+    body = {"closes_at": format_days_ahead(1)}
     with monkeypatch.context() as meanwhile:
         meanwhile.setattr(consequences, "list_awaited_receivers", lambda *_: {"nomination:late"})
         assert (await leader.post_act_ok(f"{bloc.path}/ballot", body, 503, key="once"))["code"] == "unsettled"

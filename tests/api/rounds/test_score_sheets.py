@@ -19,7 +19,10 @@ from tests.support.papers.plain_papers import build_plain_pdf
 pytestmark = pytest.mark.slow
 
 ROUND = "/rounds/2023.kinh-te"
-LEADER, DEPUTY, UNIT, OTHER = "so-tai-chinh", "so-xay-dung", "so-nong-nghiep", "so-cong-thuong"
+LEADER = "so-tai-chinh"
+DEPUTY = "so-xay-dung"
+UNIT = "so-nong-nghiep"
+OTHER = "so-cong-thuong"
 CRITERIA: list[Json] = [
     {"code": "I.1", "name": "Chuyên môn", "group": "I", "maximum": "60", "evidence": True},
     {"code": "I.2", "name": "Xây dựng Đảng", "group": "I", "maximum": "40"},  # "Party building"
@@ -99,7 +102,8 @@ async def upload_self_sheet(unit: ApiClient, other: ApiClient, proof: Json) -> N
     assert "!E5: “nhiều” không phải là số" in detail  # "“many” is not a number"
     assert "!E5: “nhiều” is not a number" in (await send(unit, "en")).json()["detail"]
     assert await unit.read(f"{ROUND}/sheets") == [], "nothing was taken"
-    points[FIRST_CRITERION_CELL], points[SECOND_CRITERION_CELL] = 58.5, "39,5"
+    points[FIRST_CRITERION_CELL] = 58.5
+    points[SECOND_CRITERION_CELL] = "39,5"
     assert read_problem(await send(unit)) == (422, "evidence_missing")
     reference = ("I.1", proof["sha256"], proof["size"], proof["media_type"], proof["name"])
     for column, value in enumerate(reference, start=1):

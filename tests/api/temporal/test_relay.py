@@ -14,7 +14,8 @@ class RelayOverFakeDatabase:
     """A relay over a fake database. ``counts`` is each sender's backlog; sender ``x`` writes to the case ``to-x``."""
 
     def __init__(self, **counts):
-        self.counts, self.repairs = counts, AsyncMock()
+        self.counts = counts
+        self.repairs = AsyncMock()
         self.relay = MessageRelay(Mock(list_backlogs=self.list_backlogs, list_outbox=self.list_outbox), self.repairs)
 
     def list_backlogs(self):

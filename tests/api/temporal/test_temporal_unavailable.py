@@ -51,10 +51,12 @@ async def test_the_latest_act_is_answered_from_the_audit_log_only_after_later_ac
     service.database.organisation.save_bloc_year(BlocYear("kinh-te", YEAR, units[0], units[1], units))
     app = await build_app(service.database, tmp_path)
     async with open_http_client(app) as client:
-        leader, back = await sign_in_client(client, units[0]), await sign_in_client(anonymous_client, units[0])
+        leader = await sign_in_client(client, units[0])
+        back = await sign_in_client(anonymous_client, units[0])
         await back.post_act_ok("/rounds", OPENING | {"bloc_id": "kinh-te", "year": YEAR}, 201)
         path = f"/rounds/{build_round_id('kinh-te', YEAR)}/scoring-extension"
-        more_time, key = {"until": format_days_ahead(6), "reason": "Chờ hai đơn vị"}, make_unique_key()
+        more_time = {"until": format_days_ahead(6), "reason": "Chờ hai đơn vị"}
+        key = make_unique_key()
         receipt = await back.post_act_ok(path, more_time, key=key)
         # It stands in the book, and for all that is known here its workflow has forgotten it.
         again = await leader.post_act(path, more_time, key=key)

@@ -89,7 +89,8 @@ class NeverAnswers:
 
 async def test_a_service_can_stop_while_waiting_for_temporal(dev_server):
     """Temporal's client calls a cancelled wait a time-out, after which one would go on."""
-    client, chain = dev_server.client, f"sitting:{uuid4()}"
+    client = dev_server.client
+    chain = f"sitting:{uuid4()}"
     async with Worker(client, task_queue=chain, workflows=[NeverAnswers]):
         case = await client.start_workflow(NeverAnswers.run, id=chain, task_queue=chain)
         sent = await case.start_update("act", id="k", wait_for_stage=WorkflowUpdateStage.ACCEPTED)

@@ -22,7 +22,8 @@ def work_out_count(cast: int, *votes: int) -> Arithmetic:
 
 def test_each_line_names_its_share_its_base_and_what_both_come_to():
     worked = work_out_count(12, 11, 8, 3, 3)
-    flag, merit = SLATE[0], SLATE[1]
+    flag = SLATE[0]
+    merit = SLATE[1]
     assert worked.lines[0] == LineSum(
         flag.nomination_id, "Unit a", FLAG, "4/5", base=15, needed=12, yes=11, result=LineResult.BELOW_THRESHOLD
     )

@@ -99,7 +99,8 @@ def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
 
 
 def test_the_quorum_is_that_of_the_awards_still_on_the_slate():
-    strict, lenient = build_ballot_rule(quorum=Ratio(1, 1)), build_ballot_rule(quorum=Ratio(1, 2))
+    strict = build_ballot_rule(quorum=Ratio(1, 1))
+    lenient = build_ballot_rule(quorum=Ratio(1, 2))
     left = build_ballot((build_candidate(award_id=MERIT),), electorate=10, rules={FLAG: strict, MERIT: lenient})
     tally = tally_of(left, cast=6, votes=[6])
     assert (tally.quorum_needed, tally.quorum_met) == (5, True)
@@ -232,7 +233,8 @@ def test_one_more_yes_never_hurts_a_candidate_where_no_quota_cuts(vote, data):
     if changed:
         place = data.draw(st.integers(0, len(changed) - 1))
         changed[place] = dict(changed[place]) | {lucky: Choice.YES}
-    before, after = tally_ballot(box, papers).line(lucky), tally_ballot(box, changed).line(lucky)
+    before = tally_ballot(box, papers).line(lucky)
+    after = tally_ballot(box, changed).line(lucky)
     assert after.yes >= before.yes
     if before.result is LineResult.CARRIED:
         assert after.result is LineResult.CARRIED

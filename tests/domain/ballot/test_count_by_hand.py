@@ -225,10 +225,12 @@ def wishes_again(draw: st.DrawFn, box: Ballot) -> tuple[Choices, ...]:
 @pytest.mark.slow
 @given(tied_elections(), st.data())
 def test_second_ballots_come_out_as_by_hand_until_no_more_are_left(election, data):
-    box, order = election.box, list_ranking(election)
+    box = election.box
+    order = list_ranking(election)
     tally = tally_ballot(box, cast(election, box), order)
     rules_first = {line.award_id: line.rule for line in box.rules}
-    allowed, second = box.rules[0].rule.second_ballots, None
+    allowed = box.rules[0].rule.second_ballots
+    second = None
     assume(ties.needs_second_ballot(tally))
     for held in range(allowed):
         try:

@@ -10,7 +10,8 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain.cases import AGENCY, apply_request, build_act, build_actor, build_nomination, build_rulebook
 
-STANDING_OFFICER, UNIT_OFFICER = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
+STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
+UNIT_OFFICER = build_actor(Role.UNIT_OFFICER)
 AGENT = build_actor(Role.AGENCY_OFFICER)
 CONSULT = of_nomination.Consult(STANDING_OFFICER, AGENCY, "Any case?", "Công an tỉnh")
 RETURN = of_nomination.ReturnForSupplement(STANDING_OFFICER, "a copy is missing")

@@ -246,7 +246,8 @@ def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
     assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")
     (signal, _) = outcomes.list_acts_on_count(void.state, count_first_ballot(build_tie_rule(times=1)))
     assert signal[1].outcome == "ballot_uncounted"
-    before, after = hold_second_ballot(build_tied_round()).second, hold_second_ballot(void.state).second
+    before = hold_second_ballot(build_tied_round()).second
+    after = hold_second_ballot(void.state).second
     assert before
     assert after == replace(before, number=2, void_before=1)
 

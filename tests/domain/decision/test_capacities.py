@@ -77,7 +77,8 @@ def test_a_role_derived_from_a_merger_ends_with_its_source_appointment():
 
 def test_last_years_leader_leads_last_years_round_to_its_end_and_no_other():
     after_new_year = datetime(2024, 3, 1, tzinfo=UTC)
-    last, this = cases.build_round(RoundStage.SCORING), cases.build_round(RoundStage.NEW)
+    last = cases.build_round(RoundStage.SCORING)
+    this = cases.build_round(RoundStage.NEW)
     this = replace(this, year=2024)
     AdoptScores(build_leader("a"), finals=()).require_permission(last, after_new_year)
     with pytest.raises(errors.NotAuthorised):

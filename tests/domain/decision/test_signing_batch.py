@@ -20,7 +20,8 @@ BATCH = signing_batch.create_signing_batch("b-1", "chu-tich", BatchAct.SIGN, ("d
 
 
 def test_the_list_is_done_in_its_order_and_each_decision_once():
-    batch, order = BATCH, []
+    batch = BATCH
+    order = []
     while (one := signing_batch.find_next_decision_in_batch(batch)) is not None:
         order.append(one)
         batch = signing_batch.mark_decision_done_in_batch(batch, one, LATER)

@@ -19,7 +19,8 @@ from suyton.domain.rules.terms import Limit
 from tests.domain.cases import SOURCE, apply_request, build_act, build_actor, build_nomination, build_rulebook
 from tests.fixtures.province import load_rule_packs
 
-UNIT, OFFICE = build_actor(Role.UNIT_OFFICER), build_actor(Role.STANDING_OFFICER)
+UNIT = build_actor(Role.UNIT_OFFICER)
+OFFICE = build_actor(Role.STANDING_OFFICER)
 RULES = replace(
     build_rulebook(),
     limits={

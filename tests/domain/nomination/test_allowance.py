@@ -20,7 +20,8 @@ from suyton.domain.rules.allowance import (
 from suyton.domain.rules.terms import UnitKind
 from tests.domain.cases import MERIT, build_award_rule, build_ballot_rule
 
-BLOC, UNIT = AllowanceScope.BLOC, AllowanceScope.UNIT
+BLOC = AllowanceScope.BLOC
+UNIT = AllowanceScope.UNIT
 
 
 def build_allowance(**terms):

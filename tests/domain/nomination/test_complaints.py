@@ -26,8 +26,10 @@ from tests.domain.cases import (
 )
 
 S = NominationStage
-UNIT, OFFICE = build_actor(Role.UNIT_OFFICER), build_actor(Role.STANDING_OFFICER)
-SECRETARY, CHAIRMAN = build_actor(Role.COUNCIL_SECRETARY), build_actor(Role.CHAIRMAN)
+UNIT = build_actor(Role.UNIT_OFFICER)
+OFFICE = build_actor(Role.STANDING_OFFICER)
+SECRETARY = build_actor(Role.COUNCIL_SECRETARY)
+CHAIRMAN = build_actor(Role.CHAIRMAN)
 ENDED = [
     (S.NOT_ACCLAIMED, OFFICE, S.AWAITING_FRESH_BALLOT, "place_on_fresh_ballot"),
     (S.REFUSED, OFFICE, S.IN_APPRAISAL, "pass_appraisal"),
@@ -96,10 +98,8 @@ def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
 
 
 def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
-    case, again = (
-        build_nomination(S.IN_APPRAISAL),
-        of_nomination.Resubmit(UNIT, summary="", dossier=(build_document("copy"),)),
-    )
+    case = build_nomination(S.IN_APPRAISAL)
+    again = of_nomination.Resubmit(UNIT, summary="", dossier=(build_document("copy"),))
     refused = apply_request(case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)).state
     assert of_nomination.Resubmit in of_nomination.list_available_requests(refused, UNIT, NOW)
     assert apply_request(refused, again).state.stage is S.IN_APPRAISAL

@@ -33,15 +33,14 @@ def test_a_dossier_is_in_time_on_its_last_day_and_late_on_the_next():
 
 
 def test_a_deadline_that_is_counted_from_the_day_of_receipt_keeps_its_pauses():
-    office, rules = build_actor(Role.STANDING_OFFICER), build_rulebook()
+    office = build_actor(Role.STANDING_OFFICER)
+    rules = build_rulebook()
     arrived = replace(build_nomination(NominationStage.IN_APPRAISAL), stage_since=NOW)
     day = NOW.date() - timedelta(days=7)
     beginning = Beginning(arrived.pack_id, arrived.pack_sha256, ground_id="", arrived_at=NOW)
     receiving = SetDayOfReceipt(office, day, "Sổ văn bản đến", beginning=beginning)
-    holding, closing = (
-        OpenHold(office, HoldCause.INSPECTION, "Thanh tra"),
-        CloseHold(office, "h1", HoldConclusion.NO_FAULT, "Xong"),
-    )
+    holding = OpenHold(office, HoldCause.INSPECTION, "Thanh tra")
+    closing = CloseHold(office, "h1", HoldConclusion.NO_FAULT, "Xong")
     in_order = apply_request(apply_request(arrived, receiving).state, holding, at=NOW + DAY).state
     held = apply_request(arrived, holding, at=NOW + DAY).state
     assert apply_request(held, receiving, at=NOW + 2 * DAY).state.clock == in_order.clock != held.clock

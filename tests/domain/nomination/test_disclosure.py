@@ -19,7 +19,8 @@ from suyton.domain.nomination.redaction import (
 )
 from tests.domain.cases import AGENCY, DAY, NOW, apply_request, build_actor, build_document, build_nomination
 
-STANDING_OFFICER, UNIT_OFFICER = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
+STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
+UNIT_OFFICER = build_actor(Role.UNIT_OFFICER)
 DISCLOSURES = map_field_disclosures(Nomination)
 CONSULT = of_nomination.Consult(STANDING_OFFICER, AGENCY, "Any case?", "Công an tỉnh")
 OPEN_HOLD = of_nomination.OpenHold(STANDING_OFFICER, HoldCause.PRESS, "in the papers", "who said it")
@@ -59,7 +60,8 @@ def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossie
     for request in (CONSULT, OPEN_HOLD):
         case = apply_request(case, request).state
     case = replace(case, subject_name="Somebody", summary="Did well")
-    read, left = redact_for_other_units(case), without_personal_data(case, NOW)
+    read = redact_for_other_units(case)
+    left = without_personal_data(case, NOW)
     assert (read.holds, read.consultations, read.reason, read.outcome) == ((), (), "", "")
     assert read.subject_name == "Somebody"
     assert (left.holds, left.subject_name, left.summary, left.outcome) == ((), "", "", "held")

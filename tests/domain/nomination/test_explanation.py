@@ -40,7 +40,9 @@ from tests.domain.nomination.strategies import routes
 from tests.fixtures.province import load_rule_packs
 
 S = NominationStage
-HERE, DONE, TO_COME = StationStatus.HERE, StationStatus.DONE, StationStatus.TO_COME
+HERE = StationStatus.HERE
+DONE = StationStatus.DONE
+TO_COME = StationStatus.TO_COME
 WORDING = Wording.load()
 HOLD_RULE = Citation("Art. of holds", confirmed=True)
 CONSULTING = Limit(value=10, citation=Citation("Art. of opinions", confirmed=True))
@@ -151,7 +153,8 @@ def test_an_awarded_case_has_walked_its_whole_route():
 
 def test_a_refused_case_ended_where_the_audit_log_says_it_was():
     found = explain_case(build_nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
-    ended, beyond = StationStatus.ENDED_HERE, StationStatus.NOT_REACHED
+    ended = StationStatus.ENDED_HERE
+    beyond = StationStatus.NOT_REACHED
     assert list_standings(found) == [DONE, DONE, ended, beyond]
 
 

@@ -14,7 +14,8 @@ from suyton.domain.record.record import Answer, Honour, Initiative, Rating, Rati
 from suyton.domain.rules.terms import SubjectKind
 from tests.factories.blanks import MERIT, blank_nomination
 
-NOW, RULES = datetime(2024, 12, 1, tzinfo=UTC), RulePacks.load().select_rulebook_for_year(2024)
+NOW = datetime(2024, 12, 1, tzinfo=UTC)
+RULES = RulePacks.load().select_rulebook_for_year(2024)
 CASE = blank_nomination("2024.", "so-y-te", MERIT, NOW, subject_id="a", subject_kind=SubjectKind.INDIVIDUAL)
 RECORD = SubjectRecord(
     "a",

@@ -25,7 +25,8 @@ from tests.domain import cases
 from tests.domain.cases import AGENCY, DAY, NOW, SOURCE, build_actor, build_document, build_nomination
 from tests.factories.blanks import MERIT
 
-STANDING_OFFICER, UNIT_OFFICER = build_actor(Role.STANDING_OFFICER), build_actor(Role.UNIT_OFFICER)
+STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
+UNIT_OFFICER = build_actor(Role.UNIT_OFFICER)
 RULES = replace(
     cases.build_rulebook(replace(cases.build_award_rule(MERIT), publication=5)),
     limits={
@@ -35,7 +36,8 @@ RULES = replace(
 )
 DOSSIER = (build_document("submission_letter"), build_document("achievement_report"))
 DRAFT = replace(build_nomination(), award_id=MERIT, round_id="", route=(Station.APPRAISAL, Station.DECISION))
-WEEK_LATER, MONTH_LATER = NOW + 7 * DAY, NOW + 30 * DAY
+WEEK_LATER = NOW + 7 * DAY
+MONTH_LATER = NOW + 30 * DAY
 
 
 def apply_requests(case, *acts, at=NOW):
@@ -206,10 +208,8 @@ def test_a_withdrawal_from_a_ballot_agenda_or_draft_is_final(stage):
 
 def test_whoever_was_to_answer_a_complaint_hears_that_it_was_undone():
     refused = apply_requests(appraise(Station.DECISION), requests.Refuse(STANDING_OFFICER, "Chưa đủ tiêu chuẩn"))
-    contested, undo = (
-        apply_requests(refused, requests.Complain(UNIT_OFFICER, "Nhầm")),
-        requests.TakeBack(UNIT_OFFICER, before=refused),
-    )
+    contested = apply_requests(refused, requests.Complain(UNIT_OFFICER, "Nhầm"))
+    undo = requests.TakeBack(UNIT_OFFICER, before=refused)
     notices = NominationNotices(contested, NOW, Role.CHAIRMAN, contested).list_for_act(
         undo, apply_requests(contested, undo)
     )

@@ -34,8 +34,10 @@ from tests.domain.cases import (
     build_rulebook,
 )
 
-STANDING_OFFICER, CHAIRMAN = build_actor(Role.STANDING_OFFICER), build_actor(Role.CHAIRMAN)
-AGENT, UNIT_OFFICER = build_actor(Role.AGENCY_OFFICER), build_actor(Role.UNIT_OFFICER)
+STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
+CHAIRMAN = build_actor(Role.CHAIRMAN)
+AGENT = build_actor(Role.AGENCY_OFFICER)
+UNIT_OFFICER = build_actor(Role.UNIT_OFFICER)
 RULES = build_rulebook()
 
 

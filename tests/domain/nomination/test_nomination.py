@@ -48,7 +48,8 @@ def test_the_same_unit_award_and_round_name_the_same_nomination():
 def test_a_proposal_enters_the_bloc_with_its_papers_and_its_time():
     papers = (build_document("submission_letter"), build_document("achievement_report", "b"))
     proposed = apply_request(build_nomination(), Propose(UNIT_OFFICER, "Well", papers))
-    case, entry = proposed.state, proposed.entry
+    case = proposed.state
+    entry = proposed.entry
     assert case.stage is NominationStage.IN_BLOC
     assert (case.dossier, case.summary, case.proposed_at) == (papers, "Well", NOW)
     assert (case.stage_since, case.revision) == (NOW, 1)
@@ -81,7 +82,8 @@ def test_a_returned_dossier_goes_back_to_whoever_returned_it(stage, returner):
 
 
 def test_a_resubmission_adds_papers_and_keeps_the_same_file_once():
-    letter, report = build_document("submission_letter"), build_document("achievement_report", "b")
+    letter = build_document("submission_letter")
+    report = build_document("achievement_report", "b")
     returned = replace(build_nomination(NominationStage.RETURNED), dossier=(letter,))
     resubmission = Act("k2", UNIT_OFFICER, NOW, attachments=(letter, report))
     after = apply_nomination_act(returned, NominationAct.RESUBMIT, resubmission).state

@@ -16,8 +16,10 @@ from suyton.domain.rules.terms import Station
 from tests.domain.cases import NOW, build_actor, build_nomination
 from tests.domain.nomination.strategies import routes
 
-UNIT, OFFICE = build_actor(Role.UNIT_OFFICER), build_actor(Role.STANDING_OFFICER)
-A, S = NominationAct, NominationStage
+UNIT = build_actor(Role.UNIT_OFFICER)
+OFFICE = build_actor(Role.STANDING_OFFICER)
+A = NominationAct
+S = NominationStage
 
 NEXT = {
     S.NEW: (A.PROPOSE, UNIT),
@@ -38,7 +40,8 @@ def apply_next_act(case: Nomination) -> Nomination:
     """The next act of a case to which nothing happens."""
     if case.stage is S.IN_SIGNING:
         upward = case.route[-1] is Station.FORWARDING
-        act, actor = (A.FORWARD if upward else A.AWARD), SYSTEM_ACTOR
+        act = A.FORWARD if upward else A.AWARD
+        actor = SYSTEM_ACTOR
     else:
         act, actor = NEXT[case.stage]
     return apply_nomination_act(case, act, Act(f"k{case.revision}", actor, NOW, "a reason")).state
@@ -91,7 +94,8 @@ def test_every_act_that_a_hold_stops_is_refused_by_name(act):
     stage = next((before for before, (what, _) in NEXT.items() if what is act), S.IN_SIGNING)
     actor = dict(NEXT.values()).get(act, SYSTEM_ACTOR)
     if act is NominationAct.CONCLUDE_OPINIONS:  # a station that only some rules add
-        stage, actor = S.AWAITING_OPINIONS, NEXT[S.IN_APPRAISAL][1]
+        stage = S.AWAITING_OPINIONS
+        actor = NEXT[S.IN_APPRAISAL][1]
     held = replace(build_nomination(stage), holds=(Hold("h1", HoldCause.PRESS, NOW, "a matter"),))
     with pytest.raises(CaseHeld) as refusal:
         apply_nomination_act(held, act, Act("k", actor, NOW, "a reason"))

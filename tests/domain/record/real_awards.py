@@ -4,6 +4,7 @@ from suyton.adapters.rules import RulePacks
 from suyton.domain.record.record import Honour
 
 RULES = RulePacks.load().select_rulebook_for_year(2024)
-FIGHTER, CERTIFICATE = "provincial_emulation_fighter", "provincial_certificate_of_merit"
+FIGHTER = "provincial_emulation_fighter"
+CERTIFICATE = "provincial_certificate_of_merit"
 GRASSROOTS = "grassroots_emulation_fighter"
 TWICE = (Honour(GRASSROOTS, 2022), Honour(GRASSROOTS, 2023))

@@ -124,7 +124,8 @@ def test_a_deed_under_another_name_is_shown_to_whoever_judges():
     assert dict(found.facts)["others"] == "Chống lũ"  # fighting the flood
 
 
-FLAG, CERTIFICATE = "provincial_emulation_flag", "provincial_certificate_of_merit"
+FLAG = "provincial_emulation_flag"
+CERTIFICATE = "provincial_certificate_of_merit"
 PACK = RulePacks.load().select_rulebook_for_year(YEAR)
 
 

@@ -7,7 +7,8 @@ import pytest
 from suyton.domain.record.periods import AchievementPeriod
 from suyton.domain.rules.terms import CommendationKind
 
-MOVEMENT, SUDDEN = CommendationKind.MOVEMENT, CommendationKind.SUDDEN
+MOVEMENT = CommendationKind.MOVEMENT
+SUDDEN = CommendationKind.SUDDEN
 
 
 @pytest.mark.parametrize(

@@ -46,7 +46,8 @@ def test_a_unit_is_due_by_its_ratings_and_one_without_a_past_for_nothing():
     assert list_awards_in_reach(build_record(COLLECTIVE)) == {}
 
 
-PRIME_MINISTER, ORDER = "prime_minister_certificate_of_merit", "state_order"
+PRIME_MINISTER = "prime_minister_certificate_of_merit"
+ORDER = "state_order"
 GOOD_YEARS = tuple(Rating(year, RatingLevel.GOOD) for year in range(2020, 2024))
 THRICE = (Honour(GRASSROOTS, 2021), *TWICE)
 

@@ -74,7 +74,8 @@ def test_a_kind_of_commendation_without_a_route_is_refused():
 
 
 def test_facts_by_hand_are_supposed_on_top_of_the_stored_record():
-    kept, supposed = Rating(YEAR - 1, RatingLevel.EXCELLENT), Rating(YEAR, RatingLevel.EXCELLENT)
+    kept = Rating(YEAR - 1, RatingLevel.EXCELLENT)
+    supposed = Rating(YEAR, RatingLevel.EXCELLENT)
     stored = build_record(COLLECTIVE, ratings=(kept,), known=frozenset({YEAR - 1}))
     both = with_hypothetical_facts(stored, build_record(COLLECTIVE, ratings=(supposed,), known=frozenset({YEAR})))
     assert both.ratings == (kept, supposed)

@@ -39,8 +39,10 @@ from tests.domain.cases import (
     build_rulebook,
 )
 
-S, R = NominationStage, RoundStage
-LEADER, STANDING_OFFICER = build_actor(Role.BLOC_LEADER), build_actor(Role.STANDING_OFFICER)
+S = NominationStage
+R = RoundStage
+LEADER = build_actor(Role.BLOC_LEADER)
+STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
 RULEBOOK = build_rulebook(build_award_rule(FLAG, bloc=replace(build_award_rule(FLAG).bloc_ballot, quota=1)))
 
 

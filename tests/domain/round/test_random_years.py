@@ -19,7 +19,8 @@ from suyton.domain.rules.terms import TieRule
 from tests.domain.cases import FLAG, MERIT, UNITS
 from tests.domain.round.bloc_at_work import BlocAtWork
 
-SCORES, STEPS = (90, 90, 95, 95, 98), 24
+SCORES = (90, 90, 95, 95, 98)
+STEPS = 24
 AFTER_ENDORSEMENT = {S.ACCLAIMED, S.IN_APPRAISAL}
 
 
@@ -36,7 +37,8 @@ def leads(bloc, unit):
 
 
 def choose_among_tied(bloc):
-    free, tied = count_free_places(bloc.round, bloc_places := bloc.places), []
+    free = count_free_places(bloc.round, bloc_places := bloc.places)
+    tied = []
     for award in free:
         tied += [one.line.nomination_id for one in bloc_places if one.is_tied and one.line.award_id == award][
             : free[award]
@@ -50,8 +52,10 @@ def do_task(bloc):
 
 
 def choose_move(bloc, random):
-    unit, names = random.choice(UNITS), sorted(bloc.cases)
-    name, votes = random.choice(names), {one: random.choice((1, 3, 4, 4, 4)) for one in names}
+    unit = random.choice(UNITS)
+    names = sorted(bloc.cases)
+    name = random.choice(names)
+    votes = {one: random.choice((1, 3, 4, 4, 4)) for one in names}
     moves = [
         ("correct", unit, random.choice(SCORES)),
         ("correct", unit, random.choice(SCORES)),
@@ -132,16 +136,19 @@ def play_year(seed):
     random = Random(seed)
     rules = {"tie": random.choice([*TieRule]), "second_ballots": random.choice((0, 1))}
     scores = dict(zip(UNITS, random.choices(SCORES, k=4), strict=True))
-    bloc, played = BlocAtWork(scores, **rules), []
+    bloc = BlocAtWork(scores, **rules)
+    played = []
     for award in (FLAG, MERIT):
         for unit in random.sample(UNITS, 3):
             bloc.propose(unit, award)
     for _ in range(STEPS):
-        move, after = choose_move(bloc, random), copy_bloc(bloc)
+        move = choose_move(bloc, random)
+        after = copy_bloc(bloc)
         with suppress(DomainError):
             getattr(after, move[0])(*move[1:])
             played.append(move)
-            before, bloc = bloc, after
+            before = bloc
+            bloc = after
         for check in INVARIANTS if bloc is after else ():
             try:
                 check(bloc, before)

@@ -47,7 +47,9 @@ def assign_places(rules: Rulebook, *lines: ScoreLine) -> list[ScoreLine]:
     return [replace(line, place=places.get(line.unit_id, 0)) for line in lines]
 
 
-A, B, C = build_score_line("a", PLAIN), build_score_line("b", BONUSED), build_score_line("c", LOWER)
+A = build_score_line("a", PLAIN)
+B = build_score_line("b", BONUSED)
+C = build_score_line("c", LOWER)
 UNSCORED = ScoreLine("d", "d")
 
 
@@ -75,7 +77,8 @@ def test_a_bonus_breaks_a_tie_only_as_far_as_it_counts():
 
 
 def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
-    shared, parted = assign_places(SHARED, A, B, C, UNSCORED), assign_places(BONUS, A, B, C, UNSCORED)
+    shared = assign_places(SHARED, A, B, C, UNSCORED)
+    parted = assign_places(BONUS, A, B, C, UNSCORED)
     assert list_top_scoring_units(shared) == {"a", "b"}
     assert list_top_scoring_units(parted) == {"b"}
     assert group_units_by_rank(shared) == (("a", "b"), ("c",))

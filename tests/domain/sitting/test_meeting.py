@@ -46,7 +46,8 @@ def test_a_conference_stores_what_its_leader_enters_when_the_ballot_opens():
 
 @pytest.mark.parametrize(("there", "kept"), [(12, MET), (11, None)])
 def test_a_sitting_stores_the_meeting_details_with_the_presence_unless_it_is_put_off(there, kept):
-    present, until = list_member_ids(there), NOW + 2 * DAY
+    present = list_member_ids(there)
+    until = NOW + 2 * DAY
     presence = RecordPresence(SECRETARY, present, until, NOW + 7 * DAY, place=MET.place, tellers=MET.tellers)
     step = apply_request(CONVENED, presence, COUNCIL_RULES)
     assert step.state.meeting == kept

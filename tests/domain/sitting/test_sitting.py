@@ -37,7 +37,8 @@ from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, VOTING, l
 
 
 def test_a_sitting_is_opened_on_its_day_and_not_before():
-    request, meets_at = of_sitting.RecordPresence(SECRETARY, present=(), closes_at=NOW), CONVENED.meets_at
+    request = of_sitting.RecordPresence(SECRETARY, present=(), closes_at=NOW)
+    meets_at = CONVENED.meets_at
     with pytest.raises(errors.SittingNotYet):
         request.check_before_accepting(CONVENED, meets_at - DAY)
     request.check_before_accepting(CONVENED, meets_at - 3 * HOUR)

@@ -25,10 +25,12 @@ def list_drafts(world):
     """Yield the moves that draft a decision, unless one is open."""
     if not all(one.is_closed for one in world.list_cases("decision")):
         return
-    main, nominations = world.main, world.list_cases("nomination")
+    main = world.main
+    nominations = world.list_cases("nomination")
     waiting = tuple(one for one in nominations if one.stage is NominationStage.AWAITING_DECISION and not one.is_held)
     if main in waiting:
-        kind, recipients = choose_grant_or_forward(waiting), build_recipients(waiting)
+        kind = choose_grant_or_forward(waiting)
+        recipients = build_recipients(waiting)
         draft = replace(BLANK, id=str(world.now.date()), kind=kind, recipients=recipients)
         yield by_user(draft, requests.Draft(STANDING_OFFICER, named=requests.NamedCases(waiting)), "decision")
     if main.stage is NominationStage.AWARDED and (grant := world.cases.get(f"decision:{main.decision_id}")):
@@ -63,7 +65,8 @@ def _get_signer(case):
 
 
 def _list_draft_moves(world, case):
-    reason, signer = world.reason, _get_signer(case)
+    reason = world.reason
+    signer = _get_signer(case)
     yield by_user(case, requests.TakeBackDraft(STANDING_OFFICER))
     yield by_user(case, requests.SendBack(signer, reason))
     yield by_user(case, requests.StrikeRecipient(signer, world.main.id, reason))
@@ -87,7 +90,8 @@ def _list_signing_moves(world, case):
 
 
 def _list_moves_after_issue(world, case):
-    reason, signer = world.reason, _get_signer(case)
+    reason = world.reason
+    signer = _get_signer(case)
     yield by_user(case, requests.PublishDecision(CLERK))
     yield by_user(case, requests.UnpublishDecision(CLERK, reason))
     yield by_user(case, requests.RequestAnnulment(CLERK, reason), case.kind)

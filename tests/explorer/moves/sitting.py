@@ -14,9 +14,11 @@ from tests.domain import cases
 from tests.explorer.moves import votes
 from tests.explorer.moves.base import LONG, SCAN, SECRETARY, STANDING_OFFICER, by_user, by_workflow
 
-CHAIR, ABSENTEE = cases.build_council_member(1), cases.build_council_member(3)
+CHAIR = cases.build_council_member(1)
+ABSENTEE = cases.build_council_member(3)
 EVERYBODY = tuple(cases.build_council_member(number).account_id for number in (1, 2, 3))
-ALL_BUT_ONE, STAND_IN = EVERYBODY[:2], "stand-in"
+ALL_BUT_ONE = EVERYBODY[:2]
+STAND_IN = "stand-in"
 
 
 def list_convenings(world):
@@ -68,7 +70,8 @@ def _list_agenda_moves(world, case):
 
 
 def _list_attendance_moves(world, case):
-    closes_at, member_id = world.now + LONG, ABSENTEE.account_id
+    closes_at = world.now + LONG
+    member_id = ABSENTEE.account_id
     yield by_user(case, requests.RecordPresence(STANDING_OFFICER, EVERYBODY, closes_at), "of all")
     yield by_user(case, requests.RecordPresence(STANDING_OFFICER, ALL_BUT_ONE, closes_at), "of two")
     yield by_user(case, requests.RecordPresence(STANDING_OFFICER, (), closes_at, world.now + cases.DAY), "of nobody")

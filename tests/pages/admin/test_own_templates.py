@@ -24,7 +24,8 @@ from tests.support.papers.plain_papers import build_plain_paperwork
 
 pytestmark = pytest.mark.slow
 
-API, NO_SERVER = "/api/v1", "127.0.0.1:1"
+API = "/api/v1"
+NO_SERVER = "127.0.0.1:1"
 CASE = "nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 ROUND = "rounds/2023.vhxh"
 

@@ -144,7 +144,8 @@ async def test_a_user_whose_role_needs_a_passkey_must_create_one_before_any_bind
 
 
 async def test_at_an_ip_address_the_page_says_where_passkeys_work(person, sqlite_database):
-    page, named = person.page, person.page.url.partition("/account")[0]
+    page = person.page
+    named = person.page.url.partition("/account")[0]
     await page.goto(f"{named.replace('localhost', '127.0.0.1')}/sign-in")
     await page.locator("[name=login]").fill("van-thu")
     await page.locator("[name=password]").fill(PASSWORD)

@@ -33,7 +33,8 @@ async def test_confirming_the_default_letterhead_completes_that_checklist_item(v
 
 
 async def test_a_unit_whose_parent_acts_for_it_needs_no_officer(visitor, registrar):
-    units, hospital = registrar.database.units, Unit("bv", "Bệnh viện Hòa An", "", "bac-kan")
+    units = registrar.database.units
+    hospital = Unit("bv", "Bệnh viện Hòa An", "", "bac-kan")
     units.create_units([hospital], "12/QĐ-UBND", registrar.actor("quan-tri"), "create", registrar.now)
     assert hospital.name in (await open_as(visitor, "quan-tri", "/tasks")).words
     units.set_unit_parent("bv", "so-y-te", registrar.actor("quan-tri"), "parent", registrar.now)
@@ -42,7 +43,8 @@ async def test_a_unit_whose_parent_acts_for_it_needs_no_officer(visitor, registr
 
 async def test_the_chairman_is_told_when_no_vice_chairman_may_sign(visitor, registrar):
     # In English: "No vice-chairman is assigned to sign"
-    note, accounts = "Chưa có Phó Chủ tịch nào được phân công ký", registrar.database.accounts
+    note = "Chưa có Phó Chủ tịch nào được phân công ký"
+    accounts = registrar.database.accounts
     assert note not in (await open_as(visitor, "chu-tich", "/tasks")).words
     for assignment in accounts.list_signing_assignments("bac-kan"):
         # In English: "End the responsibility"

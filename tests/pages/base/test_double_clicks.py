@@ -64,7 +64,8 @@ async def test_a_double_click_on_review_does_not_cast_the_vote(open_as, recorded
 async def test_a_double_click_does_not_skip_the_review_page(open_as, recorded):
     async with open_as("so-van-hoa", f"/nominations/{CASE}#withdraw") as page:
         await page.locator("#withdraw [name=reason]").fill("Đề nghị lại năm sau")
-        first, final = page.locator('#withdraw [value="first"]'), page.locator("form.last-look button.main")
+        first = page.locator('#withdraw [value="first"]')
+        final = page.locator("form.last-look button.main")
         await assert_takes_only_a_later_click(page, first, final, recorded)
 
 

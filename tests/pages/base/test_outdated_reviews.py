@@ -73,7 +73,8 @@ async def test_a_merger_is_reviewed_again_if_its_successor_was_renamed(visitor, 
     form = (await open_as(visitor, "so-noi-vu", "/units/bao-hiem")).form("merge_unit")
     ending = {"effective_on": str(today), "decision_number": "7/NQ", "successor_id": "so-y-te"}
     first_review = await open_review(visitor, form, ending)
-    standing_body, new_name = await sign_in_client(visitor, "so-noi-vu"), "Sở Y tế và Dân số"
+    standing_body = await sign_in_client(visitor, "so-noi-vu")
+    new_name = "Sở Y tế và Dân số"
     await standing_body.post_act_ok("/units/so-y-te/spelling", {"name": new_name})
 
     second_review = await confirm_after_change(visitor, first_review.form("merge_unit"))
@@ -161,10 +162,8 @@ async def test_a_result_that_was_reported_again_is_not_confirmed(visitor, popula
     ],
 )
 async def test_the_api_takes_a_revision_of_cases_without_a_workflow(visitor, populated, login, chain, path, body):
-    caller, revision = (
-        await sign_in_client(visitor, login),
-        len(populated.database.case_queries.list_chain_entries(chain)),
-    )
+    caller = await sign_in_client(visitor, login)
+    revision = len(populated.database.case_queries.list_chain_entries(chain))
     refused = await caller.post_act(f"{path}?expected_revision={revision + 1}", body)
     assert read_problem(refused) == (409, "case_changed")
     await caller.post_act_ok_twice(f"{path}?expected_revision={revision}", body)

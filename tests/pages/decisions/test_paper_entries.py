@@ -85,7 +85,8 @@ async def test_a_print_keeps_its_version_until_the_draft_changes(paper_office):
 async def test_a_sheet_printed_before_the_draft_changed_is_refused_with_what_changed(paper_office):
     draft, (stays, leaves) = await paper_office.draft("Lý Văn Hai", "Lý Thị Ba")
     old = await paper_office.print_draft(draft)
-    with_code, without_code = await paper_office.scan(old), await paper_office.scan(old, shows_footer=False)
+    with_code = await paper_office.scan(old)
+    without_code = await paper_office.scan(old, shows_footer=False)
     await do_act(paper_office.unit, f"/nominations/{leaves}/withdrawal", {"reason": "Xin rút"})
     await do_act(paper_office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
 
@@ -144,7 +145,8 @@ async def test_reading_a_changed_draft_does_not_count_as_a_print(paper_office):
 async def test_only_a_scan_of_this_decision_is_taken(paper_office):
     draft, _ = await paper_office.draft("Lý Văn Năm")
     other, _ = await paper_office.draft("Lý Văn Sáu")
-    printed, other_print = await paper_office.print_draft(draft), await paper_office.print_draft(other)
+    printed = await paper_office.print_draft(draft)
+    other_print = await paper_office.print_draft(other)
     saved_again = BytesIO()
     PdfWriter(clone_from=BytesIO(printed)).write(saved_again)
     taken = await paper_office.upload(build_plain_pdf("sáu"), "quet.pdf")
@@ -193,7 +195,8 @@ async def test_the_signing_day_cannot_precede_the_draft_and_determines_the_prize
     await paper_office.enter(draft, scan=scan, number=88, signed_on=format_day_ahead(-1))
     assert (await paper_office.clerk.read(draft))["total_vnd"] == EARLIER_PRIZE
 
-    correction, entry = f"{draft}/paper-original/correction", {"number": 88, **WHY}
+    correction = f"{draft}/paper-original/correction"
+    entry = {"number": 88, **WHY}
     refused = await send_with_retries(paper_office.clerk, correction, entry | {"signed_on": format_day_ahead(-4)})
     assert read_problem(refused) == (422, "day_before_draft")
     await do_act(paper_office.clerk, correction, entry | {"signed_on": format_day_ahead()})
@@ -351,7 +354,8 @@ async def test_a_correction_and_a_cancellation_entered_by_mistake_are_undone(pap
     grant, (case,) = await paper_office.draft("Ma Văn Ba")
     await paper_office.issue(grant)
     await paper_office.wait_for_stage("awarded", case)
-    here, by = f"/nominations/{case}", {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY}
+    here = f"/nominations/{case}"
+    by = {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY}
 
     async def wait_for_name(name):
         await wait_until(lambda: paper_office.unit.read(here), lambda found: found["subject_name"] == name)

@@ -43,11 +43,17 @@ from tests.support.papers.poppler import sign_with_poppler
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.longest, pytest.mark.timeout(300)]
 
-PROVINCE, COUNCIL = "tinh-son-ha", "tinh-son-ha-hoi-dong"
+PROVINCE = "tinh-son-ha"
+COUNCIL = "tinh-son-ha-hoi-dong"
 UNITS = {"so-y-te": "Sở Y tế", "so-xay-dung": "Sở Xây dựng", "so-tu-phap": "Sở Tư pháp"}
 """Each unit's officer has the unit's id as their login. The first unit leads the bloc."""
-ADMINISTRATOR, CHAIRMAN, SIGNER, CLERK = "quan-tri", "chu-tich", "pho-chu-tich", "van-thu"
-OFFICER, SECRETARY, AUDITOR = "chuyen-vien", "thu-ky", "kiem-toan"
+ADMINISTRATOR = "quan-tri"
+CHAIRMAN = "chu-tich"
+SIGNER = "pho-chu-tich"
+CLERK = "van-thu"
+OFFICER = "chuyen-vien"
+SECRETARY = "thu-ky"
+AUDITOR = "kiem-toan"
 MEMBERS = ("uy-vien-1", "uy-vien-2", "uy-vien-3")
 PEOPLE = {
     CHAIRMAN: ("Lò Văn Khải", f"chairman/{PROVINCE}"),
@@ -59,7 +65,8 @@ PEOPLE = {
     **{one: (f"Ủy viên {one[-1]}", f"council_member/{COUNCIL}") for one in MEMBERS},
     **{one: (f"Cán bộ {name}", f"unit_officer/{one}") for one, name in UNITS.items()},
 }
-PASSWORD, PIN = "con mèo ngủ trên mái nhà", "mã của khóa"
+PASSWORD = "con mèo ngủ trên mái nhà"
+PIN = "mã của khóa"
 
 
 def today() -> date:
@@ -198,7 +205,8 @@ async def pass_bloc(province: Province, units: tuple[str, ...]) -> list[str]:
     leader, *others = UNITS
     opening = {"bloc_id": province.bloc, "year": get_this_year(), "scores_due_at": format_days_ahead(10)}
     round_id = await province.post_act_ok(leader, "/rounds", opening)
-    path, nominations = f"/rounds/{round_id}", []
+    path = f"/rounds/{round_id}"
+    nominations = []
     for unit in units:
         proposal = {"round_id": round_id, "award_id": MERIT, "summary": "Vượt mọi chỉ tiêu năm."}
         dossier = await (await province.person(unit)).upload_dossier()

@@ -11,7 +11,8 @@ from tests.pages.page_reading import open_page, read_page
 
 pytestmark = pytest.mark.slow
 
-ISSUED, DRAFT = "7K3M9QXT24N0", "7K3M9QXT24N1"
+ISSUED = "7K3M9QXT24N0"
+DRAFT = "7K3M9QXT24N1"
 NOTHING = "7K3M9QXT24NZ"
 API = "/api/v1"
 

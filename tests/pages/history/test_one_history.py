@@ -22,7 +22,8 @@ pytestmark = pytest.mark.slow
 
 AWARDED = f"/nominations/2023.vhxh.ban-dan-toc.{FLAG}/history"
 IN_APPRAISAL = f"/nominations/2023.vhxh.so-van-hoa.{MERIT}/history"
-SIGNER, CLERK = "Vi Thị Hoài An", "Triệu Thị Nga"
+SIGNER = "Vi Thị Hoài An"
+CLERK = "Triệu Thị Nga"
 
 
 async def read_steps(visitor, login, url):
@@ -50,7 +51,9 @@ async def test_the_signature_and_the_seal_are_two_steps(visitor, populated):
 
 
 async def test_a_confirmation_is_named_only_to_those_who_may_read_the_record(visitor, populated):
-    records, officer, now = populated.database.subject_records, populated.actor("so-noi-vu"), populated.now
+    records = populated.database.subject_records
+    officer = populated.actor("so-noi-vu")
+    now = populated.now
     facts = {
         "ours": Attestation(2023, "unity"),
         "other": Attestation(2015, "conduct"),

@@ -92,7 +92,8 @@ async def test_api_clients_query_a_past_day_with_their_visibility_of_today(visit
 
 
 async def test_a_round_a_sitting_and_a_decision_on_a_past_day_omit_later_events(visitor, populated, then, before):
-    today, queries = copy(populated), populated.database.case_queries
+    today = copy(populated)
+    queries = populated.database.case_queries
     today.now += timedelta(days=5)
     scoring = SubmitSelfScore(today.actor("so-y-te"), "so-y-te", Decimal("88.5"))
     today.record_request(queries.get_round("2024.vhxh"), scoring)
@@ -117,7 +118,8 @@ async def test_a_round_a_sitting_and_a_decision_on_a_past_day_omit_later_events(
 
 
 async def test_a_letter_on_a_past_day_does_not_show_the_answer_that_came_since(visitor, populated, then):
-    standing_body, queries = populated.actor("so-noi-vu"), populated.database.case_queries
+    standing_body = populated.actor("so-noi-vu")
+    queries = populated.database.case_queries
     case = queries.list_nominations(NominationFilter(stages=(NominationStage.AWAITING_COUNCIL,))).items[0]
     case = populated.record_system_acts(case, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0")
     terms = {"kind": DecisionKind.FORWARD, "recipients": build_recipients((case,))}
@@ -146,7 +148,9 @@ async def test_a_unit_sees_only_the_decisions_that_were_issued_by_that_day(visit
 
 
 async def test_a_past_day_shows_units_under_their_names_of_that_day_and_omits_later_units(visitor, populated, then):
-    units, standing_body, now = populated.database.units, populated.actor("so-noi-vu"), populated.now
+    units = populated.database.units
+    standing_body = populated.actor("so-noi-vu")
+    now = populated.now
     today = now.astimezone(HANOI).date()
     units.rename_unit("so-xay-dung", UnitName("Sở Xây dựng và Giao thông", today, "9/NQ"), standing_body, "n", now)
     units.create_units([Unit("so-moi", "Sở Mới")], "10/NQ", standing_body, "f", now)

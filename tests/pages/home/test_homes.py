@@ -180,7 +180,8 @@ async def test_a_case_that_waits_for_an_agency_is_no_task_of_the_standing_body(v
 
 
 async def test_the_secretary_sees_a_coming_sitting_but_gets_its_task_only_on_its_day(visitor, registrar):
-    queries, secretary = registrar.database.case_queries, registrar.actor("thu-ky")
+    queries = registrar.database.case_queries
+    secretary = registrar.actor("thu-ky")
     sitting = next(one for one in queries.list_open_sittings(EVERYTHING) if one.stage == "convened")
     for days_before, has_task in ((2, False), (0, True)):
         tasks = queries.list_user_tasks(secretary, sitting.meets_at - timedelta(days=days_before))

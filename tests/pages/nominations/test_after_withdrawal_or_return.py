@@ -125,7 +125,8 @@ async def test_the_review_of_a_hold_says_that_the_case_leaves_its_draft(anonymou
 
 async def test_the_reason_of_an_amendment_is_not_shown_as_that_of_the_award(anonymous_client, visitor):
     case = await create_nomination_at(anonymous_client, "awarded")
-    standing_body, path = await sign_in_client(anonymous_client, STANDING_BODY), f"/nominations/{case['id']}"
+    standing_body = await sign_in_client(anonymous_client, STANDING_BODY)
+    path = f"/nominations/{case['id']}"
     body = {"signer_id": "pho-chu-tich", "title": "Sửa đổi", "reason": "Sai tên", "names": {case["id"]: "Sở Mới"}}
     amendment = await standing_body.open_case(f"/decisions/{case['decision_id']}/corrections", body)
     for login, act in (("pho-chu-tich", "signature"), ("van-thu", "issue")):

@@ -21,7 +21,8 @@ from tests.support.papers.plain_papers import build_plain_pdf
 UNIT = "ban-dan-toc"
 FORM = f"/proposals?unit_id={UNIT}&award_id={MERIT}&kind=sudden"
 PERSON = f"{FORM}&subject_kind=individual&subject_name=Lò Thị Mơ"
-REPORT, LETTER = "paper:achievement_report", "paper:submission_letter"
+REPORT = "paper:achievement_report"
+LETTER = "paper:submission_letter"
 LATENCY_SECONDS = 2
 
 

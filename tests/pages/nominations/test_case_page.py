@@ -89,7 +89,8 @@ async def test_a_paper_that_cannot_be_rendered_leaves_the_page_whole(visitor, ap
 
 
 async def test_a_units_case_page_hides_the_tasks_of_others(visitor, monkeypatch):
-    round_, since = "round:2024.vhxh", datetime(2024, 11, 1, tzinfo=UTC)
+    round_ = "round:2024.vhxh"
+    since = datetime(2024, 11, 1, tzinfo=UTC)
     others = (
         Task(round_, "cross_check_score", Role.UNIT_OFFICER, "ban-dan-toc", since, title="Sở Y tế"),
         Task(round_, "submit_self_score", Role.UNIT_OFFICER, "so-y-te", since, title="Khối"),  # "Bloc"

@@ -40,7 +40,8 @@ def list_copies(registrar, case):
 
 
 def test_copies_are_found_in_other_units_and_earlier_years(registrar):
-    report, listed = build_paper("achievement_report", "1"), build_paper("proposal_list", "2")
+    report = build_paper("achievement_report", "1")
+    listed = build_paper("proposal_list", "2")
     minutes = build_paper("selection_minutes", "3")
     case = propose(registrar, "so-y-te", 2024, SUMMARY, report, listed, minutes)
     propose(registrar, "so-y-te", 2024, SUMMARY, report)

@@ -16,7 +16,8 @@ from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.slow
 
-UNIT, STANDING_BODY = "so-y-te", "so-noi-vu"
+UNIT = "so-y-te"
+STANDING_BODY = "so-noi-vu"
 TEXTS = {"honorific": "ms", "post": "Bác sĩ", "address": "Trạm y tế Sai", "merit": "Đã cứu nhầm người"}
 
 
@@ -77,7 +78,8 @@ async def test_an_api_client_keeps_a_field_by_an_empty_value_and_clears_a_field_
 async def test_a_third_other_document_joins_the_first_two_and_each_can_be_removed(anonymous_client, unit, returned):
     page = await open_as(anonymous_client, UNIT, returned)
     assert ("khac-1.pdf" in page.words, "khac-2.pdf" in page.words) == (True, True)
-    form, third = page.form("resubmit"), {"paper:other": ("khac-3.pdf", build_plain_pdf("khac 3"), "application/pdf")}
+    form = page.form("resubmit")
+    third = {"paper:other": ("khac-3.pdf", build_plain_pdf("khac 3"), "application/pdf")}
     data = drop_file_fields(form.untouched) | {"remove": identify(await unit.read(returned), "other")}
     assert (await anonymous_client.post(form.action, data=data, files=third)).status_code == 303
     assert "khac-1.pdf" not in [one["name"] for one in (await unit.read(returned))["dossier"]]
@@ -103,7 +105,8 @@ async def test_the_last_file_of_a_required_paper_can_only_be_replaced(anonymous_
     async def upload_report(text):
         return (await unit.upload("bao-cao.pdf", "achievement_report", build_plain_pdf(text))).json()
 
-    second, path = await upload_report("second"), f"{returned}/resubmission"
+    second = await upload_report("second")
+    path = f"{returned}/resubmission"
     await unit.post_act_ok(path, {"dossier": [second]})
     await return_dossier(anonymous_client, await unit.read(returned))
     removal = {"remove": [f"achievement_report:{second['sha256']}"]}
@@ -114,7 +117,8 @@ async def test_the_last_file_of_a_required_paper_can_only_be_replaced(anonymous_
 
 async def test_a_correction_removes_a_post_that_is_emptied_and_asks_for_an_emptied_name(anonymous_client):
     case = await nominate_person(anonymous_client, "awarded")
-    url, id_ = f"/decisions/{case['decision_id']}/corrections", case["id"]
+    url = f"/decisions/{case['decision_id']}/corrections"
+    id_ = case["id"]
     form = (await open_as(anonymous_client, STANDING_BODY, url)).form("correct_decision")
     picked = await anonymous_client.post(form.action, data=form.untouched | {"also": id_})
     form = read_page(picked.text).form("correct_decision")

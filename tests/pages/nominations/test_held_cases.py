@@ -13,12 +13,14 @@ from tests.pages.signing_in import sign_in
 pytestmark = pytest.mark.slow
 
 CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
-PAGE, JSON = f"/nominations/{CASE}", f"/api/v1/nominations/{CASE}"
+PAGE = f"/nominations/{CASE}"
+JSON = f"/api/v1/nominations/{CASE}"
 WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"  # "Some matters are being verified"
 
 
 async def test_the_unit_reads_the_reason_of_a_hold_but_not_the_denunciation(populated, visitor):
-    case, standing_body = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
+    case = populated.database.case_queries.get_nomination(CASE)
+    standing_body = populated.actor("so-noi-vu")
     populated.record_request(case, OpenHold(standing_body, HoldCause.COMPLAINT, WHY, NOTE))
     for login, is_central in (("so-noi-vu", True), ("so-van-hoa", False)):
         await sign_in(visitor, login)

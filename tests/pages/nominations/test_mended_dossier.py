@@ -17,7 +17,8 @@ from tests.support.papers.plain_papers import build_plain_pdf
 
 pytestmark = pytest.mark.slow
 
-REPORT, LETTER = "achievement_report", "submission_letter"
+REPORT = "achievement_report"
+LETTER = "submission_letter"
 
 
 @pytest.fixture(scope="module")
@@ -97,7 +98,8 @@ async def test_a_paper_requested_again_is_not_called_missing_and_a_new_file_name
     populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Sai số liệu", (REPORT,)))
     page = await open_as(visitor, "cao-dang", f"/nominations/{case.id}")
     assert "Thiếu Báo cáo thành tích" not in page.words  # "The achievement report is missing"
-    form, upload = page.form("resubmit"), {f"paper:{REPORT}": ("b.pdf", build_plain_pdf(), "application/pdf")}
+    form = page.form("resubmit")
+    upload = {f"paper:{REPORT}": ("b.pdf", build_plain_pdf(), "application/pdf")}
     answer = await visitor.post(form.action, data=drop_file_fields(form.untouched) | {"review": "look"}, files=upload)
     assert "sẽ thay cho a.txt: b.pdf" in read_page(answer.text).words  # "will replace a.txt"
     assert f'name="remove" value="{REPORT}' not in answer.text

@@ -19,7 +19,8 @@ OBJECTION = "Bà Hoa: số liệu chưa đúng"
 
 
 async def test_a_name_is_on_the_public_page_during_the_objection_period(populated, visitor):
-    case, standing_body = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
+    case = populated.database.case_queries.get_nomination(CASE)
+    standing_body = populated.actor("so-noi-vu")
     assert case.unit_name not in (await open_page(visitor, "/published")).text
     with_publication = replace(case, publication=Publication(30))
     published = populated.record_request(with_publication, InviteObjections(standing_body))

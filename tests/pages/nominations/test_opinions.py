@@ -20,7 +20,8 @@ BODY = "Ban Thường vụ Tỉnh ủy"
 
 
 async def test_the_pages_name_the_body_whose_opinion_is_awaited_and_offer_the_form(populated, visitor):
-    case, standing_body = populated.database.case_queries.get_nomination(CASE), populated.actor("so-noi-vu")
+    case = populated.database.case_queries.get_nomination(CASE)
+    standing_body = populated.actor("so-noi-vu")
     rules = replace(populated.rulebook, awards=(replace(populated.rulebook.award(case.award_id), opinions=((BODY,),)),))
     case = replace(case, route=(Station.BLOC, Station.APPRAISAL, Station.OPINIONS, Station.DECISION))
     populated.record_and_reload(

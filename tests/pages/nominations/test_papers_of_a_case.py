@@ -35,7 +35,8 @@ async def test_the_report_for_an_award_does_not_list_that_award_as_received(visi
 
 async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, populated):
     sentence = "Đã vận động 120 hộ dân hiến đất làm đường."
-    store, queries = app.state.container.store, populated.database.case_queries
+    store = app.state.container.store
+    queries = populated.database.case_queries
     report = store.put(io.BytesIO(sentence.encode()), "text/plain", "bao-cao.txt", "achievement_report")
     returned = queries.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
     sent = populated.build_act(populated.actor("so-y-te"), "", report)
@@ -48,10 +49,8 @@ async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, po
 
 
 async def test_the_photos_of_one_paper_are_numbered(visitor, app, populated):
-    store, case = (
-        app.state.container.store,
-        populated.database.case_queries.get_nomination(f"2023.vhxh.so-van-hoa.{MERIT}"),
-    )
+    store = app.state.container.store
+    case = populated.database.case_queries.get_nomination(f"2023.vhxh.so-van-hoa.{MERIT}")
     pages = [store.put(io.BytesIO(text), "text/plain", "trang.txt", "submission_letter") for text in (b"mot", b"hai")]
     returned = populated.record_nomination_act(
         case, NominationAct.RETURN, populated.build_act(populated.actor("so-noi-vu"), "Thiếu")
@@ -75,7 +74,8 @@ async def open_uploaded_report(registrar, folder, content, media_type):
 
 
 async def test_a_long_scan_shows_its_last_page_and_names_the_omitted_pages(registrar, tmp_path):
-    writer, file = pypdf.PdfWriter(), io.BytesIO()
+    writer = pypdf.PdfWriter()
+    file = io.BytesIO()
     for _ in range(120):
         writer.add_blank_page(595, 842)
     writer.write(file)

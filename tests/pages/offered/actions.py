@@ -110,7 +110,8 @@ async def complete_form(browser: httpx.AsyncClient, url: str, name: str) -> tupl
 
 def fill_in(action: Action, answered: frozenset[str] | set[str] = frozenset()) -> Filled:
     """Give each visible field a new value, unless an earlier page has asked for it, and press the button."""
-    filled, form_name = Filled(), action.name
+    filled = Filled()
+    form_name = action.name
     fields: dict[tuple[str, str], list[Control]] = {}
     for control in action.form.controls:
         if control.name and (control.type != "submit" or control is action.button):

@@ -164,7 +164,8 @@ async def test_each_grid_adds_up_what_is_typed(visitor):
 async def test_a_downloaded_sheet_is_read_back_into_its_form(visitor):
     url = f"/rounds/{ROUND_WITH_TABLE}/sheets/{UNIT_WITH_FILLED_SHEET}"
     page = await open_as(visitor, UNIT_WITH_FILLED_SHEET, url)
-    form, file = page.form("read_sheet"), await visitor.get(f"{url}/file")
+    form = page.form("read_sheet")
+    file = await visitor.get(f"{url}/file")
     answer = await visitor.post(form.action, data=form.untouched, files={"file": ("phieu.xlsx", file.content)})
     read, shown = (one.form("submit_self_sheet").value("points:I.1") for one in (read_page(answer.text), page))
     assert read == shown != ""

@@ -23,7 +23,9 @@ from tests.pages.signing_in import sign_in
 
 pytestmark = pytest.mark.slow
 
-UNIT, PEOPLE, TITLE = "so-y-te", 160, "grassroots_emulation_fighter"
+UNIT = "so-y-te"
+PEOPLE = 160
+TITLE = "grassroots_emulation_fighter"
 YEAR = get_this_year()
 
 
@@ -40,7 +42,8 @@ def people(populated):
     """People whose two titles ended up to two years ago. One has two records, and one a cancelled title."""
     with Transactions(populated.database.engine).open_write_session() as session:
         for number in range(PEOPLE):
-            id_, last = f"p{number:03}", YEAR - 1 - number % 3
+            id_ = f"p{number:03}"
+            last = YEAR - 1 - number % 3
             person = {"kind": SubjectKind.INDIVIDUAL, "unit_id": UNIT, "standing_body_id": "so-noi-vu"}
             session.add(SubjectRow(id=id_, name=f"Lê Thị {number % 7}", earlier_id="p000" * (number == 2), **person))
             name = "Chiến sĩ thi đua cơ sở" if number == 6 else TITLE  # "Grassroots emulation fighter"
@@ -62,10 +65,8 @@ async def read_pages(standing_body, path, **params):
 
 @pytest.mark.parametrize("path", ["/prospects", "/honours"])
 async def test_the_pages_add_up_to_the_whole_list_that_released_clients_get(standing_body, path):
-    (whole,), pages = (
-        await read_pages(standing_body, path, limit=5),
-        await read_pages(standing_body, path, page_size=25),
-    )
+    (whole,) = await read_pages(standing_body, path, limit=5)
+    pages = await read_pages(standing_body, path, page_size=25)
     assert len(whole) > 100
     assert {len(page) for page in pages[:-1]} == {25}
     assert [item for page in pages for item in page] == whole
@@ -74,10 +75,8 @@ async def test_the_pages_add_up_to_the_whole_list_that_released_clients_get(stan
 async def test_a_page_of_suggestions_ends_early_rather_than_judge_a_whole_unit(standing_body, monkeypatch):
     monkeypatch.setattr(prospects, "RECORDS_PER_QUERY", 25)
     monkeypatch.setattr(prospects, "MAX_RECORDS_PER_PAGE", 50)
-    (whole,), pages = (
-        await read_pages(standing_body, "/prospects"),
-        await read_pages(standing_body, "/prospects", page_size=1000),
-    )
+    (whole,) = await read_pages(standing_body, "/prospects")
+    pages = await read_pages(standing_body, "/prospects", page_size=1000)
     assert len(pages) == 4
     assert [item for page in pages for item in page] == whole
 
@@ -114,7 +113,8 @@ async def test_a_page_shows_a_hundred_rows_and_leads_to_the_rest(visitor, standi
 @pytest.mark.parametrize("path", ["/prospects", "/honours"])
 async def test_no_statement_has_a_parameter_for_each_record(populated, standing_body, monkeypatch, path):
     monkeypatch.setattr(record_links, "_IDS_PER_QUERY", 10)
-    counts, engine = [], populated.database.engine
+    counts = []
+    engine = populated.database.engine
 
     def count_parameters(connection, cursor, statement, parameters, *_):
         counts.append(len(parameters) if "facts" in statement or "subjects" in statement else 0)

@@ -57,9 +57,11 @@ async def test_a_unit_sees_the_verdict_on_its_case_and_a_link_to_its_record(visi
 
 
 async def test_whoever_reads_of_a_disciplinary_measure_is_named_to_the_unit(visitor, populated):
-    database, since = populated.database, date(2024, 3, 1)
+    database = populated.database
+    since = date(2024, 3, 1)
     standing_body = database.accounts.get_actor("so-noi-vu")
-    subject, measure = "so-tu-phap", Discipline("reprimand", since)
+    subject = "so-tu-phap"
+    measure = Discipline("reprimand", since)
     database.subject_records.declare(subject, "f-9", measure, None, standing_body, "k", populated.now)
     for reader in ("kiem-toan", subject):
         await open_as(visitor, reader, f"/subjects/{subject}")

@@ -9,10 +9,8 @@ from suyton.domain.nomination.signalled_acts import record_act_from_other_case
 def pass_on_results(registrar, acts):
     """Apply each message of a round or sitting to its nomination, as the workflows would."""
     for nomination_id, list_act in acts:
-        case, act = (
-            registrar.database.case_queries.get_nomination(nomination_id),
-            registrar.build_act(SYSTEM_ACTOR, list_act.reason),
-        )
+        case = registrar.database.case_queries.get_nomination(nomination_id)
+        act = registrar.build_act(SYSTEM_ACTOR, list_act.reason)
         registrar.record_and_reload(
             record_act_from_other_case(case, list_act, replace(act, key=list_act.key), registrar.rulebook)
         )

@@ -90,10 +90,8 @@ async def test_the_totals_and_ranks_follow_what_is_typed(recording_visitor):
 
 @pytest.mark.parametrize("points", ["188", "-1"])
 async def test_a_unit_with_an_invalid_cell_has_no_total_and_no_rank(recording_visitor, points):
-    form, cell = (
-        (await open_as(recording_visitor, LEADER_LOGIN, FORM_URL)).form("adopt_scores"),
-        f"points:{UNIT_WITH_FILLED_SHEET}:I.2",
-    )
+    form = (await open_as(recording_visitor, LEADER_LOGIN, FORM_URL)).form("adopt_scores")
+    cell = f"points:{UNIT_WITH_FILLED_SHEET}:I.2"
     found = (
         await recording_visitor.post(f"/rounds/{ROUND_WITH_TABLE}/scores/sum", data=form.given | {cell: points})
     ).json()

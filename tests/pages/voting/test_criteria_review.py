@@ -30,9 +30,11 @@ def lines(points, reason=""):
 @pytest.fixture(scope="module", autouse=True)
 def adopted(populated):
     """Record a round of 2022 in the bloc `noi-chinh`, whose units scored `POINTS` on three criteria."""
-    there, (first, second, _) = populated, POINTS
+    there = populated
+    first, second, _ = POINTS
     there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2022, first, second, (*POINTS,)))
-    leader, round_ = there.actor(first), there.open_round("noi-chinh", 2022, first)
+    leader = there.actor(first)
+    round_ = there.open_round("noi-chinh", 2022, first)
     criteria = tuple(Criterion(one.code, one.code, "", one.points) for one in lines((60, 30, 10)))
     for act in (
         AdoptScoreTable(leader, criteria, 0, Decimal(0)),

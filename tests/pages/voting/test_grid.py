@@ -98,10 +98,8 @@ async def test_a_click_selects_what_was_typed_in_a_cell(page):
 async def test_the_leaders_grid_sums_ranks_and_asks_for_a_reason_while_one_types_and_keeps_a_draft(page):
     # missing=1 offers the adoption although scores are missing
     await page.goto(f"/rounds/{ROUND_WITH_TABLE}/scores?missing=1")
-    reason, first = (
-        page.locator(f'[name="reason:{UNIT_WITHOUT_SHEET}"]'),
-        page.locator(f'[name="points:{UNIT_WITHOUT_SHEET}:I.1"]'),
-    )
+    reason = page.locator(f'[name="reason:{UNIT_WITHOUT_SHEET}"]')
+    first = page.locator(f'[name="points:{UNIT_WITHOUT_SHEET}:I.1"]')
     await expect(reason).to_be_hidden()
     await first.evaluate(PASTE, "60\n20\n19,5\n")
     await expect(page.locator(f'tfoot [name="total:{UNIT_WITHOUT_SHEET}"]')).to_have_text("99,5")

@@ -47,7 +47,8 @@ async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populat
     case = replace(case, pack_id=rules.pack_id, pack_sha256=rules.pack_sha256)
     populated.database.cases.record_nomination(replace(proposed, state=case))
     text = (await open_as(visitor, UNIT_WITH_CHECKED_SHEET, f"/nominations/{case.id}/scores")).text
-    maximum, cross_checked = "60", "57,5"
+    maximum = "60"
+    cross_checked = "57,5"
     assert f"Một chỉ tiêu chậm {maximum} {FIRST_SELF_SCORE} {cross_checked}" in " ".join(text.split())
 
 

@@ -18,7 +18,9 @@ from tests.support.not_run import needs_chromium
 pytestmark = pytest.mark.exhaustive
 
 ROUND = "2022.noi-chinh"
-LEADER, UNIT, CHECKER = "van-phong", "thanh-tra", "so-tu-phap"
+LEADER = "van-phong"
+UNIT = "thanh-tra"
+CHECKER = "so-tu-phap"
 SHEET = f"/rounds/{ROUND}/sheets/{UNIT}"
 TABLE = """Mã\tNhóm\tNội dung\tĐiểm tối đa\tLoại\tMinh chứng
 I.1\tI\tNhiệm vụ chuyên môn\t60\tĐiểm\tx

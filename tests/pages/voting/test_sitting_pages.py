@@ -85,7 +85,8 @@ async def test_a_sitting_is_convened_with_one_click(recording_visitor, recorded,
 
 async def test_a_held_nomination_is_not_offered_for_the_agenda(recording_visitor, populated):
     await sign_in(recording_visitor, "thu-ky")
-    standing_body, case = populated.actor("so-noi-vu"), populated.database.case_queries.get_nomination(WAITING)
+    standing_body = populated.actor("so-noi-vu")
+    case = populated.database.case_queries.get_nomination(WAITING)
     held = populated.record_request(case, OpenHold(standing_body, HoldCause.PRESS, "Báo nêu"))
     assert WAITING not in (await recording_visitor.get("/sittings/new")).text
     populated.record_request(held, CloseHold(standing_body, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm"))
@@ -102,7 +103,8 @@ async def test_the_wall_display_reloads_until_all_is_counted(visitor):
 
 async def test_a_sitting_says_what_its_count_waits_for(visitor, populated):
     # In English: "The votes are counted after 1 more opinion"
-    meeting, waits = populated.database.case_queries.get_sitting("s-1"), "Phiếu được kiểm khi nhận thêm 1 ý kiến"
+    meeting = populated.database.case_queries.get_sitting("s-1")
+    waits = "Phiếu được kiểm khi nhận thêm 1 ý kiến"
     assert waits not in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
     populated.cast_yes_votes(meeting.ballot_id, meeting.agenda, meeting.present)
     assert waits in (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
@@ -118,7 +120,8 @@ async def test_a_task_names_its_sitting(populated):
 
 async def test_attendance_is_not_asked_for_before_the_day_of_the_sitting(visitor, populated):
     meeting = populated.database.case_queries.get_sitting("s-3")
-    secretary, in_three_days = populated.actor("thu-ky"), populated.now + timedelta(days=3)
+    secretary = populated.actor("thu-ky")
+    in_three_days = populated.now + timedelta(days=3)
     populated.record_request(meeting, Postpone(secretary, in_three_days, "Chờ đủ hồ sơ"))
     page = await open_as(visitor, "thu-ky", "/sittings/s-3")
     assert "Muốn họp sớm hơn, hãy đổi lịch" in page.text  # "To meet earlier, reschedule"

@@ -39,7 +39,8 @@ def void_ballot(registrar: Registrar, round_: BlocRound) -> BlocRound:
 
 
 async def test_the_leader_repeats_a_second_ballot_that_missed_its_quorum(recording_visitor, populated, recorded):
-    registrar, leader = populated, populated.actor("so-tai-chinh")
+    registrar = populated
+    leader = populated.actor("so-tai-chinh")
     round_ = registrar.database.case_queries.get_round("2024.kinh-te")
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
     tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}] * 4)
@@ -70,7 +71,8 @@ async def test_the_leader_repeats_a_second_ballot_that_missed_its_quorum(recordi
 
 
 async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(recording_visitor, populated, recorded):
-    registrar, leader = populated, populated.actor("so-giao-duc")
+    registrar = populated
+    leader = populated.actor("so-giao-duc")
     assert "open_ballot" not in (await open_as(recording_visitor, "so-giao-duc", REPORTED)).acts
     round_ = registrar.database.case_queries.get_round("2023.vhxh")
     lost = registrar.record_proposal(round_, "so-khoa-hoc", FLAG)

@@ -20,7 +20,8 @@ def is_done_by_parent(entry, offices: Offices) -> bool:
 
 class ActorChecks:
     def __init__(self, view: View, offices: Offices) -> None:
-        self._view, self._offices = view, offices
+        self._view = view
+        self._offices = offices
         self._done_by: dict[tuple[str, str], set[str]] = {}
         """By case and act: the account that last did it, and whom it stood in for."""
 
@@ -38,7 +39,8 @@ class ActorChecks:
                 yield Finding("authority", "an account acts for a unit without a ground", f"{login}: {sorted(beyond)}")
 
     def _check_two_people(self, turn: Turn) -> Findings:
-        chain, act = turn.answer.get("chain", ""), turn.step.move.partition(".")[2]
+        chain = turn.answer.get("chain", "")
+        act = turn.step.move.partition(".")[2]
         entries = (one for one in self._view.entries if (one.chain, one.account_id) == (chain, turn.step.login))
         people = {turn.step.login, *(one.facts.get(IN_PLACE_OF_FACT, "") for one in entries)} - {""}
         for first in _SECOND_PERSON_AFTER.get(act, ()):
@@ -60,7 +62,8 @@ class ActorChecks:
     def _check_second_person_exists(self, turn: Turn) -> Findings:
         if not turn.step.move.endswith(".enter_paper_count"):
             return
-        chain, at = turn.step.chain, turn.step.at
+        chain = turn.step.chain
+        at = turn.step.at
         tasks = [one for one in self._view.tasks if (one.subject, one.act) == (chain, "confirm_paper_count")]
         first = self._done_by[chain, "enter_paper_count"]
         others = (actor for login, actor in self._view.actors.items() if login not in first)

@@ -25,7 +25,8 @@ def name_refusal(answer: Mapping[str, Any]) -> str:
 
 def check_advice_works(turn: Turn, refusals: Mapping[int, str]) -> Findings:
     """Check a refused step. In a shortened run, the refusals that it followed may be gone."""
-    step, code = turn.step, turn.answer.get("code", "")
+    step = turn.step
+    code = turn.answer.get("code", "")
     if not step.follows or any(refusals.get(number) != name for number, name in step.follows):
         return
     if code in FINAL_CHECK_CODES:

@@ -23,14 +23,16 @@ class Need:
 
 class InitiativeChecks:
     def __init__(self, view: View, persons: Persons) -> None:
-        self._view, self._persons = view, persons
+        self._view = view
+        self._persons = persons
         self._needs: dict[str, Need] = {}
         """By the chain of each case whose last appraisal found its initiatives proven."""
 
     def check_act(self, turn: Turn) -> Findings:
         if turn.step.move != "nomination.pass_appraisal":
             return
-        case, facts = self._view.states[turn.step.chain], self._view.find_entry(turn.answer).facts
+        case = self._view.states[turn.step.chain]
+        facts = self._view.find_entry(turn.answer).facts
         self._needs.pop(case.chain, None)
         needs_two = facts.get("verdict_ground") == "person_two_years" and case.pack_id < "2026-10"
         count = {FIGHTER: 1, MERIT: 2 * needs_two}.get(case.award_id)

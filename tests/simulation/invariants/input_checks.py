@@ -13,7 +13,8 @@ _LONGEST_APPRAISAL = timedelta(days=90)
 
 class InputChecks:
     def __init__(self, view: View, rules: OwnRules) -> None:
-        self._view, self._rules = view, rules
+        self._view = view
+        self._rules = rules
         self._bloc_vote_days: dict[str, date] = {}
         """By nomination."""
         self._counts: dict[str, dict] = {}

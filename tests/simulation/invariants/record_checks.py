@@ -15,7 +15,8 @@ _RULE = Invariant.ONE_SOURCE
 
 class RecordChecks:
     def __init__(self, view: View, persons: Persons) -> None:
-        self._view, self._persons = view, persons
+        self._view = view
+        self._persons = persons
         self._disagreements: set[tuple[str, frozenset[str]]] = set()
         """Those already found, so that only the act which causes one is blamed."""
 
@@ -45,7 +46,8 @@ class RecordChecks:
 
     def check_links(self, move: str) -> Findings:
         """Check that each person's records form one line, and agree on the birth and the ratings."""
-        persons, view = self._persons, self._view
+        persons = self._persons
+        view = self._view
         for record_id, times in Counter(persons.earlier_ids.values()).items():
             if times > 1:
                 yield Finding(_RULE, "a person's records fork", record_id)
@@ -67,7 +69,8 @@ class RecordChecks:
 
     def check_facts(self) -> Findings:
         """Check the facts of the persons whose records the step has changed."""
-        persons, view = self._persons, self._view
+        persons = self._persons
+        view = self._view
         touched = {one.partition(":")[2] for one in view.touched if one.startswith("subject:")} & view.records.keys()
         if any(one.startswith("history_import:") for one in view.touched):  # a row that is skipped touches no record
             touched |= {id_ for fact in persons.list_possible_facts() for id_ in fact.record_ids}

@@ -10,13 +10,15 @@ RULE = "recovery"
 
 class RecoveryChecks:
     def __init__(self, world: World, view: View) -> None:
-        self._world, self._view = world, view
+        self._world = world
+        self._view = view
 
     async def check_workflow_stages(self) -> list[Finding]:
         """Compare each case that has just changed with its workflow. A closed case needs none."""
         findings = []
         for chain in filter(is_workflow_case_chain, self._view.touched):
-            case, stage = self._view.states[chain], await self._world.find_workflow_stage(chain)
+            case = self._view.states[chain]
+            stage = await self._world.find_workflow_stage(chain)
             if stage != case.stage and not (stage is None and case.is_closed):
                 detail = f"{chain} is {case.stage}, and its workflow is {stage or 'not running'}"
                 findings.append(Finding(RULE, "a workflow is at another stage than its case", detail))

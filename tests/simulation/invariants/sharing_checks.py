@@ -14,13 +14,15 @@ class SharingChecks:
     """Compares the cases' archived rulebooks, in the rules that the simulation changes."""
 
     def __init__(self, world: World, view: View) -> None:
-        self._rulebooks, self._view = world.container.rulebooks, view
+        self._rulebooks = world.container.rulebooks
+        self._view = view
 
     def check_answer(self, turn: Turn) -> Findings:
         step = turn.step
         if step.move not in _GATHERING_MOVES or not (turn.is_done or turn.status == 422):
             return
-        ids, is_refused = [*step.body["nomination_ids"]], turn.answer.get("code") == "mixed_rules"
+        ids = [*step.body["nomination_ids"]]
+        is_refused = turn.answer.get("code") == "mixed_rules"
         if step.move == "sitting.add_items":
             ids += [one.nomination_id for one in turn.state.agenda]
             is_refused &= not turn.state.set_aside  # these may return, so the sitting keeps their rules too

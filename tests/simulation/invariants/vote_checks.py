@@ -19,7 +19,8 @@ class VoteChecks:
     """The marks are those that people sent. Only who is listed, and whose opinion stands, is read from the case."""
 
     def __init__(self, world: World, view: View) -> None:
-        self._world, self._view = world, view
+        self._world = world
+        self._view = view
         self._papers: dict[str, dict[str, dict]] = defaultdict(dict)
         """The forms, by ballot chain and voter."""
         self._opinions: dict[tuple[str, str, str], dict] = {}
@@ -51,7 +52,8 @@ class VoteChecks:
         if not entry.chain.startswith("ballot:"):
             return
         ballot = self._world.case_queries.get_ballot_view(entry.chain.partition(":")[2]).ballot
-        roll, day = [one.id for one in ballot.roll], to_local_date(entry.at)
+        roll = [one.id for one in ballot.roll]
+        day = to_local_date(entry.at)
         if ballot.voter_role == "unit_officer":
             units = self._world.case_queries.get_unit_histories()
             successors = {one: units.resolve_active_unit_id(one, day) for one in roll}
@@ -79,7 +81,8 @@ class VoteChecks:
         if entry.at >= ballot.closes_at or ballot.id in self._world.lost_keys or not self._list_standing(ballot, owner):
             return
         awaited = {one.id for one in ballot.roll} - set(self._papers[entry.chain])
-        units, day = self._world.case_queries.get_unit_histories(), to_local_date(entry.at)
+        units = self._world.case_queries.get_unit_histories()
+        day = to_local_date(entry.at)
         awaited -= {one for one in awaited if units.resolve_active_unit_id(one, day) not in {one, ""}}
         is_sitting = owner.chain.startswith("sitting:")
         if is_sitting and box.stage == "counted" and (owner.second or owner.vote_by != "item_by_item"):
@@ -91,20 +94,24 @@ class VoteChecks:
             yield Finding(Invariant.ONE_VOICE, "a box closes before its deadline while a voter is awaited", detail)
 
     def _check_count(self, box, owner) -> Findings:
-        ballot, rule = box.ballot, Invariant.ONE_VOICE
-        chain, counted = f"ballot:{ballot.id}", {line.nomination_id: line for line in box.tally.lines}
+        ballot = box.ballot
+        rule = Invariant.ONE_VOICE
+        chain = f"ballot:{ballot.id}"
+        counted = {line.nomination_id: line for line in box.tally.lines}
         standing = self._list_standing(ballot, owner)
         for one in sorted(counted):
             if one not in standing or self._view.states[f"nomination:{one}"].stage == "withdrawn":
                 detail = f"{chain} has {one} as {counted[one].result}"
                 yield Finding(rule, "a candidate who was taken off the ballot is counted", detail)
         for candidate in (one for one in ballot.slate if one.nomination_id in standing):
-            line, where = counted.get(candidate.nomination_id), f"{chain} on {candidate.nomination_id}"
+            line = counted.get(candidate.nomination_id)
+            where = f"{chain} on {candidate.nomination_id}"
             kind = "the yes votes are not those of the papers and the opinions that stand"
             yield from compare(rule, kind, where, line and line.yes, self._count_yes(ballot, owner, candidate))
 
     def _count_yes(self, ballot, owner, candidate) -> int:
-        rule, nomination_id = ballot.rule(candidate.award_id), candidate.nomination_id
+        rule = ballot.rule(candidate.award_id)
+        nomination_id = candidate.nomination_id
         papers = self._papers[f"ballot:{ballot.id}"]
         forms = [form for voter, form in papers.items() if rule.recusal == "none" or voter != candidate.unit_id]
         for opinion in getattr(owner, "opinions", ()):

@@ -18,7 +18,9 @@ from docx.shared import Mm, Pt
 from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN_TEMPLATES_DIR
 from suyton.domain.documents import DocumentKind
 
-LEFT, CENTRE, BOTH = (WD_ALIGN_PARAGRAPH.LEFT, WD_ALIGN_PARAGRAPH.CENTER, WD_ALIGN_PARAGRAPH.JUSTIFY)
+LEFT = WD_ALIGN_PARAGRAPH.LEFT
+CENTRE = WD_ALIGN_PARAGRAPH.CENTER
+BOTH = WD_ALIGN_PARAGRAPH.JUSTIFY
 
 
 def blank() -> Any:
@@ -84,7 +86,8 @@ def cells(document: Any, widths: Iterable[float], *, ruled: bool = False) -> lis
     """A table of one row with columns of these widths in mm, and its cells."""
     sizes = list(widths)
     table = document.add_table(rows=1, cols=len(sizes), style="Table Grid" if ruled else None)
-    table.alignment, table.autofit = WD_TABLE_ALIGNMENT.CENTER, False
+    table.alignment = WD_TABLE_ALIGNMENT.CENTER
+    table.autofit = False
     if not ruled:
         _stand_whole(table)
     for column, cell, width in zip(table.columns, table.rows[0].cells, sizes, strict=True):

@@ -87,7 +87,8 @@ def running_itext() -> Iterator[IText]:
 
 def _ring() -> bytes:
     """Draw a red ring on a transparent ground, as the picture of a seal has."""
-    picture, png = Image.new("RGBA", (64, 64)), BytesIO()
+    picture = Image.new("RGBA", (64, 64))
+    png = BytesIO()
     ImageDraw.Draw(picture).ellipse((2, 2, 62, 62), outline="red", width=3)
     picture.save(png, "PNG")
     return png.getvalue()

@@ -51,7 +51,8 @@ class OnlineAuthority:
         """Make an OCSP answer that lasts an hour."""
         revoked_at = self.authority.revoked.get(issued.certificate.serial_number)
         status = "UNKNOWN" if not known else "REVOKED" if revoked_at else "GOOD"
-        signer, made_at = self.responder or self.authority.own, datetime.now(UTC) - age
+        signer = self.responder or self.authority.own
+        made_at = datetime.now(UTC) - age
         builder = ocsp.OCSPResponseBuilder().add_response(
             issued.certificate,
             self.authority.own.certificate,
@@ -68,7 +69,8 @@ class OnlineAuthority:
         if (digest := self.authority.digest) != "sha256":
             basic = response.basic_ocsp_response
             basic["signature_algorithm"] = {"algorithm": f"{digest}_rsa"}
-            content, old = basic["tbs_response_data"].dump(), getattr(hashes, digest.upper())()
+            content = basic["tbs_response_data"].dump()
+            old = getattr(hashes, digest.upper())()
             basic["signature"] = signer.key.sign(content, padding.PKCS1v15(), old)
             response["response_bytes"] = {"response_type": "basic_ocsp_response", "response": basic}
         return response.dump()

@@ -145,7 +145,8 @@ class Authority:
         """The list of revocations, DER."""
         entries = []
         for serial, at in self.revoked.items():
-            entry, reason = x509.RevokedCertificateBuilder(serial, at), self.reasons.get(serial)
+            entry = x509.RevokedCertificateBuilder(serial, at)
+            reason = self.reasons.get(serial)
             entries.append((entry.add_extension(x509.CRLReason(reason), critical=False) if reason else entry).build())
         builder = x509.CertificateRevocationListBuilder(
             self.own.certificate.subject, made_at, until, revoked_certificates=entries

@@ -40,7 +40,8 @@ trailer <</Root 1 0 R>>
 
 def build_plain_pdf(said: str = "", *, size: int = 0) -> bytes:
     """Build a small PDF with this text in a comment, padded to ``size`` bytes."""
-    start, end = EMPTY_PAGE.removesuffix("%%EOF").encode(), b"\n%%EOF"
+    start = EMPTY_PAGE.removesuffix("%%EOF").encode()
+    end = b"\n%%EOF"
     comment = b"%" + said.encode()
     return start + comment.ljust(size - len(start) - len(end), b"x") + end
 

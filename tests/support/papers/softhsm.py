@@ -12,7 +12,8 @@ from pkcs11 import Attribute, CertificateType, ObjectClass
 from tests.support import binaries
 from tests.support.papers.pki import IssuedCertificate
 
-PIN, OFFICER_PIN = "123456", "87654321"
+PIN = "123456"
+OFFICER_PIN = "87654321"
 
 
 @dataclass

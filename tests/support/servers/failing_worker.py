@@ -38,7 +38,8 @@ ACTS = {
 }
 """A paper's way: once the act of this tag is written, and before Temporal hears of it."""
 
-HELD, GO = "held", "go"
+HELD = "held"
+GO = "go"
 
 
 def strike_after(point: str, strike: Callable[[], None]) -> None:

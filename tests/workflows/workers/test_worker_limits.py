@@ -16,8 +16,11 @@ pytestmark = pytest.mark.slow
 
 async def test_32_cases_at_once_take_turns_and_are_all_answered(dev_server, sqlite_database, monkeypatch):
     assert sqlite_database.connections > WORKFLOW_TASKS, "else the threads would be the limit"
-    units, route = [f"u{number}" for number in range(32)], (Station.APPRAISAL, Station.DECISION)
-    waiting, released, record = set(), threading.Event(), SqlCaseRepository.record_nomination
+    units = [f"u{number}" for number in range(32)]
+    route = (Station.APPRAISAL, Station.DECISION)
+    waiting = set()
+    released = threading.Event()
+    record = SqlCaseRepository.record_nomination
 
     def record_late(register, step, *more, **named):
         waiting.add(step.state.id)

@@ -58,7 +58,8 @@ class AppearanceRenderer:
         if picture is not None:
             return self._render_picture(picture, size)
         local_time = at.astimezone(HANOI)
-        day, time = f"{local_time:%d/%m/%Y}", f"{local_time:%H:%M}"
+        day = f"{local_time:%d/%m/%Y}"
+        time = f"{local_time:%H:%M}"
         return self._render_appearance(size, OFFICE_POINTS, words=[name, day, time], share=SEAL_TEXT_SHARE)
 
     def check_picture(self, picture: Path) -> None:

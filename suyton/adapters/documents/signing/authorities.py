@@ -55,10 +55,12 @@ class Authority:
 
 def iter_authorities(trust: TrustFolder) -> Iterator[Authority]:
     """Describe each authority as of now; not for use in an event loop."""
-    trusted, now = trust.load_snapshot(), datetime.now(UTC)
+    trusted = trust.load_snapshot()
+    now = datetime.now(UTC)
     sources = [one for one in trust.list_fetched_sources() if one.kind is SourceKind.CRL]
     for authority in trusted.authorities:
-        name, ocsp_to = get_common_name(authority.subject), trusted.find_next_ocsp_expiry(authority.subject)
+        name = get_common_name(authority.subject)
+        ocsp_to = trusted.find_next_ocsp_expiry(authority.subject)
         own = [one for one in trusted.crls if not is_dated_ahead(one.this_update) and find_crl_signer(one, [authority])]
         base = max((one for one in own if not one.is_delta), key=lambda one: one.this_update, default=None)
         lacks_delta = base and base.names_delta and not ocsp_to and not any(one.completes(base, now) for one in own)

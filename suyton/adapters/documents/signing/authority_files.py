@@ -37,7 +37,8 @@ def split_authority_file(content: bytes, file: str, known: Sequence[x509.Certifi
 
     ``known`` are the other authorities that may have signed a list.
     """
-    certificates, lists = [], []
+    certificates = []
+    lists = []
     try:
         for der in dict.fromkeys(split_der_objects(content)):
             try:

@@ -36,7 +36,8 @@ class CertificateBinder:
 
         Raises CertificateExpired, CertificateRevoked, CertificateUntrusted, and the repository's errors.
         """
-        at, file = bound.bound_at, dump_certificates_as_pem(parse_x509_certificates(content))
+        at = bound.bound_at
+        file = dump_certificates_as_pem(parse_x509_certificates(content))
         bind_certificate_to_holder(bound, Act(key, actor, at))  # Check permission before any network request.
         known = await asyncio.to_thread(self._certificates.all_bound, bound.province_id)
         # A repeated request gets its receipt, even if the certificate was revoked since.

@@ -94,7 +94,8 @@ def require_valid_certificate(
 
     Raises CertificateExpired, CertificateRevoked, CertificateUntrusted.
     """
-    valid_from, valid_to = certificate.not_valid_before, certificate.not_valid_after
+    valid_from = certificate.not_valid_before
+    valid_to = certificate.not_valid_after
     if not valid_from <= at <= valid_to:
         raise CertificateExpired(
             subject=get_common_name(certificate.subject),
@@ -130,7 +131,8 @@ async def build_trusted_paths(
         paths = await context.path_builder.async_build_paths(certificate)
     except PathBuildingError:
         paths = []
-    valid, refusals = [], []
+    valid = []
+    refusals = []
     for path in paths:
         try:
             _require_valid_chain_links(path, at)
@@ -150,7 +152,8 @@ def _require_valid_chain_links(path: ValidationPath, at: datetime) -> None:
     """Raise CertificateUntrusted for a weak algorithm, bad signature or expired issuer; pyHanko omits causes."""
     chain = list(path.iter_certs(include_root=True))
     for issuer, issued in pairwise(chain):
-        algorithm, key = issued["signature_algorithm"], issuer.public_key
+        algorithm = issued["signature_algorithm"]
+        key = issuer.public_key
         if not ALGORITHM_POLICY.signature_algorithm_allowed(algorithm, at, key):
             raise make_untrusted_error(chain[-1], "weak_algorithm", issuer.subject)
         try:

@@ -59,7 +59,8 @@ def build_signing_adapters(
     appearances = build_on_first_use(AppearanceRenderer)
 
     def build_signer() -> PaperSigner:
-        ring, url = keys.KeyRing(settings.signing_keys_dir, find_uploads_dir), settings.tsa_url
+        ring = keys.KeyRing(settings.signing_keys_dir, find_uploads_dir)
+        url = settings.tsa_url
         stamper = requests_client.RequestsHTTPTimeStamper(url, timeout=TSA_TIMEOUT_SECONDS) if url else None
         return signer.PadesSigner(ring, trust, appearances, level=signer.PadesLevel(level), time_stamper=stamper)
 

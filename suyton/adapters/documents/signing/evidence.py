@@ -83,7 +83,10 @@ class SignedFile:
 
     def verify_signature(self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot) -> SignatureEvidence:
         """Verify one signature. Raises ValueError if it is too broken to identify a signer."""
-        intact, valid, stamped_at, malformation = False, False, None, ""
+        intact = False
+        valid = False
+        stamped_at = None
+        malformation = ""
         if at := _read_unverified_timestamp(signature) or signature.self_reported_timestamp:
             try:
                 intact, valid, stamped_at = self._check_integrity_and_timestamp(signature, trusted, at)

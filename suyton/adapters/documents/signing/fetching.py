@@ -45,7 +45,8 @@ _log = logging.getLogger("suyton.revocations")
 
 class _FetchFailed(Exception):
     def __init__(self, failure: FetchFailure, http_status: int | None = None) -> None:
-        self.failure, self.http_status = failure, http_status
+        self.failure = failure
+        self.http_status = http_status
 
 
 @dataclass(frozen=True)
@@ -126,7 +127,8 @@ def _map_fetch_targets(paths: Iterable[ValidationPath], trusted: TrustSnapshot) 
 def _list_revocation_sources(
     certificate: x509.Certificate, issuer: x509.Certificate, trusted: TrustSnapshot
 ) -> Iterator[RevocationSource]:
-    authority, fingerprint = get_common_name(issuer.subject), compute_fingerprint(certificate)
+    authority = get_common_name(issuer.subject)
+    fingerprint = compute_fingerprint(certificate)
     points = [*(certificate.crl_distribution_points_value or ()), *(certificate.freshest_crl_value or ())]
     for listed in trusted.crls:
         if listed.names_delta and find_crl_signer(listed, [issuer]):
@@ -137,10 +139,8 @@ def _list_revocation_sources(
                 id_ = _hash_revocation_source_id(SourceKind.CRL, name.native, compute_fingerprint(issuer))
                 yield RevocationSource(id_, SourceKind.CRL, name.native, authority)
     for url in certificate.ocsp_urls:
-        id_, subject = (
-            _hash_revocation_source_id(SourceKind.OCSP, url, fingerprint),
-            get_common_name(certificate.subject),
-        )
+        id_ = _hash_revocation_source_id(SourceKind.OCSP, url, fingerprint)
+        subject = get_common_name(certificate.subject)
         yield RevocationSource(id_, SourceKind.OCSP, url, authority, subject, fingerprint)
 
 
@@ -166,16 +166,19 @@ async def _fetch_verified_revocation_data(
         raise _FetchFailed(FetchFailure.UNREADABLE) from None
     if previous.issued_at and verified.issued_at and verified.issued_at < previous.issued_at:
         raise _FetchFailed(FetchFailure.OUTDATED)  # an old answer must not undo a revocation
-    now, digest = datetime.now(UTC), sha256(content).hexdigest()
+    now = datetime.now(UTC)
+    digest = sha256(content).hexdigest()
     done = replace(verified, tried_at=now, succeeded_at=now, failure=None, http_status=None)
     return replace(done, sha256=digest), content
 
 
 async def _download_revocation_data(source: RevocationSource, ocsp_request: bytes | None = None) -> bytes:
     """Download from the source's own URL, without following redirects or decompressing."""
-    method, headers = "GET", {"Accept-Encoding": "identity"}
+    method = "GET"
+    headers = {"Accept-Encoding": "identity"}
     if ocsp_request is not None:
-        method, headers = "POST", headers | {"Content-Type": "application/ocsp-request"}
+        method = "POST"
+        headers = headers | {"Content-Type": "application/ocsp-request"}
     content = bytearray()
     try:
         async with (

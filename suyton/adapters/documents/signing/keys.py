@@ -134,10 +134,8 @@ class KeyRing:
         return next((one for one in paths if one and one.is_file()), None)
 
     def _locate_key(self, holder: str) -> Path | TokenKey:
-        config_file, file = (
-            build_holder_path(self._folder, holder, "toml"),
-            build_holder_path(self._folder, holder, "p12"),
-        )
+        config_file = build_holder_path(self._folder, holder, "toml")
+        file = build_holder_path(self._folder, holder, "p12")
         if config_file is None or file is None:
             raise KeyMissing(holder=holder)
         if not file.parent.is_dir():

@@ -23,7 +23,8 @@ from suyton.adapters.documents.signing.revocation_lists import (
 from suyton.adapters.documents.signing.trust import TrustSnapshot, find_crl_signer, get_common_name, identify_signer
 from suyton.domain.errors import CertificateRevoked, CertificateUntrusted
 
-_HOLD, _REMOVED = "certificate_hold", "remove_from_crl"
+_HOLD = "certificate_hold"
+_REMOVED = "remove_from_crl"
 
 
 async def require_unrevoked(
@@ -123,7 +124,8 @@ class _CertificateCheck:
         return find_crl_signer(listed, [self.issuer]) is not None
 
     def _iter_revocations(self) -> Iterator[_Revocation]:
-        serial, signer = get_serial_bytes(self.certificate), identify_signer(self.issuer)
+        serial = get_serial_bytes(self.certificate)
+        signer = identify_signer(self.issuer)
         for seen in self.trusted.remembered:
             if seen.signer == signer and (entry := seen.entries.get(serial)):
                 yield _Revocation(seen.issued_at, *_read_entry(entry))

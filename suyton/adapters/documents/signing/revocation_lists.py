@@ -82,7 +82,8 @@ class RevocationList:
 
     def build_excerpt(self, entry: bytes = b"") -> crl.CertificateList:
         """Return a copy of the CRL that has only this entry; its signature still covers :attr:`signed_bytes`."""
-        full_crl, entries = self.load_full_crl(), parser.emit(*_SEQUENCE, entry)
+        full_crl = self.load_full_crl()
+        entries = parser.emit(*_SEQUENCE, entry)
         fields = full_crl["tbs_cert_list"]
         parts = (entries if name == "revoked_certificates" else fields[name].dump() for name in fields)
         signed = parser.emit(*_SEQUENCE, b"".join(parts))
@@ -130,8 +131,10 @@ def parse_crl_cached(der: bytes) -> RevocationList:
 
 def _parse_crl(der: bytes) -> RevocationList:
     whole = crl.CertificateList.load(der, strict=True)
-    fields, scope = whole["tbs_cert_list"], whole.issuing_distribution_point_value
-    number, base_number = whole.crl_number_value, whole.delta_crl_indicator_value
+    fields = whole["tbs_cert_list"]
+    scope = whole.issuing_distribution_point_value
+    number = whole.crl_number_value
+    base_number = whole.delta_crl_indicator_value
     found = RevocationList(
         der,
         x509.Name.load(fields["issuer"].dump()),

@@ -36,7 +36,8 @@ def _iter_verified_entries(trusted: TrustSnapshot, signers: Sequence[x509.Certif
             yield SignedEntries(identify_signer(signer), listed.this_update, listed.entries)
     for answer in map(read_ocsp_answer, trusted.responses):
         asked = answer["cert_id"]
-        digest, hashes = asked["hash_algorithm"]["algorithm"].native, asked.native
+        digest = asked["hash_algorithm"]["algorithm"].native
+        hashes = asked.native
         for one in signers:
             name_and_key = getattr(one.subject, digest), getattr(one.public_key, digest)
             if name_and_key == (hashes["issuer_name_hash"], hashes["issuer_key_hash"]):

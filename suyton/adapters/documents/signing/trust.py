@@ -42,7 +42,9 @@ from suyton.ports.documents import RevocationStore
 
 Kind = TypeVar("Kind")
 
-ROOTS, INTERMEDIATES, CRLS = "roots", "intermediates", "crls"
+ROOTS = "roots"
+INTERMEDIATES = "intermediates"
+CRLS = "crls"
 
 # Revocation is checked after path validation, in ``revocation``. A list issued after a signature
 # also applies to that signature.
@@ -183,14 +185,16 @@ class TrustSnapshot:
         return [(one, response) for one, response in answers if one.fingerprint == certificate.sha256.hex()]
 
     def find_next_ocsp_expiry(self, authority: x509.Name) -> datetime | None:
-        now, name = datetime.now(UTC), get_common_name(authority)
+        now = datetime.now(UTC)
+        name = get_common_name(authority)
         ends = (one.valid_to for one in self.answers if one.authority == name)
         return min((end for end in ends if end and end > now), default=None)
 
     def find_missing_issuer(self, authority: x509.Certificate) -> str:
         """Return the name of the first missing issuer, or "" if the chain reaches a root."""
         known = {one.subject.human_friendly: one for one in self.intermediates}
-        roots, seen = {one.subject.human_friendly for one in self.roots}, set[str]()
+        roots = {one.subject.human_friendly for one in self.roots}
+        seen = set[str]()
         name = authority.subject.human_friendly
         while name in known and name not in roots | seen:
             seen.add(name)

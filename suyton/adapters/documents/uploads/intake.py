@@ -56,7 +56,8 @@ class Uploads:
             and get_file_extension(name) == "xlsm"
             and detect_file_kind(content) in {"macros", "xlsx"}
         ):
-            content, name = drop_macros(content), make_safe_file_name(name, "xlsx")
+            content = drop_macros(content)
+            name = make_safe_file_name(name, "xlsx")
         file_kind = self._require_allowed_kind(self._detect_file_kind(content), name, kind)
         if self._scanner is not None:
             self._scanner.check_virus_free(content, name)

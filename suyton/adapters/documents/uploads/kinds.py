@@ -91,7 +91,8 @@ def may_be_unreadable_pdf(content: BinaryIO) -> bool:
     if b"%%EOF" not in content.read():
         return True
     content.seek(0)
-    window, has_page = b"", False
+    window = b""
+    has_page = False
     while chunk := content.read(CHUNK_BYTES):
         window = window[-_OVERLAP_BYTES:] + chunk
         if _PDF_WARNING.search(window):

@@ -14,7 +14,8 @@ TIMEOUT_SECONDS = 60
 _MAX_REPLY_BYTES = 4096
 
 _LENGTH = struct.Struct("!L")
-_CLEAN, _FOUND = "OK", "FOUND"
+_CLEAN = "OK"
+_FOUND = "FOUND"
 _NOT_FULLY_SCANNED = "stream: Heuristics.Limits.Exceeded"
 """The reply under ``AlertExceedsMax`` for a file that was not fully scanned (clamd.conf(5))."""
 

@@ -25,7 +25,8 @@ class _OutputBuffer:
         """Do nothing. ``ZipFile`` requires this method."""
 
     def drain_bytes(self) -> bytes:
-        data, self._kept = bytes(self._kept), bytearray()
+        data = bytes(self._kept)
+        self._kept = bytearray()
         return data
 
 
@@ -33,7 +34,9 @@ def stream_bagit_zip(
     name: str, info: Mapping[str, str], payload: Iterable[tuple[str, BinaryIO]], at: datetime
 ) -> Iterator[bytes]:
     """Yield a ZIP of the folder ``name``, reading ``payload`` lazily into ``data/`` and closing each file."""
-    out, hashes, octets = _OutputBuffer(), dict[str, str](), 0
+    out = _OutputBuffer()
+    hashes = dict[str, str]()
+    octets = 0
     with ZipFile(out, "w") as archive:  # type: ignore[call-overload] # it writes, and asks no more
         for path, content in payload:
             digest = sha256()

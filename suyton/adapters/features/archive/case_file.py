@@ -14,8 +14,13 @@ from suyton.transparency.notes import Verifier
 from suyton.transparency.proofs import Proof, ProvedEntry
 from suyton.transparency.tree import ProofFault
 
-LINES, FILES, KEY, HISTORY, MINUTES = "lines/", "files/", "log.txt", "history.pdf", "minutes/"
-IN_MEMORY, PIECE = 10_000_000, 1_000_000
+LINES = "lines/"
+FILES = "files/"
+KEY = "log.txt"
+HISTORY = "history.pdf"
+MINUTES = "minutes/"
+IN_MEMORY = 10_000_000
+PIECE = 1_000_000
 MAX_PROOF_BYTES = 2_000_000
 """The bytes read of one proof: more than any act needs, and a guard against ZIP bombs."""
 
@@ -134,7 +139,8 @@ def _find_hash_chain_gaps(proofs: Mapping[int, Proof]) -> Iterator[CaseFileProbl
 
 def _find_attachment_problems(entries: Iterable[ProvedEntry], hashes: Mapping[str, str]) -> Iterator[CaseFileProblem]:
     """Yield a failure for each attachment missing or altered, and each unreferenced file."""
-    present, referenced = set(hashes.values()), set()
+    present = set(hashes.values())
+    referenced = set()
     for entry in entries:
         for paper in entry.content.get("attachments", ()):
             referenced.add(paper["sha256"])

@@ -95,7 +95,8 @@ class Exemplars(Queries):
     def apply_request(self, id_: str, request: OnExemplar, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
         """Apply an act to the stored exemplar, or create the exemplar."""
         request = request.with_input_hash()
-        act, chain = request.to_act(key, at), f"exemplar:{id_}"
+        act = request.to_act(key, at)
+        chain = f"exemplar:{id_}"
         (tag,) = request.possible_audit_tags
         with self._transactions.open_write_session() as session:
             if isinstance(request, OpenExemplar):  # so that its award is not cancelled meanwhile
@@ -144,7 +145,8 @@ def _check_consent_form_not_published(session: Session, model: Exemplar) -> None
 
 def sync_exemplar_with_nomination(session: Session, step: Step[Nomination]) -> None:
     """Update an exemplar after an act on its case, or create one for a unit named in a movement's review."""
-    case, id_ = step.state, build_exemplar_id(step.state.id)
+    case = step.state
+    id_ = build_exemplar_id(step.state.id)
     act = Act(f"process:case:{case.revision}", SYSTEM_ACTOR, step.entry.at)
     if session.scalar(select(ExemplarRow.id).where(ExemplarRow.id == id_)):
         _update_exemplar_from_case(session, case, act)
@@ -198,7 +200,8 @@ def _save_exemplar_step(session: Session, step: Step[Exemplar], unit_id: str) ->
 
 def build_exemplar_notices(step: Step[Exemplar]) -> Iterator[Notice]:
     """Yield the notices that an exemplar was published, hidden, taken up or confirmed."""
-    model, entry = step.state, step.entry
+    model = step.state
+    entry = step.entry
 
     def make_notice(code: str, scope_id: str, role: Role = Role.UNIT_OFFICER) -> Notice:
         key = f"{model.chain}:{model.revision}:{role}:{scope_id}"

@@ -176,7 +176,8 @@ def _read_skipped_duplicates(
 
     Imports that were undone are left out.
     """
-    link, imports = ImportedRecordRow, HistoryImportRow
+    link = ImportedRecordRow
+    imports = HistoryImportRow
     query = select(link.import_id, link.subject_id, link.overlap).where(
         link.subject_id.in_(subject_ids),
         link.overlap != "",
@@ -234,7 +235,8 @@ def _find_unused_imported_records(session: Session, subject_ids: Collection[str]
     created = session.execute(creations).all()
     if not created:
         return set()
-    ids, since = {id_ for id_, _ in created}, min(started_at for _, started_at in created)
+    ids = {id_ for id_, _ in created}
+    since = min(started_at for _, started_at in created)
     nominee = NominationRow.state["subject_id"].as_string()
     uses = (
         select(nominee).where(NominationRow.stage_since >= since, nominee.in_(ids)),

@@ -30,7 +30,9 @@ TIMEOUT_SECONDS = 20
 SOURCE = "dichvucong.gov.vn"
 """The inbox source of dossiers filed at the portal. Their event id is the portal's number."""
 
-NEW, NOT_RECEIVED, UNDER_WAY = "1", "3", "4"
+NEW = "1"
+NOT_RECEIVED = "3"
+UNDER_WAY = "4"
 STATUSES: Mapping[NominationStage, str] = {
     **dict.fromkeys((NominationStage.IN_BLOC, NominationStage.AWAITING_UNIT_DECISION), "2"),
     NominationStage.RETURNED: "5",
@@ -57,7 +59,8 @@ LIST_FILED, FETCH_PAPER = "LayDanhSachHoSo", "getfile"
 Files are fetched by their `DuongDan`, in base64, from a provincial adapter.
 """
 
-PERSON, ORGANISATION = "1", "2"
+PERSON = "1"
+ORGANISATION = "2"
 
 Json = dict[str, Any]
 

@@ -60,7 +60,8 @@ def find_late_dossiers(session: Session, scope: SearchScope) -> Iterator[AuditEx
         scope.match_chain(chain),
     )
     for case, received, last_day, waived_by, reason in session.execute(query):
-        at, due_at = datetime.fromisoformat(received), datetime.fromisoformat(last_day)
+        at = datetime.fromisoformat(received)
+        due_at = datetime.fromisoformat(last_day)
         if scope.since <= at < scope.before:
             source = ExceptionSource.LATE_DOSSIER
             yield AuditException(
@@ -122,7 +123,8 @@ _DEADLINE_FIELD_BY_STAGE = {
 
 
 def _read_list_spans(session: Session, scope: SearchScope) -> Iterator[_DeadlineSpan]:
-    row, names = CaseSnapshotRow, ("stage", "scores_due_at", "due_at")
+    row = CaseSnapshotRow
+    names = ("stage", "scores_due_at", "due_at")
     decisions = select(literal("decision:").concat(DecisionRow.id)).where(
         DecisionRow.drafted_at < scope.before, or_(DecisionRow.stage_since >= scope.since, ~DecisionRow.is_closed)
     )

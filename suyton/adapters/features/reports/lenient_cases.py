@@ -15,7 +15,8 @@ from suyton.domain.rules.leniency import LegalProcedures, list_leniencies
 
 def find_lenient_cases(session: Session, scope: SearchScope, laws: LegalProcedures) -> Iterator[AuditException]:
     """Yield an exception for each nomination of the period and each leniency of the rules that it follows."""
-    row, chain = NominationRow, literal("nomination:").concat(NominationRow.id)
+    row = NominationRow
+    chain = literal("nomination:").concat(NominationRow.id)
     in_period = (row.proposed_at >= scope.since, row.proposed_at < scope.before)
     for edition, sha256 in session.execute(select(row.pack_id, row.pack_sha256).where(*in_period).distinct()).all():
         rulebook = find_archived_rulebook(session, edition, sha256)
@@ -25,5 +26,6 @@ def find_lenient_cases(session: Session, scope: SearchScope, laws: LegalProcedur
             )
             for case, at in session.execute(cases.where(*in_period, scope.match_chain(chain))):
                 if one.route in {(), case.route}:
-                    source, details = ExceptionSource(one.kind), {"legal_basis": one.source}
+                    source = ExceptionSource(one.kind)
+                    details = {"legal_basis": one.source}
                     yield AuditException(ExceptionKind.SKIPPED, source, at, case.chain, details=details)

@@ -46,7 +46,8 @@ from suyton.domain.yearly_table import HonourCategory
 
 HONOURED_STAGES = (NominationStage.AWARDED,)
 """A case that was only forwarded to a higher level does not count as an honour."""
-MONTH, QUARTER = timedelta(days=30), timedelta(days=90)
+MONTH = timedelta(days=30)
+QUARTER = timedelta(days=90)
 MAX_CASES_TIMED = 100
 """Only this many of the latest cases are timed; timing all years would be too slow."""
 YEARS_COMPARED = 5
@@ -278,7 +279,8 @@ def _count_honours_by_category(session: Session, filters: NominationFilter) -> l
     unit: Any = row.unit_id
     if filters.credits_successor_units:  # the precomputed counts lack the date of the decision
         row = choose_current_or_past_table(filters)
-        cases, conditions = func.count(), build_nomination_conditions(filters, row)
+        cases = func.count()
+        conditions = build_nomination_conditions(filters, row)
         unit = build_credited_unit_column(filters.units, row)
     category = (row.bloc_id, unit, row.award_id, row.kind, row.subject_kind)
     counted = select(*category, cases).where(*conditions).group_by(*category).having(cases > 0)
@@ -309,7 +311,8 @@ def _count_open_cases_by_age(session: Session, filters: NominationFilter, now: d
     under_way = replace(filters, is_open=True)
     row = choose_current_or_past_table(under_way)
     since = row.stage_since
-    month, quarter = now - MONTH, now - QUARTER
+    month = now - MONTH
+    quarter = now - QUARTER
     counted = (
         select(
             row.stage,

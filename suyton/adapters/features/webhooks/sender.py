@@ -97,10 +97,8 @@ class HttpWebhookSender:
 
     @classmethod
     def from_settings(cls, settings: Settings, database: Database) -> Self:
-        http_sender, secret_cipher = (
-            PublicSender(inside=settings.webhooks_inside),
-            Secrets(read_payload_keys(settings)),
-        )
+        http_sender = PublicSender(inside=settings.webhooks_inside)
+        secret_cipher = Secrets(read_payload_keys(settings))
         return cls(database, settings.public_url, http_sender, secret_cipher)
 
     async def send(self, subscription_id: str) -> SendResult:
@@ -169,7 +167,8 @@ class HttpWebhookSender:
 
     def _find_new_events(self, receiver: Receiver) -> tuple[OrderedEntries, set[str]]:
         """Return the receiver's next events, and the audit chains with undelivered events."""
-        subscription, reached = receiver.subscription, receiver.reached
+        subscription = receiver.subscription
+        reached = receiver.reached
         if reached >= self._order.get_last_public_position():  # fast path: polled every second
             return OrderedEntries((), reached), set()
         undelivered = self._subscriptions.count_undelivered(subscription.id)
@@ -181,13 +180,16 @@ class HttpWebhookSender:
         return self._order.list_visible_entries_after(reached, filters, EVENTS_PER_BATCH), set(undelivered)
 
     async def _deliver_and_record(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:
-        id_, is_challenge, now = receiver.subscription.id, entry.place == 0, datetime.now(UTC)
+        id_ = receiver.subscription.id
+        is_challenge = entry.place == 0
+        now = datetime.now(UTC)
         answer = await (self._send_challenge(receiver, entry) if is_challenge else self._post_event(receiver, entry))
         if answer.status == GONE:
             await run_in_threadpool(self._subscriptions.record_receiver_answer, id_, SubscriptionAct.LEAVE, now)
         elif not answer.is_accepted:
             now = datetime.now(UTC)
-            note, rest = self._subscriptions.record_failed_delivery, answer.parse_retry_after(now)
+            note = self._subscriptions.record_failed_delivery
+            rest = answer.parse_retry_after(now)
             await run_in_threadpool(note, id_, entry, answer.status, now, rest)
         elif is_challenge:
             await run_in_threadpool(self._subscriptions.record_receiver_answer, id_, SubscriptionAct.PROVE, now)
@@ -201,7 +203,8 @@ class HttpWebhookSender:
         subscription = receiver.subscription
         (event,) = await run_in_threadpool(self._order.build_events, [entry], self._at)
         body = _JSON.dump_json(event)
-        number, now = f"event-{entry.place}", datetime.now(UTC)
+        number = f"event-{entry.place}"
+        now = datetime.now(UTC)
         signatures = [
             signature
             for key in _decrypt_signing_keys(receiver, self._secret_cipher, now)
@@ -224,7 +227,8 @@ class HttpWebhookSender:
         answer = await self._post_event(receiver, entry, {"webhook-challenge": challenge})
         if not answer.is_accepted:
             return answer
-        given, now = answer.headers.get("webhook-challenge-response", ""), datetime.now(UTC)
+        given = answer.headers.get("webhook-challenge-response", "")
+        now = datetime.now(UTC)
         subscription = receiver.subscription
         known: tuple[WebhookAsymmetric | Webhook, ...] = (
             WebhookAsymmetric(subscription.id, list(list_webhook_public_keys(subscription, now))),

@@ -40,7 +40,8 @@ def list_revoked_assignments(session: Session, signer_id: str, province_id: str)
 
 def build_assignment_notices(step: Step[Assignment], signer_name: str) -> Iterator[Notice]:
     """Yield notices to the Chairman and the signer of an assignment entered or ended from paper."""
-    assignment, entry = step.state, step.entry
+    assignment = step.state
+    entry = step.entry
     if entry.tag not in _NOTICES:
         return
     facts = {name: entry.facts[name] for name in ("number", "valid_from", "valid_to")}

@@ -253,7 +253,8 @@ class Credentials(Queries):
 
     def create_session(self, account_id: str, at: datetime, expires_at: datetime) -> tuple[str, SignInSession]:
         """Return a new session with its secret cookie value. If the account has a passkey, the session awaits it."""
-        secret, csrf = generate_secret(), generate_secret()
+        secret = generate_secret()
+        csrf = generate_secret()
         with self._transactions.open_write_session() as session:
             account = from_row(require_account(session, account_id), Account)
             # Every sign-in deletes expired sessions, so the table needs no cleanup job.

@@ -71,6 +71,8 @@ class Passkeys(Queries):
     def mark_session_passkey_verified(self, session_sha256: str, key: Passkey, sign_count: int, at: datetime) -> None:
         with self._transactions.open_write_session() as session:
             row = session.get_one(PasskeyRow, key.id)
-            row.sign_count, row.used_at = sign_count, at
+            row.sign_count = sign_count
+            row.used_at = at
             session_row = session.get_one(SessionRow, session_sha256)
-            session_row.proved_at, session_row.awaits_key = at, False
+            session_row.proved_at = at
+            session_row.awaits_key = False

@@ -139,7 +139,8 @@ def _find_planned_departure(session: Session, request: OnPerson, case: Person, a
     later = select(AppointmentRow).where(
         AppointmentRow.account_id != case.id, AppointmentRow.in_place_of == "", AppointmentRow.valid_from >= closes_at
     )
-    successors, filled = [], set()
+    successors = []
+    filled = set()
     for row in session.scalars(later.order_by(AppointmentRow.role, AppointmentRow.scope_id)):
         office = Office(row.role, row.scope_id)
         if row.valid_from == closes_at and (account_chain_id(row.account_id), str(office)) in named:
@@ -245,9 +246,11 @@ def _load_people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
     for one in session.scalars(select(AppointmentRow).where(AppointmentRow.in_place_of.in_(ids))):
         substitute = Substitute(one.account_id, from_row(one, Appointment))
         stand_ins[one.in_place_of].append(substitute)
-    provinces, province_by_scope = read_provinces(session), _map_scopes_to_provinces(session)
+    provinces = read_provinces(session)
+    province_by_scope = _map_scopes_to_provinces(session)
     chains = select(ChainRow.chain, ChainRow.length).where(ChainRow.chain.in_([account_chain_id(one) for one in ids]))
-    lengths, now = dict(session.execute(chains).all()), datetime.now(UTC)
+    lengths = dict(session.execute(chains).all())
+    now = datetime.now(UTC)
     return [
         Person(
             id=row.id,

@@ -44,7 +44,8 @@ class AuditMarks(Queries):
         marks = select(MarkRow.id, MarkRow.chain, MarkRow.length, MarkRow.hash).order_by(MarkRow.id)
         if last_mark_id is not None:
             marks = marks.where(MarkRow.id <= last_mark_id)
-        number, digest = 0, hashlib.sha256()
+        number = 0
+        digest = hashlib.sha256()
         with self._transactions.open_read_session() as session:
             rows = session.execute(marks, execution_options={"yield_per": BATCH_SIZE})
             for number, chain, length, hash_ in rows:  # noqa: B007 (the last number is used)

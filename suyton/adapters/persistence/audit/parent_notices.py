@@ -11,8 +11,10 @@ from suyton.ports import Notice
 
 
 def build_parent_change_notices(before: UnitHistories, step: Step[UnitHistory]) -> Iterator[Notice]:
-    unit, entry = step.state, step.entry
-    former_id, day = before.get_history(unit.unit_id).parent_id, to_local_date(entry.at)
+    unit = step.state
+    entry = step.entry
+    former_id = before.get_history(unit.unit_id).parent_id
+    day = to_local_date(entry.at)
     for code, parent_id in (("parent_removed", former_id), ("parent_set", unit.parent_id)):
         if parent_id and former_id != unit.parent_id:
             parent = before.get_history(parent_id).name_on(day)

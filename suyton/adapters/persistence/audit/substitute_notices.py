@@ -15,8 +15,10 @@ def build_absence_notices(entry: Entry, absent: Person, substitute: Person) -> I
     facts |= {"by": entry.account_name, "absent": absent.name, "substitute": substitute.name}
     for code, account_id in (("substitute_named", absent.id), ("named_substitute", substitute.id)):
         if account_id != entry.account_id:
-            key, own = f"{entry.chain}:{entry.key}:{code}", account_chain_id(account_id)
-            role, scope_id = Role(entry.role), entry.scope_id
+            key = f"{entry.chain}:{entry.key}:{code}"
+            own = account_chain_id(account_id)
+            role = Role(entry.role)
+            scope_id = entry.scope_id
             yield Notice(key, role, scope_id, own, code, entry.at, account_id, facts)
 
 
@@ -27,7 +29,8 @@ def build_duty_cut_notices(entry: Entry, before: Person, after: Person) -> Itera
     absent = {one.in_place_of for one in before.list_stand_in_duties(entry.at) if one not in after.offices}
     for code, account_ids in (("stand_in_duty_cut", substitutes - {named_again}), ("substitute_lost", absent)):
         for account_id in sorted(account_ids - {entry.account_id}):
-            key, own = f"{entry.chain}:{entry.key}:{code}:{account_id}", account_chain_id(account_id)
+            key = f"{entry.chain}:{entry.key}:{code}:{account_id}"
+            own = account_chain_id(account_id)
             facts = {"by": entry.account_name, "name": before.name}
             yield Notice(key, Role(entry.role), entry.scope_id, own, code, entry.at, account_id, facts)
 

@@ -24,7 +24,8 @@ class AllowanceChanges:
 
     def __init__(self, session: Session) -> None:
         self._session = session
-        self._on_page, self._in_files = cache(self._read_page_changes), cache(self._read_file_changes)
+        self._on_page = cache(self._read_page_changes)
+        self._in_files = cache(self._read_file_changes)
 
     def apply_raise(self, own: Allowance, claim: AllowanceClaim) -> Allowance:
         """Return the allowance with any increase that is in force now or, for an ended case, was when it ended."""

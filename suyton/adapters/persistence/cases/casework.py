@@ -44,7 +44,8 @@ class Casework(Queries):
 
     def set_officer(self, case: Nomination, officer: Actor | None, instead_of: str, act: Act) -> Receipt:
         """Give the dossier to an officer, or to nobody. A repeated idempotency key gets the same receipt."""
-        chain, tag = casework.build_casework_chain(case.id), casework.ASSIGNED_TAG if officer else casework.RELEASED_TAG
+        chain = casework.build_casework_chain(case.id)
+        tag = casework.ASSIGNED_TAG if officer else casework.RELEASED_TAG
         with self._transactions.open_write_session() as session:
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, tag, act):
@@ -76,7 +77,8 @@ def _read_officers(session: Session, nomination_ids: Collection[str], at: dateti
 
 def build_casework_notices(case: Nomination, entry: Entry) -> Iterator[Notice]:
     """Yield notices to whoever gets the dossier and whoever loses it, unless they did it themselves."""
-    after, before = entry.facts.get("officer"), entry.facts.get("officer_before")
+    after = entry.facts.get("officer")
+    before = entry.facts.get("officer_before")
     facts = {"by": entry.account_name, "unit": case.title, "award": case.award_id}
     for code, account_id in (("dossier_given", after), ("dossier_taken_away", before)):
         if account_id and account_id != entry.account_id and after != before:

@@ -28,7 +28,8 @@ def build_home_unit_notices(before: NominationStage | None, step: Step[Nominatio
         code = "award_through_other_unit_ended"
     else:
         return
-    key, record = f"{case.chain}:{case.revision}:{code}", build_nomination_subject(case).chain
+    key = f"{case.chain}:{case.revision}:{code}"
+    record = build_nomination_subject(case).chain
     facts = {"name": case.honoured_name, "proposer": case.unit_name, "award": case.named_award}
     yield Notice(key, Role.UNIT_OFFICER, case.home_unit_id, record, code, step.entry.at, facts=facts)
 

@@ -48,7 +48,8 @@ def build_movement_invitations(movement: Movement, unit_ids: Iterable[str], at: 
 
 
 def _list_active_unit_ids(session: Session, movement: Movement, at: datetime) -> Iterator[str]:
-    units, day = read_unit_histories(session), to_local_date(at)
+    units = read_unit_histories(session)
+    day = to_local_date(at)
     for unit_id in list_province_unit_ids(session, read_provinces(session), movement.province_id):
         if units.get_history(unit_id).is_active_on(day):
             yield unit_id

@@ -29,6 +29,7 @@ def check_signer_is_not_drafter(session: Session, step: Step[Decision], before: 
 
     All other acts are allowed, so that a draft whose signer is its drafter can still be fixed.
     """
-    after, tag = step.state, step.entry.tag
+    after = step.state
+    tag = step.entry.tag
     if tag in _SIGNER_TAGS or (tag == ENTRY_CORRECTED and after.signer_id != before.signer_id):
         check_not_drafted_by_signer(after, find_drafter(session, after.chain))

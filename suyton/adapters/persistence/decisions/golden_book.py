@@ -29,7 +29,8 @@ def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before
         NumberTaken: the first number that the clerk typed belongs to another certificate.
     """
     decision = step.state
-    old, new = _find_golden_book_series(before), _find_golden_book_series(decision)
+    old = _find_golden_book_series(before)
+    new = _find_golden_book_series(decision)
     if old == new:
         return step
     if before is not None and old is not None:

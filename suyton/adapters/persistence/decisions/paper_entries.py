@@ -115,7 +115,8 @@ def list_decision_nominations(session: Session, decision: Decision) -> Sequence[
 
 def _check_not_entered_by_drafter(session: Session, step: Step[Decision]) -> None:
     """Raise DrafterCannotIssue if the drafter enters the hand-signed decision, which no digital signature confirms."""
-    entry, drafter = step.entry, find_drafter(session, step.entry.chain)
+    entry = step.entry
+    drafter = find_drafter(session, step.entry.chain)
     if entry.author.is_independent_of(drafter):
         return
     clerks = (

@@ -40,13 +40,13 @@ def check_lost_steps_repeated(session: Session, before: DecisionStage | None, de
     """Raise StepMissing if the decision would get its number or its seal, although a lost act had stopped that."""
     match before, decision.stage:
         case DecisionStage.SIGNED, DecisionStage.NUMBERED:
-            role, acts, outdated_by = (
-                decision.signer_role,
-                {SENT_BACK: DecisionAct.SEND_BACK},
-                [SIGNED, SIGNED_FILE_HANDED_IN],
-            )
+            role = decision.signer_role
+            acts = {SENT_BACK: DecisionAct.SEND_BACK}
+            outdated_by = [SIGNED, SIGNED_FILE_HANDED_IN]
         case DecisionStage.NUMBERED, DecisionStage.ISSUED:
-            role, acts, outdated_by = Role.RECORDS_CLERK, _NUMBER_CHANGES, [NUMBERED, *_NUMBER_CHANGES]
+            role = Role.RECORDS_CLERK
+            acts = _NUMBER_CHANGES
+            outdated_by = [NUMBERED, *_NUMBER_CHANGES]
         case _:
             return
     since = select(func.max(EntryRow.at)).where(match_chains_and_tags([decision.chain], outdated_by)).scalar_subquery()
@@ -57,7 +57,8 @@ def check_lost_steps_repeated(session: Session, before: DecisionStage | None, de
 
 def reserve_numbers(session: Session, lost: Decision) -> None:
     """Reserve a lost decision's number and its golden-book numbers where they are free, and go on above them."""
-    holder, year = _name_holder(lost), get_decision_date(lost).year
+    holder = _name_holder(lost)
+    year = get_decision_date(lost).year
     numbers = [(lost.symbol, _parse_number(lost), "")]
     numbers += [
         (GOLDEN_BOOK_SERIES, one.golden_number, one.nomination_id) for one in lost.standing if one.golden_number

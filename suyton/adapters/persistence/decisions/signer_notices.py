@@ -28,7 +28,8 @@ _CLERK_NOTICE_TAGS = frozenset({ANNULMENT_DECLINED, ENTRY_ANNULLED})
 
 def build_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Notice]:
     """Yield the notices of a step on a decision, to its signer and to whoever else must know."""
-    after, entry = step.state, step.entry
+    after = step.state
+    entry = step.entry
     if entry.tag not in _SIGNER_NOTICE_CODES:
         return
     decision = before if entry.tag == ENTRY_ANNULLED else after
@@ -45,7 +46,8 @@ def build_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Not
         key = f"{after.chain}:{after.revision}:{code}:{role}:{account_id or scope_id}"
         return Notice(key, role, scope_id, after.chain, code, entry.at, account_id, facts)
 
-    code, province = _SIGNER_NOTICE_CODES[entry.tag], after.province_id
+    code = _SIGNER_NOTICE_CODES[entry.tag]
+    province = after.province_id
     if after.signer_id != entry.account_id:
         yield build_notice(code, after.signer_role, province, after.signer_id)
     if before.signer_id not in {after.signer_id, entry.account_id}:

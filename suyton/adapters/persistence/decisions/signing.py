@@ -130,7 +130,8 @@ class NumberSeries:
 
 def _assign_decision_number(session: Session, step: Step[Decision], year: int) -> Step[Decision]:
     """Give the decision its number; the audit entry names the numbers that were skipped."""
-    decision, facts = step.state, dict(step.entry.facts)
+    decision = step.state
+    facts = dict(step.entry.facts)
     check_numbering_allowed(session, decision)
     series = NumberSeries(decision.province_id, year, decision.symbol)
     previous_last = read_last_number_of_series(session, series)
@@ -297,7 +298,8 @@ class SqlCertificates(Queries):
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
     def note_tried(self, fingerprint: str, actor: Actor, key: str, at: datetime) -> Receipt:
-        chain, act = certificates.certificate_chain_id(fingerprint), Act(key, actor, at)
+        chain = certificates.certificate_chain_id(fingerprint)
+        act = Act(key, actor, at)
         with self._transactions.open_write_session() as session:
             if session.get(CertificateRow, fingerprint) is None:
                 raise errors.Unknown(noun="certificate", id=fingerprint)

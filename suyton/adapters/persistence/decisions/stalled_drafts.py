@@ -56,7 +56,8 @@ class UnsignedDrafts(Queries):
             setup = cache(partial(read_signing_setup, session, at))
             for task in session.scalars(select(TaskRow).where(TaskRow.act.in_(_DRAFT_TASK_ACTS))):
                 acts[task.subject].add(task.act)
-                signer_id, province_id = task.account_id, task.scope_id
+                signer_id = task.account_id
+                province_id = task.scope_id
                 if task.act in SIGNER_TASKS and standing(signer_id, task.role, province_id) is SignerAuthority.READY:
                     methods = setup(province_id).get_signing_options(signer_id, task.since)
                     expected[task.subject] = set(list_signing_task_names(methods))

@@ -163,7 +163,8 @@ class AuditLogOrder(Queries):
         last = self.assign_and_get_last_position()
         with self._transactions.open_read_session() as session:
             positions = PublicPositions.load_from_database(session)
-        public_position, position = position, positions.to_internal_position(position)
+        public_position = position
+        position = positions.to_internal_position(position)
         if position > last:
             raise Unknown(noun="event", id=str(public_position))
         end = last if filters.chain else min(position + BATCH_SIZE, last)

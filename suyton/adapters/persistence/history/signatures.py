@@ -42,7 +42,8 @@ def build_current_signature_filter() -> ColumnElement[bool]:
 
 def build_signing_period_filter(since: datetime | None, before: datetime | None) -> list[ColumnElement[bool]]:
     """Build SQL conditions for signatures in a period; one on paper counts on its date, not when entered."""
-    on_paper, dated_on = EntryRow.tag.in_(PAPER_ENTRY_TAGS), _FACTS["dated_on"].as_string()
+    on_paper = EntryRow.tag.in_(PAPER_ENTRY_TAGS)
+    dated_on = _FACTS["dated_on"].as_string()
     conditions = []
     if since is not None:
         first = to_local_date(since).isoformat()

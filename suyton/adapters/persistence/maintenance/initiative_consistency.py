@@ -46,7 +46,8 @@ def _list_cases_without_reserved_initiative(
     )
     found = []
     for chain, facts in dict(session.execute(passes.order_by(EntryRow.id)).all()).items():
-        case, ground_id = by_chain[chain], facts.get("verdict_ground", "")
+        case = by_chain[chain]
+        ground_id = facts.get("verdict_ground", "")
         rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
         if rulebook and "verdict" in facts and "initiative:" not in facts.get("open_questions", ""):
             conditions = rulebook.award(case.award_id).list_conditions(case.kind, ground_id)

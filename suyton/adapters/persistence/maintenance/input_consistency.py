@@ -52,7 +52,8 @@ def _find_units_nominated_as_own_part(session: Session, cases: Iterable[Nominati
     ]
     if not within:
         return
-    units, provinces = read_unit_histories(session), read_provinces(session)
+    units = read_unit_histories(session)
+    provinces = read_provinces(session)
     for case in within:
         if case.record_unit_id in units.by_id and case.province_id in provinces:
             yield from records.verify_collective_is_not_its_unit(case, units, provinces[case.province_id].name)

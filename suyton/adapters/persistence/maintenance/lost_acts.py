@@ -201,7 +201,8 @@ def _describe_decision(last_act: LostAct) -> str:
 
 
 def _find_new(session: Session, confirmed: ConfirmedActs) -> tuple[LostAct, ...]:
-    chain, decision = confirmed.chain, confirmed.decision
+    chain = confirmed.chain
+    decision = confirmed.decision
     known = select(EntryRow.hash).filter_by(chain=chain).union(select(LostActRow.hash).filter_by(chain=chain))
     hashes = {*session.scalars(known)}
     lost = [

@@ -65,7 +65,8 @@ def grant_service_role(engine: Engine, role_url: str) -> None:
     It owns no table, so it can neither disable nor drop the triggers that guard the audit log.
     """
     url = make_url(role_url)
-    name, password = url.username or "", str(url.password or "")
+    name = url.username or ""
+    password = str(url.password or "")
     with engine.begin() as connection:
         take_advisory_lock(connection, _LOCK)
         driver = connection.connection.driver_connection

@@ -25,7 +25,8 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.signals import Message, address_to_nominations, build_withdrawal, find_holding_chain
 from suyton.domain.sitting.state import Sitting
 
-STORE_UNSENT_MESSAGES, RESTART_OLD_RUNS = "store_unsent_messages", "restart_old_runs"
+STORE_UNSENT_MESSAGES = "store_unsent_messages"
+RESTART_OLD_RUNS = "restart_old_runs"
 START_LOST_DEADLINES = "start_lost_deadlines"
 
 _LISTS_THAT_MAY_OWE = union(

@@ -54,7 +54,8 @@ class ScheduledJobs(Queries):
 
     def sync_notices(self, problem_codes: Iterable[str]) -> None:
         """Give each province's administrators one notice per current problem, and delete notices of solved ones."""
-        codes, now = set(problem_codes), datetime.now(UTC)
+        codes = set(problem_codes)
+        now = datetime.now(UTC)
         is_ours = NoticeRow.subject == SERVICE_SUBJECT
         if not codes and not self._find_first_value(select(NoticeRow.id).where(is_ours)):
             return

@@ -24,7 +24,8 @@ def without_undone_endings(session: Session, round_: BlocRound) -> BlocRound:
 
 def notify_of_changed_leads(session: Session, unit_id: str, key: str, at: datetime) -> None:
     """Tell the standing body of each recent round in which the unit's ending, or its undo, changes who leads."""
-    today, histories = to_local_date(at), read_unit_histories(session)
+    today = to_local_date(at)
+    histories = read_unit_histories(session)
     for round_ in session.scalars(select(RoundRow.state).where(RoundRow.year >= today.year - 1)).all():
         if not (round_.find_line(unit_id) and round_.slate):
             continue

@@ -92,7 +92,8 @@ class Units(Queries):
                 head = lock_audit_chain(session, chain)
                 receipt = find_receipt_by_key(session, chain, unit_changes.FOUNDED, act)
                 if receipt is None:
-                    others, where = namesakes.find_conflicts(unit), province.standing_body_id
+                    others = namesakes.find_conflicts(unit)
+                    where = province.standing_body_id
                     step = unit_changes.create_unit(others, unit, decision_number, where, act)
                     namesakes.add(step.state)
                     session.add(row)
@@ -101,7 +102,8 @@ class Units(Queries):
         return receipts[-1]
 
     def create_bloc(self, bloc: Bloc, actor: Actor, key: str, at: datetime) -> Receipt:
-        chain, act = blocs.format_bloc_chain_name(bloc.id), Act(key, actor, at, asked=hash_user_input(bloc))
+        chain = blocs.format_bloc_chain_name(bloc.id)
+        act = Act(key, actor, at, asked=hash_user_input(bloc))
         with self._transactions.open_write_session() as session:
             row = to_row(bloc, BlocRow)
             province = _lock_and_get_province(session, row)
@@ -116,7 +118,8 @@ class Units(Queries):
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(bloc_id=bloc.id))
 
     def set_unit_kind(self, unit_id: str, kind: UnitKind, actor: Actor, key: str, at: datetime) -> Receipt:
-        chain, act = unit_changes.format_unit_chain_name(unit_id), Act(key, actor, at, asked=hash_user_input(kind))
+        chain = unit_changes.format_unit_chain_name(unit_id)
+        act = Act(key, actor, at, asked=hash_user_input(kind))
         with self._transactions.open_write_session() as session:
             province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
             if receipt := find_receipt_by_key(session, chain, unit_changes.CLASSIFIED, act):
@@ -128,7 +131,8 @@ class Units(Queries):
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
     def set_unit_parent(self, unit_id: str, parent_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
-        chain, act = unit_changes.format_unit_chain_name(unit_id), Act(key, actor, at, asked=hash_user_input(parent_id))
+        chain = unit_changes.format_unit_chain_name(unit_id)
+        act = Act(key, actor, at, asked=hash_user_input(parent_id))
         with self._transactions.open_write_session() as session:
             province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
             if receipt := find_receipt_by_key(session, chain, unit_changes.PARENT_SET, act):
@@ -159,7 +163,8 @@ class Units(Queries):
             spelt = {"name": name, "short_name": short_name}
             if present := step.state.find_renaming_on(to_local_date(at)):
                 row = session.get_one(UnitNameRow, (unit_id, present.valid_from))
-                row.name, row.short_name = name, short_name
+                row.name = name
+                row.short_name = short_name
                 session.flush()  # the audit entry's state hash is read back from the database
             else:
                 session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(**spelt))
@@ -280,7 +285,8 @@ def _build_leader_rotation_step(
     if session.get(BlocRow, bloc_id) is None:
         raise Unknown(noun="bloc", id=bloc_id)
     rows = session.scalars(select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id))
-    years, units = [from_row(row, BlocYear) for row in rows], read_unit_histories(session)
+    years = [from_row(row, BlocYear) for row in rows]
+    units = read_unit_histories(session)
     plan = blocs.get_or_derive_bloc_year(bloc_id, year, years, units, to_local_date(act.at))
     leader_unit_id, deputy_unit_id = leaders
     requested = replace(
@@ -301,7 +307,8 @@ def _select_members_of_other_blocs(plan: BlocYear) -> Select[str]:
 
 def store_members_of_round(session: Session, step: Step[BlocRound]) -> None:
     """Copy a round's members and leaders to its bloc year, which determines permissions and the next year's plan."""
-    plan, stage = describe_bloc_year(step.state), BlocYearStage.PLANNED.value
+    plan = describe_bloc_year(step.state)
+    stage = BlocYearStage.PLANNED.value
     head = lock_audit_chain(session, blocs.format_bloc_chain_name(plan.bloc_id))
     _store_bloc_year(session, plan)
     entry = replace(step.entry, chain=head.chain, tag=blocs.ROTATED, stage_from=stage, stage_to=stage)
@@ -311,7 +318,8 @@ def store_members_of_round(session: Session, step: Step[BlocRound]) -> None:
 
 def _store_bloc_year(session: Session, year: BlocYear) -> None:
     session.merge(to_row(year, BlocYearRow))
-    member, of_year = BlocMemberRow, {"bloc_id": year.bloc_id, "year": year.year}
+    member = BlocMemberRow
+    of_year = {"bloc_id": year.bloc_id, "year": year.year}
     session.execute(delete(member).filter_by(**of_year))
     session.add_all(member(unit_id=unit_id, **of_year) for unit_id in year.member_unit_ids)
 

@@ -181,7 +181,9 @@ def derive_end_of_day_states(entries: Sequence[Entry]) -> Iterator[PastState]:
     """Derive a case's end-of-day states; an entry dated before its predecessor counts from the latter's day."""
     if not entries:
         return
-    since, stage_since, proposed_at = date.min, entries[0].at, entries[0].at
+    since = date.min
+    stage_since = entries[0].at
+    proposed_at = entries[0].at
     for entry, following in zip(entries, (*entries[1:], None), strict=True):
         since = max(since, to_local_date(entry.at))
         stage_since = entry.at if entry.stage_from != entry.stage_to else stage_since

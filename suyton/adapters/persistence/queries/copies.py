@@ -24,7 +24,8 @@ def select_possible_copies(case: Nomination, visibility: Visibility) -> Select[N
     Only cases of earlier years count, and cases of other units whose dossier does not share this case's proposal
     list.
     """
-    row, other = NominationRow, aliased(NominationRow)
+    row = NominationRow
+    other = aliased(NominationRow)
     matches = [_select_cases_using(list_report_hashes(case))]
     if summary_hash := hash_summary(case.summary):
         matches.append(select(other.id).where(other.summary_hash == summary_hash))

@@ -55,7 +55,8 @@ class MostHonouredQueries(Queries):
                 person = linked.readable_by(units)
                 if record_id in counts and (not filters.unit_id or person.newest.unit_id == filters.unit_id):
                     most[person.newest] += counts[record_id]
-            candidates, found = most.most_common(), list[AwardCount]()
+            candidates = most.most_common()
+            found = list[AwardCount]()
             for start in range(0, len(candidates), PEOPLE_PER_QUERY):
                 if len(found) == limit and candidates[start][1] <= found[-1].awards:
                     break

@@ -112,9 +112,11 @@ def read_cases_of_people(
     session: Session, people: Collection[LinkedRecords], *where: ColumnElement[bool]
 ) -> list[tuple[Nomination, ...]]:
     """Read each person's matching cases on all their records, oldest first."""
-    row, found = NominationRow, dict[str, Nomination]()
+    row = NominationRow
+    found = dict[str, Nomination]()
     for records in split_for_queries({record for person in people for record in person.records}):
-        ids, unit_ids = {one.id for one in records}, {one.unit_id for one in records}
+        ids = {one.id for one in records}
+        unit_ids = {one.unit_id for one in records}
         is_theirs = or_(row.unit_id.in_(ids & unit_ids), row.state["subject_id"].as_string().in_(ids))
         query = select(row.state).where(build_record_unit_filter(unit_ids), *where, is_theirs)
         found |= {case.id: case for case in session.scalars(query)}

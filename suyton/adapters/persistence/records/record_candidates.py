@@ -77,7 +77,8 @@ def load_record_candidates(session: Session, identities: Collection[SubjectIdent
 
 def _restrict_records_to_units(person: LinkedRecords, unit_ids: Collection[str]) -> Iterator[Subject]:
     """Yield a person's records at these units, linked only to each other, with the most complete birth date."""
-    birth, earlier_id = person.readable_by(unit_ids).birth, ""
+    birth = person.readable_by(unit_ids).birth
+    earlier_id = ""
     for record in reversed(person.records):
         if record.unit_id in unit_ids:
             yield replace(

@@ -46,8 +46,10 @@ def build_conflict_notices(session: Session, link: Step[Subject]) -> Iterator[No
 
 
 def make_conflict_notice(link: Step[Subject], case_count: int) -> Notice:
-    record, entry = link.state, link.entry
-    key, facts = f"{record.chain}:{entry.key}:conflicts", {"name": record.name, "count": str(case_count)}
+    record = link.state
+    entry = link.entry
+    key = f"{record.chain}:{entry.key}:conflicts"
+    facts = {"name": record.name, "count": str(case_count)}
     return Notice(
         key, Role.STANDING_OFFICER, record.standing_body_id, record.chain, "cases_conflict", entry.at, facts=facts
     )

@@ -101,7 +101,8 @@ def build_subject_records(
 ) -> list[SubjectRecord]:
     """Build each subject's record from its valid facts, its initiative uses, rewarded periods and honoured members."""
     contents = (fact.content for file in files for fact in file.facts)
-    claim, used_by = ClaimedAchievementRow, dict[str, str]()
+    claim = ClaimedAchievementRow
+    used_by = dict[str, str]()
     initiative_ids = {content.id for content in contents if isinstance(content, Initiative)}
     uses = read_initiative_uses(session, initiative_ids)
     for ids in split_for_queries(uses):

@@ -9,7 +9,8 @@ from suyton.adapters.spreadsheets.formats.separated import read_delimited_text
 from suyton.adapters.spreadsheets.formats.xlsx import read_xlsx
 from suyton.adapters.spreadsheets.limits import LIMITS, ReadLimits
 
-_OLE, _ZIP = b"\xd0\xcf\x11\xe0", b"PK\x03\x04"
+_OLE = b"\xd0\xcf\x11\xe0"
+_ZIP = b"PK\x03\x04"
 
 
 def read_worksheets_of_any_format(data: bytes, limits: ReadLimits = LIMITS) -> tuple[WorksheetPage, ...]:

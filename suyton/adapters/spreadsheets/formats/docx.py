@@ -26,7 +26,8 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
     for element in document.iter():  # Strict OOXML has the same names in another namespace
         element.tag = element.tag.rpartition("}")[2]
     caption: deque[DisplayedValue] = deque(maxlen=CAPTION_PARAGRAPHS)
-    count, is_below_table = 0, False
+    count = 0
+    is_below_table = False
     for block in _iter_outermost_elements(document, "p", "tbl"):
         if block.tag == "tbl":
             count += 1

@@ -59,7 +59,8 @@ class _ContentReader:
     def start_table(self, table: Element) -> None:
         display = self._get_inherited_style_property(table.get(f"{_TABLE}style-name"), f"{_TABLE}display")
         self._book.start_sheet(table.get(f"{_TABLE}name", ""), is_hidden=display == "false")
-        self._column_styles, self._next_row = [], 1
+        self._column_styles = []
+        self._next_row = 1
 
     def add_columns(self, columns: Element) -> None:
         count = _get_repeat_count(columns, f"{_TABLE}number-columns-repeated")
@@ -130,7 +131,8 @@ def _get_repeat_count(element: Element, attribute: str) -> int:
 
 def _read_cell(cell: Element) -> DisplayedValue:
     text = _read_paragraphs(cell) if len(cell) else ""
-    kind, formula = cell.get(f"{_OFFICE}value-type"), cell.get(f"{_TABLE}formula")
+    kind = cell.get(f"{_OFFICE}value-type")
+    formula = cell.get(f"{_TABLE}formula")
     if formula and text.startswith(("#", "Err:")):
         return DisplayedValue(text, fault="error")
     if formula and not kind and not len(cell):

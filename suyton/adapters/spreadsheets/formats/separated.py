@@ -36,7 +36,8 @@ def read_delimited_text(data: bytes, book: WorkbookBuilder) -> None:
         raise FileUnusable("no_workbook")
     _check_accents_not_lost(text)
     if hint := re.match(r'(?i)"?sep=([^"\r\n])"?[^\r\n]*\r?\n?', text):  # Excel's first line
-        separator, text = hint[1], text[hint.end() :]
+        separator = hint[1]
+        text = text[hint.end() :]
     else:
         separator = _guess_separator(text[:_SAMPLE_LENGTH])
     if separator == "\t":

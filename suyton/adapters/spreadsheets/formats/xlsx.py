@@ -132,7 +132,8 @@ def _read_rich_text(item: Element, namespace: str) -> _Text:
     text = item.findtext(f"{namespace}t", "")
     struck = set()
     for run in item.findall(f"{namespace}r"):
-        words, font = run.findtext(f"{namespace}t", ""), run.find(f"{namespace}rPr")
+        words = run.findtext(f"{namespace}t", "")
+        font = run.find(f"{namespace}rPr")
         text += words
         if words.strip():
             struck.add(None if font is None else _has_strike(font))
@@ -195,7 +196,8 @@ class _SheetReader:
 
     def _read_row(self, row: Element, number: int) -> None:
         namespace = row.tag.removesuffix("row")
-        reference, offset = "", 0
+        reference = ""
+        offset = 0
         for cell in row.findall(f"{namespace}c"):
             # A cell without a reference follows the previous one.
             reference, offset = (cell.attrib["r"], 0) if cell.get("r") else (reference, offset + 1)
@@ -209,7 +211,8 @@ class _SheetReader:
     def _read_cell(self, cell: Element, namespace: str) -> tuple[DisplayedValue, bool]:
         """Return what a cell shows, and whether it is struck through."""
         style = self.styles.get(cell.get("s", "0"), _DEFAULT_STYLE)
-        kind, value = cell.get("t", "n"), cell.findtext(f"{namespace}v")
+        kind = cell.get("t", "n")
+        value = cell.findtext(f"{namespace}v")
         if (inline := cell.find(f"{namespace}is")) is not None:
             text = _read_rich_text(inline, namespace)
         elif kind == "s" and value:

@@ -97,7 +97,9 @@ class Prepare(OnDecision):
         check_signer_or_drafting_office(case, act.actor, self.require_permission(case, act.at).capacity.role)
         if self.drawn is None:
             return Change(case)
-        draft, recipients, paper = self.drawn.draft, self.drawn.recipients, self.drawn.paper
+        draft = self.drawn.draft
+        recipients = self.drawn.recipients
+        paper = self.drawn.paper
         if case.revision != draft.revision:
             # Another act changed the draft while it was being rendered.
             raise errors.DocumentNotPrepared(title=case.title)

@@ -6,7 +6,8 @@ from suyton.domain.audit import Entry
 from suyton.domain.errors import ConsentPaperWithdrawn
 from suyton.domain.names import canonicalize_name, is_same_name
 
-RECORDED, WITHDRAWN = "unit:consent:recorded", "unit:consent:withdrawn"
+RECORDED = "unit:consent:recorded"
+WITHDRAWN = "unit:consent:withdrawn"
 
 
 def list_withdrawn_consents(entries: Iterable[Entry]) -> tuple[str, ...]:
@@ -24,7 +25,8 @@ def check_consent_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None
 
     The withdrawal may be by this person, or by anyone for whom the same form was entered before.
     """
-    name, given = consent.facts["person"], {paper.sha256 for paper in consent.attachments}
+    name = consent.facts["person"]
+    given = {paper.sha256 for paper in consent.attachments}
     entered_for: list[str] = []
     for one in earlier:
         person = one.facts.get("person", "")

@@ -82,7 +82,8 @@ def sync_exemplar_with_case(
         return build_system_step_on_exemplar(exemplar, ExemplarAct.LOSE_AWARD, act)
     if award == exemplar.award:
         return None
-    was, now = exemplar.award.honoured_name, award.honoured_name
+    was = exemplar.award.honoured_name
+    now = award.honoured_name
     # A consent is for the name that was signed: a corrected name may be another person's.
     people = tuple(
         ShownPerson(now, one.consents and is_same_name(was, now)) if is_same_name(one.name, was) else one

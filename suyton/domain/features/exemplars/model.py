@@ -50,7 +50,9 @@ class ExemplarAct(StrEnum):
     LOSE_AWARD = "lose_award"
 
 
-_STANDING, _UNIT, _PROCESS = (Role.STANDING_OFFICER,), (Role.UNIT_OFFICER,), (Role.PROCESS,)
+_STANDING = (Role.STANDING_OFFICER,)
+_UNIT = (Role.UNIT_OFFICER,)
+_PROCESS = (Role.PROCESS,)
 _DRAFT = {ExemplarStage.TO_WRITE, ExemplarStage.TO_PUBLISH}
 STAGES_WITH_VALID_AWARD = frozenset({*_DRAFT, ExemplarStage.ON_SHOW, ExemplarStage.RETIRED})
 
@@ -289,7 +291,8 @@ def build_exemplar_id(nomination_id: str) -> str:
 
 
 def list_open_tasks(case: Exemplar, at: datetime) -> Iterator[Task]:
-    unit, body = (Role.UNIT_OFFICER, case.unit_id), (Role.STANDING_OFFICER, case.standing_body_id)
+    unit = (Role.UNIT_OFFICER, case.unit_id)
+    body = (Role.STANDING_OFFICER, case.standing_body_id)
 
     def make_task(act: ExemplarAct, assignee: tuple[Role, str], until: date | None = None) -> Task:
         return Task(case.chain, act.value, *assignee, at, end_of_day(until) if until else None, title=case.title)

@@ -32,7 +32,8 @@ def suggest_exemplar(
     case: Nomination, round_: BlocRound | None, council_tally: Tally | None
 ) -> ExemplarSuggestion | None:
     """Suggest a case that leads its bloc by score, or that several bodies endorsed."""
-    award, ahead = build_exemplar_award(case, None, round_), None
+    award = build_exemplar_award(case, None, round_)
+    ahead = None
     if round_ and award.place == 1 and award.score:
         scores = (one.final_score for one in round_.scores if one.final_score is not None)
         ahead = round(award.score - mean(scores), 1) or None

@@ -31,9 +31,12 @@ class ImportAct(StrEnum):
     REMOVE_FROM_RECORD = "remove_imported_facts"
 
 
-_STANDING, _PROCESS = (Role.STANDING_OFFICER,), (Role.PROCESS,)
-STARTED, UNDO_STARTED = "standing:history:started", "standing:history:undone"
-ADDED_TO_RECORD, REMOVED_FROM_RECORD = "process:history:added", "process:history:removed"
+_STANDING = (Role.STANDING_OFFICER,)
+_PROCESS = (Role.PROCESS,)
+STARTED = "standing:history:started"
+UNDO_STARTED = "standing:history:undone"
+ADDED_TO_RECORD = "process:history:added"
+REMOVED_FROM_RECORD = "process:history:removed"
 PER_RECORD_TAGS = (ADDED_TO_RECORD, REMOVED_FROM_RECORD)
 """A long spreadsheet writes thousands of these entries, so webhooks send them only to receivers that select them."""
 

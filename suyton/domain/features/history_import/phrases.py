@@ -65,7 +65,8 @@ def _parse_period(text: str, this_year: int) -> range:
     """Return the years of “2023”, “2022-2023” or “22-23”; none if the text is no such period of the past."""
     if not (found := _PERIOD.fullmatch(text)):
         return range(0)
-    start, end = found[1], found[2] or found[1]
+    start = found[1]
+    end = found[2] or found[1]
     first = int(start) if len(start) > 2 else expand_year(int(start), this_year)
     last = int(end) if len(end) > 2 else first + (int(end) - first) % 100
     is_month = len(end) == 2 and last - first > 1 and int(end) <= 12 < first % 100  # “2021/05”
@@ -151,9 +152,11 @@ def split_decision_cell(text: str, *, has_number: bool) -> tuple[str, str, str]:
     With ``has_number``, a plain number is accepted too, without a symbol or the word “số”.
     """
     decision = split_decision(text)
-    number, before = decision.number, trim(decision.before)
+    number = decision.number
+    before = trim(decision.before)
     if has_number and not number and (plain := _PLAIN_NUMBER.match(before[:MAX_PHRASE_LENGTH])):
-        number, before = trim(plain[0]), before[plain.end() :]
+        number = trim(plain[0])
+        before = before[plain.end() :]
     is_remark = count_awards(before) or match_start("không|chưa", normalize_phrase(before))
     return number, decision.day, decision.body or ("" if is_remark else _read_body(before))
 
@@ -193,7 +196,8 @@ def find_stated_year(text: str, decided_on: str) -> str:
     """Return the last year that a text names outside its dates, or "" if a decision of that day is hardly for it."""
     rest = re.sub(r"(?i)ng[àa]y\b.{0,20}?n[ăa]m \d{4}", " ", _DAY.sub(" ", _NUMBER.sub(" ", text)))
     years = re.sub(r"(\d\d)\d\d[-–/](\d\d)\b", r"\1\2", split_off_years(rest)[0])
-    year, decided = max(re.findall(r"\d{4}", years), default=""), re.search(r"\b\d{4}\b", decided_on)
+    year = max(re.findall(r"\d{4}", years), default="")
+    decided = re.search(r"\b\d{4}\b", decided_on)
     return "" if year and decided and not 0 <= int(decided[0]) - int(year) <= _YEARS_UNTIL_DECISION else year
 
 

@@ -341,12 +341,14 @@ def find_complete_years(changes: Iterable[RecordChange]) -> range:
 
 def split_into_batches(changes: Iterable[RecordChange]) -> Iterator[list[RecordChange]]:
     """Split the changes into batches of about `ROWS_PER_BATCH` database rows. A record is never split."""
-    batch, size = list[RecordChange](), 0
+    batch = list[RecordChange]()
+    size = 0
     for change in changes:
         batch.append(change)
         size += _ROWS_PER_RECORD + len(change.facts) + len(change.copies) + len(change.closed_years)
         if size >= ROWS_PER_BATCH:
             yield batch
-            batch, size = [], 0
+            batch = []
+            size = 0
     if batch:
         yield batch

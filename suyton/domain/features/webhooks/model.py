@@ -216,5 +216,6 @@ def check_webhook_url(url: str) -> None:
 
 def list_resend_tasks(case: Subscription, since: datetime) -> tuple[Task, ...]:
     """Return the administrators' task to resend, for when all retries have failed."""
-    act, role = SubscriptionAct.SEND_AGAIN.value, Role.ADMINISTRATOR
+    act = SubscriptionAct.SEND_AGAIN.value
+    role = Role.ADMINISTRATOR
     return (Task(case.chain, act, role, case.province_id, since, title=case.name),)

@@ -210,7 +210,8 @@ class TakeBackSittingAct(OnSitting):
     refusals = [errors.ActedOnSince, errors.BallotClosed]
 
     def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
-        permission, before = self.require_permission(case, act.at), self.before
+        permission = self.require_permission(case, act.at)
+        before = self.before
         if case.last_act is not None and case.last_act.act == SittingAct.CONVENE:
             before = replace(
                 case,

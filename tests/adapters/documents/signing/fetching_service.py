@@ -18,7 +18,8 @@ class FetchingService:
     """Trusts these authorities, and has none of their lists."""
 
     def __init__(self, folder, database, *authorities):
-        self.folder, self.store = write_trust(folder, *authorities), database.revocations
+        self.folder = write_trust(folder, *authorities)
+        self.store = database.revocations
         for file in (folder / "crls").iterdir():
             file.unlink()
         self.trust = TrustFolder(folder, fetched=self.store)

@@ -38,8 +38,10 @@ def render_area(pdf: bytes, place: FieldPosition) -> Image.Image:
     document = pypdfium2.PdfDocument(pdf)
     document.init_forms()
     page = document[place.page - 1].render(scale=DOTS_PER_MM * 25.4 / 72, may_draw_forms=True)
-    left, top = place.left * DOTS_PER_MM, place.top * DOTS_PER_MM
-    right, bottom = left + place.width * DOTS_PER_MM, top + place.height * DOTS_PER_MM
+    left = place.left * DOTS_PER_MM
+    top = place.top * DOTS_PER_MM
+    right = left + place.width * DOTS_PER_MM
+    bottom = top + place.height * DOTS_PER_MM
     page_image: Image.Image = page.to_pil().convert("RGB")
     return page_image.crop((int(left), int(top), int(right), int(bottom)))
 

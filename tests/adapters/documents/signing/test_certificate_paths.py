@@ -57,7 +57,8 @@ def authority(root, tmp_path):
 
 def test_an_entered_authority_is_trusted_although_its_chain_and_lists_use_sha1(tmp_path):
     root, authority = build_government_chain()
-    signer, dismissed = authority.issue("Nông Văn A", "rsa"), authority.issue("Hà Văn B", "rsa")
+    signer = authority.issue("Nông Văn A", "rsa")
+    dismissed = authority.issue("Hà Văn B", "rsa")
     authority.revoke(dismissed, VALID_FROM)
     write_trust(tmp_path, root, authority)
     assert x509.Certificate.load(signer.der).hash_algo == "sha1"
@@ -117,7 +118,8 @@ def test_a_signer_cannot_act_as_an_authority(root, tmp_path):
 
 
 def test_an_expired_or_foreign_list_is_named(root, authority, tmp_path):
-    issued, file = authority.issue("A"), tmp_path / "crls" / "1.crl"
+    issued = authority.issue("A")
+    file = tmp_path / "crls" / "1.crl"
     file.write_bytes(authority.build_crl(until=YESTERDAY))
     assert find_cause(issued, tmp_path) == ("list_expired", "CA")
     file.write_bytes(root.create_sub_authority("CA").build_crl())
@@ -125,7 +127,8 @@ def test_an_expired_or_foreign_list_is_named(root, authority, tmp_path):
 
 
 def test_a_list_from_which_an_entry_was_removed_is_not_believed(authority, tmp_path):
-    issued, other = authority.issue("A"), authority.issue("B")
+    issued = authority.issue("A")
+    other = authority.issue("B")
     authority.revoke(issued, VALID_FROM)
     forged = crl.CertificateList.load(authority.build_crl())
     (entry,) = forged["tbs_cert_list"]["revoked_certificates"]

@@ -66,7 +66,8 @@ def without_hashes(examined: Examination) -> Examination:
 
 
 def test_a_byte_changed_outside_the_signature_is_always_found(kit):
-    pdf, chance = kit.signed, random.Random(SEED)
+    pdf = kit.signed
+    chance = random.Random(SEED)
     start, end = find_signature_span(pdf)
     marks = [place for match in STRUCTURE.finditer(pdf) for place in range(*match.span())]
     positions = chance.sample(range(len(pdf)), 250) + chance.sample(marks, 150)
@@ -77,7 +78,8 @@ def test_a_byte_changed_outside_the_signature_is_always_found(kit):
 
 
 def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(kit):
-    pdf, chance = kit.signed, random.Random(SEED)
+    pdf = kit.signed
+    chance = random.Random(SEED)
     start, end = find_signature_span(pdf)
     contents = bytes.fromhex(pdf[start:end].decode())
     positions = chance.sample(range(start, end), 300)

@@ -85,7 +85,8 @@ def test_each_level_of_a_sha1_chain_is_checked_for_revocation(sqlite_database, t
 
 
 def test_a_new_responder_speaks_for_an_old_signature(online, service, issued):
-    signed_at, responder_valid_from = SIGNED_AT, datetime.now(UTC) - HOUR
+    signed_at = SIGNED_AT
+    responder_valid_from = datetime.now(UTC) - HOUR
     assert signed_at < responder_valid_from
     online.replies["/crl"] = 404, b""  # so that only the OCSP responder can vouch for the certificate
     online.delegate(valid_from=responder_valid_from)

@@ -73,7 +73,8 @@ def test_a_misconfigured_key_counts_as_missing(own_kit, says):
 
 
 def test_a_certificate_out_of_its_time_signs_nothing(own_kit):
-    from_, to = datetime(2023, 1, 1, tzinfo=UTC), datetime(2023, 12, 31, tzinfo=UTC)
+    from_ = datetime(2023, 1, 1, tzinfo=UTC)
+    to = datetime(2023, 12, 31, tzinfo=UTC)
     own_kit.save_key(CHAIRMAN, own_kit.authority.issue("Cũ", "p256", from_, to))
     assert catch_refusal_code(lambda: own_kit.signer.ready(CHAIRMAN, SECRET, SIGNED_AT)) == "certificate_expired"
     assert catch_refusal_code(lambda: own_kit.sign_as(CHAIRMAN, own_kit.paper)) == "certificate_expired"

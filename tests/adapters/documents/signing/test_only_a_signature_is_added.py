@@ -94,7 +94,8 @@ def test_a_signature_that_lets_no_number_follow_is_refused(kit):
 def test_the_office_does_not_sign_in_the_persons_place_nor_the_person_in_the_offices(kit):
     sealed_first = kit.sign_as(SEAL_HOLDER, kit.paper)
     assert catch_refusal_code(lambda: kit.check(sealed_first, kit.office)) == "not_signed"
-    mine, checked = (kit.chairman.fingerprint,), kit.checker.check_added
+    mine = (kit.chairman.fingerprint,)
+    checked = kit.checker.check_added
     assert catch_refusal_code(lambda: checked(kit.paper, kit.signed, SEAL, mine)) == "not_signed"
 
 

@@ -21,7 +21,8 @@ pytestmark = pytest.mark.slow
 @pytest.fixture
 def parsed(monkeypatch):
     """The number of entries in each list that this process parses."""
-    sizes, parse = [], revocation_lists._parse_crl
+    sizes = []
+    parse = revocation_lists._parse_crl
 
     def counting(der):
         found = parse(der)
@@ -42,7 +43,8 @@ def signed(own_kit, parsed):
 
 
 def test_checks_neither_parse_nor_walk_a_list_again(own_kit, signed, parsed, monkeypatch):
-    walked, find = [], validate_crl.find_cert_in_list
+    walked = []
+    find = validate_crl.find_cert_in_list
 
     def counting(certificate, issuer, listed, authority):
         walked.append(len(listed["tbs_cert_list"]["revoked_certificates"]))
@@ -59,7 +61,8 @@ def test_checks_neither_parse_nor_walk_a_list_again(own_kit, signed, parsed, mon
 
 
 def test_the_sandboxed_process_is_given_the_parsed_list(own_kit, signed, parsed, tmp_path):
-    file, folder = tmp_path / "signed.pdf", own_kit.folder / "trust"
+    file = tmp_path / "signed.pdf"
+    folder = own_kit.folder / "trust"
     file.write_bytes(signed)
     examiner = SandboxedExaminer(folder)
     assert examiner.examine_signatures(file).signatures[0].fault == "certificate_revoked"

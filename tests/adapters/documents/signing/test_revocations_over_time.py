@@ -20,7 +20,8 @@ from tests.support.papers.online_authority import serve_online_authority
 from tests.support.papers.pki import VALID_FROM, VALID_TO, Authority, name_points, pack_certificates, write_trust
 
 FIRST, SECOND, THIRD = (SIGNED_AT + timedelta(days=days) for days in (1, 2, 3))
-HOLD, REVOKED = "certificate_hold", "certificate_revoked"
+HOLD = "certificate_hold"
+REVOKED = "certificate_revoked"
 
 
 @pytest.fixture
@@ -70,7 +71,8 @@ def test_an_address_in_a_list_that_the_authority_did_not_sign_is_never_contacted
 
 
 def test_the_missing_half_of_a_base_and_delta_list_is_named(online, authority, service):
-    issued, freshest = authority.issue("A"), x509.FreshestCRL(name_points(f"{online.url}/delta"))
+    issued = authority.issue("A")
+    freshest = x509.FreshestCRL(name_points(f"{online.url}/delta"))
     install_revocation_lists(service, only=authority.build_delta_crl(SECOND))
     assert service.judge(issued) == "list_missing"
     install_revocation_lists(service, only=authority.build_crl(FIRST, VALID_TO, freshest))
@@ -92,7 +94,9 @@ def test_a_named_delta_list_must_be_current_and_fit_the_base_list(online, author
 
 
 def test_a_hold_yields_to_a_later_list_but_not_to_an_earlier_one(authority, service):
-    issued, earlier, later = authority.issue("A"), authority.build_crl(FIRST), authority.build_crl(THIRD)
+    issued = authority.issue("A")
+    earlier = authority.build_crl(FIRST)
+    later = authority.build_crl(THIRD)
     authority.revoke(issued, SIGNED_AT, HOLD)
     install_revocation_lists(service, earlier=earlier, holding=authority.build_crl(SECOND))
     assert service.judge(issued) == REVOKED
@@ -101,7 +105,8 @@ def test_a_hold_yields_to_a_later_list_but_not_to_an_earlier_one(authority, serv
 
 
 def test_only_the_right_delta_list_lifts_a_hold(authority, service):
-    issued, namesake = authority.issue("A"), Authority.root("CA trực tuyến")
+    issued = authority.issue("A")
+    namesake = Authority.root("CA trực tuyến")
     silent = authority.build_delta_crl(THIRD)
     authority.revoke(issued, SECOND, HOLD)
     install_revocation_lists(service, base=authority.build_crl(SECOND))
@@ -121,15 +126,18 @@ def test_only_the_right_delta_list_lifts_a_hold(authority, service):
 
 def test_a_list_of_the_authoritys_next_key_lifts_no_hold(sqlite_database, tmp_path):
     root = Authority.root("Gốc")
-    old, new = root.create_sub_authority("CA"), root.create_sub_authority("CA")
-    service, issued = FetchingService(tmp_path / "entered", sqlite_database, root, old, new), old.issue("A")
+    old = root.create_sub_authority("CA")
+    new = root.create_sub_authority("CA")
+    service = FetchingService(tmp_path / "entered", sqlite_database, root, old, new)
+    issued = old.issue("A")
     old.revoke(issued, SIGNED_AT, HOLD)
     install_revocation_lists(service, old=old.build_crl(FIRST), new=new.build_crl(SECOND))
     assert service.judge(issued) == REVOKED
 
 
 def test_a_lifted_hold_does_not_return_when_the_lists_expire(authority, service):
-    issued, lifting = authority.issue("A"), authority.build_crl(SECOND, THIRD)
+    issued = authority.issue("A")
+    lifting = authority.build_crl(SECOND, THIRD)
     authority.revoke(issued, SIGNED_AT, HOLD)
     install_revocation_lists(service, holding=authority.build_crl(FIRST, SECOND), lifting=lifting)
     assert service.judge(issued) == "list_expired"
@@ -138,7 +146,8 @@ def test_a_lifted_hold_does_not_return_when_the_lists_expire(authority, service)
 @pytest.mark.parametrize("source", ["/crl", "/ocsp"])
 @pytest.mark.parametrize(("reason", "afterwards"), [("key_compromise", REVOKED), ("", REVOKED), (HOLD, "good")])
 def test_a_fetched_revocation_outlasts_its_entry_unless_it_was_a_hold(online, service, source, reason, afterwards):
-    issued, authority = online.issue("A"), online.authority
+    issued = online.issue("A")
+    authority = online.authority
     online.replies |= {"/crl": (404, b""), "/ocsp": (404, b"")}
     authority.revoke(issued, SIGNED_AT, reason)
     made = {"/crl": authority.build_crl(datetime.now(UTC) - HOUR), "/ocsp": online.answer(issued, HOUR / 2)}
@@ -162,7 +171,8 @@ def test_an_expired_list_still_revokes(online, authority, service):
 
 @pytest.mark.slow
 def test_the_public_check_remembers_a_revocation_too(own_kit, sqlite_database, tmp_path):
-    file, store = tmp_path / "signed.pdf", sqlite_database.revocations
+    file = tmp_path / "signed.pdf"
+    store = sqlite_database.revocations
     file.write_bytes(own_kit.signed)
     own_kit.revoke(own_kit.chairman, VALID_FROM)
     for _ in range(2):
@@ -203,7 +213,8 @@ def test_a_bundle_in_the_folder_of_roots_makes_no_root_of_an_intermediate(author
 
 
 def test_a_list_that_is_dated_ahead_clears_nothing_and_is_not_fetched(online, authority, service):
-    issued, ahead = online.issue("A"), authority.build_crl(datetime.now(UTC) + 2 * HOUR)
+    issued = online.issue("A")
+    ahead = authority.build_crl(datetime.now(UTC) + 2 * HOUR)
     online.replies |= {"/crl": (200, ahead), "/ocsp": (404, b"")}
     assert service.fetch(issued)["crl"] == "outdated"
     install_revocation_lists(service, ahead=ahead)

@@ -26,7 +26,8 @@ def sign(kit, writer, **options):
 
 
 def certify_with_indirect_references(kit, monkeypatch, *, overwrites_text=False):
-    writer, build = IncrementalPdfFileWriter(BytesIO(kit.paper)), cms_embedder.docmdp_reference_dictionary
+    writer = IncrementalPdfFileWriter(BytesIO(kit.paper))
+    build = cms_embedder.docmdp_reference_dictionary
 
     def build_indirect(permissions):
         reference = build(permissions)

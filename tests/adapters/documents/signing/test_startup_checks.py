@@ -24,7 +24,8 @@ def test_without_settings_nobody_signs_here_and_nobody_is_trusted(settings, kit)
 
 
 def test_keys_and_trust_are_taken_from_their_folders(settings, kit):
-    keys, trust = kit.folder / "keys", kit.folder / "trust"
+    keys = kit.folder / "keys"
+    trust = kit.folder / "trust"
     signing = build_signing_adapters(replace(settings, signing_keys_dir=keys, trust_dir=trust))
     assert signing.signer.ready(CHAIRMAN, SECRET, SIGNED_AT) == kit.chairman.described
 

@@ -34,9 +34,11 @@ from tests.adapters.documents.signing.kit import (
 
 @pytest.mark.slow
 def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
-    store, named = FolderStore(tmp_path / "documents", 5), dict[str, DocumentReference]()
+    store = FolderStore(tmp_path / "documents", 5)
+    named = dict[str, DocumentReference]()
     trust = TrustFolder(None, MirroredFiles(store, lambda: named).sync_folder)
-    signer, checker = PadesSigner(kit.keys, trust, APPEARANCES), PadesChecker(trust)
+    signer = PadesSigner(kit.keys, trust, APPEARANCES)
+    checker = PadesChecker(trust)
     papers = DecisionRenderer(RENDERER, FIELDS, IssuingOffices(None), "https://thidua.example.vn")
     assert catch_refusal_code(lambda: signer.ready(CHAIRMAN, SECRET, SIGNED_AT)) == "certificate_untrusted"
 

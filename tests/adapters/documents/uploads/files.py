@@ -23,7 +23,8 @@ def read_sample(ending: str) -> bytes:
 
 
 def build_workbook() -> bytes:
-    book, written = Workbook(), io.BytesIO()
+    book = Workbook()
+    written = io.BytesIO()
     book.active["A1"] = "Điểm"  # type: ignore[index]
     book.save(written)
     return written.getvalue()

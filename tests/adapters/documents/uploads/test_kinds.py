@@ -120,7 +120,8 @@ def test_a_compound_file_with_a_circle_in_its_directory_ends():
 @pytest.mark.parametrize("first", [0, 0x7FFF_FFFF])
 def test_a_compound_file_whose_table_leads_back_to_itself_ends(first):
     """1.5 kB that claim to hold 2 TB. The package olefile does not end on it."""
-    sectors, listed = 0xFFFF_FFFF, 127
+    sectors = 0xFFFF_FFFF
+    listed = 127
     sizes = (0, 0, sectors, first, 0, 4096, 0xFFFF_FFFE, 0, 1, sectors // listed)
     head = OLE_MAGIC + bytes(16) + struct.pack("<6H10L", 62, 3, 0xFFFE, 9, 6, 0, *sizes)
     circle = struct.pack("<128L", *[0] * listed, 1)

@@ -16,7 +16,8 @@ REPORT = ROOT / "docs/dossier/achievement_report.pdf"
 
 @pytest.mark.slow
 def test_a_photo_of_200_megapixels_is_shown_smaller(tmp_path):
-    photo, store = BytesIO(), FolderStore(tmp_path)
+    photo = BytesIO()
+    store = FolderStore(tmp_path)
     Image.new("L", (16_320, 12_240), 100).save(photo, "JPEG")
     photo.seek(0)
     stored = store.put(photo, "image/jpeg", "anh.jpg", "evidence")
@@ -32,7 +33,8 @@ def show_first_page(folder, file):
 
 
 def test_a_stamp_that_was_added_below_the_text_is_shown(tmp_path):
-    writer, file = PdfWriter(clone_from=REPORT), BytesIO()
+    writer = PdfWriter(clone_from=REPORT)
+    file = BytesIO()
     width, height = writer.pages[0].mediabox.upper_right
     writer.add_annotation(0, Rectangle(rect=(width - 60, 10, width - 10, 60), interior_color="ff0000"))
     writer.write(file)
@@ -44,7 +46,8 @@ def test_a_stamp_that_was_added_below_the_text_is_shown(tmp_path):
 @pytest.mark.slow
 @pytest.mark.parametrize("size", [(298, 421), (4960, 7016)])
 def test_a_page_of_any_size_is_drawn_at_one_width(tmp_path, size):
-    writer, file = PdfWriter(), BytesIO()
+    writer = PdfWriter()
+    file = BytesIO()
     writer.add_blank_page(*size)
     writer.write(file)
     assert show_first_page(tmp_path, file).width == pytest.approx(1190, abs=1)
@@ -52,7 +55,8 @@ def test_a_page_of_any_size_is_drawn_at_one_width(tmp_path, size):
 
 @pytest.mark.parametrize(("mode", "paper", "ink"), [("I;16", 60_000, 9_000), ("1", 1, 0)])
 def test_a_thin_line_stays_visible_in_any_depth_of_colour(tmp_path, mode, paper, ink):
-    scan, file = Image.new(mode, (4800, 600), paper), BytesIO()
+    scan = Image.new(mode, (4800, 600), paper)
+    file = BytesIO()
     ImageDraw.Draw(scan).line((0, 300, 4800, 300), ink)
     scan.save(file, "PNG")
     darkest, lightest = show_first_page(tmp_path, file).convert("L").getextrema()

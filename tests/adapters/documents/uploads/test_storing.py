@@ -51,7 +51,8 @@ def test_macros_are_refused_under_any_name(uploads, ending):
 
 def build_locked_pdf(user: str, owner: str) -> bytes:
     """A PDF with passwords: to open it, and to print it."""
-    written, writer = io.BytesIO(), PdfWriter()
+    written = io.BytesIO()
+    writer = PdfWriter()
     writer.add_blank_page(595, 842)
     writer.encrypt(user, owner, algorithm="AES-256")
     writer.write(written)

@@ -31,7 +31,8 @@ def test_prizes_are_summed_for_the_matching_recipients_of_readable_decisions(dat
     step = samples.build_draft_step(cases)
     priced = (replace(one, prize_vnd=10**place) for place, one in enumerate(step.state.recipients))
     database.cases.record_decision(replace(step, state=with_recipients(step.state, priced)))
-    queries, of_b = database.case_queries, NominationFilter(unit_id="b")
+    queries = database.case_queries
+    of_b = NominationFilter(unit_id="b")
     assert queries.map_prizes(of_b) == {cases[1].id: 10}
     assert [queries.sum_prizes(one) for one in (NominationFilter(), of_b, NominationFilter(year=1999))] == [111, 10, 0]
     as_unit = NominationFilter(visible_to=Visibility(everything=False, unit_ids=("a", "b", "c")))

@@ -21,8 +21,11 @@ from tests.factories.blanks import blank_nomination, pack_of
 from tests.factories.registrar import FILE, PAPER, Registrar
 
 A = NominationAct
-FIGHTER, GRASSROOTS, WORKER = "provincial_emulation_fighter", "grassroots_emulation_fighter", "advanced_worker"
-UNIT, OTHER = "so-y-te", "ban-dan-toc"
+FIGHTER = "provincial_emulation_fighter"
+GRASSROOTS = "grassroots_emulation_fighter"
+WORKER = "advanced_worker"
+UNIT = "so-y-te"
+OTHER = "ban-dan-toc"
 PER_UNIT = {"per": AllowanceScope.UNIT, "if_exceeded": IfExceeded.REFUSE}
 """The terms of an allowance that each unit has, and that refuses whatever exceeds it."""
 YEAR = 2026
@@ -53,9 +56,11 @@ class AllowanceOffice(Registrar):
 
     def set_allowance(self, number, **terms):
         """Set the fighters' allowance as the rules page does."""
-        admin, queries = self.actor("quan-tri"), self.database.case_queries
+        admin = self.actor("quan-tri")
+        queries = self.database.case_queries
         request = SetAllowance(admin, "a", FIGHTER, "Quy chế", True, number=number, **PER_UNIT | terms)
-        own, act = self.database.rulebooks.get_province_rules("bac-kan"), self.build_act(admin)
+        own = self.database.rulebooks.get_province_rules("bac-kan")
+        act = self.build_act(admin)
         council = queries.get_council("hoi-dong-tdkt")
         centre = ProvinceSettings(queries.get_province("bac-kan"), council, ProvinceStage.STANDING, act.at, rules=own)
         self.database.province_settings.apply_request(centre, request, act.key, act.at, self.rulebook)
@@ -69,7 +74,8 @@ class AllowanceOffice(Registrar):
         return self.record_system_acts(case, A.AWARD)
 
     def build_proposal(self, name, award_id=FIGHTER, unit_id=UNIT, reason="", **fields):
-        kind, rule = fields.get("kind", CommendationKind.MERIT), self.rulebook.award(award_id)
+        kind = fields.get("kind", CommendationKind.MERIT)
+        rule = self.rulebook.award(award_id)
         person = {"subject_id": name, "subject_name": name, "subject_kind": SubjectKind.INDIVIDUAL}
         known = {"id": f"{award_id}.{name}", "route": rule.route(kind, within=True), "round_id": "", "bloc_id": ""}
         draft = blank_nomination(
@@ -99,10 +105,8 @@ class AllowanceOffice(Registrar):
 
     def issue_on_paper(self, draft, number):
         assignment = self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now)
-        today, scan = (
-            self.build_act(self.actor("van-thu")).at.astimezone(HANOI).date(),
-            replace(FILE, sha256=f"{number:064}"),
-        )
+        today = self.build_act(self.actor("van-thu")).at.astimezone(HANOI).date()
+        scan = replace(FILE, sha256=f"{number:064}")
         return self.record_request(
             draft, IssueOnPaper(self.actor("van-thu"), number, today, "", scan, None, assignment)
         )

@@ -41,7 +41,8 @@ from tests.adapters.persistence.cases.allowance_office import (
     AllowanceOffice,
 )
 
-MERIT, FLAG = "provincial_certificate_of_merit", "provincial_emulation_flag"
+MERIT = "provincial_certificate_of_merit"
+FLAG = "provincial_emulation_flag"
 
 
 @pytest.fixture
@@ -142,7 +143,8 @@ def test_an_allowance_that_is_raised_in_the_rules_file_serves_an_earlier_case(al
 def test_of_two_proposals_at_once_only_one_takes_the_last_place(database):
     allowance_office = AllowanceOffice.begin(database)
     allowance_office.use_rules(FIGHTER, number=1, **PER_UNIT)
-    steps, start = [allowance_office.build_proposal(f"nguoi-{number}") for number in range(4)], Barrier(4)
+    steps = [allowance_office.build_proposal(f"nguoi-{number}") for number in range(4)]
+    start = Barrier(4)
 
     def record(step):
         start.wait()
@@ -163,7 +165,8 @@ def test_a_years_allowance_holds_across_sittings(allowance_office):
     assert allowance_office.database.allowances.count_places_for_council([second, third]) == {FIGHTER: 1}
 
     # Two sittings that vote at the same time each fill the last place.
-    second, third = allowance_office.recommend(second, "s2"), allowance_office.recommend(third, "s3")
+    second = allowance_office.recommend(second, "s2")
+    third = allowance_office.recommend(third, "s3")
     assert allowance_office.list_excesses() == [(third.id, None)]
     with pytest.raises(AllowanceUsedUp):
         allowance_office.draft_decision(
@@ -232,11 +235,9 @@ def test_the_decrees_cap_refuses_nothing_that_a_client_without_allowances_sends(
 @pytest.mark.slow
 def test_titles_on_record_without_a_case_are_in_the_base_until_they_are_struck(allowance_office):
     allowance_office.use_rules()
-    records, unit, standing = (
-        allowance_office.database.subject_records,
-        allowance_office.actor(UNIT),
-        allowance_office.actor("so-noi-vu"),
-    )
+    records = allowance_office.database.subject_records
+    unit = allowance_office.actor(UNIT)
+    standing = allowance_office.actor("so-noi-vu")
     names = [f"nguoi-{number}" for number in range(10)]
     for name in names:
         allowance_office.propose(name, WORKER, year=YEAR - 1)  # creates the record
@@ -250,11 +251,9 @@ def test_titles_on_record_without_a_case_are_in_the_base_until_they_are_struck(a
 
 def test_an_award_that_was_imported_by_name_takes_a_place(allowance_office):
     allowance_office.use_rules(FIGHTER, number=2, **PER_UNIT)
-    records, unit, standing = (
-        allowance_office.database.subject_records,
-        allowance_office.actor(UNIT),
-        allowance_office.actor("so-noi-vu"),
-    )
+    records = allowance_office.database.subject_records
+    unit = allowance_office.actor(UNIT)
+    standing = allowance_office.actor("so-noi-vu")
     allowance_office.propose("binh", WORKER, year=YEAR - 1)  # creates the record
     case = allowance_office.propose("an")
     [(used, size)] = allowance_office.list_used_and_allowed(case)
@@ -276,7 +275,8 @@ def test_a_cancellation_cannot_be_annulled_once_another_case_has_the_place(allow
     entered = allowance_office.issue_on_paper(draft, 77)
     allowance_office.record_system_acts(first, A.CANCEL)
 
-    second, annulment = allowance_office.propose("binh"), AnnulEntry(allowance_office.actor("chu-tich"), "Ghi nhầm")
+    second = allowance_office.propose("binh")
+    annulment = AnnulEntry(allowance_office.actor("chu-tich"), "Ghi nhầm")
     with pytest.raises(AllowanceUsedUp):
         allowance_office.record_request(entered, annulment)
     allowance_office.request_as_unit(second, Withdraw, "Rút")
@@ -313,7 +313,8 @@ def test_an_award_over_its_allowance_is_a_violation_until_a_reason_is_given_for_
 @pytest.mark.slow
 def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_its_people(allowance_office):
     allowance_office.use_rules()
-    standing, now = allowance_office.actor("so-noi-vu"), datetime.now(UTC)
+    standing = allowance_office.actor("so-noi-vu")
+    now = datetime.now(UTC)
     launch = LaunchMovement(standing, "Bầu cử", date(YEAR, 1, 1), date(YEAR, 3, 31), "Kế hoạch")
     movement = launch.build_new_movement("bac-kan", "so-noi-vu", now)
 
@@ -335,7 +336,8 @@ def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_
     apply(SetMovementAllowance(standing, "Cá nhân", MERIT, per=AllowanceScope.MOVEMENT, **share, **people))
     apply(JoinMovement(allowance_office.actor(UNIT), UNIT, award_ids=(), targets="Chỉ tiêu", headcount=39))
 
-    first, second = propose("an"), propose("binh", year=YEAR - 1)
+    first = propose("an")
+    second = propose("binh", year=YEAR - 1)
     with pytest.raises(AllowanceUsedUp):
         propose("chi")
     propose("khoa", subject_kind=SubjectKind.COLLECTIVE)

@@ -286,7 +286,8 @@ def test_a_unit_is_not_asked_about_itself_where_the_rules_say_so(database):
 
 
 def test_a_voter_who_has_voted_cannot_be_taken_off_the_roll_nor_the_ballot_called_off(ballot_database):
-    box, (first, *others) = ballot_database.ballot_box, BALLOT.roll
+    box = ballot_database.ballot_box
+    first, *others = BALLOT.roll
     late = replace(BALLOT, roll=(*others, Voter("late", "Late")))
     for _ in range(2):  # the same again changes nothing
         box.change_roll(late, "k", NOW)

@@ -97,7 +97,8 @@ def test_a_draft_sent_back_frees_its_nominations(database):
 def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     item = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL)
     database.cases.record_sitting(samples.build_convene_step((item,)))
-    unit, listed = samples.build_officer(item.unit_id), _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
+    unit = samples.build_officer(item.unit_id)
+    listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA)
     gone = samples.move(database, listed, NominationAct.WITHDRAW, build_keyed_act("out", unit, reason="Xin rút"))
     back = nomination.apply_nomination_act(gone, NominationAct.PROPOSE, build_keyed_act("in", unit))
     ready = samples.alter_step(back, stage=NominationStage.AWAITING_COUNCIL)

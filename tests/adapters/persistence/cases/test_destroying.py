@@ -100,8 +100,10 @@ def test_nothing_less_and_nothing_else_can_be_taken_out(database, change):
 
 def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     """A vote would leave a record, which belongs to the dossiers of everyone it names."""
-    repository, records = sqlite_database.cases, sqlite_database.subject_records
-    officer, paper = samples.build_officer("ban-dan-toc"), replace(samples.PAPER, name=f"{NAME}.pdf")
+    repository = sqlite_database.cases
+    records = sqlite_database.subject_records
+    officer = samples.build_officer("ban-dan-toc")
+    paper = replace(samples.PAPER, name=f"{NAME}.pdf")
     case = replace(samples.new_nomination(), subject_id="1f2e3d", subject_name=NAME, summary=NAME)
     sqlite_database.uploads.record_upload(paper, officer.account_id, paper.name, NOW)
     proposing = Act("k1", officer, NOW, attachments=(paper,))
@@ -193,10 +195,8 @@ def test_an_import_keeps_a_record_only_while_it_stands(database, stage, kind, st
 
 def test_a_destroyed_dossiers_name_leaves_the_list_that_proposed_it(database):
     case = store_refused(database, "p")
-    names, results = (
-        {case.id: NAME, "n-p2": "Lý Văn Khác"},
-        {case.id: BulkActResult("already_proposed", {"name": NAME})},
-    )
+    names = {case.id: NAME, "n-p2": "Lý Văn Khác"}
+    results = {case.id: BulkActResult("already_proposed", {"name": NAME})}
     database.user_data.begin_bulk_act(BulkAct("b", "a", "propose", tuple(names), "/", NOW, results, names=names))
     destroy_dossier(database, case)
     left = database.user_data.get_bulk_act("a", "b")

@@ -29,7 +29,8 @@ class Bloc:
         self.there = there = replace(Registrar.begin(database), keeps_messages=True)
         awards = (replace(one, bloc_ballot=replace(one.bloc_ballot, quota=None)) for one in there.rulebook.awards)
         there.rulebook = replace(there.rulebook, awards=tuple(awards))
-        self.records, self.messages = database.case_queries, database.messages
+        self.records = database.case_queries
+        self.messages = database.messages
         self.leader = self.records.get_bloc_year("vhxh", 2023).leader_unit_id
         self.adopted = there.score_round(there.open_round("vhxh", 2023, self.leader), self.leader)
         self.units = [line.unit_id for line in self.adopted.scores]
@@ -78,8 +79,10 @@ def bloc(database):
 
 
 def test_the_progress_of_a_list_is_the_number_of_its_messages_that_were_taken(bloc):
-    there, cases = bloc.there, bloc.bring_to_council()
-    sitting, secretary = there.record_sitting("s-1", cases[:1]), there.actor("thu-ky")
+    there = bloc.there
+    cases = bloc.bring_to_council()
+    sitting = there.record_sitting("s-1", cases[:1])
+    secretary = there.actor("thu-ky")
     assert bloc.take_all(sitting) == [(0, 1), (1, 1)]
     before = there.record_request(sitting, Postpone(secretary, there.now + timedelta(days=2), "Bận"))
     assert bloc.take_all(before) == [(0, 1), (1, 1)]
@@ -116,7 +119,8 @@ def test_no_ballot_opens_while_a_nomination_has_yet_to_hear_of_the_last(bloc):
 
 
 def test_a_refused_message_leaves_a_trace_and_one_reply_and_never_applies(bloc):
-    round_, case = bloc.open_ballot(), bloc.cases[0]
+    round_ = bloc.open_ballot()
+    case = bloc.cases[0]
     (placing,) = bloc.messages.list_inbox(case.chain)
     reply = find_reply_to_refused_act(case, placing.content)
     for _ in range(2):
@@ -129,7 +133,9 @@ def test_a_refused_message_leaves_a_trace_and_one_reply_and_never_applies(bloc):
 
 
 def test_a_box_is_closed_only_on_the_stored_state_with_no_withdrawal_waiting(bloc):
-    box, now, round_ = bloc.there.database.ballot_box, bloc.there.now, bloc.open_ballot()
+    box = bloc.there.database.ballot_box
+    now = bloc.there.now
+    round_ = bloc.open_ballot()
     assert not box.is_slate_settled(round_.chain)
     bloc.take_all(round_)
     assert box.is_slate_settled(round_.chain)

@@ -19,7 +19,8 @@ def test_a_file_is_noted_once_for_each_who_handed_it_in(database):
 
 
 def test_a_file_counts_for_its_sender_until_a_case_names_it(database):
-    handed_in, other = database.uploads, replace(PAPER, sha256="0" * 64, size=5)
+    handed_in = database.uploads
+    other = replace(PAPER, sha256="0" * 64, size=5)
     for file in (PAPER, other):
         handed_in.record_upload(file, "so-y-te", "Tờ trình.pdf", NOW)
     assert handed_in.count_unused_bytes("so-y-te", NOW) == PAPER.size + 5
@@ -33,7 +34,8 @@ def test_a_file_counts_for_its_sender_until_a_case_names_it(database):
 
 
 def test_a_case_that_names_a_file_is_found_by_it(database):
-    one, other = build_proposal_step(), build_proposal_step("so-y-te")
+    one = build_proposal_step()
+    other = build_proposal_step("so-y-te")
     for step in (one, other, one):
         database.cases.record_nomination(step)
     chains = (one.state.chain, other.state.chain)

@@ -2,7 +2,9 @@
 
 from suyton.domain.audit import UNMET_CONDITIONS_FACT
 
-PRAISE, FIGHTER, OTHER_NAME = "letter_of_praise", "provincial_emulation_fighter", "Vũ Văn Cường"
+PRAISE = "letter_of_praise"
+FIGHTER = "provincial_emulation_fighter"
+OTHER_NAME = "Vũ Văn Cường"
 
 
 def read_unmet_conditions(people_office, case):

@@ -30,7 +30,8 @@ def record_draft(database: Database) -> None:
 def test_a_draft_goes_back_while_its_signer_cannot_sign(database):
     bind_plain(database)
     record_draft(database)
-    sign, reassign = ("sign", Role.VICE_CHAIRMAN), ("reassign", Role.STANDING_OFFICER)
+    sign = ("sign", Role.VICE_CHAIRMAN)
+    reassign = ("reassign", Role.STANDING_OFFICER)
     database.unsigned_drafts.refresh_draft_tasks(NOW)
     assert list_awaited_acts(database) == [sign]
 
@@ -55,7 +56,8 @@ def test_a_draft_goes_back_while_its_signer_cannot_sign(database):
 
 def test_the_clerk_prints_a_draft_while_its_signer_or_the_seal_has_no_certificate(database):
     record_draft(database)
-    sign, enter = ("sign", Role.VICE_CHAIRMAN), ("issue_on_paper", Role.RECORDS_CLERK)
+    sign = ("sign", Role.VICE_CHAIRMAN)
+    enter = ("issue_on_paper", Role.RECORDS_CLERK)
     for holder in (SIGNER.account_id, seal_holder_id("bac-kan")):
         database.unsigned_drafts.refresh_draft_tasks(NOW)
         assert sorted(list_awaited_acts(database)) == [enter, sign]

@@ -219,7 +219,8 @@ def test_titles_of_one_day_pay_a_person_once_whenever_the_records_are_joined(peo
 
 
 def test_a_reduced_prize_is_issued_only_after_the_title_that_pays_it(people_office):
-    higher, lower = people_office.sign_decision(draft_title(people_office, "a")), draft_title(people_office, "b")
+    higher = people_office.sign_decision(draft_title(people_office, "a"))
+    lower = draft_title(people_office, "b")
     people_office.join("a", "b")
     lower = people_office.sign_decision(deduct_other_title_prizes(lower, {lower.recipients[0].nomination_id: 5}))
     with pytest.raises(NotNow, match="other_title_not_issued"):
@@ -233,7 +234,8 @@ def test_a_reduced_prize_is_issued_only_after_the_title_that_pays_it(people_offi
 
 
 def test_two_titles_are_not_each_reduced_for_the_other(people_office):
-    higher, lower = draft_title(people_office, "a", prize_vnd=8), draft_title(people_office, "b")
+    higher = draft_title(people_office, "a", prize_vnd=8)
+    lower = draft_title(people_office, "b")
     people_office.join("a", "b")
     lower = people_office.sign_decision(lower)
     higher = people_office.sign_decision(deduct_other_title_prizes(higher, {higher.recipients[0].nomination_id: 5}))
@@ -328,10 +330,8 @@ def test_a_wrong_deduction_is_reported_until_its_award_is_cancelled(people_offic
 
 def test_an_import_that_takes_the_last_place_stops_signature_and_number(people_office):
     people_office.set_allowance_rule(MERIT, per=AllowanceScope.YEAR, number=2)
-    draft, signed = (
-        people_office.draft_decision_for(people_office.propose_and_appraise("a")),
-        people_office.sign_decision(people_office.draft_decision_for(people_office.propose_and_appraise("b"))),
-    )
+    draft = people_office.draft_decision_for(people_office.propose_and_appraise("a"))
+    signed = people_office.sign_decision(people_office.draft_decision_for(people_office.propose_and_appraise("b")))
     for name in (OTHER_NAME, "Hà Văn Dũng"):
         people_office.import_facts(Honour(MERIT, YEAR), name=name)
     with pytest.raises(AllowanceUsedUp):
@@ -431,7 +431,8 @@ def describe(refusal):
 
 
 def test_a_prize_that_was_reduced_on_an_earlier_day_is_refused_for_its_date(people_office):
-    higher, lower = people_office.sign_and_number(draft_title(people_office, "a")), draft_title(people_office, "b")
+    higher = people_office.sign_and_number(draft_title(people_office, "a"))
+    lower = draft_title(people_office, "b")
     people_office.join("a", "b")
     lower = people_office.sign_decision(deduct_other_title_prizes(lower, {lower.recipients[0].nomination_id: 5}))
     people_office.record_and_reload(people_office.build_issue(higher))
@@ -442,7 +443,8 @@ def test_a_prize_that_was_reduced_on_an_earlier_day_is_refused_for_its_date(peop
 
 
 def test_a_signed_award_is_issued_once_the_unit_undoes_its_own_for_that_deed(people_office):
-    letter, unit = people_office.propose("a", "flood", award_id=PRAISE), people_office.actor("so-y-te")
+    letter = people_office.propose("a", "flood", award_id=PRAISE)
+    unit = people_office.actor("so-y-te")
     signed = people_office.sign_decision(
         people_office.draft_decision_for(people_office.propose_and_appraise("a", "flood"))
     )

@@ -123,7 +123,8 @@ def test_a_typed_number_is_used_unless_a_certificate_has_it(database):
 
 
 def test_an_annulled_entry_frees_its_numbers(database):
-    first, second = on_paper(database, "a", names=2, number=1), on_paper(database, "b", names=2, number=2)
+    first = on_paper(database, "a", names=2, number=1)
+    second = on_paper(database, "b", names=2, number=2)
     annulled = annul(database, second)
     assert list_golden_numbers(on_paper(database, "c", names=1, number=3)) == [3]
     assert list_golden_numbers(enter_on_paper(database, annulled, number=4)) == [4, 5]

@@ -67,7 +67,8 @@ def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(databa
 
 def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    record, later = database.cases.record_decision, NOW + timedelta(days=1)
+    record = database.cases.record_decision
+    later = NOW + timedelta(days=1)
     listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
     draft = record(samples.build_draft_step((listed,))).decision
 

@@ -14,7 +14,9 @@ SIGNER = "pho-chu-tich"
 LISTED = [samples.build_step_to_stage(NominationStage.AWAITING_DECISION, unit).state for unit in ("u1", "u2")]
 DRAFT = samples.build_draft_step(tuple(LISTED)).state
 # The SHA-256 of three different renderings of the draft.
-FIRST_HASH, SECOND_HASH, THIRD_HASH = "a" * 64, "b" * 64, "c" * 64
+FIRST_HASH = "a" * 64
+SECOND_HASH = "b" * 64
+THIRD_HASH = "c" * 64
 
 
 def test_a_paper_stays_marked_as_read_by_one_signer_until_its_content_changes(database):
@@ -42,7 +44,8 @@ def test_reading_a_paper_does_not_clear_its_mark_as_left_for_later(database):
 
 
 def test_after_an_api_client_downloads_a_new_file_the_paper_is_unread_and_no_other_file_may_be_signed(database):
-    read_drafts, rendered = database.read_drafts, DocumentReference(SECOND_HASH, size=9, media_type="application/pdf")
+    read_drafts = database.read_drafts
+    rendered = DocumentReference(SECOND_HASH, size=9, media_type="application/pdf")
     read_drafts.record_paper_read(SIGNER, DRAFT, FIRST_HASH)
     read_drafts.record_api_download(SIGNER, DRAFT.id, FIRST_HASH)
     assert read_drafts.find_read_status(SIGNER, [DRAFT.id])[DRAFT.id].words == hash_decision_content(DRAFT)

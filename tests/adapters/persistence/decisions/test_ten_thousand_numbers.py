@@ -13,7 +13,8 @@ from suyton.domain.errors import StaleRevision
 from tests.adapters.persistence.racing import run_concurrently
 from tests.support.not_run import needs_postgresql
 
-WANTED, THREADS = 10_000, 8
+WANTED = 10_000
+THREADS = 8
 SERIES = NumberSeries("bac-kan", 2023, "QĐ-UBND")
 SPOILT_EACH = 7
 """Every so many-th transaction takes its number and then fails, as one that meets a fault does."""

@@ -26,7 +26,8 @@ from tests.adapters.persistence.wrong_data import Awards
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import NAME, YEAR, PeopleOffice
 
-OTHER_UNIT, PLAIN_NAME = "ban-dan-toc", "Le Thi Hanh"
+OTHER_UNIT = "ban-dan-toc"
+PLAIN_NAME = "Le Thi Hanh"
 
 
 @pytest.fixture
@@ -108,7 +109,8 @@ def test_namesakes_who_are_clearly_two_people_raise_no_doubt(people_office, firs
 
 
 def test_a_withdrawn_case_of_a_namesake_raises_no_doubt(people_office):
-    first, second = people_office.propose("a", "flood"), people_office.propose("b", "flood", unit_id=OTHER_UNIT)
+    first = people_office.propose("a", "flood")
+    second = people_office.propose("b", "flood", unit_id=OTHER_UNIT)
     people_office.record_request(first, Withdraw(people_office.actor(first.unit_id), "Trùng"))
     assert not needs_remark_on_namesake(people_office, second)
 
@@ -178,10 +180,8 @@ def test_one_years_title_for_two_records_with_one_birthday_is_shown(people_offic
 
 
 def test_a_hold_on_one_case_is_shown_on_the_persons_others(people_office):
-    held, case = (
-        people_office.propose("a", "flood", kind=CommendationKind.MOVEMENT),
-        people_office.propose_and_appraise("b", "fire"),
-    )
+    held = people_office.propose("a", "flood", kind=CommendationKind.MOVEMENT)
+    case = people_office.propose_and_appraise("b", "fire")
     people_office.join("a", "b")
     officer = people_office.actor("so-noi-vu")
     held = people_office.record_request(held, OpenHold(officer, HoldCause.INVESTIGATION, "Đang điều tra"))
@@ -205,7 +205,8 @@ def test_a_hold_whose_case_was_withdrawn_is_not_called_open(people_office):
 
 
 def test_discipline_that_began_after_the_awards_year_is_shown_while_it_lasts(people_office):
-    today, case = to_local_date(people_office.now), people_office.propose_and_appraise("a")
+    today = to_local_date(people_office.now)
+    case = people_office.propose_and_appraise("a")
     people_office.declare_and_confirm("a", Discipline("dismissal", today - timedelta(days=6), today))
     assert list_final_check_codes(people_office, case) == ["discipline_period.lasting"]
     assert (
@@ -235,7 +236,8 @@ def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_en
         Awards(people_office.database).rewrite(case.chain, award_id=FIGHTER)
         return people_office.draft_decision_for(people_office.database.case_queries.get_nomination(case.id))
 
-    first, second = draft_title("a"), draft_title("b")
+    first = draft_title("a")
+    second = draft_title("b")
     certificate = people_office.draft_decision_for(people_office.propose_and_appraise("a", "c"))
 
     def is_warned(decision):
@@ -317,7 +319,8 @@ def test_verify_reports_the_awards_that_a_release_made_without_these_warnings(pe
 
 @pytest.mark.parametrize("is_released", [False, True])
 def test_a_correction_to_a_colleagues_name_is_noted_or_reported(sqlite_database, as_released, is_released):
-    awards, colleague = Awards(sqlite_database), "Trần Văn Năm"
+    awards = Awards(sqlite_database)
+    colleague = "Trần Văn Năm"
     case = awards.propose(subject_name="Trần Văn Nam")
     awards.propose("n2", subject_id="colleague", subject_name=colleague)
     grant = awards.grant()

@@ -20,7 +20,8 @@ BALLOT = samples.unit_ballot()
 
 def fill(database: Database) -> None:
     """Fill the database with something of each kind that the audit log covers."""
-    bodies, unit = database.organisation, build_officer(UNIT)
+    bodies = database.organisation
+    unit = build_officer(UNIT)
     bodies.save_province(Province("bac-kan", "Bắc Kạn", STANDING_OFFICER.account_id, "Sở Nội vụ", ""))
     for unit_id in (UNIT, "so-y-te", "x"):
         bodies.save_unit(Unit(unit_id, unit_id))
@@ -51,7 +52,8 @@ def fill(database: Database) -> None:
 
 def fill_accounts(database: Database) -> None:
     """Hoa is of the standing body, and Lan, a clerk, stands in for her."""
-    day, rules = date(2023, 11, 3), load_rule_packs().packs()[-1]
+    day = date(2023, 11, 3)
+    rules = load_rule_packs().packs()[-1]
     posts = {"hoa": f"standing_officer/{STANDING_OFFICER.account_id}", "lan": "records_clerk/bac-kan"}
     for name, office in posts.items():
         admit = AdmitPerson(ADMINISTRATOR, name, name.title(), office, day)

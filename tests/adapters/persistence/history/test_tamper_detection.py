@@ -115,7 +115,8 @@ def test_a_case_set_back_with_all_that_belongs_to_it_is_known_by_the_last_check(
 
 
 def test_an_old_copy_of_everything_is_detected_by_a_hash_stored_elsewhere(filled_database):
-    first, old = filled_database.marks.record_verified_chain_heads(), copy_of(filled_database)
+    first = filled_database.marks.record_verified_chain_heads()
+    old = copy_of(filled_database)
     samples.send_back(filled_database, samples.build_proposal_step().state)
     second = filled_database.marks.record_verified_chain_heads()
     assert filled_database.marks.record_verified_chain_heads() == second

@@ -116,7 +116,8 @@ def witness(tmp_path: Path) -> WitnessState:
 
 def submit_to_witness(database: Database, witness: WitnessState) -> int:
     """Return the status with which the witness answers the newest checkpoint."""
-    checkpoint, last = sign_checkpoint(database), witness.find_last_checkpoint(KEY.name)
+    checkpoint = sign_checkpoint(database)
+    last = witness.find_last_checkpoint(KEY.name)
     since = last.size if last else 0
     if since > checkpoint.size:
         return witness.handle_cosign_request(f"old 0\n\n{checkpoint}").status

@@ -35,8 +35,10 @@ from tests.support.tampering import tamper_with_database
 
 pytestmark = pytest.mark.exhaustive
 
-CASE, RECORD = "nomination:n1", f"subject:{PERSON_ID}"
-MISSPELT, NAME = "Lý Đức Tân", "Lý Đức Tâm"
+CASE = "nomination:n1"
+RECORD = f"subject:{PERSON_ID}"
+MISSPELT = "Lý Đức Tân"
+NAME = "Lý Đức Tâm"
 
 
 @pytest.fixture
@@ -277,7 +279,8 @@ def test_only_what_another_title_paid_is_deducted(awards):
 
 def test_a_number_given_twice_is_listed_across_pages(awards, monkeypatch):
     monkeypatch.setattr(consistency, "LARGE_CASE_PAGE_SIZE", 1)
-    first, second = awards.grant(), awards.grant("n2", number=8)
+    first = awards.grant()
+    second = awards.grant("n2", number=8)
     golden = replace(second.recipients[0], golden_number=first.recipients[0].golden_number)
     awards.rewrite(second.chain, number=first.number, recipients=(golden,))
     assert [one[1:] for one in summarise_violations(awards) if one[0] is Invariant.UNIQUE_NUMBERS] == [
@@ -335,7 +338,8 @@ def convene(awards):
 
 @pytest.mark.parametrize(("yes", "is_listed"), [(4, False), (5, True)])
 def test_a_count_above_the_electorate_is_listed(awards, yes, is_listed):
-    sitting, tally = convene(awards), samples.tally()
+    sitting = convene(awards)
+    tally = samples.tally()
     tally = replace(tally, lines=(replace(tally.lines[0], yes=yes, no=1),))
     awards.rewrite(sitting.chain, tally=tally)
     round_ = samples.alter_step(samples.build_open_round_step(), scores=samples.new_round(units=5).scores, tally=tally)
@@ -345,7 +349,8 @@ def test_a_count_above_the_electorate_is_listed(awards, yes, is_listed):
 
 
 def test_a_member_who_voted_by_paper_and_in_writing_is_listed(awards):
-    sitting, ballot = convene(awards), samples.unit_ballot()
+    sitting = convene(awards)
+    ballot = samples.unit_ballot()
     awards.database.ballot_box.open(ballot, "open", NOW)
     awards.rewrite(
         sitting.chain,

@@ -51,7 +51,8 @@ def enter_more(stores: Stores) -> str:
 
 
 def test_the_replaced_data_is_saved_and_can_be_restored(stores, tmp_path, capsys):
-    url, before = stores.databases["register"], describe_act_count_and_last_time(stores.databases["register"])
+    url = stores.databases["register"]
+    before = describe_act_count_and_last_time(stores.databases["register"])
     taken = take_backup_in(stores, tmp_path)
     after = enter_more(stores)
     assert restore_backup(stores, taken) == 0
@@ -104,7 +105,8 @@ def run_as_superuser(server: str, database: str, statement: str) -> None:
 
 
 def test_a_lost_database_is_created_or_the_operator_is_told_how(stores, postgres_server, tmp_path, capsys):
-    url, taken = make_url(stores.databases["register"]), take_backup_in(stores, tmp_path)
+    url = make_url(stores.databases["register"])
+    taken = take_backup_in(stores, tmp_path)
     before = describe_act_count_and_last_time(stores.databases["register"])
     run_as_superuser(postgres_server, "postgres", f"DROP DATABASE {url.database} WITH (FORCE)")
     run_as_superuser(postgres_server, "postgres", f"ALTER ROLE {url.username} NOCREATEDB")
@@ -123,8 +125,10 @@ def put_program_first(folder: Path, name: str, script: str, monkeypatch: pytest.
 
 
 def test_a_database_that_cannot_be_dumped_is_replaced_only_on_request(stores, tmp_path, monkeypatch, capsys):
-    url, taken = stores.databases["register"], take_backup_in(stores, tmp_path)
-    before, after = describe_act_count_and_last_time(url), enter_more(stores)
+    url = stores.databases["register"]
+    taken = take_backup_in(stores, tmp_path)
+    before = describe_act_count_and_last_time(url)
+    after = enter_more(stores)
     put_program_first(tmp_path, "pg_dump", "echo invalid page in block 1 >&2; exit 1", monkeypatch)
     with pytest.raises(CannotStart, match="--no-save"):
         restore_backup(stores, taken)

@@ -107,7 +107,8 @@ def test_a_raised_version_starts_and_each_case_keeps_its_own_rules(database, hom
 
 
 def test_a_day_of_receipt_finds_the_provinces_earlier_rules_file_in_the_archive(database, home):
-    sudden, day = CommendationKind.SUDDEN, date(2024, 3, 5)
+    sudden = CommendationKind.SUDDEN
+    day = date(2024, 3, 5)
     in_force = load_rules_at_start(database, home).in_force("")
     case = store_case_under(database, in_force.select_rulebook_for_case(sudden, 2026, date(2026, 11, 2)))
     case = replace(case, kind=sudden)

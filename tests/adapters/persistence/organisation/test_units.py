@@ -119,7 +119,8 @@ def test_officers_of_the_successor_act_for_the_merged_unit_from_that_day(provinc
 
 def test_leaders_follow_the_year_and_need_no_appointment(province_database):
     province_database.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING_OFFICER, "k1", NOW)
-    deputy, leader = get_officer(province_database, "x"), get_officer(province_database, "so-y-te")
+    deputy = get_officer(province_database, "x")
+    leader = get_officer(province_database, "so-y-te")
     assert leader.holds(Role.BLOC_LEADER, "vhxh/2023", NOW)
     assert not leader.holds(Role.BLOC_LEADER, "vhxh/2024", NOW)
     assert deputy.holds(Role.BLOC_DEPUTY, "vhxh/2023", NOW)
@@ -164,7 +165,8 @@ def test_a_year_whose_round_is_open_keeps_its_leaders(province_database):
 def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(province_database):
     step = samples.build_open_round_step()
     province_database.cases.record_round(step)
-    leader, everywhere = get_officer(province_database, "so-y-te"), samples.LEADER
+    leader = get_officer(province_database, "so-y-te")
+    everywhere = samples.LEADER
     province_database.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING_OFFICER, "k1", NOW)
     next_leader = get_officer(province_database, "x")
     after_scoring = samples.add_to_now(days=21)

@@ -38,7 +38,8 @@ from tests.fixtures.province import load_rule_packs
 
 pytestmark = pytest.mark.slow
 
-ROUND, BALLOT = samples.new_round(), samples.unit_ballot()
+ROUND = samples.new_round()
+BALLOT = samples.unit_ballot()
 UNITS = [f"u{number}" for number in range(4)]
 DAYS = 5
 NEXT = {
@@ -94,7 +95,8 @@ def _without_unversioned(case: Nomination) -> Nomination:
 def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed):
     chance = Random(seed)
     cases: dict[str, Nomination] = {unit: samples.new_nomination(unit) for unit in UNITS}
-    snapshots, today = {}, 0
+    snapshots = {}
+    today = 0
     for number, (day, unit, what) in enumerate(_record_daily_acts(chance)):
         for over in range(today, day):
             snapshots[over] = _read_lists(database, day=None)
@@ -138,7 +140,9 @@ def _read_cases(queries: CaseQueries) -> list[object]:
 
 
 def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
-    repository, box, queries = database.cases, database.ballot_box, database.case_queries
+    repository = database.cases
+    box = database.ballot_box
+    queries = database.case_queries
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     case = samples.store_nomination(database, Stage.AWAITING_DECISION)
     to_review = samples.store_nomination(database, Stage.AWAITING_COUNCIL, "so-y-te")

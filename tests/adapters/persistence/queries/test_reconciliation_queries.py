@@ -30,7 +30,8 @@ def on(database: Database, changed: BlocRound) -> BlocRound:
 
 
 def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(database):
-    opened, ballot = build_open_round_step(), unit_ballot()
+    opened = build_open_round_step()
+    ballot = unit_ballot()
     database.cases.record_round(opened)
     voting = replace(opened.state, stage=RoundStage.BALLOTING, ballot_id=ballot.id)
     voting = on(database, voting)
@@ -52,7 +53,8 @@ def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itsel
     revisions = count(2)
 
     def is_moving(*votes, absent=0):
-        seats, revision = step.state.seats, next(revisions)
+        seats = step.state.seats
+        revision = next(revisions)
         state = replace(
             step.state,
             stage=SittingStage.VOTING,

@@ -25,7 +25,8 @@ from tests.factories.people_office import UNIT, PeopleOffice
 from tests.fixtures.province import load_rule_packs
 
 FIGHTER = "provincial_emulation_fighter"
-MOVEMENT, ROUTE = CommendationKind.MOVEMENT, (Station.APPRAISAL, Station.DECISION)
+MOVEMENT = CommendationKind.MOVEMENT
+ROUTE = (Station.APPRAISAL, Station.DECISION)
 
 
 @pytest.fixture

@@ -215,7 +215,8 @@ def test_an_achievement_that_a_live_case_uses_is_refused_to_another_by_name(data
     assert database.case_queries.get_nomination("n-2").stage is NominationStage.IN_APPRAISAL
 
 
-GRASSROOTS, PROVINCIAL = "grassroots_emulation_fighter", "provincial_emulation_fighter"
+GRASSROOTS = "grassroots_emulation_fighter"
+PROVINCIAL = "provincial_emulation_fighter"
 FORM = "provincial_certificate_of_merit"
 
 

@@ -38,7 +38,8 @@ from tests.factories.held_files import HeldFiles
 from tests.factories.history_imports import finish_running_imports
 from tests.factories.people_office import NAME, UNIT, YEAR, PeopleOffice, build_history_row
 
-B, C = "ban-dan-toc", "so-tai-chinh"
+B = "ban-dan-toc"
+C = "so-tai-chinh"
 PRAISE = "letter_of_praise"
 
 
@@ -78,7 +79,8 @@ def test_somebody_who_returns_to_a_unit_is_one_person_there(people_office):
     assert match(people_office, UNIT) == (MatchOutcome.SAME, [back])
     listed = people_office.database.subject_records.list_distinct_subjects([UNIT], with_people=True)
     assert [one.id for one in listed] == [back]
-    units, today = people_office.database.case_queries.get_unit_histories(), people_office.now.date()
+    units = people_office.database.case_queries.get_unit_histories()
+    today = people_office.now.date()
     for unit_id, ids in ((UNIT, [back]), (B, [])):
         nominable = list_nominable_subjects(
             people_office.database, EVERYTHING, units, [unit_id], today, with_people=True
@@ -91,7 +93,8 @@ def test_two_pairs_of_records_can_be_joined_and_parted_again(people_office):
         people_office.propose(record_id)
     people_office.join("a", "b")
     people_office.join("c", "d")
-    records, stamp = people_office.database.subject_records, people_office.stamp
+    records = people_office.database.subject_records
+    stamp = people_office.stamp
     receipt = records.join("a", "d", "Cùng một người", *stamp)
     assert list_linked_ids(people_office, "d") == ("a", "b", "c", "d")
     assert records.join("a", "d", "Cùng một người", *stamp) == receipt  # the same person
@@ -137,7 +140,8 @@ def test_no_later_act_makes_linked_records_disagree(people_office):
 
 
 def test_discipline_on_a_later_record_counts_but_the_former_unit_does_not_read_it(people_office):
-    case, records = people_office.propose("a"), people_office.database.subject_records
+    case = people_office.propose("a")
+    records = people_office.database.subject_records
     people_office.declare_and_confirm(people_office.move("a", B), Discipline("warning", date(YEAR, 1, 1)))
 
     def judge(reader_units):
@@ -222,7 +226,8 @@ def test_an_initiative_that_is_listed_again_adds_only_a_new_scope(people_office)
 def test_a_listed_award_uses_up_an_initiative_that_the_former_unit_listed(people_office):
     people_office.propose("a")
     people_office.move("a", B)
-    first, again = people_office.import_facts(build_initiative()), build_initiative(B)
+    first = people_office.import_facts(build_initiative())
+    again = build_initiative(B)
     people_office.import_facts(again, Honour(MERIT, 2024, initiatives=(again.id,)), unit_id=B)
     assert list_usable_scopes(people_office) == []
     people_office.database.history_imports.start_undo(first, "Nhầm danh sách", *people_office.stamp)
@@ -245,7 +250,8 @@ def test_an_award_uses_up_an_initiative_that_one_list_has_under_both_units(peopl
 
 def test_an_undo_keeps_what_a_standing_list_says_of_a_linked_record(people_office):
     people_office.propose("a")
-    at_b, award = people_office.move("a", B), Honour(MERIT, 2019, decision_number="7")
+    at_b = people_office.move("a", B)
+    award = Honour(MERIT, 2019, decision_number="7")
     first = people_office.import_facts(award)
     people_office.import_facts(award, unit_id=B)
     people_office.database.history_imports.start_undo(first, "Nhầm danh sách", *people_office.stamp)
@@ -255,7 +261,8 @@ def test_an_undo_keeps_what_a_standing_list_says_of_a_linked_record(people_offic
 
 
 def test_an_undo_hands_a_row_over_although_a_linked_record_has_it_too(people_office):
-    award, records = Honour(MERIT, 2019), people_office.database.subject_records
+    award = Honour(MERIT, 2019)
+    records = people_office.database.subject_records
     for record_id, unit_id in (("a", UNIT), ("b", B)):
         people_office.propose(record_id, unit_id=unit_id)
     first = people_office.import_facts(award)

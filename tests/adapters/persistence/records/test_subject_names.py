@@ -16,7 +16,9 @@ from tests.adapters.persistence.wrong_data import PERSON_ID, Awards
 from tests.factories.blanks import MERIT
 from tests.support.invariants import list_violations
 
-MISSPELT, NAME, OTHER = "Lý Đức Tân", "Lý Đức Tâm", "Hà Thị Sáu"
+MISSPELT = "Lý Đức Tân"
+NAME = "Lý Đức Tâm"
+OTHER = "Hà Thị Sáu"
 
 
 @pytest.fixture
@@ -77,7 +79,8 @@ def test_a_record_of_withdrawn_nominations_takes_the_kind_of_its_next_proposal(a
 
 @pytest.mark.slow
 def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(awards):
-    grant, second = awards.grant(), awards.propose("n2")
+    grant = awards.grant()
+    second = awards.propose("n2")
     awards.correct(grant, NAME)
     draft = draft_of(second, number=10)
     awards.issue(with_recipients(draft, awards.database.cases.recipients_on(draft, NOW)), 10)
@@ -87,7 +90,8 @@ def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(
 
 
 def test_an_award_under_a_name_that_was_corrected_before_is_listed(awards):
-    grant, second = awards.grant(), awards.propose("n2")
+    grant = awards.grant()
+    second = awards.propose("n2")
     awards.correct(grant, NAME)
     awards.issue(draft_of(second, number=10), 10)
     assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]

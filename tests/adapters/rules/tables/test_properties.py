@@ -76,7 +76,8 @@ def _counted(rule: BallotRule, total: int, yes: int, no: int) -> Tally:
 @pytest.mark.parametrize("rule", BALLOT_RULES.values(), ids=BALLOT_RULES)
 def test_votes_and_quorum_are_exact_for_every_body_up_to_a_hundred(rule):
     for total in range(1, LARGEST_BODY + 1):
-        enough, quorum = _least(rule.threshold, total), _least(rule.quorum, total)
+        enough = _least(rule.threshold, total)
+        quorum = _least(rule.quorum, total)
         assert (rule.threshold.least_of(total), rule.quorum.least_of(total)) == (enough, quorum)
         met = _counted(rule, total, enough, total - enough)
         assert (met.lines[0].result, met.lines[0].needed) == (LineResult.CARRIED, enough)
@@ -93,7 +94,8 @@ def test_the_rules_of_the_packs_are_those_that_the_notes_name():
     assert (thresholds, quorums) == ({"1/2", ">1/2", "4/5", "9/10"}, {"2/3", "3/4", "4/5"})
 
 
-A, S = NominationAct, NominationStage
+A = NominationAct
+S = NominationStage
 FORWARD = (
     *(A.PROPOSE, A.PLACE_ON_SLATE, A.ACCLAIM, A.REPORT, A.RECORD_UNIT_DECISION, A.PASS_APPRAISAL),
     *(A.PLACE_ON_AGENDA, A.RECOMMEND, A.PLACE_ON_DECISION),

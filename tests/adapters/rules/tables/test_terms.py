@@ -100,7 +100,8 @@ def test_a_ground_asks_for_these_papers_besides_the_dossier(row):
     {f"{pack_id}+{one[0]}/{one[1]}": (pack_id, *one) for pack_id in SINCE_2024.split() for one in overlays()}
 )
 def test_a_province_sets_its_own(pack_id, overlay, award_id, table):
-    plain, ours = get_award(pack_id, award_id), get_award(pack_id, award_id, overlay)
+    plain = get_award(pack_id, award_id)
+    ours = get_award(pack_id, award_id, overlay)
     _assert_rule_agrees(ours.council_ballot, table["council"])
     if "bloc" in table:
         _assert_rule_agrees(ours.bloc_ballot, table["bloc"])

@@ -96,9 +96,11 @@ class ListWriter:
 
     def __init__(self, random):
         self.random = random
-        self.write_date, self.write_year = random.choice(DATE_STYLES), random.choice(YEAR_STYLES)
+        self.write_date = random.choice(DATE_STYLES)
+        self.write_year = random.choice(YEAR_STYLES)
         self.has_accents = random.random() < 0.8
-        self.body, self.brackets = random.choice(UNKNOWN_BODIES), random.choice(BRACKETS)
+        self.body = random.choice(UNKNOWN_BODIES)
+        self.brackets = random.choice(BRACKETS)
 
     def head(self, *headings):
         headings = ("STT", "Họ và tên", "Ngày sinh", "Đơn vị công tác", *headings)  # "Date of birth"
@@ -143,7 +145,8 @@ class ListWriter:
             yield self.write_person(fact)
 
     def write_years_across(self, facts):
-        years, separator = sorted({fact.year for fact in facts}), self.random.choice(("; ", ", ", "\n", " + "))
+        years = sorted({fact.year for fact in facts})
+        separator = self.random.choice(("; ", ", ", "\n", " + "))
         yield self.head(*map(self.write_year, years))
         for _, group in groupby(facts, lambda fact: fact.birth):
             own = list(group)

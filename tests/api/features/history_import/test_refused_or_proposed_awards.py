@@ -193,7 +193,8 @@ def test_a_group_row_that_postpones_awards_blocks_the_rows_below(sqlite_database
 
 def test_the_preview_lists_what_each_title_gives_and_takes_corrections(sqlite_database):
     # In English: "LETTERS OF PRAISE GIVEN IN 2021", "Annex to Decision 5 of 20 December 2021"
-    title, annex = "DANH SÁCH TẶNG GIẤY KHEN NĂM 2021", "(Kèm theo Quyết định số 5/QĐ-SYT ngày 20/12/2021)"
+    title = "DANH SÁCH TẶNG GIẤY KHEN NĂM 2021"
+    annex = "(Kèm theo Quyết định số 5/QĐ-SYT ngày 20/12/2021)"
     text = f"SỞ Y TẾ||Độc lập - Tự do - Hạnh phúc\n{title}\n{annex}\nSTT|Họ tên\n1|Lê Văn An\nII|Đợt sau\n1|Lê Văn Ba"
     titles = preview_import(sqlite_database, text).preview.titles
     assert [(one.text, one.rows, sorted(one.values)) for one in titles] == [

@@ -24,7 +24,8 @@ from tests.support.servers.small_portal import SmallPortal
 
 pytestmark = pytest.mark.slow
 
-UNIT, STANDING = "so-cong-thuong", "so-noi-vu"
+UNIT = "so-cong-thuong"
+STANDING = "so-noi-vu"
 NUMBER = "000.00.00.H03-261224-0017"
 FILE = """
 address = "{address}"
@@ -45,7 +46,8 @@ provincial_certificate_of_merit = "1.000898"
 
 
 def load_portal_config(folder: Path, url: str) -> PortalConfig:
-    password, file = folder / "password", folder / "portal.toml"
+    password = folder / "password"
+    file = folder / "portal.toml"
     password.write_text("secret\n", "utf-8")
     file.write_text(FILE.format(address=url, password=password), "utf-8")
     return PortalConfig.from_file(file, "https://t.vn")
@@ -61,7 +63,8 @@ async def report_all(portal: PublicServicePortal, position: int = 0) -> int:
 async def test_the_portal_is_notified_of_each_step_of_dossiers_filed_there_or_here(
     service, anonymous_client, tmp_path, monkeypatch
 ):
-    unit, standing_body = await sign_in_client(anonymous_client, UNIT), await sign_in_client(anonymous_client, STANDING)
+    unit = await sign_in_client(anonymous_client, UNIT)
+    standing_body = await sign_in_client(anonymous_client, STANDING)
     filed = {
         "specversion": "1.0",
         "source": "dichvucong.gov.vn",
@@ -109,11 +112,9 @@ async def test_the_portal_is_notified_of_each_step_of_dossiers_filed_there_or_he
 
 
 async def test_a_portal_dossier_is_proposed_once_or_is_answered_or_left_waiting(service, anonymous_client, tmp_path):
-    small, container, standing_body = (
-        SmallPortal(),
-        service.app.state.container,
-        await sign_in_client(anonymous_client, STANDING),
-    )
+    small = SmallPortal()
+    container = service.app.state.container
+    standing_body = await sign_in_client(anonymous_client, STANDING)
     # In no bloc, so that none takes its proposals, whatever other tests have begun.
     service.database.organisation.save_unit(Unit("ban-quan-ly", "Ban Quản lý dự án", province_id="bac-kan"))
     small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa")

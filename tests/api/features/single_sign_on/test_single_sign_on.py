@@ -69,7 +69,8 @@ def issuer() -> Iterator[str]:
 async def visitor(issuer: str, sqlite_database: Database, tmp_path: Path) -> AsyncIterator[httpx.AsyncClient]:
     """Somebody's browser before a service that knows two providers."""
     set_up_province(sqlite_database)
-    secret, file = tmp_path / "secret", tmp_path / "providers.toml"
+    secret = tmp_path / "secret"
+    file = tmp_path / "providers.toml"
     secret.write_text("a secret")
     file.write_text(FILE.format(issuer=issuer, secret=secret))
     app = await build_app(sqlite_database, tmp_path, sign_in_providers=file, public_url=PUBLIC)

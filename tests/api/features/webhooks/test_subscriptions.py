@@ -61,7 +61,8 @@ async def test_undelivered_events_can_be_listed_and_sent_again(admin, sqlite_dat
     now = datetime.now(UTC)
     begun = (await admin.post_act("/subscriptions", WANTED)).json()
     id_ = begun["chain"].partition(":")[2]
-    here, subscription_store = f"/subscriptions/{id_}", sqlite_database.subscriptions
+    here = f"/subscriptions/{id_}"
+    subscription_store = sqlite_database.subscriptions
     lost = OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x")
     fail_every_attempt(subscription_store, id_, lost)
     subscription_store.queue_behind_failed_event(
@@ -83,7 +84,9 @@ async def test_undelivered_events_can_be_listed_and_sent_again(admin, sqlite_dat
 
 
 async def test_the_task_to_resend_lasts_while_an_event_is_undelivered(admin, sqlite_database):
-    id_, store, now = await admin.open_case("/subscriptions", WANTED), sqlite_database.subscriptions, datetime.now(UTC)
+    id_ = await admin.open_case("/subscriptions", WANTED)
+    store = sqlite_database.subscriptions
+    now = datetime.now(UTC)
     fail_every_attempt(store, id_, OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x"))
     (task,) = await admin.read_list("/tasks")
     await admin.post_act_ok(f"/subscriptions/{id_}/key", {})
@@ -91,7 +94,9 @@ async def test_the_task_to_resend_lasts_while_an_event_is_undelivered(admin, sql
 
 
 async def test_ending_a_subscription_ends_its_task_to_resend(admin, sqlite_database):
-    id_, store, now = await admin.open_case("/subscriptions", WANTED), sqlite_database.subscriptions, datetime.now(UTC)
+    id_ = await admin.open_case("/subscriptions", WANTED)
+    store = sqlite_database.subscriptions
+    now = datetime.now(UTC)
     fail_every_attempt(store, id_, OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x"))
     store.record_receiver_answer(id_, SubscriptionAct.LEAVE, now)
     assert await admin.read_list("/tasks") == []
@@ -99,7 +104,8 @@ async def test_ending_a_subscription_ends_its_task_to_resend(admin, sqlite_datab
 
 @pytest.mark.parametrize(("result", "told"), [("plain", "SUYTON_WEBHOOKS_INSIDE"), ("404", "HTTP 404")])
 async def test_a_subscription_says_why_its_challenge_failed(admin, sqlite_database, result, told):
-    id_, store = await admin.open_case("/subscriptions", WANTED), sqlite_database.subscriptions
+    id_ = await admin.open_case("/subscriptions", WANTED)
+    store = sqlite_database.subscriptions
     assert (await admin.read(f"/subscriptions/{id_}"))["challenge_failure"] is None
     (challenge,) = store.list_undelivered_events(id_).items
     store.record_failed_delivery(id_, challenge, result, datetime.now(UTC))

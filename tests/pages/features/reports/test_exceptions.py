@@ -33,7 +33,10 @@ pytestmark = pytest.mark.slow
 YEAR = datetime.now(UTC).year + 2
 """A year in which only these tests act."""
 AWARD_YEAR = 2023
-UNDONE, IN_TIME, AFTER_HOURS, OVERDUE = "so-giao-duc", "so-khoa-hoc", "so-lao-dong", "so-van-hoa"
+UNDONE = "so-giao-duc"
+IN_TIME = "so-khoa-hoc"
+AFTER_HOURS = "so-lao-dong"
+OVERDUE = "so-van-hoa"
 
 
 def build_time_in_march(day, hour=9):
@@ -55,7 +58,8 @@ def exceptions(populated):
 
 def record_exceptions(registrar, round_):
     """Bring four dossiers to appraisal, due on 10 March at 17:00, and let each go its own way."""
-    standing_body, cases = registrar.actor("so-noi-vu"), {}
+    standing_body = registrar.actor("so-noi-vu")
+    cases = {}
     for unit in (UNDONE, IN_TIME, AFTER_HOURS, OVERDUE):
         case = registrar.record_proposal(round_, unit, FLAG)
         case = registrar.record_system_acts(
@@ -183,7 +187,8 @@ def test_more_cases_cost_no_more_queries(registrar):
 
 
 async def test_page_export_and_api_say_what_was_undone_and_by_whom(visitor, populated):
-    name, query = populated.actor("so-noi-vu").name, f"?year={YEAR}&kind=undone"
+    name = populated.actor("so-noi-vu").name
+    query = f"?year={YEAR}&kind=undone"
     page = await open_as(visitor, "kiem-toan", f"/exceptions?year={AWARD_YEAR}&kind=undone")
     export = (await visitor.get(f"/exceptions.csv?year={AWARD_YEAR}&kind=undone")).text
     for text in (page.words, export):

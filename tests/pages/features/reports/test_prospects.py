@@ -22,7 +22,8 @@ from tests.support.in_process import build_app, open_http_client
 
 pytestmark = pytest.mark.slow
 
-UNIT, PERSON = "so-y-te", "bac-si-lan"
+UNIT = "so-y-te"
+PERSON = "bac-si-lan"
 YEAR = get_this_year()
 FACTS: tuple[tuple[str, Fact], ...] = (
     (UNIT, Rating(YEAR - 1, RatingLevel.EXCELLENT)),
@@ -34,7 +35,8 @@ FACTS: tuple[tuple[str, Fact], ...] = (
 @pytest.fixture(autouse=True, scope="module")
 def history(populated: Registrar) -> None:
     """An excellent year of the unit, and two titles of one of its people."""
-    database, body = populated.database, populated.actor("so-noi-vu")
+    database = populated.database
+    body = populated.actor("so-noi-vu")
     with Transactions(database.engine).open_write_session() as session:
         session.add(
             SubjectRow(
@@ -98,7 +100,8 @@ async def test_whoever_has_waited_longest_for_an_award_stands_first(visitor):
 
 
 async def test_honours_stay_listed_after_a_merger(registrar, tmp_path):
-    today, body = datetime.now(HANOI).date(), registrar.actor("so-noi-vu")
+    today = datetime.now(HANOI).date()
+    body = registrar.actor("so-noi-vu")
     with Transactions(registrar.database.engine).open_write_session() as session:
         session.add(
             SubjectRow(
@@ -108,11 +111,13 @@ async def test_honours_stay_listed_after_a_merger(registrar, tmp_path):
     before = (UNIT, Honour(MERIT, YEAR - 5, decided_on=today - timedelta(days=1)))
     after = (UNIT, Honour(MERIT, YEAR - 4, decided_on=today))
     for number, (subject, fact) in enumerate((*FACTS, before, after)):
-        records, name = registrar.database.subject_records, f"past-{number}"
+        records = registrar.database.subject_records
+        name = f"past-{number}"
         records.declare(subject, name, fact, None, body, f"d-{name}", registrar.now)
         records.confirm(subject, name, body, f"c-{name}", registrar.now)
     async with open_http_client(await build_app(registrar.database, tmp_path)) as client:
-        standing_body, successor = await sign_in_client(client, "so-noi-vu"), "so-khoa-hoc"
+        standing_body = await sign_in_client(client, "so-noi-vu")
+        successor = "so-khoa-hoc"
         due = await standing_body.read_list("/prospects", unit_id=UNIT)
         await standing_body.post_act_ok(
             f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"}

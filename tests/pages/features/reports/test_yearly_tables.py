@@ -88,8 +88,10 @@ async def test_the_table_can_be_exported_and_signed(visitor):
 async def test_a_tables_link_and_an_empty_table_name_the_period(visitor):
     await sign_in(visitor, "so-noi-vu")
     # In English: "from 01/12/2019 to 30/11/2020"
-    period, url = "từ ngày 01/12/2019 đến ngày 30/11/2020", "/statistics/tables/0603?year=2020"
-    statistics, empty = await open_page(visitor, "/statistics?year=2020"), await open_page(visitor, url)
+    period = "từ ngày 01/12/2019 đến ngày 30/11/2020"
+    url = "/statistics/tables/0603?year=2020"
+    statistics = await open_page(visitor, "/statistics?year=2020")
+    empty = await open_page(visitor, url)
     assert url in statistics.links
     assert period in statistics.words
     assert f"không có số liệu {period}" in empty.words  # "no data"

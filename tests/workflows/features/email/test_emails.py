@@ -102,7 +102,9 @@ async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_o
     due = datetime.now(UTC) + timedelta(days=1)
     returned = replace(step.state, due_at=due)
     demo_database.cases.record_nomination(replace(step, state=returned))
-    post, thursday, holiday = SmtpMailer(demo_database), date(2026, 4, 23), date(2026, 4, 30)
+    post = SmtpMailer(demo_database)
+    thursday = date(2026, 4, 23)
+    holiday = date(2026, 4, 30)
     assert (post.hurry(holiday), post.deliver(holiday)) == (0, 0), "30 April is a holiday"
     assert (post.hurry(thursday), post.hurry(thursday)) == (1, 0), "told once"
     (news,) = demo_database.emails.list_sent_emails(UNIT)
@@ -128,7 +130,8 @@ def test_an_email_counts_all_the_news_that_it_does_not_name(demo_database):
 
 def test_a_repeated_event_is_emailed_again(demo_database):
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
-    post, thursday = SmtpMailer(demo_database), date(2026, 4, 23)
+    post = SmtpMailer(demo_database)
+    thursday = date(2026, 4, 23)
     assert post.deliver(thursday) == 1
     (notice,) = demo_database.case_queries.list_notices(demo_database.accounts.get_actor(UNIT), datetime.now(UTC)).items
     demo_database.cases.notify(replace(notice, key="again"))
@@ -164,7 +167,8 @@ def test_one_persons_bad_address_blocks_nobody_elses_email(demo_database, mailbo
 
 def test_an_email_that_was_deferred_is_tried_again_the_same_day(demo_database, mailbox, received):
     opt_in_and_notify(demo_database, UNIT, "grey@example.vn")
-    post, today = SmtpMailer(demo_database, PUBLIC, mailbox), date(2026, 3, 5)
+    post = SmtpMailer(demo_database, PUBLIC, mailbox)
+    today = date(2026, 3, 5)
     post.deliver(today)
     (message,) = demo_database.emails.list_sent_emails(UNIT)
     assert (message.refusal, received.letters) == ("450 4.2.0 greylisted", [])
@@ -175,7 +179,8 @@ def test_an_email_that_was_deferred_is_tried_again_the_same_day(demo_database, m
 
 def test_what_was_deferred_all_day_is_included_in_the_next_email(demo_database, mailbox, received):
     opt_in_and_notify(demo_database, UNIT, "grey@example.vn")
-    post, today = SmtpMailer(demo_database, PUBLIC, mailbox), date(2026, 3, 5)
+    post = SmtpMailer(demo_database, PUBLIC, mailbox)
+    today = date(2026, 3, 5)
     post.deliver(today)
     assert post.deliver(today + timedelta(days=1)) == 1
     assert "đã được rút" in received.letters[0].get_content()  # has been withdrawn
@@ -224,7 +229,8 @@ def test_what_an_older_version_has_reported_is_not_reported_again(demo_database)
 
 def test_email_follows_the_working_days_that_the_province_has_set(demo_database):
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
-    friday, saturday = date(2027, 6, 11), date(2027, 6, 12)
+    friday = date(2027, 6, 11)
+    saturday = date(2027, 6, 12)
     set_by(demo_database, replace(EXTRA_HOLIDAY, day=friday, is_worked=False), key="day off")
     set_by(demo_database, replace(EXTRA_HOLIDAY, day=saturday, is_worked=True), key="working day")
     mailer = SmtpMailer(demo_database)

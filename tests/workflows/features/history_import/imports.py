@@ -11,7 +11,8 @@ from tests.fixtures.province import actor, province_file
 
 def start_import(database, store, import_id):
     """Start an import of three units with one person each, and return the number of its facts."""
-    demo, imports = province_file(), database.history_imports
+    demo = province_file()
+    imports = database.history_imports
     rows = invent_history(demo.units[:3], 2022, 1)
     plan = imports.plan_import(rows, demo.province.standing_body_id, range(2020, 2023))
     file = store.put(BytesIO(b"list"), "text/csv", "list.csv", "history_list")

@@ -20,7 +20,8 @@ pytestmark = pytest.mark.slow
 
 
 async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_database):
-    client, portal = dev_server.client, PlainPortal(sqlite_database.audit_order)
+    client = dev_server.client
+    portal = PlainPortal(sqlite_database.audit_order)
     reporting = ScheduleActionStartWorkflow(PortalWorkflow.run, id="portal-by-turns", task_queue="portal")
     schedule = await client.create_schedule("portal-by-turns", Schedule(reporting, ScheduleSpec()))
 
