@@ -153,4 +153,6 @@ def _ground(ground_id: str, *conditions: Condition) -> Ground:
 def _condition(
     condition_id: str, measure: Measure, *any_of: str, years: int = 1, count: int = 1, at_least: Ratio | None = None
 ) -> Condition:
-    return Condition(condition_id, measure, SOURCE, any_of, years, count, at_least)
+    return Condition(
+        id=condition_id, measure=measure, citation=SOURCE, any_of=any_of, years=years, count=count, at_least=at_least
+    )

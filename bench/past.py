@@ -141,5 +141,5 @@ def _propose(database: Database) -> None:
     now = datetime.now(UTC)
     officer = Actor(unit, unit, (Appointment(Role.UNIT_OFFICER, unit, now),))
     blank = blank_nomination("2023.vhxh", unit, FLAG, now)
-    act = Act("k", officer, now, "", (PAPER,))
+    act = Act(key="k", actor=officer, at=now, reason="", attachments=(PAPER,))
     database.cases.record_nomination(apply_nomination_act(blank, NominationAct.PROPOSE, act))

@@ -31,7 +31,9 @@ _ALLOWANCE = Allowance(
     if_exceeded=IfExceeded.WARN,
 )
 _STATUS = AllowanceStatus(_ALLOWANCE, 1, 2, holds_place=True, is_over=True, needs_reason=True, is_refused=False)
-_OVER = CaseOverAllowance(_CASE.id, _CASE.title, _CASE.unit_id, _CASE.stage, _STATUS, None)
+_OVER = CaseOverAllowance(
+    nomination_id=_CASE.id, title=_CASE.title, unit_id=_CASE.unit_id, stage=_CASE.stage, status=_STATUS, reason=None
+)
 
 
 @router.get(

@@ -66,7 +66,11 @@ def list_officer_history(
     "/{nomination_id}/possible-copies",
     name="possible_copies",
     summary="Cases with the same report or summary",
-    responses=describe_list(CopyHint(examples.NOMINATION.id, True, False), errors.Unknown, errors.NotAuthorised),
+    responses=describe_list(
+        CopyHint(examples.NOMINATION.id, has_same_report=True, has_same_summary=False),
+        errors.Unknown,
+        errors.NotAuthorised,
+    ),
 )
 def list_possible_copies(
     nomination_id: str,

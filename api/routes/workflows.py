@@ -72,18 +72,34 @@ async def describe_case_workflow(client: Client, queries: CaseQueries, case: Sto
 
 _CHAIN = examples.NOMINATION.chain
 _EXAMPLE = WorkflowShown(
-    _CHAIN,
-    "019b1c5e-7d4a-7c3e-9d55-3f1f0c5e3b1f",
-    True,
-    examples.AT,
-    CaseStatus(
+    workflow_id=_CHAIN,
+    run_id="019b1c5e-7d4a-7c3e-9d55-3f1f0c5e3b1f",
+    is_running=True,
+    started_at=examples.AT,
+    status=CaseStatus(
         stage="in_appraisal",
         since=examples.AT,
         due_at=examples.AT,
         waits_for="the standing body to appraise the dossier",
-        awaited=(Task(_CHAIN, "pass_appraisal", Role.STANDING_OFFICER, "so-noi-vu", examples.AT),),
+        awaited=(
+            Task(
+                subject=_CHAIN,
+                act="pass_appraisal",
+                role=Role.STANDING_OFFICER,
+                scope_id="so-noi-vu",
+                since=examples.AT,
+            ),
+        ),
         lies_with="",
-        last_act=Receipt(_CHAIN, 3, "p:1", "bloc:nomination:reported", examples.AT, "in_appraisal", examples.HASH),
+        last_act=Receipt(
+            chain=_CHAIN,
+            sequence=3,
+            key="p:1",
+            tag="bloc:nomination:reported",
+            at=examples.AT,
+            stage="in_appraisal",
+            hash=examples.HASH,
+        ),
         decision="",
     ),
 )

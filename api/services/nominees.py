@@ -43,7 +43,12 @@ class TypedNominee:
         typed = self.candidature
         workplace = typed.workplace or ("" if self.states_workplace or typed.home_unit_id else None)
         return SubjectIdentity(
-            typed.record_unit_id, typed.subject_kind, typed.subject_name, workplace, typed.birth, typed.staff_number
+            unit_id=typed.record_unit_id,
+            kind=typed.subject_kind,
+            name=typed.subject_name,
+            workplace=workplace,
+            birth=typed.birth,
+            staff_number=typed.staff_number,
         )
 
 
@@ -123,7 +128,7 @@ class NomineeFinder:
 
     def remember(self, candidature: Candidature) -> None:
         """Add a spreadsheet row's details to the cached record, so that later rows are compared with them."""
-        typed = build_new_record(TypedNominee(candidature, True).to_identity(), "", ())
+        typed = build_new_record(TypedNominee(candidature, states_workplace=True).to_identity(), "", ())
         known = self._candidates.by_id.get(candidature.subject_id) or replace(typed, id=candidature.subject_id)
         birth = max(known.birth, typed.birth, key=len)
         number = known.staff_number or typed.staff_number
@@ -144,7 +149,7 @@ class NomineeFinder:
     def fill_from_record(self, candidature: Candidature) -> Candidature:
         """Complete a candidature that names its record by id; raise SubjectElsewhere if the actor may not read it."""
         if candidature.home_unit_id:
-            candidature = self._place(TypedNominee(candidature, True)).candidature
+            candidature = self._place(TypedNominee(candidature, states_workplace=True)).candidature
         if candidature.is_other_unit_itself:
             return candidature
         if candidature.record_unit_id not in self._readable_unit_ids:
@@ -161,7 +166,7 @@ class NomineeFinder:
             return _as_proposer_itself(replace(candidature, subject_id=""))
         named = replace(candidature, subject_id="", subject_name=name)
         if is_other_record and home_unit.find_unit_that_is_nominee(named, self._unit_names):
-            return self._place(TypedNominee(named, True)).candidature
+            return self._place(TypedNominee(named, states_workplace=True)).candidature
         if record is None or not is_kept:
             return candidature
         completed = candidature if candidature.workplace else NomineeMatch(candidature).use_record(record)
@@ -251,7 +256,7 @@ def may_be_on_record_at(database: Database, candidature: Candidature, unit_id: s
     """Return whether a person or household without a record in their own unit may have one in ``unit_id``."""
     if candidature.subject_kind not in NON_UNIT_SUBJECT_KINDS:
         return False
-    here = TypedNominee(candidature, True).to_identity()
+    here = TypedNominee(candidature, states_workplace=True).to_identity()
     there = replace(here, unit_id=unit_id)
     candidates = database.subject_records.load_candidates({here, there})
     is_new = candidature.subject_id not in candidates.by_id

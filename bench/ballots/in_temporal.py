@@ -27,7 +27,10 @@ class HeldBallot:
         self._is_open = True
         await wait_until(lambda: self._votes_cast >= len(ballot.roll), ballot.closes_at)
         await call_activity(BallotActivities.close_box, BoxAct(ballot.id, "close", workflow.now()))
-        return await call_activity(BallotActivities.count_box, BallotCount(ballot, (), (), "count", workflow.now()))
+        return await call_activity(
+            BallotActivities.count_box,
+            BallotCount(ballot=ballot, opinions=(), ranking=(), key="count", at=workflow.now()),
+        )
 
     @workflow.update
     async def be_open(self) -> None:

@@ -32,7 +32,7 @@ async def report() -> None:
     now = datetime.now(UTC)
     answers = tuple(paper(ballot, place) for place in range(MEMBERS))
     opinions = answers[:ABSENT]
-    count_input = BallotCount(ballot, opinions, (), "count", now)
+    count_input = BallotCount(ballot=ballot, opinions=opinions, ranking=(), key="count", at=now)
     tally = tally_ballot(ballot, answers)
     sitting = replace(
         _sitting(ballot, now),
@@ -51,7 +51,9 @@ async def report() -> None:
 
 def _sitting(ballot: Ballot, now: datetime) -> Sitting:
     seats = tuple(Seat(voter.id, voter.name, "member") for voter in ballot.roll)
-    blank = blank_sitting("s-bench", Council("council", "Council", "bench", "1", seats), now)
+    blank = blank_sitting(
+        "s-bench", Council(id="council", name="Council", province_id="bench", founding_decision="1", seats=seats), now
+    )
     present = tuple(voter.id for voter in ballot.roll[ABSENT:])
     return replace(blank, agenda=ballot.slate, stage=SittingStage.CONCLUDED, present=present)
 

@@ -53,7 +53,9 @@ class DemoColleagues:
         province = self._describe_tour(unit_id, year)
         unit = get_officers_unit(province, unit_id)
         title = Wording.load().get_label("vi", "paper", kind)
-        return render_unit_paper(province, unit, UnitPaper(kind, title, year, achievement, unit.name))
+        return render_unit_paper(
+            province, unit, UnitPaper(kind=kind, title=title, year=year, deed=achievement, honoured=unit.name)
+        )
 
     def _describe_tour(self, unit_id: str, year: int) -> ProvinceFile:
         return next(one for one in TOUR_BLOCS if unit_id in one.names_by_unit_id).describe(self._province, year)

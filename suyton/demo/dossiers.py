@@ -102,7 +102,13 @@ def _list_nomination_variants(award: Json) -> Iterator[PossibleClaim]:
             yield PossibleClaim(award["id"], kind, subject, units_alone=units_alone)
         for ground in award["grounds"]:
             if kind in ground["kinds"] and subject in ground["subjects"]:
-                yield PossibleClaim(award["id"], kind, subject, ground["id"], units_alone)
+                yield PossibleClaim(
+                    award_id=award["id"],
+                    kind=kind,
+                    subject_kind=subject,
+                    ground_id=ground["id"],
+                    units_alone=units_alone,
+                )
 
 
 def get_award_route(award: Json, kind: str, *, within: bool) -> Json:
@@ -139,7 +145,7 @@ def generate_dossiers(
         proposed.add((claim.award_id, unit, subject))
         deed = _invent_achievement(claim, known.get_unit_subjects(unit), subject, f"{seed}:{number}", known)
         fate = next(fates) if number % 2 else Fate.NOTHING
-        found.append(Dossier(number, claim, unit, subject, deed, fate))
+        found.append(Dossier(number=number, claim=claim, unit_id=unit, subject_name=subject, deed=deed, fate=fate))
     return found
 
 

@@ -52,7 +52,14 @@ def invent_history(units: Sequence[Unit], last_year: int, people_per_unit: int =
             name = " ".join(map(rng.choice, (_FAMILY_NAMES, _MIDDLE_NAMES, _GIVEN_NAMES)))
             birth = str(last_year - rng.randint(33, 55))
             staff_number = f"CB{position:02}{number:04}"
-            person = SubjectIdentity(unit.id, SubjectKind.INDIVIDUAL, name, "", birth, staff_number)
+            person = SubjectIdentity(
+                unit_id=unit.id,
+                kind=SubjectKind.INDIVIDUAL,
+                name=name,
+                workplace="",
+                birth=birth,
+                staff_number=staff_number,
+            )
             for year in years:
                 # Each unit's first two people have excelled lately, so that they are due.
                 is_excellent = (number < 2 and year > last_year - 2 - number) or rng.random() < 0.2

@@ -107,7 +107,13 @@ def _parse_province(section: Section, council_section: Section) -> Province:
 def _parse_unit(section: Section, province_id: str) -> Unit:
     short_name = section.get_text("short_name", "")
     kind = UnitKind(_parse_choice(section, "kind", tuple(UnitKind))) if section.has_key("kind") else None
-    unit = Unit(section.get_text("id"), section.get_text("name"), short_name, province_id, kind)
+    unit = Unit(
+        id=section.get_text("id"),
+        name=section.get_text("name"),
+        short_name=short_name,
+        province_id=province_id,
+        kind=kind,
+    )
     section.check_all_keys_read()
     return unit
 

@@ -56,11 +56,11 @@ def read_subjects() -> DemoNominees:
 def _parse_unit_subjects(section: Section) -> UnitSubjects:
 
     unit = UnitSubjects(
-        section.get_text("id"),
-        section.get_optional_texts("parts"),
-        section.get_optional_texts("villages"),
-        section.get_optional_texts("enterprises"),
-        section.get_optional_texts("deeds"),
+        unit_id=section.get_text("id"),
+        parts=section.get_optional_texts("parts"),
+        villages=section.get_optional_texts("villages"),
+        enterprises=section.get_optional_texts("enterprises"),
+        deeds=section.get_optional_texts("deeds"),
     )
     section.check_all_keys_read()
     return unit

@@ -39,7 +39,15 @@ class TourBloc:
             province,
             units=tuple(Unit(*one, "", province_id, UnitKind.INSTITUTION) for one in self.names_by_unit_id.items()),
             blocs=(Bloc(self.id, f"Khối thi đua Quản lý dự án {self.number}", province_id),),
-            bloc_years=(BlocYear(self.id, year, unit_ids[-1], unit_ids[-2], unit_ids),),
+            bloc_years=(
+                BlocYear(
+                    bloc_id=self.id,
+                    year=year,
+                    leader_unit_id=unit_ids[-1],
+                    deputy_unit_id=unit_ids[-2],
+                    member_unit_ids=unit_ids,
+                ),
+            ),
             officers=(*province.officers, *officers),
         )
 

@@ -268,7 +268,14 @@ class AdmitPerson(OnPerson):
         return _relieve_previous_holder(self, case)
 
     def build_new_account(self, province_id: str, at: datetime) -> Person:
-        return Person(self.login, self.login, self.name, province_id, PersonStage.NEW, at)
+        return Person(
+            id=self.login,
+            login=self.login,
+            name=self.name,
+            province_id=province_id,
+            stage=PersonStage.NEW,
+            stage_since=at,
+        )
 
 
 class Appoint(OnPerson):

@@ -150,18 +150,18 @@ def define_transition(
     """Define a row of a procedure. ``departure`` is required, so every act says whether auditors list it."""
     departures = departure if isinstance(departure, tuple) else (departure,)
     return Transition(
-        act,
-        frozenset(at),
-        to,
-        by,
-        tag,
-        needs_reason,
-        undone_by,
-        signal,
-        caused_by,
-        bloc_may_read,
-        notice,
-        blocks,
+        act=act,
+        at=frozenset(at),
+        to=to,
+        roles=by,
+        tag=tag,
+        needs_reason=needs_reason,
+        back=undone_by,
+        signal=signal,
+        caused_by=caused_by,
+        bloc_may_read=bloc_may_read,
+        notice=notice,
+        blocks=blocks,
         departures=departures,
     )
 

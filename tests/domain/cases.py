@@ -88,7 +88,7 @@ def apply_request(
 
 def build_document(kind: str, digit: str = "a") -> DocumentReference:
     """Build a reference to a PDF whose hash repeats ``digit``, so that another digit means another file."""
-    return DocumentReference(digit * 64, 10, "application/pdf", f"{kind}.pdf", kind)
+    return DocumentReference(sha256=digit * 64, size=10, media_type="application/pdf", name=f"{kind}.pdf", kind=kind)
 
 
 def build_ballot_rule(
@@ -107,15 +107,15 @@ def build_award_rule(
     council: BallotRule | None = None,
 ) -> AwardRule:
     return AwardRule(
-        award_id,
-        award_id,
-        award_id,
-        candidates,
-        ("submission_letter", "achievement_report"),
-        bloc or build_ballot_rule(),
-        council or build_ballot_rule(),
-        "chairman",
-        SOURCE,
+        id=award_id,
+        name_vi=award_id,
+        name_en=award_id,
+        candidates=candidates,
+        dossier=("submission_letter", "achievement_report"),
+        bloc_ballot=bloc or build_ballot_rule(),
+        council_ballot=council or build_ballot_rule(),
+        decided_by="chairman",
+        citation=SOURCE,
     )
 
 
@@ -161,7 +161,9 @@ def build_score_line(unit_id: str, self_score: str = "", cross: str = "", final:
 
 def build_round(stage: RoundStage = RoundStage.NEW, scores: tuple[ScoreLine, ...] = ()) -> BlocRound:
     """Build the round of ``BLOC`` in 2023, with its four ``UNITS``."""
-    year = BlocYear(BLOC, 2023, LEADER_UNIT, DEPUTY_UNIT, UNITS)
+    year = BlocYear(
+        bloc_id=BLOC, year=2023, leader_unit_id=LEADER_UNIT, deputy_unit_id=DEPUTY_UNIT, member_unit_ids=UNITS
+    )
     blank = blank_round(year, NOW - DAY, bloc_name="Culture and Society", **PACK)
     scores = scores or tuple(map(build_score_line, UNITS))
     return replace(blank, stage=stage, scores=scores, scores_due_at=NOW + 5 * DAY)
@@ -215,7 +217,7 @@ def build_sitting(stage: SittingStage = SittingStage.NEW, seats: int = 15) -> Si
     held = tuple(Seat(f"uy-vien-{n:02}", f"Member {n}", "member") for n in range(1, seats + 1))
     return blank_sitting(
         "s-1",
-        Council(COUNCIL, "Emulation Council", PROVINCE, "1/QĐ", held),
+        Council(id=COUNCIL, name="Emulation Council", province_id=PROVINCE, founding_decision="1/QĐ", seats=held),
         NOW - DAY,
         agenda=(build_candidate(), build_candidate("so-y-te", MERIT)),
         stage=stage,
@@ -247,12 +249,26 @@ def build_assignment(
     until: datetime | None = NOW + DAY,
 ) -> Assignment:
     """Build the chairman's assignment of signing, by default to the vice-chairman and valid ``NOW``."""
-    return Assignment("a-1", province_id, f"{Role.CHAIRMAN.value}@{PROVINCE}", signer_id, since, until)
+    return Assignment(
+        id="a-1",
+        province_id=province_id,
+        chairman_id=f"{Role.CHAIRMAN.value}@{PROVINCE}",
+        signer_id=signer_id,
+        valid_from=since,
+        valid_to=until,
+    )
 
 
 def certificate(digit: str = "c") -> Certificate:
     """Build a signing certificate that is valid at `NOW` and whose fingerprint repeats ``digit``."""
-    return Certificate(digit * 64, "CN=Lê Thị Hạnh", "CN=An authority", "01", NOW - DAY, NOW + 365 * DAY)
+    return Certificate(
+        fingerprint=digit * 64,
+        subject="CN=Lê Thị Hạnh",
+        issuer="CN=An authority",
+        serial="01",
+        valid_from=NOW - DAY,
+        valid_to=NOW + 365 * DAY,
+    )
 
 
 def bound_certificate(holder: str = f"{Role.VICE_CHAIRMAN.value}@{PROVINCE}") -> BoundCertificate:
@@ -262,7 +278,13 @@ def bound_certificate(holder: str = f"{Role.VICE_CHAIRMAN.value}@{PROVINCE}") ->
 
 def subject() -> Subject:
     """The unit's own record."""
-    return Subject(UNIT, SubjectKind.COLLECTIVE, "Ban Dân tộc", UNIT, SCOPE_OF[Role.STANDING_OFFICER])
+    return Subject(
+        id=UNIT,
+        kind=SubjectKind.COLLECTIVE,
+        name="Ban Dân tộc",
+        unit_id=UNIT,
+        standing_body_id=SCOPE_OF[Role.STANDING_OFFICER],
+    )
 
 
 LEADER = build_actor(Role.BLOC_LEADER)

@@ -65,7 +65,15 @@ def build_ground(
     subjects: tuple[SubjectKind, ...] = (PERSON, COLLECTIVE),
 ) -> Ground:
     """Build a ground for an award: a set of conditions that together suffice."""
-    return Ground(ground_id, ground_id, ground_id, source(f"Art. {ground_id}"), kinds, subjects, conditions)
+    return Ground(
+        id=ground_id,
+        name_vi=ground_id,
+        name_en=ground_id,
+        citation=source(f"Art. {ground_id}"),
+        kinds=kinds,
+        subjects=subjects,
+        conditions=conditions,
+    )
 
 
 def build_badge_rule(
@@ -83,7 +91,7 @@ def rules(award: AwardRule, general: Iterable[GeneralRuleId] = ALL_GENERAL) -> R
 
 def build_record(kind: SubjectKind = PERSON, known: Iterable[int] = (), **facts: object) -> SubjectRecord:
     """Build a nominee's record with these facts, which is complete for the ``known`` years."""
-    made = SubjectRecord("p1", kind, "Hoàng Thị A", "u1", frozenset(known))
+    made = SubjectRecord(subject_id="p1", kind=kind, name="Hoàng Thị A", unit_id="u1", known_years=frozenset(known))
     return replace(made, **facts)  # type: ignore[arg-type]
 
 

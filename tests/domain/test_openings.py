@@ -17,10 +17,26 @@ IN_THE_BOOK = {
     "45a2badafe40": openings.YearWithPlan("b", 2030, "plan"),
     "94f0725bae68": openings.Convening("c", AT, ("n",), guests=(Guest("G"),)),
     "a2755a0dd01a": openings.Granting(
-        "T", "s", "flag", ("n",), "p", effective_on=None, copies_to=("x",), sent_back="d-0"
+        title="T",
+        signer_id="s",
+        award_id="flag",
+        nomination_ids=("n",),
+        proposal="p",
+        effective_on=None,
+        copies_to=("x",),
+        sent_back="d-0",
     ),
-    "a29ef68b644e": openings.Correction("T", "s", "d", "why", {"n": "N"}, {"m": CorrectedDetails("P")}),
-    "e0420b8d6802": openings.Cancellation("T", "s", "d", "why", ("n",), FORGED),
+    "a29ef68b644e": openings.Correction(
+        title="T",
+        signer_id="s",
+        decision_id="d",
+        reason="why",
+        names={"n": "N"},
+        corrections={"m": CorrectedDetails("P")},
+    ),
+    "e0420b8d6802": openings.Cancellation(
+        title="T", signer_id="s", decision_id="d", reason="why", nomination_ids=("n",), ground=FORGED
+    ),
 }
 
 

@@ -147,7 +147,7 @@ def test_a_sitting_put_off_is_signalled_each_time(reason):
 )
 def test_an_item_set_aside_is_notified_how_and_leaves_the_sitting(way, outcome, stage):
     cause = HoldCause.PRESS if way is Aside.HELD else None
-    aside = [SetAside(AGENDA_ITEM, way, "Chưa rõ", NOW, cause)]
+    aside = [SetAside(item=AGENDA_ITEM, way=way, reason="Chưa rõ", at=NOW, cause=cause)]
     step = apply_only_signal(LISTED, sitting_outcomes.list_acts_on_set_aside(build_sitting(SittingStage.VOTING), aside))
     check_named(step, outcome, stage)
     after = step.state

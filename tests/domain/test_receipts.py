@@ -15,7 +15,7 @@ from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now, build_
 def cast(voter: str, by: str, role: Role) -> SealedEntry:
     facts = {"voter": voter, "voter_name": voter.upper(), "paper": "ab" * 32}
     entry = Entry(
-        "ballot:2023.vhxh.b1", f"{by}:k", CAST_TAG, NOW, by, by, role.value, voter, "open", "open",
+        chain="ballot:2023.vhxh.b1", key=f"{by}:k", tag=CAST_TAG, at=NOW, account_id=by, account_name=by, role=role.value, scope_id=voter, stage_from="open", stage_to="open",
         on_behalf_of=voter, facts=facts,
     )  # fmt: skip
     return SealedEntry(sequence=4, previous_hash="cd" * 32, hash="ef" * 32, entry=entry)

@@ -24,7 +24,19 @@ def map_undone_to_undo(acts):
     entries = []
     for sequence, act in enumerate(acts, start=1):
         tag, _, member = act.partition(" ")
-        entry = Entry("case:1", "", tag, datetime.now(UTC), "", "", "", "", "", "", facts={"member": member})
+        entry = Entry(
+            chain="case:1",
+            key="",
+            tag=tag,
+            at=datetime.now(UTC),
+            account_id="",
+            account_name="",
+            role="",
+            scope_id="",
+            stage_from="",
+            stage_to="",
+            facts={"member": member},
+        )
         entries.append(SealedEntry(sequence, previous_hash="", hash="", entry=entry))
     links = UndoLinks(entries)
     return {one.sequence: undo.sequence for one in entries if (undo := links.get_link(one).undone_by)}

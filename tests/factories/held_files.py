@@ -18,7 +18,7 @@ class HeldFiles:
         whole = content.read()
         sha256 = hashlib.sha256(whole).hexdigest()
         self._files[sha256] = whole
-        return DocumentReference(sha256, len(whole), media_type, name, kind)
+        return DocumentReference(sha256=sha256, size=len(whole), media_type=media_type, name=name, kind=kind)
 
     def open(self, sha256: str) -> BinaryIO:
         if sha256 not in self._files:

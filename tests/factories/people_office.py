@@ -68,7 +68,13 @@ class PeopleOffice(Registrar):
     def set_allowance_rule(self, award_id: str, **terms: Any) -> None:
         """Put in force an allowance for the award that refuses whatever exceeds it."""
         request = SetAllowance(
-            self.actor("quan-tri"), "a", award_id, "Quy chế", True, if_exceeded=IfExceeded.REFUSE, **terms
+            actor=self.actor("quan-tri"),
+            name="a",
+            award_id=award_id,
+            source="Quy chế",
+            is_checked=True,
+            if_exceeded=IfExceeded.REFUSE,
+            **terms,
         )
         self.use_rules(request.apply_to_own_rules(OwnRules()).state)
 
@@ -127,7 +133,12 @@ class PeopleOffice(Registrar):
         assignment = self.database.cases.assignment_for(draft.signer_id, "bac-kan", self.now)
         day = self.build_act(clerk).at.astimezone(HANOI).date()
         scan = replace(FILE, sha256=f"{number:064}")
-        return self.record_request(draft, IssueOnPaper(clerk, number, day, "", scan, None, assignment))
+        return self.record_request(
+            draft,
+            IssueOnPaper(
+                actor=clerk, number=number, signed_on=day, signer_id="", scan=scan, signer=None, assignment=assignment
+            ),
+        )
 
     def signal_award(self, grant: Decision) -> list[Nomination]:
         """Tell the decision's nominations that they are awarded, and return them."""

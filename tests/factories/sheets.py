@@ -11,14 +11,16 @@ FIVE_CRITERIA_TABLE = ScoreTable(
         Criterion("I.1", "Nhiệm vụ chuyên môn", "I", Decimal(60), evidence=True),
         Criterion("I.2", "Xây dựng Đảng", "I", Decimal(20)),
         Criterion("II.1", "Cải cách hành chính", "II", Decimal(20)),
-        Criterion("T.1", "Khen thưởng cấp Nhà nước", "T", Decimal(5), CriterionKind.BONUS),
-        Criterion("P.1", "Báo cáo chậm", "P", Decimal(5), CriterionKind.DEDUCTION),
+        Criterion(code="T.1", name="Khen thưởng cấp Nhà nước", group="T", maximum=Decimal(5), kind=CriterionKind.BONUS),
+        Criterion(code="P.1", name="Báo cáo chậm", group="P", maximum=Decimal(5), kind=CriterionKind.DEDUCTION),
     ),
     decimals=1,
     bonus_maximum=Decimal(5),
 )
 """Three criteria worth 100 points (I.1: 60, with evidence; I.2 and II.1: 20), a bonus T.1 and a deduction P.1."""
-PROOF = DocumentReference("e" * 64, 1200, "application/pdf", "minh-chung.pdf", "evidence")
+PROOF = DocumentReference(
+    sha256="e" * 64, size=1200, media_type="application/pdf", name="minh-chung.pdf", kind="evidence"
+)
 
 
 def build_sheet_lines(points: Mapping[str, str], reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:

@@ -92,7 +92,13 @@ def script_of(shape: Workload, bloc: int) -> RoundScript:
     """
     units = units_of(shape, bloc)
     candidates = tuple(
-        CandidateScript(unit, MERIT if place else FLAG, Decimal(99 - place), Decimal(98 - place), shape.units)
+        CandidateScript(
+            unit_id=unit,
+            award_id=MERIT if place else FLAG,
+            self_score=Decimal(99 - place),
+            checked_score=Decimal(98 - place),
+            votes=shape.units,
+        )
         for place, unit in enumerate(units)
     )
     return RoundScript(f"b{bloc}", YEAR, units[0], candidates)

@@ -42,7 +42,9 @@ def january(monkeypatch: pytest.MonkeyPatch) -> None:
 def unopened(populated: Registrar) -> None:
     """A bloc that has leaders for both years, and has begun neither."""
     for year in (ENDED, RUNS):
-        planned = BlocYear("kinh-te", year, MEMBERS[0], MEMBERS[1], MEMBERS)
+        planned = BlocYear(
+            bloc_id="kinh-te", year=year, leader_unit_id=MEMBERS[0], deputy_unit_id=MEMBERS[1], member_unit_ids=MEMBERS
+        )
         populated.database.organisation.save_bloc_year(planned)
 
 

@@ -63,7 +63,13 @@ async def live_service(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterato
     """A service of its own, so that nothing waits for these people but what is arranged here."""
     folder = tmp_path_factory.mktemp("main-tasks")
     async with running_dev_server() as temporal, run_service(temporal.client, folder) as service:
-        year = BlocYear("kinh-te", 2022, LEADER, CHECKER, (LEADER, CHECKER, SCORED, PROPOSER))
+        year = BlocYear(
+            bloc_id="kinh-te",
+            year=2022,
+            leader_unit_id=LEADER,
+            deputy_unit_id=CHECKER,
+            member_unit_ids=(LEADER, CHECKER, SCORED, PROPOSER),
+        )
         service.database.organisation.save_bloc_year(year)
         opened = {"bloc_id": "kinh-te", "year": 2022, "scores_due_at": format_days_ahead(9)}
         await do_act_as(service, LEADER, "/rounds", opened)

@@ -9,7 +9,18 @@ from suyton.domain.audit import Entry
 def entry(role, stage_to="in_appraisal"):
     """Build an audit entry of a nomination in appraisal. The role "process" is the service itself."""
     at = datetime.now(UTC)
-    return Entry("nomination:n", "k", "tag", at, "a", "A", role, "", "in_appraisal", stage_to)
+    return Entry(
+        chain="nomination:n",
+        key="k",
+        tag="tag",
+        at=at,
+        account_id="a",
+        account_name="A",
+        role=role,
+        scope_id="",
+        stage_from="in_appraisal",
+        stage_to=stage_to,
+    )
 
 
 def test_only_automatic_changes_within_a_stage_are_skipped():

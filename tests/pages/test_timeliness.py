@@ -29,7 +29,7 @@ def test_a_stage_that_exceeds_its_limit_is_late_unless_the_case_was_held(populat
     case = replace(
         populated.database.case_queries.get_nomination(AWARDED), achieved_to=date(2026, 5, 30), decided_at=None
     )
-    held = replace(case, holds=(Hold("h1", HoldCause.COMPLAINT, soon, "", late),))
+    held = replace(case, holds=(Hold(id="h1", cause=HoldCause.COMPLAINT, opened_at=soon, reason="", closed_at=late),))
     ends = (case, soon), (case, soon), (case, late), (held, late), (case, soon)
     ways = [(one, [(APPRAISAL, came), (NominationStage.AWARDED, end)]) for one, end in ends]
     timed = measure_award_processing_times(SUDDEN, ways, lambda _: populated.rulebook)

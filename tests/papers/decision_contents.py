@@ -75,7 +75,23 @@ HISTORY = build_case_history_paper(
     "Ban Dân tộc",
     [("Hình thức", "Cờ thi đua của Ủy ban nhân dân tỉnh, năm 2023"), ("Khối", "10/10 đồng ý")],
     [
-        (place, who, Entry("nomination:1", "k", tag, SIGNED_AT, "", who, role, "", "", "", reason))
+        (
+            place,
+            who,
+            Entry(
+                chain="nomination:1",
+                key="k",
+                tag=tag,
+                at=SIGNED_AT,
+                account_id="",
+                account_name=who,
+                role=role,
+                scope_id="",
+                stage_from="",
+                stage_to="",
+                reason=reason,
+            ),
+        )
         for place, tag, who, role, reason in (
             (12, "unit:nomination:proposed", "Chuyên viên Ban Dân tộc", "unit_officer", ""),
             (40, "standing:nomination:returned", "Sở Nội vụ", "standing_officer", "Thiếu chữ ký"),

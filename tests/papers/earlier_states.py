@@ -40,7 +40,16 @@ LATE = _candidate(4, "Đài Phát thanh và Truyền hình", MERIT)
 
 
 def _voted(one: Candidate, yes: int, no: int, needed: int, result: LineResult) -> TallyLine:
-    return TallyLine(one.nomination_id, one.unit_name, one.award_id, yes, no, 0, needed, result)
+    return TallyLine(
+        nomination_id=one.nomination_id,
+        unit_name=one.unit_name,
+        award_id=one.award_id,
+        yes=yes,
+        no=no,
+        abstain=0,
+        needed=needed,
+        result=result,
+    )
 
 
 _UNITS = ("Sở Văn hóa, Thể thao và Du lịch", "Sở Y tế", "Ban Dân tộc", "Trường Cao đẳng Bắc Kạn")
@@ -48,7 +57,7 @@ _TABLE = ScoreTable(
     (
         Criterion("I.1", "Hoàn thành chỉ tiêu chuyên môn", "I", Decimal(80)),
         Criterion("I.2", "Cải cách hành chính", "I", Decimal(20)),
-        Criterion("II", "Điểm thưởng", "II", Decimal(5), CriterionKind.BONUS),
+        Criterion(code="II", name="Điểm thưởng", group="II", maximum=Decimal(5), kind=CriterionKind.BONUS),
     ),
     bonus_maximum=Decimal(5),
     version=1,
@@ -73,7 +82,11 @@ def _scored(number: int, name: str) -> ScoreLine:
 
 
 ROUND = replace(
-    blank_round(BlocYear("vhxh", 2023, "u-3", "u-4", ()), AT, pack_id="2017-10"),
+    blank_round(
+        BlocYear(bloc_id="vhxh", year=2023, leader_unit_id="u-3", deputy_unit_id="u-4", member_unit_ids=()),
+        AT,
+        pack_id="2017-10",
+    ),
     bloc_name="Khối thi đua Văn hóa - Xã hội",
     stage=RoundStage.COUNTED,
     scores=tuple(_scored(number, name) for number, name in enumerate(_UNITS, 1)),
@@ -116,11 +129,11 @@ SITTING = Sitting(
     present=("a-1", "a-2", "a-3", "a-6"),
     opinions=(
         Opinion(
-            "a-5",
-            "Vũ Đức Thắng",
-            {"n-1": Choice.YES, "n-2": Choice.NO, "n-3": Choice.YES},
-            AT,
-            "Đề nghị rà soát hồ sơ của Sở Y tế",
+            account_id="a-5",
+            name="Vũ Đức Thắng",
+            choices={"n-1": Choice.YES, "n-2": Choice.NO, "n-3": Choice.YES},
+            at=AT,
+            remark="Đề nghị rà soát hồ sơ của Sở Y tế",
         ),
     ),
     ballot_id="s-1.b1",
@@ -138,12 +151,22 @@ SITTING = Sitting(
         ),
     ),
     guests=(Guest("Diễm Kiều", "Phó Chánh Văn phòng"),),
-    stand_ins=(StandIn("a-4", "a-7", "Bích Ngọ", "12/GUQ", date(2023, 12, 20), came=True),),
-    differing=(DifferingOpinion("a-3", "Trần Ngọc Ẩn", "Nên tổ chức thẩm định thực tế.", AT, "n-2"),),
+    stand_ins=(
+        StandIn(
+            member_id="a-4", account_id="a-7", name="Bích Ngọ", number="12/GUQ", dated_on=date(2023, 12, 20), came=True
+        ),
+    ),
+    differing=(
+        DifferingOpinion(
+            account_id="a-3", name="Trần Ngọc Ẩn", text="Nên tổ chức thẩm định thực tế.", at=AT, nomination_id="n-2"
+        ),
+    ),
     set_aside=(SetAside(LATE, Aside.PUT_OFF, "Chờ kết luận kiểm tra", AT),),
 )
 TIE_SETTLED = replace(
-    SITTING, tied=("n-1", "n-3"), tie_break=TieBreak("a-1", "Đỗ Quốc Khánh", "chair", "Thành tích nổi trội hơn", AT)
+    SITTING,
+    tied=("n-1", "n-3"),
+    tie_break=TieBreak(account_id="a-1", name="Đỗ Quốc Khánh", post="chair", reason="Thành tích nổi trội hơn", at=AT),
 )
 
 LETTER_OF_A_UNIT = replace(
@@ -180,7 +203,15 @@ RECORD = SubjectRecord(
         Honour(MERIT, 2021, decision_number="2051/QĐ-UBND", decided_on=date(2021, 12, 30)),
         Honour(FLAG, 2020, decision_number="0009/QĐ-UBND", cancelled=True),
     ),
-    initiatives=(Initiative("i-1", "Số hóa hồ sơ bệnh án", "provincial", date(2023, 5, 4), "77/QĐ-SKHCN"),),
+    initiatives=(
+        Initiative(
+            id="i-1",
+            name="Số hóa hồ sơ bệnh án",
+            scope="provincial",
+            recognised_on=date(2023, 5, 4),
+            decision_number="77/QĐ-SKHCN",
+        ),
+    ),
     disciplines=(Discipline("warning", date(2019, 3, 1), date(2020, 3, 1)),),
     attestations=(Attestation(2023, "targets_exceeded"), Attestation(2023, "unity", holds=False)),
     shares=(Share(2023, "advanced_worker", Ratio(21, 30)),),

@@ -108,7 +108,14 @@ def test_a_report_does_not_mention_the_award_that_it_asks_for():
 
 def test_letters_are_filed_by_the_division_that_drafts_them_where_it_is_known():
     other = build_default_issuing_office(
-        Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE_FILE
+        Province(
+            id="lang-son",
+            name="Tỉnh Lạng Sơn",
+            standing_body_id="so-noi-vu",
+            standing_body_name="Sở Nội vụ",
+            council_id="hd",
+        ),
+        OFFICE_FILE,
     )
     assert (OFFICE_FILE.standing.filing_note, other.standing.filing_note) == ("Lưu: VT, TĐKT", "Lưu: VT")  # filed with
 

@@ -27,7 +27,19 @@ SECRETARIES = {"hang": "Đỗ Thị Hằng", "mai": "Vũ Thị Mai"}
 def entry(tag, minutes, **facts):
     """Make an audit entry so many minutes after the time for which the sitting was convened."""
     at = SITTING.meets_at + timedelta(minutes=minutes)
-    return Entry(SITTING.chain, "", f"council:{tag}", at, "hang", "", "", "", "", "", facts=facts)
+    return Entry(
+        chain=SITTING.chain,
+        key="",
+        tag=f"council:{tag}",
+        at=at,
+        account_id="hang",
+        account_name="",
+        role="",
+        scope_id="",
+        stage_from="",
+        stage_to="",
+        facts=facts,
+    )
 
 
 def read_minutes(sitting, *entries):

@@ -138,7 +138,13 @@ async def reassigned(office: Office) -> None:
     office.revoke_assignment(await office.now() - timedelta(seconds=1))
     with pytest.raises(NoLiveAssignment):
         await office.sign_and_issue(draft)
-    to_him = Reassign(office.standing, CHAIRMAN.account_id, "Hết phân công", CHAIRMAN.name, Role.CHAIRMAN)
+    to_him = Reassign(
+        actor=office.standing,
+        signer_id=CHAIRMAN.account_id,
+        reason="Hết phân công",
+        signer_name=CHAIRMAN.name,
+        signer_role=Role.CHAIRMAN,
+    )
     await office.send_update(f"decision:{draft}", to_him)
     (task,) = office.database.case_queries.list_case_tasks(f"decision:{draft}")
     assert (task.account_id, task.role) == (CHAIRMAN.account_id, Role.CHAIRMAN)

@@ -29,7 +29,15 @@ DEED = "cuu-ho-lu-2023"
 def store_confirmed_facts(office: Office, unit: str, *facts: Fact, closed: tuple[int, ...] = ()) -> None:
     """Store these facts for the unit and confirm them; mark the years ``closed`` as complete."""
     bodies = office.database.organisation
-    bodies.save_province(Province("bac-kan", "Tỉnh", "so-noi-vu", "Sở Nội vụ", "hoi-dong"))
+    bodies.save_province(
+        Province(
+            id="bac-kan",
+            name="Tỉnh",
+            standing_body_id="so-noi-vu",
+            standing_body_name="Sở Nội vụ",
+            council_id="hoi-dong",
+        )
+    )
     bodies.save_unit(Unit(unit, unit))
     records = office.database.subject_records
     at = datetime(2024, 1, 15, tzinfo=UTC)

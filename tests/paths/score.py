@@ -32,7 +32,9 @@ async def submit_all_self_sheets(office: Office, version: int) -> None:
 
 
 async def cross_check_sheet(office: Office, unit: str, by: str, checked: tuple[SheetLine, ...], version: int) -> None:
-    request = CrossCheckSheet(office.officer(by), unit, by, version, checked)
+    request = CrossCheckSheet(
+        actor=office.officer(by), unit_id=unit, by_unit_id=by, table_version=version, lines=checked
+    )
     await office.send_update(office.round_chain, request)
 
 

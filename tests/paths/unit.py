@@ -70,14 +70,34 @@ async def led_by_the_year(office: Office) -> None:
 def store_province(office: Office) -> None:
     """Store the province, its units under other names than their ids, and the bloc's two years."""
     organisation = office.database.organisation
-    organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", ""))
+    organisation.save_province(
+        Province(
+            id="bac-kan", name="Bắc Kạn", standing_body_id="so-noi-vu", standing_body_name="Sở Nội vụ", council_id=""
+        )
+    )
     names = {FIRST_UNIT: "Ban Dân tộc", SECOND_UNIT: "Sở Văn hóa"}
     for unit_id in office.units:
         organisation.save_unit(Unit(unit_id, names.get(unit_id, f"Đơn vị {unit_id}")))
     leader = office.units[3]
     deputy = office.units[4]
-    organisation.save_bloc_year(BlocYear(office.bloc, 2023, leader, FIRST_UNIT, office.units))
-    organisation.save_bloc_year(BlocYear(office.bloc, 2024, deputy, FIRST_UNIT, office.units))
+    organisation.save_bloc_year(
+        BlocYear(
+            bloc_id=office.bloc,
+            year=2023,
+            leader_unit_id=leader,
+            deputy_unit_id=FIRST_UNIT,
+            member_unit_ids=office.units,
+        )
+    )
+    organisation.save_bloc_year(
+        BlocYear(
+            bloc_id=office.bloc,
+            year=2024,
+            leader_unit_id=deputy,
+            deputy_unit_id=FIRST_UNIT,
+            member_unit_ids=office.units,
+        )
+    )
 
 
 def create_officer(office: Office, unit_id: str) -> Actor:

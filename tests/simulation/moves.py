@@ -106,7 +106,16 @@ def _find_moves() -> Iterator[Move]:
         example = bodies[0].model_config["json_schema_extra"]["examples"][0] if bodies else {}
         takes_revision = any(one.name == REVISION for one in route.dependant.query_params)
         name = f"{case_type}.{route.name}"
-        yield Move(case_type, name, route.path, fields, example, rows, takes_revision, takes_upload)
+        yield Move(
+            noun=case_type,
+            name=name,
+            path=route.path,
+            fields=fields,
+            example=example,
+            rows=rows,
+            takes_revision=takes_revision,
+            takes_upload=takes_upload,
+        )
 
 
 ROWS = tuple(_find_rows())

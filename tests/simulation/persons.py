@@ -167,7 +167,13 @@ class Persons:
             name, _, workplace, year, award, rating, number, day, body = line.split("\t")
             unit_name = workplace.rpartition(", ")[2]
             decided_on = date(*map(int, reversed(day.split("/")))) if day else None
-            fact = Fact("honour" if award else "rating", int(year), award or rating, number, decided_on)
+            fact = Fact(
+                kind="honour" if award else "rating",
+                year=int(year),
+                what=award or rating,
+                number=number,
+                day=decided_on,
+            )
             fact.is_of_other_body = body not in {"", unit_name}
             yield (
                 fact,

@@ -227,9 +227,25 @@ class Player:
 
     def _propose_list(self) -> Step:
         login = self._pick(UNITS)
-        form = Form(self._rng, self._view, MOVES["nomination.propose"], None, login, next(self._forms), self._now)
+        form = Form(
+            rng=self._rng,
+            view=self._view,
+            move=MOVES["nomination.propose"],
+            case=None,
+            login=login,
+            number=next(self._forms),
+            now=self._now,
+        )
         body = list_proposals(form)
-        return Step(self._number, self._now, login, PROPOSE_LIST, "/lists/proposals", body, files=tuple(form.files))
+        return Step(
+            number=self._number,
+            at=self._now,
+            login=login,
+            move=PROPOSE_LIST,
+            path="/lists/proposals",
+            body=body,
+            files=tuple(form.files),
+        )
 
     def _wait_years(self) -> Step:
         """Let the closed dossiers outlive their retention, once and late in a game."""
@@ -243,11 +259,11 @@ class Player:
     def _print(self) -> Step:
         draft = self._pick(self._view.list_states("decision", "in_signing"))
         path = f"/decisions/{draft.id}/drawn/printed_draft"
-        return Step(self._number, self._now, "van-thu", "read", path)
+        return Step(number=self._number, at=self._now, login="van-thu", move="read", path=path)
 
     def _lose_keys(self) -> Step:
         self._pick(self._view.list_cases("ballot"))
-        return Step(self._number, self._now, "", LOSE_KEYS, "the ballot keys are lost")
+        return Step(number=self._number, at=self._now, login="", move=LOSE_KEYS, path="the ballot keys are lost")
 
     def _do_task(self, *acts: str) -> Step:
         tasks = (task for task in self._view.tasks if not acts or task.act in acts)
@@ -326,11 +342,29 @@ class Player:
         chain = case.chain if case and not move.opens else ""
         if self._rng.random() > max(0.25 ** self._refused[move.name, chain], 0.01 if chain else 0.3):
             raise NothingFits
-        form = Form(self._rng, self._view, move, case, login, next(self._forms), self._now, given)
+        form = Form(
+            rng=self._rng,
+            view=self._view,
+            move=move,
+            case=case,
+            login=login,
+            number=next(self._forms),
+            now=self._now,
+            given=given,
+        )
         path, body = form.fill()
         if body and form.number % 3 == 0:
             body.pop("remark", None)  # it is optional, and people leave it out
-        step = Step(self._number, self._now, login, move.name, path, body, chain, filled_in=form.number)
+        step = Step(
+            number=self._number,
+            at=self._now,
+            login=login,
+            move=move.name,
+            path=path,
+            body=body,
+            chain=chain,
+            filled_in=form.number,
+        )
         step = replace(step, files=tuple(form.files), is_sent_twice=self._rng.random() < 0.04)
         if chain in self._view.states and self._rng.random() < (0.3 if move.name in UNDOS else 0.04):
             revision = self._view.states[chain].revision
@@ -352,12 +386,20 @@ class Player:
         if self._rng.random() < 0.1:
             propose = MOVES["nomination.propose"]
             author = self._pick(UNITS)
-            form = Form(self._rng, self._view, propose, None, author, self._number, self._now)
+            form = Form(
+                rng=self._rng,
+                view=self._view,
+                move=propose,
+                case=None,
+                login=author,
+                number=self._number,
+                now=self._now,
+            )
             body = form.fill()[1] | {"unit_id": OUTSIDER, "dossier": []}
             path = "/nominations/drafts/achievement_report"
-            return Step(self._number, self._now, OUTSIDER, "read", path, body)
+            return Step(number=self._number, at=self._now, login=OUTSIDER, move="read", path=path, body=body)
         path = re.sub(r"{(\w+)}", lambda name: self._pick_id(name[1]), self._pick(READS))
-        return Step(self._number, self._now, login, "read", path)
+        return Step(number=self._number, at=self._now, login=login, move="read", path=path)
 
     def _pick_id(self, name: str) -> str:
         case_type = name.removesuffix("_id").replace("subject", "fact")

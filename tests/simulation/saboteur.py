@@ -58,15 +58,19 @@ class Saboteur:
             step = self._add_mishaps(step)
         answer = await run.play(step)
         if run.is_damaged and run.next_number > self._repair_at:
-            await run.play(Step(run.next_number, run.now, "", REPAIR, "repair runs"))
+            await run.play(Step(number=run.next_number, at=run.now, login="", move=REPAIR, path="repair runs"))
         if 0 < self._back_up_at <= run.next_number:
             self._back_up_at = 0
-            await run.play(Step(run.next_number, run.now, "", BACK_UP, "Temporal's data is copied"))
+            await run.play(
+                Step(number=run.next_number, at=run.now, login="", move=BACK_UP, path="Temporal's data is copied")
+            )
         elif run.next_number > self._at_rest_from and not (self.is_scripted and run.is_count_hindered()):
             damage = self._choose_damage(self._pick_open_case())
             if damage.harm is Harm.REWIND and damage.is_repaired and not self.is_scripted:
                 damage = replace(damage, days_down=self._rng.choice((0, 0, 3)))
-            await run.play(Step(run.next_number, run.now, "", DAMAGE, "at rest", damage=damage))
+            await run.play(
+                Step(number=run.next_number, at=run.now, login="", move=DAMAGE, path="at rest", damage=damage)
+            )
         return answer
 
     def _add_mishaps(self, step: Step) -> Step:

@@ -138,7 +138,7 @@ async def test_a_failure_shrinks_to_the_steps_that_it_needs():
 
 
 async def test_shrinking_keeps_the_step_that_creates_the_account_of_a_later_one(monkeypatch):
-    creation, idle, act = (Step(number, datetime.now(UTC), "", "", "") for number in range(3))
+    creation, idle, act = (Step(number=number, at=datetime.now(UTC), login="", move="", path="") for number in range(3))
     failure = Report(steps=[creation, idle, act], findings={"fault": (Finding("rule", "fault"), 3)})
 
     async def replay(steps, _server):

@@ -12,9 +12,11 @@ from suyton.domain.round.sheets import AdoptScoreTable
 
 def act_of(request: Request[Any], at: datetime, key: str = "k1") -> Act:
     """The act with the reason and the papers that the request gives."""
-    return Act(key, request.actor, at, request.reason_given, request.attached_files)
+    return Act(key=key, actor=request.actor, at=at, reason=request.reason_given, attachments=request.attached_files)
 
 
 def build_adoption_request(leader: Actor, table: ScoreTable, reason: str = "") -> AdoptScoreTable:
     """The request by which a bloc adopts this table."""
-    return AdoptScoreTable(leader, table.criteria, table.decimals, table.bonus_maximum, reason)
+    return AdoptScoreTable(
+        actor=leader, criteria=table.criteria, decimals=table.decimals, bonus_maximum=table.bonus_maximum, reason=reason
+    )

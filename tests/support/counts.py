@@ -14,7 +14,9 @@ from tests.factories.blanks import FLAG
 OPENED = datetime(2023, 11, 2, 1, 0, tzinfo=UTC)
 HEALTH = "2023.vhxh.so-y-te.flag"
 CULTURE = "2023.vhxh.so-vhttdl.flag"
-RULE = BallotRule(Ratio(4, 5), Ratio(2, 3), True, 1, Citation("Điều 30 khoản 7", False))
+RULE = BallotRule(
+    threshold=Ratio(4, 5), quorum=Ratio(2, 3), secret=True, quota=1, citation=Citation("Điều 30 khoản 7", False)
+)
 
 
 def ballot(voters: int = 10) -> Ballot:

@@ -25,7 +25,13 @@ UNITS = (
     *("so-thong-tin", "so-y-te", "dai-phat-thanh", "bao-hiem", "cao-dang"),
 )
 SCRIPT = RoundScript(
-    "vhxh", 2024, "pho-khoi", tuple(CandidateScript(u, CERTIFICATE, Decimal(90), Decimal(90), 0) for u in UNITS)
+    "vhxh",
+    2024,
+    "pho-khoi",
+    tuple(
+        CandidateScript(unit_id=u, award_id=CERTIFICATE, self_score=Decimal(90), checked_score=Decimal(90), votes=0)
+        for u in UNITS
+    ),
 )
 NOMINATED = SCRIPT.candidates[:3]
 NAMES = tuple(bloc_story.build_nomination_id(SCRIPT, one) for one in NOMINATED)

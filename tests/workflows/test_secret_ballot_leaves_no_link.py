@@ -141,7 +141,13 @@ async def _open(
     async with run_office(environment, database) as office:
         # Who may read a ballot follows from who belongs to the bloc in its year.
         database.organisation.save_bloc(Bloc(office.bloc, "Khối thử nghiệm", "bac-kan"))
-        year = BlocYear(office.bloc, 2023, office.units[0], office.units[1], tuple(office.units))
+        year = BlocYear(
+            bloc_id=office.bloc,
+            year=2023,
+            leader_unit_id=office.units[0],
+            deputy_unit_id=office.units[1],
+            member_unit_ids=tuple(office.units),
+        )
         database.organisation.save_bloc_year(year)
         app = build_application(build_test_settings(folder), database, environment.client)
         traces.trace_requests(app)

@@ -99,7 +99,13 @@ def check_history_spreadsheet(
         warnings = [setting.say("list.imported_differently")] if differences and check.is_imported else []
         preview = replace(preview, differences=differences, warnings=[*warnings, *preview.warnings])
     error_count = len(format_grouped_cell_errors(setting, findings.faults))
-    return CheckedHistory(preview, error_count, batches, owner_id, filled.collect_reusable_corrections())
+    return CheckedHistory(
+        preview=preview,
+        error_count=error_count,
+        batches=batches,
+        owner_id=owner_id,
+        corrections=filled.collect_reusable_corrections(),
+    )
 
 
 def describe_unusable_spreadsheet(
@@ -108,7 +114,11 @@ def describe_unusable_spreadsheet(
     filled = filled or ParsedSpreadsheet(HistoryFormat(check.setting, check.mapping).build(), check.mapping)
     findings = SpreadsheetFindings(faults=[CellError("", f"cell_fault.{error.code}", error.facts)])
     return CheckedHistory(
-        build_spreadsheet_preview(check.setting, filled, findings, check.row_filter), 1, (), "", SavedMapping()
+        preview=build_spreadsheet_preview(check.setting, filled, findings, check.row_filter),
+        error_count=1,
+        batches=(),
+        owner_id="",
+        corrections=SavedMapping(),
     )
 
 

@@ -76,7 +76,13 @@ def _ask_about_group(ctx: Translator, group: list[SpreadsheetEntry], answers: Ma
     answer = given if (given := answers.get(text, "")) in options else ""
     guess = "" if is_retyped or _contradict_each_other(group, differing) else SAME
     question = Question(
-        SAME_PERSON, text, guess, answer, len(group), options=options, label=ctx.say("list.rows_differ")
+        field=SAME_PERSON,
+        text=text,
+        guess=guess,
+        answer=answer,
+        rows=len(group),
+        options=options,
+        label=ctx.say("list.rows_differ"),
     )
     for number, entries in enumerate(by_variant.values(), 1):
         for entry in entries:

@@ -219,11 +219,11 @@ class RowFacts:
         lent = [
             (
                 Slot(
-                    0,
-                    AWARD,
-                    {**lender.named, **slot.named},
-                    lender.details | slot.details,
-                    [*lender.doubts, *slot.doubts],
+                    column=0,
+                    kind=AWARD,
+                    named={**lender.named, **slot.named},
+                    details=lender.details | slot.details,
+                    doubts=[*lender.doubts, *slot.doubts],
                 ),
                 RowPart(dict(part.texts), dict(part.columns), doubts=part.doubts),
             )

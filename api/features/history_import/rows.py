@@ -58,7 +58,14 @@ class HistoryRowReader:
             return SubjectIdentity(unit_id, kind, self._setting.unit_names[unit_id][0]), True
         workplace = values["workplace"] or (None if "workplace" in entry.lacking else "")
         birth = convert_to_stored_birth(values["birth"])
-        return SubjectIdentity(unit_id, kind, values["name"], workplace, birth, values["staff_number"]), False
+        return SubjectIdentity(
+            unit_id=unit_id,
+            kind=kind,
+            name=values["name"],
+            workplace=workplace,
+            birth=birth,
+            staff_number=values["staff_number"],
+        ), False
 
     def _find_cell_errors(self, entry: SpreadsheetEntry, day: date | None) -> Iterator[CellError]:
         values = entry.values
@@ -90,9 +97,25 @@ class HistoryRowReader:
                 day if day and day.year == year and not award else min(date(year, 12, 31), self._setting.today)
             )
             own_number, own_body = ("", "") if award else (number, body)
-            yield Initiative(initiative_ids[0], name, values["scope"], recognised_on, own_number, decided_by=own_body)
+            yield Initiative(
+                id=initiative_ids[0],
+                name=name,
+                scope=values["scope"],
+                recognised_on=recognised_on,
+                decision_number=own_number,
+                decided_by=own_body,
+            )
         if award:
             kind = CommendationKind(values["kind"] or CommendationKind.MERIT)
-            yield Honour(award, year, kind, "", initiative_ids, number, day, decided_by=body)
+            yield Honour(
+                award_id=award,
+                year=year,
+                kind=kind,
+                achievement_id="",
+                initiatives=initiative_ids,
+                decision_number=number,
+                decided_on=day,
+                decided_by=body,
+            )
         if values["rating"]:
             yield Rating(year, RatingLevel(values["rating"]))

@@ -46,14 +46,14 @@ def load_history_import_context(ctx: ImportContext, province: Province) -> Histo
     )
     histories = {one: names.unit_histories.by_id[one] for one in unit_ids}
     return HistoryImportContext(
-        province,
-        [provinces[one].name for one in own],
-        {one: (names.get_unit_name(one), *filter(None, histories[one].all_names)) for one in unit_ids},
-        {one: history.parent_id for one, history in histories.items()},
-        [award for pack in ctx.rulebooks.in_force(province.id).packs() for award in pack.awards],
-        ctx.today,
-        ctx.language,
-        Wording(ctx.wording.sentences),
+        province=province,
+        province_names=[provinces[one].name for one in own],
+        unit_names={one: (names.get_unit_name(one), *filter(None, histories[one].all_names)) for one in unit_ids},
+        parent_ids={one: history.parent_id for one, history in histories.items()},
+        awards=[award for pack in ctx.rulebooks.in_force(province.id).packs() for award in pack.awards],
+        today=ctx.today,
+        language=ctx.language,
+        wording=Wording(ctx.wording.sentences),
     )
 
 

@@ -194,7 +194,7 @@ class _PeoplePlanner:
             kind = "office"
             act = partial(ctx.acts.perform_act, person.id, request=request)
         else:
-            request = AdmitPerson(ctx.actor, login, name, office, ctx.today)
+            request = AdmitPerson(actor=ctx.actor, login=login, name=name, office=office, begins_on=ctx.today)
             person = request.build_new_account(self._province_id, ctx.now)
             kind = "person"
             act = partial(ctx.acts.accounts.create_account, ctx.actor, request=request)

@@ -334,7 +334,9 @@ class _Questions:
             ListOption(NEW, say("list.another_nominee" if name.is_nominee else "page.entry_list.somebody_new")),
         ]
         label = say("list.namesake" if name.is_nominee else "list.similar_name")
-        return QuestionPreview(SAME_AS, label, name.name, 1, "", name.answer, options)
+        return QuestionPreview(
+            field=SAME_AS, label=label, text=name.name, rows=1, guess="", answer=name.answer, options=options
+        )
 
     def _describe(self, question: Question) -> QuestionPreview:
         if answers := LAYOUT_QUESTIONS.get(question.field):
@@ -351,14 +353,14 @@ class _Questions:
             options = (kept if column.keeps_other_texts else []) + self._options[column.id]
         label = question.label or (column.heading if column else "")
         return QuestionPreview(
-            question.field,
-            label,
-            question.text,
-            question.rows,
-            question.guess,
-            question.answer,
-            options,
-            question.is_remembered,
+            field=question.field,
+            label=label,
+            text=question.text,
+            rows=question.rows,
+            guess=question.guess,
+            answer=question.answer,
+            options=options,
+            is_remembered=question.is_remembered,
         )
 
     def _list_choices(self, column: Column) -> list[ListOption]:

@@ -44,20 +44,20 @@ class SetupImport:
 
 SETUP_IMPORTS = {
     "units": SetupImport(
-        unit_columns.list_template_columns,
-        unit_import.list_unit_template_rows,
-        unit_columns.build_unit_spreadsheet_format,
-        unit_import.plan_units_import,
-        UNIT_MANAGER_ROLES,
-        "/blocs",
+        list_template_columns=unit_columns.list_template_columns,
+        list_template_rows=unit_import.list_unit_template_rows,
+        build_format=unit_columns.build_unit_spreadsheet_format,
+        plan=unit_import.plan_units_import,
+        roles=UNIT_MANAGER_ROLES,
+        next_page="/blocs",
     ),
     "people": SetupImport(
-        people_columns.list_template_columns,
-        people_import.list_vacant_office_template_rows,
-        people_columns.build_staff_spreadsheet_format,
-        people_import.plan_people_import,
-        (Role.ADMINISTRATOR,),
-        "/people?only=waiting",
+        list_template_columns=people_columns.list_template_columns,
+        list_template_rows=people_import.list_vacant_office_template_rows,
+        build_format=people_columns.build_staff_spreadsheet_format,
+        plan=people_import.plan_people_import,
+        roles=(Role.ADMINISTRATOR,),
+        next_page="/people?only=waiting",
     ),
 }
 
@@ -107,7 +107,14 @@ def prepare_unit_or_staff_import(
         )
 
     spreadsheet_format = setup.build_format(ctx, mapping)
-    return SpreadsheetImport(kind, ctx.province_id, source, mapping, spreadsheet_format, plan)
+    return SpreadsheetImport(
+        kind=kind,
+        owner_id=ctx.province_id,
+        source=source,
+        mapping=mapping,
+        spreadsheet_format=spreadsheet_format,
+        plan=plan,
+    )
 
 
 def _describe_row_results(rows: Sequence[SpreadsheetEntry], outcome: ImportPlan) -> dict[int, RowResult]:

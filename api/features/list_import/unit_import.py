@@ -72,10 +72,20 @@ def plan_units_import(ctx: ImportContext, filled: ParsedSpreadsheet) -> ImportPl
     province = ctx.name_lookup.provinces_by_id[ctx.province_id]
     named = {one: (*it.all_names, it.short_name_on(ctx.today)) for one, it in own.items()}
     units = ImportNameMatcher(
-        named, ctx.name_lookup.unit_histories.by_id, province, answers.get(SAME_AS, {}), outcome.doubts
+        known=named,
+        taken=ctx.name_lookup.unit_histories.by_id,
+        province=province,
+        answers=answers.get(SAME_AS, {}),
+        doubts=outcome.doubts,
     )
     named = {one: (ctx.name_lookup.blocs_by_id[one].name,) for one in bloc_ids}
-    blocs = ImportNameMatcher(named, ctx.name_lookup.blocs_by_id, province, answers.get(SAME_AS, {}), outcome.doubts)
+    blocs = ImportNameMatcher(
+        known=named,
+        taken=ctx.name_lookup.blocs_by_id,
+        province=province,
+        answers=answers.get(SAME_AS, {}),
+        doubts=outcome.doubts,
+    )
 
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
     outcome.faults += _find_unit_name_errors(ctx, listed)
@@ -114,7 +124,9 @@ def plan_units_import(ctx: ImportContext, filled: ParsedSpreadsheet) -> ImportPl
 
 def _build_unit(ctx: ImportContext, unit_id: str, row: SpreadsheetEntry) -> Unit:
     kind = UnitKind(row.values["kind"]) if row.values["kind"] else None
-    return Unit(unit_id, row.values["name"], row.values["short_name"], ctx.province_id, kind)
+    return Unit(
+        id=unit_id, name=row.values["name"], short_name=row.values["short_name"], province_id=ctx.province_id, kind=kind
+    )
 
 
 def _dry_run_unit_changes(

@@ -74,7 +74,9 @@ def _parse_filter(ctx: PageContext) -> ExceptionFilter:
     since, before = parse_filter_period(ctx.query_params)
     days = (since, before or start_of_day(ctx.today + timedelta(days=1))) if since and not year else None
     unit_id = ctx.query_params.get("unit_id", "")
-    return ExceptionFilter(year or ctx.today.year, ctx.now, ctx.visibility, unit_id, period, days)
+    return ExceptionFilter(
+        year=year or ctx.today.year, now=ctx.now, visible_to=ctx.visibility, unit_id=unit_id, period=period, days=days
+    )
 
 
 def _parse_kind(ctx: PageContext) -> ExceptionKind | None:
@@ -103,12 +105,14 @@ def _build_rows(ctx: PageContext, exceptions: Sequence[AuditException]) -> list[
     titles = CaseTitles(ctx, ctx.visibility, {one.chain for one in exceptions})
     return [
         ExceptionRow(
-            one,
-            _format_title(titles, one),
-            ctx.get_label("tag", one.entry.entry.tag) if one.entry else ctx.get_label("exception_source", one.source),
-            _format_author(ctx, one.entry) if one.entry else one.by,
-            tuple(_describe_details(ctx, one)),
-            ctx.format_undone_by(one.undone_by),
+            exception=one,
+            title=_format_title(titles, one),
+            what=ctx.get_label("tag", one.entry.entry.tag)
+            if one.entry
+            else ctx.get_label("exception_source", one.source),
+            who=_format_author(ctx, one.entry) if one.entry else one.by,
+            details=tuple(_describe_details(ctx, one)),
+            undone=ctx.format_undone_by(one.undone_by),
         )
         for one in exceptions
     ]

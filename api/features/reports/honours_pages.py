@@ -71,4 +71,12 @@ def _build_awards_by_year_row(ctx: PageContext, honoured: YearsHonoured, years: 
 def _build_honour_index(ctx: PageContext, award_id: str, unit_id: str) -> HonourIndex:
     database = ctx.container.database
     rulebooks = ctx.container.rulebooks
-    return HonourIndex(database, rulebooks, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now)
+    return HonourIndex(
+        database=database,
+        rulebooks=rulebooks,
+        visibility=ctx.visibility,
+        actor=ctx.actor,
+        award_id=award_id,
+        unit_id=unit_id,
+        at=ctx.now,
+    )

@@ -67,5 +67,13 @@ def list_awards_by_year(
     Covers the given unit or the caller's own units, with their people; otherwise every visible
     unit.
     """
-    listed = HonourIndex(database, rulebooks, visibility, caller.actor, award_id, unit_id, caller.at)
+    listed = HonourIndex(
+        database=database,
+        rulebooks=rulebooks,
+        visibility=visibility,
+        actor=caller.actor,
+        award_id=award_id,
+        unit_id=unit_id,
+        at=caller.at,
+    )
     return Listed.from_page(listed.read_page(page.cursor, page.page_size).map_items(HonouredShown.from_years_honoured))

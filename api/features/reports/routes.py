@@ -46,8 +46,10 @@ def get_statistics(
     return queries.compute_statistics(query, at, open_years)
 
 
-_APPRAISED = StageTime(NominationStage.IN_APPRAISAL, 4, (20,), 12, 1)
-_TIMED = Timeliness(2026, (KindTime(CommendationKind.SUDDEN, 12, 9, 41, (_APPRAISED,)),), ())
+_APPRAISED = StageTime(stage=NominationStage.IN_APPRAISAL, working_days=4, limits=(20,), stays=12, late=1)
+_TIMED = Timeliness(
+    2026, (KindTime(kind=CommendationKind.SUDDEN, cases=12, days=9, longest=41, stages=(_APPRAISED,)),), ()
+)
 
 
 @router.get("/timeliness", name="timeliness", summary="From deed to award", responses=describe(_TIMED))

@@ -8,10 +8,17 @@ from suyton.domain.rules.terms import CommendationKind, SubjectKind
 STATISTICS = Figures(
     year=2023,
     honoured=(
-        Honoured("vhxh", "ban-dan-toc", "provincial_emulation_flag", CommendationKind.MERIT, SubjectKind.COLLECTIVE, 1),
+        Honoured(
+            bloc_id="vhxh",
+            unit_id="ban-dan-toc",
+            award_id="provincial_emulation_flag",
+            kind=CommendationKind.MERIT,
+            subject_kind=SubjectKind.COLLECTIVE,
+            cases=1,
+        ),
     ),
     years={2023: 1},
-    open=(OpenCases(NominationStage.IN_APPRAISAL, 3, 1, 0, AT),),
+    open=(OpenCases(stage=NominationStage.IN_APPRAISAL, under_a_month=3, under_three=1, longer=0, oldest=AT),),
     late=(Month(AT.date().replace(day=1), 1),),
     pace=Pace(1, {NominationStage.IN_APPRAISAL: 8.5}),
     working=(Working(2023, 12, 7),),

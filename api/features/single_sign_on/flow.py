@@ -37,7 +37,12 @@ def start_authorization(
 ) -> tuple[str, SignInAttempt]:
     """Return the authorization URL and the attempt's state; or raise ProviderRefused."""
     attempt = SignInAttempt(
-        provider.id, "", secrets.token_urlsafe(32), secrets.token_urlsafe(48), next_path, links_account
+        provider=provider.id,
+        state="",
+        nonce=secrets.token_urlsafe(32),
+        verifier=secrets.token_urlsafe(48),
+        next=next_path,
+        ties=links_account,
     )
     try:
         url, state = _create_oauth_session(provider, redirect_uri).create_authorization_url(

@@ -34,17 +34,23 @@ class SubscriptionShown:
 
 
 SUBSCRIPTION = Subscription(
-    "s-5f0c2b1e9a", "bac-kan", "Phần mềm văn thư", "https://vanthu.example.vn/suyton", "", SubscriptionStage.LIVE, AT
+    id="s-5f0c2b1e9a",
+    province_id="bac-kan",
+    name="Phần mềm văn thư",
+    address="https://vanthu.example.vn/suyton",
+    key="",
+    stage=SubscriptionStage.LIVE,
+    stage_since=AT,
 )
 PENDING_DELIVERY = Unsent(
     EVENT.place, EVENT.type, AT, EVENT.case, tries=2, due_at=AT + timedelta(minutes=5), answer="503"
 )
 SUBSCRIPTION_DETAILS = SubscriptionShown(
-    SUBSCRIPTION.id,
-    SUBSCRIPTION.name,
-    SUBSCRIPTION.address,
-    SUBSCRIPTION.stage,
-    AT,
-    ("whpk_uWKK13PfwqyOgrqT0OrWKcS2uVD7e89+oUKnkoPjx7w=",),
-    ("decision:nomination:awarded",),
+    id=SUBSCRIPTION.id,
+    name=SUBSCRIPTION.name,
+    address=SUBSCRIPTION.address,
+    stage=SUBSCRIPTION.stage,
+    stage_since=AT,
+    keys=("whpk_uWKK13PfwqyOgrqT0OrWKcS2uVD7e89+oUKnkoPjx7w=",),
+    types=("decision:nomination:awarded",),
 )

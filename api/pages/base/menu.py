@@ -39,15 +39,29 @@ class MenuItem:
 
 
 TASKS = MenuItem("/tasks", "page.tasks.title", "inbox", leads_to=("/signing",))
-NOMINATIONS = MenuItem("/nominations", "page.nominations.title", "file", _CASE_ROLES, ("nomination",))
-BLOCS = MenuItem("/blocs", "page.blocs.title", "bloc", _CASE_ROLES, ("round", "movement"))
+NOMINATIONS = MenuItem(
+    address="/nominations", label="page.nominations.title", icon="file", roles=_CASE_ROLES, case_types=("nomination",)
+)
+BLOCS = MenuItem(
+    address="/blocs", label="page.blocs.title", icon="bloc", roles=_CASE_ROLES, case_types=("round", "movement")
+)
 SITTINGS = MenuItem(
-    "/sittings", "page.sittings.title", "meet", frozenset(CENTRAL_ROLES) - {Role.RECORDS_CLERK}, ("sitting",)
+    address="/sittings",
+    label="page.sittings.title",
+    icon="meet",
+    roles=frozenset(CENTRAL_ROLES) - {Role.RECORDS_CLERK},
+    case_types=("sitting",),
 )
 DECISIONS = MenuItem("/decisions", "page.decisions.title", "medal")
 PEOPLE = MenuItem("/people", "page.people.title", "bloc", OPERATOR_ROLES)
 CERTIFICATES = MenuItem("/certificates", "page.certificates.title", "pen", _ADMINISTRATOR)
-SUBSCRIPTIONS = MenuItem("/subscriptions", "page.subscriptions.title", "bell", _ADMINISTRATOR, ("subscription",))
+SUBSCRIPTIONS = MenuItem(
+    address="/subscriptions",
+    label="page.subscriptions.title",
+    icon="bell",
+    roles=_ADMINISTRATOR,
+    case_types=("subscription",),
+)
 HEALTH = MenuItem("/condition", "page.condition.title", "gear", OPERATOR_ROLES)
 AUDIT = MenuItem(
     "/history",

@@ -126,7 +126,13 @@ async def begin_sample_proposal(ctx: SignedIn) -> Response:
     url = build_draft_url(progress.round, candidature, DRAFT_ID)
     typed = (("summary", SUMMARY), ("draft_id", DRAFT_ID))
     draft = FormDraft(
-        ctx.actor.account_id, url, "propose", ctx.get_label("award_short", AWARD_ID), typed, tuple(papers), ctx.now
+        account_id=ctx.actor.account_id,
+        place=url,
+        act="propose",
+        title=ctx.get_label("award_short", AWARD_ID),
+        typed=typed,
+        papers=tuple(papers),
+        saved_at=ctx.now,
     )
     await run_in_threadpool(ctx.container.database.form_drafts.save_draft, draft)
     return RedirectResponse(url, 303)

@@ -255,7 +255,15 @@ def _build_case_preview(ctx: PageContext, tasks: Sequence[Todo]) -> CasePreview 
     round_ = ctx.container.case_queries.find_rounds_by_id([case.round_id]).get(case.round_id)
     place, score = find_rank_and_score(case, round_)
     papers = sort_dossier_versions(case, ctx.container.case_queries.list_chain_entries(case.chain)).current
-    return CasePreview(todo, because, case, place, score, _count_eligibility_results(ctx, case), len(papers))
+    return CasePreview(
+        todo=todo,
+        because=because,
+        case=case,
+        place=place,
+        score=score,
+        answers=_count_eligibility_results(ctx, case),
+        paper_count=len(papers),
+    )
 
 
 def _count_eligibility_results(ctx: PageContext, case: Nomination) -> Mapping[Answer, int] | None:

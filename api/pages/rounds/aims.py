@@ -41,7 +41,7 @@ def _build_unit_award_targets(
     aimed_at = registration.award_ids if registration else ()
     begun = {case.award_id for case in cases}
     reached = (AwardTarget(case.award_id, case.award_id in aimed_at, case) for case in cases)
-    ahead = (AwardTarget(award, True) for award in aimed_at if award not in begun)
+    ahead = (AwardTarget(award, is_registered=True) for award in aimed_at if award not in begun)
     return UnitTargets(unit, registration, (*reached, *ahead))
 
 

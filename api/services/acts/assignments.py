@@ -57,7 +57,14 @@ class AssignmentActs:
             # A repeated request keeps the start that it was given at first.
             existing = self.database.accounts.list_signing_assignments(province_id)
             start = next((one.valid_from for one in existing if one.id == id_), now)
-        assignment = Assignment(id_, province_id, actor.account_id, signer_id, start, request.valid_to)
+        assignment = Assignment(
+            id=id_,
+            province_id=province_id,
+            chairman_id=actor.account_id,
+            signer_id=signer_id,
+            valid_from=start,
+            valid_to=request.valid_to,
+        )
         if paper:
             chairmen = self.database.accounts.list_role_holders({Role.CHAIRMAN}, province_id, now)
             chairman_id = next((one.id for one, _ in chairmen), "")

@@ -65,7 +65,9 @@ def fill_proposal_defaults(
         return fill_in_year(candidature, today, today.year)  # the round's year will replace it
     histories = queries.get_unit_histories()
     unit_name = histories.get_history(candidature.unit_id).name_on(today)
-    finder = NomineeFinder(database, histories, actor, candidature.unit_id, {rule.id: rule}, now)
+    finder = NomineeFinder(
+        database=database, units=histories, actor=actor, unit_id=candidature.unit_id, rules={rule.id: rule}, at=now
+    )
     candidature = _fill_nominee(
         finder, fill_in_only_allowed_kinds(candidature, rule, omitted), omitted, doubt_new_details
     )

@@ -61,7 +61,14 @@ def list_word_template_placeholders(
 def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
     offices = [sources.office_of(province.id) for province in sources.case_queries.list_provinces()]
     return tuple(
-        BasisShown(office.province, one.text, one.valid_from, one.valid_to, one.source, one.confirmed)
+        BasisShown(
+            province=office.province,
+            text=one.text,
+            valid_from=one.valid_from,
+            valid_to=one.valid_to,
+            source=one.source,
+            confirmed=one.confirmed,
+        )
         for office in offices
         for one in office.bases
     )

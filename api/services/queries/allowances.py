@@ -94,6 +94,13 @@ def list_cases_over_allowance(database: Database, visibility: Visibility, year: 
             case = redact_nomination(visibility, excess.case)
             status = AllowanceStatus.from_use(excess.use, case)
             found.append(
-                CaseOverAllowance(case.id, case.title, case.unit_id, case.stage, status, case.allowance_reason)
+                CaseOverAllowance(
+                    nomination_id=case.id,
+                    title=case.title,
+                    unit_id=case.unit_id,
+                    stage=case.stage,
+                    status=status,
+                    reason=case.allowance_reason,
+                )
             )
     return sorted(found, key=lambda one: (one.unit_id, one.status.allowance.award_id, one.title))

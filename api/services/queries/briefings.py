@@ -77,6 +77,13 @@ def load_briefings(
             ),
         )
         summary = summaries[case.id]
-        return RecipientBriefing(recipient, label, summary.votes, unusual, summary.needs_vote, summary.results)
+        return RecipientBriefing(
+            recipient=recipient,
+            label=label,
+            votes=summary.votes,
+            unusual=unusual,
+            needs_vote=summary.needs_vote,
+            results=summary.results,
+        )
 
     return {one.id: Briefing(tuple(brief_on_recipient(one, name) for name in one.standing)) for one in decisions}

@@ -201,7 +201,14 @@ def _find_grant(
 
 def _summarise_change(change: Decision, recovered_vnd: int, *, is_partial: bool = False) -> LaterDecision:
     names = "; ".join(one.honoured_name for one in change.standing) if is_partial else ""
-    return LaterDecision(change.kind, change.number, change.dated_on, change.signer_name, recovered_vnd, names)
+    return LaterDecision(
+        kind=change.kind,
+        number=change.number,
+        decided_on=change.dated_on,
+        signer_name=change.signer_name,
+        recovered_vnd=recovered_vnd,
+        names=names,
+    )
 
 
 def summarise_decision(queries: CaseQueries, decision: Decision) -> AwardGrant:

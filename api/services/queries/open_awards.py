@@ -92,7 +92,7 @@ def list_awards_proposable_today(
             unit_kind = names.unit_histories.get_history(unit).kind
             awards = list_awards_open_to_unit_kind(unit_kind, rulebooks.of(round_), merit, in_bloc=True)
             awards = tuple(one for one in awards if can_unit_still_propose(round_, unit, one.id))
-            openings.append(AwardOpening(unit, round_.year, merit, awards, round_))
+            openings.append(AwardOpening(unit_id=unit, year=round_.year, kind=merit, awards=awards, round=round_))
     for unit in units:
         rules = rulebooks.in_force(queries.get_province_of_unit(unit).id)
         unit_kind = names.unit_histories.get_history(unit).kind

@@ -25,4 +25,6 @@ def build_decision_pdf_adapters(
         IssuingOffices(settings.templates_dir, find_settings),
         settings.public_url,
     )
-    return Paperwork(papers, signing.signer, signing.checker, store, signing.has_key)
+    return Paperwork(
+        papers=papers, signer=signing.signer, checker=signing.checker, store=store, has_key=signing.has_key
+    )

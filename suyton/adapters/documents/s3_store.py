@@ -57,7 +57,9 @@ class S3Store:
                 )
             except (*UNAVAILABLE_ERRORS, ClientError) as error:
                 raise StoreUnavailable() from error
-        return DocumentReference(sha256, size, media_type, sanitize_file_name(name), kind)
+        return DocumentReference(
+            sha256=sha256, size=size, media_type=media_type, name=sanitize_file_name(name), kind=kind
+        )
 
     def open(self, sha256: str) -> BinaryIO:
         """Download a document and verify its hash. Raises DocumentMissing, DocumentDamaged, StoreUnavailable."""

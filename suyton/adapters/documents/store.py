@@ -53,7 +53,9 @@ class FolderStore:
         except BaseException:
             Path(temporary).unlink(missing_ok=True)
             raise
-        return DocumentReference(sha256, size, media_type, sanitize_file_name(name), kind)
+        return DocumentReference(
+            sha256=sha256, size=size, media_type=media_type, name=sanitize_file_name(name), kind=kind
+        )
 
     @_convert_file_errors()
     def open(self, sha256: str) -> BinaryIO:

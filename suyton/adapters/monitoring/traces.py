@@ -111,11 +111,11 @@ class RedactingExporter(SpanExporter):
 def _redact_span(span: ReadableSpan) -> ReadableSpan:
     attributes = span.attributes or {}
     return ReadableSpan(
-        span.name,
-        span.context,
-        span.parent,
-        span.resource,
-        {name: value for name, value in attributes.items() if name in EXPORTED_SPAN_ATTRIBUTES},
+        name=span.name,
+        context=span.context,
+        parent=span.parent,
+        resource=span.resource,
+        attributes={name: value for name, value in attributes.items() if name in EXPORTED_SPAN_ATTRIBUTES},
         links=span.links,
         kind=span.kind,
         status=Status(span.status.status_code),

@@ -232,11 +232,13 @@ def _check_ballot_choice_limits(pack: Pack, award_id: str, body: str) -> None:
     if (figure := found["choose_at_most"]) and not chosen and not is_default:
         problem = "stands where candidates are not chosen"
         allowed = 'it with form "choose"'
-        raise Unfounded(figure.file, f"{base}.choose_at_most", problem, allowed, "form")
+        raise Unfounded(file=figure.file, key=f"{base}.choose_at_most", problem=problem, allowed=allowed, needs="form")
     if (caps := found["caps_yes"]) and caps.value and (chosen or values["quota"] is None):
         problem = "caps by a quota that is not there, or a form that is capped already"
         needs = "form" if chosen else "quota"
-        raise Unfounded(caps.file, f"{base}.caps_yes", problem, 'a quota, and form "each"', needs)
+        raise Unfounded(
+            file=caps.file, key=f"{base}.caps_yes", problem=problem, allowed='a quota, and form "each"', needs=needs
+        )
 
 
 def _check_revote_has_quota(pack: Pack, award_id: str, body: str) -> None:
@@ -244,7 +246,9 @@ def _check_revote_has_quota(pack: Pack, award_id: str, body: str) -> None:
     quota = find_award_provision(pack, award_id, f"{body}.quota")
     if found and (quota is None or quota.value is None):
         key = f"award.{award_id}.{body}.second_ballots"
-        raise Unfounded(found.file, key, "stands where no quota makes a tie", "a quota", "quota")
+        raise Unfounded(
+            file=found.file, key=key, problem="stands where no quota makes a tie", allowed="a quota", needs="quota"
+        )
 
 
 def _check_secrecy_minimum_applies(pack: Pack, award_id: str, body: str) -> None:
@@ -253,7 +257,9 @@ def _check_secrecy_minimum_applies(pack: Pack, award_id: str, body: str) -> None
     secret = find_award_provision(pack, award_id, f"{body}.secret")
     if found and not (secret and secret.value):
         key = f"award.{award_id}.{body}.secrecy_least"
-        raise Unfounded(found.file, key, "stands where the vote is open", "a secret vote", "secret")
+        raise Unfounded(
+            file=found.file, key=key, problem="stands where the vote is open", allowed="a secret vote", needs="secret"
+        )
 
 
 def _check_no_council_recusal(pack: Pack, award_id: str) -> None:

@@ -100,7 +100,15 @@ def read_overlay(file: Path) -> Overlay:
             allowed = "up to 60 small letters, digits and _, beginning with a letter"
             raise DataFileFault(root.file, f"award.{name.id}", "is not a valid id", allowed)
     awards = tuple(replace(name, is_own=True) for name in names)
-    return Overlay(overlay_id, root.file, province_id, provisions, version, calendar, awards)
+    return Overlay(
+        id=overlay_id,
+        file=root.file,
+        province_id=province_id,
+        provisions=provisions,
+        version=version,
+        calendar=calendar,
+        awards=awards,
+    )
 
 
 def _read_rule_file(file: Path) -> Section:
@@ -150,4 +158,4 @@ def _parse_award_name(award_id: str, award: Section) -> AwardName:
     created = award.get_table("created_by")
     citation = read_citation(created)
     phrase = created.get_text("phrase", "")
-    return AwardName(award_id, name_vi, name_en, citation, phrase, category)
+    return AwardName(id=award_id, name_vi=name_vi, name_en=name_en, citation=citation, phrase=phrase, category=category)

@@ -48,4 +48,4 @@ def read_provision(section: Section, value: object) -> Provision:
     phrase = section.get_text("phrase", "")
     note = section.get_text("note", "")
     section.check_all_keys_read("does not go with the other keys")
-    return Provision(value, citation, phrase, note, section.file)
+    return Provision(value=value, citation=citation, phrase=phrase, note=note, file=section.file)

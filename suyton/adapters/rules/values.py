@@ -100,7 +100,7 @@ def parse_route(section: Section, name: str) -> Route:
     stations = _parse_enum_list(section, "stations", Station)
     has_its_own = not within and section.has_key("dossier")
     dossier = section.get_texts("dossier") if has_its_own else ()
-    return Route(kind, stations, read_citation(section), dossier, within)
+    return Route(kind=kind, stations=stations, citation=read_citation(section), dossier=dossier, within=within)
 
 
 def parse_eligibility_condition(section: Section, condition_id: str) -> Condition:
@@ -126,12 +126,12 @@ def parse_eligibility_condition(section: Section, condition_id: str) -> Conditio
 
 def parse_award_ground(section: Section, ground_id: str) -> Ground:
     return Ground(
-        ground_id,
-        section.get_text("name_vi"),
-        section.get_text("name_en"),
-        read_citation(section),
-        _parse_enum_list(section, "kinds", CommendationKind),
-        _parse_enum_list(section, "subjects", SubjectKind),
+        id=ground_id,
+        name_vi=section.get_text("name_vi"),
+        name_en=section.get_text("name_en"),
+        citation=read_citation(section),
+        kinds=_parse_enum_list(section, "kinds", CommendationKind),
+        subjects=_parse_enum_list(section, "subjects", SubjectKind),
         evidence=section.get_optional_texts("evidence"),
     )
 
@@ -161,7 +161,9 @@ def parse_prize(section: Section, subject: str) -> Prize:
     if len(by_class) not in {0, 3}:
         section.raise_invalid_key("by_class", f"has {len(by_class)}", "one for each of three classes")
     order = section.get_text("order", "")
-    return Prize(SubjectKind(subject), multiple, read_citation(section), by_class, order)
+    return Prize(
+        subject=SubjectKind(subject), multiple=multiple, citation=read_citation(section), by_class=by_class, order=order
+    )
 
 
 def _parse_wage_multiple(section: Section, name: str, text: str) -> Decimal:
@@ -180,7 +182,9 @@ def parse_submission_deadline(section: Section) -> CutOff:
     day = section.get_positive_int("day")
     later = section.get_positive_int("years_later") if section.has_key("years_later") else 0
     # Only yearly merit has such a deadline.
-    found = CutOff(month, day, later, read_citation(section), (CommendationKind.MERIT,))
+    found = CutOff(
+        month=month, day=day, years_later=later, citation=read_citation(section), kinds=(CommendationKind.MERIT,)
+    )
     try:
         found.day_of(2023)
     except ValueError:

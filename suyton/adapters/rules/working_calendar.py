@@ -70,7 +70,14 @@ def read_calendar(file: Path, province_file: Path | None = None) -> WorkingCalen
         _check_no_unknown_keys(province, TABLES)
         announced += _parse_announced_days(province, years)
     days_off = tuple(_list_weekday_holidays(years))
-    plain = WorkingCalendar(days_off, (), years, swaps_known_to, announced, citation)
+    plain = WorkingCalendar(
+        days_off=days_off,
+        days_worked=(),
+        years=years,
+        swaps_known_to=swaps_known_to,
+        announced=announced,
+        citation=citation,
+    )
     return plain.apply_day_overrides(announced)
 
 
@@ -92,8 +99,8 @@ def _parse_announced_days(root: Section, years: range) -> tuple[AnnouncedDay, ..
         if worked.weekday() <= FRIDAY:
             swap.raise_invalid_key("worked", f"is {worked}", "a Saturday or Sunday")
         citation = _parse_day_citation(swap)
-        found.append(AnnouncedDay(off, False, f"thay cho {worked:%d/%m/%Y}", citation))
-        found.append(AnnouncedDay(worked, True, f"thay cho {off:%d/%m/%Y}", citation))
+        found.append(AnnouncedDay(off, is_worked=False, name=f"thay cho {worked:%d/%m/%Y}", citation=citation))
+        found.append(AnnouncedDay(worked, is_worked=True, name=f"thay cho {off:%d/%m/%Y}", citation=citation))
     for kind in ("day_off", "day_worked"):
         for table in root.get_optional_tables(kind):
             day = _parse_date_within_years(table, "day", years)

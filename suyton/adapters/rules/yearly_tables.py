@@ -30,12 +30,12 @@ def load_yearly_report_layouts() -> Mapping[str, YearlyTable]:
         columns = [_parse_report_row_or_column(one, str(at)) for at, one in enumerate(table.get_tables("column"), 2)]
         awards = chain.from_iterable(one.award_id for one in columns)
         found[code] = YearlyTable(
-            code,
-            table.get_text("name_vi"),
-            table.get_text("name_en"),
-            citation,
-            (TableLine("1", "Tổng số", "All", tuple(dict.fromkeys(awards))), *columns),
-            tuple(_parse_report_row_or_column(row, row.get_text("number", "")) for row in table.get_tables("row"))
+            code=code,
+            name_vi=table.get_text("name_vi"),
+            name_en=table.get_text("name_en"),
+            citation=citation,
+            columns=(TableLine("1", "Tổng số", "All", tuple(dict.fromkeys(awards))), *columns),
+            rows=tuple(_parse_report_row_or_column(row, row.get_text("number", "")) for row in table.get_tables("row"))
             if table.has_key("row")
             else tuple(
                 _parse_report_row_or_column(row, number.get_text(code) if number else "")
@@ -58,15 +58,15 @@ def _parse_report_row_or_column(section: Section, number: str) -> TableLine:
 
     is_without_occupation = section.has_key("without_occupation") and section.get_bool("without_occupation")
     line = TableLine(
-        number,
-        section.get_text("name_vi"),
-        section.get_text("name_en"),
-        section.get_optional_texts("award_id"),
-        parse_enum_list("kind", CommendationKind),
-        parse_enum_list("subject_kind", SubjectKind),
-        (None,) if is_without_occupation else parse_enum_list("occupation", Occupation),
-        parse_enum_list("reach", Reach),
-        parse_enum_list("length", Length),
+        number=number,
+        name_vi=section.get_text("name_vi"),
+        name_en=section.get_text("name_en"),
+        award_id=section.get_optional_texts("award_id"),
+        kind=parse_enum_list("kind", CommendationKind),
+        subject_kind=parse_enum_list("subject_kind", SubjectKind),
+        occupation=(None,) if is_without_occupation else parse_enum_list("occupation", Occupation),
+        reach=parse_enum_list("reach", Reach),
+        length=parse_enum_list("length", Length),
     )
     section.check_all_keys_read()
     return line

@@ -60,7 +60,9 @@ class WorkbookBuilder:
         text = displayed.text
         number = displayed.number
         fault = displayed.fault
-        sheet.rows[row][column] = Cell(reference, text, number, fault, is_struck, displayed.date_style)
+        sheet.rows[row][column] = Cell(
+            place=reference, text=text, number=number, fault=fault, is_struck=is_struck, date_style=displayed.date_style
+        )
 
     def add_comment(self, text: str, row: int = 0) -> None:
         """Add a comment on this row or, if ``row`` is 0, on the whole worksheet."""
@@ -107,7 +109,13 @@ class WorkbookBuilder:
         hidden_rows = frozenset(sheet.hidden_rows & rows.keys())
         hidden_columns = frozenset(c for c in sheet.columns if any(c in hidden for hidden in sheet.hidden_columns))
         page = WorksheetPage(
-            sheet.title, rows, tuple(merged), sheet.is_hidden, hidden_rows, self._lacks_formatting, hidden_columns
+            title=sheet.title,
+            rows=rows,
+            merged=tuple(merged),
+            is_hidden=sheet.is_hidden,
+            hidden_rows=hidden_rows,
+            lacks_formatting=self._lacks_formatting,
+            hidden_columns=hidden_columns,
         )
         return replace(page, comments=tuple(sheet.comments))
 

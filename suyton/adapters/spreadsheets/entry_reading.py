@@ -76,14 +76,23 @@ def parse_worksheets(
     dates = _build_date_columns(read, spreadsheet_format.columns, mapping)
     extra = EXTRA_ENTRIES_IF_LONG if spreadsheet_format.is_long else EXTRA_ENTRIES
     most = extra + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
-    readers = (_TableReader(builder, spreadsheet_format, one, own, most) for one, own in zip(read, dates, strict=True))
+    readers = (
+        _TableReader(builder=builder, spreadsheet_format=spreadsheet_format, table=one, dates=own, most_entries=most)
+        for one, own in zip(read, dates, strict=True)
+    )
     entries = tuple(islice((entry for reader in readers for entry in reader.read_rows()), most + 1))
     if len(entries) > most:
         raise FileUnusable("too_many", most=str(most))
     questions = tuple(builder.questions.values())
     listed = tuple(titles.list_titles(read, {one.text for one in questions if one.field == REMARK}))
     return ParsedSpreadsheet(
-        spreadsheet_format, mapping, entries, tuple(tables), questions, tuple(builder.dropped), listed
+        spreadsheet_format=spreadsheet_format,
+        mapping=mapping,
+        rows=entries,
+        tables=tuple(tables),
+        questions=questions,
+        dropped=tuple(builder.dropped),
+        titles=listed,
     )
 
 
@@ -238,7 +247,12 @@ class _TableReader:
         unread = tuple(text for c, text in cells.items() if c not in table.columns and c not in self._numbering)
         origin = table.mapping.table, row.number
         return cells, SpreadsheetEntry(
-            {}, dict.fromkeys(self._lacking, first) | places, faults, self._lacking, origin, unread=unread
+            values={},
+            places=dict.fromkeys(self._lacking, first) | places,
+            faults=faults,
+            lacking=self._lacking,
+            origin=origin,
+            unread=unread,
         )
 
     def _locate(self, column: int, row: SheetRow) -> str:
@@ -343,7 +357,9 @@ class _EntryBuilder:
         if column.choices and not clues.recognize:
             clues = replace(clues, recognize=is_choice)
         words = (column.heading, *column.also_headed)
-        return Heading(column.id, words, column.is_needed, clues, bool(column.choices))
+        return Heading(
+            id=column.id, words=words, is_needed=column.is_needed, clues=clues, has_choices=bool(column.choices)
+        )
 
     def _resolve_value_or_question(self, field_id: str, text: str, is_guessed: bool) -> str | Question:
         """Return the value that a text means, or a question if the text is unclear, missing or ``is_guessed``."""

@@ -258,7 +258,14 @@ class HeaderReader:
                     column for column in shown if shown[column] and _matches_normalized_text(pattern, shown[column][-1])
                 )
                 fields |= dict.fromkeys(found, self._name.id)
-        return Header(first_row, last_row, texts, fields, frozenset(doubtful), self._hidden_columns)
+        return Header(
+            first_row=first_row,
+            last_row=last_row,
+            texts=texts,
+            fields=fields,
+            doubtful=frozenset(doubtful),
+            hidden=self._hidden_columns,
+        )
 
 
 def _drop_gender_headings(texts: Mapping[int, tuple[str, ...]]) -> dict[int, tuple[str, ...]]:

@@ -22,7 +22,15 @@ class ReadLimits:
 
 
 LIMITS = ReadLimits()
-LONG_SPREADSHEET_LIMITS = ReadLimits(30 * MB, 192 * MB, 110_000, 1_500_000, 30_000_000, 90, 2048)
+LONG_SPREADSHEET_LIMITS = ReadLimits(
+    file_bytes=30 * MB,
+    unpacked_bytes=192 * MB,
+    rows=110_000,
+    cells=1_500_000,
+    characters=30_000_000,
+    cpu_seconds=90,
+    memory_mb=2048,
+)
 """For a province's earlier awards: 100,000 rows, with their headings and group rows."""
 
 

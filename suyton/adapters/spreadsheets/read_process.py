@@ -86,7 +86,14 @@ def _worksheet_to_json_lines(page: WorksheetPage) -> Iterator[object]:
 def _add_cells_from_json(rows: dict[int, Row], title: str, cells: list[Any]) -> None:
     for row, column, text, digits, fault, is_struck, date_style in cells:
         number = None if digits is None else Decimal(digits)
-        cell = Cell(format_cell_reference(title, column, row), text, number, fault, is_struck, DateStyle(date_style))
+        cell = Cell(
+            place=format_cell_reference(title, column, row),
+            text=text,
+            number=number,
+            fault=fault,
+            is_struck=is_struck,
+            date_style=DateStyle(date_style),
+        )
         rows.setdefault(row, {})[column] = cell
 
 

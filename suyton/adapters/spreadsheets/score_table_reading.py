@@ -254,14 +254,14 @@ def _parse_criterion_row(table: Table, row: SheetRow, merged: Mapping[str, int])
     points, signed_kind = signed or (Decimal(0), "")
     maximum = f"{points.normalize():f}".replace(".", ",") if signed else typed.maximum
     return _Line(
-        replace(typed, code=code, maximum=maximum),
-        place,
-        cells.keys(),
-        next(level for level, pattern in enumerate(_LEVELS) if re.fullmatch(pattern, code)),
-        points,
-        signed_kind or kind_of_column,
-        cells["maximum"].place if has_merged_points else place,
-        typed.code.startswith(_BULLETS) or typed.name.startswith(_BULLETS),
+        typed=replace(typed, code=code, maximum=maximum),
+        place=place,
+        filled=cells.keys(),
+        level=next(level for level, pattern in enumerate(_LEVELS) if re.fullmatch(pattern, code)),
+        points=points,
+        signed_kind=signed_kind or kind_of_column,
+        points_place=cells["maximum"].place if has_merged_points else place,
+        is_bulleted=typed.code.startswith(_BULLETS) or typed.name.startswith(_BULLETS),
     )
 
 

@@ -176,11 +176,11 @@ def _attach_evidence_to_scores(page: SheetPage, reading: SheetReading) -> None:
             reading.add_error(page.format_original_cell_reference(SIZE, number), "no_number", given=str(size or ""))
         else:
             paper = DocumentReference(
-                sha256,
-                int(size),
-                _get_text(row.get(MEDIA_TYPE)),
-                _get_text(row.get(FILE_NAME)),
-                _get_text(row.get(PAPER_KIND)) or "evidence",
+                sha256=sha256,
+                size=int(size),
+                media_type=_get_text(row.get(MEDIA_TYPE)),
+                name=_get_text(row.get(FILE_NAME)),
+                kind=_get_text(row.get(PAPER_KIND)) or "evidence",
             )
             papers.setdefault(code, []).append(paper)
     reading.lines = [replace(line, evidence=tuple(papers.get(line.code, ()))) for line in reading.lines]

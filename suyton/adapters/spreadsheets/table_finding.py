@@ -128,7 +128,9 @@ def find_tables(
         if not _is_drop_down_options_sheet(page):
             groups = groups if WORD_TABLE_TITLE.fullmatch(page.title) else OpenGroups(headings)
             groups.start_page(page.title, extract_field_values_from_titles([page.title], headings))
-            reader = _TableFinder(page, headings, saved or {}, header_cells, groups)
+            reader = _TableFinder(
+                page=page, headings=headings, saved=saved or {}, header_cells=header_cells, groups=groups
+            )
             for header, numbers in reader.split_sheet_into_tables():
                 parts = reader.split_side_by_side(header, numbers) if splits_side_by_side else []
                 first = len(tables) + 1
@@ -218,7 +220,9 @@ class _TableFinder:
         for left, right in pairwise([1, *starts, end]):
             page = self._crop_page(header, numbers, range(left, right))
             groups = deepcopy(self._groups) if parts else self._groups
-            finder = _TableFinder(page, self._headings, self._saved, self._header_cells, groups)
+            finder = _TableFinder(
+                page=page, headings=self._headings, saved=self._saved, header_cells=self._header_cells, groups=groups
+            )
             finder._repeated_headers = self._repeated_headers
             texts = {column: texts for column, texts in header.texts.items() if left <= column < right}
             parts.append(
@@ -306,7 +310,16 @@ class _TableFinder:
             _end_table_at_chosen_row(rows, last_row, mapping.last_row)
         reason = "hidden_sheet" if self._page.is_hidden else ""
         title = self._page.title
-        table = Table(title, mapping, header, guessed.first_row, guesses, columns, rows, last_row)
+        table = Table(
+            sheet=title,
+            mapping=mapping,
+            header=header,
+            guessed_header_row=guessed.first_row,
+            guessed_columns=guesses,
+            columns=columns,
+            rows=rows,
+            guessed_last_row=last_row,
+        )
         return replace(
             table,
             reason=reason,

@@ -74,7 +74,13 @@ def _parse_worker_identity(poller: Poller) -> WorkerStatus:
     if report is None:
         return WorkerStatus(poller.identity, poller.polled_at, poller.gets_tasks)
     version, key_ids, name = report.groups()
-    return WorkerStatus(name, poller.polled_at, poller.gets_tasks, version, tuple(key_ids.split()))
+    return WorkerStatus(
+        name=name,
+        polled_at=poller.polled_at,
+        gets_tasks=poller.gets_tasks,
+        version=version,
+        key_ids=tuple(key_ids.split()),
+    )
 
 
 async def list_worker_statuses(client: Client, *, within: timedelta = RPC_LIMIT) -> list[WorkerStatus]:

@@ -158,7 +158,9 @@ def upload_dossier_paper(player: StoryPlayer, login: str, kind: str, year: int) 
         unit = get_officers_unit(province, login)
     except LookupError:
         return person.upload_document(f"{kind}-{login}-{year}.txt", kind, f"{title} năm {year}: {login}.\n")
-    paper = UnitPaper(kind, title, year, _invent_unit_achievement(unit.id, year), unit.name)
+    paper = UnitPaper(
+        kind=kind, title=title, year=year, deed=_invent_unit_achievement(unit.id, year), honoured=unit.name
+    )
     return person.upload_document(f"{title} {year}.pdf", kind, render_unit_paper(province, unit, paper))
 
 

@@ -21,7 +21,13 @@ FOR_WEEKS = timedelta(days=30)
 
 
 def _build_candidate(unit_id: str, award_id: str, score: str, votes: int, self_score: str = "") -> CandidateScript:
-    return CandidateScript(unit_id, award_id, Decimal(self_score or score), Decimal(score), votes)
+    return CandidateScript(
+        unit_id=unit_id,
+        award_id=award_id,
+        self_score=Decimal(self_score or score),
+        checked_score=Decimal(score),
+        votes=votes,
+    )
 
 
 ECONOMY = RoundScript(

@@ -278,7 +278,14 @@ def tally_grouped_choices(
     quorum_met = _count_quorum_participants(ballot, paper_count) >= quorum_needed
     lines = [_tally_candidate(ballot, one, choices_by_candidate[one.nomination_id], quorum_met) for one in ballot.slate]
     lines = apply_award_quotas(lines, ballot.rules, ranking)
-    return Tally(ballot.id, ballot.electorate, paper_count, quorum_needed, quorum_met, tuple(lines))
+    return Tally(
+        ballot_id=ballot.id,
+        electorate=ballot.electorate,
+        cast=paper_count,
+        quorum_needed=quorum_needed,
+        quorum_met=quorum_met,
+        lines=tuple(lines),
+    )
 
 
 def tally_turnout(ballot: Ballot, voters: Collection[str], opinions: int, authors: Sequence[str]) -> Tally:
@@ -335,14 +342,14 @@ def _tally_candidate(ballot: Ballot, candidate: Candidate, answers: Sequence[Cho
     else:
         result = LineResult.BELOW_THRESHOLD
     return TallyLine(
-        candidate.nomination_id,
-        candidate.unit_name,
-        candidate.award_id,
-        yes,
-        answers.count(Choice.NO),
-        answers.count(Choice.ABSTAIN),
-        needed,
-        result,
+        nomination_id=candidate.nomination_id,
+        unit_name=candidate.unit_name,
+        award_id=candidate.award_id,
+        yes=yes,
+        no=answers.count(Choice.NO),
+        abstain=answers.count(Choice.ABSTAIN),
+        needed=needed,
+        result=result,
         recused=ballot.recused(candidate),
     )
 

@@ -91,10 +91,27 @@ def build_published_count(
         ballot = in_format_1
     file_format = 2 if ballot.quorum_by_votes else 1
     if not ballot.secret or not any(ballot.recused(one) for one in ballot.slate):
-        return PublishedCount(ballot, paper_hashes, papers, opinions, ranking, tally, file_format)
+        return PublishedCount(
+            ballot=ballot,
+            sealed=paper_hashes,
+            papers=papers,
+            opinions=opinions,
+            ranking=ranking,
+            tally=tally,
+            format=file_format,
+        )
     by_candidate = group_choices_by_candidate(ballot, [paper.choices for paper in papers])
     lines = tuple(PublishedLine(name, tuple(sorted(choices))) for name, choices in by_candidate.items())
-    return PublishedCount(ballot, paper_hashes, (), opinions, ranking, tally, file_format, lines)
+    return PublishedCount(
+        ballot=ballot,
+        sealed=paper_hashes,
+        papers=(),
+        opinions=opinions,
+        ranking=ranking,
+        tally=tally,
+        format=file_format,
+        lines=lines,
+    )
 
 
 def recount_published_votes(published: PublishedCount) -> Tally:
@@ -156,15 +173,15 @@ def explain_tally_arithmetic(ballot: Ballot, tally: Tally) -> Arithmetic:
         "" if strictest is None else str(strictest),
         tuple(
             LineSum(
-                line.nomination_id,
-                line.unit_name,
-                line.award_id,
-                str(ballot.rule(line.award_id).threshold),
-                bases[line.nomination_id],
-                line.needed,
-                line.yes,
-                line.result,
-                line.recused,
+                nomination_id=line.nomination_id,
+                unit_name=line.unit_name,
+                award_id=line.award_id,
+                share=str(ballot.rule(line.award_id).threshold),
+                base=bases[line.nomination_id],
+                needed=line.needed,
+                yes=line.yes,
+                result=line.result,
+                recused=line.recused,
             )
             for line in tally.lines
         ),
@@ -192,12 +209,12 @@ PUBLISHED_FACT = "published"
 def build_ballot_receipt(vote_entry: SealedEntry) -> BallotReceipt:
     facts = vote_entry.entry.facts
     return BallotReceipt(
-        vote_entry.entry.chain.removeprefix("ballot:"),
-        facts["voter"],
-        vote_entry.entry.at,
-        vote_entry.sequence,
-        vote_entry.hash,
-        facts.get(PAPER_FACT, ""),  # older, unencrypted papers have no hash
+        ballot_id=vote_entry.entry.chain.removeprefix("ballot:"),
+        voter_id=facts["voter"],
+        cast_at=vote_entry.entry.at,
+        sequence=vote_entry.sequence,
+        hash=vote_entry.hash,
+        paper=facts.get(PAPER_FACT, ""),  # older, unencrypted papers have no hash
     )
 
 

@@ -260,4 +260,4 @@ def _choose_paper_fix_or_review(decision: Decision) -> str:
 
 
 def _build_mismatch_violation(case: Nomination, detail: str, remedy: str, sender: str = "") -> Violation:
-    return Violation(Invariant.ONE_SOURCE, case.chain, detail, remedy, sender)
+    return Violation(invariant=Invariant.ONE_SOURCE, subject=case.chain, detail=detail, repair=remedy, sender=sender)

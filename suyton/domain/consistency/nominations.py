@@ -52,7 +52,13 @@ def verify_awaited_case_lists_it(case: Nomination, *, is_listed: bool) -> Iterat
     """Check that the round, sitting or decision that a case waits for still lists it."""
     if find_awaited_chain_id(case) and not is_listed:
         detail = f"it is {case.stage} and waits for {find_awaited_chain_id(case)}, which is done with it"
-        yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.RESEND, find_awaited_chain_id(case))
+        yield Violation(
+            invariant=Invariant.NO_DEAD_END,
+            subject=case.chain,
+            detail=detail,
+            repair=remedies.RESEND,
+            sender=find_awaited_chain_id(case),
+        )
 
 
 def verify_nomination_tasks(case: Nomination, stored: Collection[Task]) -> Iterator[Violation]:

@@ -123,7 +123,9 @@ def create_signing_batch(
     batch_id: str, account_id: str, act: BatchAct, decision_ids: Sequence[str], at: datetime, *, publish: bool = False
 ) -> SigningBatch:
     items = tuple(BatchItem(one) for one in dict.fromkeys(decision_ids))
-    return SigningBatch(batch_id, account_id, act, publish, items, at, at)
+    return SigningBatch(
+        id=batch_id, account_id=account_id, act=act, publish=publish, items=items, begun_at=at, beat_at=at
+    )
 
 
 def find_next_decision_in_batch(batch: SigningBatch) -> str | None:

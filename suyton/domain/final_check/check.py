@@ -154,7 +154,14 @@ class FinalCheck:
             "decision": repeat.decision_number or "–",
         }
         code = f"repeat.{repeat.what}_{state}" if repeat.what in RESERVED else f"repeat.{repeat.what}"
-        return Finding(f"repeat_{repeat.what}", Answer.NOT_ELIGIBLE, "", True, code, tuple(facts.items()))
+        return Finding(
+            rule_id=f"repeat_{repeat.what}",
+            answer=Answer.NOT_ELIGIBLE,
+            source="",
+            confirmed=True,
+            code=code,
+            facts=tuple(facts.items()),
+        )
 
     def _build_refusal(self, repeat: Repeat, step: Progress) -> errors.DomainError:
         case = self.case

@@ -19,7 +19,14 @@ from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure
 
 
 def build_doubt(code: str, **facts: str) -> Finding:
-    return Finding(code.partition(".")[0], Answer.CANNOT_TELL, "", True, code, tuple(facts.items()))
+    return Finding(
+        rule_id=code.partition(".")[0],
+        answer=Answer.CANNOT_TELL,
+        source="",
+        confirmed=True,
+        code=code,
+        facts=tuple(facts.items()),
+    )
 
 
 def reveals_discipline(finding: Finding) -> bool:

@@ -191,16 +191,16 @@ class LaunchMovement(OnMovement):
 
     def build_new_movement(self, province_id: str, standing_body_id: str, at: datetime) -> Movement:
         return Movement(
-            slugify_name(self.name),
-            province_id,
-            standing_body_id,
-            self.name,
-            self.begins_on,
-            self.ends_on,
-            self.plan,
-            MovementStage.NEW,
-            at,
-            self.papers,
+            id=slugify_name(self.name),
+            province_id=province_id,
+            standing_body_id=standing_body_id,
+            name=self.name,
+            begins_on=self.begins_on,
+            ends_on=self.ends_on,
+            plan=self.plan,
+            stage=MovementStage.NEW,
+            stage_since=at,
+            papers=self.papers,
         )
 
 

@@ -72,12 +72,12 @@ class Judgement:
 
 def build_evidence_query(nomination: Nomination) -> EvidenceQuestion:
     return EvidenceQuestion(
-        build_nomination_subject(nomination),
-        nomination.id,
-        nomination.round_id,
-        nomination.achievement_id,
-        nomination.award_id if nomination.is_once_only else "",
-        nomination.award_id,
+        subject=build_nomination_subject(nomination),
+        nomination_id=nomination.id,
+        round_id=nomination.round_id,
+        achievement_id=nomination.achievement_id,
+        once_only_award_id=nomination.award_id if nomination.is_once_only else "",
+        award_id=nomination.award_id,
     )
 
 
@@ -131,7 +131,9 @@ def judge_without_record(nomination: Nomination, rulebook: Rulebook, at: datetim
 
 def _build_hidden_record_finding(nomination: Nomination, rulebook: Rulebook, code: str) -> Finding:
     citation = rulebook.award(nomination.award_id).citation
-    return Finding("record", Answer.CANNOT_TELL, citation.source, citation.confirmed, code)
+    return Finding(
+        rule_id="record", answer=Answer.CANNOT_TELL, source=citation.source, confirmed=citation.confirmed, code=code
+    )
 
 
 def check_eligible_to_pass_appraisal(verdict: Verdict, rulebook: Rulebook, reason_for_passing: str) -> None:
@@ -245,11 +247,11 @@ def build_nomination_subject(nomination: Nomination) -> Subject:
     """Build the subject whose record gets the award. A name given only for printing does not rename a unit."""
     address = "" if nomination.home_unit_id else nomination.stated_address  # older cases have no workplace
     return Subject(
-        nomination.honoured_id,
-        nomination.subject_kind,
-        nomination.subject_name if nomination.subject_id else nomination.unit_name,
-        nomination.record_unit_id,
-        nomination.standing_body_id,
+        id=nomination.honoured_id,
+        kind=nomination.subject_kind,
+        name=nomination.subject_name if nomination.subject_id else nomination.unit_name,
+        unit_id=nomination.record_unit_id,
+        standing_body_id=nomination.standing_body_id,
         workplace=(nomination.workplace or address) if nomination.subject_id else "",
         birth=nomination.birth,
         staff_number=nomination.staff_number,

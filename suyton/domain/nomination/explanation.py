@@ -269,7 +269,11 @@ def _list_awaited_parties(
         scope = nomination.bloc_id if role is Role.BLOC_LEADER else ""
         if act == "propose":
             scope = nomination.unit_id
-        parties.append(AwaitedParty(act, role, scope, "", nomination.stage_since, None, late=False))
+        parties.append(
+            AwaitedParty(
+                act=act, role=role, scope_id=scope, account_id="", since=nomination.stage_since, until=None, late=False
+            )
+        )
     return tuple(parties)
 
 

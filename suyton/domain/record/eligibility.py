@@ -210,7 +210,9 @@ def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
     if found := claim_facts.list_honours_for_achievement():
         return reject_as_already_rewarded(found, facts, "achievement")
     if claim.is_namesake_rewarded:
-        return RuleResult(Answer.CANNOT_TELL, (), (NAMESAKE,), (facts,), "one_reward.namesake")
+        return RuleResult(
+            answer=Answer.CANNOT_TELL, used=(), would_change=(NAMESAKE,), facts=(facts,), code="one_reward.namesake"
+        )
     # The same achievement may have two names; list the others for the appraiser to check.
     of_year = {one.achievement_name or one.achievement_id for one in named if one.year == claim.year}
     others = ("others", "; ".join(sorted(of_year)))
@@ -246,7 +248,9 @@ def _report_excluded_honours(claim_facts: ClaimFacts) -> RuleResult:
     if not left_out:
         return RuleResult(Answer.ELIGIBLE)
     facts = (("awards", ", ".join(sorted({one.award_id for one in claim_facts.left_out}))),)
-    return RuleResult(Answer.ELIGIBLE, left_out, (), facts, "no_sudden_toward_merit.left_out")
+    return RuleResult(
+        answer=Answer.ELIGIBLE, used=left_out, would_change=(), facts=facts, code="no_sudden_toward_merit.left_out"
+    )
 
 
 def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
@@ -258,7 +262,7 @@ def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
         return RuleResult(Answer.ELIGIBLE)
     used = tuple(f"initiative {one}: used before" for one in spent)
     facts = (("initiatives", ", ".join(spent)),)
-    return RuleResult(Answer.ELIGIBLE, used, (), facts, "initiative_once.left_out")
+    return RuleResult(answer=Answer.ELIGIBLE, used=used, would_change=(), facts=facts, code="initiative_once.left_out")
 
 
 GENERAL_RULE_JUDGES: dict[GeneralRuleId, Callable[[ClaimFacts], RuleResult]] = {

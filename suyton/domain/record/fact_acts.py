@@ -222,11 +222,11 @@ def declare_fact(
     check_fact_content(content, to_local_date(act.at))
     papers = (evidence,) if evidence else ()
     fact = RecordedFact(
-        fact_id,
-        subject.id,
-        content,
-        FactStanding.DECLARED,
-        act.actor.account_id,
+        id=fact_id,
+        subject_id=subject.id,
+        content=content,
+        standing=FactStanding.DECLARED,
+        declared_by=act.actor.account_id,
         evidence=evidence.sha256 if evidence else "",
         source=source,
     )
@@ -270,7 +270,13 @@ def lapse_or_restore_tick(subject: Subject, fact: RecordedFact, tick: Tick, act:
 
 def grant_honour(subject: Subject, fact_id: str, honour: Honour, act: Act) -> Step[RecordedFact]:
     permission = _require_permission(subject, FactAct.GRANT, FactStanding.NEW, act)
-    fact = RecordedFact(fact_id, subject.id, honour, FactStanding.DECIDED, act.actor.account_id)
+    fact = RecordedFact(
+        id=fact_id,
+        subject_id=subject.id,
+        content=honour,
+        standing=FactStanding.DECIDED,
+        declared_by=act.actor.account_id,
+    )
     return _build_fact_step(subject, FactStanding.NEW, fact, permission, act)
 
 
@@ -315,7 +321,16 @@ def list_fact_review_tasks(subject: Subject, since: datetime | None) -> tuple[Ta
         return ()
     act = FactAct.CONFIRM.value
     role = Role.STANDING_OFFICER
-    return (Task(subject.chain, act, role, subject.standing_body_id, since, title=subject.name),)
+    return (
+        Task(
+            subject=subject.chain,
+            act=act,
+            role=role,
+            scope_id=subject.standing_body_id,
+            since=since,
+            title=subject.name,
+        ),
+    )
 
 
 def _require_permission(

@@ -140,7 +140,7 @@ def _judge_each_year(rule: YearRule, claim_facts: ClaimFacts, condition: Conditi
     facts = (("years", join_years(years)), ("accepted", ", ".join(condition.any_of)), *judged[-1].facts)
     used = tuple(sorted([used for one in judged for used in one.used]))
     if answer is Answer.ELIGIBLE:
-        return RuleResult(answer, used, (), facts, judged[-1].code)
+        return RuleResult(answer=answer, used=used, would_change=(), facts=facts, code=judged[-1].code)
     facts += (
         ("failing", _join_years_with_answer(Answer.NOT_ELIGIBLE, years, judged)),
         ("unknown", _join_years_with_answer(Answer.CANNOT_TELL, years, judged)),

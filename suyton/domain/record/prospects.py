@@ -133,7 +133,13 @@ class ProspectFinder:
         if not used or len(lacking) > 1:
             return None
         once = dict.fromkeys
-        return Prospect(claim.award_id, claim.ground_id, (*once(used),), next(iter(lacking), ()), (*once(to_come),))
+        return Prospect(
+            award_id=claim.award_id,
+            ground_id=claim.ground_id,
+            used=(*once(used),),
+            lacking=next(iter(lacking), ()),
+            to_come=(*once(to_come),),
+        )
 
 
 def _list_candidates(award: AwardRule, subject: SubjectKind) -> Iterator[_Candidate]:

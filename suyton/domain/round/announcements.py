@@ -96,7 +96,15 @@ def announce_changed_lead(round_: BlocRound, key: str, at: datetime) -> Notice:
     """Ask the standing body to apply a change of units that has changed who leads the bloc."""
     office = build_role_scopes(round_)[Role.STANDING_OFFICER]
     facts = build_round_notice_facts(round_)
-    return Notice(f"{key}:{round_.id}", Role.STANDING_OFFICER, office, round_.chain, "lead_changed", at, facts=facts)
+    return Notice(
+        key=f"{key}:{round_.id}",
+        role=Role.STANDING_OFFICER,
+        scope_id=office,
+        subject=round_.chain,
+        code="lead_changed",
+        at=at,
+        facts=facts,
+    )
 
 
 def build_round_notice_facts(round_: BlocRound) -> dict[str, str]:

@@ -91,7 +91,15 @@ def analyse_score_criteria(round_: BlocRound, sheets: Mapping[str, ScoreSheet]) 
             advice = CriterionAdvice.CHANGE
         elif len(given) == 1 and criterion.kind is CriterionKind.POINTS:
             advice = CriterionAdvice.DROP
-        yield WeighedCriterion(criterion, min(given), max(given), checked, disputed + settled, moves, advice)
+        yield WeighedCriterion(
+            criterion=criterion,
+            lowest=min(given),
+            highest=max(given),
+            checked_otherwise=checked,
+            argued=disputed + settled,
+            moves=moves,
+            advice=advice,
+        )
 
 
 def _rank_by_totals(table: ScoreTable, points: Sequence[Sequence[Decimal]]) -> list[int]:

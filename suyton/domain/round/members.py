@@ -38,7 +38,13 @@ def change_members(round_: BlocRound, plan: BlocYear, new_names: Mapping[str, st
 
 def describe_bloc_year(round_: BlocRound) -> BlocYear:
     unit_ids = tuple(line.unit_id for line in round_.scores)
-    return BlocYear(round_.bloc_id, round_.year, round_.leader_unit_id, round_.deputy_unit_id, unit_ids)
+    return BlocYear(
+        bloc_id=round_.bloc_id,
+        year=round_.year,
+        leader_unit_id=round_.leader_unit_id,
+        deputy_unit_id=round_.deputy_unit_id,
+        member_unit_ids=unit_ids,
+    )
 
 
 def check_no_nomination_stranded(round_: BlocRound, plan: BlocYear, nominations: Iterable[Nomination]) -> None:

@@ -92,7 +92,9 @@ class TableScale:
             previous_points = zip(table.criteria, before.points, strict=True)
             lines += tuple(SheetLine(one.code, points) for one, points in previous_points if one.code not in named)
         lines = score_table.validate_and_fill_sheet(table, lines)
-        sheet = ScoreSheet(kind, unit.unit_id, by_unit, table.version, lines)
+        sheet = ScoreSheet(
+            kind=kind, unit_id=unit.unit_id, by_unit_id=by_unit, table_version=table.version, lines=lines
+        )
         total = score_table.compute_total_score(table, sheet.kept.points)
         if before:
             changed = score_table.describe_point_changes(table, before.points, lines, unit.unit_name)

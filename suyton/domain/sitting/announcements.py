@@ -62,7 +62,16 @@ def announce_tie(sitting: Sitting, new_tasks: Iterable[Task], at: datetime) -> I
         if code := codes.get(task.act):
             key = f"{sitting.chain}:{at.isoformat()}:{code}:{task.account_id or task.role}"
             facts = {**build_sitting_notice_facts(sitting), **names}
-            yield Notice(key, task.role, task.scope_id, sitting.chain, code, at, task.account_id, facts)
+            yield Notice(
+                key=key,
+                role=task.role,
+                scope_id=task.scope_id,
+                subject=sitting.chain,
+                code=code,
+                at=at,
+                account_id=task.account_id,
+                facts=facts,
+            )
 
 
 def build_sitting_notice_facts(sitting: Sitting) -> dict[str, str]:
@@ -85,12 +94,12 @@ def invite_new_members(sitting: Sitting, council: Council, at: datetime) -> Iter
         key = f"{sitting.chain}:{sitting.times_postponed}:joined:{account_id}"
         role = Role.COUNCIL_MEMBER
         yield Notice(
-            key,
-            role,
-            council.id,
-            sitting.chain,
-            "sitting_convened",
-            at,
-            account_id,
-            build_sitting_notice_facts(sitting),
+            key=key,
+            role=role,
+            scope_id=council.id,
+            subject=sitting.chain,
+            code="sitting_convened",
+            at=at,
+            account_id=account_id,
+            facts=build_sitting_notice_facts(sitting),
         )

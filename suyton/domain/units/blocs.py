@@ -86,10 +86,10 @@ def get_or_derive_bloc_year(
         return stored
     earlier = max((one for one in years if one.year < year), key=lambda one: one.year, default=None)
     if earlier is None:
-        return BlocYear(bloc_id, year, "", "", ())
+        return BlocYear(bloc_id=bloc_id, year=year, leader_unit_id="", deputy_unit_id="", member_unit_ids=())
     members = list_active_members(earlier, units, day)
     leader = earlier.deputy_unit_id if earlier.deputy_unit_id in members else ""
-    return BlocYear(bloc_id, year, leader, "", members)
+    return BlocYear(bloc_id=bloc_id, year=year, leader_unit_id=leader, deputy_unit_id="", member_unit_ids=members)
 
 
 def list_members_leader_first(bloc_year: BlocYear) -> tuple[str, ...]:

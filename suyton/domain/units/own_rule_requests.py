@@ -75,7 +75,7 @@ class SetRule(OnOwnRules):
     def own(self) -> OwnRule:
         citation = Citation(self.source, self.is_checked)
         rule, value = move_wage_date_to_path(self.rule, self.value)
-        return OwnRule(rule, self.award_id, value, citation, self.remark)
+        return OwnRule(rule=rule, award_id=self.award_id, value=value, citation=citation, note=self.remark)
 
     def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         facts = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
@@ -120,7 +120,14 @@ class SetAllowance(AllowanceTerms, OnOwnRules):
         check_allowance(
             Allowance(id=slugify_name(self.name), award_id=self.award_id, source=self.source, **self.get_terms())
         )
-        as_rule = SetRule(self.actor, self.rule, self.list_term_texts(), self.source, self.is_checked, self.award_id)
+        as_rule = SetRule(
+            actor=self.actor,
+            rule=self.rule,
+            value=self.list_term_texts(),
+            source=self.source,
+            is_checked=self.is_checked,
+            award_id=self.award_id,
+        )
         return as_rule.apply_to_own_rules(own_rules)
 
 
@@ -181,20 +188,20 @@ class SetAward(OnOwnRules):
     def apply_to_own_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
         name = " ".join(self.name_vi.split())
         award = OwnAward(
-            own_rules.get_award(self.award_id).id if self.award_id else own_rules.choose_new_award_id(name),
-            name,
-            " ".join(self.name_en.split()) or name,
-            self.category,
-            self.subjects,
-            self.kinds,
-            self.begins_in_bloc,
-            self.advised_by,
-            self.conditions,
-            self.standards,
-            self.dossier,
-            self.prize_multiple,
-            self.prize_vnd,
-            Citation(self.source, self.is_checked),
+            id=own_rules.get_award(self.award_id).id if self.award_id else own_rules.choose_new_award_id(name),
+            name_vi=name,
+            name_en=" ".join(self.name_en.split()) or name,
+            category=self.category,
+            subjects=self.subjects,
+            kinds=self.kinds,
+            begins_in_bloc=self.begins_in_bloc,
+            advised_by=self.advised_by,
+            conditions=self.conditions,
+            standards=self.standards,
+            dossier=self.dossier,
+            prize_multiple=self.prize_multiple,
+            prize_vnd=self.prize_vnd,
+            citation=Citation(self.source, self.is_checked),
         )
         facts = {"award": award.id, "new_name": name}
         return Change(

@@ -70,7 +70,15 @@ def extract_glyphs(page: pypdfium2.PdfPage) -> Iterator[Glyph]:
         pdfium.FPDFText_GetFontInfo(text, nth, name, 100, None)
         face = name.value.decode().partition("+")[2] or name.value.decode()
         size = round(pdfium.FPDFText_GetFontSize(text, nth), 2)
-        yield Glyph(sign, left / MM, right / MM, (height - top) / MM, (height - bottom) / MM, size, face)
+        yield Glyph(
+            sign=sign,
+            left=left / MM,
+            right=right / MM,
+            top=(height - top) / MM,
+            bottom=(height - bottom) / MM,
+            size=size,
+            face=face,
+        )
 
 
 def measure_sample(name: str) -> list[Page]:

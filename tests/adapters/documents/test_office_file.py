@@ -101,10 +101,22 @@ def test_an_invalid_file_is_reported_when_a_paper_is_prepared_and_can_be_fixed(t
 
 def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path):
     model = read_office_file("bac-kan")
-    of_its_own = Province("bac-kan", "Tỉnh Bắc Kạn", "snv", "Sở Nội vụ (cơ quan thường trực)", "hd")
+    of_its_own = Province(
+        id="bac-kan",
+        name="Tỉnh Bắc Kạn",
+        standing_body_id="snv",
+        standing_body_name="Sở Nội vụ (cơ quan thường trực)",
+        council_id="hd",
+    )
     undivided = replace(model.standing, division="")
     assert build_default_issuing_office(of_its_own, model) == replace(model, standing=undivided)
-    new = Province("hue", "Thành phố Huế", "ban", "Ban Thi đua - Khen thưởng", "hd")
+    new = Province(
+        id="hue",
+        name="Thành phố Huế",
+        standing_body_id="ban",
+        standing_body_name="Ban Thi đua - Khen thưởng",
+        council_id="hd",
+    )
     office = IssuingOffices(tmp_path, lambda _: (new, None))("hue")
     assert (office.province, office.place) == ("thành phố Huế", "Huế")  # Huế city
     assert office.committee.lines == ("ỦY BAN NHÂN DÂN", "THÀNH PHỐ HUẾ")  # People's Committee

@@ -26,7 +26,10 @@ def count(database, write, *given):
 
 
 def build_notices_to(*units):
-    return [Notice(f"k:{one}", Role.UNIT_OFFICER, one, "round:r", "code", NOW) for one in units]
+    return [
+        Notice(key=f"k:{one}", role=Role.UNIT_OFFICER, scope_id=one, subject="round:r", code="code", at=NOW)
+        for one in units
+    ]
 
 
 def count_notices(database, unit):

@@ -32,7 +32,13 @@ async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(client_w
         assert read_problem(await person.post_act("/assignments", nobody)) == (403, "not_authorised"), login
     chairman = await sign_in_client(client_without_temporal, "chu-tich")
     assert read_problem(await chairman.post_act("/assignments", nobody)) == (404, "unknown")
-    neighbour = Province("cao-bang", "Cao Bằng", "snv-cb", "Sở Nội vụ Cao Bằng", "hd-cb")
+    neighbour = Province(
+        id="cao-bang",
+        name="Cao Bằng",
+        standing_body_id="snv-cb",
+        standing_body_name="Sở Nội vụ Cao Bằng",
+        council_id="hd-cb",
+    )
     sqlite_database.organisation.save_province(neighbour)
     sqlite_database.accounts.save_account(Account("lan", "lan", "Lan"), None)
     appointment = Appointment(Role.VICE_CHAIRMAN, "cao-bang", datetime(2020, 1, 1, tzinfo=UTC))

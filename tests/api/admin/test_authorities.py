@@ -75,7 +75,15 @@ async def test_a_renewed_authoritys_list_leaves_the_old_keys_list_in_use(admin, 
 
 
 async def test_a_revocation_list_replaces_only_an_older_one_of_the_same_scope_and_kind(admin, authority, places):
-    of_authorities = x509.IssuingDistributionPoint(None, None, False, True, None, False, False)
+    of_authorities = x509.IssuingDistributionPoint(
+        full_name=None,
+        relative_name=None,
+        only_contains_user_certs=False,
+        only_contains_ca_certs=True,
+        only_some_reasons=None,
+        indirect_crl=False,
+        only_contains_attribute_certs=False,
+    )
     for at in FIRST, THIRD:
         await upload_authorities(
             admin,

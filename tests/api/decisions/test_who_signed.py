@@ -63,7 +63,13 @@ async def enter_paper(caller, service, unit_id, name):
     entry = {"number": next(NUMBERS), "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
     await clerk.post_act_ok(f"/decisions/{id_}/paper-original", entry)
     await wait_until(lambda: service.database.case_queries.get_nomination(case).stage == "awarded")
-    return Paper(id_, case, entry, clerk, service.database.accounts.get_account("van-thu").name)
+    return Paper(
+        id=id_,
+        nomination=case,
+        entry=entry,
+        clerk=clerk,
+        clerk_name=service.database.accounts.get_account("van-thu").name,
+    )
 
 
 async def ask(caller, question):

@@ -33,7 +33,9 @@ async def service(tmp_path_factory):
 
 
 async def open_round(client, service, year):
-    service.database.organisation.save_bloc_year(BlocYear(BLOC, year, LEADER, UNITS[1], UNITS))
+    service.database.organisation.save_bloc_year(
+        BlocYear(bloc_id=BLOC, year=year, leader_unit_id=LEADER, deputy_unit_id=UNITS[1], member_unit_ids=UNITS)
+    )
     leader = await sign_in_client(client, LEADER)
     await leader.post_act_ok("/rounds", {"bloc_id": BLOC, "year": year, "scores_due_at": format_days_ahead(5)}, 201)
     await sign_in(client, LEADER)

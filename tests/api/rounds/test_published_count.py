@@ -37,7 +37,9 @@ async def vote_and_count(ballot_app: OpenBallotApp, client: httpx.AsyncClient) -
     opened = box.papers(ballot_app.ballot.id)
     votes = [paper.choices for paper in opened.papers]
     tally = tally_ballot(ballot_app.ballot, votes)
-    published = PublishedCount(ballot_app.ballot, opened.sealed, opened.papers, (), (), tally)
+    published = PublishedCount(
+        ballot=ballot_app.ballot, sealed=opened.sealed, papers=opened.papers, opinions=(), ranking=(), tally=tally
+    )
     box.record_count(published, "count", ballot_app.ballot.closes_at)
 
 

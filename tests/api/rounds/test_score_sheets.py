@@ -37,7 +37,13 @@ FIRST_CRITERION_CELL, SECOND_CRITERION_CELL = "E4", "E5"
 @pytest.fixture(scope="module")
 async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
     """A round of 2023 is open in a bloc of four units."""
-    year = BlocYear("kinh-te", 2023, LEADER, DEPUTY, (LEADER, DEPUTY, UNIT, OTHER))
+    year = BlocYear(
+        bloc_id="kinh-te",
+        year=2023,
+        leader_unit_id=LEADER,
+        deputy_unit_id=DEPUTY,
+        member_unit_ids=(LEADER, DEPUTY, UNIT, OTHER),
+    )
     service.database.organisation.save_bloc_year(year)
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
         leader = await sign_in_client(client, LEADER)

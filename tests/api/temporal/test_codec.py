@@ -93,11 +93,13 @@ async def decode(codec_client: httpx.AsyncClient, body: Json) -> Json:
 
 
 async def test_neither_the_rest_of_an_opinion_nor_its_scan_is_shown(codec_client, keys):
-    scan = DocumentReference("5c" * 32, 9, "application/pdf", "y-kien.pdf", "written_opinion")
+    scan = DocumentReference(
+        sha256="5c" * 32, size=9, media_type="application/pdf", name="y-kien.pdf", kind="written_opinion"
+    )
     for held in (
         GiveOpinion(SECRETARY, {}, SECRET, Choice.NO),
-        RecordOpinion(SECRETARY, "uy-vien-14", {}, scan, SECRET, Choice.NO),
-        Opinion("uy-vien-14", "A", {"n-1": Choice.NO}, NOW, SECRET, scan),
+        RecordOpinion(actor=SECRETARY, member_id="uy-vien-14", choices={}, paper=scan, remark=SECRET, rest=Choice.NO),
+        Opinion(account_id="uy-vien-14", name="A", choices={"n-1": Choice.NO}, at=NOW, remark=SECRET, paper=scan),
     ):
         plain = json.loads(json.dumps({"first_opinions": [asdict(held)]}, default=str))
         decoded = json.dumps(

@@ -48,7 +48,9 @@ async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(s
 async def test_the_latest_act_is_answered_from_the_audit_log_only_after_later_acts(service, anonymous_client, tmp_path):
     # A year of this test's own, of people on whose desks no other test looks for its own work.
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
-    service.database.organisation.save_bloc_year(BlocYear("kinh-te", YEAR, units[0], units[1], units))
+    service.database.organisation.save_bloc_year(
+        BlocYear(bloc_id="kinh-te", year=YEAR, leader_unit_id=units[0], deputy_unit_id=units[1], member_unit_ids=units)
+    )
     app = await build_app(service.database, tmp_path)
     async with open_http_client(app) as client:
         leader = await sign_in_client(client, units[0])

@@ -26,7 +26,18 @@ NOW = datetime(2023, 12, 1, 8, tzinfo=UTC)
 
 
 def act(chain: str, key: str, by: str = "truong-ban") -> SealedEntry:
-    entry = Entry(chain, key, "a:b:c", NOW, by, by, "", "", "", "")
+    entry = Entry(
+        chain=chain,
+        key=key,
+        tag="a:b:c",
+        at=NOW,
+        account_id=by,
+        account_name=by,
+        role="",
+        scope_id="",
+        stage_from="",
+        stage_to="",
+    )
     return SealedEntry(1, "", "", entry)
 
 

@@ -19,5 +19,21 @@ AGENDA_ITEM = replace(CONCLUDED_SITTING.agenda[0], nomination_id=LISTED.id)
 
 def build_one_line_tally(result: LineResult) -> Tally:
     """Build a count that gives the usual nomination this result."""
-    line = TallyLine(build_nomination().id, "A", build_nomination().award_id, 2, 1, 0, 2, result)
-    return Tally("b", 4, 3, 2, result is not LineResult.QUORUM_MISSED, (line,))
+    line = TallyLine(
+        nomination_id=build_nomination().id,
+        unit_name="A",
+        award_id=build_nomination().award_id,
+        yes=2,
+        no=1,
+        abstain=0,
+        needed=2,
+        result=result,
+    )
+    return Tally(
+        ballot_id="b",
+        electorate=4,
+        cast=3,
+        quorum_needed=2,
+        quorum_met=result is not LineResult.QUORUM_MISSED,
+        lines=(line,),
+    )

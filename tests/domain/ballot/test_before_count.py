@@ -10,7 +10,9 @@ from suyton.domain.sitting.sitting import hide_uncounted_opinions
 from suyton.domain.sitting.state import Opinion
 from tests.adapters.persistence.samples import NOW, new_nomination, new_sitting, tally
 
-OPINION = Opinion("uv-4", "Ủy viên 4", {new_nomination().id: Choice.YES}, NOW, "Nhất trí")
+OPINION = Opinion(
+    account_id="uv-4", name="Ủy viên 4", choices={new_nomination().id: Choice.YES}, at=NOW, remark="Nhất trí"
+)
 SITTING = replace(new_sitting((new_nomination(),)), opinions=(OPINION,))
 
 

@@ -96,15 +96,15 @@ def by_hand(rule: BallotRule) -> HandRule:
     """The rule copied out, figure by figure."""
     limit = rule.quota if rule.caps_yes or rule.form.value == "choose" else None
     return HandRule(
-        Fraction(rule.threshold.numerator, rule.threshold.denominator),
-        rule.threshold.more_than,
-        Fraction(rule.quorum.numerator, rule.quorum.denominator),
-        rule.quota,
-        rule.tie.value,
-        rule.form.value == "choose",
-        limit if rule.choose_at_most is None else rule.choose_at_most,
-        rule.recusal.value,
-        rule.second_ballots,
+        share=Fraction(rule.threshold.numerator, rule.threshold.denominator),
+        more_than=rule.threshold.more_than,
+        quorum=Fraction(rule.quorum.numerator, rule.quorum.denominator),
+        quota=rule.quota,
+        tie=rule.tie.value,
+        marked=rule.form.value == "choose",
+        limit=limit if rule.choose_at_most is None else rule.choose_at_most,
+        recusal=rule.recusal.value,
+        second_ballots=rule.second_ballots,
     )
 
 

@@ -31,7 +31,10 @@ from tests.domain.cases import BLOC, BODY, NOW, build_act, build_actor
 
 WHERE = build_role_scopes(BODY)
 LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)
-YEARS = (BlocYear(BLOC, 2023, "a", "b", ("a", "b", "c")), BlocYear(BLOC, 2024, "b", "c", ("a", "b", "c")))
+YEARS = (
+    BlocYear(bloc_id=BLOC, year=2023, leader_unit_id="a", deputy_unit_id="b", member_unit_ids=("a", "b", "c")),
+    BlocYear(bloc_id=BLOC, year=2024, leader_unit_id="b", deputy_unit_id="c", member_unit_ids=("a", "b", "c")),
+)
 
 
 def build_ended_unit(unit_id: str, day: date, into: str = "") -> UnitHistory:
@@ -108,7 +111,9 @@ STANDING = build_act(build_actor(Role.STANDING_OFFICER))
 
 
 def make_bloc_year(leader: str, deputy: str, year: int = 2025) -> BlocYear:
-    return BlocYear(BLOC, year, leader, deputy, ("a", "b", "c"))
+    return BlocYear(
+        bloc_id=BLOC, year=year, leader_unit_id=leader, deputy_unit_id=deputy, member_unit_ids=("a", "b", "c")
+    )
 
 
 def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader():

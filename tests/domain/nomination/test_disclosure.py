@@ -71,7 +71,16 @@ def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossie
 def test_the_history_hides_an_allowances_reason_from_rivals_and_the_final_check_from_the_unit():
     facts = {"allowance_reason": "Đơn vị lớn", UNMET_CONDITIONS_FACT: "[{}]"}
     entry = Entry(
-        "nomination:n", "k", "unit:nomination:proposed", NOW, "a", "An", "unit_officer", "u", "new", "in_bloc"
+        chain="nomination:n",
+        key="k",
+        tag="unit:nomination:proposed",
+        at=NOW,
+        account_id="a",
+        account_name="An",
+        role="unit_officer",
+        scope_id="u",
+        stage_from="new",
+        stage_to="in_bloc",
     )
     sealed = SealedEntry(sequence=1, previous_hash="0", hash="1", entry=replace(entry, facts=facts))
     assert "allowance_reason" not in redact_entry_for_other_units(sealed).entry.facts

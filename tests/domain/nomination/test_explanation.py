@@ -120,7 +120,9 @@ def test_a_held_case_names_the_matter_its_rule_and_the_days_left():
 
 
 def test_an_open_consultation_is_awaited_by_the_limit_on_opinions():
-    consultation = Consultation("c1", "cong-an-tinh", "Công an", "Ý kiến?", NOW, NOW + DAY)
+    consultation = Consultation(
+        id="c1", agency_id="cong-an-tinh", agency_name="Công an", question="Ý kiến?", asked_at=NOW, due_at=NOW + DAY
+    )
     silent = replace(consultation, id="c2", answer=AgencyAnswer.SILENT)
     found = explain_case(replace(build_nomination(S.IN_APPRAISAL), consultations=(consultation, silent)))
     assert list_codes(found, "stopped") == ["agency_awaited", "agency_silent"]
@@ -159,7 +161,18 @@ def test_a_refused_case_ended_where_the_audit_log_says_it_was():
 
 
 def entry(before: str, after: str, at: datetime = NOW) -> Entry:
-    return Entry("nomination:1", "k", "t", at, "", "", "", "", before, after)
+    return Entry(
+        chain="nomination:1",
+        key="k",
+        tag="t",
+        at=at,
+        account_id="",
+        account_name="",
+        role="",
+        scope_id="",
+        stage_from=before,
+        stage_to=after,
+    )
 
 
 def test_a_station_was_left_when_the_case_last_went_on_from_it():

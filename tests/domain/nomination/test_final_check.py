@@ -67,6 +67,15 @@ GRANTED = Honour(MERIT, 2025, decision_number="77/QĐ-UBND", decided_on=date(202
 )
 def test_an_imported_award_is_a_copy_only_if_it_can_be_of_the_same_decision(listed, imported_on, is_copy):
     at = datetime.combine(imported_on, NOW.timetz())
-    imported = RecordedFact("i", "a", replace(listed, imported_from="9f"), FactStanding.CONFIRMED, "ha", declared_at=at)
-    granted = RecordedFact("h", "b", GRANTED, FactStanding.DECIDED, "process")
+    imported = RecordedFact(
+        id="i",
+        subject_id="a",
+        content=replace(listed, imported_from="9f"),
+        standing=FactStanding.CONFIRMED,
+        declared_by="ha",
+        declared_at=at,
+    )
+    granted = RecordedFact(
+        id="h", subject_id="b", content=GRANTED, standing=FactStanding.DECIDED, declared_by="process"
+    )
     assert drop_copies([imported, granted]) == ([granted] if is_copy else [imported, granted])

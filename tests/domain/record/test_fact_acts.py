@@ -135,7 +135,13 @@ def test_a_fact_is_struck_with_a_reason_and_then_counts_no_more():
 
 
 def test_an_honour_that_a_decision_wrote_is_not_struck_by_hand():
-    honour = RecordedFact("h1", SUBJECT.id, Honour("title", 2022), FactStanding.DECIDED, "process")
+    honour = RecordedFact(
+        id="h1",
+        subject_id=SUBJECT.id,
+        content=Honour("title", 2022),
+        standing=FactStanding.DECIDED,
+        declared_by="process",
+    )
     with pytest.raises(WrongStage):
         strike_fact(SUBJECT, honour, build_act(STANDING, "Nhầm"))
 

@@ -15,7 +15,14 @@ from suyton.domain.record.identity import (
 )
 from suyton.domain.rules.terms import SubjectKind
 
-LAN = Subject("lan", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", "so-y-te", "so-noi-vu", workplace="Trạm A")
+LAN = Subject(
+    id="lan",
+    kind=SubjectKind.INDIVIDUAL,
+    name="Nguyễn Thị Lan",
+    unit_id="so-y-te",
+    standing_body_id="so-noi-vu",
+    workplace="Trạm A",
+)
 IDENTITY = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Bà Nguyễn Thị Lan", "trạm A")
 SECTION = {"kind": SubjectKind.COLLECTIVE, "name": "Khoa Dược"}
 

@@ -30,7 +30,7 @@ def with_criterion_changed(place: int, **fields: object) -> ScoreTable:
 
 @pytest.mark.parametrize("kind", [CriterionKind.BONUS, CriterionKind.DEDUCTION])
 def test_bonuses_and_deductions_do_not_count_towards_the_maximum(kind):
-    extra = score_table.Criterion("X.1", "Thêm", "X", Decimal(4), kind)
+    extra = score_table.Criterion(code="X.1", name="Thêm", group="X", maximum=Decimal(4), kind=kind)
     score_table.check_score_table(replace(SCORE_TABLE, criteria=(*SCORE_TABLE.criteria, extra)), score_maximum=100)
 
     as_points = replace(extra, kind=CriterionKind.POINTS)
@@ -153,7 +153,9 @@ def tables() -> st.SearchStrategy[ScoreTable]:
     return st.builds(
         lambda rows, bonus: ScoreTable(
             tuple(
-                score_table.Criterion(f"C.{number}", "n", "g", maximum, kind, evidence)
+                score_table.Criterion(
+                    code=f"C.{number}", name="n", group="g", maximum=maximum, kind=kind, evidence=evidence
+                )
                 for number, (kind, maximum, evidence) in enumerate(rows)
             ),
             decimals=1,

@@ -40,7 +40,7 @@ from tests.domain.cases import (
 )
 
 SEATS = tuple(Seat(f"uv-{place}", f"Member {place}", "member", on_committee=place <= 2) for place in (1, 2, 3))
-WHOLE = Council("c", "Council", "bac-kan", "1/QĐ", SEATS)
+WHOLE = Council(id="c", name="Council", province_id="bac-kan", founding_decision="1/QĐ", seats=SEATS)
 LEADER = build_actor(Role.BLOC_LEADER)
 
 

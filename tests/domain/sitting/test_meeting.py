@@ -35,7 +35,13 @@ def test_the_audit_log_records_what_was_entered_and_nothing_else():
 
 def test_a_conference_stores_what_its_leader_enters_when_the_ballot_opens():
     adopted = build_round(RoundStage.ADOPTED)
-    request = OpenBallot(LEADER, NOW + DAY, "Hội  trường A", MET.tellers, build_nominations_in_bloc())
+    request = OpenBallot(
+        actor=LEADER,
+        closes_at=NOW + DAY,
+        place="Hội  trường A",
+        tellers=MET.tellers,
+        nominations=build_nominations_in_bloc(),
+    )
     step = apply_request(adopted, request)
     assert step.state.meeting == MET
     assert step.entry.facts["tellers"] == "Nguyễn Văn Đếm, Trần Thị Ghi"

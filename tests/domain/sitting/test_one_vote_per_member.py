@@ -106,7 +106,7 @@ def test_who_comes_late_answers_and_then_leaves_is_asked_about_the_rest():
 
 
 def test_the_paper_of_a_stand_in_is_the_members_voice():
-    sent = StandIn(M13, "deputy", "Deputy", "1/GUQ", NOW.date(), came=True)
+    sent = StandIn(member_id=M13, account_id="deputy", name="Deputy", number="1/GUQ", dated_on=NOW.date(), came=True)
     case = correct_presence(vote_on(replace(BY_ITEM, stand_ins=(sent,)), FIRST), *list_member_ids(count=12))
     assert map_unanswered_by_member(case)[M13] == [SECOND]
     assert vote_entitlement.list_accounts_with_opinion(give_written_opinion(case, number=13), SECOND) == (M13, "deputy")

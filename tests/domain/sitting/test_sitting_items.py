@@ -49,7 +49,9 @@ def test_one_item_leaves_the_list_with_a_reason_and_the_others_stay(stage):
 
 
 def test_an_item_that_is_held_names_the_matter():
-    held = SetAsideItem(SECRETARY, FIRST, Aside.HELD, "letters", HoldCause.COMPLAINT)
+    held = SetAsideItem(
+        actor=SECRETARY, nomination_id=FIRST, way=Aside.HELD, reason="letters", cause=HoldCause.COMPLAINT
+    )
     step = apply_request(VOTING, held)
     assert step.state.set_aside[0].cause is HoldCause.COMPLAINT
     assert step.entry.facts == {"nomination": FIRST, "way": "held"}

@@ -71,7 +71,16 @@ def _list_draft_moves(world, case):
     yield by_user(case, requests.SendBack(signer, reason))
     yield by_user(case, requests.StrikeRecipient(signer, world.main.id, reason))
     yield by_user(case, requests.WordMerit(STANDING_OFFICER, "Another citation"))
-    yield by_user(case, requests.Reassign(STANDING_OFFICER, CHAIRMAN.account_id, reason, CHAIRMAN.name, Role.CHAIRMAN))
+    yield by_user(
+        case,
+        requests.Reassign(
+            actor=STANDING_OFFICER,
+            signer_id=CHAIRMAN.account_id,
+            reason=reason,
+            signer_name=CHAIRMAN.name,
+            signer_role=Role.CHAIRMAN,
+        ),
+    )
 
 
 def _list_signing_moves(world, case):

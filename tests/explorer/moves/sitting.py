@@ -76,7 +76,16 @@ def _list_attendance_moves(world, case):
     yield by_user(case, requests.RecordPresence(STANDING_OFFICER, ALL_BUT_ONE, closes_at), "of two")
     yield by_user(case, requests.RecordPresence(STANDING_OFFICER, (), closes_at, world.now + cases.DAY), "of nobody")
     yield by_user(
-        case, requests.RecordStandIn(STANDING_OFFICER, member_id, STAND_IN, "1", world.now.date(), SCAN, "A deputy")
+        case,
+        requests.RecordStandIn(
+            actor=STANDING_OFFICER,
+            member_id=member_id,
+            account_id=STAND_IN,
+            number="1",
+            dated_on=world.now.date(),
+            paper=SCAN,
+            name="A deputy",
+        ),
     )
     if case.stand_ins:
         yield by_user(
@@ -112,7 +121,13 @@ def _list_paper_count_moves(world, case):
     tied = [one for one in ties.list_open_ties(case.tally) if one.nomination_id not in case.withdrawn_ids]
     for figures, name in votes.list_paper_votes(tied or case.agenda, len(EVERYBODY)):
         request = requests.EnterPaperCount(
-            SECRETARY, world.now, len(EVERYBODY), figures, EVERYBODY, minutes=SCAN, withdrawn_items=()
+            actor=SECRETARY,
+            held_at=world.now,
+            ballot_papers=len(EVERYBODY),
+            votes=figures,
+            present=EVERYBODY,
+            minutes=SCAN,
+            withdrawn_items=(),
         )
         yield by_user(case, request, name)
 

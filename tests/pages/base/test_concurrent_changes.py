@@ -15,7 +15,18 @@ SCORED = "unit:score:submitted"
 
 def entry(tag: str, role: Role, scope: str, *, moves: bool = False, chain: str = "round:r") -> Entry:
     """Build an audit entry of somebody else, which changes the stage if ``moves`` is set."""
-    return Entry(chain, "k", tag, AT, "b", "B", role, scope, "scoring", "new" if moves else "scoring")
+    return Entry(
+        chain=chain,
+        key="k",
+        tag=tag,
+        at=AT,
+        account_id="b",
+        account_name="B",
+        role=role,
+        scope_id=scope,
+        stage_from="scoring",
+        stage_to="new" if moves else "scoring",
+    )
 
 
 ADOPTED = entry("bloc:score:adopted", Role.BLOC_LEADER, "vhxh", moves=True)

@@ -125,7 +125,9 @@ def test_uploads_are_read_with_their_kind_of_paper_and_empty_fields_are_left_out
 
 
 def test_papers_saved_from_an_earlier_try_come_back_whole():
-    paper = DocumentReference("ab" * 32, 12, "application/pdf", "báo cáo “1”.pdf", "other")
+    paper = DocumentReference(
+        sha256="ab" * 32, size=12, media_type="application/pdf", name="báo cáo “1”.pdf", kind="other"
+    )
     assert build_form(kept=serialize_file_reference_to_json(paper)).previously_stored_files == (paper,)
 
 
@@ -161,7 +163,15 @@ def test_signing_in_leads_back_to_the_page_that_was_asked_for():
 
 
 def test_a_receipt_comes_back_from_its_cookie():
-    receipt = Receipt("round:r", 7, "k", "bloc:score:adopted", datetime.now(UTC), "adopted", "0a" * 32)
+    receipt = Receipt(
+        chain="round:r",
+        sequence=7,
+        key="k",
+        tag="bloc:score:adopted",
+        at=datetime.now(UTC),
+        stage="adopted",
+        hash="0a" * 32,
+    )
     decoded = receipt_from_cookie(receipt_to_cookie(receipt))
     assert decoded is not None
     assert (decoded.tag, decoded.sequence, decoded.seal) == ("bloc:score:adopted", 7, "0a" * 6)

@@ -154,5 +154,17 @@ async def test_with_a_second_ballot_due_only_the_sittings_chair_is_offered_that_
 
 def _to_be_voted_on_again(items: tuple[Candidate, ...]) -> Tally:
     """Build a count in which these nominations are tied and need a second ballot."""
-    lines = (TallyLine(one.nomination_id, one.unit_name, MERIT, 5, 0, 0, 1, LineResult.TIE_AGAIN) for one in items)
-    return Tally("b", 5, 5, 1, True, tuple(lines))
+    lines = (
+        TallyLine(
+            nomination_id=one.nomination_id,
+            unit_name=one.unit_name,
+            award_id=MERIT,
+            yes=5,
+            no=0,
+            abstain=0,
+            needed=1,
+            result=LineResult.TIE_AGAIN,
+        )
+        for one in items
+    )
+    return Tally(ballot_id="b", electorate=5, cast=5, quorum_needed=1, quorum_met=True, lines=tuple(lines))

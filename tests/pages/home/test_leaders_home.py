@@ -18,7 +18,9 @@ UNITS = LEADER, DEPUTY, _ = "van-phong", "thanh-tra", "so-tu-phap"
 
 
 async def test_adopting_is_the_main_step_also_while_cross_checks_are_missing(populated, visitor):
-    populated.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2021, LEADER, DEPUTY, UNITS))
+    populated.database.organisation.save_bloc_year(
+        BlocYear(bloc_id="noi-chinh", year=2021, leader_unit_id=LEADER, deputy_unit_id=DEPUTY, member_unit_ids=UNITS)
+    )
     round_ = populated.open_round("noi-chinh", 2021, LEADER)
     later = datetime.now(UTC) + timedelta(days=400)
     round_ = populated.record_request(round_, ExtendScoring(populated.actor(LEADER), later, "Chờ số liệu"))

@@ -92,8 +92,22 @@ async def test_a_units_case_page_hides_the_tasks_of_others(visitor, monkeypatch)
     round_ = "round:2024.vhxh"
     since = datetime(2024, 11, 1, tzinfo=UTC)
     others = (
-        Task(round_, "cross_check_score", Role.UNIT_OFFICER, "ban-dan-toc", since, title="Sở Y tế"),
-        Task(round_, "submit_self_score", Role.UNIT_OFFICER, "so-y-te", since, title="Khối"),  # "Bloc"
+        Task(
+            subject=round_,
+            act="cross_check_score",
+            role=Role.UNIT_OFFICER,
+            scope_id="ban-dan-toc",
+            since=since,
+            title="Sở Y tế",
+        ),
+        Task(
+            subject=round_,
+            act="submit_self_score",
+            role=Role.UNIT_OFFICER,
+            scope_id="so-y-te",
+            since=since,
+            title="Khối",
+        ),  # "Bloc"
     )
     monkeypatch.setattr("api.pages.nominations.view.list_nomination_and_parent_tasks", lambda *_: others)
     monkeypatch.setattr(PageContext, "list_tasks_for_same_acts", lambda *_: others)
@@ -117,7 +131,13 @@ async def test_a_case_page_claims_nothing_that_is_not_recorded(visitor):
 
 
 async def test_a_unit_that_owes_a_self_score_is_not_shown_as_holding_the_case(visitor, monkeypatch):
-    task = Task("round:2023.vhxh", "submit_score", Role.UNIT_OFFICER, "so-van-hoa", datetime.now(UTC))
+    task = Task(
+        subject="round:2023.vhxh",
+        act="submit_score",
+        role=Role.UNIT_OFFICER,
+        scope_id="so-van-hoa",
+        since=datetime.now(UTC),
+    )
     monkeypatch.setattr(NominationView, "own_tasks", [task])
     await sign_in(visitor, "so-van-hoa")
     page = await visitor.get(f"/nominations/2023.vhxh.so-van-hoa.{MERIT}")

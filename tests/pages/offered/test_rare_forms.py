@@ -45,7 +45,12 @@ async def test_a_user_removes_a_passkey(visitor, populated):
     database = populated.database
     await sign_in(visitor, "so-tu-phap")
     session = hash_secret(visitor.cookies[SESSION_COOKIE])
-    database.passkeys.add_passkey(Passkey("k", "so-tu-phap", "Điện thoại", b"0", 0, populated.now), session)
+    database.passkeys.add_passkey(
+        Passkey(
+            id="k", account_id="so-tu-phap", name="Điện thoại", public_key=b"0", sign_count=0, created_at=populated.now
+        ),
+        session,
+    )
     with database.engine.begin() as connection:
         connection.execute(update(SessionRow).values(proved_at=datetime.now(UTC)))
     await complete_form(visitor, "/account", "end_key")

@@ -32,7 +32,12 @@ YEAR = get_this_year()
 def build_honour_row(subject_id, honour, standing=FactStanding.CONFIRMED):
     source = "history_import:1" if honour.imported_from else ""
     fact = RecordedFact(
-        f"{subject_id}.{honour.year}.{standing}", subject_id, honour, standing, "so-noi-vu", source=source
+        id=f"{subject_id}.{honour.year}.{standing}",
+        subject_id=subject_id,
+        content=honour,
+        standing=standing,
+        declared_by="so-noi-vu",
+        source=source,
     )
     return build_fact_row(fact, datetime.now(UTC))
 

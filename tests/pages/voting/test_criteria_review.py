@@ -32,14 +32,20 @@ def adopted(populated):
     """Record a round of 2022 in the bloc `noi-chinh`, whose units scored `POINTS` on three criteria."""
     there = populated
     first, second, _ = POINTS
-    there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2022, first, second, (*POINTS,)))
+    there.database.organisation.save_bloc_year(
+        BlocYear(
+            bloc_id="noi-chinh", year=2022, leader_unit_id=first, deputy_unit_id=second, member_unit_ids=(*POINTS,)
+        )
+    )
     leader = there.actor(first)
     round_ = there.open_round("noi-chinh", 2022, first)
     criteria = tuple(Criterion(one.code, one.code, "", one.points) for one in lines((60, 30, 10)))
     for act in (
         AdoptScoreTable(leader, criteria, 0, Decimal(0)),
         *(SubmitSelfSheet(there.actor(unit), unit, 1, lines(own)) for unit, own in POINTS.items()),
-        CrossCheckSheet(leader, second, first, 1, lines((55, 24, 10), "Nộp chậm")),
+        CrossCheckSheet(
+            actor=leader, unit_id=second, by_unit_id=first, table_version=1, lines=lines((55, 24, 10), "Nộp chậm")
+        ),
         DisputeCheck(there.actor(second), second, "Đã được gia hạn", "B"),
     ):
         round_ = there.record_request(round_, act)

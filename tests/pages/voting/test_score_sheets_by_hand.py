@@ -34,7 +34,13 @@ XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 @needs_chromium
 @pytest.mark.timeout(300)
 async def test_a_sheet_is_filled_from_a_file_checked_and_adopted_by_hand(browser, service, tmp_path):
-    year = BlocYear("noi-chinh", 2022, LEADER, CHECKER, (UNIT, CHECKER, LEADER))
+    year = BlocYear(
+        bloc_id="noi-chinh",
+        year=2022,
+        leader_unit_id=LEADER,
+        deputy_unit_id=CHECKER,
+        member_unit_ids=(UNIT, CHECKER, LEADER),
+    )
     service.database.organisation.save_bloc_year(year)
     site = service.base_url
     await adopt_the_table(browser, site)

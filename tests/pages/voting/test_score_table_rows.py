@@ -34,7 +34,7 @@ def test_lines_of_a_spreadsheet_become_rows():
     rows = parse_pasted_criteria("A\tI\tChuyên môn\t60\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x\n").rows
     assert [parse_criterion_row(row, KINDS) for row in rows] == [
         Criterion("A", "Chuyên môn", "I", Decimal(60)),
-        Criterion("T", "Thưởng", "T", Decimal("2.5"), CriterionKind.BONUS, evidence=True),
+        Criterion(code="T", name="Thưởng", group="T", maximum=Decimal("2.5"), kind=CriterionKind.BONUS, evidence=True),
     ]
 
 
@@ -85,7 +85,9 @@ def test_a_score_table_is_read_in_the_blocs_own_layout(way):
         Criterion("I.1.2", "Đúng dự toán", "Nhiệm vụ chính trị", Decimal("12.5")),
         Criterion("I.2", "Cải cách hành chính", "Nhiệm vụ chính trị", Decimal(20)),
         Criterion("II.1", "Sinh hoạt chi bộ", "Xây dựng Đảng", Decimal(40)),  # "Party building"
-        Criterion("III.1", "Có sáng kiến", "Điểm thưởng", Decimal(3), CriterionKind.BONUS),  # "Bonus"
+        Criterion(
+            code="III.1", name="Có sáng kiến", group="Điểm thưởng", maximum=Decimal(3), kind=CriterionKind.BONUS
+        ),  # "Bonus"
     ]
     assert [one.why for one in read.passed] == ["grade", "grade", "part_points", "total"]
 

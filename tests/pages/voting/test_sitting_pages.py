@@ -36,13 +36,13 @@ async def test_the_ticked_members_are_recorded_as_present(recording_visitor, rec
     answer = await recording_visitor.post(form.action, data=form.fields | typed)
     assert answer.status_code == 303, answer.text
     expected = RecordPresence(
-        populated.actor("thu-ky"),
-        tuple(f"uy-vien-{number:02}" for number in range(1, 14)),
-        SOON_UTC,
-        SOON_UTC,
-        (Guest("Bà Khách", "Báo tỉnh"),),
-        "Phòng họp số 1",
-        ("Lê Văn Xem",),
+        actor=populated.actor("thu-ky"),
+        present=tuple(f"uy-vien-{number:02}" for number in range(1, 14)),
+        closes_at=SOON_UTC,
+        postpone_to=SOON_UTC,
+        guests=(Guest("Bà Khách", "Báo tỉnh"),),
+        place="Phòng họp số 1",
+        tellers=("Lê Văn Xem",),
     )
     assert recorded.last == ("s-3", expected)
 

@@ -19,7 +19,15 @@ UNITS = ("thanh-tra", "so-tu-phap", "van-phong")
 @pytest.mark.timeout(300)
 async def test_a_unit_registers_in_february_and_sees_its_results_in_december(browser, service):
     site = service.base_url
-    service.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2025, "van-phong", "thanh-tra", UNITS))
+    service.database.organisation.save_bloc_year(
+        BlocYear(
+            bloc_id="noi-chinh",
+            year=2025,
+            leader_unit_id="van-phong",
+            deputy_unit_id="thanh-tra",
+            member_unit_ids=UNITS,
+        )
+    )
     async with open_browser_as(browser, site, "van-phong") as leader:
         await leader.open("/blocs/noi-chinh")
         plan = {"year": "2025", "plan": "Dẫn đầu về chuyển đổi số.", "paper:year_plan": "ke-hoach.pdf"}

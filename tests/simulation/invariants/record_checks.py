@@ -87,7 +87,12 @@ class RecordChecks:
         if record_id not in shown:
             record = self._view.database.subject_records.record(record_id)
             awards = (
-                (Fact("honour", one.year, one.award_id, one.decision_number, one.decided_on), one)
+                (
+                    Fact(
+                        kind="honour", year=one.year, what=one.award_id, number=one.decision_number, day=one.decided_on
+                    ),
+                    one,
+                )
                 for one in record.honours
             )
             ratings = ((Fact("rating", one.year, one.level), one) for one in record.ratings)

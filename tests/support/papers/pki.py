@@ -65,12 +65,12 @@ class IssuedCertificate:
     def described(self) -> Certificate:
         """As the domain describes it."""
         return Certificate(
-            self.fingerprint,
-            self.certificate.subject.rfc4514_string(),
-            self.certificate.issuer.rfc4514_string(),
-            f"{self.certificate.serial_number:x}",
-            self.certificate.not_valid_before_utc,
-            self.certificate.not_valid_after_utc,
+            fingerprint=self.fingerprint,
+            subject=self.certificate.subject.rfc4514_string(),
+            issuer=self.certificate.issuer.rfc4514_string(),
+            serial=f"{self.certificate.serial_number:x}",
+            valid_from=self.certificate.not_valid_before_utc,
+            valid_to=self.certificate.not_valid_after_utc,
         )
 
     def p12(self, password: str) -> bytes:

@@ -49,7 +49,14 @@ def build_plain_pdf(said: str = "", *, size: int = 0) -> bytes:
 def build_certificate_for(holder: str) -> Certificate:
     """The certificate that belongs to a holder."""
     fingerprint = hashlib.sha256(holder.encode()).hexdigest()
-    return Certificate(fingerprint, f"CN={holder}", "CN=plain", "1", LONG_AGO, LONG_AGO + timedelta(days=40_000))
+    return Certificate(
+        fingerprint=fingerprint,
+        subject=f"CN={holder}",
+        issuer="CN=plain",
+        serial="1",
+        valid_from=LONG_AGO,
+        valid_to=LONG_AGO + timedelta(days=40_000),
+    )
 
 
 def bound_to(holder: str) -> BoundCertificate:
@@ -107,7 +114,18 @@ class PlainChecker:
             raise WrongCertificate(subject=subject)
         if trouble := self.troubles.get(words[2]):
             raise _trouble(trouble, build_certificate_for(subject))
-        return SignatureFacts(field_name, subject, words[2], True, True, True, True, None, False, "B-B")
+        return SignatureFacts(
+            field=field_name,
+            subject=subject,
+            fingerprint=words[2],
+            intact=True,
+            valid=True,
+            trusted=True,
+            covers_file=True,
+            signed_at=None,
+            time_attested=False,
+            level="B-B",
+        )
 
     def examine(self, pdf: bytes) -> Examination:
         return Examination(hashlib.sha256(pdf).hexdigest(), readable=True)

@@ -141,7 +141,9 @@ def _list_revocation_sources(
     for url in certificate.ocsp_urls:
         id_ = _hash_revocation_source_id(SourceKind.OCSP, url, fingerprint)
         subject = get_common_name(certificate.subject)
-        yield RevocationSource(id_, SourceKind.OCSP, url, authority, subject, fingerprint)
+        yield RevocationSource(
+            id=id_, kind=SourceKind.OCSP, address=url, authority=authority, subject=subject, fingerprint=fingerprint
+        )
 
 
 def _hash_revocation_source_id(*parts: str) -> str:

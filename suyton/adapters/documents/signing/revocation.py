@@ -44,7 +44,9 @@ async def require_unrevoked(
     lists = [one for one in (*trusted.crls, *_parse_embedded_crls(crls)) if not is_dated_ahead(one.this_update)]
     known = (*chain, *others)
     for issuer, certificate in pairwise(chain):
-        check = _CertificateCheck(certificate, issuer, path, trusted, lists, known)
+        check = _CertificateCheck(
+            certificate=certificate, issuer=issuer, path=path, trusted=trusted, lists=lists, others=known
+        )
         if await check.is_known_good(at):
             continue
         if certificate is chain[-1] or any(get_declared_revinfo(certificate)):

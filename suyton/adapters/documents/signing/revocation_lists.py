@@ -136,11 +136,11 @@ def _parse_crl(der: bytes) -> RevocationList:
     number = whole.crl_number_value
     base_number = whole.delta_crl_indicator_value
     found = RevocationList(
-        der,
-        x509.Name.load(fields["issuer"].dump()),
-        fields["this_update"].native,
-        fields["next_update"].native,
-        index_crl_entries(fields["revoked_certificates"].contents or b""),
+        der=der,
+        issuer=x509.Name.load(fields["issuer"].dump()),
+        this_update=fields["this_update"].native,
+        next_update=fields["next_update"].native,
+        entries=index_crl_entries(fields["revoked_certificates"].contents or b""),
         number=0 if number is None else number.native,
         base_number=None if base_number is None else base_number.native,
         scope=b"" if scope is None else scope.dump(),

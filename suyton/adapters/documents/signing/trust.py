@@ -262,12 +262,12 @@ class TrustFolder:
             lists = self._load_fetched_revocation_data(one for one in sources if one.kind is SourceKind.CRL)
             roots, bundled = _load_roots(folders)
             trusted = TrustSnapshot(
-                roots,
-                (*bundled, *chain(*_parse_subfolder(folders, INTERMEDIATES, parse_certificate))),
-                (*chain(*_parse_subfolder(folders, CRLS, parse_crl_cached)), *map(parse_crl_cached, lists)),
-                answers,
-                self._load_fetched_revocation_data(answers),
-                self._load_remembered_revocations(seen_count),
+                roots=roots,
+                intermediates=(*bundled, *chain(*_parse_subfolder(folders, INTERMEDIATES, parse_certificate))),
+                crls=(*chain(*_parse_subfolder(folders, CRLS, parse_crl_cached)), *map(parse_crl_cached, lists)),
+                answers=answers,
+                responses=self._load_fetched_revocation_data(answers),
+                remembered=self._load_remembered_revocations(seen_count),
             )
             self._last = state, trusted
         return trusted

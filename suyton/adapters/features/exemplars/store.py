@@ -205,7 +205,15 @@ def build_exemplar_notices(step: Step[Exemplar]) -> Iterator[Notice]:
 
     def make_notice(code: str, scope_id: str, role: Role = Role.UNIT_OFFICER) -> Notice:
         key = f"{model.chain}:{model.revision}:{role}:{scope_id}"
-        return Notice(key, role, scope_id, model.chain, code, entry.at, facts={"title": model.title})
+        return Notice(
+            key=key,
+            role=role,
+            scope_id=scope_id,
+            subject=model.chain,
+            code=code,
+            at=entry.at,
+            facts={"title": model.title},
+        )
 
     if model.is_public != (entry.stage_from == ExemplarStage.ON_SHOW):
         code = "exemplar_shown" if model.is_public else "exemplar_hidden"
@@ -226,4 +234,12 @@ def build_unit_report_reminders(model: Exemplar, at: datetime) -> Iterator[Notic
         if uptake.remind_at <= at:
             key = f"{model.chain}:uptake_due:{unit_id}:{uptake.until}"
             facts = {"title": model.title, "until": uptake.until.isoformat()}
-            yield Notice(key, Role.UNIT_OFFICER, unit_id, model.chain, "uptake_due", at, facts=facts)
+            yield Notice(
+                key=key,
+                role=Role.UNIT_OFFICER,
+                scope_id=unit_id,
+                subject=model.chain,
+                code="uptake_due",
+                at=at,
+                facts=facts,
+            )

@@ -213,16 +213,16 @@ class Statistics(Queries):
         }
         with self._transactions.open_read_session() as session:
             return WorkloadMetrics(
-                {
+                cases={
                     (case_type, stage): cases
                     for case_type, counted in _OPEN_CASE_QUERIES.items()
                     for stage, cases in session.execute(counted)
                 },
-                _count_rows_by_column(session, extract_case_type(late.c.subject)),
-                _count_rows_by_column(session, TaskRow.role),
-                session.scalar(select(func.count()).select_from(TurnoutRow)) or 0,
-                {(recipient,): session.scalar(counted) or 0 for recipient, counted in waiting.items()},
-                session.scalar(select(func.max(BackupRow.taken_at))),
+                overdue=_count_rows_by_column(session, extract_case_type(late.c.subject)),
+                tasks=_count_rows_by_column(session, TaskRow.role),
+                unsignalled_votes=session.scalar(select(func.count()).select_from(TurnoutRow)) or 0,
+                undelivered={(recipient,): session.scalar(counted) or 0 for recipient, counted in waiting.items()},
+                backed_up_at=session.scalar(select(func.max(BackupRow.taken_at))),
             )
 
     def compute_statistics(
@@ -241,13 +241,13 @@ class Statistics(Queries):
             year = filters.year or next(usual, min(preferred_years, default=now.astimezone(HANOI).year))
             honoured = replace(filters, year=year, stages=HONOURED_STAGES)
             return Figures(
-                year,
-                tuple(_count_honours_by_category(session, honoured)),
-                years,
-                tuple(_count_open_cases_by_age(session, every_year, now)),
-                _count_overdue_by_month(session, every_year, now),
-                _average_days_per_stage(session, honoured),
-                _count_worker_honourees_by_year(session, replace(every_year, stages=HONOURED_STAGES)),
+                year=year,
+                honoured=tuple(_count_honours_by_category(session, honoured)),
+                years=years,
+                open=tuple(_count_open_cases_by_age(session, every_year, now)),
+                late=_count_overdue_by_month(session, every_year, now),
+                pace=_average_days_per_stage(session, honoured),
+                working=_count_worker_honourees_by_year(session, replace(every_year, stages=HONOURED_STAGES)),
             )
 
 

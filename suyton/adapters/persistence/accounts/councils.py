@@ -120,7 +120,13 @@ def restore_posts(session: Session, council: Council, sitting: Sitting, at: date
         restored = council.with_posts(facts.get("decision_number", ""), facts["chair"], vice_chairs, committee)
     else:  # the first posts were loaded from a file
         restored = sync_council_members(
-            Council(council.id, council.name, council.province_id, sitting.founding_decision, sitting.first_seats),
+            Council(
+                id=council.id,
+                name=council.name,
+                province_id=council.province_id,
+                founding_decision=sitting.founding_decision,
+                seats=sitting.first_seats,
+            ),
             {seat.account_id: seat.name for seat in council.seats},
         )
     return restored if any(seat.post == "chair" for seat in restored.seats) else council

@@ -273,7 +273,9 @@ class Credentials(Queries):
                     challenge="",
                 )
             )
-            return secret, SignInSession(account, csrf, expires_at, at, None, awaits_key)
+            return secret, SignInSession(
+                account=account, csrf=csrf, expires_at=expires_at, used_at=at, proved_at=None, awaits_key=awaits_key
+            )
 
     def record_last_use(self, secret: str, at: datetime, *, is_token: bool = False) -> None:
         """Record a session's or token's last use, if possible: reads must work on a full disk or a standby."""

@@ -20,7 +20,15 @@ def build_parent_change_notices(before: UnitHistories, step: Step[UnitHistory]) 
             parent = before.get_history(parent_id).name_on(day)
             facts = {"unit": unit.name_on(day), "parent": parent, "by": entry.account_name}
             key = f"{entry.chain}:{entry.key}:{code}"
-            yield Notice(key, Role.UNIT_OFFICER, unit.unit_id, entry.chain, code, entry.at, facts=facts)
+            yield Notice(
+                key=key,
+                role=Role.UNIT_OFFICER,
+                scope_id=unit.unit_id,
+                subject=entry.chain,
+                code=code,
+                at=entry.at,
+                facts=facts,
+            )
 
 
 def make_parent_acted_notice(units: UnitHistories, entry: Entry) -> Notice:

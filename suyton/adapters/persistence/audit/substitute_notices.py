@@ -19,7 +19,16 @@ def build_absence_notices(entry: Entry, absent: Person, substitute: Person) -> I
             own = account_chain_id(account_id)
             role = Role(entry.role)
             scope_id = entry.scope_id
-            yield Notice(key, role, scope_id, own, code, entry.at, account_id, facts)
+            yield Notice(
+                key=key,
+                role=role,
+                scope_id=scope_id,
+                subject=own,
+                code=code,
+                at=entry.at,
+                account_id=account_id,
+                facts=facts,
+            )
 
 
 def build_duty_cut_notices(entry: Entry, before: Person, after: Person) -> Iterator[Notice]:
@@ -32,7 +41,16 @@ def build_duty_cut_notices(entry: Entry, before: Person, after: Person) -> Itera
             key = f"{entry.chain}:{entry.key}:{code}:{account_id}"
             own = account_chain_id(account_id)
             facts = {"by": entry.account_name, "name": before.name}
-            yield Notice(key, Role(entry.role), entry.scope_id, own, code, entry.at, account_id, facts)
+            yield Notice(
+                key=key,
+                role=Role(entry.role),
+                scope_id=entry.scope_id,
+                subject=own,
+                code=code,
+                at=entry.at,
+                account_id=account_id,
+                facts=facts,
+            )
 
 
 def make_substitute_acted_notice(entry: Entry) -> Notice | None:

@@ -83,4 +83,13 @@ def build_casework_notices(case: Nomination, entry: Entry) -> Iterator[Notice]:
     for code, account_id in (("dossier_given", after), ("dossier_taken_away", before)):
         if account_id and account_id != entry.account_id and after != before:
             key = f"{entry.chain}:{entry.key}:{code}"
-            yield Notice(key, Role.STANDING_OFFICER, entry.scope_id, case.chain, code, entry.at, account_id, facts)
+            yield Notice(
+                key=key,
+                role=Role.STANDING_OFFICER,
+                scope_id=entry.scope_id,
+                subject=case.chain,
+                code=code,
+                at=entry.at,
+                account_id=account_id,
+                facts=facts,
+            )

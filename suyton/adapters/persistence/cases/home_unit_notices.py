@@ -31,7 +31,15 @@ def build_home_unit_notices(before: NominationStage | None, step: Step[Nominatio
     key = f"{case.chain}:{case.revision}:{code}"
     record = build_nomination_subject(case).chain
     facts = {"name": case.honoured_name, "proposer": case.unit_name, "award": case.named_award}
-    yield Notice(key, Role.UNIT_OFFICER, case.home_unit_id, record, code, step.entry.at, facts=facts)
+    yield Notice(
+        key=key,
+        role=Role.UNIT_OFFICER,
+        scope_id=case.home_unit_id,
+        subject=record,
+        code=code,
+        at=step.entry.at,
+        facts=facts,
+    )
 
 
 def is_home_unit_notice_from(proposer_ids: Collection[str]) -> ColumnElement[bool]:

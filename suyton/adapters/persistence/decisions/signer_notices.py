@@ -44,7 +44,16 @@ def build_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Not
 
     def build_notice(code: str, role: Role, scope_id: str, account_id: str = "") -> Notice:
         key = f"{after.chain}:{after.revision}:{code}:{role}:{account_id or scope_id}"
-        return Notice(key, role, scope_id, after.chain, code, entry.at, account_id, facts)
+        return Notice(
+            key=key,
+            role=role,
+            scope_id=scope_id,
+            subject=after.chain,
+            code=code,
+            at=entry.at,
+            account_id=account_id,
+            facts=facts,
+        )
 
     code = _SIGNER_NOTICE_CODES[entry.tag]
     province = after.province_id

@@ -197,7 +197,15 @@ class AuditLogOrder(Queries):
         def build_event(entry: OrderedEntry, stage: str) -> Event:
             is_closed = stage in CLOSED_STAGES if entry.chain.startswith("nomination:") else None
             link = f"{public_url}/api/v1/events/{entry.place}"
-            return Event(entry.place, entry.tag, entry.at, entry.chain, link, stage=stage, is_closed=is_closed)
+            return Event(
+                place=entry.place,
+                type=entry.tag,
+                timestamp=entry.at,
+                case=entry.chain,
+                link=link,
+                stage=stage,
+                is_closed=is_closed,
+            )
 
         return tuple(build_event(one, stages.get(at, "")) for one, at in zip(entries, internal, strict=True))
 

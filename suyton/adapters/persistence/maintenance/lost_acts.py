@@ -179,20 +179,29 @@ def build_loss_notices(loss: Loss, stored_chains: set[str], at: datetime) -> Ite
             subject = act.chain if act.chain in stored_chains else LOST_SUBJECT
             facts = {"title": decisions.get(act.chain, act.title), "tag": act.tag, "done_at": act.at.isoformat()}
             yield Notice(
-                f"lost:{act.hash}",
-                Role.PROCESS,
-                "",
-                subject,
-                "your_act_lost",
-                at,
-                act.account_id,
-                facts,
+                key=f"lost:{act.hash}",
+                role=Role.PROCESS,
+                scope_id="",
+                subject=subject,
+                code="your_act_lost",
+                at=at,
+                account_id=act.account_id,
+                facts=facts,
             )
     for ballot in loss.ballots:
         facts = {"title": ballot.title, "since": loss.complete_until.isoformat()}
         for voter_id in ballot.awaited:
             key = f"lost:{loss.acts[0].hash}:{ballot.id}:{voter_id}"
-            yield Notice(key, Role.PROCESS, "", ballot.owner, "vote_may_be_lost", at, voter_id, facts)
+            yield Notice(
+                key=key,
+                role=Role.PROCESS,
+                scope_id="",
+                subject=ballot.owner,
+                code="vote_may_be_lost",
+                at=at,
+                account_id=voter_id,
+                facts=facts,
+            )
 
 
 def _describe_decision(last_act: LostAct) -> str:
@@ -206,7 +215,15 @@ def _find_new(session: Session, confirmed: ConfirmedActs) -> tuple[LostAct, ...]
     known = select(EntryRow.hash).filter_by(chain=chain).union(select(LostActRow.hash).filter_by(chain=chain))
     hashes = {*session.scalars(known)}
     lost = [
-        LostAct(one.hash, chain, confirmed.title, one.key, one.tag, one.at, confirmed.authors.get(one.key, ""))
+        LostAct(
+            hash=one.hash,
+            chain=chain,
+            title=confirmed.title,
+            key=one.key,
+            tag=one.tag,
+            at=one.at,
+            account_id=confirmed.authors.get(one.key, ""),
+        )
         for one in confirmed.receipts
         if one.hash not in hashes
     ]

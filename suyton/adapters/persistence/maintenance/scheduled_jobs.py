@@ -66,4 +66,14 @@ class ScheduledJobs(Queries):
             for code, province_id in sorted({*product(codes, session.scalars(select(ProvinceRow.id)))} - sent):
                 # With the time in its key, a problem that recurs is e-mailed again.
                 key = f"{SERVICE_SUBJECT}:{code}:{province_id}:{now.isoformat()}"
-                insert_notice(session, Notice(key, Role.ADMINISTRATOR, province_id, SERVICE_SUBJECT, code, now))
+                insert_notice(
+                    session,
+                    Notice(
+                        key=key,
+                        role=Role.ADMINISTRATOR,
+                        scope_id=province_id,
+                        subject=SERVICE_SUBJECT,
+                        code=code,
+                        at=now,
+                    ),
+                )

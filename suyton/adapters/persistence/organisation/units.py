@@ -324,7 +324,7 @@ def _store_bloc_year(session: Session, year: BlocYear) -> None:
     session.add_all(member(unit_id=unit_id, **of_year) for unit_id in year.member_unit_ids)
 
 
-_NO_PROVINCE = Province("", "", "", "", "")
+_NO_PROVINCE = Province(id="", name="", standing_body_id="", standing_body_name="", council_id="")
 
 
 def _lock_and_get_province(session: Session, row: UnitRow | BlocRow | None) -> Province:

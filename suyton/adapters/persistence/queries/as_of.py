@@ -190,7 +190,7 @@ def derive_end_of_day_states(entries: Sequence[Entry]) -> Iterator[PastState]:
         proposed_at = entry.at if entry.tag in PROPOSAL_TAGS else proposed_at
         until = to_local_date(following.at) if following else FAR_FUTURE
         if until > since:
-            yield PastState(since, until, entry, stage_since, proposed_at)
+            yield PastState(since=since, until=until, last=entry, stage_since=stage_since, proposed_at=proposed_at)
 
 
 def backfill_missing_history(transactions: Transactions) -> None:

@@ -51,5 +51,11 @@ def make_conflict_notice(link: Step[Subject], case_count: int) -> Notice:
     key = f"{record.chain}:{entry.key}:conflicts"
     facts = {"name": record.name, "count": str(case_count)}
     return Notice(
-        key, Role.STANDING_OFFICER, record.standing_body_id, record.chain, "cases_conflict", entry.at, facts=facts
+        key=key,
+        role=Role.STANDING_OFFICER,
+        scope_id=record.standing_body_id,
+        subject=record.chain,
+        code="cases_conflict",
+        at=entry.at,
+        facts=facts,
     )

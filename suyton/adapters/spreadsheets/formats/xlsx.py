@@ -70,11 +70,11 @@ def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
     counts = (archive.count_cells_per_row(part, b"</row>", b"</v>", b"</is>") for part in worksheets.values())
     book.check_size_in_advance(chain.from_iterable(counts))
     reader = _SheetReader(
-        archive,
-        book,
-        list(_list_shared_texts(archive, parts.get("sharedStrings", "xl/sharedStrings.xml"))),
-        _read_styles(archive.parse_xml_part(parts.get("styles", "xl/styles.xml"))),
-        any(element.get("date1904") in _TRUE for element in workbook),
+        archive=archive,
+        book=book,
+        shared_texts=list(_list_shared_texts(archive, parts.get("sharedStrings", "xl/sharedStrings.xml"))),
+        styles=_read_styles(archive.parse_xml_part(parts.get("styles", "xl/styles.xml"))),
+        counts_from_1904=any(element.get("date1904") in _TRUE for element in workbook),
     )
     for sheet in workbook.iterfind("{*}sheets/{*}sheet"):
         key = next((value for name, value in sheet.items() if name.endswith("}id")), "")

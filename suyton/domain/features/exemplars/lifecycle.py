@@ -32,12 +32,12 @@ from suyton.domain.rules.terms import SubjectKind
 def build_exemplar_award(case: Nomination, decision: Decision | None, round_: BlocRound | None) -> ExemplarAward:
     """Build an exemplar's award details. Score and rank are included only if the unit itself was honoured."""
     award = ExemplarAward(
-        case.named_award,
-        case.year,
-        case.honoured_name,
-        case.subject_kind is not SubjectKind.COLLECTIVE,
-        case.decision_number,
-        decision.code if decision and decision.is_public else "",
+        award_id=case.named_award,
+        year=case.year,
+        honoured_name=case.honoured_name,
+        names_a_person=case.subject_kind is not SubjectKind.COLLECTIVE,
+        decision_number=case.decision_number,
+        decision_code=decision.code if decision and decision.is_public else "",
     )
     if round_ is None or case.honoured_id != case.unit_id:
         return award

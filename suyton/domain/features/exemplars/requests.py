@@ -85,7 +85,9 @@ class WriteExemplar(OnExemplar):
             case,
             title=self.title,
             sector=self.sector,
-            method=Method(self.gains, self.steps, self.needs, self.contact, self.papers),
+            method=Method(
+                gains=self.gains, steps=self.steps, needs=self.needs, contact=self.contact, papers=self.papers
+            ),
             people=_list_people_shown_in_exemplar(case, self.people),
             reason="",
         )
@@ -287,7 +289,7 @@ class TakeUpExemplar(OnUptake):
         earlier = case.uptakes.get(self.unit_id)
         begun_on = earlier.begun_on if earlier else to_local_date(act.at)
         remind_at = compute_reminder_time(end_of_day(self.until), rulebook) or act.at
-        uptake = Uptake(begun_on, self.until, self.before, self.aim, remind_at)
+        uptake = Uptake(begun_on=begun_on, until=self.until, before=self.before, aim=self.aim, remind_at=remind_at)
         return self.replace_unit_uptake(case, uptake, ends_on=self.until.isoformat())
 
 

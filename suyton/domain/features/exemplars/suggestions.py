@@ -46,5 +46,12 @@ def suggest_exemplar(
     )
     agreeing = (one for one in case.consultations if one.answer is AgencyAnswer.POSITIVE)
     agencies = tuple(dict.fromkeys(one.agency_name for one in agreeing))
-    found = ExemplarSuggestion(case.id, case.title, case.named_award, ahead, unanimous, agencies)
+    found = ExemplarSuggestion(
+        nomination_id=case.id,
+        title=case.title,
+        award_id=case.named_award,
+        points_ahead=ahead,
+        unanimous=unanimous,
+        agencies=agencies,
+    )
     return found if ahead or found.endorsement_count > 1 else None

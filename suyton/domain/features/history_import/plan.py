@@ -134,7 +134,15 @@ def match_rows_to_records(
     matches = {one: _match_or_build_record(one, candidates, contested, standing_body_id) for one in ordered}
 
     def build_unit_record(unit: SubjectIdentity) -> MatchedRecord:
-        return MatchedRecord(Subject(unit.unit_id, SubjectKind.COLLECTIVE, unit.name, unit.unit_id, standing_body_id))
+        return MatchedRecord(
+            Subject(
+                id=unit.unit_id,
+                kind=SubjectKind.COLLECTIVE,
+                name=unit.name,
+                unit_id=unit.unit_id,
+                standing_body_id=standing_body_id,
+            )
+        )
 
     return [build_unit_record(row.identity) if row.is_unit else matches[row.identity] for row in rows]
 
@@ -168,7 +176,7 @@ def _match_or_build_record(
         return MatchedRecord(follow_joins(kept, records), named=kept)
     record = build_new_record(identity, standing_body_id, candidates.by_id, _KEPT_APART if alike else "")
     candidates.add(record)
-    return MatchedRecord(record, True, tuple(one.id for one in match.records))
+    return MatchedRecord(record, is_new=True, namesake_ids=tuple(one.id for one in match.records))
 
 
 _KEPT_APART = "listed-"
@@ -322,12 +330,12 @@ def _is_granted_in_this_service(fact: RecordedFact) -> bool:
 
 def _build_record_change(match: MatchedRecord, facts: Sequence[ListedFact], years: tuple[int, ...]) -> RecordChange:
     return RecordChange(
-        match.subject,
-        tuple(fact for fact in facts if isinstance(fact, Honour)),
-        tuple(fact for fact in facts if isinstance(fact, Rating)),
-        tuple(fact for fact in facts if isinstance(fact, Initiative)),
-        years,
-        next(iter(match.namesake_ids), ""),
+        subject=match.subject,
+        honours=tuple(fact for fact in facts if isinstance(fact, Honour)),
+        ratings=tuple(fact for fact in facts if isinstance(fact, Rating)),
+        initiatives=tuple(fact for fact in facts if isinstance(fact, Initiative)),
+        closed_years=years,
+        namesake_id=next(iter(match.namesake_ids), ""),
     )
 
 

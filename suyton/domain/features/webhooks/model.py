@@ -162,7 +162,16 @@ class Subscribe(OnSubscription):
 
     def build_subscription(self, id_: str, province_id: str, at: datetime) -> Subscription:
         stage = SubscriptionStage.NEW
-        return Subscription(id_, province_id, self.name, self.address, "", stage, at, types=self.types)
+        return Subscription(
+            id=id_,
+            province_id=province_id,
+            name=self.name,
+            address=self.address,
+            key="",
+            stage=stage,
+            stage_since=at,
+            types=self.types,
+        )
 
 
 class ChangeKey(OnSubscription):
@@ -218,4 +227,4 @@ def list_resend_tasks(case: Subscription, since: datetime) -> tuple[Task, ...]:
     """Return the administrators' task to resend, for when all retries have failed."""
     act = SubscriptionAct.SEND_AGAIN.value
     role = Role.ADMINISTRATOR
-    return (Task(case.chain, act, role, case.province_id, since, title=case.name),)
+    return (Task(subject=case.chain, act=act, role=role, scope_id=case.province_id, since=since, title=case.name),)

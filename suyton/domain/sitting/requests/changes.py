@@ -70,7 +70,14 @@ class RecordStandIn(WithCurrentSeats):
             raise errors.StandInHasSeat(name=self.name, member=member.name)
         if not self.number.strip() or self.paper is None:
             raise errors.StandInIncomplete()
-        sent = StandIn(self.member_id, self.account_id, self.name, self.number, self.dated_on, self.paper)
+        sent = StandIn(
+            member_id=self.member_id,
+            account_id=self.account_id,
+            name=self.name,
+            number=self.number,
+            dated_on=self.dated_on,
+            paper=self.paper,
+        )
         sent = replace(sent, ends_with_own_seat=self.council is not None)
         facts = {
             "member": member.name,
@@ -114,7 +121,9 @@ class RecordDiffering(OnSitting):
             raise errors.TextMissing()
         if self.nomination_id:
             sitting_items.get_agenda_item(case, self.nomination_id)
-        opinion = DifferingOpinion(who, names[who], self.text.strip(), act.at, self.nomination_id)
+        opinion = DifferingOpinion(
+            account_id=who, name=names[who], text=self.text.strip(), at=act.at, nomination_id=self.nomination_id
+        )
         facts = {"text": opinion.text}
         if self.nomination_id:
             facts["nomination"] = self.nomination_id
@@ -152,7 +161,9 @@ class SetAsideItem(OnSitting):
         if self.counting or item not in sitting_items.list_items_without_closed_vote(case):
             raise errors.ItemCounted(name=item.unit_name)
         held = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
-        after = sitting_items.set_item_aside(case, SetAside(item, self.way, self.reason, act.at, held))
+        after = sitting_items.set_item_aside(
+            case, SetAside(item=item, way=self.way, reason=self.reason, at=act.at, cause=held)
+        )
         return Change(after, {"nomination": self.nomination_id, "way": self.way.value})
 
 

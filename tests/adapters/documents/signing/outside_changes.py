@@ -16,7 +16,7 @@ from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import SigningKit
 
 Box = tuple[float, float, float, float]
-FREE = FieldPosition(1, 20, 5, 60, 10)
+FREE = FieldPosition(page=1, left=20, top=5, width=60, height=10)
 
 
 def sign_with_other_software(

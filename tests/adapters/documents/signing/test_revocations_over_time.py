@@ -196,7 +196,15 @@ def test_an_indirect_list_revokes_only_for_the_issuer_that_it_names(authority, s
         x509.RevokedCertificateBuilder(7, SIGNED_AT).add_extension(naming, critical=True).build(),
         x509.RevokedCertificateBuilder(revoked.certificate.serial_number, SIGNED_AT).build(),
     ]
-    scope = x509.IssuingDistributionPoint(None, None, False, False, None, True, False)
+    scope = x509.IssuingDistributionPoint(
+        full_name=None,
+        relative_name=None,
+        only_contains_user_certs=False,
+        only_contains_ca_certs=False,
+        only_some_reasons=None,
+        indirect_crl=True,
+        only_contains_attribute_certs=False,
+    )
     listed = x509.CertificateRevocationListBuilder(issuer[0].value, FIRST, VALID_TO, revoked_certificates=entries)
     signed = listed.add_extension(scope, critical=True).sign(below.own.key, SHA256())
     install_revocation_lists(service, indirect=signed.public_bytes(Encoding.DER))

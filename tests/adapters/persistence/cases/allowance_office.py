@@ -49,7 +49,9 @@ class AllowanceOffice(Registrar):
         """Put an allowance with these terms in force for the award, or no allowance without terms."""
         own = OwnRules()
         if terms:
-            request = SetAllowance(self.actor("quan-tri"), "a", award_id, "Quy chế", True, **terms)
+            request = SetAllowance(
+                actor=self.actor("quan-tri"), name="a", award_id=award_id, source="Quy chế", is_checked=True, **terms
+            )
             own = request.apply_to_own_rules(own).state
         self.rulebook = RulePacks.load().apply_province_rules(own).select_rulebook_for_year(YEAR)
         self.database.rulebooks.save_rulebooks([self.rulebook], self.now)
@@ -58,7 +60,15 @@ class AllowanceOffice(Registrar):
         """Set the fighters' allowance as the rules page does."""
         admin = self.actor("quan-tri")
         queries = self.database.case_queries
-        request = SetAllowance(admin, "a", FIGHTER, "Quy chế", True, number=number, **PER_UNIT | terms)
+        request = SetAllowance(
+            actor=admin,
+            name="a",
+            award_id=FIGHTER,
+            source="Quy chế",
+            is_checked=True,
+            number=number,
+            **PER_UNIT | terms,
+        )
         own = self.database.rulebooks.get_province_rules("bac-kan")
         act = self.build_act(admin)
         council = queries.get_council("hoi-dong-tdkt")
@@ -108,7 +118,16 @@ class AllowanceOffice(Registrar):
         today = self.build_act(self.actor("van-thu")).at.astimezone(HANOI).date()
         scan = replace(FILE, sha256=f"{number:064}")
         return self.record_request(
-            draft, IssueOnPaper(self.actor("van-thu"), number, today, "", scan, None, assignment)
+            draft,
+            IssueOnPaper(
+                actor=self.actor("van-thu"),
+                number=number,
+                signed_on=today,
+                signer_id="",
+                scan=scan,
+                signer=None,
+                assignment=assignment,
+            ),
         )
 
     def list_used_and_allowed(self, case):

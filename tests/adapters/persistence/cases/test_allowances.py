@@ -315,7 +315,9 @@ def test_a_movement_limits_each_unit_by_kind_of_recipient_and_all_by_a_share_of_
     allowance_office.use_rules()
     standing = allowance_office.actor("so-noi-vu")
     now = datetime.now(UTC)
-    launch = LaunchMovement(standing, "Bầu cử", date(YEAR, 1, 1), date(YEAR, 3, 31), "Kế hoạch")
+    launch = LaunchMovement(
+        actor=standing, name="Bầu cử", begins_on=date(YEAR, 1, 1), ends_on=date(YEAR, 3, 31), plan="Kế hoạch"
+    )
     movement = launch.build_new_movement("bac-kan", "so-noi-vu", now)
 
     def apply(request):

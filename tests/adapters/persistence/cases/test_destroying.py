@@ -197,7 +197,18 @@ def test_a_destroyed_dossiers_name_leaves_the_list_that_proposed_it(database):
     case = store_refused(database, "p")
     names = {case.id: NAME, "n-p2": "Lý Văn Khác"}
     results = {case.id: BulkActResult("already_proposed", {"name": NAME})}
-    database.user_data.begin_bulk_act(BulkAct("b", "a", "propose", tuple(names), "/", NOW, results, names=names))
+    database.user_data.begin_bulk_act(
+        BulkAct(
+            id="b",
+            account_id="a",
+            act="propose",
+            case_ids=tuple(names),
+            back="/",
+            beat_at=NOW,
+            results=results,
+            names=names,
+        )
+    )
     destroy_dossier(database, case)
     left = database.user_data.get_bulk_act("a", "b")
     assert (left.names, left.results, left.case_ids) == ({"n-p2": "Lý Văn Khác"}, {}, ("n-p2",))

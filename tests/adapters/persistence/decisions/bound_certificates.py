@@ -5,5 +5,12 @@ from suyton.domain.decision.certificates import BoundCertificate, Certificate
 from tests.adapters.persistence.samples import NOW, SIGNER, add_to_now, build_actor_with_roles
 
 ADMINISTRATOR = build_actor_with_roles("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
-OWN = Certificate("a" * 64, "CN=Lê Thị Hạnh", "CN=An authority", "0f", NOW, add_to_now(days=900))
+OWN = Certificate(
+    fingerprint="a" * 64,
+    subject="CN=Lê Thị Hạnh",
+    issuer="CN=An authority",
+    serial="0f",
+    valid_from=NOW,
+    valid_to=add_to_now(days=900),
+)
 BOUND = BoundCertificate(SIGNER.account_id, "bac-kan", OWN, NOW)

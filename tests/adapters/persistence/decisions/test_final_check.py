@@ -177,7 +177,13 @@ def test_a_measure_that_the_cases_rules_do_not_judge_is_shown(people_office):
 def test_an_award_over_an_agencys_objection_is_noted(people_office):
     case = people_office.propose_and_appraise("a")
     objection = Consultation(
-        "c1", "cong-an", "Công an tỉnh", "Hỏi", people_office.now, people_office.now, AgencyAnswer.NEGATIVE
+        id="c1",
+        agency_id="cong-an",
+        agency_name="Công an tỉnh",
+        question="Hỏi",
+        asked_at=people_office.now,
+        due_at=people_office.now,
+        answer=AgencyAnswer.NEGATIVE,
     )
     Awards(people_office.database).rewrite(case.chain, consultations=(objection,))
     assert "Công an tỉnh" in read_unmet_conditions(  # the provincial police

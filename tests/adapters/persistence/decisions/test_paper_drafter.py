@@ -23,7 +23,15 @@ def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
     listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
     draft = database.cases.record_decision(samples.build_draft_step((listed,))).decision
     drafter = samples.build_actor_with_roles(STANDING_OFFICER.account_id, (Role.RECORDS_CLERK, "bac-kan"))
-    entry = IssueOnPaper(drafter, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
+    entry = IssueOnPaper(
+        actor=drafter,
+        number=7,
+        signed_on=NOW.astimezone(HANOI).date(),
+        signer_id="",
+        scan=PAPER,
+        signer=None,
+        assignment=ASSIGNMENT,
+    )
 
     def refusal() -> str:
         with pytest.raises(DrafterCannotIssue) as refused:
@@ -54,12 +62,26 @@ def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(databa
             record(step)
         return refusal.value.code
 
-    on_paper = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", SCAN, None, ASSIGNMENT)
+    on_paper = IssueOnPaper(
+        actor=CLERK,
+        number=7,
+        signed_on=NOW.astimezone(HANOI).date(),
+        signer_id="",
+        scan=SCAN,
+        signer=None,
+        assignment=ASSIGNMENT,
+    )
     for request in (HandInSigned(CLERK, PAPER, ASSIGNMENT, is_looked_up=True), on_paper):
         assert refused(samples.apply_with_key(ready, request, "enter")) == "drafter_cannot_sign"
     assert refused(samples.build_sign_step(ready)) == "drafter_cannot_sign"
 
-    reassignment = Reassign(both, CHAIRMAN.account_id, "Người soạn", CHAIRMAN.name, Role.CHAIRMAN)
+    reassignment = Reassign(
+        actor=both,
+        signer_id=CHAIRMAN.account_id,
+        reason="Người soạn",
+        signer_name=CHAIRMAN.name,
+        signer_role=Role.CHAIRMAN,
+    )
     moved = record(samples.apply_with_key(ready, reassignment, "away")).decision
     back = Reassign(STANDING_OFFICER, SIGNER.account_id, "Đi vắng", SIGNER.name)
     assert refused(samples.apply_with_key(moved, back, "back")) == "drafter_cannot_sign"
@@ -77,7 +99,9 @@ def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(
 
     changed = do(draft, WordMerit(STANDING_OFFICER, "Đã có thành tích khác"), "reword")
     old_day, new_day = (one.astimezone(HANOI).date() for one in (NOW, later))
-    entry = IssueOnPaper(CLERK, 7, old_day, "", PAPER, None, ASSIGNMENT)
+    entry = IssueOnPaper(
+        actor=CLERK, number=7, signed_on=old_day, signer_id="", scan=PAPER, signer=None, assignment=ASSIGNMENT
+    )
     with pytest.raises(DayBeforeDraft) as refused:
         do(changed, entry, "enter")
     message = Wording.load().format_message("en", "error.day_before_draft", **refused.value.facts)
@@ -98,7 +122,15 @@ def test_a_draft_by_a_substitute_is_also_the_absent_persons(database, absent, re
         samples.new_decision((listed,)), Draft(replace(STANDING_OFFICER, appointments=held)), "draft"
     )
     draft = database.cases.record_decision(drafting).decision
-    entry = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
+    entry = IssueOnPaper(
+        actor=CLERK,
+        number=7,
+        signed_on=NOW.astimezone(HANOI).date(),
+        signer_id="",
+        scan=PAPER,
+        signer=None,
+        assignment=ASSIGNMENT,
+    )
     with pytest.raises(DomainError) as refused:
         database.cases.record_decision(samples.apply_with_key(draft, entry, "enter"))
     assert refused.value.code == refusal

@@ -22,11 +22,21 @@ def fill(database: Database) -> None:
     """Fill the database with something of each kind that the audit log covers."""
     bodies = database.organisation
     unit = build_officer(UNIT)
-    bodies.save_province(Province("bac-kan", "Bắc Kạn", STANDING_OFFICER.account_id, "Sở Nội vụ", ""))
+    bodies.save_province(
+        Province(
+            id="bac-kan",
+            name="Bắc Kạn",
+            standing_body_id=STANDING_OFFICER.account_id,
+            standing_body_name="Sở Nội vụ",
+            council_id="",
+        )
+    )
     for unit_id in (UNIT, "so-y-te", "x"):
         bodies.save_unit(Unit(unit_id, unit_id))
     bodies.save_bloc(Bloc("vhxh", "Khối", "bac-kan"))
-    bodies.save_bloc_year(BlocYear("vhxh", 2024, "", "", (UNIT, "so-y-te")))
+    bodies.save_bloc_year(
+        BlocYear(bloc_id="vhxh", year=2024, leader_unit_id="", deputy_unit_id="", member_unit_ids=(UNIT, "so-y-te"))
+    )
     database.units.set_bloc_leaders("vhxh", 2024, (UNIT, "so-y-te"), STANDING_OFFICER, "lead", NOW)
     name = UnitName("Sở Dân tộc", date(2023, 12, 1), "12/NQ")
     database.units.rename_unit(UNIT, name, STANDING_OFFICER, "name", NOW)
@@ -56,9 +66,9 @@ def fill_accounts(database: Database) -> None:
     rules = load_rule_packs().packs()[-1]
     posts = {"hoa": f"standing_officer/{STANDING_OFFICER.account_id}", "lan": "records_clerk/bac-kan"}
     for name, office in posts.items():
-        admit = AdmitPerson(ADMINISTRATOR, name, name.title(), office, day)
+        admit = AdmitPerson(actor=ADMINISTRATOR, login=name, name=name.title(), office=office, begins_on=day)
         database.people.apply_request(admit.build_new_account("bac-kan", NOW), admit, f"admit-{name}", NOW, rules)
-    absence = EnterAbsence(ADMINISTRATOR, "lan", day, day, "Nghỉ phép")
+    absence = EnterAbsence(actor=ADMINISTRATOR, substitute="lan", begins_on=day, ends_on=day, reason="Nghỉ phép")
     database.people.apply_request(database.people.get_person("hoa"), absence, "away", NOW, rules)
 
 

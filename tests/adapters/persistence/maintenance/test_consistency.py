@@ -411,7 +411,15 @@ def test_a_role_with_tasks_and_no_holder_is_listed(awards):
 
 
 def test_an_agency_that_is_consulted_by_letter_needs_no_account(awards):
-    letter = Consultation("c1", "so-thue", "Thuế", "Có nợ thuế?", NOW, NOW + timedelta(days=9), letter="12/SNV")
+    letter = Consultation(
+        id="c1",
+        agency_id="so-thue",
+        agency_name="Thuế",
+        question="Có nợ thuế?",
+        asked_at=NOW,
+        due_at=NOW + timedelta(days=9),
+        letter="12/SNV",
+    )
     awards.propose(consultations=(letter,))
     subjects = [one.subject for one in awards.database.consistency.find_violations()]
     assert subjects == ["role:standing_officer/so-noi-vu"]

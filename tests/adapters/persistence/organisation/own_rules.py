@@ -13,7 +13,9 @@ from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATO
 from tests.adapters.persistence.samples import NOW
 from tests.fixtures.province import load_rule_packs
 
-PROVINCE = Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hd")
+PROVINCE = Province(
+    id="bac-kan", name="Tỉnh Bắc Kạn", standing_body_id="so-noi-vu", standing_body_name="Sở Nội vụ", council_id="hd"
+)
 QUORUM = SetRule(ADMINISTRATOR, "council_ballot.quorum", ("3/4",), "Quyết định 12/2026/QĐ-UBND", is_checked=True)
 EXTRA_HOLIDAY = SetDay(
     ADMINISTRATOR, date(2027, 6, 11), is_worked=False, occasion="Lễ", source="40/QĐ", is_checked=True
@@ -25,6 +27,6 @@ def set_by(database: Database, request: OnOwnRules, key: str, before: OwnRules |
     account = Account(ADMINISTRATOR.account_id, "quan-tri", ADMINISTRATOR.name)
     database.accounts.save_account(account, None)
     own = database.rulebooks.get_province_rules(PROVINCE.id) if before is None else before
-    council = Council("hd", "Hội đồng", PROVINCE.id, "", ())
+    council = Council(id="hd", name="Hội đồng", province_id=PROVINCE.id, founding_decision="", seats=())
     centre = ProvinceSettings(PROVINCE, council, ProvinceStage.STANDING, NOW, rules=own)
     database.province_settings.apply_request(centre, request, key, NOW, load_rule_packs().packs()[-1])

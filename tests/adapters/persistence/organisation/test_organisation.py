@@ -5,12 +5,26 @@ from dataclasses import replace
 from suyton.adapters.persistence.database import Database
 from suyton.domain.units.organisation import Bloc, BlocYear, Council, Province, Seat, Unit
 
-PROVINCE = Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hoi-dong-tdkt")
+PROVINCE = Province(
+    id="bac-kan",
+    name="Bắc Kạn",
+    standing_body_id="so-noi-vu",
+    standing_body_name="Sở Nội vụ",
+    council_id="hoi-dong-tdkt",
+)
 UNITS = (Unit("ban-dan-toc", "Ban Dân tộc", "BDT"), Unit("so-y-te", "Sở Y tế"))
 BLOC = Bloc("vhxh", "Khối Văn hóa - Xã hội", "bac-kan")
-YEAR = BlocYear("vhxh", 2023, "so-y-te", "ban-dan-toc", ("so-y-te", "ban-dan-toc"))
+YEAR = BlocYear(
+    bloc_id="vhxh",
+    year=2023,
+    leader_unit_id="so-y-te",
+    deputy_unit_id="ban-dan-toc",
+    member_unit_ids=("so-y-te", "ban-dan-toc"),
+)
 SEATS = (Seat("uv-2", "Ủy viên 2", "chair", on_committee=True), Seat("uv-1", "Ủy viên 1", "member"))
-COUNCIL = Council("hoi-dong-tdkt", "Hội đồng", "bac-kan", "12/QĐ-UBND", SEATS)
+COUNCIL = Council(
+    id="hoi-dong-tdkt", name="Hội đồng", province_id="bac-kan", founding_decision="12/QĐ-UBND", seats=SEATS
+)
 
 
 def _save_all(database: Database) -> None:

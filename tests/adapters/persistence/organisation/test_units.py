@@ -40,7 +40,9 @@ def province_database(database: Database) -> Database:
         organisation.save_unit(Unit(unit_id, name))
     organisation.save_bloc(Bloc("vhxh", "Khối", "bac-kan"))
     members = ("ban-dan-toc", "so-y-te", "x")
-    organisation.save_bloc_year(BlocYear("vhxh", 2023, "so-y-te", "x", members))
+    organisation.save_bloc_year(
+        BlocYear(bloc_id="vhxh", year=2023, leader_unit_id="so-y-te", deputy_unit_id="x", member_unit_ids=members)
+    )
     return database
 
 
@@ -142,7 +144,13 @@ def test_a_rotation_is_entered_once_and_takes_over_the_members(province_database
         province_database.units.set_bloc_leaders("vhxh", 2024, ("x", "ban-dan-toc"), STANDING_OFFICER, "k1", NOW)
         == first
     )
-    year = BlocYear("vhxh", 2024, "x", "ban-dan-toc", ("ban-dan-toc", "x"))
+    year = BlocYear(
+        bloc_id="vhxh",
+        year=2024,
+        leader_unit_id="x",
+        deputy_unit_id="ban-dan-toc",
+        member_unit_ids=("ban-dan-toc", "x"),
+    )
     assert province_database.case_queries.get_bloc_year("vhxh", 2024) == year
     (entered,) = province_database.case_queries.list_chain_entries("bloc:vhxh")
     expected = {"year": "2024", "leader": "x", "deputy": "ban-dan-toc"}

@@ -102,7 +102,9 @@ def test_a_list_as_of_a_day_returns_what_it_returned_on_that_day(database, seed)
             snapshots[over] = _read_lists(database, day=None)
         today = day
         who = LEADER if what is Do.RETURN else build_officer(unit)
-        done = Act(f"k{number}", who, add_to_now(days=day, minutes=number), "Lý do", (PAPER,))
+        done = Act(
+            key=f"k{number}", actor=who, at=add_to_now(days=day, minutes=number), reason="Lý do", attachments=(PAPER,)
+        )
         clock = Clock(add_to_now(days=chance.randrange(9))) if what is Do.RETURN else Clock()
         cases[unit] = samples.move(database, cases[unit], what, done, clock)
     for over, then in snapshots.items():
@@ -177,7 +179,11 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
 
 def test_a_movement_is_read_as_of_a_day(database):
     launch = LaunchMovement(
-        STANDING_OFFICER, "Chuyển đổi số", _compute_day(days=0), _compute_day(days=9), "Mỗi đơn vị một việc."
+        actor=STANDING_OFFICER,
+        name="Chuyển đổi số",
+        begins_on=_compute_day(days=0),
+        ends_on=_compute_day(days=9),
+        plan="Mỗi đơn vị một việc.",
     )
     rules = load_rule_packs().packs()[-1]
     begun = launch.build_new_movement("bac-kan", "so-noi-vu", NOW)

@@ -50,7 +50,14 @@ def test_a_task_that_stays_open_keeps_its_start_and_takes_the_new_deadline(datab
 
 
 def test_two_tasks_of_one_office_to_do_one_act_are_one_task_with_the_earlier_deadline(database):
-    first = Task("nomination:n", "close_consultation", Role.STANDING_OFFICER, "so-noi-vu", NOW, add_to_now(days=1))
+    first = Task(
+        subject="nomination:n",
+        act="close_consultation",
+        role=Role.STANDING_OFFICER,
+        scope_id="so-noi-vu",
+        since=NOW,
+        until=add_to_now(days=1),
+    )
     second = replace(first, until=add_to_now(days=2))
 
     def store(*tasks):

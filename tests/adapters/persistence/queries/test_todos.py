@@ -19,7 +19,14 @@ APPRAISE = "pass_appraisal"
 @pytest.fixture
 def database_with_tasks(database: Database) -> Database:
     """Three appraisals, the second late and with an agency asked; then one to put on a list."""
-    consultation = Consultation("c1", "so-thue", "Thuế", "Có nợ thuế?", NOW, add_to_now(days=9))
+    consultation = Consultation(
+        id="c1",
+        agency_id="so-thue",
+        agency_name="Thuế",
+        question="Có nợ thuế?",
+        asked_at=NOW,
+        due_at=add_to_now(days=9),
+    )
     for number, due in enumerate((3, -1, 2)):
         samples.store_nomination(
             database,

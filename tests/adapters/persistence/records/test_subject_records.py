@@ -20,7 +20,15 @@ CHAIN = f"subject:{UNIT}"
 @pytest.fixture
 def database(database: Database) -> Database:
     """With one province and one unit."""
-    database.organisation.save_province(Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hoi-dong-tdkt"))
+    database.organisation.save_province(
+        Province(
+            id="bac-kan",
+            name="Tỉnh Bắc Kạn",
+            standing_body_id="so-noi-vu",
+            standing_body_name="Sở Nội vụ",
+            council_id="hoi-dong-tdkt",
+        )
+    )
     database.organisation.save_unit(Unit(UNIT, "Ban Dân tộc"))
     return database
 

@@ -137,16 +137,16 @@ def _row(
     pack_id: str, award_id: str, ground_id: str, table: Table, kinds: Words, whose: Table, required: Words
 ) -> GroundRow:
     return GroundRow(
-        pack_id,
-        award_id,
-        ground_id,
-        kinds,
-        words(whose["subjects"]),
-        required,
-        words(table["facts"]),
-        tuple(table["against"]),
-        tuple(table.get("also", ())),
-        words(table.get("papers", "")),
+        pack_id=pack_id,
+        award_id=award_id,
+        ground_id=ground_id,
+        kinds=kinds,
+        subjects=words(whose["subjects"]),
+        required=required,
+        own=words(table["facts"]),
+        against=tuple(table["against"]),
+        also=tuple(table.get("also", ())),
+        papers=words(table.get("papers", "")),
     )
 
 
@@ -191,7 +191,7 @@ def build_row_claim(row: GroundRow, kind: str, facts: Words, *, naming_ground: b
 
 def record_of(subject: str, facts: Words, known: frozenset[int] = ALL_KNOWN) -> SubjectRecord:
     """Everything on record; ``known``: the years that are complete."""
-    record = SubjectRecord("s1", SubjectKind(subject), "Tên", "u1", known)
+    record = SubjectRecord(subject_id="s1", kind=SubjectKind(subject), name="Tên", unit_id="u1", known_years=known)
     for place, word in enumerate(facts):
         record = _with(record, word, f"f{place}")
     return record

@@ -19,7 +19,9 @@ from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour, Rating, RatingLevel, check_fact_content
 from suyton.domain.rules.terms import SubjectKind
 
-LAN = Subject("lan", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", "so-y-te", "so-noi-vu")
+LAN = Subject(
+    id="lan", kind=SubjectKind.INDIVIDUAL, name="Nguyễn Thị Lan", unit_id="so-y-te", standing_body_id="so-noi-vu"
+)
 LISTED = SubjectIdentity("so-y-te", SubjectKind.INDIVIDUAL, "Nguyễn Thị Lan", workplace="")
 MERIT = Honour("provincial_certificate_of_merit", 2022, decision_number="12/QĐ-UBND")
 TODAY = date(2026, 6, 1)
@@ -49,12 +51,16 @@ def plan(rows, records, *facts):
     ],
 )
 def test_an_award_on_record_is_not_added_again(on_record, standing, listed, is_new):
-    fact = RecordedFact("f", LAN.id, on_record, FactStanding(standing), "process")
+    fact = RecordedFact(
+        id="f", subject_id=LAN.id, content=on_record, standing=FactStanding(standing), declared_by="process"
+    )
     assert any(one.facts for one in plan([HistoryRow(LISTED, (listed,))], [LAN], fact).changes) is is_new
 
 
 def test_an_award_of_this_service_makes_no_record_for_a_possible_namesake():
-    granted = RecordedFact("f", LAN.id, MERIT, FactStanding.DECIDED, "process")
+    granted = RecordedFact(
+        id="f", subject_id=LAN.id, content=MERIT, standing=FactStanding.DECIDED, declared_by="process"
+    )
     assert plan([HistoryRow(replace(LISTED, workplace="Trạm A"), (MERIT,))], [LAN], granted).changes == []
 
 
@@ -72,7 +78,12 @@ def test_namesakes_are_kept_apart_and_listed_once(births, records):
     assert first.new_record_count == len(births)
     assert any(change.namesake_id for change in first.changes)
     imported = replace(MERIT, imported_from="9f")
-    facts = [RecordedFact("f", one.subject.id, imported, FactStanding.CONFIRMED, "x") for one in first.changes]
+    facts = [
+        RecordedFact(
+            id="f", subject_id=one.subject.id, content=imported, standing=FactStanding.CONFIRMED, declared_by="x"
+        )
+        for one in first.changes
+    ]
     again = plan(rows, [*records, *(one.subject for one in first.changes)], *facts)
     assert again.new_record_count == 0
     assert not any(one.facts or one.copies for one in again.changes)

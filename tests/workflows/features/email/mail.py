@@ -54,7 +54,7 @@ def opt_in_and_notify(database: Database, login: str, address: str) -> None:
     database.emails.save_preferences(EmailPreferences(login, address, "vi", LONG_AGO))
     facts = {"unit": "Ban Dân tộc", "award": "provincial_emulation_flag", "reason": "bí mật"}
     notice = Notice(
-        f"n-{login}", Role.UNIT_OFFICER, login, "nomination:x", "nomination_withdrawn",
-        datetime.now(UTC), facts=facts,
+        key=f"n-{login}", role=Role.UNIT_OFFICER, scope_id=login, subject="nomination:x", code="nomination_withdrawn",
+        at=datetime.now(UTC), facts=facts,
     )  # fmt: skip
     database.cases.notify(notice)

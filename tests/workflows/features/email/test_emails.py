@@ -95,7 +95,13 @@ async def test_each_kind_comes_in_the_rhythm_that_was_chosen_and_none_on_a_day_o
     demo_database.rulebooks.save_rulebooks(load_rule_packs().packs(), LONG_AGO)
     opt_in_and_notify(demo_database, UNIT, "lan@example.vn")
     at_once = EmailPreferences(
-        UNIT, "lan@example.vn", "vi", LONG_AGO, EmailFrequency.NEVER, EmailFrequency.MORNING, EmailFrequency.AT_ONCE
+        account_id=UNIT,
+        address="lan@example.vn",
+        language="vi",
+        chosen_at=LONG_AGO,
+        due=EmailFrequency.NEVER,
+        waiting=EmailFrequency.MORNING,
+        news=EmailFrequency.AT_ONCE,
     )
     demo_database.emails.save_preferences(at_once)
     step = samples.build_step_to_stage(NominationStage.RETURNED, UNIT)
@@ -195,7 +201,9 @@ def opt_in_to_task_emails(database):
 
 
 def await_dossier(database, case, since):
-    task = Task(f"nomination:{case}", "resubmit", Role.UNIT_OFFICER, UNIT, since, title=case)
+    task = Task(
+        subject=f"nomination:{case}", act="resubmit", role=Role.UNIT_OFFICER, scope_id=UNIT, since=since, title=case
+    )
     with database.cases._transactions.open_write_session() as session:
         replace_tasks(session, task.subject, [])
         replace_tasks(session, task.subject, [task])
