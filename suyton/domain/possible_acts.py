@@ -3,7 +3,7 @@
 So the answer comes from the same checks as a real request. Each trial has placeholders for what the user would type.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import MISSING, dataclass, fields, replace
 from datetime import date, datetime, timedelta
 from decimal import Decimal
@@ -81,9 +81,9 @@ class Trial:
     looked_up: Mapping[str, object]
     """Values for the requests' `LookedUp` fields, by name."""
 
-    def list_possible_requests(self) -> Iterator[Request[Any]]:
+    def list_possible_requests(self, kinds: Sequence[type[Request[Any]]] = ()) -> Iterator[Request[Any]]:
         """Yield the requests that some input makes acceptable: one for each unit, item or hold that they can name."""
-        for kind in REQUESTS_BY_CASE[type(self.case)]:
+        for kind in kinds or REQUESTS_BY_CASE[type(self.case)]:
             if _is_allowed_at(kind, self.case.stage) or self._numbers_first(kind):
                 for request in self._build_requests(kind):
                     if self._is_possible(request):

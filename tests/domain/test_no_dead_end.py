@@ -26,6 +26,7 @@ from tests.domain.cases import (
     UNIT,
     build_actor,
 )
+from tests.domain.possible_requests import list_possible_requests
 from tests.domain.province_at_work import ROUTES, SECRETARY, ProvinceAtWork, begun, request_for
 
 AT_WORK = (Role.STANDING_OFFICER, Role.BLOC_LEADER, Role.CHAIRMAN, Role.AGENCY_OFFICER)
@@ -73,7 +74,7 @@ class ACaseOnItsWay(RuleBasedStateMachine):
     def a_person_acts(self, which: str, data: st.DataObject) -> None:
         case = self.province.cases[f"n-{which}"]
         people = [build_actor(Role.UNIT_OFFICER, which), *map(build_actor, AT_WORK)]
-        may = [(kind, who) for who in people for kind in on_case.list_available_requests(case, who, self.province.now)]
+        may = [(kind, who) for who in people for kind in list_possible_requests(case, who, self.province.now)]
         if not may:
             return
         kind, who = data.draw(st.sampled_from(may))

@@ -14,8 +14,8 @@ from api.pages.base.reviews import require_review_confirmed
 from api.pages.decisions.recipient_labels import build_recipient_labels
 from api.services.queries.history_search import matches_search_query
 from api.web.routing import SnapshotRoute
-from suyton.domain.decision.decision import Decision, build_role_scopes
-from suyton.domain.decision.procedure import PROCEDURE, DecisionAct
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.decision.requests import WordMerit
 
 router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
@@ -24,7 +24,7 @@ router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 @router.get("/{decision_id}/citations")
 def show_merit_citation_form(decision_id: str, ctx: SignedIn) -> Response:
     decision = ctx.get_visible_decision(decision_id)
-    acts = PROCEDURE.open_acts(decision.stage, ctx.actor_for_forms, build_role_scopes(decision), ctx.now)
+    acts = ctx.list_possible_acts(decision)
     labels = build_recipient_labels(ctx, decision)
     q = ctx.get_form_or_query_value("q")
     chosen_id = ctx.get_form_or_query_value("chosen")

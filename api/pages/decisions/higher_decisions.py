@@ -8,7 +8,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.requests import RecordHigherDecision, list_available_requests
+from suyton.domain.nomination.requests import RecordHigherDecision
 from suyton.domain.request import get_request_name
 
 
@@ -27,8 +27,7 @@ def build_url_to_record_higher_award(ctx: PageContext, letter: Decision) -> str:
     awaiting = [
         one.id
         for one in find_forwarded_nominations(ctx, letter).values()
-        if one.stage is NominationStage.FORWARDED
-        and RecordHigherDecision in list_available_requests(one, ctx.actor_for_forms, ctx.now)
+        if one.stage is NominationStage.FORWARDED and ctx.can_do(one, RecordHigherDecision)
     ]
     back = f"/decisions/{letter.id}/recipients"
     return build_bulk_act_url(get_request_name(RecordHigherDecision), back, awaiting) if awaiting else ""

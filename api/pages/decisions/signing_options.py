@@ -29,10 +29,8 @@ class SigningOptions:
 
     @property
     def hidden_acts(self) -> set[DecisionAct]:
-        """The acts to hide from the user, because they would be refused or could not be completed."""
-        digital = {DecisionAct.PREPARE, DecisionAct.SIGN, DecisionAct.HAND_IN}
-        hidden = set() if self.can_sign_digitally else digital
-        return hidden if self.methods.on_paper else hidden | {DecisionAct.ISSUE_ON_PAPER}
+        """The acts that could be begun but not completed, for lack of a key or certificate."""
+        return set() if self.can_sign_digitally else {DecisionAct.PREPARE, DecisionAct.SIGN, DecisionAct.HAND_IN}
 
 
 def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOptions:

@@ -24,6 +24,7 @@ from tests.domain.cases import (
     build_nomination,
     build_rulebook,
 )
+from tests.domain.possible_requests import list_possible_requests
 
 S = NominationStage
 UNIT = build_actor(Role.UNIT_OFFICER)
@@ -54,7 +55,7 @@ def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(stage, 
     answering = {
         who
         for who in (OFFICE, SECRETARY, CHAIRMAN)
-        if of_nomination.AnswerComplaint in of_nomination.list_available_requests(made, who, NOW)
+        if of_nomination.AnswerComplaint in list_possible_requests(made, who, NOW)
     }
     assert answering == {decider}
     (asked,) = list_open_tasks(made)
@@ -101,10 +102,10 @@ def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
     case = build_nomination(S.IN_APPRAISAL)
     again = of_nomination.Resubmit(UNIT, summary="", dossier=(build_document("copy"),))
     refused = apply_request(case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)).state
-    assert of_nomination.Resubmit in of_nomination.list_available_requests(refused, UNIT, NOW)
+    assert of_nomination.Resubmit in list_possible_requests(refused, UNIT, NOW)
     assert apply_request(refused, again).state.stage is S.IN_APPRAISAL
     other = apply_request(case, of_nomination.Refuse(OFFICE, "too little", RefusalGround.STANDARDS)).state
-    assert of_nomination.Resubmit not in of_nomination.list_available_requests(other, UNIT, NOW)
+    assert of_nomination.Resubmit not in list_possible_requests(other, UNIT, NOW)
     with pytest.raises(WrongStage):
         apply_request(other, again)
 

@@ -23,6 +23,7 @@ from suyton.domain.rules.terms import Limit, Station
 from suyton.domain.sitting import outcomes as sitting_outcomes
 from tests.domain import cases
 from tests.domain.cases import AGENCY, DAY, NOW, SOURCE, build_actor, build_document, build_nomination
+from tests.domain.possible_requests import list_possible_requests
 from tests.factories.blanks import MERIT
 
 STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
@@ -171,7 +172,7 @@ def test_the_office_can_refuse_a_dossier_that_it_returned():
 
 def test_the_office_cannot_refuse_a_dossier_that_the_bloc_returned():
     returned = replace(build_nomination(Stage.RETURNED), award_id=MERIT)
-    assert requests.Refuse not in requests.list_available_requests(returned, STANDING_OFFICER, NOW)
+    assert requests.Refuse not in list_possible_requests(returned, STANDING_OFFICER, NOW)
     with pytest.raises(errors.WrongStage):
         apply_requests(returned, requests.Refuse(STANDING_OFFICER, "Không bổ sung"))
 
@@ -203,7 +204,7 @@ def test_a_withdrawal_from_a_ballot_agenda_or_draft_is_final(stage):
     withdrawn = apply_requests(
         replace(build_nomination(stage), award_id=MERIT), requests.Withdraw(UNIT_OFFICER, "Xin rút")
     )
-    assert requests.TakeBack not in requests.list_available_requests(withdrawn, UNIT_OFFICER, NOW)
+    assert requests.TakeBack not in list_possible_requests(withdrawn, UNIT_OFFICER, NOW)
 
 
 def test_whoever_was_to_answer_a_complaint_hears_that_it_was_undone():
