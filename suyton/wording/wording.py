@@ -15,6 +15,7 @@ The domain passes plain values, and only this package formats them. A placeholde
 import re
 import string
 import tomllib
+import warnings
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
@@ -73,10 +74,12 @@ class Wording:
         A missing fact is shown as its placeholder, so that formatting a refusal never fails. The
         fact `variant` selects the more specific message `variant.<key>.<variant>`, if there is one.
 
-        Raises:
-            KeyError: there is no such message, a defect that the tests guard against.
+        A missing message is shown as its key, with a warning that the service logs and the tests raise.
         """
-        sentence = self.sentences[language][key]
+        sentence = self.sentences[language].get(key)
+        if sentence is None:
+            warnings.warn(f"Missing text: {key} ({language})", stacklevel=2)
+            return key
         if "variant" in facts:
             sentence = self.sentences[language].get(f"variant.{key}.{facts['variant']}", sentence)
         if "{" not in sentence:

@@ -8,6 +8,7 @@ import math
 import os
 import sys
 import time
+import warnings
 from collections.abc import AsyncIterator
 from contextlib import ExitStack
 from dataclasses import replace
@@ -20,6 +21,7 @@ from tests.factories.postgres_cluster import running_cluster
 from tests.simulation.coverage import list_complaints, list_missed, take_every_row
 from tests.simulation.games import Game, explore_game
 from tests.simulation.moves import ROWS
+from tests.simulation.openings import OPENINGS
 from tests.simulation.pairs import PAIRS, list_pair_complaints
 from tests.simulation.recoveries import RECOVERIES
 from tests.simulation.run import Report
@@ -27,6 +29,7 @@ from tests.simulation.shrink import shrink
 from tests.simulation.traffic import Stalled
 from tests.support.binaries import POSTGRES_URL
 
+OPENINGS_BY_NAME = {opening.__name__: opening for opening in OPENINGS}
 STEPS_A_SEED = 500
 """Then the next seed starts in a new province, so that a failure is quick to play again."""
 LONG_RUN_MINUTES = 30
@@ -42,6 +45,7 @@ def parse_options() -> argparse.Namespace:
     length.add_argument("--steps", type=int, default=math.inf)
     length.add_argument("--every-row", action="store_true", help="fail if a row or a pair is missed")
     length.add_argument("--recovery", choices=("all", *RECOVERIES), help="play scripted damage to Temporal")
+    length.add_argument("--opening", choices=OPENINGS_BY_NAME, metavar="NAME", help="play one script of openings.py")
     add("--no-damage", action="store_true", help="let no seed damage Temporal")
     add("--database", choices=("sqlite", "postgresql"), default="sqlite")
     add("--shrink-seconds", type=float, default=300, help="how long to shrink a failure")
@@ -74,7 +78,9 @@ async def play_seeds(options: argparse.Namespace, postgres_server: str) -> Async
         yield report
 
 
-async def play_recoveries(options: argparse.Namespace, postgres_server: str) -> AsyncIterator[Report]:
+async def play_scripts(options: argparse.Namespace, postgres_server: str) -> AsyncIterator[Report]:
+    if options.opening:
+        yield await explore_game(Game(opening=OPENINGS_BY_NAME[options.opening]), postgres_server, go_on=options.go_on)
     for name, opening in RECOVERIES.items():
         if options.recovery in {"all", name}:
             yield await explore_game(Game(opening=opening), postgres_server, go_on=options.go_on)
@@ -86,7 +92,7 @@ async def simulate(options: argparse.Namespace, server: str) -> int:
     taken = set()
     met = set()
     has_failed = False
-    play = play_recoveries if options.recovery else play_seeds
+    play = play_scripts if options.recovery or options.opening else play_seeds
     async for report in take_every_row(server) if options.every_row else play(options, server):
         played += len(report.steps)
         taken |= report.taken
@@ -101,7 +107,7 @@ async def simulate(options: argparse.Namespace, server: str) -> int:
                 return 1
     print(f"{played} steps took {len(taken)} of {len(ROWS)} rows, and met {len(met)} of {len(PAIRS)} pairs.")
     complaints = list_complaints(taken) if options.every_row else []
-    if not (options.every_row or options.recovery):
+    if not (options.every_row or options.recovery or options.opening):
         print(f"Not taken: {', '.join(map(str, list_missed(taken))) or 'none'}.")
     if options.every_row or LONG_RUN_MINUTES <= options.minutes < math.inf:
         complaints += list_pair_complaints(met)
@@ -120,6 +126,7 @@ def main() -> int:
         logging.getLogger(name).addFilter(_is_worth_logging)
     Runtime.set_default(Runtime(telemetry=TelemetryConfig(logging=None)))  # Python logs a failed task too
     gc.set_threshold(50_000)  # as the command `suyton` has it
+    warnings.filterwarnings("error", "Missing text")
     options = parse_options()
     server = ""
     with ExitStack() as stack:

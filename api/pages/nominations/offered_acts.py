@@ -2,7 +2,17 @@
 
 from api.pages.base.context import PageContext
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.requests import REQUESTS, ConcludeOpinions, JustifyExcess, OnNomination, PassAppraisal
+from suyton.domain.nomination.requests import (
+    REQUESTS,
+    ConcludeOpinions,
+    JustifyExcess,
+    OnNomination,
+    PassAppraisal,
+    RecordUnitDecision,
+)
+
+MAIN_REQUESTS = (PassAppraisal, ConcludeOpinions, RecordUnitDecision)
+"""The acts that complete a stage."""
 
 
 def list_offered_requests(
@@ -12,7 +22,7 @@ def list_offered_requests(
     possible_acts = ctx.list_possible_acts(case)
     offered_kinds: list[type[OnNomination]] = []
     for kind in REQUESTS:
-        if kind in (PassAppraisal, ConcludeOpinions):
+        if kind in MAIN_REQUESTS:
             # A stage's main form stays while something else must be done first, because its refusal says what.
             if ctx.caller_steps.has_role_for(case, kind.act):
                 offered_kinds.append(kind)

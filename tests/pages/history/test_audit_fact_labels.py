@@ -34,3 +34,16 @@ def test_a_code_in_the_audit_log_is_displayed_in_words(name, code, language):
     words.language, words.now = language, datetime.now(UTC)
     words.name_lookup = SimpleNamespace(names_by_account_id={}, get_unit_name=str)
     assert words.format_audit_fact_value(name, code.value) != code.value
+
+
+def test_a_login_is_not_replaced_by_the_name_of_its_account():
+    words: Any = PageFormatter()
+    words.container = SimpleNamespace(wording=Wording.load())
+    words.language = "vi"
+    words.name_lookup = SimpleNamespace(names_by_account_id={"le.van.an": "Lê Văn An"}, get_unit_name=str)
+    assert words.format_audit_fact_value("login", "le.van.an") == "le.van.an"
+
+
+@pytest.mark.parametrize(("language", "label"), [("en", "Until"), ("vi", "Thời hạn đến")])
+def test_the_label_of_a_deadline_does_not_claim_an_extension(language, label):
+    assert Wording.load().get_label(language, "fact", "until") == label
