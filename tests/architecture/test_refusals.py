@@ -11,7 +11,7 @@ from tests.architecture.source import PRODUCT, Source, list_sources
 
 pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
-ERRORS_FILE = "suyton/domain/errors.py"
+ERRORS_FOLDER = "suyton/domain/errors/"
 BY_NAME = {kind.__name__: kind for kind in ALL_ERRORS.values()}
 SENTENCES = Wording.load().sentences["en"]
 
@@ -24,7 +24,7 @@ def test_no_refusal_is_declared_outside_the_table():
     elsewhere = [
         f"{source.place(node)} {node.name}"
         for source in list_sources(*PRODUCT)
-        if source.path != ERRORS_FILE
+        if not source.path.startswith(ERRORS_FOLDER)
         for node in source.walk()
         if isinstance(node, ast.ClassDef)
         and any(ast.unparse(base).split(".")[-1] in {"DomainError", *BY_NAME} for base in node.bases)

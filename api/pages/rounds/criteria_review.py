@@ -8,7 +8,8 @@ from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.forms import Form, read_posted_form
-from api.pages.rounds import rounds, score_tables
+from api.pages.rounds import score_tables
+from api.pages.rounds.roles import list_allowed_round_acts
 from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.score_table_reading import TypedCriterion
 from suyton.domain.round import bloc_round
@@ -34,7 +35,7 @@ def _find_editable_next_round(ctx: PageContext, round_: BlocRound) -> BlocRound 
     """Return the bloc's next round if the user may adopt its score table now."""
     id_ = bloc_round.build_round_id(round_.bloc_id, round_.year + 1)
     found = ctx.queries_as_of_day.find_rounds_by_id([id_]).get(id_)
-    return found if found and RoundAct.ADOPT_SCORE_TABLE in rounds.list_allowed_round_acts(ctx, found) else None
+    return found if found and RoundAct.ADOPT_SCORE_TABLE in list_allowed_round_acts(ctx, found) else None
 
 
 @router.post("")

@@ -13,6 +13,7 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
 from api.pages.rounds import rounds
+from api.pages.rounds.roles import find_case_rulebook
 from api.web.routing import SnapshotRoute
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundAct
@@ -119,7 +120,7 @@ def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
 
 
 def _build_total_only_table(ctx: PageContext, round_: BlocRound) -> ScoreTable:
-    rulebook = rounds.find_case_rulebook(ctx, round_)
+    rulebook = find_case_rulebook(ctx, round_)
     maximum = Decimal(rulebook.get_score_maximum(round_.bloc_id)) if rulebook else Decimal(0)
     total = Criterion(TOTAL_CRITERION_CODE, ctx.say("page.scores.one_total"), maximum=maximum)
     return ScoreTable((total,), MAX_SCORE_DECIMALS)

@@ -1,0 +1,36 @@
+"""The home page of an auditor."""
+
+from starlette.responses import Response
+
+from api.pages.base.context import PageContext
+from api.pages.history.answers import Topic, load_log_status
+from api.pages.home.own_work import list_user_todos
+
+
+def render_auditor_home(ctx: PageContext) -> Response:
+    exceptions = [
+        (url, icon, ctx.get_label("exception_question", kind)) for kind, url, icon in AUDITOR_EXCEPTION_QUESTIONS
+    ]
+    links = [
+        (f"/history?act={action}", icon, ctx.get_label("question", action)) for action, icon in AUDITOR_QUICK_SEARCHES
+    ]
+    most = f"/history?ask={Topic.MOST}", "medal", ctx.get_label("topic", Topic.MOST)
+    questions = [*exceptions, most, *links]
+    return ctx.render_page(
+        "home/auditor.html", todos=list_user_todos(ctx), questions=questions, log=load_log_status(ctx)
+    )
+
+
+AUDITOR_EXCEPTION_QUESTIONS = (
+    ("all", "/exceptions", "alert"),
+    ("undone", "/exceptions?kind=undone", "back"),
+    ("late", "/exceptions?kind=late", "clock"),
+)
+AUDITOR_QUICK_SEARCHES = (
+    ("signed", "pen"),
+    ("returned", "back"),
+    ("refused", "no"),
+    ("waived", "clock"),
+    ("cancelled", "alert"),
+)
+"""The searches that inspectors use most: a key of `history.TAGS_BY_ACTION` and an icon."""

@@ -1,0 +1,16 @@
+"""The home page of a council member."""
+
+from starlette.responses import Response
+
+from api.pages.base.context import PageContext
+from api.pages.home.own_work import list_sittings_of_member, list_user_todos
+
+
+def render_council_home(ctx: PageContext) -> Response:
+    sittings = list_sittings_of_member(ctx)
+    return ctx.render_page(
+        "home/council.html",
+        todos=list_user_todos(ctx),
+        sittings=sittings,
+        about={subject: one for one in sittings for subject in (one.chain, f"ballot:{one.ballot_id}")},
+    )

@@ -1,0 +1,91 @@
+"""What a bloc's leader sees before opening a ballot."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from api.pages.base.context import PageContext
+from api.pages.rounds.ballots import (
+    assess_vote_secrecy,
+)
+from api.pages.rounds.roles import find_case_rulebook, list_allowed_round_acts
+from suyton.domain.authority import Role
+from suyton.domain.ballot.ballot import (
+    Ballot,
+    BallotPaperSection,
+    Candidate,
+    Tally,
+)
+from suyton.domain.ballot.ballot import split_paper_by_award as paper_parts
+from suyton.domain.ballot.paper_count import find_pending_count
+from suyton.domain.ballot.published import Revealing
+from suyton.domain.nomination.explanation import explain_vote_rules
+from suyton.domain.nomination.limits import ExplanationLine
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.ballot import (
+    list_candidates_tied_by_score,
+    preview_bloc_ballot,
+)
+from suyton.domain.round.bloc_round import (
+    BlocRound,
+)
+from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.rules.terms import TieRule
+
+
+@dataclass(frozen=True)
+class BallotPreview:
+    ballot: Ballot
+    needed: Tally
+    silent: tuple[str, ...]
+    """Units that have no officer to cast their vote."""
+    on_ties: tuple[ExplanationLine, ...]
+    """How a tie for the last place is resolved, for each award that can have one."""
+    level: tuple[Sequence[Candidate], ...]
+    """The groups of candidates whose scores would not settle such a tie."""
+
+    @property
+    def max_winners(self) -> int:
+        stand = ((len(part.candidates), part.rule.quota) for part in self.paper_sections)
+        return sum(count if quota is None else min(count, quota) for count, quota in stand)
+
+    @property
+    def paper_sections(self) -> tuple[BallotPaperSection, ...]:
+        return paper_parts(self.ballot.slate, self.ballot.rules)
+
+
+def build_ballot_preview(
+    ctx: PageContext, round_: BlocRound, acts: set[str], nominations: Sequence[Nomination]
+) -> BallotPreview | None:
+    """Preview the ballot as if it opened now; None if the user may not open one."""
+    rulebook = find_case_rulebook(ctx, round_)
+    if round_.stage is RoundStage.ADOPTED and not find_pending_count(round_.paper_counts):
+        # Without a candidate the act is refused, and the preview says why.
+        acts = set(list_allowed_round_acts(ctx, round_))
+    if RoundAct.OPEN_BALLOT not in acts or rulebook is None:
+        return None
+    ballot, needed = preview_bloc_ballot(round_, nominations, rulebook, ctx.now)
+    staffed = ctx.container.database.accounts.list_staffed_scopes(
+        Role.UNIT_OFFICER, [one.id for one in ballot.roll], ctx.now
+    )
+    silent = tuple(one.name for one in ballot.roll if one.id not in staffed)
+    parts = paper_parts(ballot.slate, ballot.rules)
+    contested = [one for one in parts if one.rule.quota is not None and one.rule.quota < len(one.candidates)]
+    by_scores = (one for one in contested if one.rule.tie is TieRule.RANKING)
+    level = tuple(group for one in by_scores for group in list_candidates_tied_by_score(round_, one.candidates))
+    return BallotPreview(
+        ballot=ballot,
+        needed=needed,
+        silent=silent,
+        on_ties=tuple(explain_vote_rules(one.rule)[-1] for one in contested),
+        level=level,
+    )
+
+
+def build_secrecy_warning(
+    ctx: PageContext, round_: BlocRound, acts: set[str], nominations: Iterable[Nomination]
+) -> Revealing | None:
+    """Build the warning that the count may reveal individual votes; None if the user may not open a ballot."""
+    if not {RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT} & {*acts}:
+        return None
+    open_cases = [one for one in nominations if not one.is_closed]
+    return assess_vote_secrecy(ctx, open_cases, len(round_.voters), lambda award: award.bloc_ballot)

@@ -1,0 +1,132 @@
+"""Links to a user's next steps in a round."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from datetime import datetime
+from functools import partial
+
+from api.pages.base.context import PageContext
+from api.pages.rounds.roles import has_award_left_to_propose, list_allowed_round_acts, list_own_member_units
+from api.web.templating import build_task_url
+from suyton.domain.authority import Role, build_bloc_year_scope
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.round.bloc_round import (
+    BlocRound,
+)
+from suyton.domain.round.paper_vote import list_replaceable_counts
+from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.round.score_table import ScoreLine
+from suyton.domain.round.scores import (
+    are_checks_unassigned,
+    count_scores_awaited,
+    is_scoring_method_open,
+)
+from suyton.domain.task import Task
+
+FRESH_BALLOT_ACT = NominationAct.PLACE_ON_FRESH_BALLOT
+
+
+@dataclass(frozen=True)
+class RoundLink:
+    address: str
+    words: str
+    is_awaited: bool = False
+    act: str = ""
+    until: datetime | None = None
+    subject: str = ""
+    """The case that has the task, if the link stands for one."""
+
+
+def find_next_step(ctx: PageContext, round_: BlocRound) -> RoundLink | None:
+    """Find the user's next step in a round, for their home page. The round's page makes the same step its main one."""
+    if round_.stage is RoundStage.SCORING:
+        return next((one for one in _list_scoring_links(ctx, round_) if one.is_awaited), None)
+    scope_id = build_bloc_year_scope(round_.bloc_id, round_.year)
+    fresh = [one for one in ctx.user_tasks if (one.act, one.scope_id) == (FRESH_BALLOT_ACT, scope_id)]
+    # An invitation to propose holds up nobody, so it takes its turn among the other tasks.
+    own = [one for one in ctx.user_tasks if one.subject == round_.chain and one.act != NominationAct.PROPOSE]
+    own = fresh if fresh and round_.stage in {RoundStage.COUNTED, RoundStage.REPORTED} else own
+    task = min(
+        list_overdue_bloc_tasks(ctx, own) or own, key=lambda one: one.role is not Role.UNIT_OFFICER, default=None
+    )
+    if task is None:
+        return None
+    return RoundLink(
+        address=build_task_url(task),
+        words=ctx.get_task_label(task.act),
+        is_awaited=True,
+        act=task.act,
+        until=task.until,
+        subject=task.subject,
+    )
+
+
+def list_overdue_bloc_tasks(ctx: PageContext, tasks: Iterable[Task]) -> list[Task]:
+    """List the overdue tasks that the whole bloc waits for. They come before those of the leader's own unit."""
+    return [one for one in tasks if one.role is Role.BLOC_LEADER and one.until and one.until < ctx.now]
+
+
+def _build_table_link(ctx: PageContext, round_: BlocRound, *, is_awaited: bool) -> RoundLink:
+    words = ctx.say("page.round.edit_table" if round_.table else "page.round.create_table")
+    return RoundLink(f"/rounds/{round_.id}/score-table", words, is_awaited, RoundAct.ADOPT_SCORE_TABLE)
+
+
+def _list_scoring_links(ctx: PageContext, round_: BlocRound) -> Iterator[RoundLink]:
+    """Yield the user's steps of scoring. The first one that is awaited is the next step."""
+    url = f"/rounds/{round_.id}"
+    units = list_own_member_units(ctx, round_)
+
+    def link(act: RoundAct, path: str, is_awaited: bool, words: str = "") -> RoundLink:
+        return RoundLink(url + path, words or ctx.get_label("act", act), is_awaited, act)
+
+    def link_unit(act: RoundAct, line: ScoreLine, is_awaited: bool, words: str = "") -> RoundLink:
+        if round_.table is None:
+            return link(act, f"#{act}", is_awaited)
+        return link(act, f"/sheets/{line.unit_id}", is_awaited, words)
+
+    may_adopt = RoundAct.ADOPT_SCORES in list_allowed_round_acts(ctx, round_)
+    is_complete = not count_scores_awaited(round_, ctx.now)
+    if may_adopt and is_complete:  # the leader has the task from now on, also while cross-checks are missing
+        yield link(RoundAct.ADOPT_SCORES, "/scores", True)
+    if may_adopt:
+        yield _build_table_link(ctx, round_, is_awaited=is_scoring_method_open(round_))
+        yield link(RoundAct.ASSIGN_CHECKS, "/checks", round_.table is not None and are_checks_unassigned(round_))
+    for line in map(round_.line, units):
+        is_missing = line.self_score is None
+        yield link_unit(
+            RoundAct.SUBMIT_SELF_SCORE, line, is_missing, "" if is_missing else ctx.say("page.round.rescore")
+        )
+    for line in round_.scores:
+        if line.checker in units and line.awaits_cross_check:
+            yield link_unit(RoundAct.CROSS_CHECK_SCORE, line, True, ctx.say("page.round.check", unit=line.unit_name))
+    if may_adopt and not is_complete:
+        yield link(RoundAct.ADOPT_SCORES, "/scores?missing=1", False, ctx.say("page.scores.enter_missing"))
+
+
+def list_next_action_links(ctx: PageContext, round_: BlocRound, acts: set[str]) -> Iterator[RoundLink]:
+    """Yield links to what the user can do next in the round, in the order of the procedure."""
+    round_url = f"/rounds/{round_.id}"
+    act = partial(ctx.get_label, "act")
+    if round_.stage is RoundStage.BALLOTING and not ctx.on:
+        yield RoundLink(f"/ballots/{round_.ballot_id}", ctx.say("page.round.to_ballot"), is_awaited=True)
+    if round_.stage is RoundStage.SCORING:
+        # A link with a fragment leads to a form of this page.
+        yield from (one for one in _list_scoring_links(ctx, round_) if "#" not in one.address)
+    elif RoundAct.ADOPT_SCORE_TABLE in acts:
+        yield _build_table_link(ctx, round_, is_awaited=False)
+    if has_award_left_to_propose(ctx, round_):
+        yield RoundLink(f"{round_url}/proposal", act("propose"))
+    if RoundAct.ADOPT_SCORES in acts and round_.stage is not RoundStage.SCORING:
+        yield RoundLink(f"{round_url}/scores?correct=1", ctx.say("page.scores.correct"))
+
+
+def list_paper_count_links(ctx: PageContext, round_: BlocRound, acts: set[str]) -> Iterator[RoundLink]:
+    url = f"/rounds/{round_.id}/paper-count"
+    counts = list_replaceable_counts(round_)
+    steps = ctx.list_possible_steps(round_)
+    if any(step.act == RoundAct.ENTER_PAPER_COUNT and "replaces" not in step.body for step in steps):
+        yield RoundLink(url, ctx.get_label("act", RoundAct.ENTER_PAPER_COUNT))
+    if RoundAct.CONFIRM_PAPER_COUNT in acts:
+        yield RoundLink(url, ctx.say("page.paper_count.check"), is_awaited=True)
+    elif counts and RoundAct.ENTER_PAPER_COUNT in acts:
+        yield RoundLink(f"{url}?replaces={counts[-1].ballot_id}", ctx.say("page.paper_count.replace"))

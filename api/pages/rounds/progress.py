@@ -1,0 +1,96 @@
+"""How far a round has come, and what it still lacks."""
+
+from collections.abc import Iterable
+
+from api.pages.base.case_page import ProgressStep, build_progress_steps
+from api.pages.base.context import PageContext
+from suyton.domain.audit import SealedEntry
+from suyton.domain.ballot.paper_count import find_pending_count
+from suyton.domain.round.bloc_round import (
+    BlocRound,
+)
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.round.scores import (
+    are_checks_unassigned,
+    count_scores_awaited,
+    count_unchecked_scores,
+    is_scoring_method_open,
+)
+
+
+def describe_missing_scores(ctx: PageContext, round_: BlocRound) -> str:
+    """Say what is missing before the scores are first adopted: a table, self-scores or cross-checks."""
+    if round_.stage is not RoundStage.SCORING:
+        return ""
+    if is_scoring_method_open(round_):
+        return ctx.say("page.round.no_table")
+
+    sentences = []
+    if awaited := count_scores_awaited(round_, ctx.now):
+        sentences.append(ctx.say("page.round.scores_awaited", count=awaited, until=round_.scores_due_at))
+    elif unchecked := count_unchecked_scores(round_):
+        sentences.append(ctx.say("page.round.checks_missing", count=unchecked))
+    if are_checks_unassigned(round_):
+        sentences.append(ctx.say("page.round.checks_unassigned"))
+    return " ".join(sentences)
+
+
+_STEP_BY_STAGE = {
+    RoundStage.LAUNCHED: 0,
+    RoundStage.ADOPTED: 4,
+    RoundStage.BALLOTING: 4,
+    RoundStage.TIED: 4,
+    RoundStage.COUNTED: 5,
+    RoundStage.REPORTED: 6,
+}
+"""The progress step of each stage except scoring, for which see :func:`_get_current_scoring_step`."""
+
+
+def build_round_progress_steps(
+    ctx: PageContext, round_: BlocRound, entries: Iterable[SealedEntry]
+) -> list[ProgressStep]:
+    last = {sealed.entry.tag: ctx.build_deadline_view(sealed.entry.at).day for sealed in entries}
+    lines = [line for line in round_.scores if line.ended_on is None or line.self_score is not None]
+    unit_count = len(lines)
+    self_scored = sum(line.self_score is not None for line in lines)
+    checked = sum(line.cross_score is not None for line in lines)
+    registered = sum(line.registration is not None for line in lines)
+    until = ctx.format_deadline(round_.scores_due_at)
+    adopted = last.get("bloc:score:adopted", "")
+    current_step = _STEP_BY_STAGE.get(round_.stage, _get_current_scoring_step(self_scored, checked, unit_count))
+    is_late = round_.stage is RoundStage.SCORING and round_.scores_due_at < ctx.as_of_time
+
+    def format_ended(count: int, tag: str) -> str:
+        """Give the day on which the last unit did the step, or how far it got before the bloc went on."""
+        is_complete = count == unit_count
+        return last.get(tag, adopted) if is_complete else ctx.say("page.round.way.ended_at", count=count, of=unit_count)
+
+    texts = (
+        (
+            "launch",
+            last.get("bloc:year:launched") or last.get("bloc:round:opened", ""),
+            ctx.say("page.round.way.registered", count=registered, of=unit_count),
+        ),
+        ("own", format_ended(self_scored, "unit:score:submitted"), f"{self_scored}/{unit_count}, {until}"),
+        ("cross", format_ended(checked, "bloc:score:cross_checked"), f"{checked}/{unit_count}, {until}"),
+        ("conference", adopted, ctx.say("page.round.way.to_adopt")),
+        ("ballot", last.get("bloc:ballot:counted", ""), _format_ballot_status(ctx, round_)),
+        ("report", last.get("bloc:round:reported", ""), ctx.say("page.round.way.to_report")),
+    )
+    steps = ((ctx.get_label("round_step", name), done, awaited) for name, done, awaited in texts)
+    return list(build_progress_steps(steps, current_step, is_late=is_late))
+
+
+def _get_current_scoring_step(self_scored_count: int, cross_checked_count: int, unit_count: int) -> int:
+    if self_scored_count < unit_count:
+        return 1
+    return 2 if cross_checked_count < unit_count else 3
+
+
+def _format_ballot_status(ctx: PageContext, round_: BlocRound) -> str:
+    if round_.stage is RoundStage.BALLOTING and round_.ballot_closes_at is not None:
+        return ctx.say("page.round.way.open_until", until=round_.ballot_closes_at)
+    if find_pending_count(round_.paper_counts):
+        return ctx.say("page.round.way.to_confirm")
+    is_tied = round_.stage is RoundStage.TIED
+    return ctx.say("page.round.way.tied" if is_tied else "page.round.way.to_open")

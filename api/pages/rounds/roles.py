@@ -1,0 +1,47 @@
+"""The units, roles and rules with which a user acts in a round."""
+
+from api.pages.base.context import PageContext
+from api.services.queries.explanations import find_rulebook
+from api.services.queries.open_awards import list_awards_left_to_propose
+from suyton.domain.authority import Role, build_bloc_year_scope
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import (
+    BlocRound,
+    build_role_scopes,
+)
+from suyton.domain.round.parents import limit_actor_to_round
+from suyton.domain.round.procedure import PROCEDURE, RoundAct
+from suyton.domain.rules.rulebook import Rulebook
+
+
+def list_own_member_units(ctx: PageContext, round_: BlocRound) -> tuple[str, ...]:
+    held = limit_actor_to_round(ctx.actor_for_forms, round_, ctx.now).scopes(Role.UNIT_OFFICER, ctx.now)
+    return tuple(line.unit_id for line in round_.voters if line.unit_id in held)
+
+
+def list_allowed_round_acts(ctx: PageContext, round_: BlocRound, unit_id: str = "") -> tuple[RoundAct, ...]:
+    """List the acts that the user's roles have at this stage, for this unit. The round may still refuse them."""
+    actor = limit_actor_to_round(ctx.actor_for_forms, round_, ctx.now)
+    return PROCEDURE.open_acts(round_.stage, actor, build_role_scopes(round_, unit_id), ctx.now)
+
+
+def find_case_rulebook(ctx: PageContext, case: BlocRound | Nomination) -> Rulebook | None:
+    """Return the case's rulebook, or None if its rule pack is no longer available."""
+    return find_rulebook(ctx.container.rulebooks, case)
+
+
+def has_award_left_to_propose(ctx: PageContext, round_: BlocRound) -> bool:
+    queries = ctx.container.case_queries
+    names = ctx.name_lookup
+    rulebook = find_case_rulebook(ctx, round_)
+    units = filter(names.is_unit_active, list_own_member_units(ctx, round_))
+    return any(list_awards_left_to_propose(queries, rulebook, names, round_, unit) for unit in units)
+
+
+def list_own_cross_checker_units(ctx: PageContext, round_: BlocRound, units: tuple[str, ...]) -> list[str]:
+    """List the units on whose behalf the user may cross-check, including a bloc leader's or deputy's own unit."""
+    leading = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
+    scope = build_bloc_year_scope(round_.bloc_id, round_.year)
+    led = (unit for role, unit in leading.items() if ctx.actor.holds(role, scope, ctx.now))
+    represented = dict.fromkeys((*units, *led))
+    return [u for u in represented if RoundAct.CROSS_CHECK_SCORE in list_allowed_round_acts(ctx, round_, u)]

@@ -1,0 +1,72 @@
+"""The rules of a sitting's agenda, and the waiting nominations that fit it."""
+
+from collections.abc import Sequence
+from functools import partial
+
+from api.pages.base.context import PageContext
+from api.pages.base.formatting import Options
+from api.pages.base.nomination_filter import list_cases_with_selected
+from api.pages.rounds.ballots import (
+    list_candidate_options,
+)
+from api.services.shared_rules import list_agenda_rules, list_case_rules, list_rules_of_agendas, load_sitting_rulebook
+from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.transactions import iterate_pages
+from suyton.domain.decision.decision import build_ballot_candidate
+from suyton.domain.errors import MixedRules
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.sharing import CaseRules, list_sitting_refusals
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting.state import Sitting
+
+
+def list_sittings_taking_items(ctx: PageContext) -> list[Sitting]:
+    """List the open sittings to whose agenda the user can add a waiting nomination."""
+    queries = ctx.container.case_queries
+    sittings = [one for one in queries.list_open_sittings(ctx.visibility) if ctx.can_do(one, of_sitting.AddItems)]
+    if not sittings:
+        return []
+    agendas = list_rules_of_agendas(queries, ctx.container.rulebooks, sittings)
+    read_waiting = partial(queries.list_nominations, _build_awaiting_council_filter(ctx))
+
+    # The first page usually has a nomination for every sitting, and then the others are not read.
+    taking_ids = set()
+    for nominations in iterate_pages(read_waiting):
+        for sitting, agenda in zip(sittings, agendas, strict=True):
+            if any(_fits_agenda(ctx, nomination, sitting, agenda) for nomination in nominations):
+                taking_ids.add(sitting.id)
+        if len(taking_ids) == len(sittings):
+            break
+    return [sitting for sitting in sittings if sitting.id in taking_ids]
+
+
+def _fits_agenda(ctx: PageContext, case: Nomination, sitting: Sitting, agenda: Sequence[CaseRules]) -> bool:
+    return case.review_body is sitting.body and not any(list_agenda_rule_conflicts(ctx, [case], agenda))
+
+
+def list_agenda_rule_conflicts(
+    ctx: PageContext, cases: Sequence[Nomination], agenda: Sequence[CaseRules] = ()
+) -> list[MixedRules | None]:
+    return list_sitting_refusals([*agenda, *list_case_rules(ctx.container.rulebooks, cases)])[len(agenda) :]
+
+
+def _build_awaiting_council_filter(ctx: PageContext) -> NominationFilter:
+    return NominationFilter(stages=(NominationStage.AWAITING_COUNCIL,), is_free=True, visible_to=ctx.visibility)
+
+
+def list_awaiting_council(ctx: PageContext, selected_ids: tuple[str, ...] = ()) -> tuple[Nomination, ...]:
+    """List the nominations awaiting the council that are not yet on an agenda."""
+    filters = _build_awaiting_council_filter(ctx)
+    return list_cases_with_selected(ctx.queries_as_of_day.list_nominations, filters, selected_ids)
+
+
+def get_sitting_rulebook(ctx: PageContext, sitting: Sitting) -> Rulebook:
+    return load_sitting_rulebook(ctx.container.case_queries, ctx.container.rulebooks, sitting)
+
+
+def list_addable_nominations(ctx: PageContext, sitting: Sitting) -> Options:
+    agenda = list_agenda_rules(ctx.container.case_queries, ctx.container.rulebooks, sitting)
+    fit = [one for one in list_awaiting_council(ctx) if _fits_agenda(ctx, one, sitting, agenda)]
+    return list_candidate_options(ctx, map(build_ballot_candidate, fit))

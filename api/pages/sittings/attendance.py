@@ -1,0 +1,47 @@
+"""The choices and defaults of the attendance form."""
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from api.pages.base.context import PageContext
+from api.pages.sittings.agenda import get_sitting_rulebook
+from api.pages.sittings.convening import round_to_quarter_hour
+from suyton.domain.ballot.ballot import Meeting
+from suyton.domain.calendar import deadline_in_working_days
+from suyton.domain.sitting.sitting import (
+    compute_attendance_quorum,
+)
+from suyton.domain.sitting.state import Sitting
+
+
+@dataclass(frozen=True)
+class AttendanceDefaults:
+    """The initial values of the attendance form."""
+
+    quorum: int
+    closes_at: datetime
+    postpone_to: datetime
+    meeting: Meeting
+    """The place and tellers of the previous sitting."""
+
+
+def build_attendance_defaults(ctx: PageContext, sitting: Sitting) -> AttendanceDefaults:
+    queries = ctx.queries_as_of_day
+    rulebook = get_sitting_rulebook(ctx, sitting)
+    before = (one.meeting for one in queries.list_sittings(limit=10, visible_to=ctx.visibility).items)
+    return AttendanceDefaults(
+        compute_attendance_quorum(sitting, rulebook),
+        deadline_in_working_days(max(sitting.meets_at, ctx.now), 1, rulebook),
+        round_to_quarter_hour(max(sitting.meets_at, ctx.now)) + timedelta(weeks=1),
+        next(filter(None, before), Meeting()),
+    )
+
+
+def list_attendee_options(ctx: PageContext, sitting: Sitting) -> list[tuple[str, str]]:
+    no_vote = ctx.say("page.meeting.no_vote")
+    names = {seat.account_id: seat.name for seat in sitting.seats}
+    people = [(one.account_id, one.name if one.votes else f"{one.name} ({no_vote})") for one in sitting.seats]
+    for one in sitting.stand_ins:
+        label = ctx.say("page.meeting.stand_in_present", name=one.name, member=names[one.member_id])
+        people.append((one.account_id, label))
+    return people

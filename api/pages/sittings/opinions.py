@@ -1,0 +1,103 @@
+"""The form for an absent member's written opinion."""
+
+from urllib.parse import quote
+
+from fastapi import APIRouter
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import Response
+
+from api.pages.base.act_forms import (
+    parse_vote_choices,
+)
+from api.pages.base.candidates import (
+    load_candidate_profiles,
+)
+from api.pages.base.context import PageContext, SignedIn
+from api.pages.base.form_handling import form_route, store_uploaded_files
+from api.pages.base.forms import AnyReceipt, Form, FormError
+from api.pages.rounds.ballots import (
+    build_blank_vote_line_errors,
+    group_consecutive_items,
+    may_need_fewer_votes,
+)
+from api.pages.sittings.agenda import get_sitting_rulebook
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import SnapshotRoute
+from suyton.domain.ballot.ballot import BallotPaperSection, Choice, split_paper_by_award
+from suyton.domain.errors import PaperIncomplete
+from suyton.domain.request import Request
+from suyton.domain.sitting import items as sitting_items
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting import vote_entitlement
+from suyton.domain.sitting.ballot import list_opinion_items_and_rules
+from suyton.domain.sitting.procedure import SittingAct
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.units.organisation import Seat
+
+router = APIRouter(prefix="/sittings", route_class=SnapshotRoute)
+
+
+@router.get("/{sitting_id}/opinion")
+def show_written_opinion_form(sitting_id: str, ctx: SignedIn, member: str = "") -> Response:
+    """Show an absent member's opinion form; with ``member``, the form to enter their paper."""
+    sitting = ctx.get_visible_sitting(sitting_id)
+    act = SittingAct.RECORD_OPINION if member else SittingAct.GIVE_OPINION
+    if act not in ctx.list_possible_acts(sitting) or not find_seat_awaiting_opinion(ctx, sitting, member):
+        return ctx.redirect_with_receipt(f"/sittings/{quote(sitting_id)}")
+    slate = sitting_items.list_agenda_or_revote_items(sitting)
+    sections = _build_opinion_form_sections(ctx, sitting, member)
+    return ctx.render_page(
+        "sitting/opinion.html",
+        sitting=sitting,
+        member=sitting.seat_of(member),
+        replaces=not member
+        and sitting.seat_of(ctx.actor.account_id) in vote_entitlement.list_seats_with_scanned_opinion(sitting),
+        parts=sections,
+        groups=group_consecutive_items(sections, sitting.numbers),
+        known=load_candidate_profiles(ctx, slate),
+        numbers=sitting.numbers,
+        choices=list(Choice),
+        may_need_fewer=bool(slate) and may_need_fewer_votes(ctx, sitting),
+    )
+
+
+@router.post("/{sitting_id}/opinion")
+@accepts_uploads
+@form_route(show_written_opinion_form, "/sittings/{sitting_id}")
+async def submit_written_opinion(sitting_id: str, ctx: SignedIn, form: Form, member: str = "") -> AnyReceipt:
+    """Submit a written opinion, or with ``member`` record one given on paper."""
+    papers = await store_uploaded_files(ctx, form)
+    if form.get_text("unread"):
+        raise FormError("paper_unread")
+    choices = parse_vote_choices(form)
+    remark = form.get_text("remark")
+    request: Request[Sitting] = of_sitting.GiveOpinion(ctx.actor, choices, remark)
+    if member:
+        request = of_sitting.RecordOpinion(
+            actor=ctx.actor, member_id=member, choices=choices, paper=next(iter(papers), None), remark=remark
+        )
+    try:
+        return await ctx.container.acts.perform_act(sitting_id, form.idempotency_key, request)
+    except PaperIncomplete:
+        sitting = await run_in_threadpool(ctx.get_visible_sitting, sitting_id)
+        raise build_blank_vote_line_errors(form, _build_opinion_form_sections(ctx, sitting, member)) from None
+
+
+def find_seat_awaiting_opinion(ctx: PageContext, sitting: Sitting, member: str = "") -> tuple[Sitting, Seat] | None:
+    """Return the sitting and the seat of ``member`` (default: the user), or None if that seat owes no opinion.
+
+    For the user's own seat, the returned sitting omits any opinion entered for them from paper, which their own
+    would replace.
+    """
+    seat = sitting.seat_of(member or ctx.actor.account_id)
+    if seat is None:
+        return None
+    adjusted = sitting if member else vote_entitlement.remove_scanned_opinions(sitting, seat)
+    return (adjusted, seat) if seat in vote_entitlement.list_seats_owing_opinion(adjusted) else None
+
+
+def _build_opinion_form_sections(ctx: PageContext, sitting: Sitting, member: str) -> tuple[BallotPaperSection, ...]:
+    answering = find_seat_awaiting_opinion(ctx, sitting, member)
+    if answering is None or not sitting_items.list_agenda_or_revote_items(sitting):
+        return ()
+    return split_paper_by_award(*list_opinion_items_and_rules(*answering, get_sitting_rulebook(ctx, sitting)))

@@ -1,0 +1,154 @@
+"""The list of sittings, and the routes and tabs of a sitting's page."""
+
+from functools import partial
+from urllib.parse import quote
+
+from fastapi import APIRouter
+from starlette.responses import Response
+
+from api.pages.base.act_forms import (
+    allow_uploads_for,
+    parse_guests,
+    submit_act_form,
+)
+from api.pages.base.case_page import Tab
+from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import AnyReceipt, Form, FormError
+from api.pages.rounds.ballots import (
+    REFRESH_SECONDS,
+)
+from api.pages.sittings.attendance import build_attendance_defaults, list_attendee_options
+from api.pages.sittings.convening import list_convenable_provinces
+from api.pages.sittings.forms import build_sitting_act_forms
+from api.pages.sittings.opinions import find_seat_awaiting_opinion
+from api.pages.sittings.voting import build_secrecy_warning, build_voting_template_context, list_non_voters
+from api.services.papers.of_meetings import list_sitting_paper_kinds
+from api.services.queries.seats import load_sitting_minutes
+from api.web.routing import SnapshotRoute
+from api.web.templating import build_case_url
+from suyton.adapters.persistence.case_queries import BallotView
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting import vote_entitlement
+from suyton.domain.sitting.procedure import PROCEDURE, SittingAct, SittingStage
+from suyton.domain.sitting.sitting import (
+    COUNTED_STAGES,
+)
+from suyton.domain.sitting.state import Sitting, build_role_scopes
+
+router = APIRouter(prefix="/sittings", route_class=SnapshotRoute)
+
+
+@router.get("")
+def list_sittings(ctx: SignedInAsOfDay, cursor: str = "") -> Response:
+    return ctx.render_page(
+        "sitting/list.html",
+        sittings=ctx.queries_as_of_day.list_sittings(cursor, visible_to=ctx.visibility),
+        may_convene=bool(list_convenable_provinces(ctx)),
+        count_without_snapshot=ctx.queries_as_of_day.count_cases_without_snapshot("sitting", ctx.visibility),
+    )
+
+
+@router.get("/{sitting_id}")
+def show_sitting(sitting_id: str, ctx: SignedInAsOfDay) -> Response:
+    return _render_sitting_page(ctx, sitting_id)
+
+
+@router.get("/{sitting_id}/people")
+def show_sitting_attendance(sitting_id: str, ctx: SignedInAsOfDay) -> Response:
+    return _render_sitting_page(ctx, sitting_id, part="people")
+
+
+@router.get("/{sitting_id}/minutes")
+def show_sitting_minutes(sitting_id: str, ctx: SignedInAsOfDay) -> Response:
+    return _render_sitting_page(ctx, sitting_id, part="minutes")
+
+
+@router.get("/{sitting_id}/history")
+def show_sitting_history(sitting_id: str, ctx: SignedInAsOfDay) -> Response:
+    return _render_sitting_page(ctx, sitting_id, part="history")
+
+
+@router.get("/{sitting_id}/wall")
+def show_projector_view(sitting_id: str, ctx: SignedIn) -> Response:
+    sitting = ctx.get_visible_sitting(sitting_id)
+    return ctx.render_page(
+        "sitting/wall.html",
+        **build_voting_template_context(ctx, sitting),
+        refresh=REFRESH_SECONDS if not sitting.is_closed else 0,
+    )
+
+
+def _build_sitting_tabs(ctx: PageContext, sitting: Sitting) -> list[Tab]:
+    agenda = "result" if sitting.stage in COUNTED_STAGES else "agenda"
+    counts = {agenda: str(len(sitting.agenda)), "people": str(sitting.members)}
+    sitting_url = build_case_url(sitting.chain)
+    suffixes = {agenda: "", "people": "/people", "minutes": "/minutes", "history": "/history"}
+    return [
+        Tab(sitting_url + end, ctx.get_label("sitting_part", name), counts.get(name, ""))
+        for name, end in suffixes.items()
+    ]
+
+
+def _render_sitting_page(ctx: PageContext, sitting_id: str, part: str = "agenda") -> Response:
+    sitting = ctx.get_visible_sitting(sitting_id)
+    acts = ctx.list_possible_acts(sitting)
+    progress = build_voting_template_context(ctx, sitting)
+    view: BallotView | None = progress["view"]
+    # Before the day of the sitting the act is refused, and the page says when it will be possible.
+    acts_of_role = PROCEDURE.open_acts(sitting.stage, ctx.actor_for_forms, build_role_scopes(sitting), ctx.now)
+    is_day_reached = of_sitting.has_sitting_day_come(sitting, ctx.now)
+    return ctx.render_page(
+        f"sitting/{part}.html",
+        **progress,
+        tabs=_build_sitting_tabs(ctx, sitting),
+        is_agenda=part == "agenda",
+        everyone=list_attendee_options(ctx, sitting),
+        present=(*sitting.present, *(one.account_id for one in sitting.standing_in)),
+        answered={one.account_id: one.at for one in sitting.opinions},
+        non_voters=list_non_voters(ctx, sitting) if part == "people" else (),
+        may_correct=SittingAct.CORRECT_PRESENCE in acts,
+        drawn_kinds=() if ctx.on else list_sitting_paper_kinds(sitting),  # rendered from today's state
+        attendance=build_attendance_defaults(ctx, sitting) if SittingAct.RECORD_PRESENCE in acts else None,
+        is_early=SittingAct.RECORD_PRESENCE in acts_of_role and bool(sitting.agenda) and not is_day_reached,
+        forms=build_sitting_act_forms(ctx, sitting, acts),
+        minutes=load_sitting_minutes(ctx.queries_as_of_day, sitting),
+        may_vote=view is not None
+        and sitting.stage is SittingStage.VOTING
+        and ctx.actor_for_forms.account_id in {voter.id for voter in view.turnout.awaited},
+        may_answer=SittingAct.GIVE_OPINION in acts and bool(find_seat_awaiting_opinion(ctx, sitting)),
+        entered=vote_entitlement.list_seats_with_scanned_opinion(sitting),
+        may_enter_count=SittingAct.ENTER_PAPER_COUNT in acts,
+        may_record=SittingAct.RECORD_OPINION in acts,
+        secrecy=build_secrecy_warning(ctx, sitting, acts),
+        entries=ctx.queries_as_of_day.list_chain_entries(sitting.chain) if part == "history" else (),
+    )
+
+
+@router.post("/{sitting_id}/acts/record_presence")
+@form_route(show_sitting, "/sittings/{sitting_id}")
+async def record_attendance(sitting_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    # A form opened before an upgrade lists every seat, and ticks the absent.
+    listed = form.get_all_values("present") or form.get_all_values("seat")
+    absent = form.get_all_values("absent")
+    if not listed:  # a slip, which would postpone the sitting
+        raise FormError("nobody_present", "present")
+    request = of_sitting.RecordPresence(
+        actor=ctx.actor,
+        present=tuple(one for one in listed if one not in absent),
+        closes_at=form.parse_datetime("closes_at"),
+        postpone_to=form.parse_optional_datetime("postpone_to"),
+        guests=parse_guests(form),
+        place=form.get_text("place"),
+        tellers=tuple(form.get_text("tellers").splitlines()),
+    )
+    return await ctx.container.acts.perform_act(sitting_id, form.idempotency_key, request)
+
+
+@router.post("/{sitting_id}/acts/{name}")
+@allow_uploads_for(of_sitting.REQUESTS)
+async def do_sitting_act(sitting_id: str, name: str, ctx: SignedIn) -> Response:
+    part = "people" if name == of_sitting.CorrectPresence.act else "agenda"
+    redisplay = partial(_render_sitting_page, ctx, sitting_id, part=part)
+    then = f"/sittings/{quote(sitting_id)}/people" if part == "people" else ""
+    return await submit_act_form(ctx, f"sitting:{sitting_id}", of_sitting.REQUESTS, name, redisplay, redirect_to=then)
