@@ -15,6 +15,7 @@ from suyton.domain.round.bloc_round import (
 )
 from suyton.domain.round.paper_vote import list_replaceable_counts
 from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.round.requests import EnterPaperCount
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import (
     are_checks_unassigned,
@@ -123,10 +124,15 @@ def list_next_action_links(ctx: PageContext, round_: BlocRound, acts: set[str]) 
 def list_paper_count_links(ctx: PageContext, round_: BlocRound, acts: set[str]) -> Iterator[RoundLink]:
     url = f"/rounds/{round_.id}/paper-count"
     counts = list_replaceable_counts(round_)
-    steps = ctx.list_possible_steps(round_)
-    if any(step.act == RoundAct.ENTER_PAPER_COUNT and "replaces" not in step.body for step in steps):
+    if RoundAct.ENTER_PAPER_COUNT in acts and (not counts or _can_enter_further_count(ctx, round_)):
         yield RoundLink(url, ctx.get_label("act", RoundAct.ENTER_PAPER_COUNT))
     if RoundAct.CONFIRM_PAPER_COUNT in acts:
         yield RoundLink(url, ctx.say("page.paper_count.check"), is_awaited=True)
     elif counts and RoundAct.ENTER_PAPER_COUNT in acts:
         yield RoundLink(f"{url}?replaces={counts[-1].ballot_id}", ctx.say("page.paper_count.replace"))
+
+
+def _can_enter_further_count(ctx: PageContext, round_: BlocRound) -> bool:
+    """Return whether a count is possible that replaces no earlier one. Replacements are tried last."""
+    request = ctx.caller_steps.find_possible_request(round_, EnterPaperCount)
+    return isinstance(request, EnterPaperCount) and not request.replaces

@@ -140,6 +140,7 @@ async def test_with_a_second_ballot_due_only_the_sittings_chair_is_offered_that_
     recording_visitor, populated, recorded
 ):
     meeting = replace(populated.database.case_queries.get_sitting("s-2"), stage=SittingStage.VOTING, tally=None)
+    meeting = replace(meeting, places_left={MERIT: 1})  # two for one place
     again = _to_be_voted_on_again(meeting.agenda)
     populated.record_and_reload(sitting.record_sitting_tally(meeting, again, populated.build_act(SYSTEM_ACTOR)))
     for login, offered in (("uy-vien-06", False), ("uy-vien-01", True)):

@@ -45,18 +45,17 @@ async def test_the_leader_repeats_a_second_ballot_that_missed_its_quorum(recordi
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
     tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}] * 4)
     one = replace(tally.lines[0], result=LineResult.TIE_AGAIN)
-    also = registrar.record_proposal(round_, "so-cong-thuong", MERIT)
-    other = replace(one, nomination_id=also.id, unit_name=also.unit_name)
-    tied = replace(tally, lines=(one, other))
-    round_ = replace(
-        round_, slate=(*round_.slate, decision.build_ballot_candidate(also)), quotas=(bloc_round.Quota(MERIT, 1),)
-    )
+    rivals = [registrar.record_proposal(round_, unit_id, MERIT) for unit_id in ("so-cong-thuong", "so-tai-chinh")]
+    rival_lines = [replace(one, nomination_id=rival.id, unit_name=rival.unit_name) for rival in rivals]
+    tied = replace(tally, lines=(one, *rival_lines))
+    slate = (*round_.slate, *map(decision.build_ballot_candidate, rivals))
+    round_ = replace(round_, slate=slate, quotas=(bloc_round.Quota(MERIT, 2),))  # three for two places
     round_ = registrar.record_and_reload(
         bloc_round.record_ballot_tally(round_, tied, registrar.build_act(SYSTEM_ACTOR))
     )
     page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "report_round" not in page.acts
-    quota = replace(registrar.rulebook.award(MERIT).bloc_ballot, quota=1, second_ballots=1)
+    quota = replace(registrar.rulebook.award(MERIT).bloc_ballot, quota=2, second_ballots=1)
     award = replace(registrar.rulebook.award(MERIT), bloc_ballot=quota)
     rules = replace(registrar.rulebook, awards=(award,))
     hold = of_round.HoldSecondBallot(leader, registrar.now)
