@@ -61,7 +61,8 @@ def add_agenda_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
         set_aside=tuple(one for one in sitting.set_aside if one.item.nomination_id not in new),
         withdrawn_late=tuple(one for one in sitting.withdrawn_late if one not in new),
     )
-    agenda = sorted((*sitting.agenda, *new.values()), key=lambda one: after.numbers[one.nomination_id])
+    numbers_after = after.numbers
+    agenda = sorted((*sitting.agenda, *new.values()), key=lambda one: numbers_after[one.nomination_id])
     return replace(after, agenda=tuple(agenda))
 
 
@@ -123,8 +124,9 @@ def list_items_without_closed_vote(sitting: Sitting) -> tuple[Candidate, ...]:
 
 def list_agenda_or_revote_items(sitting: Sitting) -> tuple[Candidate, ...]:
     """List the items of the second ballot, or else all items, that are still on the agenda."""
-    slate = sitting.agenda if sitting.second is None else sitting.second.slate
-    return tuple(item for item in slate if item in sitting.agenda)
+    if sitting.second is None:
+        return sitting.agenda
+    return tuple(item for item in sitting.second.slate if item in sitting.agenda)
 
 
 def set_item_aside(sitting: Sitting, aside: SetAside) -> Sitting:
