@@ -26,7 +26,7 @@ from tests.domain.cases import (
     UNIT,
     build_actor,
 )
-from tests.domain.possible_requests import list_possible_requests
+from tests.domain.nomination.possible_requests import list_possible_requests
 from tests.domain.province_at_work import ROUTES, SECRETARY, ProvinceAtWork, begun, request_for
 
 AT_WORK = (Role.STANDING_OFFICER, Role.BLOC_LEADER, Role.CHAIRMAN, Role.AGENCY_OFFICER)

@@ -24,7 +24,7 @@ from tests.domain.cases import (
     build_nomination,
     build_rulebook,
 )
-from tests.domain.possible_requests import list_possible_requests
+from tests.domain.nomination.possible_requests import list_possible_requests
 
 S = NominationStage
 UNIT = build_actor(Role.UNIT_OFFICER)

@@ -23,7 +23,7 @@ from suyton.domain.rules.terms import Limit, Station
 from suyton.domain.sitting import outcomes as sitting_outcomes
 from tests.domain import cases
 from tests.domain.cases import AGENCY, DAY, NOW, SOURCE, build_actor, build_document, build_nomination
-from tests.domain.possible_requests import list_possible_requests
+from tests.domain.nomination.possible_requests import list_possible_requests
 from tests.factories.blanks import MERIT
 
 STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
