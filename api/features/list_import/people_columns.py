@@ -185,9 +185,10 @@ def _split_roles(roles: Column, text: str) -> list[str]:
         if names_role(last) or (is_between_roles and may_name_role(last)):
             others.insert(0, last)
             first = first[: separator.start()]
-    return (
-        [first, *others] if others and (names_role(first) or guess_user_role(first) or may_name_role(first)) else [text]
-    )
+
+    is_set_apart = bool(first) and text.removeprefix(first).lstrip().startswith(";")
+    is_role = is_set_apart or names_role(first) or guess_user_role(first) or may_name_role(first)
+    return [first, *others] if others and is_role else [text]
 
 
 def _split_role_and_workplace(roles: Column, text: str) -> tuple[str, str]:

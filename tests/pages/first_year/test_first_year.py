@@ -165,6 +165,8 @@ def enter_vote_of_bloc(people):
     typed = {"held_at": "2026-12-22T08:30", "ballot_papers": "3", **votes}
     leader.do("enter_paper_count", typed, attach_scans("bloc", "ballot_minutes"))
 
+    deputy = people[UNIT_OFFICERS[1]]
+    assert f"{ROUND}/paper-count" in deputy.open("/tasks").links
     people[OFFICE].follow_from_home(f"{ROUND}/paper-count")
     people[OFFICE].do("confirm_paper_count")
     leader.follow_from_home(ROUND)
