@@ -14,9 +14,9 @@ class VerificationWorkflow:
     @workflow.run
     async def run(self) -> Verification:
         # Temporal keeps the audit log's last hash (`book_sum`), which reveals a database that was rolled back.
-        last: Verification | None = workflow.get_last_completion_result(Verification)
+        last_verification: Verification | None = workflow.get_last_completion_result(Verification)
         return await workflow.execute_activity_method(
             VerificationActivities.verify_audit_log,
-            args=[workflow.info().run_id, last.book_sum if last else ""],
+            args=[workflow.info().run_id, last_verification.book_sum if last_verification else ""],
             **options.LONG_ACTIVITY_OPTIONS,
         )

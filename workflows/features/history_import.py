@@ -37,10 +37,10 @@ async def _run_batches(
 ) -> None:
     """Run the batches one at a time, so that other acts can use the database between them."""
     for _ in range(options.HISTORY_BATCHES_PER_RUN):
-        due = await workflow.execute_activity_method(
+        next_number = await workflow.execute_activity_method(
             run_batch, batch, summary=f"batch {batch.number + 1}", **options.RETRY_FOREVER_OPTIONS
         )
-        if due is None:
+        if next_number is None:
             return
-        batch = replace(batch, number=due)
+        batch = replace(batch, number=next_number)
     workflow.continue_as_new(batch)

@@ -18,13 +18,14 @@ class PortalWorkflow:
 
     @workflow.run
     async def run(self) -> int:
-        reported = workflow.get_last_completion_result(int) or 0
+        """Report the audit entries since the last run to the portal, and return the position reached in the log."""
+        last_position = workflow.get_last_completion_result(int) or 0
         while True:
-            reached = await workflow.execute_activity_method(
-                PortalActivities.report_to_portal, reported, **options.SLOW_ACTIVITY_OPTIONS
+            new_position = await workflow.execute_activity_method(
+                PortalActivities.report_to_portal, last_position, **options.SLOW_ACTIVITY_OPTIONS
             )
-            if reached == reported:
-                return reported
-            reported = reached
+            if new_position == last_position:
+                return last_position
+            last_position = new_position
             if workflow.info().is_continue_as_new_suggested():
-                return reported
+                return last_position
