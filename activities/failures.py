@@ -17,12 +17,11 @@ R = TypeVar("R")
 
 def to_application_error(error: DomainError) -> ApplicationError:
     """Make the refusal non-retryable, with its code as type, and benign, so that it is not logged as a failure."""
+    # `find_refusal_in_causes` reads the details by their position.
+    details = (error.facts, error.revision, error.lists, error.input_hash)
     return ApplicationError(
         str(error),
-        error.facts,
-        error.revision,
-        error.lists,
-        error.input_hash,
+        *details,
         type=error.code,
         non_retryable=True,
         category=ApplicationErrorCategory.BENIGN,
@@ -32,11 +31,12 @@ def to_application_error(error: DomainError) -> ApplicationError:
 def find_refusal_in_causes(failure: BaseException | None) -> DomainError | None:
     while failure is not None:
         if isinstance(failure, ApplicationError) and failure.type in ALL_ERRORS:
-            facts, *others = failure.details or ({},)
+            details = failure.details
+            facts = details[0] if details else {}
             refusal = ALL_ERRORS[failure.type](**facts)
-            refusal.revision = others[0] if others else None
-            refusal.lists = others[1] if others[1:] else {}
-            refusal.input_hash = others[2] if others[2:] else ""
+            refusal.revision = details[1] if len(details) > 1 else None
+            refusal.lists = details[2] if len(details) > 2 else {}
+            refusal.input_hash = details[3] if len(details) > 3 else ""
             return refusal
         failure = failure.__cause__
     return None

@@ -20,9 +20,11 @@ class Thread:
     def __init__(self, name: str) -> None:
         self._working = ThreadPoolExecutor(1, name)
 
-    async def run(self, work: Callable[..., ResultT], *given: object) -> ResultT:
+    async def run(self, work: Callable[..., ResultT], *args: object) -> ResultT:
         """Run ``work`` in the thread and return its result. Temporal gets a heartbeat meanwhile."""
-        done = asyncio.get_running_loop().run_in_executor(self._working, work, *given)
-        while not (await asyncio.wait({done}, timeout=HEARTBEAT_INTERVAL.total_seconds()))[0]:
+        future = asyncio.get_running_loop().run_in_executor(self._working, work, *args)
+        while True:
+            finished_futures, _ = await asyncio.wait({future}, timeout=HEARTBEAT_INTERVAL.total_seconds())
+            if finished_futures:
+                return future.result()
             activity.heartbeat()
-        return done.result()

@@ -24,19 +24,19 @@ class SubscriptionActivities:
         now = asyncio.get_running_loop().time
         until = now() + RUN_DURATION.total_seconds()
         while now() < until and not activity.is_worker_shutdown():
-            sent = await self._send_with_heartbeats(subscription_id)
-            if sent is SendResult.OVER:
+            send_result = await self._send_with_heartbeats(subscription_id)
+            if send_result is SendResult.OVER:
                 return False
-            if sent is SendResult.NOTHING:
+            if send_result is SendResult.NOTHING:
                 await asyncio.sleep(IDLE_POLL_INTERVAL.total_seconds())
         return True
 
     async def _send_with_heartbeats(self, subscription_id: str) -> SendResult:
-        sending = asyncio.ensure_future(self._sender.send(subscription_id))
+        send_task = asyncio.ensure_future(self._sender.send(subscription_id))
         try:
-            while not sending.done():
+            while not send_task.done():
                 activity.heartbeat()
-                await asyncio.wait({sending}, timeout=HEARTBEAT_INTERVAL.total_seconds())
+                await asyncio.wait({send_task}, timeout=HEARTBEAT_INTERVAL.total_seconds())
         finally:
-            sending.cancel()
-        return sending.result()
+            send_task.cancel()
+        return send_task.result()
