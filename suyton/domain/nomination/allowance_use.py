@@ -120,15 +120,18 @@ def find_pool(allowance: Allowance, claim: AllowanceClaim) -> Pool | None:
     """Return the set of cases with which this case shares the allowance, or None if the allowance does not apply."""
     if not allowance.counts(claim.kind, claim.subject_kind, claim.ground_id):
         return None
-    province = claim.province_id
-    unit = claim.unit_id if allowance.per is AllowanceScope.UNIT else ""
+
+    province_id = claim.province_id
+    unit_id = claim.unit_id if allowance.per is AllowanceScope.UNIT else ""
     if allowance.is_within_movement:
-        return Pool(allowance, province, movement_id=claim.movement_id, unit_id=unit) if claim.movement_id else None
+        return (
+            Pool(allowance, province_id, movement_id=claim.movement_id, unit_id=unit_id) if claim.movement_id else None
+        )
     if allowance.per is AllowanceScope.BLOC:
-        return Pool(allowance, province, round_id=claim.round_id) if claim.round_id else None
+        return Pool(allowance, province_id, round_id=claim.round_id) if claim.round_id else None
     if allowance.per is AllowanceScope.SITTING:
-        return Pool(allowance, province, sitting_id=claim.sitting_id) if claim.sitting_id else None
-    return Pool(allowance, province, claim.year, unit_id=unit)
+        return Pool(allowance, province_id, sitting_id=claim.sitting_id) if claim.sitting_id else None
+    return Pool(allowance, province_id, claim.year, unit_id=unit_id)
 
 
 def count_award_nominees(
@@ -145,15 +148,20 @@ def count_award_nominees(
     the allowance's two awards without a case in this service. Records that ``person_ids`` maps to one id count
     once.
     """
-    live = [one for one in claims if at_most or one.has_reached(Milestone.PROPOSAL)]
-    ground = "" if at_most else allowance.except_ground
-    excepted = (one for one in live if ground and (one.award_id, one.ground_id) == (allowance.award_id, ground))
+    live_claims = [claim for claim in claims if at_most or claim.has_reached(Milestone.PROPOSAL)]
+    excepted_ground_id = "" if at_most else allowance.except_ground
+    excepted_claims = (
+        claim
+        for claim in live_claims
+        if excepted_ground_id and (claim.award_id, claim.ground_id) == (allowance.award_id, excepted_ground_id)
+    )
 
     def find_people(record_ids: Iterable[str]) -> set[str]:
-        return {(person_ids or {}).get(id_, id_) for id_ in record_ids}
+        return {(person_ids or {}).get(record_id, record_id) for record_id in record_ids}
 
-    everybody = find_people((*holder_ids, *(one.nominee_id for one in live)))
-    return len(everybody - find_people(one.nominee_id for one in excepted))
+    nominee_ids = find_people((*holder_ids, *(claim.nominee_id for claim in live_claims)))
+    excepted_ids = find_people(claim.nominee_id for claim in excepted_claims)
+    return len(nominee_ids - excepted_ids)
 
 
 @dataclass(frozen=True)
@@ -183,7 +191,9 @@ def is_excess_refused(allowance: Allowance, case: Nomination) -> bool:
 
     A bloc's allowance does not refuse a case whose complaint about not being endorsed was upheld.
     """
-    has_fresh_ballot = any(one.upheld and one.about == NominationStage.NOT_ACCLAIMED for one in case.complaints)
+    has_fresh_ballot = any(
+        complaint.upheld and complaint.about == NominationStage.NOT_ACCLAIMED for complaint in case.complaints
+    )
     return allowance.if_exceeded is IfExceeded.REFUSE and not (
         allowance.per is AllowanceScope.BLOC and has_fresh_ballot
     )
@@ -202,20 +212,23 @@ def is_excess_justified(allowance: Allowance, case: Nomination) -> bool:
 
 def check_within_allowances(case: Nomination, uses: Iterable[AllowanceUse]) -> None:
     """Raise AllowanceUsedUp or AllowanceReasonNeeded if the case exceeds an allowance without a valid reason."""
-    binding = (one for one in uses if one.pool.allowance.is_binding)
-    unjustified = [
-        one for one in binding if one.lacks_place_for(case.id) and not is_excess_justified(one.pool.allowance, case)
+    binding_uses = (use for use in uses if use.pool.allowance.is_binding)
+    unjustified_uses = [
+        use
+        for use in binding_uses
+        if use.lacks_place_for(case.id) and not is_excess_justified(use.pool.allowance, case)
     ]
-    for use in sorted(unjustified, key=lambda one: not is_excess_refused(one.pool.allowance, case)):
-        rule = use.pool.allowance
-        others = use.used - (case.id in use.holder_ids)
+
+    for use in sorted(unjustified_uses, key=lambda use: not is_excess_refused(use.pool.allowance, case)):
+        allowance = use.pool.allowance
+        used_by_others = use.used - 1 if case.id in use.holder_ids else use.used
         name = case.honoured_name
-        per = rule.per.value
-        source = rule.source
-        if is_excess_refused(rule, case):
-            raise AllowanceUsedUp(name=name, used=others, size=use.size, per=per, source=source)
+        scope = allowance.per.value
+        source = allowance.source
+        if is_excess_refused(allowance, case):
+            raise AllowanceUsedUp(name=name, used=used_by_others, size=use.size, per=scope, source=source)
         raise AllowanceReasonNeeded(
-            name=name, used=others, size=use.size, per=per, source=source, milestone=rule.milestone.value
+            name=name, used=used_by_others, size=use.size, per=scope, source=source, milestone=allowance.milestone.value
         )
 
 
@@ -229,16 +242,20 @@ def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools
     """Yield the `Pool` of each allowance that must be checked before a user's act on the case is accepted."""
     if step.entry.tag in _COMPLAINT_ANSWER_TAGS:
         return  # the case needs its place when it next passes appraisal, or is put on a decision
+
     after = step.state
-    was = AllowanceClaim.from_nomination(before) if before else None
-    now = AllowanceClaim.from_nomination(after)
+    claim_before = AllowanceClaim.from_nomination(before) if before else None
+    claim_after = AllowanceClaim.from_nomination(after)
     was_cleared = before is not None and before.stage in DECIDED_STAGES
     loses_reason = before is not None and before.allowance_reason is not None and after.allowance_reason is None
     checks_all = step.entry.tag in _APPRAISAL_TAGS or (
         after.stage in DECIDED_STAGES and (loses_reason or not was_cleared)
     )
-    for pool in (one for one in pools if one.allowance.is_binding and one.is_held_by(now)):
-        takes_place = was is None or not pool.is_held_by(was)
+
+    for pool in pools:
+        if not pool.allowance.is_binding or not pool.is_held_by(claim_after):
+            continue
+        takes_place = claim_before is None or not pool.is_held_by(claim_before)
         is_proposed = step.entry.tag in _PROPOSAL_TAGS and pool.allowance.milestone is Milestone.PROPOSAL
         is_refusing = is_excess_refused(pool.allowance, after)
         if step.entry.tag in _UNIT_DECISION_TAGS and is_refusing and not takes_place:

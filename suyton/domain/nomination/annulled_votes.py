@@ -36,12 +36,14 @@ def mark_annulled_lines(
 
 
 def _is_last_result_annulled(entries: Iterable[Entry], voters_chain: str) -> bool:
+    """Return whether the last result that this round or sitting gave a nomination is annulled."""
     # Keys and stages are read instead of facts, which are erased with a dossier.
     is_own_result = False
     annulment: Entry | None = None
     for entry in entries:
         if entry.tag in _RESULT_TAGS:
-            if is_own_result := entry.key.startswith(f"{voters_chain}:"):
+            is_own_result = entry.key.startswith(f"{voters_chain}:")
+            if is_own_result:
                 annulment = None
         elif is_own_result and entry.tag in _ANNULMENT_TAGS:
             annulment = entry

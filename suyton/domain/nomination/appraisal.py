@@ -104,29 +104,35 @@ def judge_nomination_eligibility(
     nomination: Nomination, evidence: Evidence, rulebook: Rulebook, at: datetime
 ) -> Judgement:
     claim = build_eligibility_check_input(nomination, evidence.leads_bloc, at)
-    passed = sum(stage in RESERVING_STAGES for stage in evidence.parallel_stages)
-    claim = replace(claim, open_cases=len(evidence.parallel_stages) - passed, passed_cases=passed)
-    is_held = claim.award_id in evidence.namesake_awards
-    claim = replace(claim, is_namesake_rewarded=evidence.is_namesake_rewarded, is_held_by_namesake=is_held)
+    passed_count = sum(stage in RESERVING_STAGES for stage in evidence.parallel_stages)
+    claim = replace(
+        claim,
+        open_cases=len(evidence.parallel_stages) - passed_count,
+        passed_cases=passed_count,
+        is_namesake_rewarded=evidence.is_namesake_rewarded,
+        is_held_by_namesake=claim.award_id in evidence.namesake_awards,
+    )
+
     verdict = judge_eligibility(evidence.record, claim, rulebook)
     if evidence.is_partial:
-        hidden = _build_hidden_record_finding(nomination, rulebook, "record.partly_hidden")
-        answer = combine_answers_with_and((verdict.answer, hidden.answer))
-        verdict = replace(verdict, answer=answer, findings=(hidden, *verdict.findings))
+        hidden_finding = _build_hidden_record_finding(nomination, rulebook, "record.partly_hidden")
+        answer = combine_answers_with_and((verdict.answer, hidden_finding.answer))
+        verdict = replace(verdict, answer=answer, findings=(hidden_finding, *verdict.findings))
     return Judgement(verdict, evidence)
 
 
 def judge_without_record(nomination: Nomination, rulebook: Rulebook, at: datetime) -> Judgement:
     """Judge eligibility for a user who may not read the record: keep only the failures that do not depend on it."""
-    empty = SubjectRecord(
+    empty_record = SubjectRecord(
         nomination.honoured_id, nomination.subject_kind, nomination.subject_name, nomination.record_unit_id
     )
-    judged = judge_nomination_eligibility(nomination, Evidence(empty), rulebook, at)
-    if judged.verdict.answer is Answer.NOT_ELIGIBLE:
-        failing = list_decisive_findings(judged.verdict, Answer.NOT_ELIGIBLE)
-        return replace(judged, verdict=replace(judged.verdict, findings=failing))
-    hidden = _build_hidden_record_finding(nomination, rulebook, "record.hidden")
-    return replace(judged, verdict=Verdict(Answer.CANNOT_TELL, (hidden,)))
+    judgement = judge_nomination_eligibility(nomination, Evidence(empty_record), rulebook, at)
+    if judgement.verdict.answer is Answer.NOT_ELIGIBLE:
+        failed_findings = list_decisive_findings(judgement.verdict, Answer.NOT_ELIGIBLE)
+        return replace(judgement, verdict=replace(judgement.verdict, findings=failed_findings))
+
+    hidden_finding = _build_hidden_record_finding(nomination, rulebook, "record.hidden")
+    return replace(judgement, verdict=Verdict(Answer.CANNOT_TELL, (hidden_finding,)))
 
 
 def _build_hidden_record_finding(nomination: Nomination, rulebook: Rulebook, code: str) -> Finding:
@@ -146,27 +152,34 @@ def check_eligible_to_pass_appraisal(verdict: Verdict, rulebook: Rulebook, reaso
         PassUnexplained: the verdict is inconclusive, and no reason for passing is given.
     """
     if verdict.answer is Answer.NOT_ELIGIBLE:
-        failing = list_decisive_findings(verdict, Answer.NOT_ELIGIBLE)
-        raise errors.NotEligible(findings=findings_to_json(failing))
+        failed_findings = list_decisive_findings(verdict, Answer.NOT_ELIGIBLE)
+        raise errors.NotEligible(findings=findings_to_json(failed_findings))
+
     if verdict.answer is Answer.CANNOT_TELL:
-        undetermined = list_decisive_findings(verdict, Answer.CANNOT_TELL)
-        unproven = list_unproven_conditions(verdict)
-        open_ = findings_to_json(undetermined)
-        if unproven and rulebook.unproven is Unproven.REFUSE:
-            raise errors.EligibilityUnproven(findings=findings_to_json(unproven))
+        open_findings = list_decisive_findings(verdict, Answer.CANNOT_TELL)
+        unproven_findings = list_unproven_conditions(verdict)
+        findings_json = findings_to_json(open_findings)
+        if unproven_findings and rulebook.unproven is Unproven.REFUSE:
+            raise errors.EligibilityUnproven(findings=findings_to_json(unproven_findings))
         if not reason_for_passing:
-            variant = {} if unproven else {"variant": NAMESAKE}
-            raise errors.PassUnexplained(findings=open_, open=str(len(undetermined)), **variant)
+            variant = {} if unproven_findings else {"variant": NAMESAKE}
+            raise errors.PassUnexplained(findings=findings_json, open=str(len(open_findings)), **variant)
 
 
 def list_unproven_conditions(verdict: Verdict) -> list[Finding]:
-    return [one for one in list_decisive_findings(verdict, Answer.CANNOT_TELL) if NAMESAKE not in one.would_change]
+    return [
+        finding
+        for finding in list_decisive_findings(verdict, Answer.CANNOT_TELL)
+        if NAMESAKE not in finding.would_change
+    ]
 
 
 def list_decisive_findings(verdict: Verdict, answer: Answer) -> tuple[Finding, ...]:
     """List the findings that have this answer and come from the general rules or from the verdict's standard."""
     relevant_grounds = {"", verdict.ground_id}
-    return tuple(one for one in verdict.findings if one.answer is answer and one.ground_id in relevant_grounds)
+    return tuple(
+        finding for finding in verdict.findings if finding.answer is answer and finding.ground_id in relevant_grounds
+    )
 
 
 VERDICT_FACTS = frozenset({"verdict", "verdict_ground", "open_questions", "let_pass_by"})
@@ -174,13 +187,14 @@ VERDICT_FACTS = frozenset({"verdict", "verdict_ground", "open_questions", "let_p
 
 
 def build_verdict_audit_facts(verdict: Verdict, passed_by: str) -> dict[str, str]:
-    open_ = [
-        needed_fact for one in list_decisive_findings(verdict, Answer.CANNOT_TELL) for needed_fact in one.would_change
-    ]
+    needed_facts: list[str] = []
+    for finding in list_decisive_findings(verdict, Answer.CANNOT_TELL):
+        needed_facts.extend(finding.would_change)
+
     return {
         "verdict": verdict.answer.value,
         "verdict_ground": verdict.ground_id,
-        "open_questions": ", ".join(dict.fromkeys(open_)),
+        "open_questions": ", ".join(dict.fromkeys(needed_facts)),
         "let_pass_by": passed_by if verdict.answer is Answer.CANNOT_TELL else "",
     }
 
@@ -198,32 +212,35 @@ def choose_refusal_outcome(ground: RefusalGround | None, judgement: Judgement | 
 def _is_already_rewarded(judgement: Judgement) -> bool:
     if judgement.evidence.achievement_used_by:
         return True
-    failing = list_decisive_findings(judgement.verdict, Answer.NOT_ELIGIBLE)
-    once = {GeneralRuleId.ONE_REWARD, GeneralRuleId.ONE_REWARD_A_YEAR}
-    return any(one.rule_id in once for one in failing)
+    failed_findings = list_decisive_findings(judgement.verdict, Answer.NOT_ELIGIBLE)
+    one_reward_rule_ids = {GeneralRuleId.ONE_REWARD, GeneralRuleId.ONE_REWARD_A_YEAR}
+    return any(finding.rule_id in one_reward_rule_ids for finding in failed_findings)
 
 
 def _fails_for_reused_initiative(verdict: Verdict) -> bool:
     """Return whether an initiative was excluded as already used, and one is now missing."""
-    left_out = f"{GeneralRuleId.INITIATIVE_ONCE}.left_out"
-    if all(one.code != left_out for one in verdict.findings):
+    exclusion_code = f"{GeneralRuleId.INITIATIVE_ONCE}.left_out"
+    if all(finding.code != exclusion_code for finding in verdict.findings):
         return False
-    missed = (
+    unmet_findings = (
         *list_decisive_findings(verdict, Answer.NOT_ELIGIBLE),
         *list_decisive_findings(verdict, Answer.CANNOT_TELL),
     )
-    return any(one.code.startswith(f"{Measure.INITIATIVE}.") for one in missed)
+    return any(finding.code.startswith(f"{Measure.INITIATIVE}.") for finding in unmet_findings)
 
 
 def _count_movement_years(nomination: Nomination) -> int | None:
     """Count the whole years of the movement under review, first and last day included."""
-    first = nomination.achieved_from
-    last = nomination.achieved_to
-    if nomination.kind is not CommendationKind.MOVEMENT or first is None or last is None:
+    first_day = nomination.achieved_from
+    last_day = nomination.achieved_to
+    if nomination.kind is not CommendationKind.MOVEMENT or first_day is None or last_day is None:
         return None
-    end = last + timedelta(days=1)
-    begun = (end.month, end.day) < (first.month, first.day)
-    return max(0, end.year - first.year - begun)
+
+    day_after = last_day + timedelta(days=1)
+    years = day_after.year - first_day.year
+    if (day_after.month, day_after.day) < (first_day.month, first_day.day):
+        years -= 1  # the last year is not complete
+    return max(0, years)
 
 
 def findings_to_json(findings: Iterable[Finding]) -> str:
@@ -231,13 +248,13 @@ def findings_to_json(findings: Iterable[Finding]) -> str:
     return json.dumps(
         [
             {
-                "rule": one.rule_id,
-                "code": one.code,
-                "source": one.source,
-                "facts": dict(one.facts),
-                "would_change": list(one.would_change),
+                "rule": finding.rule_id,
+                "code": finding.code,
+                "source": finding.source,
+                "facts": dict(finding.facts),
+                "would_change": list(finding.would_change),
             }
-            for one in findings
+            for finding in findings
         ],
         ensure_ascii=False,
     )
@@ -272,6 +289,7 @@ def derive_subject_name_after_step(current_name: str, before: Nomination, step: 
     is_from_record = step.entry.tag in list_audit_tags(NominationAct.AWARD, NominationAct.FORWARD)
     if not name or name == before.subject_name or is_from_record:
         return current_name
+
     is_corrected = step.entry.tag in list_audit_tags(NominationAct.CORRECT, NominationAct.CORRECT_SPELLING)
     return name if is_corrected or current_name == before.subject_name else current_name
 
@@ -297,6 +315,7 @@ def retract_annul_or_amend_honour(
     stage = step.state.stage
     honour = build_honour_from_nomination(step.state)
     is_cancelled = stage in CANCELLED_STAGES
+
     if not is_cancelled and stage is not NominationStage.AWARDED:
         return fact_acts.strike_mistaken_honour(subject, fact, act)
     if is_cancelled and fact.standing is FactStanding.DECIDED:

@@ -82,15 +82,15 @@ class Candidature:
     @property
     def hashed_input(self) -> dict[str, object]:
         """The fields hashed to recognise a retry. Personal details are omitted, as the hash is kept for ever."""
-        omitted = {
+        omitted_fields = {
             "attempt",
             "keeps_long_id",
             "workplace",
             "birth",
             "staff_number",
-            *(one for one in ("home_unit_id", "merit") if not vars(self)[one]),
+            *(name for name in ("home_unit_id", "merit") if not vars(self)[name]),
         }
-        return {name: value for name, value in vars(self).items() if name not in omitted}
+        return {name: value for name, value in vars(self).items() if name not in omitted_fields}
 
     @property
     def nomination_id(self) -> str:
@@ -110,8 +110,8 @@ class Candidature:
         day = self.achieved_from or self.achieved_to
         if self.kind is CommendationKind.SUDDEN and day:
             return day, self.achieved_to or day
-        first = self.achieved_from or date(self.year, 1, 1)
-        return first, self.achieved_to or date(self.year, 12, 31)
+        first_day = self.achieved_from or date(self.year, 1, 1)
+        return first_day, self.achieved_to or date(self.year, 12, 31)
 
     def is_for_other_period(self, stored: Nomination) -> bool:
         """Return whether the stored, unwithdrawn case with this id is for a separate period of the achievement."""
@@ -130,8 +130,8 @@ def build_adjacent_attempt_ids(nomination_id: str) -> tuple[str, str]:
     """Build the ids of the previous attempt at this nomination ("" if there is none) and of the next attempt."""
     first_id, _, suffix = nomination_id.partition("~")
     attempt = int(suffix or 1)
-    earlier = _build_attempt_id(first_id, attempt - 1, keeps_long_id=True) if suffix else ""
-    return earlier, _build_attempt_id(first_id, attempt + 1)
+    earlier_id = _build_attempt_id(first_id, attempt - 1, keeps_long_id=True) if suffix else ""
+    return earlier_id, _build_attempt_id(first_id, attempt + 1)
 
 
 def allows_new_attempt(case: Nomination) -> bool:
@@ -172,28 +172,37 @@ def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Ach
     movement, the name is ignored; a deed is spelled as it was typed last. Raises AchievementUnknown or
     NoAchievementYet for an id that is not on record.
     """
-    by_id = {one.id: one for one in known}
+    achievements_by_id = {achievement.id: achievement for achievement in known}
     name = candidature.achievement_name
-    code = candidature.achievement_id
-    if name and not (code in by_id and by_id[code].is_movement):
-        code = slugify_name(name)
-        movements_first = sorted(by_id.values(), key=lambda one: not one.is_movement)
-        code = next((one.id for one in movements_first if slugify_name(one.display_name) == code), code)
-    elif code and code not in by_id:
-        if not by_id:
-            raise errors.NoAchievementYet(achievement=code)
-        names = errors.ListFact((one.display_name for one in by_id.values()), "; ")
-        raise errors.AchievementUnknown(achievement=code, known=names)
-    deed = by_id.get(code, Achievement(code, name))
-    if not deed.is_movement and (candidature.achieved_from or candidature.achieved_to):
-        deed = replace(deed, first=None, last=None)  # new dates correct the earlier ones
+    achievement_id = candidature.achievement_id
+    if name and not (achievement_id in achievements_by_id and achievements_by_id[achievement_id].is_movement):
+        achievement_id = _derive_achievement_id(name, achievements_by_id.values())
+    elif achievement_id and achievement_id not in achievements_by_id:
+        if not achievements_by_id:
+            raise errors.NoAchievementYet(achievement=achievement_id)
+        names = errors.ListFact((achievement.display_name for achievement in achievements_by_id.values()), "; ")
+        raise errors.AchievementUnknown(achievement=achievement_id, known=names)
+
+    achievement = achievements_by_id.get(achievement_id, Achievement(achievement_id, name))
+    if not achievement.is_movement and (candidature.achieved_from or candidature.achieved_to):
+        achievement = replace(achievement, first=None, last=None)  # new dates correct the earlier ones
     return replace(
         candidature,
-        achievement_id=code,
-        achievement_name=" ".join(name.split()) if name and not deed.is_movement else deed.display_name,
-        achieved_from=candidature.achieved_from or deed.first,
-        achieved_to=candidature.achieved_to or deed.last,
+        achievement_id=achievement_id,
+        achievement_name=" ".join(name.split()) if name and not achievement.is_movement else achievement.display_name,
+        achieved_from=candidature.achieved_from or achievement.first,
+        achieved_to=candidature.achieved_to or achievement.last,
     )
+
+
+def _derive_achievement_id(name: str, achievements: Iterable[Achievement]) -> str:
+    """Return the id of the achievement with this name, preferring a movement, or else the name's slug."""
+    slug = slugify_name(name)
+    movements_first = sorted(achievements, key=lambda achievement: not achievement.is_movement)
+    for achievement in movements_first:
+        if slugify_name(achievement.display_name) == slug:
+            return achievement.id
+    return slug
 
 
 def get_stated_period(case: Nomination) -> tuple[date | None, date | None]:
@@ -212,8 +221,8 @@ def fill_in_year(candidature: Candidature, today: date, year_under_review: int) 
 
     Without a last day, use the year under review or the year of the first day, whichever is later.
     """
-    if last := candidature.stated_last_day:
-        year = derive_achievement_year(last, today)
+    if last_day := candidature.stated_last_day:
+        year = derive_achievement_year(last_day, today)
     else:
         year = max(year_under_review, min(candidature.achieved_from or date.min, today).year)
     return replace(candidature, year=candidature.year or year)
@@ -232,12 +241,13 @@ def check_year_follows_achievement(candidature: Candidature, rule: AwardRule, to
         EarlierYearNeedsDate: no date shows that it belongs to an earlier year, and a yearly allowance binds the award.
     """
     kind = candidature.kind
-    last = candidature.stated_last_day
-    year = derive_achievement_year(last, today)
-    if candidature.year in {year, (last or today).year}:  # a round may be open for the coming year
+    last_day = candidature.stated_last_day
+    achievement_year = derive_achievement_year(last_day, today)
+    if candidature.year in {achievement_year, (last_day or today).year}:  # a round may be open for the coming year
         return
-    if last and kind in KINDS_DATED_BY_LAST_DAY:
-        raise errors.YearContradictsDates(year=candidature.year, right=year, last=last.isoformat())
+
+    if last_day and kind in KINDS_DATED_BY_LAST_DAY:
+        raise errors.YearContradictsDates(year=candidature.year, right=achievement_year, last=last_day.isoformat())
     if candidature.year != today.year and needs_date_for_earlier_year(candidature, rule):
         raise errors.EarlierYearNeedsDate(year=candidature.year, this_year=today.year)
 
@@ -256,7 +266,7 @@ def find_contradicting_year(case: Nomination) -> int | None:
 def needs_date_for_earlier_year(candidature: Candidature, rule: AwardRule) -> bool:
     # Merit is that of its year, and is judged by that year's ratings.
     is_merit = candidature.kind is CommendationKind.MERIT
-    return not is_merit and any(_is_binding_by_year(one, candidature) for one in rule.allowances)
+    return not is_merit and any(_is_binding_by_year(allowance, candidature) for allowance in rule.allowances)
 
 
 def _is_binding_by_year(allowance: Allowance, candidature: Candidature) -> bool:
@@ -279,16 +289,18 @@ def check_candidature_dates(candidature: Candidature, today: date) -> None:
         raise errors.YearMissing()
     if not candidature.round_id and candidature.year > today.year:
         raise errors.YearAhead(year=candidature.year)
-    first, last = candidature.achievement_period
-    if last < first:
-        raise errors.PeriodReversed(first=first.isoformat(), last=last.isoformat())
+
+    first_day, last_day = candidature.achievement_period
+    if last_day < first_day:
+        raise errors.PeriodReversed(first=first_day.isoformat(), last=last_day.isoformat())
+
     end_of_year = date(max(today.year, candidature.year), 12, 31)
-    ends_by = {CommendationKind.SUDDEN: today, CommendationKind.MERIT: end_of_year}
-    for day, latest in (
+    latest_end_by_kind = {CommendationKind.SUDDEN: today, CommendationKind.MERIT: end_of_year}
+    for day, latest_day in (
         (candidature.achieved_from, today),
-        (candidature.achieved_to, ends_by.get(candidature.kind, date.max)),
+        (candidature.achieved_to, latest_end_by_kind.get(candidature.kind, date.max)),
     ):
-        if day and day > latest:
+        if day and day > latest_day:
             raise errors.AchievementAhead(day=day.isoformat())
 
 
@@ -299,15 +311,16 @@ def fill_in_only_allowed_kinds(
     kinds = [kind for kind in CommendationKind if rule.ways(kind)]
     if "kind" in omitted_fields and len(kinds) == 1:
         candidature = replace(candidature, kind=kinds[0])
-    subjects = rule.subjects_for(candidature.kind)
-    if "subject_kind" in omitted_fields and len(subjects) == 1:
-        candidature = replace(candidature, subject_kind=subjects[0])
+
+    subject_kinds = rule.subjects_for(candidature.kind)
+    if "subject_kind" in omitted_fields and len(subject_kinds) == 1:
+        candidature = replace(candidature, subject_kind=subject_kinds[0])
     return candidature
 
 
 def route_begins_in_bloc(candidature: Candidature, rule: AwardRule) -> bool:
-    within = candidature.is_within_unit
-    return rule.route(candidature.kind, within=within)[0] is Station.BLOC
+    is_within_unit = candidature.is_within_unit
+    return rule.route(candidature.kind, within=is_within_unit)[0] is Station.BLOC
 
 
 def validate_candidature_get_route(candidature: Candidature, rule: AwardRule) -> tuple[Station, ...]:
@@ -326,18 +339,19 @@ def validate_candidature_get_route(candidature: Candidature, rule: AwardRule) ->
         NoRoundNeeded: a round is given, but the route does not begin in a bloc.
         AchievementNameless: a sudden achievement has no name, so it could be rewarded twice.
     """
-    subjects = rule.subjects_for(candidature.kind)
-    if candidature.subject_kind not in subjects:
-        allowed = ", ".join(kind.value for kind in subjects)
-        raise errors.SubjectNotAllowed(subject=candidature.subject_kind.value, allowed=allowed)
+    subject_kinds = rule.subjects_for(candidature.kind)
+    if candidature.subject_kind not in subject_kinds:
+        allowed_kinds = ", ".join(kind.value for kind in subject_kinds)
+        raise errors.SubjectNotAllowed(subject=candidature.subject_kind.value, allowed=allowed_kinds)
     candidature.particulars.check(candidature.subject_kind, rule)
     check_merit_length(normalize_merit(candidature.merit))
     if _lacks_subject_id_or_name(candidature):
         raise errors.SubjectNameless(subject=candidature.subject_id)
-    within = candidature.is_within_unit
-    route = rule.route(candidature.kind, within=within)
+
+    route = rule.route(candidature.kind, within=candidature.is_within_unit)
     if candidature.ground_id:
         _check_claimed_ground(candidature, rule)
+
     facts = {"award": rule.id, "kind": candidature.kind.value, "first": route[0].value}
     if route[0] is Station.BLOC and candidature.home_unit_id:
         raise errors.HomeUnitMustPropose(award=rule.id)
@@ -351,10 +365,10 @@ def validate_candidature_get_route(candidature: Candidature, rule: AwardRule) ->
 
 
 def _check_claimed_ground(candidature: Candidature, rule: AwardRule) -> None:
-    ground = next((one for one in rule.grounds if one.id == candidature.ground_id), None)
+    ground = next((ground for ground in rule.grounds if ground.id == candidature.ground_id), None)
     if ground is None:
-        allowed = ", ".join(one.id for one in rule.grounds)
-        raise errors.GroundUnknown(ground=candidature.ground_id, allowed=allowed)
+        allowed_ids = ", ".join(ground.id for ground in rule.grounds)
+        raise errors.GroundUnknown(ground=candidature.ground_id, allowed=allowed_ids)
     if candidature.subject_kind not in ground.subjects or candidature.kind not in ground.kinds:
         raise errors.GroundForOthers(
             ground=ground.id, subjects=", ".join(ground.subjects), kinds=", ".join(ground.kinds)

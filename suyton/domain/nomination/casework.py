@@ -122,15 +122,21 @@ def build_casework_entry(
     To take a dossier from a colleague, the actor must name that colleague in ``instead_of``. So if two officers
     take a dossier at the same time, the second gets DossierTaken.
     """
-    stage = CaseworkStage.ASSIGNED if current else CaseworkStage.UNASSIGNED
-    kind = CaseworkAct.ASSIGN if officer else CaseworkAct.RELEASE
-    permit = PROCEDURE.permit(kind, stage, act.actor, {Role.STANDING_OFFICER: case.standing_body_id}, act.at)
+    stage_before = CaseworkStage.ASSIGNED if current else CaseworkStage.UNASSIGNED
+    casework_act = CaseworkAct.ASSIGN if officer else CaseworkAct.RELEASE
+    permission = PROCEDURE.permit(
+        casework_act, stage_before, act.actor, {Role.STANDING_OFFICER: case.standing_body_id}, act.at
+    )
+
     if officer and not needs_officer(case):
         raise errors.CaseNeedsNoOfficer()
     if officer and not officer.holds(Role.STANDING_OFFICER, case.standing_body_id, act.at):
         raise errors.NotAColleague()
     if current and current.account_id not in {act.actor.account_id, instead_of}:
         raise errors.DossierTaken(name=current.name, account=current.account_id)
+
     facts = {"officer": officer.account_id if officer else "", "officer_before": current.account_id if current else ""}
-    after = CaseworkStage.ASSIGNED if officer else CaseworkStage.UNASSIGNED
-    return build_audit_entry(permit, act, build_casework_chain(case.id), stage, after, drop_empty_values(facts))
+    stage_after = CaseworkStage.ASSIGNED if officer else CaseworkStage.UNASSIGNED
+    return build_audit_entry(
+        permission, act, build_casework_chain(case.id), stage_before, stage_after, drop_empty_values(facts)
+    )

@@ -20,8 +20,8 @@ class PossibleCopy:
 
 def hash_summary(summary: str) -> str:
     """Hash a summary's words, without case, accents, punctuation and years; "" if it is too short to compare."""
-    words = "".join(one if one.isalnum() else " " for one in fold_for_search(summary)).split()
-    words = [one for one in words if not (len(one) == 4 and one.isdecimal() and one.startswith("20"))]
+    words = "".join(character if character.isalnum() else " " for character in fold_for_search(summary)).split()
+    words = [word for word in words if not (len(word) == 4 and word.isdecimal() and word.startswith("20"))]
     return hash_text(" ".join(words))[:32] if len(words) >= MIN_SUMMARY_WORDS else ""
 
 

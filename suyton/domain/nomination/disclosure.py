@@ -74,16 +74,20 @@ UNDO_FIELD = Disclosure(ReadBy.NOBODY, Past.FORGOTTEN, is_kept=False)
 @cache
 def map_field_disclosures(case_class: type) -> Mapping[str, Disclosure]:
     hints = get_type_hints(case_class, include_extras=True)
-    marks = ((one.name, getattr(hints[one.name], "__metadata__", ())) for one in fields(case_class))
-    return {name: one for name, mark in marks for one in mark if isinstance(one, Disclosure)}
+    disclosures_by_field = {}
+    for field in fields(case_class):
+        for annotation in getattr(hints[field.name], "__metadata__", ()):
+            if isinstance(annotation, Disclosure):
+                disclosures_by_field[field.name] = annotation
+    return disclosures_by_field
 
 
 def reset_undisclosed_fields(case: CaseT, is_left_out: Callable[[Disclosure], bool], **overrides: object) -> CaseT:
     """Reset the fields that ``is_left_out`` selects to their defaults, then apply the keyword overrides."""
-    by_field = map_field_disclosures(case.__class__)
-    blank = {
-        one.name: one.default if one.default_factory is MISSING else one.default_factory()
-        for one in fields(case)
-        if is_left_out(by_field[one.name])
+    disclosures_by_field = map_field_disclosures(case.__class__)
+    defaults = {
+        field.name: field.default if field.default_factory is MISSING else field.default_factory()
+        for field in fields(case)
+        if is_left_out(disclosures_by_field[field.name])
     }
-    return replace(case, **{**blank, **overrides})
+    return replace(case, **{**defaults, **overrides})

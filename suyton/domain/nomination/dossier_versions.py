@@ -4,7 +4,7 @@ A dossier keeps every file that the unit has not removed, so its audit entries s
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from suyton.domain.audit import Entry, SealedEntry
@@ -54,44 +54,78 @@ class DossierVersions:
     """The current papers without those that the bloc or an office added."""
 
 
+class _DossierHistory:
+    """What happened to a dossier's papers, read from its audit entries in order."""
+
+    def __init__(self) -> None:
+        self.sent_ids: set[PaperId] = set()
+        """The papers that the unit has sent and not removed."""
+        self.current_ids: set[PaperId] = set()
+        """Those of them that it has not replaced."""
+        self.removed_papers: list[DocumentReference] = []
+        self.last_return: DossierReturn | None = None
+        self._ids_added_by_others: set[PaperId] = set()
+        self._papers_by_id: dict[PaperId, DocumentReference] = {}
+
+    def read_entry(self, sealed_entry: SealedEntry) -> None:
+        entry = sealed_entry.entry
+        if entry.tag in _RETURN_TAGS:
+            self.last_return = DossierReturn(sealed_entry)
+        elif entry.tag in _RESUBMISSION_TAGS:
+            self._read_resubmission(sealed_entry)
+        elif entry.tag in _PROPOSAL_TAGS:
+            self._read_unit_papers(entry)
+            self.removed_papers = []
+            self.last_return = None
+        else:
+            self._ids_added_by_others |= {_identify(paper) for paper in entry.attachments} - self.sent_ids
+
+    def _read_resubmission(self, sealed_entry: SealedEntry) -> None:
+        entry = sealed_entry.entry
+        earlier_ids = self.current_ids
+        self._read_unit_papers(entry)
+
+        removed_papers = tuple(
+            self._papers_by_id[paper_id] for paper_id in list_removed_papers(entry) if paper_id in self._papers_by_id
+        )
+        self.removed_papers = [*removed_papers, *self.removed_papers]
+
+        if self.last_return:
+            new_papers = _select_papers(entry.attachments, self.current_ids - earlier_ids)
+            self.last_return = DossierReturn(self.last_return.returned, sealed_entry, new_papers, removed_papers)
+
+    def _read_unit_papers(self, entry: Entry) -> None:
+        """Note the papers that a proposal or a resubmission adds, replaces and removes."""
+        attachments_by_id = {_identify(paper): paper for paper in entry.attachments}
+        self._papers_by_id |= attachments_by_id
+
+        # Version 1.1 attached the bloc's papers to the unit's resubmission too.
+        attached_ids = attachments_by_id.keys() - self._ids_added_by_others
+        added_ids = _select_ids_of_kind(attached_ids, entry.facts.get(ADDED_FACT))
+        removed_ids = set(list_removed_papers(entry))
+
+        current_ids = _replace_papers(self.current_ids, self.sent_ids, attached_ids - added_ids)
+        self.current_ids = (current_ids | added_ids) - removed_ids
+        self.sent_ids = (self.sent_ids | self.current_ids) - removed_ids
+
+
 def sort_dossier_versions(case: Nomination, entries: Sequence[SealedEntry]) -> DossierVersions:
     """Separate a dossier's current papers from those that the unit replaced. ``entries`` must be in order."""
     links = UndoLinks(entries)
-    sent: set[PaperId] = set()
-    latest: set[PaperId] = set()
-    added_by_others: set[PaperId] = set()
-    attached: dict[PaperId, DocumentReference] = {}
-    removed: list[DocumentReference] = []
-    last_return = None
-    for sealed in (one for one in entries if not links.get_link(one).undone_by):
-        entry = sealed.entry
-        if entry.tag in _RETURN_TAGS:
-            last_return = DossierReturn(sealed)
-        elif entry.tag in _PROPOSAL_TAGS or entry.tag in _RESUBMISSION_TAGS:
-            # Version 1.1 attached the bloc's papers to the unit's resubmission too.
-            given = {_identify(one) for one in entry.attachments} - added_by_others
-            attached |= {_identify(one): one for one in entry.attachments}
-            gone = list_removed_papers(entry)
-            added = {one for one in given if one[0] == entry.facts.get(ADDED_FACT)}
-            before = latest
-            latest = (_replace_papers(latest, sent, given - added) | added) - {*gone}
-            sent = (sent | latest) - {*gone}
-            just_removed = tuple(attached[one] for one in gone if one in attached)
-            removed = [*just_removed, *removed] if entry.tag in _RESUBMISSION_TAGS else []
-            new = tuple(one for one in entry.attachments if _identify(one) in latest - before)
-            last_return = (
-                DossierReturn(last_return.returned, sealed, new, just_removed)
-                if last_return and entry.tag in _RESUBMISSION_TAGS
-                else None
-            )
-        else:
-            added_by_others |= {_identify(one) for one in entry.attachments} - sent
-    replaced = (
-        *(one for one in dict.fromkeys(removed) if _identify(one) not in sent),
-        *(one for one in reversed(case.dossier) if _identify(one) in sent - latest),
+    history = _DossierHistory()
+    for sealed_entry in entries:
+        if not links.get_link(sealed_entry).undone_by:
+            history.read_entry(sealed_entry)
+
+    removed_papers = [paper for paper in history.removed_papers if _identify(paper) not in history.sent_ids]
+    replaced_papers = _select_papers(reversed(case.dossier), history.sent_ids - history.current_ids)
+    former_papers = (*dict.fromkeys(removed_papers), *replaced_papers)
+    return DossierVersions(
+        current=tuple(paper for paper in case.dossier if paper not in former_papers),
+        replaced=former_papers,
+        last_return=history.last_return,
+        sent_by_unit=_select_papers(case.dossier, history.current_ids),
     )
-    own = tuple(one for one in case.dossier if _identify(one) in latest)
-    return DossierVersions(tuple(one for one in case.dossier if one not in replaced), replaced, last_return, own)
 
 
 def build_file_id(paper: DocumentReference) -> str:
@@ -107,15 +141,25 @@ def list_removed_papers(entry: Entry) -> list[PaperId]:
     return parse_file_ids(entry.facts.get(REMOVED_FACT, ""))
 
 
-def _replace_papers(latest: set[PaperId], sent: set[PaperId], attached: set[PaperId]) -> set[PaperId]:
-    result = set(latest)
-    for kind in {kind for kind, _ in attached}:
-        given = {one for one in attached if one[0] == kind}
-        standing = {one for one in latest if one[0] == kind}
+def _replace_papers(current_ids: set[PaperId], sent_ids: set[PaperId], attached_ids: set[PaperId]) -> set[PaperId]:
+    """Return the current papers after the attached ones have replaced those of their kinds."""
+    paper_ids = set(current_ids)
+    for kind in {kind for kind, _ in attached_ids}:
+        new_ids = _select_ids_of_kind(attached_ids, kind)
+        old_ids = _select_ids_of_kind(current_ids, kind)
         # Version 1.1 attached every earlier file of a kind that the unit did not touch.
-        if not standing <= given <= sent:
-            result = (result - standing) | given
-    return result
+        is_untouched = old_ids <= new_ids <= sent_ids
+        if not is_untouched:
+            paper_ids = (paper_ids - old_ids) | new_ids
+    return paper_ids
+
+
+def _select_ids_of_kind(paper_ids: set[PaperId], wanted_kind: str | None) -> set[PaperId]:
+    return {(kind, sha256) for kind, sha256 in paper_ids if kind == wanted_kind}
+
+
+def _select_papers(papers: Iterable[DocumentReference], paper_ids: set[PaperId]) -> tuple[DocumentReference, ...]:
+    return tuple(paper for paper in papers if _identify(paper) in paper_ids)
 
 
 def _identify(paper: DocumentReference) -> PaperId:

@@ -4,7 +4,7 @@ Each statement is a code with facts, which ``suyton/wording`` turns into a sente
 rulebook's clause if there is one. All functions are pure.
 """
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
@@ -158,13 +158,19 @@ def forecast_decision(nomination: Nomination, rulebook: Rulebook, now: datetime)
         return None
     if nomination.is_held or stage is NominationStage.RETURNED:
         return build_explanation_line(f"decision_after.{'hold' if nomination.is_held else 'resubmission'}")
-    ahead = nomination.route[_count_stations_passed(nomination, None) :]
-    if station := next((one for one in ahead if one in _STATIONS_WITHOUT_FIXED_END), None):
-        return build_explanation_line(f"decision_after.{station}")
-    steps = _LAST_STAGES[_LAST_STAGES.index(stage) :]
-    limits = [limit for step in steps if (limit := find_max_time_at_stage(step, rulebook))]
-    if len(limits) < len(steps):
-        return build_explanation_line("decision_after.draft")
+
+    stations_ahead = nomination.route[_count_stations_passed(nomination, None) :]
+    for station in stations_ahead:
+        if station in _STATIONS_WITHOUT_FIXED_END:
+            return build_explanation_line(f"decision_after.{station}")
+
+    limits = []
+    for remaining_stage in _LAST_STAGES[_LAST_STAGES.index(stage) :]:
+        if limit := find_max_time_at_stage(remaining_stage, rulebook):
+            limits.append(limit)
+        else:
+            return build_explanation_line("decision_after.draft")
+
     due_at = nomination.due_at or compute_deadline(nomination.stage_since, limits[0], rulebook)
     for limit in limits[1:]:
         due_at = compute_deadline(max(due_at, now), limit, rulebook)
@@ -179,18 +185,29 @@ def find_last_station_stage(entries: Iterable[Entry]) -> NominationStage | None:
 
 
 def map_station_exit_times(nomination: Nomination, entries: Iterable[Entry]) -> dict[Station, datetime]:
-    found: dict[Station, datetime] = {}
-    here = 0
+    """Map each station that the case has passed to the time at which it last left it."""
+    exit_times: dict[Station, datetime] = {}
+    position = 0
     for entry in entries:
-        stage = next((one for one in NominationStage if one == entry.stage_to), NominationStage.NEW)
+        stage = next((stage for stage in NominationStage if stage == entry.stage_to), NominationStage.NEW)
         if stage in ROUTE_COMPLETED_STAGES:
-            reached = len(nomination.route)
+            new_position = len(nomination.route)
         else:
-            lies_at = STATIONS_BY_STAGE.get(stage, frozenset())
-            reached = next((at for at, one in enumerate(nomination.route) if one in lies_at), here)
-        found |= dict.fromkeys(nomination.route[here:reached], entry.at)
-        here = reached
-    return found
+            stations = STATIONS_BY_STAGE.get(stage, frozenset())
+            new_position = _find_route_position(nomination, stations, default=position)
+
+        for station in nomination.route[position:new_position]:
+            exit_times[station] = entry.at
+        position = new_position
+    return exit_times
+
+
+def _find_route_position(nomination: Nomination, stations: Collection[Station], *, default: int) -> int:
+    """Return the position of the route's first station that is among ``stations``."""
+    for position, station in enumerate(nomination.route):
+        if station in stations:
+            return position
+    return default
 
 
 def _explain_route(
@@ -201,10 +218,10 @@ def _explain_route(
     return tuple(
         Stop(
             station,
-            _get_station_status(nomination, at, passed_count),
+            _get_station_status(nomination, position, passed_count),
             explain_station_rules(station, award, rulebook, nomination.bloc_id),
         )
-        for at, station in enumerate(nomination.route)
+        for position, station in enumerate(nomination.route)
     )
 
 
@@ -215,7 +232,7 @@ def _count_stations_passed(nomination: Nomination, last_station_stage: Nominatio
     stations = STATIONS_BY_STAGE.get(stage) or STATIONS_BY_STAGE.get(
         last_station_stage or NominationStage.NEW, frozenset()
     )
-    return next((at for at, one in enumerate(nomination.route) if one in stations), 0)
+    return _find_route_position(nomination, stations, default=0)
 
 
 def _get_station_status(nomination: Nomination, index: int, passed_count: int) -> StationStatus:
@@ -228,25 +245,27 @@ def _get_station_status(nomination: Nomination, index: int, passed_count: int) -
 
 
 def _explain_case_dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
-    first = nomination.achieved_from
-    last = nomination.achieved_to
+    first_day = nomination.achieved_from
+    last_day = nomination.achieved_to
     if nomination.is_undated_deed:
-        achieved = build_explanation_line("achieved_undated", year=str(nomination.year))
-    elif first is None or last is None:
-        achieved = build_explanation_line("achieved_year", year=str(nomination.year))
-    elif first == last:
-        achieved = build_explanation_line("achieved_day", day=first.isoformat())
+        achievement_line = build_explanation_line("achieved_undated", year=str(nomination.year))
+    elif first_day is None or last_day is None:
+        achievement_line = build_explanation_line("achieved_year", year=str(nomination.year))
+    elif first_day == last_day:
+        achievement_line = build_explanation_line("achieved_day", day=first_day.isoformat())
     else:
-        achieved = build_explanation_line("achieved", since=first.isoformat(), until=last.isoformat())
-    received = nomination.received_at
-    decided = nomination.decided_at
-    return (
-        achieved,
-        build_explanation_line("received", at=received.isoformat())
-        if received
-        else build_explanation_line("not_received"),
-        build_explanation_line("decided", at=decided.isoformat()) if decided else build_explanation_line("not_decided"),
-    )
+        achievement_line = build_explanation_line("achieved", since=first_day.isoformat(), until=last_day.isoformat())
+
+    if nomination.received_at:
+        receipt_line = build_explanation_line("received", at=nomination.received_at.isoformat())
+    else:
+        receipt_line = build_explanation_line("not_received")
+
+    if nomination.decided_at:
+        decision_line = build_explanation_line("decided", at=nomination.decided_at.isoformat())
+    else:
+        decision_line = build_explanation_line("not_decided")
+    return achievement_line, receipt_line, decision_line
 
 
 _DEFAULT_AWAITED_BY_STAGE: dict[NominationStage, tuple[str, Role]] = {
@@ -266,19 +285,25 @@ def _list_awaited_parties(
     parties = [_build_awaited_party(task, nomination, rulebook, now) for task in tasks]
     if nomination.stage in _DEFAULT_AWAITED_BY_STAGE and not any(task.blocks for task in tasks):
         act, role = _DEFAULT_AWAITED_BY_STAGE[nomination.stage]
-        scope = nomination.bloc_id if role is Role.BLOC_LEADER else ""
+        scope_id = nomination.bloc_id if role is Role.BLOC_LEADER else ""
         if act == "propose":
-            scope = nomination.unit_id
+            scope_id = nomination.unit_id
         parties.append(
             AwaitedParty(
-                act=act, role=role, scope_id=scope, account_id="", since=nomination.stage_since, until=None, late=False
+                act=act,
+                role=role,
+                scope_id=scope_id,
+                account_id="",
+                since=nomination.stage_since,
+                until=None,
+                late=False,
             )
         )
     return tuple(parties)
 
 
 def _build_awaited_party(task: Task, nomination: Nomination, rulebook: Rulebook, now: datetime) -> AwaitedParty:
-    source = find_task_deadline_clause(task, nomination, rulebook) if task.until else None
+    citation = find_task_deadline_clause(task, nomination, rulebook) if task.until else None
     return AwaitedParty(
         act=task.act,
         role=task.role,
@@ -287,8 +312,8 @@ def _build_awaited_party(task: Task, nomination: Nomination, rulebook: Rulebook,
         since=task.since,
         until=task.until,
         late=task.until is not None and task.until < now,
-        source=source.source if source else "",
-        confirmed=bool(source and source.confirmed),
+        source=citation.source if citation else "",
+        confirmed=bool(citation and citation.confirmed),
     )
 
 
@@ -304,6 +329,7 @@ def _explain_next_step(
         return (build_explanation_line("may_complain", _find_limit_citation(rulebook, "complaint")),)
     if nomination.is_closed:
         return ()
+
     for stop in route:
         if stop.standing is StationStatus.TO_COME:
             return (build_explanation_line("next_station", station=stop.station.value),)
@@ -327,36 +353,40 @@ def _explain_outcome(nomination: Nomination) -> ExplanationLine | None:
 def explain_station_rules(
     station: Station, award: AwardRule, rulebook: Rulebook, bloc_id: str = ""
 ) -> tuple[ExplanationLine, ...]:
-    by = award.decided_by
+    decider = award.decided_by
     source = award.decided_by_source
     match station:
         case Station.BLOC:
-            stands = build_explanation_line("candidates", award.citation, who=award.candidates.value)
+            candidates_line = build_explanation_line("candidates", award.citation, who=award.candidates.value)
             # The bloc's size is not known here, so only fixed numbers lower its quota.
-            fixed = replace(award, allowances=tuple(one for one in award.allowances if not one.share))
-            return (stands, *explain_vote_rules(fixed.build_bloc_ballot_rule(bloc_id, 0)))
+            award_without_shares = replace(
+                award, allowances=tuple(allowance for allowance in award.allowances if not allowance.share)
+            )
+            return (candidates_line, *explain_vote_rules(award_without_shares.build_bloc_ballot_rule(bloc_id, 0)))
         case Station.UNIT_DECISION:
-            return (build_explanation_line("unit_decides", source, by=by),)
+            return (build_explanation_line("unit_decides", source, by=decider),)
         case Station.APPRAISAL:
             limit = rulebook.appraisal_limit_working_days
             return (build_explanation_line("appraisal", limit.citation, days=str(limit.value)),)
         case Station.STANDING_COMMITTEE | Station.COUNCIL:
             return explain_vote_rules(award.council_ballot)
         case Station.OPINIONS:
-            asked = [build_explanation_line("opinion_of", bodies=", ".join(group)) for group in award.opinions]
-            days = award.publication_after_council
-            return (*asked, build_explanation_line("published_for", days=str(days))) if days else tuple(asked)
+            lines = [build_explanation_line("opinion_of", bodies=", ".join(group)) for group in award.opinions]
+            if award.publication_after_council:
+                lines.append(build_explanation_line("published_for", days=str(award.publication_after_council)))
+            return tuple(lines)
         case Station.DECISION:
             roles = ", ".join(role.value for role in award.signed_for_by)
-            decides = build_explanation_line("decided_by", source, by=by, signers=roles)
+            decision_line = build_explanation_line("decided_by", source, by=decider, signers=roles)
         case Station.FORWARDING:
-            decides = build_explanation_line("forwarded_to", source, by=by)
+            decision_line = build_explanation_line("forwarded_to", source, by=decider)
+
     limit = rulebook.signing_limit_working_days
-    return (decides, build_explanation_line("signing", limit.citation, days=str(limit.value)))
+    return (decision_line, build_explanation_line("signing", limit.citation, days=str(limit.value)))
 
 
 def explain_vote_rules(rule: BallotRule) -> tuple[ExplanationLine, ...]:
-    found = [
+    lines = [
         build_explanation_line(
             "vote_secret" if rule.secret else "vote_open",
             rule.citation,
@@ -366,8 +396,8 @@ def explain_vote_rules(rule: BallotRule) -> tuple[ExplanationLine, ...]:
     ]
     if rule.quota is not None:
         code = "quota_voted_again" if rule.second_ballots else "quota"
-        found.append(build_explanation_line(code, rule.citation, quota=str(rule.quota), tie=rule.tie.value))
-    return tuple(found)
+        lines.append(build_explanation_line(code, rule.citation, quota=str(rule.quota), tie=rule.tie.value))
+    return tuple(lines)
 
 
 def explain_blockers(nomination: Nomination, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
@@ -414,14 +444,14 @@ def _explain_open_consultations(nomination: Nomination, rulebook: Rulebook) -> I
 
 
 def _explain_lateness(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
-    late = nomination.lateness
-    if late is not None and not late.waived_by:
+    lateness = nomination.lateness
+    if lateness is not None and not lateness.waived_by:
         cut_off = rulebook.award(nomination.award_id).cut_off_for(nomination.kind, nomination.unit_kind)
         yield build_explanation_line(
             "late",
             cut_off.citation if cut_off else None,
-            last_day=late.last_day.isoformat(),
-            received=late.received_at.isoformat(),
+            last_day=lateness.last_day.isoformat(),
+            received=lateness.received_at.isoformat(),
             role=rulebook.lateness_waived_by.value,
         )
 
@@ -465,14 +495,14 @@ def preview_route_and_eligibility(
     Raises AwardUnknown, RouteUnknown or AwardOnlyForBlocUnits.
     """
     award = rulebook.award(claim.award_id)
-    within = is_subject_within_unit(record.kind, record.subject_id, record.unit_id)
+    is_within_unit = is_subject_within_unit(record.kind, record.subject_id, record.unit_id)
     return Foresight(
         pack_id=rulebook.pack_id,
         pack_sha256=rulebook.pack_sha256,
         chosen_because=rulebook.chosen_because,
         route=tuple(
             Stop(station, StationStatus.TO_COME, explain_station_rules(station, award, rulebook))
-            for station in award.route(claim.kind, within=within)
+            for station in award.route(claim.kind, within=is_within_unit)
         ),
         papers=award.papers(claim.kind, claim.ground_id),
         cut_off=_explain_submission_deadline(award.cut_off_for(claim.kind, unit_kind), claim.year, now, rulebook),
@@ -486,13 +516,10 @@ def list_facts_needed_for_award(claim: Claim, subject: SubjectKind, rulebook: Ru
     These are the facts that would change the verdict on an empty record. Raises AwardUnknown.
     """
     empty_record = SubjectRecord("", subject, "", "")
-    needed = (
-        change
-        for finding in judge_eligibility(empty_record, claim, rulebook).findings
-        for change in finding.would_change
-        if not change.startswith("paper:")
-    )
-    return tuple(dict.fromkeys(needed))
+    needed_facts: list[str] = []
+    for finding in judge_eligibility(empty_record, claim, rulebook).findings:
+        needed_facts.extend(fact for fact in finding.would_change if not fact.startswith("paper:"))
+    return tuple(dict.fromkeys(needed_facts))
 
 
 def _explain_submission_deadline(

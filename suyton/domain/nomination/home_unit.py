@@ -71,5 +71,7 @@ def with_home_unit(
 ) -> Candidature:
     """Return the candidature with its home unit, which papers then print in place of the proposing unit."""
     particulars = replace(candidature.particulars, address=", ".join(filter(None, (workplace, unit_name))))
-    placed = replace(candidature, home_unit_id=unit_id, workplace=workplace, particulars=particulars)
-    return replace(placed, subject_id=unit_id, subject_name=unit_name) if is_unit_itself else placed
+    moved_candidature = replace(candidature, home_unit_id=unit_id, workplace=workplace, particulars=particulars)
+    return (
+        replace(moved_candidature, subject_id=unit_id, subject_name=unit_name) if is_unit_itself else moved_candidature
+    )

@@ -40,49 +40,78 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
     The caller sets the stage and the other fields that lists show. The audit log does not store the
     unit's summary or the particulars, so they are left out if they may have been rewritten since.
     """
-    so_far = [entry for entry in entries if entry.at <= at]
-    later_tags = {entry.tag for entry in entries[len(so_far) :]}
+    past_entries = [entry for entry in entries if entry.at <= at]
+    later_tags = {entry.tag for entry in entries[len(past_entries) :]}
     if not later_tags:
         return case
-    revision = len(so_far)
-    so_far = _drop_undone_entries(so_far)
-    earlier_tags = {entry.tag for entry in so_far}
-    is_received = case.received_at is not None and case.received_at <= at
-    late = case.lateness
-    published = case.publication
-    if late and not earlier_tags & list_audit_tags(NominationAct.WAIVE_LATENESS):
-        late = replace(late, waived_by="", reason="")
-    retention = next((one for one in reversed(so_far) if one.tag in _RETENTION_TAGS), None)
-    then = reset_undisclosed_fields(
+
+    entries_in_force = _drop_undone_entries(past_entries)
+    has_allowance_reason = case.allowance_reason is not None and case.allowance_reason.at <= at
+    past_case = reset_undisclosed_fields(
         case,
         lambda field: field.past in {Past.IN_AUDIT_LOG, Past.FORGOTTEN},
-        revision=revision,
-        reason=_find_past_reason(so_far),
-        summary="" if later_tags & _SUMMARY_WRITING_TAGS else case.summary,
-        merit="" if later_tags & _SUMMARY_WRITING_TAGS else case.merit,
-        particulars=Particulars() if later_tags & _SUMMARY_WRITING_TAGS else _find_past_particulars(case, at),
+        revision=len(past_entries),
+        reason=_find_past_reason(entries_in_force),
         subject_name=_find_past_name(case, entries, at),
-        dossier=_list_submitted_papers(so_far),
-        returned_from=_find_past_resume_stage(case, so_far),
-        received_at=case.received_at if is_received else None,
-        lateness=late if is_received else None,
-        publication=_rewind_public_objection_period(published, earlier_tags, at) if published and is_received else None,
+        dossier=_list_submitted_papers(entries_in_force),
+        returned_from=_find_past_resume_stage(case, entries_in_force),
         recovery=case.recovery if case.stage in CANCELLED_STAGES else None,
-        allowance_reason=case.allowance_reason if case.allowance_reason and case.allowance_reason.at <= at else None,
-        kept_until=date.fromisoformat(retention.facts["until"]) if retention else None,
-        **{name: tuple(filter(None, (one.rewind(at) for one in parts))) for name, parts in case.parts_by_field.items()},
+        allowance_reason=case.allowance_reason if has_allowance_reason else None,
+        kept_until=_find_past_retention_day(entries_in_force),
+        **_rewind_text_fields(case, later_tags, at),
+        **_rewind_arrival_fields(case, entries_in_force, at),
+        **_rewind_part_fields(case, at),
     )
-    return then.with_complaints(_rewind_complaint(one, at) for one in case.complaints if one.at <= at)
+    complaints = (_rewind_complaint(complaint, at) for complaint in case.complaints if complaint.at <= at)
+    return past_case.with_complaints(complaints)
+
+
+def _rewind_text_fields(case: Nomination, later_tags: set[str], at: datetime) -> dict[str, object]:
+    if later_tags & _SUMMARY_WRITING_TAGS:
+        return {"summary": "", "merit": "", "particulars": Particulars()}
+    return {"summary": case.summary, "merit": case.merit, "particulars": _find_past_particulars(case, at)}
+
+
+def _rewind_arrival_fields(case: Nomination, past_entries: Sequence[Entry], at: datetime) -> dict[str, object]:
+    """Return the past values of the fields that are set when the dossier arrives at the standing body."""
+    if case.received_at is None or case.received_at > at:
+        return {"received_at": None, "lateness": None, "publication": None}
+
+    earlier_tags = {entry.tag for entry in past_entries}
+    lateness = case.lateness
+    if lateness and not earlier_tags & list_audit_tags(NominationAct.WAIVE_LATENESS):
+        lateness = replace(lateness, waived_by="", reason="")
+
+    publication = case.publication
+    if publication:
+        publication = _rewind_public_objection_period(publication, earlier_tags, at)
+    return {"received_at": case.received_at, "lateness": lateness, "publication": publication}
+
+
+def _rewind_part_fields(case: Nomination, at: datetime) -> dict[str, object]:
+    """Rewind the holds, consultations and other parts, leaving out those that did not exist yet."""
+    parts_by_field: dict[str, object] = {}
+    for field_name, parts in case.parts_by_field.items():
+        past_parts = [part.rewind(at) for part in parts]
+        parts_by_field[field_name] = tuple(part for part in past_parts if part)
+    return parts_by_field
+
+
+def _find_past_retention_day(entries: Sequence[Entry]) -> date | None:
+    for entry in reversed(entries):
+        if entry.tag in _RETENTION_TAGS:
+            return date.fromisoformat(entry.facts["until"])
+    return None
 
 
 def _drop_undone_entries(entries: Sequence[Entry]) -> list[Entry]:
-    remaining: list[Entry] = []
+    remaining_entries: list[Entry] = []
     for entry in entries:
         if entry.tag in _UNDO_TAGS:
-            remaining.pop()
+            remaining_entries.pop()
         else:
-            remaining.append(entry)
-    return remaining
+            remaining_entries.append(entry)
+    return remaining_entries
 
 
 def _find_past_name(case: Nomination, entries: Sequence[Entry], at: datetime) -> str:
@@ -109,19 +138,19 @@ def _list_submitted_papers(entries: Sequence[Entry]) -> tuple[DocumentReference,
     for entry in entries:
         if entry.tag in _PAPER_ADDING_TAGS:
             papers = merge_dossier_papers(() if entry.tag in PROPOSAL_TAGS else papers, entry.attachments)
-            papers = tuple(one for one in papers if (one.kind, one.sha256) not in list_removed_papers(entry))
+            papers = tuple(paper for paper in papers if (paper.kind, paper.sha256) not in list_removed_papers(entry))
     return papers
 
 
 def _find_past_resume_stage(case: Nomination, entries: Sequence[Entry]) -> NominationStage | None:
     if case.stage not in {NominationStage.RETURNED, NominationStage.REFUSED}:
         return None
-    before = next(one.stage_from for one in reversed(entries) if one.stage_from != case.stage)
-    return find_stage_after_resubmission(replace(case, stage=NominationStage(before)), case.stage)
+    earlier_stage = next(entry.stage_from for entry in reversed(entries) if entry.stage_from != case.stage)
+    return find_stage_after_resubmission(replace(case, stage=NominationStage(earlier_stage)), case.stage)
 
 
 def _rewind_public_objection_period(publication: Publication, earlier_tags: set[str], at: datetime) -> Publication:
-    objections = tuple(_rewind_objection(one, at) for one in publication.objections if one.at <= at)
+    objections = tuple(_rewind_objection(objection, at) for objection in publication.objections if objection.at <= at)
     until = publication.until if earlier_tags & list_audit_tags(NominationAct.INVITE_OBJECTIONS) else None
     return replace(publication, until=until, objections=objections)
 

@@ -36,20 +36,21 @@ class Beginning:
 
 def list_entries_since_proposal(entries: Sequence[Entry]) -> Sequence[Entry]:
     """Drop the entries before the latest proposal, since a withdrawn case begins afresh."""
-    return entries[max((nth for nth, one in enumerate(entries) if one.tag in _PROPOSAL_TAGS), default=0) :]
+    proposal_positions = [position for position, entry in enumerate(entries) if entry.tag in _PROPOSAL_TAGS]
+    return entries[max(proposal_positions, default=0) :]
 
 
 def find_last_receipt_entry(entries: Sequence[Entry]) -> Entry | None:
-    return next((one for one in reversed(list_entries_since_proposal(entries)) if one.tag in _RECEIPT_TAGS), None)
+    return next((entry for entry in reversed(list_entries_since_proposal(entries)) if entry.tag in _RECEIPT_TAGS), None)
 
 
 def read_original_rules_and_arrival(case: Nomination, entries: Sequence[Entry]) -> Beginning:
     entries = list_entries_since_proposal(entries)
 
     def find_first_fact(name: str) -> str:
-        return next((one.facts[name] for one in entries if name in one.facts), "")
+        return next((entry.facts[name] for entry in entries if name in entry.facts), "")
 
-    arrived_at = next((one.at for one in entries if one.stage_to == NominationStage.IN_APPRAISAL), None)
+    arrived_at = next((entry.at for entry in entries if entry.stage_to == NominationStage.IN_APPRAISAL), None)
     ground_id = case.ground_id or find_first_fact("ground_before")
     if pack_id := find_first_fact("rule_pack_before"):
         return Beginning(pack_id, entries[0].facts.get("rules_sha256", ""), ground_id, arrived_at)
@@ -69,36 +70,39 @@ def check_day_of_receipt(case: Nomination, day: date, at: datetime) -> None:
     """Raise unless the day of receipt is between the achievement's first day and today."""
     if day > to_local_date(at):
         raise errors.DayAhead(day=f"{day:%d/%m/%Y}")
-    first = get_first_day_of_achievement(case)
-    if day < first:
-        raise errors.DayTooEarly(day=day.isoformat(), first=first.isoformat())
+    first_day = get_first_day_of_achievement(case)
+    if day < first_day:
+        raise errors.DayTooEarly(day=day.isoformat(), first=first_day.isoformat())
 
 
 def with_day_of_receipt(case: Nomination, day: date, rulebook: Rulebook) -> Nomination:
     """Set the day of receipt and judge lateness again. A waiver stays while the dossier is still late."""
     received_at = start_of_day(day)
     rule = rulebook.award(case.award_id)
-    before = case.lateness
-    late = None if case.has_complained_rightly else find_dossier_lateness(case, rule, received_at, rulebook)
-    if late and before:
-        late = replace(late, waived_by=before.waived_by, reason=before.reason)
-    elif late:
+    old_lateness = case.lateness
+    lateness = None if case.has_complained_rightly else find_dossier_lateness(case, rule, received_at, rulebook)
+
+    if lateness and old_lateness:
+        lateness = replace(lateness, waived_by=old_lateness.waived_by, reason=old_lateness.reason)
+    elif lateness:
         case = replace(case, outcome=Outcome.LATE.value, reason="")
     elif case.outcome in {Outcome.LATE, Outcome.LATENESS_WAIVED}:
         case = replace(case, outcome="", reason="")
-    return replace(case, received_at=received_at, lateness=late)
+    return replace(case, received_at=received_at, lateness=lateness)
 
 
 def with_rulebook(case: Nomination, rulebook: Rulebook, claimed_ground_id: str) -> Nomination:
     """Switch a case in appraisal to this rulebook; raise OtherRulesDoNotFit if its route or nominee does not fit."""
     if rulebook.pack_sha256 == case.pack_sha256:
         return replace(case, pack_reason=rulebook.chosen_because)
+
     rule = rulebook.award(case.award_id)
     route = rule.route(
         case.kind, within=is_subject_within_unit(case.subject_kind, case.subject_id, case.record_unit_id)
     )
     if route[0] is not Station.APPRAISAL or case.subject_kind not in rule.subjects_for(case.kind):
         raise errors.OtherRulesDoNotFit(pack=rulebook.pack_id)
+
     is_published = case.publication is not None and (case.publication.until or case.publication.objections)
     return replace(
         case.with_year_kind(rulebook),
@@ -107,7 +111,7 @@ def with_rulebook(case: Nomination, rulebook: Rulebook, claimed_ground_id: str) 
         pack_reason=rulebook.chosen_because,
         route=route,
         # Without a claimed ground, the record is judged on every ground of the award.
-        ground_id=claimed_ground_id if any(one.id == claimed_ground_id for one in rule.grounds) else "",
+        ground_id=claimed_ground_id if any(ground.id == claimed_ground_id for ground in rule.grounds) else "",
         rewards_year=rulebook.rewards_year(case.award_id, case.kind),
         is_once_only=rule.requires(Measure.NEVER_HELD),
         shares_initiatives_with=rulebook.shares_initiatives(case.award_id),

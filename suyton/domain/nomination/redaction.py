@@ -30,11 +30,14 @@ _UNREDACTED_TAGS = {row.tag for row in PROCEDURE.transitions if row.bloc_may_rea
 def redact_for_other_units(case: Nomination, agency_ids: Collection[str] = ()) -> Nomination:
     """Redact a case for other units: hide what offices above the bloc wrote, except consultations of ``agency_ids``."""
     is_reason_visible = (case.returned_from or case.stage) in _BLOC_STAGES and case.outcome not in _HOLD_OUTCOMES
+    visible_fields = {"reason": case.reason, "outcome": case.outcome} if is_reason_visible else {}
     return reset_undisclosed_fields(
         case,
         lambda field: field.read_by is not ReadBy.EVERYBODY,
-        consultations=tuple(one for one in case.consultations if one.agency_id in agency_ids),
-        **({"reason": case.reason, "outcome": case.outcome} if is_reason_visible else {}),
+        consultations=tuple(
+            consultation for consultation in case.consultations if consultation.agency_id in agency_ids
+        ),
+        **visible_fields,
     )
 
 
@@ -47,8 +50,8 @@ def redact_for_own_unit(case: Nomination) -> Nomination:
         case,
         lambda field: field.read_by is ReadBy.NOBODY,
         holds=tuple(
-            one if one.cause is HoldCause.LEAD_LOST else replace(one, cause=HoldCause.UNSAID, note="")
-            for one in case.holds
+            hold if hold.cause is HoldCause.LEAD_LOST else replace(hold, cause=HoldCause.UNSAID, note="")
+            for hold in case.holds
         ),
         publication=case.publication and replace(case.publication, objections=()),
     )

@@ -70,9 +70,9 @@ def enters_reserving_stage(before: NominationStage | None, after: NominationStag
 
 
 def build_already_used_error(reservation: Reservation, nomination_id: str, decision_number: str) -> errors.DomainError:
-    by = decision_number or "–"
+    shown_number = decision_number or "–"
     if reservation.what == "award":
         return errors.AwardHeldOnce(award=reservation.name, nomination=nomination_id)
     if reservation.what == "initiative":
-        return errors.InitiativeUsed(initiative=reservation.name, nomination=nomination_id, decision=by)
-    return errors.AchievementRewarded(achievement=reservation.name, nomination=nomination_id, decision=by)
+        return errors.InitiativeUsed(initiative=reservation.name, nomination=nomination_id, decision=shown_number)
+    return errors.AchievementRewarded(achievement=reservation.name, nomination=nomination_id, decision=shown_number)

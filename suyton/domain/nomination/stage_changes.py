@@ -24,11 +24,15 @@ def follow_stage(
     case = change.state
     if case.stage is not before.stage:
         clock = clock or start_stage_clock(case.stage, at, rulebook)
-        for name, parts in case.parts_by_field.items():
-            entered = tuple(one.enter_stage(before.stage, case.stage, at, rulebook) for one in parts)
-            case = case if entered == parts else replace(case, **{name: entered})  # type: ignore[arg-type]
-    clock = (pause_clock if case.is_held else resume_clock)(clock or case.clock, at, rulebook)
-    return Change(advance_opinions(before.stage, case.with_clock(clock), at, rulebook), change.facts)
+        for field_name, parts in case.parts_by_field.items():
+            new_parts = tuple(part.enter_stage(before.stage, case.stage, at, rulebook) for part in parts)
+            if new_parts != parts:
+                case = replace(case, **{field_name: new_parts})  # type: ignore[arg-type]
+
+    clock = clock or case.clock
+    clock = pause_clock(clock, at, rulebook) if case.is_held else resume_clock(clock, at, rulebook)
+    after = advance_opinions(before.stage, case.with_clock(clock), at, rulebook)
+    return Change(after, change.facts)
 
 
 def record_new_period(case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:

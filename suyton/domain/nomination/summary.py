@@ -138,12 +138,12 @@ def map_ballot_ids(voters: BlocRound | Sitting) -> dict[str, str]:
         return {}
 
     def find_item_ballot_id(nomination_id: str) -> str:
-        item = find_item_vote(voters, nomination_id) if isinstance(voters, Sitting) else None
-        return item.ballot_id if item else ""
+        item_vote = find_item_vote(voters, nomination_id) if isinstance(voters, Sitting) else None
+        return item_vote.ballot_id if item_vote else ""
 
     return {
-        one.nomination_id: one.ballot_id or find_item_ballot_id(one.nomination_id) or tally.ballot_id
-        for one in tally.counted_lines
+        line.nomination_id: line.ballot_id or find_item_ballot_id(line.nomination_id) or tally.ballot_id
+        for line in tally.counted_lines
     }
 
 
@@ -153,14 +153,16 @@ def map_vote_results(
     """Map each nomination of the minutes to its result. ``count_times`` are by ballot id."""
     if (tally := voters.tally) is None:
         return {}
+
     body = voters.body if isinstance(voters, Sitting) else Station.BLOC
     ballot_ids = map_ballot_ids(voters)
-    recused = {one.nomination_id: one.recused for one in tally.lines}
+    recusal_counts = {line.nomination_id: line.recused for line in tally.lines}
 
     def build_result(line: LineMinutes) -> VoteResult:
         ballot_id = ballot_ids[line.nomination_id]
-        own = recused[line.nomination_id]
-        on_paper = find_paper_count(voters.paper_counts, ballot_id)
+        recusal_count = recusal_counts[line.nomination_id]
+        paper_count = find_paper_count(voters.paper_counts, ballot_id)
+        electorate = tally.get_electorate(tally.line(line.nomination_id))
         return VoteResult(
             body=body,
             chain=voters.chain,
@@ -169,14 +171,14 @@ def map_vote_results(
             yes=line.yes,
             no=line.no,
             abstain=line.abstain,
-            recused=own,
-            not_cast=tally.get_electorate(tally.line(line.nomination_id)) - line.yes - line.no - line.abstain - own,
-            counted_at=on_paper.held_at if on_paper else count_times.get(ballot_id),
-            is_from_paper=on_paper is not None,
+            recused=recusal_count,
+            not_cast=electorate - line.yes - line.no - line.abstain - recusal_count,
+            counted_at=paper_count.held_at if paper_count else count_times.get(ballot_id),
+            is_from_paper=paper_count is not None,
             spoilt=line.invalid,
         )
 
-    return {one.nomination_id: build_result(one) for one in lines}
+    return {line.nomination_id: build_result(line) for line in lines}
 
 
 def is_vote_superseded(case: Nomination, vote: VoteResult) -> bool:
@@ -190,22 +192,22 @@ def find_valid_appraisal_entry(case: Nomination, entries: Sequence[Entry]) -> En
     """Return the audit entry of the last passed appraisal, or None if another is needed. ``entries`` are in order."""
     if (case.returned_from or case.stage) in _BEFORE_THE_PASS:
         return None
-    return next((one for one in reversed(entries) if one.tag in APPRAISAL_TAGS), None)
+    return next((entry for entry in reversed(entries) if entry.tag in APPRAISAL_TAGS), None)
 
 
 def list_drafts_since_own_citation(entries: Sequence[Entry]) -> list[str]:
     """List the audit chains of the drafts that named a case since its unit last entered the citation, oldest first."""
-    drafts: list[str] = []
-    for one in entries:
-        if one.tag in _DRAFT_TAGS:
-            drafts.append(one.facts["source"])
-        elif one.tag in _PROPOSAL_TAGS or "merit" in one.facts.get("changed_texts", ""):
-            drafts.clear()
-    return drafts
+    draft_chains: list[str] = []
+    for entry in entries:
+        if entry.tag in _DRAFT_TAGS:
+            draft_chains.append(entry.facts["source"])
+        elif entry.tag in _PROPOSAL_TAGS or "merit" in entry.facts.get("changed_texts", ""):
+            draft_chains.clear()
+    return draft_chains
 
 
 def find_pass_with_unproven_conditions(appraisal: Entry | None) -> PassWithUnprovenConditions | None:
     if appraisal is None or appraisal.facts.get("verdict", Answer.ELIGIBLE) == Answer.ELIGIBLE:
         return None
-    needed = tuple(filter(None, appraisal.facts.get("open_questions", "").split(", ")))
-    return PassWithUnprovenConditions(needed, appraisal.account_name, appraisal.reason)
+    needed_facts = tuple(filter(None, appraisal.facts.get("open_questions", "").split(", ")))
+    return PassWithUnprovenConditions(needed_facts, appraisal.account_name, appraisal.reason)

@@ -37,7 +37,8 @@ def find_earliest_council_day(case: Nomination, entries: Sequence[Entry]) -> Ear
     entries = receipt.list_entries_since_proposal(entries)
     deed_ended_on = get_stated_period(case)[1] if case.kind is CommendationKind.SUDDEN else None
     days = [EarliestDay(deed_ended_on or receipt.get_first_day_of_achievement(case), "achievement")]
-    if endorsement := next((one for one in reversed(entries) if one.tag in _ENDORSEMENT_TAGS), None):
+
+    if endorsement := next((entry for entry in reversed(entries) if entry.tag in _ENDORSEMENT_TAGS), None):
         days.append(EarliestDay(get_day_of_vote(endorsement), "bloc_vote"))
     if case.received_at and receipt.find_last_receipt_entry(entries):
         days.append(EarliestDay(to_local_date(case.received_at), "receipt"))
