@@ -13,65 +13,134 @@ from suyton.domain.round.bloc_round import BlocRound, build_role_scopes, list_aw
 from suyton.domain.round.paper_effects import FORMER_WINNERS_FACT
 from suyton.domain.round.places import list_places, list_tie_losers_by_old_scores
 from suyton.domain.round.procedure import MEMBERS_CHANGED, SCORES_CORRECTED, RoundStage
+from suyton.domain.round.score_table import ScoreLine
 
 
 def announce_round(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
+    yield from _announce_moved_deadline(before, step)
+    yield from _announce_count(before, step)
+    yield from _announce_changed_members(before, step)
+    yield from _announce_unranked_units(step)
+    yield from _announce_invitations(before, step)
+    yield from _announce_regained_lead(before, step)
+    yield from _announce_changed_tie(before, step)
+    yield from _announce_corrected_scores(step)
+
+
+def _announce_moved_deadline(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
+    after = step.state
+    if before.stage is after.stage is RoundStage.SCORING and before.scores_due_at != after.scores_due_at:
+        yield from _build_notices("scoring_moved", _address_units(after.voters), step)
+    if before.stage is after.stage is RoundStage.BALLOTING and before.ballot_closes_at != after.ballot_closes_at:
+        yield from _build_notices("ballot_moved", _address_units(after.voters), step)
+
+
+def _announce_count(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
+    """Tell the units that a ballot has ended, or that a count from paper was replaced."""
     after = step.state
     entry = step.entry
-    units = [Addressee(Role.UNIT_OFFICER, line.unit_id) for line in after.voters]
-    office = Addressee(Role.STANDING_OFFICER, after.standing_body_id)
+    if before.stage is after.stage:
+        return
 
-    def tell(code: str, addressees: Iterable[Addressee], **more: str) -> Iterator[Notice]:
-        return announce(code, addressees, step, build_round_notice_facts(after) | more)
-
-    if before.stage is after.stage is RoundStage.SCORING and before.scores_due_at != after.scores_due_at:
-        yield from tell("scoring_moved", units)
-    if before.stage is after.stage is RoundStage.BALLOTING and before.ballot_closes_at != after.ballot_closes_at:
-        yield from tell("ballot_moved", units)
-    if before.stage is RoundStage.BALLOTING and after.stage is not before.stage and entry.role == Role.PROCESS:
+    units = _address_units(after.voters)
+    units_and_office = [*units, _address_office(after)]
+    if before.stage is RoundStage.BALLOTING and entry.role == Role.PROCESS:
         is_emptied = after.tally is not None and not after.tally.lines and not entry.reason
         code = "ballot_emptied" if is_emptied else choose_vote_notice_code(entry)
-        yield from tell(code, [*units, office] if entry.reason else units)
-    if before.stage is not after.stage and REPLACED_COUNT_FACT in entry.facts:
-        yield from tell("paper_count_replaced", [*units, office], reason=after.paper_counts[-1].reason)
-    if entry.tag == MEMBERS_CHANGED:
-        former = (
-            Addressee(Role.UNIT_OFFICER, one.unit_id) for one in before.voters if not after.find_line(one.unit_id)
-        )
-        leader, deputy = (after.line(one).unit_name for one in (after.leader_unit_id, after.deputy_unit_id))
-        yield from tell("members_changed", units, leader=leader, deputy=deputy, count=str(len(after.scores)))
-        yield from tell("member_removed", former)
-    if UNRANKED_FACT in entry.facts:
-        unranked = (line for line in after.voters if line.final_score is None and line.latest is not None)
-        yield from tell("score_left_out", (Addressee(Role.UNIT_OFFICER, line.unit_id) for line in unranked))
-    yield from _announce_places(before, step)
-    if changes := entry.facts.get(CORRECTED_SCORES_FACT):
-        yield from tell("scores_corrected", units, changes=changes)
-        yield from tell("scores_corrected", [office], changes=changes, variant="office")
-        if names := "; ".join(line.unit_name for line in list_tie_losers_by_old_scores(after)):
-            leader_role = Addressee(Role.BLOC_LEADER, build_role_scopes(after)[Role.BLOC_LEADER])
-            yield from tell("tie_rests_on_old_scores", [office, leader_role], names=names)
+        # A count's entry has a reason only if the vote had no result.
+        yield from _build_notices(code, units_and_office if entry.reason else units, step)
+    if REPLACED_COUNT_FACT in entry.facts:
+        yield from _build_notices("paper_count_replaced", units_and_office, step, reason=after.paper_counts[-1].reason)
 
 
-def _announce_places(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
-    """Tell a unit that it may propose itself or leads again, and the leader that a tie has fewer candidates."""
+def _announce_changed_members(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
+    if step.entry.tag != MEMBERS_CHANGED:
+        return
+
     after = step.state
-    facts = build_round_notice_facts(step.state)
-    for one in (one for one in after.invited if one not in before.invited):
-        offer = {"award": one.award_id, "until": (one.due_at or one.at).isoformat()}
-        yield from announce("invited_to_propose", [Addressee(Role.UNIT_OFFICER, one.unit_id)], step, facts | offer)
-    office = Addressee(Role.STANDING_OFFICER, build_role_scopes(after)[Role.STANDING_OFFICER])
-    still_out = {one.candidate for one in after.withdrawn}
-    restored = (one.candidate for one in before.withdrawn if one.is_displaced and one.candidate not in still_out)
-    for case in restored if step.entry.tag == SCORES_CORRECTED else ():
-        told = [Addressee(Role.UNIT_OFFICER, case.unit_id), office]
-        names = {"unit": case.unit_name, "award": case.award_id}
-        yield from announce("leads_again", told, step, facts | names)
-    was_tied, is_tied = ([one.line.unit_name for one in list_places(state) if one.is_tied] for state in (before, after))
-    if before.stage is after.stage is RoundStage.TIED and was_tied != is_tied:
-        leader = Addressee(Role.BLOC_LEADER, build_role_scopes(after)[Role.BLOC_LEADER])
+    yield from _build_notices(
+        "members_changed",
+        _address_units(after.voters),
+        step,
+        leader=after.line(after.leader_unit_id).unit_name,
+        deputy=after.line(after.deputy_unit_id).unit_name,
+        count=str(len(after.scores)),
+    )
+
+    removed_lines = [line for line in before.voters if not after.find_line(line.unit_id)]
+    yield from _build_notices("member_removed", _address_units(removed_lines), step)
+
+
+def _announce_unranked_units(step: Step[BlocRound]) -> Iterator[Notice]:
+    if UNRANKED_FACT in step.entry.facts:
+        unranked_lines = [line for line in step.state.voters if line.final_score is None and line.latest is not None]
+        yield from _build_notices("score_left_out", _address_units(unranked_lines), step)
+
+
+def _announce_invitations(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
+    """Tell each newly invited unit that it may propose itself."""
+    for invitation in step.state.invited:
+        if invitation not in before.invited:
+            unit = Addressee(Role.UNIT_OFFICER, invitation.unit_id)
+            until = (invitation.due_at or invitation.at).isoformat()
+            yield from _build_notices("invited_to_propose", [unit], step, award=invitation.award_id, until=until)
+
+
+def _announce_regained_lead(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
+    """Tell a displaced unit and the standing body that the unit leads again by the corrected scores."""
+    if step.entry.tag != SCORES_CORRECTED:
+        return
+
+    after = step.state
+    withdrawn_candidates = {withdrawal.candidate for withdrawal in after.withdrawn}
+    for withdrawal in before.withdrawn:
+        candidate = withdrawal.candidate
+        if withdrawal.is_displaced and candidate not in withdrawn_candidates:
+            addressees = [Addressee(Role.UNIT_OFFICER, candidate.unit_id), _address_office(after)]
+            yield from _build_notices(
+                "leads_again", addressees, step, unit=candidate.unit_name, award=candidate.award_id
+            )
+
+
+def _announce_changed_tie(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice]:
+    """Tell the leader that a tie has fewer candidates."""
+    after = step.state
+    old_names = [place.line.unit_name for place in list_places(before) if place.is_tied]
+    new_names = [place.line.unit_name for place in list_places(after) if place.is_tied]
+    if before.stage is after.stage is RoundStage.TIED and old_names != new_names:
         code = "tie_again" if after.needs_second_ballot else "tie_changed"
-        yield from announce(code, [leader], step, facts | {"names": ", ".join(is_tied)})
+        yield from _build_notices(code, [_address_leader(after)], step, names=", ".join(new_names))
+
+
+def _announce_corrected_scores(step: Step[BlocRound]) -> Iterator[Notice]:
+    changes = step.entry.facts.get(CORRECTED_SCORES_FACT)
+    if not changes:
+        return
+
+    after = step.state
+    office = _address_office(after)
+    yield from _build_notices("scores_corrected", _address_units(after.voters), step, changes=changes)
+    yield from _build_notices("scores_corrected", [office], step, changes=changes, variant="office")
+
+    loser_names = "; ".join(line.unit_name for line in list_tie_losers_by_old_scores(after))
+    if loser_names:
+        yield from _build_notices("tie_rests_on_old_scores", [office, _address_leader(after)], step, names=loser_names)
+
+
+def _build_notices(code: str, addressees: Iterable[Addressee], step: Step[BlocRound], **facts: str) -> Iterator[Notice]:
+    return announce(code, addressees, step, build_round_notice_facts(step.state) | facts)
+
+
+def _address_units(lines: Iterable[ScoreLine]) -> list[Addressee]:
+    return [Addressee(Role.UNIT_OFFICER, line.unit_id) for line in lines]
+
+
+def _address_office(round_: BlocRound) -> Addressee:
+    return Addressee(Role.STANDING_OFFICER, round_.standing_body_id)
+
+
+def _address_leader(round_: BlocRound) -> Addressee:
+    return Addressee(Role.BLOC_LEADER, build_role_scopes(round_)[Role.BLOC_LEADER])
 
 
 def announce_to_units_without_dossier(
@@ -79,13 +148,15 @@ def announce_to_units_without_dossier(
 ) -> Iterator[Notice]:
     """Tell a unit that it has won, or has lost its place again, if it has no nomination that would tell it."""
     after = step.state
-    old_winners = [awaited.candidate for awaited in list_awaited_winners(before)]
-    winners = [awaited.candidate for awaited in list_awaited_winners(after)]
+    old_winners = [dossier.candidate for dossier in list_awaited_winners(before)]
+    winners = [dossier.candidate for dossier in list_awaited_winners(after)]
     placeless_ids = {*step.entry.facts.get(FORMER_WINNERS_FACT, "").split(", "), *after.withdrawn_ids}
 
-    news = [("endorsed_without_dossier", winner) for winner in winners if winner not in old_winners]
-    news += [("no_longer_endorsed", winner) for winner in old_winners if winner.nomination_id in placeless_ids]
-    for code, candidate in news:
+    codes_and_candidates = [("endorsed_without_dossier", winner) for winner in winners if winner not in old_winners]
+    codes_and_candidates += [
+        ("no_longer_endorsed", winner) for winner in old_winners if winner.nomination_id in placeless_ids
+    ]
+    for code, candidate in codes_and_candidates:
         if candidate.nomination_id in missing_ids:
             facts = build_round_notice_facts(after) | {"award": candidate.award_id}
             (notice,) = announce(code, [Addressee(Role.UNIT_OFFICER, candidate.unit_id)], step, facts)
@@ -94,12 +165,12 @@ def announce_to_units_without_dossier(
 
 def announce_changed_lead(round_: BlocRound, key: str, at: datetime) -> Notice:
     """Ask the standing body to apply a change of units that has changed who leads the bloc."""
-    office = build_role_scopes(round_)[Role.STANDING_OFFICER]
+    office_id = build_role_scopes(round_)[Role.STANDING_OFFICER]
     facts = build_round_notice_facts(round_)
     return Notice(
         key=f"{key}:{round_.id}",
         role=Role.STANDING_OFFICER,
-        scope_id=office,
+        scope_id=office_id,
         subject=round_.chain,
         code="lead_changed",
         at=at,

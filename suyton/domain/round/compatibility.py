@@ -16,11 +16,13 @@ def update_candidates_after_score_correction(
 ) -> BlocRound:
     """Readmit the nominations whose units now lead the bloc, and remove the others from an open first ballot."""
 
-    def leads(one: Candidate) -> bool:
-        return bloc_round.may_unit_be_candidate(round_.with_endings({}), one.award_id, one.unit_id, rulebook)
+    def leads(candidate: Candidate) -> bool:
+        return bloc_round.may_unit_be_candidate(
+            round_.with_endings({}), candidate.award_id, candidate.unit_id, rulebook
+        )
 
     is_open = round_.stage is RoundStage.BALLOTING and round_.second is None
-    standing = bloc_round.list_unwithdrawn_candidates(round_) if is_open else ()
-    displaced = (Withdrawal(one, at, is_displaced=True) for one in standing if not leads(one))
-    readmitted = tuple(one.nomination_id for one in passed_over if leads(one))
-    return replace(round_, withdrawn=(*round_.withdrawn, *displaced), readmitted=readmitted)
+    candidates = bloc_round.list_unwithdrawn_candidates(round_) if is_open else ()
+    new_withdrawals = (Withdrawal(candidate, at, is_displaced=True) for candidate in candidates if not leads(candidate))
+    readmitted_ids = tuple(candidate.nomination_id for candidate in passed_over if leads(candidate))
+    return replace(round_, withdrawn=(*round_.withdrawn, *new_withdrawals), readmitted=readmitted_ids)

@@ -1,6 +1,6 @@
 """Analysis of a year's scores by criterion, to help the bloc revise its score table."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from enum import StrEnum
@@ -10,6 +10,7 @@ from suyton.domain.round.score_table import (
     ZERO,
     Criterion,
     CriterionKind,
+    ScoreLine,
     ScoreSheet,
     ScoreTable,
     compute_total_score,
@@ -59,49 +60,79 @@ class WeighedCriterion:
 def analyse_score_criteria(round_: BlocRound, sheets: Mapping[str, ScoreSheet]) -> Iterator[WeighedCriterion]:
     """Analyse each criterion from ``sheets``, keyed by hash; yield nothing before sheets are adopted."""
     table = round_.table
-    adopted = {line: line.final_sheet for line in round_.scores if line.final_sheet}
-    if table is None or not adopted:
+    final_points = {line: line.final_sheet.points for line in round_.scores if line.final_sheet}
+    if table is None or not final_points:
         return
-    points = [sheet.points for sheet in adopted.values()]
-    ranks = _rank_by_totals(table, points)
-    for index, criterion in enumerate(table.criteria):
-        checked = tuple(
-            UnitRemark(line.unit_name, sheets[line.cross_sheet.sha256].lines[index].reason)
-            for line in adopted
-            if line.cross_sheet and criterion in list_cross_check_changes(table, line)
-        )
-        disputed = tuple(
-            UnitRemark(line.unit_name, one.reason)
-            for line in adopted
-            for one in line.disputes
-            if one.criterion == criterion.code
-            or (not one.criterion and criterion in list_cross_check_changes(table, line))
-        )
-        settled = tuple(
-            UnitRemark(line.unit_name, sheets[final.sha256].lines[index].reason)
-            for line, final in adopted.items()
-            if line.latest_sheet and line.latest_sheet.points[index] != final.points[index]
-        )
-        without = _rank_by_totals(table, [(*one[:index], ZERO, *one[index + 1 :]) for one in points])
-        compared = zip(adopted, ranks, without, strict=True)
-        moves = tuple(PlaceWithout(line.unit_name, a, b) for line, a, b in compared if a != b)
-        given = {one[index] for one in points}
+
+    lines = list(final_points)
+    ranks = _rank_by_totals(table, final_points.values())
+    for position, criterion in enumerate(table.criteria):
+        check_remarks = tuple(_list_cross_check_remarks(table, position, lines, sheets))
+        dispute_remarks = tuple(_list_dispute_remarks(table, position, lines))
+        adoption_remarks = tuple(_list_adoption_remarks(position, lines, sheets))
+        distinct_points = {points[position] for points in final_points.values()}
+
         advice = CriterionAdvice.KEEP
-        if disputed or 2 * len(checked) >= len(adopted):
+        if dispute_remarks or 2 * len(check_remarks) >= len(lines):
             advice = CriterionAdvice.CHANGE
-        elif len(given) == 1 and criterion.kind is CriterionKind.POINTS:
+        elif len(distinct_points) == 1 and criterion.kind is CriterionKind.POINTS:
             advice = CriterionAdvice.DROP
+
         yield WeighedCriterion(
             criterion=criterion,
-            lowest=min(given),
-            highest=max(given),
-            checked_otherwise=checked,
-            argued=disputed + settled,
-            moves=moves,
+            lowest=min(distinct_points),
+            highest=max(distinct_points),
+            checked_otherwise=check_remarks,
+            argued=dispute_remarks + adoption_remarks,
+            moves=tuple(_list_rank_changes(table, position, final_points, ranks)),
             advice=advice,
         )
 
 
-def _rank_by_totals(table: ScoreTable, points: Sequence[Sequence[Decimal]]) -> list[int]:
-    totals = [compute_total_score(table, one) for one in points]
-    return [1 + sum(other > own for other in totals) for own in totals]
+def _list_cross_check_remarks(
+    table: ScoreTable, position: int, lines: Sequence[ScoreLine], sheets: Mapping[str, ScoreSheet]
+) -> Iterator[UnitRemark]:
+    """Yield the reason of each cross-check that changed the points of the criterion at ``position``."""
+    for line in lines:
+        if line.cross_sheet and table.criteria[position] in list_cross_check_changes(table, line):
+            yield UnitRemark(line.unit_name, sheets[line.cross_sheet.sha256].lines[position].reason)
+
+
+def _list_dispute_remarks(table: ScoreTable, position: int, lines: Sequence[ScoreLine]) -> Iterator[UnitRemark]:
+    """Yield the reason of each dispute of the criterion at ``position``, or of a whole check that changed it."""
+    criterion = table.criteria[position]
+    for line in lines:
+        for dispute in line.disputes:
+            is_implied = not dispute.criterion and criterion in list_cross_check_changes(table, line)
+            if dispute.criterion == criterion.code or is_implied:
+                yield UnitRemark(line.unit_name, dispute.reason)
+
+
+def _list_adoption_remarks(
+    position: int, lines: Sequence[ScoreLine], sheets: Mapping[str, ScoreSheet]
+) -> Iterator[UnitRemark]:
+    """Yield the reason of each adopted sheet that changed the points of the criterion at ``position``."""
+    for line in lines:
+        final_sheet = line.final_sheet
+        if final_sheet and line.latest_sheet and line.latest_sheet.points[position] != final_sheet.points[position]:
+            yield UnitRemark(line.unit_name, sheets[final_sheet.sha256].lines[position].reason)
+
+
+def _list_rank_changes(
+    table: ScoreTable, position: int, final_points: Mapping[ScoreLine, Sequence[Decimal]], ranks: Sequence[int]
+) -> Iterator[PlaceWithout]:
+    """Yield each unit that would have another rank without the criterion at ``position``."""
+    remaining_points = [(*points[:position], ZERO, *points[position + 1 :]) for points in final_points.values()]
+    new_ranks = _rank_by_totals(table, remaining_points)
+    for line, rank, new_rank in zip(final_points, ranks, new_ranks, strict=True):
+        if rank != new_rank:
+            yield PlaceWithout(line.unit_name, rank, new_rank)
+
+
+def _rank_by_totals(table: ScoreTable, points_of_units: Iterable[Sequence[Decimal]]) -> list[int]:
+    totals = [compute_total_score(table, points) for points in points_of_units]
+    ranks = []
+    for total in totals:
+        units_ahead = sum(rival_total > total for rival_total in totals)
+        ranks.append(units_ahead + 1)
+    return ranks

@@ -1,5 +1,6 @@
 """The rule that an award for a bloc's leader follows the adopted scores. It runs after every change of either."""
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import date, datetime
@@ -33,11 +34,13 @@ _SIGNED_STAGES = {NominationStage.AWARDED, NominationStage.FORWARDED}
 def list_contenders(nominations: Iterable[Nomination], rulebook: Rulebook) -> tuple[Nomination, ...]:
     """List the nominations for the awards that only a bloc's leader may stand for."""
     award_ids = _list_leaders_awards(rulebook)
-    return tuple(one for one in nominations if one.award_id in award_ids)
+    return tuple(case for case in nominations if case.award_id in award_ids)
 
 
 def _list_leaders_awards(rulebook: Rulebook) -> list[str]:
-    return [one.id for one in rulebook.awards if one.begins_in_bloc and one.candidates is CandidateRule.TOP_SCORER]
+    return [
+        award.id for award in rulebook.awards if award.begins_in_bloc and award.candidates is CandidateRule.TOP_SCORER
+    ]
 
 
 def lacks_required_lead(case: Nomination, round_: BlocRound, rulebook: Rulebook) -> bool:
@@ -48,8 +51,8 @@ def lacks_required_lead(case: Nomination, round_: BlocRound, rulebook: Rulebook)
 
 def are_awards_signed(nominations: Sequence[Nomination], signed_ids: Collection[str], rulebook: Rulebook) -> bool:
     """Return whether a leader's award is signed, or the last of the round's awards."""
-    is_all_signed = bool(signed_ids) and all(one.is_closed or one.id in signed_ids for one in nominations)
-    return is_all_signed or any(one.id in signed_ids for one in list_contenders(nominations, rulebook))
+    is_all_signed = bool(signed_ids) and all(case.is_closed or case.id in signed_ids for case in nominations)
+    return is_all_signed or any(case.id in signed_ids for case in list_contenders(nominations, rulebook))
 
 
 def check_may_correct_scores(
@@ -74,62 +77,81 @@ def do_endings_change_lead(
 
     A round records them when its ballot opens. The standing body applies a later change by correcting the scores.
     """
-    today = round_.with_endings(endings)
+    round_today = round_.with_endings(endings)
     contenders = list_contenders(nominations, rulebook)
-    if today == round_ or any(one.stage in _SIGNED_STAGES for one in contenders):
+    if round_today == round_ or any(case.stage in _SIGNED_STAGES for case in contenders):
         return False
-    running = [one for one in contenders if not one.is_closed and _may_stand(round_, one, rulebook)]
-    newly_leading = _list_new_leaders(round_, today, rulebook)
-    return any(not _may_stand(today, one, rulebook) for one in running) or any(
-        sum(one.award_id == award_id for one in running) < count_leading_places(round_, rulebook.award(award_id))
-        for _, award_id in newly_leading
-    )
+
+    running_cases = [case for case in contenders if not case.is_closed and _may_stand(round_, case, rulebook)]
+    if any(not _may_stand(round_today, case, rulebook) for case in running_cases):
+        return True
+
+    running_award_ids = [case.award_id for case in running_cases]
+    for _, award_id in _list_new_leaders(round_, round_today, rulebook):
+        if running_award_ids.count(award_id) < count_leading_places(round_, rulebook.award(award_id)):
+            return True
+    return False
 
 
 def _list_new_leaders(before: BlocRound, after: BlocRound, rulebook: Rulebook) -> list[tuple[str, str]]:
     """List each unit with an award for which it has come to lead, or leads and exists again."""
 
     def list_leaders(round_: BlocRound) -> list[tuple[str, str]]:
-        pairs = ((line.unit_id, award_id) for award_id in _list_leaders_awards(rulebook) for line in round_.voters)
-        return [(unit, award) for unit, award in pairs if may_unit_be_candidate(round_, award, unit, rulebook)]
+        leaders = []
+        for award_id in _list_leaders_awards(rulebook):
+            for line in round_.voters:
+                if may_unit_be_candidate(round_, award_id, line.unit_id, rulebook):
+                    leaders.append((line.unit_id, award_id))
+        return leaders
 
-    former = list_leaders(before)
-    return [one for one in list_leaders(after) if one not in former]
+    former_leaders = list_leaders(before)
+    return [leader for leader in list_leaders(after) if leader not in former_leaders]
 
 
 def reconcile(
     before: BlocRound, round_: BlocRound, nominations: Sequence[Nomination], at: datetime, rulebook: Rulebook
 ) -> BlocRound:
     """Displace each candidate or winner whose unit does not lead, and invite each unit that has come to lead."""
-    displaced = replace(round_, withdrawn=_displace(round_, nominations, at, rulebook))
-    return with_invitations(before, with_quotas(displaced, rulebook), nominations, at, rulebook)
+    after = replace(round_, withdrawn=_displace(round_, nominations, at, rulebook))
+    return with_invitations(before, with_quotas(after, rulebook), nominations, at, rulebook)
 
 
-def _may_stand(round_: BlocRound, one: Candidate | Nomination | LateInvitation, rulebook: Rulebook) -> bool:
-    return may_unit_be_candidate(round_, one.award_id, one.unit_id, rulebook)
+def _may_stand(round_: BlocRound, contender: Candidate | Nomination | LateInvitation, rulebook: Rulebook) -> bool:
+    return may_unit_be_candidate(round_, contender.award_id, contender.unit_id, rulebook)
 
 
 def _displace(
     round_: BlocRound, nominations: Sequence[Nomination], at: datetime, rulebook: Rulebook
 ) -> tuple[Withdrawal, ...]:
     """Return the round's withdrawals. A case that was only put on hold gets its place back with the lead."""
-    placed = {one.line.nomination_id for one in list_places(round_) if one.is_held or one.is_tied}
-    running = (
-        *(one for one in round_.slate if one.nomination_id in placed),
-        *(list_unwithdrawn_candidates(round_) if round_.stage is RoundStage.BALLOTING else ()),
-        *(build_ballot_candidate(one) for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT),
-    )
-    displaced = {
-        one.nomination_id: Withdrawal(one, at, is_displaced=True)
-        for one in running
-        if not _may_stand(round_, one, rulebook)
-    }
-    held = (one for one in nominations if one.has_lost_lead and one.received_at)
-    restored = {
-        one.id for one in held if one.stage is not NominationStage.WITHDRAWN and _may_stand(round_, one, rulebook)
-    }
-    kept = (one for one in round_.withdrawn if one.candidate.nomination_id not in {*displaced, *restored})
-    return *kept, *displaced.values()
+    new_withdrawals_by_id = {}
+    for candidate in _list_running_candidates(round_, nominations):
+        if not _may_stand(round_, candidate, rulebook):
+            new_withdrawals_by_id[candidate.nomination_id] = Withdrawal(candidate, at, is_displaced=True)
+
+    restored_ids = set()
+    for case in nominations:
+        is_only_held = case.has_lost_lead and case.received_at and case.stage is not NominationStage.WITHDRAWN
+        if is_only_held and _may_stand(round_, case, rulebook):
+            restored_ids.add(case.id)
+
+    changed_ids = {*new_withdrawals_by_id, *restored_ids}
+    old_withdrawals = [
+        withdrawal for withdrawal in round_.withdrawn if withdrawal.candidate.nomination_id not in changed_ids
+    ]
+    return *old_withdrawals, *new_withdrawals_by_id.values()
+
+
+def _list_running_candidates(round_: BlocRound, nominations: Sequence[Nomination]) -> list[Candidate]:
+    """List those who hold a place, are tied for one, are being voted on, or await a fresh ballot."""
+    placed_ids = {place.line.nomination_id for place in list_places(round_) if place.is_held or place.is_tied}
+    candidates = [candidate for candidate in round_.slate if candidate.nomination_id in placed_ids]
+    if round_.stage is RoundStage.BALLOTING:
+        candidates.extend(list_unwithdrawn_candidates(round_))
+    for case in nominations:
+        if case.stage is NominationStage.AWAITING_FRESH_BALLOT:
+            candidates.append(build_ballot_candidate(case))
+    return candidates
 
 
 def with_invitations(
@@ -137,34 +159,50 @@ def with_invitations(
 ) -> BlocRound:
     """Invite the new leaders that have no nomination. They get as long as for completing a returned dossier."""
     due_at = start_stage_clock(NominationStage.RETURNED, at, rulebook).due_at
-    new = (LateInvitation(*one, at, due_at) for one in _list_new_leaders(before, round_, rulebook))
-    proposed = {(one.unit_id, one.award_id) for one in nominations if one.stage is not NominationStage.WITHDRAWN}
-    proposed |= {(candidate.unit_id, candidate.award_id) for candidate in list_awaited_candidates(round_)}
-    leaders = (one for one in (*before.invited, *new) if _may_stand(round_, one, rulebook))
-    return replace(round_, invited=tuple(one for one in leaders if (one.unit_id, one.award_id) not in proposed))
+    new_leaders = _list_new_leaders(before, round_, rulebook)
+    new_invitations = [LateInvitation(unit_id, award_id, at, due_at) for unit_id, award_id in new_leaders]
+
+    proposals = {(case.unit_id, case.award_id) for case in nominations if case.stage is not NominationStage.WITHDRAWN}
+    proposals |= {(candidate.unit_id, candidate.award_id) for candidate in list_awaited_candidates(round_)}
+
+    invitations = []
+    for invitation in (*before.invited, *new_invitations):
+        if _may_stand(round_, invitation, rulebook) and (invitation.unit_id, invitation.award_id) not in proposals:
+            invitations.append(invitation)
+    return replace(round_, invited=tuple(invitations))
 
 
 def with_first_invitations(
     before: BlocRound, round_: BlocRound, nominations: Sequence[Nomination], at: datetime, rulebook: Rulebook
 ) -> BlocRound:
     """Invite the leaders by the first adopted scores, for each award whose places the nominations would not fill."""
-    standing = [one.award_id for one in nominations if not one.is_closed and _may_stand(round_, one, rulebook)]
-    invited = (
-        one
-        for one in with_invitations(before, round_, nominations, at, rulebook).invited
-        if standing.count(one.award_id) < count_leading_places(round_, rulebook.award(one.award_id))
+    proposed_award_ids = [
+        case.award_id for case in nominations if not case.is_closed and _may_stand(round_, case, rulebook)
+    ]
+    invitations = (
+        invitation
+        for invitation in with_invitations(before, round_, nominations, at, rulebook).invited
+        if proposed_award_ids.count(invitation.award_id)
+        < count_leading_places(round_, rulebook.award(invitation.award_id))
     )
-    return replace(round_, invited=tuple(invited))
+    return replace(round_, invited=tuple(invitations))
 
 
 def with_readmissions(round_: BlocRound, nominations: Sequence[Nomination], rulebook: Rulebook) -> BlocRound:
     """Readmit the leaders that were left out, and those that lost for want of a place if all of them now have one."""
-    ended = [
-        one for one in nominations if one.stage is NominationStage.NOT_ACCLAIMED and _may_stand(round_, one, rulebook)
-    ]
-    left_out = [one for one in ended if one.outcome == Outcome.NOT_TOP_SCORER]
-    unplaced = [one for one in ended if one.outcome in {Outcome.BLOC_OVER_QUOTA, Outcome.BLOC_TIE_LOST}]
-    free = count_free_places(round_, list_places(round_, nominations))
-    awards = [one.award_id for one in unplaced]
-    placeable = (one for one in unplaced if awards.count(one.award_id) <= free.get(one.award_id, 0))
-    return replace(round_, readmitted=tuple(one.id for one in (*left_out, *placeable)))
+    readmitted_ids = []
+    unplaced_cases = []
+    for case in nominations:
+        if case.stage is not NominationStage.NOT_ACCLAIMED or not _may_stand(round_, case, rulebook):
+            continue
+        if case.outcome == Outcome.NOT_TOP_SCORER:
+            readmitted_ids.append(case.id)
+        elif case.outcome in {Outcome.BLOC_OVER_QUOTA, Outcome.BLOC_TIE_LOST}:
+            unplaced_cases.append(case)
+
+    free_places = count_free_places(round_, list_places(round_, nominations))
+    needed_places = Counter(case.award_id for case in unplaced_cases)
+    for case in unplaced_cases:
+        if needed_places[case.award_id] <= free_places.get(case.award_id, 0):
+            readmitted_ids.append(case.id)
+    return replace(round_, readmitted=tuple(readmitted_ids))

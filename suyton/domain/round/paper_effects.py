@@ -62,6 +62,7 @@ class RowEffect:
             # The reason for its end quotes its votes, so other figures are another result.
             has_other_votes = self.line and self.replaced_line and self.line.yes != self.replaced_line.yes
             return self.line is not None and (self.changes_result or bool(has_other_votes))
+
         was_annulled = case.awaits_new_count or case.outcome == Outcome.PAPER_VOTE_ANNULLED
         needs_result = self.changes_result or (was_annulled and self.line is not None)
         return needs_result and is_allowed_at(NominationAct.PLACE_BY_MINUTES, case.stage)
@@ -82,37 +83,41 @@ def preview_count(
     round_: BlocRound, count: PaperCount, nominations: Sequence[Nomination], rulebook: Rulebook
 ) -> CountPreview:
     """Check and tally a count that is not confirmed yet. Raise whatever would refuse its confirmation."""
-    voting = paper_vote.with_ballot_of_minutes(round_, count, nominations, rulebook)
-    ballot = build_bloc_ballot(voting, rulebook)
+    voting_round = paper_vote.with_ballot_of_minutes(round_, count, nominations, rulebook)
+    ballot = build_bloc_ballot(voting_round, rulebook)
     try:
         paper_count.check_paper_count(ballot, count)
     except errors.VotesMissing as refusal:
-        if voting.second and (count.replaces or not voting.second.is_fresh):
+        if voting_round.second and (count.replaces or not voting_round.second.is_fresh):
             raise  # the rows of this ballot are fixed
         raise errors.VotesMissing(**refusal.facts, variant="bloc_minutes") from None
-    tally = paper_vote.tally_bloc_paper_count(voting, count, nominations, rulebook)
+    tally = paper_vote.tally_bloc_paper_count(voting_round, count, nominations, rulebook)
 
     rows = tuple(_list_row_effects(round_, count, tally, nominations, rulebook))
     if count.replaces and (names := [row.candidate.unit_name for row in rows if row.is_too_late]):
         raise errors.ResultTakenFurther(names=errors.ListFact(names, separator="; "))
-    return CountPreview(voting, tally, rows, tuple(list_ties_settled_by_scores(tally, ballot.rules)))
+    return CountPreview(voting_round, tally, rows, tuple(list_ties_settled_by_scores(tally, ballot.rules)))
 
 
 def _list_row_effects(
     round_: BlocRound, count: PaperCount, tally: Tally, nominations: Sequence[Nomination], rulebook: Rulebook
 ) -> Iterator[RowEffect]:
     """Yield the counted rows, and then everybody else whom the confirmer should look for in the minutes."""
-    cases = {case.id: case for case in nominations}
-    candidates = {member.nomination_id: member for member in paper_vote.list_members_as_candidates(round_, rulebook)}
-    candidates |= {candidate.nomination_id: candidate for candidate in round_.slate}
-    candidates |= {case.id: build_ballot_candidate(case) for case in nominations}
+    cases_by_id = {case.id: case for case in nominations}
+    candidates_by_id = {
+        member.nomination_id: member for member in paper_vote.list_members_as_candidates(round_, rulebook)
+    }
+    candidates_by_id |= {candidate.nomination_id: candidate for candidate in round_.slate}
+    candidates_by_id |= {case.id: build_ballot_candidate(case) for case in nominations}
 
     lines = _map_lines(tally)
     replaced_lines = _map_replaced_lines(round_, count)
     withdrawn_ids = [case.id for case in nominations if case.was_withdrawn_after(count.held_at) and not round_.result]
     other_ids = {*count.listed_ids, *count.not_voted_on, *replaced_lines, *withdrawn_ids} - lines.keys()
     for row_id in (*lines, *sorted(other_ids)):
-        yield RowEffect(candidates[row_id], cases.get(row_id), lines.get(row_id), replaced_lines.get(row_id))
+        yield RowEffect(
+            candidates_by_id[row_id], cases_by_id.get(row_id), lines.get(row_id), replaced_lines.get(row_id)
+        )
 
 
 def _map_replaced_lines(round_: BlocRound, count: PaperCount) -> dict[str, TallyLine]:
@@ -133,21 +138,27 @@ def apply_confirmed_count(
 ) -> Change[BlocRound]:
     """Give the round the count's ballot. Its workflow then signals the nominations and records the tally."""
     preview = preview_count(round_, count, nominations, rulebook)
-    voting = _without_counts(preview.voting, paper_vote.list_replaced_counts(round_, count.replaces))
+    voting_round = _without_counts(preview.voting, paper_vote.list_replaced_counts(round_, count.replaces))
 
     if count.follows_minutes:
         called_ids = tuple(row.candidate.nomination_id for row in preview.rows if row.calls_nomination)
         count = replace(count, called_ids=called_ids)
-        if voting.second and len(paper_vote.list_rows_entered_again(voting.second, nominations)) == len(count.votes):
+        if voting_round.second and len(paper_vote.list_rows_entered_again(voting_round.second, nominations)) == len(
+            count.votes
+        ):
             count = replace(count, mends_earlier_count=True)
         proposed_ids = {case.id for case in nominations}
-        without_dossier = [candidate for candidate in voting.slate if candidate.nomination_id not in proposed_ids]
-        voting = replace(voting, awaited_dossiers=tuple(AwaitedDossier(candidate, at) for candidate in without_dossier))
+        awaited_candidates = [
+            candidate for candidate in voting_round.slate if candidate.nomination_id not in proposed_ids
+        ]
+        voting_round = replace(
+            voting_round, awaited_dossiers=tuple(AwaitedDossier(candidate, at) for candidate in awaited_candidates)
+        )
 
     after = replace(
-        voting,
-        paper_counts=(*paper_count.list_confirmed_counts(voting.paper_counts), count),
-        minutes=tuple(dict.fromkeys((*voting.minutes, count.minutes))),
+        voting_round,
+        paper_counts=(*paper_count.list_confirmed_counts(voting_round.paper_counts), count),
+        minutes=tuple(dict.fromkeys((*voting_round.minutes, count.minutes))),
     )
     former_winner_ids = ", ".join(row.candidate.nomination_id for row in preview.rows if row.loses_place)
     return Change(after, count.facts() | drop_empty_values({FORMER_WINNERS_FACT: former_winner_ids}))

@@ -25,15 +25,15 @@ def limit_request_to_round(
     Raises:
         ParentInSameRound: only an inherited role would have allowed it.
     """
-    limited = limit_actor_to_round(request.actor, round_, at)
+    limited_actor = limit_actor_to_round(request.actor, round_, at)
     scopes = request.get_role_scopes(case)
 
     def is_open_to(actor: Actor) -> bool:
         return request.act in request.procedure.open_acts(case.stage, actor, scopes, at)
 
-    if is_open_to(request.actor) and not is_open_to(limited):
+    if is_open_to(request.actor) and not is_open_to(limited_actor):
         raise ParentInSameRound()
-    return replace(request, actor=limited)
+    return replace(request, actor=limited_actor)
 
 
 def check_parent_may_propose(

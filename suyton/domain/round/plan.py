@@ -39,11 +39,11 @@ def build_year_plan(
     text: str, papers: tuple[DocumentReference, ...], year: int, at: datetime, rulebook: Rulebook
 ) -> Plan:
     """Build the plan with the rule pack's deadlines; the mid-year review's runs from 30 June."""
-    half_time = datetime.combine(date(year, 6, 30), time(17), HANOI).astimezone(UTC)
+    mid_year = datetime.combine(date(year, 6, 30), time(17), HANOI).astimezone(UTC)
     return Plan(
         text,
         _find_plan_deadline(at, "registration_limit_working_days", rulebook),
-        _find_plan_deadline(half_time, "review_limit_working_days", rulebook) if at < half_time else None,
+        _find_plan_deadline(mid_year, "review_limit_working_days", rulebook) if at < mid_year else None,
         papers,
     )
 
@@ -60,7 +60,7 @@ def list_yearly_unit_merit_awards(rulebook: Rulebook) -> tuple[str, ...]:
         for rule in rulebook.awards
         if SubjectKind.COLLECTIVE in rule.subjects
         and rule.decided_by == "chairman"
-        and (not rule.routes or any(one.kind is CommendationKind.MERIT for one in rule.routes))
+        and (not rule.routes or any(route.kind is CommendationKind.MERIT for route in rule.routes))
     )
 
 

@@ -60,8 +60,9 @@ STAGES_BEFORE_ADOPTION = {RoundStage.LAUNCHED, RoundStage.SCORING}
 
 SCORES_ADOPTED = "bloc:score:adopted"
 SCORES_CORRECTED = "bloc:score:corrected"
-MEMBERS_CHANGED, TIE_BROKEN = "standing:members:changed", "bloc:ballot:tie_broken"
-"""The audit tags of the acts that the minutes name."""
+# The audit tags of the acts that the minutes name.
+MEMBERS_CHANGED = "standing:members:changed"
+TIE_BROKEN = "bloc:ballot:tie_broken"
 
 Act = RoundAct
 Stage = RoundStage

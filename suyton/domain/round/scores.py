@@ -83,22 +83,31 @@ class TableScale:
     def validate_and_score(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> SheetScore:
         table = self.table
         lines = filled.lines
-        before = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
+        previous_sheet = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
         if kind is SheetKind.SELF:
             for error in score_table.find_missing_evidence(table, lines):
                 raise error
-        if kind is SheetKind.FINAL and before:  # omitted criteria keep their points
-            named = {line.code for line in lines}
-            previous_points = zip(table.criteria, before.points, strict=True)
-            lines += tuple(SheetLine(one.code, points) for one, points in previous_points if one.code not in named)
+
+        if kind is SheetKind.FINAL and previous_sheet:  # omitted criteria keep their points
+            filled_codes = {line.code for line in lines}
+            previous_points = zip(table.criteria, previous_sheet.points, strict=True)
+            lines += tuple(
+                SheetLine(criterion.code, points)
+                for criterion, points in previous_points
+                if criterion.code not in filled_codes
+            )
         lines = score_table.validate_and_fill_sheet(table, lines)
+
         sheet = ScoreSheet(
             kind=kind, unit_id=unit.unit_id, by_unit_id=by_unit, table_version=table.version, lines=lines
         )
         total = score_table.compute_total_score(table, sheet.kept.points)
-        if before:
-            changed = score_table.describe_point_changes(table, before.points, lines, unit.unit_name)
-            changes = {f"criterion:{code}": description for code, description in changed.items()}
+
+        if previous_sheet:
+            descriptions_by_code = score_table.describe_point_changes(
+                table, previous_sheet.points, lines, unit.unit_name
+            )
+            changes = {f"criterion:{code}": description for code, description in descriptions_by_code.items()}
             return SheetScore(total, sheet, changes)
         if kind is SheetKind.FINAL:
             _check_score_change_has_reason(unit, None, total, filled.reason)
@@ -135,8 +144,8 @@ def build_total_only_sheet(unit_id: str, score: Decimal, reason: str = "") -> Fi
 
 def _check_score_change_has_reason(unit: ScoreLine, before: Decimal | None, after: Decimal, reason: str) -> None:
     if before != after and not reason.strip():
-        was = NO_SCORE if before is None else str(before)
-        raise errors.DifferenceUnexplained(unit=unit.unit_name, before=was, after=str(after))
+        old_score = NO_SCORE if before is None else str(before)
+        raise errors.DifferenceUnexplained(unit=unit.unit_name, before=old_score, after=str(after))
 
 
 # --- the three scores ----------------------------------------------------------------------------
@@ -150,23 +159,24 @@ class ScoredChange(Change[BlocRound]):
 def apply_self_score(round_: BlocRound, scale: Scale, filled: FilledSheet) -> ScoredChange:
     """Apply a self-score. Changed points void the earlier cross-check."""
     line = round_.line(filled.unit_id)
-    scored = scale.validate_and_score(SheetKind.SELF, line, line.unit_id, filled)
-    if (line.self_score, line.self_sheet) != (scored.total, scored.sheet_hash_and_points):
+    score = scale.validate_and_score(SheetKind.SELF, line, line.unit_id, filled)
+    if (line.self_score, line.self_sheet) != (score.total, score.sheet_hash_and_points):
         line = replace(
             line.unscored,
-            self_score=scored.total,
-            self_sheet=scored.sheet_hash_and_points,
+            self_score=score.total,
+            self_sheet=score.sheet_hash_and_points,
             earlier_cross_score=line.last_cross_score,
         )
-    return _build_score_change(round_, line, scored)
+    return _build_score_change(round_, line, score)
 
 
 def apply_cross_check(round_: BlocRound, scale: Scale, filled: FilledSheet, by_unit: str, role: Role) -> ScoredChange:
     """Apply a cross-check. Leader and deputy may check only in their own unit's name."""
-    round_.line(by_unit)
-    leads_as = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
-    if leads_as.get(role, by_unit) != by_unit:
+    round_.line(by_unit)  # raises NotAMember
+    unit_ids_by_role = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
+    if unit_ids_by_role.get(role, by_unit) != by_unit:
         raise errors.NotAuthorised(act=RoundAct.CROSS_CHECK_SCORE.value, roles=Role.UNIT_OFFICER.value)
+
     line = round_.line(filled.unit_id)
     if by_unit == line.unit_id:
         raise errors.OwnScore(unit=line.unit_name)
@@ -174,10 +184,11 @@ def apply_cross_check(round_: BlocRound, scale: Scale, filled: FilledSheet, by_u
         raise errors.CheckedByAnother(unit=line.unit_name, by=round_.line(line.checker).unit_name)
     if line.self_score is None:
         raise errors.ScoreMissing(units=errors.ListFact([line.unit_name]), unit_ids=errors.ListFact([line.unit_id]))
-    scored = scale.validate_and_score(SheetKind.CROSS, line, by_unit, filled)
-    checked = replace(line, cross_score=scored.total, cross_sheet=scored.sheet_hash_and_points)
-    checked = replace(checked, cross_reason=filled.reason, cross_checked_by=by_unit)
-    return _build_score_change(round_, checked, scored, by_unit=by_unit)
+
+    score = scale.validate_and_score(SheetKind.CROSS, line, by_unit, filled)
+    checked_line = replace(line, cross_score=score.total, cross_sheet=score.sheet_hash_and_points)
+    checked_line = replace(checked_line, cross_reason=filled.reason, cross_checked_by=by_unit)
+    return _build_score_change(round_, checked_line, score, by_unit=by_unit)
 
 
 def check_not_own_score(round_: BlocRound, unit_id: str, actor: Actor, at: datetime) -> None:
@@ -223,40 +234,44 @@ def adopt_final_scores(
     round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], at: datetime, rulebook: Rulebook
 ) -> ScoredChange:
     """Apply the final scores. A unit may be left unranked only after the scoring deadline."""
-    given = {round_.line(final.unit_id).unit_id: final for final in finals}
-    missing = [line for line in round_.voters if line.unit_id not in given]
-    if missing and at < round_.scores_due_at:
+    sheets_by_unit_id = {round_.line(sheet.unit_id).unit_id: sheet for sheet in finals}
+    missing_lines = [line for line in round_.voters if line.unit_id not in sheets_by_unit_id]
+    if missing_lines and at < round_.scores_due_at:
         raise errors.ScoreMissing(
-            units=errors.ListFact(line.unit_name for line in missing),
-            unit_ids=errors.ListFact(line.unit_id for line in missing),
+            units=errors.ListFact(line.unit_name for line in missing_lines),
+            unit_ids=errors.ListFact(line.unit_id for line in missing_lines),
         )
-    scored = {
-        line.unit_id: (given[line.unit_id], scale.validate_and_score(SheetKind.FINAL, line, "", given[line.unit_id]))
-        for line in round_.scores
-        if line.unit_id in given
-    }
-    unranked = (f"{line.unit_name}: {line.latest}" for line in missing if line.latest is not None)
-    return _apply_final_scores(round_, scored, rulebook, {UNRANKED_FACT: "; ".join(unranked)})
+
+    scores_by_unit_id = {}
+    for line in round_.scores:
+        if line.unit_id in sheets_by_unit_id:
+            sheet = sheets_by_unit_id[line.unit_id]
+            scores_by_unit_id[line.unit_id] = sheet, scale.validate_and_score(SheetKind.FINAL, line, "", sheet)
+
+    unranked_notes = (f"{line.unit_name}: {line.latest}" for line in missing_lines if line.latest is not None)
+    return _apply_final_scores(round_, scores_by_unit_id, rulebook, {UNRANKED_FACT: "; ".join(unranked_notes)})
 
 
 def correct_final_scores(
     round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], reason: str, rulebook: Rulebook
 ) -> ScoredChange:
     """Replace adopted scores. Omitted units keep their scores, and ``reason`` is the default reason for each change."""
-    scored = {}
+    scores_by_unit_id = {}
     changes = []
-    for final in finals:
-        line = round_.line(final.unit_id)
-        adopted = replace(line.unscored, self_score=line.final_score, self_sheet=line.final_sheet)
-        lines = tuple(replace(one, reason=one.reason or reason) for one in final.lines)
-        explained = FilledSheet(line.unit_id, lines, final.reason or reason)
-        score = scale.validate_and_score(SheetKind.FINAL, adopted, "", explained)
+    for final_sheet in finals:
+        line = round_.line(final_sheet.unit_id)
+        adopted_line = replace(line.unscored, self_score=line.final_score, self_sheet=line.final_sheet)
+        sheet_lines = tuple(replace(sheet_line, reason=sheet_line.reason or reason) for sheet_line in final_sheet.lines)
+        explained_sheet = FilledSheet(line.unit_id, sheet_lines, final_sheet.reason or reason)
+
+        score = scale.validate_and_score(SheetKind.FINAL, adopted_line, "", explained_sheet)
         if score.changes or score.total != line.final_score:
-            scored[line.unit_id] = explained, score
-            changes.append(
-                f"{line.unit_name}: {NO_SCORE if line.final_score is None else line.final_score} → {score.total}"
-            )
-    return _apply_final_scores(round_, scored, rulebook, {CORRECTED_SCORES_FACT: "; ".join(changes)} if changes else {})
+            scores_by_unit_id[line.unit_id] = explained_sheet, score
+            old_total = NO_SCORE if line.final_score is None else line.final_score
+            changes.append(f"{line.unit_name}: {old_total} → {score.total}")
+
+    facts = {CORRECTED_SCORES_FACT: "; ".join(changes)} if changes else {}
+    return _apply_final_scores(round_, scores_by_unit_id, rulebook, facts)
 
 
 def add_reason(earlier: str, later: str) -> str:
@@ -265,37 +280,49 @@ def add_reason(earlier: str, later: str) -> str:
 
 def with_earlier_reasons(before: BlocRound, corrected: BlocRound) -> BlocRound:
     """Keep why the conference changed each score, since a correction's reason only says what was wrong with it."""
-    reasons = ((one, add_reason(before.line(one.unit_id).final_reason, one.final_reason)) for one in corrected.scores)
-    return replace(corrected, scores=tuple(replace(one, final_reason=reason) for one, reason in reasons))
+    lines = []
+    for line in corrected.scores:
+        reason = add_reason(before.line(line.unit_id).final_reason, line.final_reason)
+        lines.append(replace(line, final_reason=reason))
+    return replace(corrected, scores=tuple(lines))
 
 
 def _apply_final_scores(
-    round_: BlocRound, scores: Mapping[str, tuple[FilledSheet, SheetScore]], rulebook: Rulebook, noted: dict[str, str]
+    round_: BlocRound,
+    scores: Mapping[str, tuple[FilledSheet, SheetScore]],
+    rulebook: Rulebook,
+    extra_facts: dict[str, str],
 ) -> ScoredChange:
+    """Store each unit's final score and rank in the round, and build the audit facts."""
     facts: dict[str, str] = {}
     sheets = []
-    above_check = []
-    for unit, (final, scored) in scores.items():
-        line = round_.line(unit)
-        adopted = replace(
-            line, final_score=scored.total, final_sheet=scored.sheet_hash_and_points, final_reason=final.reason
+    above_check_notes = []
+    for unit_id, (final_sheet, score) in scores.items():
+        line = round_.line(unit_id)
+        adopted_line = replace(
+            line, final_score=score.total, final_sheet=score.sheet_hash_and_points, final_reason=final_sheet.reason
         )
-        round_ = with_unit_scores(round_, adopted)
-        facts[unit] = str(scored.total)
-        if scored.sheet:
-            sheets.append(scored.sheet)
-            sheet_facts = {"sheet": scored.sheet.sha256, **scored.changes}
-            facts |= {f"{unit}:{name}": value for name, value in sheet_facts.items()}
-        elif final.reason:
-            facts[f"{unit}:reason"] = final.reason
-        if line.is_above_check(scored.total):
-            why = final.reason or score_table.join_sheet_reasons(final.lines)
-            above_check.append(f"{line.unit_name}: {line.last_cross_score} → {scored.total}" + (why and f" ({why})"))
+        round_ = with_unit_scores(round_, adopted_line)
+
+        facts[unit_id] = str(score.total)
+        if score.sheet:
+            sheets.append(score.sheet)
+            sheet_facts = {"sheet": score.sheet.sha256, **score.changes}
+            facts |= {f"{unit_id}:{name}": value for name, value in sheet_facts.items()}
+        elif final_sheet.reason:
+            facts[f"{unit_id}:reason"] = final_sheet.reason
+
+        if line.is_above_check(score.total):
+            reason = final_sheet.reason or score_table.join_sheet_reasons(final_sheet.lines)
+            note = f"{line.unit_name}: {line.last_cross_score} → {score.total}"
+            above_check_notes.append(f"{note} ({reason})" if reason else note)
+
     if round_.table:
-        for unit, rank in rank_units_with_tie_break(round_.scores, round_.table, rulebook).items():
-            round_ = with_unit_scores(round_, replace(round_.line(unit), place=rank))
-            facts[f"{unit}:place"] = str(rank)
-    facts |= drop_empty_values(noted | {ABOVE_CHECK_FACT: "; ".join(above_check)})
+        for unit_id, rank in rank_units_with_tie_break(round_.scores, round_.table, rulebook).items():
+            round_ = with_unit_scores(round_, replace(round_.line(unit_id), place=rank))
+            facts[f"{unit_id}:place"] = str(rank)
+
+    facts |= drop_empty_values(extra_facts | {ABOVE_CHECK_FACT: "; ".join(above_check_notes)})
     return ScoredChange(round_, facts, tuple(sheets))
 
 
@@ -313,18 +340,25 @@ def rank_units_with_tie_break(lines: Sequence[ScoreLine], table: ScoreTable, rul
         for line in lines
         if line.final_score is not None and line.final_sheet is not None
     }
-    return {
-        unit_id: 1 + sum(other > own for other in scores_by_unit.values()) for unit_id, own in scores_by_unit.items()
-    }
+
+    ranks_by_unit = {}
+    for unit_id, score in scores_by_unit.items():
+        units_ahead = sum(rival_score > score for rival_score in scores_by_unit.values())
+        ranks_by_unit[unit_id] = units_ahead + 1
+    return ranks_by_unit
 
 
 def _compute_tie_break_points(points: Sequence[Decimal], table: ScoreTable, rulebook: Rulebook) -> Decimal:
-    scored = zip(table.criteria, points, strict=True)
+    scored_criteria = zip(table.criteria, points, strict=True)
     group = rulebook.equal_scores_group
     if rulebook.equal_scores is EqualScores.BONUS:
-        given = sum((p for one, p in scored if one.kind is CriterionKind.BONUS), ZERO)
-        return min(given, table.bonus_maximum)
+        bonus = sum((value for criterion, value in scored_criteria if criterion.kind is CriterionKind.BONUS), ZERO)
+        return min(bonus, table.bonus_maximum)
     if rulebook.equal_scores is EqualScores.GROUP and group:
-        signed = (-p if one.kind is CriterionKind.DEDUCTION else p for one, p in scored if one.group == group)
-        return sum(signed, ZERO)
+        group_points = (
+            -value if criterion.kind is CriterionKind.DEDUCTION else value
+            for criterion, value in scored_criteria
+            if criterion.group == group
+        )
+        return sum(group_points, ZERO)
     return ZERO
