@@ -13,6 +13,7 @@ from suyton.domain.units.organisation import Council
 
 
 def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
+    """Yield the notices to members and offices that follow from a change of the sitting."""
     after = step.state
     entry = step.entry
     offices = (
@@ -20,25 +21,30 @@ def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
         Addressee(Role.STANDING_OFFICER, after.standing_body_id),
     )
 
-    def tell(code: str, account_ids: Iterable[str], *others: Addressee) -> Iterator[Notice]:
+    def tell(code: str, account_ids: Iterable[str], *other_addressees: Addressee) -> Iterator[Notice]:
         if after.was_held and not after.notified_ids:
             account_ids = ()
         members = (Addressee(Role.COUNCIL_MEMBER, after.council_id, account_id) for account_id in account_ids)
-        return announce(code, (*members, *others), step, build_sitting_notice_facts(after))
+        return announce(code, (*members, *other_addressees), step, build_sitting_notice_facts(after))
 
-    stood_in, stands_in = ({one.account_id for one in state.stand_ins} for state in (before, after))
-    yield from tell("stand_in_released", sorted(stood_in - {*after.invitee_ids}))
+    old_stand_in_ids = {stand_in.account_id for stand_in in before.stand_ins}
+    stand_in_ids = {stand_in.account_id for stand_in in after.stand_ins}
+    yield from tell("stand_in_released", sorted(old_stand_in_ids - set(after.invitee_ids)))
     if before.stage is after.stage is SittingStage.CONVENED and before.meets_at == after.meets_at:
-        yield from tell(
-            "sitting_convened", sorted((stands_in - stood_in) | ({*after.invitee_ids} - {*before.invitee_ids}))
-        )
+        new_stand_in_ids = stand_in_ids - old_stand_in_ids
+        new_invitee_ids = set(after.invitee_ids) - set(before.invitee_ids)
+        yield from tell("sitting_convened", sorted(new_stand_in_ids | new_invitee_ids))
+
     if after.stage is SittingStage.CANCELLED and "taken_back" not in entry.facts:  # an undo has a notice of its own
         yield from tell("sitting_cancelled", after.invitee_ids)
     elif before.stage is after.stage is SittingStage.VOTING:
-        yield from tell("ballot_moved", after.invitee_ids if before.closes_at != after.closes_at else ())
+        if before.closes_at != after.closes_at:
+            yield from tell("ballot_moved", after.invitee_ids)
         yield from tell("opinion_entered", _list_paper_opinions_only_in(after, before))
-        removed = _list_paper_opinions_only_in(before, after)
-        yield from tell("opinion_removed", (one for one in removed if one != entry.account_id))
+        former_author_ids = _list_paper_opinions_only_in(before, after)
+        yield from tell(
+            "opinion_removed", (author_id for author_id in former_author_ids if author_id != entry.account_id)
+        )
     elif before.stage is SittingStage.VOTING and entry.role == Role.PROCESS:
         yield from tell(choose_vote_notice_code(entry), after.invitee_ids, *offices)
     elif before.stage is SittingStage.CONVENED and after.stage is SittingStage.CONCLUDED:
@@ -52,16 +58,16 @@ TIE_NOTICES = frozenset({"tie_open", "tie_again"})
 
 def announce_tie(sitting: Sitting, new_tasks: Iterable[Task], at: datetime) -> Iterator[Notice]:
     """Yield a notice for everyone to whom one of these tasks gives the sitting's tie."""
-    names = describe_tie(sitting.tally)[1]
-    codes: dict[str, str] = {
+    tie_facts = describe_tie(sitting.tally)[1]
+    codes_by_act: dict[str, str] = {
         SittingAct.BREAK_TIE: "tie_open",
         SittingAct.HOLD_SECOND_BALLOT: "tie_again",
         SittingAct.CANCEL: "tie_without_chair",
     }
     for task in new_tasks:
-        if code := codes.get(task.act):
+        if code := codes_by_act.get(task.act):
             key = f"{sitting.chain}:{at.isoformat()}:{code}:{task.account_id or task.role}"
-            facts = {**build_sitting_notice_facts(sitting), **names}
+            facts = {**build_sitting_notice_facts(sitting), **tie_facts}
             yield Notice(
                 key=key,
                 role=task.role,
@@ -82,20 +88,25 @@ def build_sitting_notice_facts(sitting: Sitting) -> dict[str, str]:
 
 def _list_paper_opinions_only_in(sitting: Sitting, other: Sitting) -> list[str]:
     """List the ids of the members whose opinion on paper is in ``sitting`` but not in ``other``."""
-    known = {(one.account_id, one.paper) for one in other.opinions}
-    entered = ((one.account_id, one.paper) for one in sitting.opinions if one.paper is not None)
-    return list(dict.fromkeys(one[0] for one in entered if one not in known))
+    other_opinions = {(opinion.account_id, opinion.paper) for opinion in other.opinions}
+    account_ids = []
+    for opinion in sitting.opinions:
+        if opinion.paper is not None and (opinion.account_id, opinion.paper) not in other_opinions:
+            account_ids.append(opinion.account_id)
+    return list(dict.fromkeys(account_ids))
 
 
 def invite_new_members(sitting: Sitting, council: Council, at: datetime) -> Iterator[Notice]:
     """Yield invitations to a coming sitting for members who joined the council since it was convened or postponed."""
     is_coming = sitting.stage is SittingStage.CONVENED and sitting.meets_at > at
-    for account_id in {*sitting.with_seats_of(council).invitee_ids} - {*sitting.invitee_ids} if is_coming else ():
-        key = f"{sitting.chain}:{sitting.times_postponed}:joined:{account_id}"
-        role = Role.COUNCIL_MEMBER
+    if not is_coming:
+        return
+
+    new_member_ids = set(sitting.with_seats_of(council).invitee_ids) - set(sitting.invitee_ids)
+    for account_id in new_member_ids:
         yield Notice(
-            key=key,
-            role=role,
+            key=f"{sitting.chain}:{sitting.times_postponed}:joined:{account_id}",
+            role=Role.COUNCIL_MEMBER,
             scope_id=council.id,
             subject=sitting.chain,
             code="sitting_convened",

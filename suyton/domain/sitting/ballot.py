@@ -20,11 +20,11 @@ def build_council_ballot_rule(sitting: Sitting, award: AwardRule) -> BallotRule:
 def list_council_ballot_rules(
     sitting: Sitting, slate: tuple[Candidate, ...], rulebook: Rulebook
 ) -> tuple[AwardBallotRule, ...]:
-    found = list_ballot_rules_by_award(slate, rulebook, lambda award: build_council_ballot_rule(sitting, award))
+    rules = list_ballot_rules_by_award(slate, rulebook, lambda award: build_council_ballot_rule(sitting, award))
     if not sitting.chairing:
         # Without a chair, nobody could give the casting vote.
-        found = tuple(replace(award_rule, rule=_without_casting_vote(award_rule.rule)) for award_rule in found)
-    return found
+        rules = tuple(replace(award_rule, rule=_without_casting_vote(award_rule.rule)) for award_rule in rules)
+    return rules
 
 
 def build_council_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot:
@@ -35,8 +35,9 @@ def build_council_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot:
     """
     if sitting.second is not None:
         return _build_ballot_for_candidates(sitting, sitting.ballot_id, sitting.second.slate, sitting.second.rules)
-    since = (one for one in sitting.set_aside if one.at > sitting.stage_since)
-    slate = (*sitting.agenda, *(one.item for one in since))
+
+    removed_items = [removal.item for removal in sitting.set_aside if removal.at > sitting.stage_since]
+    slate = (*sitting.agenda, *removed_items)
     return _build_ballot_for_candidates(
         sitting, sitting.ballot_id, slate, list_council_ballot_rules(sitting, slate, rulebook)
     )
@@ -59,8 +60,8 @@ def build_item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> B
         replace(award_rule, rule=replace(award_rule.rule, quota=None))
         for award_rule in list_council_ballot_rules(sitting, slate, rulebook)
     )
-    found = _build_ballot_for_candidates(sitting, vote.ballot_id, slate, rules_without_quota)
-    return replace(found, opens_at=vote.opened_at, roll=vote_entitlement.list_item_voters(sitting, vote))
+    ballot = _build_ballot_for_candidates(sitting, vote.ballot_id, slate, rules_without_quota)
+    return replace(ballot, opens_at=vote.opened_at, roll=vote_entitlement.list_item_voters(sitting, vote))
 
 
 def current_sitting_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot | None:
@@ -95,7 +96,7 @@ def _build_ballot_for_candidates(
         electorate=sitting.members,
         opens_at=sitting.stage_since,
         closes_at=sitting.closes_at,
-        secret=any(line.rule.secret for line in rules),
+        secret=any(award_rule.rule.secret for award_rule in rules),
         title=sitting.council_name,
         quorum_by_votes=True,
     )

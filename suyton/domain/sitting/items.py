@@ -7,7 +7,7 @@ without knowing how the room voted.
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Tally, apply_award_quotas
+from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Tally, TallyLine, apply_award_quotas
 from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.errors import ItemCounted, ItemUnknown, VotingFormFixed
 from suyton.domain.nomination.nomination import Nomination
@@ -20,12 +20,12 @@ from suyton.domain.sitting.state import Aside, ItemVote, SetAside, Sitting, requ
 
 def choose_voting_form(rulebook: Rulebook, requested: VoteBy | None) -> VoteBy:
     """Return the rule pack's voting form, else the requested one; raise VotingFormFixed if they conflict."""
-    fixed = rulebook.voting_form
-    if fixed is VotingForms.CHOSEN:
+    voting_form = rulebook.voting_form
+    if voting_form is VotingForms.CHOSEN:
         return requested or VoteBy.ONE_PAPER
-    if requested is not None and requested.value != fixed.value:
-        raise VotingFormFixed(pack=rulebook.pack_id, form=fixed.value)
-    return VoteBy(fixed.value)
+    if requested is not None and requested.value != voting_form.value:
+        raise VotingFormFixed(pack=rulebook.pack_id, form=voting_form.value)
+    return VoteBy(voting_form.value)
 
 
 def get_agenda_item(sitting: Sitting, nomination_id: str) -> Candidate:
@@ -37,9 +37,9 @@ def get_agenda_item(sitting: Sitting, nomination_id: str) -> Candidate:
 
 def sort_by_award_and_bloc(nominations: Sequence[Nomination]) -> tuple[Nomination, ...]:
     """Sort nominations so that each award and bloc gets consecutive item numbers."""
-    groups = dict.fromkeys((one.award_id, one.bloc_id) for one in nominations)
+    groups = dict.fromkeys((case.award_id, case.bloc_id) for case in nominations)
     positions = {group: position for position, group in enumerate(groups)}
-    return tuple(sorted(nominations, key=lambda one: positions[one.award_id, one.bloc_id]))
+    return tuple(sorted(nominations, key=lambda case: positions[case.award_id, case.bloc_id]))
 
 
 def can_add_items(sitting: Sitting) -> bool:
@@ -51,32 +51,43 @@ def can_add_items(sitting: Sitting) -> bool:
 
 def add_agenda_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
     """Add items to the agenda. A new item comes last; a returning one gets its old number."""
-    listed = {one.nomination_id for one in sitting.agenda}
-    new = {one.nomination_id: one for one in added if one.nomination_id not in listed}
+    agenda_ids = {item.nomination_id for item in sitting.agenda}
+    new_items_by_id = {item.nomination_id: item for item in added if item.nomination_id not in agenda_ids}
+
     numbers = sitting.numbers
+    numbered_ids = list(numbers)
+    returned_ids = list(sitting.returned)
+    for nomination_id in new_items_by_id:
+        if nomination_id in numbers:
+            returned_ids.append(nomination_id)
+        else:
+            numbered_ids.append(nomination_id)
+
     after = replace(
         sitting,
-        numbered=(*numbers, *(one for one in new if one not in numbers)),
-        returned=(*sitting.returned, *(one for one in new if one in numbers)),
-        set_aside=tuple(one for one in sitting.set_aside if one.item.nomination_id not in new),
-        withdrawn_late=tuple(one for one in sitting.withdrawn_late if one not in new),
+        numbered=tuple(numbered_ids),
+        returned=tuple(returned_ids),
+        set_aside=tuple(removal for removal in sitting.set_aside if removal.item.nomination_id not in new_items_by_id),
+        withdrawn_late=tuple(case_id for case_id in sitting.withdrawn_late if case_id not in new_items_by_id),
     )
-    agenda = sorted((*sitting.agenda, *new.values()), key=lambda one: after.numbers[one.nomination_id])
+    agenda = sorted((*sitting.agenda, *new_items_by_id.values()), key=lambda item: after.numbers[item.nomination_id])
     return replace(after, agenda=tuple(agenda))
 
 
 def with_items_restored(sitting: Sitting, items: Iterable[Candidate]) -> Sitting:
     """Return the sitting as if these items had not been withdrawn. An item that was set aside stays so."""
-    set_aside_ids = {aside.item.nomination_id for aside in sitting.set_aside}
-    restored = {item.nomination_id: item for item in items if item.nomination_id not in set_aside_ids}
-    if not restored or not sitting.agenda:
+    set_aside_ids = {removal.item.nomination_id for removal in sitting.set_aside}
+    restored_items_by_id = {item.nomination_id: item for item in items if item.nomination_id not in set_aside_ids}
+    if not restored_items_by_id or not sitting.agenda:
         return sitting
 
-    items_by_id = restored | {item.nomination_id: item for item in sitting.agenda}
+    items_by_id = restored_items_by_id | {item.nomination_id: item for item in sitting.agenda}
     numbers = sitting.numbers
     agenda = sorted(items_by_id.values(), key=lambda item: numbers.get(item.nomination_id, 0))
-    still_withdrawn = tuple(id_ for id_ in sitting.withdrawn_late if id_ not in restored)
-    return replace(sitting, agenda=tuple(agenda), withdrawn_late=still_withdrawn)
+    withdrawn_ids = tuple(
+        nomination_id for nomination_id in sitting.withdrawn_late if nomination_id not in restored_items_by_id
+    )
+    return replace(sitting, agenda=tuple(agenda), withdrawn_late=withdrawn_ids)
 
 
 def with_rules_of_added_items(sitting: Sitting, rulebook: Rulebook, added: Rulebook) -> Rulebook:
@@ -85,8 +96,8 @@ def with_rules_of_added_items(sitting: Sitting, rulebook: Rulebook, added: Ruleb
 
 
 def find_item_vote(sitting: Sitting, nomination_id: str) -> ItemVote | None:
-    found = (vote for vote in sitting.item_votes if vote.nomination_id == nomination_id)
-    return next(found, None)
+    votes = (vote for vote in sitting.item_votes if vote.nomination_id == nomination_id)
+    return next(votes, None)
 
 
 def find_open_item_vote(sitting: Sitting) -> ItemVote | None:
@@ -110,15 +121,15 @@ def awaits_next_item(sitting: Sitting) -> bool:
 
 
 def list_items_not_put_to_vote(sitting: Sitting) -> tuple[Candidate, ...]:
-    opened = {vote.nomination_id for vote in sitting.item_votes}
-    return tuple(item for item in sitting.agenda if item.nomination_id not in opened)
+    opened_ids = {vote.nomination_id for vote in sitting.item_votes}
+    return tuple(item for item in sitting.agenda if item.nomination_id not in opened_ids)
 
 
 def list_items_without_closed_vote(sitting: Sitting) -> tuple[Candidate, ...]:
     if sitting.second is not None:
         return ()  # all were voted on once
-    ended = {vote.nomination_id for vote in sitting.item_votes if vote.is_closed}
-    return tuple(item for item in sitting.agenda if item.nomination_id not in ended)
+    closed_ids = {vote.nomination_id for vote in sitting.item_votes if vote.is_closed}
+    return tuple(item for item in sitting.agenda if item.nomination_id not in closed_ids)
 
 
 def list_agenda_or_revote_items(sitting: Sitting) -> tuple[Candidate, ...]:
@@ -133,7 +144,7 @@ def set_item_aside(sitting: Sitting, aside: SetAside) -> Sitting:
     votes = (vote for vote in sitting.item_votes if vote.nomination_id != item.nomination_id)
     return replace(
         sitting,
-        agenda=tuple(other for other in sitting.agenda if other != item),
+        agenda=tuple(other_item for other_item in sitting.agenda if other_item != item),
         item_votes=tuple(votes),
         set_aside=(*sitting.set_aside, aside),
     )
@@ -163,15 +174,15 @@ def postpone_unreached_items(sitting: Sitting, act: Act) -> Step[Sitting]:
 
 def postpone_uncounted_items(sitting: Sitting, nomination_ids: Collection[str], act: Act) -> Step[Sitting]:
     """Put off the items whose votes were void, to await another sitting."""
-    postponed = tuple(item for item in sitting.agenda if item.nomination_id in nomination_ids)
-    return _postpone_items(sitting, postponed, act)
+    postponed_items = tuple(item for item in sitting.agenda if item.nomination_id in nomination_ids)
+    return _postpone_items(sitting, postponed_items, act)
 
 
 def _postpone_items(sitting: Sitting, postponed: Sequence[Candidate], act: Act) -> Step[Sitting]:
     permission = require_permission(sitting, SittingAct.SET_ASIDE, act)
     agenda = tuple(item for item in sitting.agenda if item not in postponed)
-    aside = (SetAside(item, Aside.PUT_OFF, act.reason, act.at) for item in postponed)
-    after = replace(sitting, agenda=agenda, set_aside=(*sitting.set_aside, *aside))
+    removals = (SetAside(item, Aside.PUT_OFF, act.reason, act.at) for item in postponed)
+    after = replace(sitting, agenda=agenda, set_aside=(*sitting.set_aside, *removals))
     names = ", ".join(item.nomination_id for item in postponed)
     facts = {"nomination": names, "way": Aside.PUT_OFF.value}
     return build_case_step(sitting, after, permission, act, facts)
@@ -193,19 +204,21 @@ def close_item_vote(sitting: Sitting, ballot_id: str, act: Act) -> Step[Sitting]
     permission = require_permission(sitting, SittingAct.CLOSE_ITEM, act)
     vote = find_open_item_vote(sitting)
     if vote is None or vote.ballot_id != ballot_id:
-        for ended in (one for one in sitting.item_votes if one.ballot_id == ballot_id):
-            raise ItemUnknown(nomination=ended.nomination_id, variant="vote_ended")
+        for item_vote in sitting.item_votes:
+            if item_vote.ballot_id == ballot_id:
+                raise ItemUnknown(nomination=item_vote.nomination_id, variant="vote_ended")
         raise ItemUnknown(nomination=ballot_id, variant="no_vote")
-    done = replace(vote, is_closed=True, roll=len(sitting.roll), off_roll=list_absent_voter_ids(sitting))
-    votes = tuple(done if one is vote else one for one in sitting.item_votes)
+
+    closed_vote = replace(vote, is_closed=True, roll=len(sitting.roll), off_roll=list_absent_voter_ids(sitting))
+    votes = tuple(closed_vote if item_vote is vote else item_vote for item_vote in sitting.item_votes)
     facts = {"nomination": vote.nomination_id, "present": str(len(sitting.roll))}
     return build_case_step(sitting, replace(sitting, item_votes=votes), permission, act, facts)
 
 
 def list_absent_voter_ids(sitting: Sitting) -> tuple[str, ...]:
     """List the accounts of the members and stand-ins who cannot cast a paper now."""
-    on_roll = {one.id for one in sitting.roll}
-    return tuple(one.id for one in sitting.possible_voters if one.id not in on_roll)
+    roll_ids = {voter.id for voter in sitting.roll}
+    return tuple(voter.id for voter in sitting.possible_voters if voter.id not in roll_ids)
 
 
 def list_item_opinion_choices(sitting: Sitting, nomination_id: str) -> tuple[Mapping[str, Choice], ...]:
@@ -220,7 +233,10 @@ def merge_item_tallies(
     sitting: Sitting, tallies: Sequence[Tally], rules: Sequence[AwardBallotRule], electorate: int
 ) -> Tally:
     """Merge the items' tallies, applying each quota across all of them. ``cast`` is the highest turnout."""
-    lines = [line for tally in tallies for line in tally.lines]
+    lines: list[TallyLine] = []
+    for tally in tallies:
+        lines.extend(tally.lines)
+
     return Tally(
         ballot_id=f"{sitting.id}.items",
         electorate=electorate,

@@ -107,27 +107,29 @@ def compute_basis_points(votes: int, total: int) -> int:
 def build_sitting_minutes(sitting: Sitting, ballots: Iterable[TimelineBallot] = ()) -> MinutesData:
     """Collect a sitting's figures. Without its ``ballots``, the attendance of the latest one is assumed for all."""
     tally = sitting.tally
-    by_id = {one.ballot_id: one for one in ballots if sitting.second}
-    lines = (
-        tuple(_build_item_minutes(sitting, tally, line, by_id.get(line.ballot_id)) for line in tally.counted_lines)
-        if tally
-        else ()
-    )
-    present = [seat for seat in sitting.seats if seat.account_id in sitting.present]
+    lines = _list_item_minutes(sitting, ballots)
+    present_seats = [seat for seat in sitting.seats if seat.account_id in sitting.present]
+
+    asked_seats: tuple[Seat, ...] = ()
+    silent_seats: tuple[Seat, ...] = ()
+    if sitting.closes_at:
+        asked_seats = list_seats_asked_in_writing(sitting)
+        silent_seats = list_seats_owing_opinion(sitting)
+
     return MinutesData(
         subject=sitting.chain,
         members=sitting.members,
         electorate=tally.electorate if tally else sitting.members,
         quorum_needed=tally.quorum_needed if tally else 0,
-        present=tuple(seat for seat in present if seat.votes),
-        absent=tuple(seat for seat in sitting.voting if seat not in present),
-        without_vote=tuple(seat for seat in present if not seat.votes),
+        present=tuple(seat for seat in present_seats if seat.votes),
+        absent=tuple(seat for seat in sitting.voting if seat not in present_seats),
+        without_vote=tuple(seat for seat in present_seats if not seat.votes),
         guests=sitting.guests,
         stand_ins=sitting.standing_in,
-        opinions_asked=list_seats_asked_in_writing(sitting) if sitting.closes_at else (),
+        opinions_asked=asked_seats,
         opinions=sitting.opinions,
         first_opinions=sitting.first_opinions,
-        opinions_unreturned=list_seats_owing_opinion(sitting) if sitting.closes_at else (),
+        opinions_unreturned=silent_seats,
         differing=sitting.differing,
         set_aside=sitting.set_aside,
         lines=lines,
@@ -147,18 +149,21 @@ def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMi
     tally = round_.tally
     if tally is None:
         return None
+
     awards = rulebook.awards if rulebook else ()
-    dropping = {one.id for one in awards if one.bloc_ballot.recusal is Recusal.DROPS}
+    award_ids_without_recused = {award.id for award in awards if award.bloc_ballot.recusal is Recusal.DROPS}
 
     def build_candidate_minutes(line: TallyLine) -> LineMinutes:
         electorate = tally.get_electorate(line)
-        vote_base = electorate - (line.recused if line.award_id in dropping else 0)
+        vote_base = electorate - (line.recused if line.award_id in award_ids_without_recused else 0)
         count = find_paper_count(round_.paper_counts, line.ballot_id or tally.ballot_id)
-        spoilt = count.spoilt_papers if count else 0
-        valid = None if line.ballot_id else tally.cast - spoilt
+        spoilt_papers = count.spoilt_papers if count else 0
+        valid_papers = None if line.ballot_id else tally.cast - spoilt_papers
         if count and count.follows_minutes:
-            valid = count.ballot_papers
-        return _build_vote_figures(line, vote_base, electorate, opinion_count=0, valid=valid, spoilt=spoilt)
+            valid_papers = count.ballot_papers
+        return _build_vote_figures(
+            line, vote_base, electorate, opinion_count=0, valid=valid_papers, spoilt=spoilt_papers
+        )
 
     lines = tuple(map(build_candidate_minutes, tally.counted_lines))
     return RoundMinutes(
@@ -174,21 +179,37 @@ def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMi
     )
 
 
+def _list_item_minutes(sitting: Sitting, ballots: Iterable[TimelineBallot]) -> tuple[LineMinutes, ...]:
+    tally = sitting.tally
+    if not tally:
+        return ()
+
+    ballots_by_id = {}
+    if sitting.second:
+        ballots_by_id = {ballot.ballot_id: ballot for ballot in ballots}
+    return tuple(
+        _build_item_minutes(sitting, tally, line, ballots_by_id.get(line.ballot_id)) for line in tally.counted_lines
+    )
+
+
 def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine, ballot: TimelineBallot | None) -> LineMinutes:
-    present = ballot.present if ballot else len(sitting.roll)
-    given = sitting.opinions
+    """Build an item's figures from the ballot that decided it. A line of the first ballot has no ballot id."""
+    attendance = ballot.present if ballot else len(sitting.roll)
+    written_opinions = sitting.opinions
     if sitting.second is not None and not line.ballot_id:
-        given = sitting.first_opinions  # later ones are on the second ballot
-    opinions = sum(line.nomination_id in opinion.choices for opinion in given)
+        written_opinions = sitting.first_opinions  # later ones are on the second ballot
+    opinion_count = sum(line.nomination_id in opinion.choices for opinion in written_opinions)
     if ballot and line.ballot_id:
-        opinions = ballot.opinions
+        opinion_count = ballot.opinions
+
     if count := find_paper_count(sitting.paper_counts, line.ballot_id or tally.ballot_id):
         return _build_vote_figures(
-            line, tally.get_electorate(line), present, count.written_opinions, spoilt=count.spoilt_papers
+            line, tally.get_electorate(line), attendance, count.written_opinions, spoilt=count.spoilt_papers
         )
+
     vote = None if line.ballot_id else find_item_vote(sitting, line.nomination_id)
-    issued = vote.roll if vote and vote.roll else present
-    return _build_vote_figures(line, tally.get_electorate(line), issued, opinions)
+    papers_issued = vote.roll if vote and vote.roll else attendance
+    return _build_vote_figures(line, tally.get_electorate(line), papers_issued, opinion_count)
 
 
 def _build_vote_figures(
@@ -201,26 +222,27 @@ def _build_vote_figures(
     spoilt: int = 0,
 ) -> LineMinutes:
     """Build one candidate's figures. Pass ``valid`` if the tally line does not imply it."""
-    answers = line.yes + line.no + line.abstain
+    answer_count = line.yes + line.no + line.abstain
     if valid is None:
-        opinion_count = min(opinion_count, answers)  # item by item, an opinion may leave an item out
-        valid = answers - opinion_count
-    returned = valid + spoilt
-    papers_issued = max(papers_issued, returned)  # some voters of a first ballot may have left before the second
+        opinion_count = min(opinion_count, answer_count)  # item by item, an opinion may leave an item out
+        valid = answer_count - opinion_count
+
+    papers_returned = valid + spoilt
+    papers_issued = max(papers_issued, papers_returned)  # some voters of a first ballot may have left before the second
     return LineMinutes(
         nomination_id=line.nomination_id,
         name=line.unit_name,
         award_id=line.award_id,
         issued=papers_issued,
-        returned=returned,
-        not_returned=papers_issued - returned,
+        returned=papers_returned,
+        not_returned=papers_issued - papers_returned,
         valid=valid,
         invalid=spoilt,
         opinions=opinion_count,
         yes=line.yes,
         no=line.no,
         abstain=line.abstain,
-        silent=valid + opinion_count - answers,
+        silent=valid + opinion_count - answer_count,
         needed=line.needed,
         of=vote_base,
         hundredths=compute_basis_points(line.yes, vote_base),
@@ -229,5 +251,5 @@ def _build_vote_figures(
 
 
 def _list_tied_nomination_ids(lines: tuple[LineMinutes, ...]) -> tuple[str, ...]:
-    tied = {LineResult.TIE_OPEN, LineResult.TIE_LOST, LineResult.TIE_AGAIN}
-    return tuple(line.nomination_id for line in lines if line.result in tied)
+    tie_results = {LineResult.TIE_OPEN, LineResult.TIE_LOST, LineResult.TIE_AGAIN}
+    return tuple(line.nomination_id for line in lines if line.result in tie_results)

@@ -53,13 +53,13 @@ class SittingTimeline:
 
 def read_sitting_timeline(entries: Iterable[Entry]) -> SittingTimeline:
     """Read a sitting's audit entries, oldest first. An act that was undone leaves no trace."""
-    timeline = before = SittingTimeline()
+    timeline = SittingTimeline()
+    previous_timeline = timeline
     for entry in entries:
-        act = _ACTS_BY_TAG.get(entry.tag)
-        timeline, before = (
-            before if act is SittingAct.TAKE_BACK else _apply_entry_to_timeline(timeline, entry),
-            timeline,
-        )
+        is_undo = _ACTS_BY_TAG.get(entry.tag) is SittingAct.TAKE_BACK
+        next_timeline = previous_timeline if is_undo else _apply_entry_to_timeline(timeline, entry)
+        previous_timeline = timeline
+        timeline = next_timeline
     return timeline
 
 
@@ -70,16 +70,20 @@ def _apply_entry_to_timeline(timeline: SittingTimeline, entry: Entry) -> Sitting
         case SittingAct.HOLD_SECOND_BALLOT | SittingAct.CONFIRM_PAPER_COUNT if timeline.ballots:
             return replace(timeline, second_ballot_id=entry.facts.get("ballot", ""))
         case SittingAct.RECORD_TIE | SittingAct.CONCLUDE:
-            figures = (int(entry.facts.get(name, 0)) for name in ("members", "present", "opinions", "cast"))
-            ballot = TimelineBallot(timeline.second_ballot_id, entry.at, *figures)
+            ballot = TimelineBallot(
+                ballot_id=timeline.second_ballot_id,
+                counted_at=entry.at,
+                members=int(entry.facts.get("members", 0)),
+                present=int(entry.facts.get("present", 0)),
+                opinions=int(entry.facts.get("opinions", 0)),
+                cast=int(entry.facts.get("cast", 0)),
+            )
             return replace(timeline, ballots=(*timeline.ballots, ballot))
         case SittingAct.CORRECT_PRESENCE:
-            came = entry.facts.get("came", "")
-            left = entry.facts.get("left", "")
-            change = PresenceChange(entry.at, came, left)
+            change = PresenceChange(entry.at, came=entry.facts.get("came", ""), left=entry.facts.get("left", ""))
             return replace(timeline, presence_changes=(*timeline.presence_changes, change))
         case SittingAct.ADD_ITEMS:
             # The fact reads "4: <nomination id>, 5: <nomination id>".
-            ids = (one.partition(": ")[2] for one in entry.facts.get("added", "").split(", "))
-            return replace(timeline, added={**timeline.added, **dict.fromkeys(ids, entry.at)})
+            nomination_ids = (item_label.partition(": ")[2] for item_label in entry.facts.get("added", "").split(", "))
+            return replace(timeline, added={**timeline.added, **dict.fromkeys(nomination_ids, entry.at)})
     return timeline

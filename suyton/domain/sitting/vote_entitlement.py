@@ -17,13 +17,13 @@ from suyton.domain.units.organisation import Seat
 
 def list_seat_voter_ids(sitting: Sitting, member_id: str) -> tuple[str, ...]:
     """List the accounts that can vote for a member's seat: the member and their stand-in."""
-    return member_id, *(one.account_id for one in sitting.stand_ins if one.member_id == member_id)
+    return member_id, *(stand_in.account_id for stand_in in sitting.stand_ins if stand_in.member_id == member_id)
 
 
 def list_item_voters(sitting: Sitting, vote: ItemVote) -> tuple[Voter, ...]:
     if vote.off_roll is None:
         return sitting.roll
-    return tuple(one for one in sitting.possible_voters if one.id not in vote.off_roll)
+    return tuple(voter for voter in sitting.possible_voters if voter.id not in vote.off_roll)
 
 
 def freeze_closed_vote_rolls(sitting: Sitting) -> Sitting:
@@ -38,9 +38,10 @@ def freeze_closed_vote_rolls(sitting: Sitting) -> Sitting:
 
 def record_item_non_voters(sitting: Sitting, turnout: Turnout) -> Sitting:
     """Record who on an item's roll had cast no paper when its box closed."""
-    not_cast = tuple(one.id for one in turnout.awaited)
+    non_voter_ids = tuple(voter.id for voter in turnout.awaited)
     votes = (
-        replace(vote, not_cast=not_cast) if vote.ballot_id == turnout.ballot_id else vote for vote in sitting.item_votes
+        replace(vote, not_cast=non_voter_ids) if vote.ballot_id == turnout.ballot_id else vote
+        for vote in sitting.item_votes
     )
     return replace(sitting, item_votes=tuple(votes))
 
@@ -67,47 +68,51 @@ def _list_items_voted_by_seat(sitting: Sitting, seat: Seat) -> set[str]:
 
 def list_member_opinions(sitting: Sitting, member_id: str) -> tuple[Opinion, ...]:
     """List a member's opinions; there are several if they missed further items after answering."""
-    return tuple(one for one in sitting.opinions if one.account_id == member_id)
+    return tuple(opinion for opinion in sitting.opinions if opinion.account_id == member_id)
 
 
 def list_items_owed_written_opinion(sitting: Sitting, seat: Seat) -> tuple[Candidate, ...]:
     remaining_items = list_agenda_or_revote_items(sitting)
     if seat in sitting.absent:
-        missed = {item.nomination_id for item in remaining_items} - _list_items_voted_by_seat(sitting, seat)
+        missed_ids = {item.nomination_id for item in remaining_items} - _list_items_voted_by_seat(sitting, seat)
     elif sitting.asks_absent_only:
         return ()
     else:
-        closed = list_closed_item_votes(sitting)
-        missed = {vote.nomination_id for vote in closed if not _list_seat_voters_on_roll(sitting, vote, seat)}
-    missed.difference_update(*(one.choices for one in list_member_opinions(sitting, seat.account_id)))
-    return tuple(item for item in remaining_items if item.nomination_id in missed)
+        closed_votes = list_closed_item_votes(sitting)
+        missed_ids = {vote.nomination_id for vote in closed_votes if not _list_seat_voters_on_roll(sitting, vote, seat)}
+
+    for opinion in list_member_opinions(sitting, seat.account_id):
+        missed_ids.difference_update(opinion.choices)
+    return tuple(item for item in remaining_items if item.nomination_id in missed_ids)
 
 
 def list_seats_owing_opinion(sitting: Sitting) -> tuple[Seat, ...]:
     if find_paper_count(sitting.paper_counts, sitting.ballot_id):
         return ()  # the minutes have their opinions
     if sitting.asks_absent_only or not list_closed_item_votes(sitting):
-        answered = {opinion.account_id for opinion in sitting.opinions}
-        return tuple(seat for seat in sitting.absent if seat.account_id not in answered)
+        author_ids = {opinion.account_id for opinion in sitting.opinions}
+        return tuple(seat for seat in sitting.absent if seat.account_id not in author_ids)
     return tuple(seat for seat in sitting.voting if list_items_owed_written_opinion(sitting, seat))
 
 
 def list_seats_asked_in_writing(sitting: Sitting) -> tuple[Seat, ...]:
-    account_ids = {one.account_id for one in list_seats_owing_opinion(sitting)}
-    account_ids |= {one.account_id for one in sitting.opinions}
+    account_ids = {seat.account_id for seat in list_seats_owing_opinion(sitting)}
+    account_ids |= {opinion.account_id for opinion in sitting.opinions}
     return tuple(seat for seat in sitting.voting if seat.account_id in account_ids)
 
 
 def list_seats_with_scanned_opinion(sitting: Sitting) -> tuple[Seat, ...]:
-    entered = {one.account_id for one in sitting.opinions if one.paper is not None}
-    return tuple(seat for seat in sitting.voting if seat.account_id in entered)
+    author_ids = {opinion.account_id for opinion in sitting.opinions if opinion.paper is not None}
+    return tuple(seat for seat in sitting.voting if seat.account_id in author_ids)
 
 
 def remove_scanned_opinions(sitting: Sitting, *seats: Seat) -> Sitting:
     """Remove the opinions that the office entered from paper. Online ones stay."""
-    members = {seat.account_id for seat in seats}
-    remaining = (one for one in sitting.opinions if one.paper is None or one.account_id not in members)
-    return replace(sitting, opinions=tuple(remaining))
+    member_ids = {seat.account_id for seat in seats}
+    opinions = (
+        opinion for opinion in sitting.opinions if opinion.paper is None or opinion.account_id not in member_ids
+    )
+    return replace(sitting, opinions=tuple(opinions))
 
 
 def list_accounts_with_opinion(sitting: Sitting, nomination_id: str = "") -> tuple[str, ...]:
@@ -133,7 +138,10 @@ def count_electorate(sitting: Sitting, rulebook: Rulebook) -> int:
     """
     if not leaves_out_silent_members(sitting, rulebook):
         return sitting.members
-    return sitting.members - sum(
-        not list_member_opinions(sitting, seat.account_id) and not _list_items_voted_by_seat(sitting, seat)
+
+    silent_seats = [
+        seat
         for seat in sitting.absent
-    )
+        if not list_member_opinions(sitting, seat.account_id) and not _list_items_voted_by_seat(sitting, seat)
+    ]
+    return sitting.members - len(silent_seats)

@@ -61,34 +61,41 @@ class RecordStandIn(WithCurrentSeats):
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if rulebook.stand_ins is not StandIns.ALLOWED:
             raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
+
         member = get_voting_seat(case, self.member_id, name=self.member_id)
-        others = tuple(one for one in case.stand_ins if one.member_id != self.member_id)
+        other_stand_ins = tuple(stand_in for stand_in in case.stand_ins if stand_in.member_id != self.member_id)
         # Earlier releases required a member's role, so one that was given after the convening may serve only for this.
-        members = {seat.account_id for seat in case.first_seats if case.seat_of(seat.account_id)}
+        member_ids = {seat.account_id for seat in case.first_seats if case.seat_of(seat.account_id)}
         seats = tuple(seat for seat in case.seats if seat.account_id != self.account_id)
-        if self.account_id in {*members, self.member_id, *(one.account_id for one in others)}:
+        if self.account_id in {*member_ids, self.member_id, *(stand_in.account_id for stand_in in other_stand_ins)}:
             raise errors.StandInHasSeat(name=self.name, member=member.name)
         if not self.number.strip() or self.paper is None:
             raise errors.StandInIncomplete()
-        sent = StandIn(
+
+        new_stand_in = StandIn(
             member_id=self.member_id,
             account_id=self.account_id,
             name=self.name,
             number=self.number,
             dated_on=self.dated_on,
             paper=self.paper,
+            ends_with_own_seat=self.council is not None,
         )
-        sent = replace(sent, ends_with_own_seat=self.council is not None)
+
         facts = {
             "member": member.name,
             "stand_in": self.name,
             "number": self.number,
             "dated_on": self.dated_on.isoformat(),
         }
-        on_council = {seat.account_id for seat in self.council.list_seats(Station.COUNCIL)} if self.council else ()
-        if case.body is Station.COUNCIL or self.account_id not in on_council:  # a member may stand in at the committee
+        council_member_ids = (
+            {seat.account_id for seat in self.council.list_seats(Station.COUNCIL)} if self.council else ()
+        )
+        if (
+            case.body is Station.COUNCIL or self.account_id not in council_member_ids
+        ):  # a member may stand in at the committee
             facts[STAND_IN_ACCOUNT_FACT] = self.account_id
-        return Change(replace(case, seats=seats, stand_ins=(*others, sent)), facts)
+        return Change(replace(case, seats=seats, stand_ins=(*other_stand_ins, new_stand_in)), facts)
 
 
 class RecordDiffering(OnSitting):
@@ -112,17 +119,22 @@ class RecordDiffering(OnSitting):
         )
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        who = act.actor.account_id
-        names = {voter.id: voter.name for voter in case.roll}
-        names |= {seat.account_id: seat.name for seat in case.voting}
-        if who not in names:
+        author_id = act.actor.account_id
+        names_by_id = {voter.id: voter.name for voter in case.roll}
+        names_by_id |= {seat.account_id: seat.name for seat in case.voting}
+        if author_id not in names_by_id:
             raise errors.NotASeat(names=errors.ListFact([act.actor.name]))
         if not self.text.strip():
             raise errors.TextMissing()
         if self.nomination_id:
-            sitting_items.get_agenda_item(case, self.nomination_id)
+            sitting_items.get_agenda_item(case, self.nomination_id)  # raises ItemUnknown
+
         opinion = DifferingOpinion(
-            account_id=who, name=names[who], text=self.text.strip(), at=act.at, nomination_id=self.nomination_id
+            account_id=author_id,
+            name=names_by_id[author_id],
+            text=self.text.strip(),
+            at=act.at,
+            nomination_id=self.nomination_id,
         )
         facts = {"text": opinion.text}
         if self.nomination_id:
@@ -149,7 +161,7 @@ class SetAsideItem(OnSitting):
 
     @classmethod
     def list_path_values(cls, case: Sitting) -> Mapping[str, str]:
-        return {one.nomination_id: one.unit_name for one in sitting_items.list_items_without_closed_vote(case)}
+        return {item.nomination_id: item.unit_name for item in sitting_items.list_items_without_closed_vote(case)}
 
     def check_before_accepting(self, case: Sitting, at: datetime) -> None:
         """Raise OnlyUnitWithdraws if the office tries to mark an item as withdrawn."""
@@ -160,9 +172,9 @@ class SetAsideItem(OnSitting):
         item = sitting_items.get_agenda_item(case, self.nomination_id)
         if self.counting or item not in sitting_items.list_items_without_closed_vote(case):
             raise errors.ItemCounted(name=item.unit_name)
-        held = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
+        hold_cause = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
         after = sitting_items.set_item_aside(
-            case, SetAside(item=item, way=self.way, reason=self.reason, at=act.at, cause=held)
+            case, SetAside(item=item, way=self.way, reason=self.reason, at=act.at, cause=hold_cause)
         )
         return Change(after, {"nomination": self.nomination_id, "way": self.way.value})
 
@@ -233,16 +245,19 @@ class TakeBackSittingAct(OnSitting):
             )
         elif before is not None:
             # Keep the counters, so that no item number or ballot id is used twice.
+            times_postponed = case.times_postponed
+            if before.stage is not case.stage:
+                times_postponed += 1
             before = replace(
                 before,
-                times_postponed=case.times_postponed + (before.stage is not case.stage),
+                times_postponed=times_postponed,
                 items_opened=case.items_opened,
                 numbered=case.numbered,
                 returned=case.returned,
                 # An earlier release may have stored ``before`` without these.
                 asks_absent_only=case.asks_absent_only,
                 item_votes=tuple(
-                    sitting_items.find_item_vote(case, one.nomination_id) or one for one in before.item_votes
+                    sitting_items.find_item_vote(case, vote.nomination_id) or vote for vote in before.item_votes
                 ),
             )
         return undo_last_act(case, before, permission, act)
