@@ -16,9 +16,9 @@ def announce_decision(before: Decision, step: Step[Decision]) -> Iterator[Notice
     facts = {"title": step.state.title}
     is_over = after.stage in {DecisionStage.SENT_BACK, DecisionStage.LAPSED} and not after.is_taken_back
     is_reassigned = after.stage is DecisionStage.IN_SIGNING and after.signer_id != before.signer_id
-    if before.stage is DecisionStage.IN_SIGNING and (
-        is_reassigned or (is_over and before.signer_id != entry.account_id)
-    ):
+    is_ended_by_another = is_over and before.signer_id != entry.account_id
+
+    if before.stage is DecisionStage.IN_SIGNING and (is_reassigned or is_ended_by_another):
         signer = Addressee(before.signer_role, before.province_id, before.signer_id)
         yield from announce("no_longer_to_sign", [signer], step, facts)
     if before.stage is DecisionStage.SIGNED and is_over:

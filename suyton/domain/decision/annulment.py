@@ -32,7 +32,7 @@ def revert_entry_to_draft(issued: Decision, reason: str, at: datetime, rulebook:
         draft_signer=None,
         annulled_entries=(*issued.annulled_entries, AnnulledEntry(issued.number, reason, at)),
         annulment_request=None,
-        recipients=tuple(replace(one, golden_number=0) for one in issued.recipients),
+        recipients=tuple(replace(recipient, golden_number=0) for recipient in issued.recipients),
         due_at=signing_deadline(at, rulebook),
         is_on_paper=False,
         print_version=0,
@@ -60,12 +60,13 @@ def check_entry_annullable(issued: Decision, nominations: Iterable[Nomination], 
         NominationBuiltOnEntry: a complaint is open, a recovery has begun, or the dossier is
             destroyed.
     """
-    recipient_ids = {one.nomination_id for one in issued.standing}
+    recipient_ids = {recipient.nomination_id for recipient in issued.standing}
     for change in changes:
         is_dropped = change.stage in {DecisionStage.SENT_BACK, DecisionStage.LAPSED}
         is_later = change.issued_at is None or change.issued_at > issued.stage_since
-        if is_later and not is_dropped and recipient_ids & {one.nomination_id for one in change.standing}:
+        if is_later and not is_dropped and recipient_ids & {recipient.nomination_id for recipient in change.standing}:
             raise errors.ChangedSinceEntry(title=change.number or change.title)
+
     for nomination in nominations:
         check_all_at_stage([nomination], STAGE_AFTER_ISSUE[issued.kind])
         if nomination.decision_id != (issued.refers_to or issued.id):  # a later decision has decided it

@@ -34,10 +34,12 @@ class AssignmentAct(StrEnum):
 
 
 _CHAIRMAN = (Role.CHAIRMAN,)
-GIVEN, REVOKED = "chairman:assignment:given", "chairman:assignment:revoked"
-"""Audit tags of the Chairman's own acts."""
-ENTERED, ENDED = "office:assignment:entered", "office:assignment:ended"
-"""Audit tags of the office's acts, for what the Chairman has signed on paper."""
+# Audit tags of the Chairman's own acts.
+GIVEN = "chairman:assignment:given"
+REVOKED = "chairman:assignment:revoked"
+# Audit tags of the office's acts, for what the Chairman has signed on paper.
+ENTERED = "office:assignment:entered"
+ENDED = "office:assignment:ended"
 _OFFICE = (Role.RECORDS_CLERK, Role.STANDING_OFFICER)
 ASSIGNMENT_SCAN_KIND = "assignment_scan"
 
@@ -158,8 +160,8 @@ def grant_signing_authority(assignment: Assignment, act: Act) -> Step[Assignment
     )
     if assignment.valid_to is not None:
         check_deadline_in_future(assignment.valid_to, max(act.at, assignment.valid_from))
-    own = replace(assignment, chairman_id=act.actor.account_id)
-    return _build_assignment_step(own, permission, act, AssignmentStage.NEW)
+    after = replace(assignment, chairman_id=act.actor.account_id)
+    return _build_assignment_step(after, permission, act, AssignmentStage.NEW)
 
 
 def record_paper_assignment(
@@ -188,6 +190,7 @@ def record_paper_assignment(
     """
     role_scopes = build_role_scopes(assignment, standing_body_id)
     permission = PROCEDURE.permit(AssignmentAct.ENTER, AssignmentStage.NEW, act.actor, role_scopes, act.at)
+
     if not paper.number.strip():
         raise errors.ReasonMissing(act=AssignmentAct.ENTER.value, field="number")
     if paper.decided_on > to_local_date(act.at):
@@ -198,31 +201,33 @@ def record_paper_assignment(
         raise errors.AssignmentBeforePaper(day=paper.decided_on.isoformat())
     if assignment.valid_to is not None:
         check_deadline_in_future(assignment.valid_to, assignment.valid_from)
+
     if signer.account_id in permission.name_author(act.actor).people:
         raise errors.OwnAssignment()
-    period = assignment.valid_from, assignment.valid_to
-    if not signer.holds_during(Role.VICE_CHAIRMAN, assignment.province_id, *period):
+    if not signer.holds_during(Role.VICE_CHAIRMAN, assignment.province_id, assignment.valid_from, assignment.valid_to):
         raise errors.NotViceChairman(signer=signer.name)
-    entered = replace(assignment, paper=paper)
+
+    paper_assignment = replace(assignment, paper=paper)
     for revocation in revocations:
-        if _restores_revoked_authority(entered, paper, revocation):
+        if _restores_revoked_authority(paper_assignment, paper, revocation):
             day = revocation.revoked_on.isoformat()
             raise errors.AssignmentRevoked(signer=signer.name, day=day)
-    return _build_assignment_step(entered, permission, act, AssignmentStage.NEW)
+    return _build_assignment_step(paper_assignment, permission, act, AssignmentStage.NEW)
 
 
-def _restores_revoked_authority(entered: Assignment, paper: PaperAssignment, revocation: RevokedAssignment) -> bool:
+def _restores_revoked_authority(assignment: Assignment, paper: PaperAssignment, revocation: RevokedAssignment) -> bool:
     """Return whether an assignment entered from paper would undo the Chairman's revocation.
 
     It would if it lasts longer than the revoked assignment and its paper is not newer than the revocation. A paper
     dated on the day of the revocation does not count as newer, nor does the revoked paper's scan entered with
     another date.
     """
-    revoked = revocation.assignment
-    if entered.valid_to and revoked.valid_to and entered.valid_to <= revoked.valid_to:
+    revoked_assignment = revocation.assignment
+    if assignment.valid_to and revoked_assignment.valid_to and assignment.valid_to <= revoked_assignment.valid_to:
         return False
-    scan_before = revoked.paper.scan if revoked.paper else None
-    is_same_scan = bool(paper.scan and scan_before and paper.scan.sha256 == scan_before.sha256)
+
+    revoked_scan = revoked_assignment.paper.scan if revoked_assignment.paper else None
+    is_same_scan = bool(paper.scan and revoked_scan and paper.scan.sha256 == revoked_scan.sha256)
     return is_same_scan or paper.decided_on <= revocation.revoked_on
 
 
@@ -247,8 +252,9 @@ def revoke_assignment(
         AssignmentNotEntered: ``from_start`` is set, but it was not entered from paper.
     """
     ends_at = min(assignment.valid_from, act.at) if from_start else act.at
-    ended = assignment.valid_to is not None and assignment.valid_to <= ends_at
-    stage = AssignmentStage.REVOKED if ended else AssignmentStage.GIVEN
+    has_ended = assignment.valid_to is not None and assignment.valid_to <= ends_at
+    stage = AssignmentStage.REVOKED if has_ended else AssignmentStage.GIVEN
+
     assignment_act = AssignmentAct.END if is_office_ending_paper_authority(assignment, act) else AssignmentAct.REVOKE
     role_scopes = build_role_scopes(assignment, standing_body_id)
     permission = PROCEDURE.permit(assignment_act, stage, act.actor, role_scopes, act.at, act.reason)
@@ -266,13 +272,14 @@ def revoke_overlapping_assignments(
     """
     start = max(revoked.valid_from, act.at)
     end = revoked.valid_to
-    return [
-        revoke_assignment(one, act)
-        for one in others
-        if (one.valid_to is None or one.valid_to > max(start, one.valid_from))
-        and (end is None or one.valid_from < end)
-        and (revoked.is_live(act.at) or not one.is_live(act.at))
-    ]
+    steps = []
+    for assignment in others:
+        ends_after_start = assignment.valid_to is None or assignment.valid_to > max(start, assignment.valid_from)
+        begins_before_end = end is None or assignment.valid_from < end
+        stays_in_force = assignment.is_live(act.at) and not revoked.is_live(act.at)
+        if ends_after_start and begins_before_end and not stays_in_force:
+            steps.append(revoke_assignment(assignment, act))
+    return steps
 
 
 def _build_assignment_step(
@@ -285,6 +292,7 @@ def _build_assignment_step(
     }
     if after.paper:
         facts |= {"number": after.paper.number, "dated_on": after.paper.decided_on.isoformat()}
+
     entry = build_audit_entry(
         permission,
         act,

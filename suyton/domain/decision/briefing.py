@@ -1,5 +1,6 @@
 """What a signer needs to know of each recipient: for what, how the bloc and the council voted, and what is unusual."""
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
@@ -110,28 +111,46 @@ class Briefing:
     @property
     def unusual_first(self) -> list[RecipientBriefing]:
         """The recipients by their gravest unusual fact, and otherwise in the decision's order."""
-        return sorted(self.recipients, key=lambda one: _RANKS[one.unusual[0].kind] if one.unusual else len(_RANKS))
+
+        def rank_gravest_fact(recipient: RecipientBriefing) -> int:
+            return _RANKS[recipient.unusual[0].kind] if recipient.unusual else len(_RANKS)
+
+        return sorted(self.recipients, key=rank_gravest_fact)
 
     @property
     def unusual_counts(self) -> dict[IrregularityKind, int]:
         """The number of recipients with each kind of unusual fact; kinds that do not occur are left out."""
-        kinds = [{fact.kind for fact in one.unusual} for one in self.recipients]
-        return {kind: count for kind in IrregularityKind if (count := sum(kind in own for own in kinds))}
+        counts = Counter[IrregularityKind]()
+        for recipient in self.recipients:
+            counts.update({fact.kind for fact in recipient.unusual})
+        return {kind: counts[kind] for kind in IrregularityKind if counts[kind]}
 
     @property
     def has_findings(self) -> bool:
-        return any(fact.findings or fact.violation for one in self.recipients for fact in one.unusual)
+        for recipient in self.recipients:
+            for fact in recipient.unusual:
+                if fact.findings or fact.violation:
+                    return True
+        return False
 
     @property
     def citations(self) -> list[str]:
-        return list(dict.fromkeys(one.recipient.merit for one in self.recipients if one.recipient.merit))
+        return list(dict.fromkeys(briefing.recipient.merit for briefing in self.recipients if briefing.recipient.merit))
 
     @property
     def vote_ranges(self) -> list[VoteRange]:
-        votes = [vote for one in self.recipients for vote in one.votes]
-        by_body = ([one for one in votes if one.body is body] for body in Station)
-        ordered = (sorted(some, key=lambda one: one.yes / max(one.of, 1)) for some in by_body if some)
-        return [VoteRange(some[0], some[-1], len(some)) for some in ordered]
+        """The results with the lowest and the highest share of yes votes, for each body that voted."""
+        all_votes: list[VoteResult] = []
+        for recipient in self.recipients:
+            all_votes.extend(recipient.votes)
+
+        ranges = []
+        for body in Station:
+            votes = [vote for vote in all_votes if vote.body is body]
+            votes.sort(key=lambda vote: vote.yes / max(vote.of, 1))
+            if votes:
+                ranges.append(VoteRange(votes[0], votes[-1], len(votes)))
+        return ranges
 
 
 def list_unusual_facts(
@@ -147,44 +166,61 @@ def list_unusual_facts(
     others: Iterable[UnusualFact] = (),
 ) -> tuple[UnusualFact, ...]:
     """List a case's irregularities, most serious first. ``entries`` are its audit entries in log order."""
-    found = [*_list_opinion_facts(case), *_list_dispute_facts(case), *_list_undone_objections(case, entries), *others]
-    found += [
-        UnusualFact(IrregularityKind.DIFFERING_OPINION, one.name, one.text)
-        for one in differing
-        if one.nomination_id in {"", case.id}
-    ]
-    found += list_finding_facts(unmet)
-    found += _list_spelling_facts(case)
-    found += [UnusualFact(IrregularityKind.VIOLATION, violation=one) for one in violations]
+    facts = [*_list_opinion_facts(case), *_list_dispute_facts(case), *_list_undone_objections(case, entries), *others]
+    for opinion in differing:
+        if opinion.nomination_id in {"", case.id}:
+            facts.append(UnusualFact(IrregularityKind.DIFFERING_OPINION, opinion.name, opinion.text))
+
+    facts += list_finding_facts(unmet)
+    facts += _list_spelling_facts(case)
+    facts += [UnusualFact(IrregularityKind.VIOLATION, violation=violation) for violation in violations]
     if is_prize_reduced:
-        found.append(UnusualFact(IrregularityKind.PRIZE_REDUCED))
-    if unclear := summary.unclear:
-        found.append(UnusualFact(IrregularityKind.CHECK_OVERRIDDEN, unclear.passed_by, unclear.reason, unclear=unclear))
-    if (passed := find_valid_appraisal_entry(case, entries)) and passed.facts.get("own_unit"):
-        found.append(UnusualFact(IrregularityKind.OWN_UNIT, passed.account_name))
-    if receipt := next((one for one in reversed(entries) if one.tag in _RECEIPT_TAGS), None):
-        found.append(UnusualFact(IrregularityKind.RECEIPT_CHANGED, receipt.account_name, receipt.reason))
-    if case.lateness and case.lateness.waived_by:
-        found.append(UnusualFact(IrregularityKind.LATENESS_WAIVED, case.lateness.waived_by, case.lateness.reason))
+        facts.append(UnusualFact(IrregularityKind.PRIZE_REDUCED))
+    facts += _list_appraisal_facts(case, entries, summary)
     if is_over_allowance:
-        reason = case.allowance_reason
-        found.append(UnusualFact(IrregularityKind.OVER_ALLOWANCE, *((reason.given_by, reason.text) if reason else ())))
-    found += [
-        UnusualFact(
-            IrregularityKind.BLOC_VOTE_ON_PAPER if one.body is Station.BLOC else IrregularityKind.COUNCIL_VOTE_ON_PAPER
-        )
-        for one in summary.votes
-        if one.is_from_paper
-    ]
-    return tuple(sorted(found, key=lambda one: _RANKS[one.kind]))
+        facts.append(_build_allowance_fact(case))
+    facts += _list_paper_vote_facts(summary.votes)
+
+    return tuple(sorted(facts, key=lambda fact: _RANKS[fact.kind]))
+
+
+def _list_appraisal_facts(case: Nomination, entries: Sequence[Entry], summary: CaseSummary) -> Iterator[UnusualFact]:
+    """Yield what was unusual in how the standing body received and passed the dossier."""
+    if override := summary.unclear:
+        yield UnusualFact(IrregularityKind.CHECK_OVERRIDDEN, override.passed_by, override.reason, unclear=override)
+
+    appraisal_entry = find_valid_appraisal_entry(case, entries)
+    if appraisal_entry and appraisal_entry.facts.get("own_unit"):
+        yield UnusualFact(IrregularityKind.OWN_UNIT, appraisal_entry.account_name)
+
+    receipt_entry = next((entry for entry in reversed(entries) if entry.tag in _RECEIPT_TAGS), None)
+    if receipt_entry:
+        yield UnusualFact(IrregularityKind.RECEIPT_CHANGED, receipt_entry.account_name, receipt_entry.reason)
+
+    if case.lateness and case.lateness.waived_by:
+        yield UnusualFact(IrregularityKind.LATENESS_WAIVED, case.lateness.waived_by, case.lateness.reason)
+
+
+def _build_allowance_fact(case: Nomination) -> UnusualFact:
+    if reason := case.allowance_reason:
+        return UnusualFact(IrregularityKind.OVER_ALLOWANCE, reason.given_by, reason.text)
+    return UnusualFact(IrregularityKind.OVER_ALLOWANCE)
+
+
+def _list_paper_vote_facts(votes: Iterable[VoteResult]) -> Iterator[UnusualFact]:
+    for vote in votes:
+        if vote.is_from_paper and vote.body is Station.BLOC:
+            yield UnusualFact(IrregularityKind.BLOC_VOTE_ON_PAPER)
+        elif vote.is_from_paper:
+            yield UnusualFact(IrregularityKind.COUNCIL_VOTE_ON_PAPER)
 
 
 def list_finding_facts(findings: Sequence[Finding]) -> Iterator[UnusualFact]:
     """Group findings into those on the nominee's own records and those on a namesake's."""
-    if own := tuple(one for one in findings if one.rule_id != NAMESAKE):
-        yield UnusualFact(IrregularityKind.CONDITIONS_UNMET, findings=own)
-    if of_namesakes := tuple(one for one in findings if one.rule_id == NAMESAKE):
-        yield UnusualFact(IrregularityKind.NAMESAKE, findings=of_namesakes)
+    if own_findings := tuple(finding for finding in findings if finding.rule_id != NAMESAKE):
+        yield UnusualFact(IrregularityKind.CONDITIONS_UNMET, findings=own_findings)
+    if namesake_findings := tuple(finding for finding in findings if finding.rule_id == NAMESAKE):
+        yield UnusualFact(IrregularityKind.NAMESAKE, findings=namesake_findings)
 
 
 def _list_spelling_facts(case: Nomination) -> Iterator[UnusualFact]:
@@ -195,21 +231,27 @@ def _list_spelling_facts(case: Nomination) -> Iterator[UnusualFact]:
 
 
 def _list_opinion_facts(case: Nomination) -> Iterator[UnusualFact]:
-    for one in case.consultations:
-        if one.answer is AgencyAnswer.NEGATIVE:
-            kind = IrregularityKind.NEGATIVE_AFTER_COUNCIL if one.is_required else IrregularityKind.NEGATIVE_OPINION
-            yield UnusualFact(kind, one.agency_name, one.remark)
-        elif one.answer in {AgencyAnswer.DISPENSED, AgencyAnswer.CONSENT_BY_SILENCE}:
-            yield UnusualFact(IrregularityKind.OPINION_MISSING, one.agency_name, answer=one.remark)
+    for consultation in case.consultations:
+        if consultation.answer is AgencyAnswer.NEGATIVE:
+            kind = (
+                IrregularityKind.NEGATIVE_AFTER_COUNCIL
+                if consultation.is_required
+                else IrregularityKind.NEGATIVE_OPINION
+            )
+            yield UnusualFact(kind, consultation.agency_name, consultation.remark)
+        elif consultation.answer in {AgencyAnswer.DISPENSED, AgencyAnswer.CONSENT_BY_SILENCE}:
+            yield UnusualFact(IrregularityKind.OPINION_MISSING, consultation.agency_name, answer=consultation.remark)
 
 
 def _list_undone_objections(case: Nomination, entries: Iterable[Entry]) -> Iterator[UnusualFact]:
     """Yield the objections and negative opinions that are in the audit log but no longer in the case's state."""
-    kept = {one.answered_at for one in case.consultations if one.answer is AgencyAnswer.NEGATIVE}
-    kept |= {one.at for one in (case.publication.objections if case.publication else ())}
+    times_in_state = {opinion.answered_at for opinion in case.consultations if opinion.answer is AgencyAnswer.NEGATIVE}
+    if case.publication:
+        times_in_state |= {objection.at for objection in case.publication.objections}
+
     for entry in entries:
         is_negative = entry.tag in ANSWER_TAGS and entry.facts.get("answer") == AgencyAnswer.NEGATIVE
-        if (is_negative or entry.tag in _OBJECTION_TAGS) and entry.at not in kept:
+        if (is_negative or entry.tag in _OBJECTION_TAGS) and entry.at not in times_in_state:
             yield UnusualFact(IrregularityKind.OBJECTION_UNDONE, entry.facts.get("agency", ""), entry.reason)
 
 

@@ -74,12 +74,10 @@ class CertificateAct(StrEnum):
 
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 _HOLDERS = (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.RECORDS_CLERK)
-BOUND, UNBOUND, TRIED = (
-    "administrator:certificate:bound",
-    "administrator:certificate:unbound",
-    "signer:certificate:tried",
-)
-"""Audit tags."""
+# Audit tags.
+BOUND = "administrator:certificate:bound"
+UNBOUND = "administrator:certificate:unbound"
+TRIED = "signer:certificate:tried"
 
 # fmt: off
 PROCEDURE: Procedure[CertificateAct, CertificateStage] = Procedure(
@@ -169,8 +167,10 @@ def record_test_signature(bound: BoundCertificate, act: Act) -> Step[BoundCertif
     """
     stage = CertificateStage.BOUND if bound.unbound_at is None else CertificateStage.UNBOUND
     permission = PROCEDURE.permit(CertificateAct.TRY, stage, act.actor, build_role_scopes(bound), act.at)
+
     is_clerk = act.actor.holds(Role.RECORDS_CLERK, bound.province_id, act.at)
-    if not (is_clerk if bound.is_seal else act.actor.account_id == bound.holder):
+    may_use_certificate = is_clerk if bound.is_seal else act.actor.account_id == bound.holder
+    if not may_use_certificate:
         raise errors.NotAuthorised(act=CertificateAct.TRY.value, roles="")
     return _build_certificate_step(replace(bound, tried_at=bound.tried_at or act.at), permission, act, stage)
 

@@ -25,9 +25,11 @@ _DAY_IN_WORDS = r" ngày \d+ tháng \d+ năm \d+"
 def cite_current_grant_number_and_date(change: Decision, grant: Decision) -> Decision:
     """Make a correction or cancellation cite its grant's current number and date."""
     day = get_decision_date(grant)
-    cited = rf"(?<!\d){re.escape(change.refers_to_number or grant.number)}({_DAY_IN_WORDS})?"
+    citation_pattern = rf"(?<!\d){re.escape(change.refers_to_number or grant.number)}({_DAY_IN_WORDS})?"
     title = re.sub(
-        cited, lambda old: f"{grant.number} {format_official_date(day)}" if old[1] else grant.number, change.title
+        citation_pattern,
+        lambda old: f"{grant.number} {format_official_date(day)}" if old[1] else grant.number,
+        change.title,
     )
     return replace(change, title=title, refers_to_number=grant.number, refers_to_day=day)
 
@@ -37,39 +39,44 @@ def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[
 
     The grant's other corrections and cancellations in ``changes`` are applied first.
     """
-    other_changes = [other for other in changes if other.id != change.id]
-    current = apply_later_decisions(grant, other_changes).standing
-    granted = {one.nomination_id: one for one in current}
+    other_changes = [decision for decision in changes if decision.id != change.id]
+    current_recipients = apply_later_decisions(grant, other_changes).standing
+    awardees_by_id = {recipient.nomination_id: recipient for recipient in current_recipients}
 
     def sync_recipient_with_grant(recipient: Recipient) -> Recipient:
-        now = granted.get(recipient.nomination_id)
-        if now is None or recipient.struck:
+        awardee = awardees_by_id.get(recipient.nomination_id)
+        if awardee is None or recipient.struck:
             return recipient
-        corrected = apply_corrected_details(now, recipient.corrected_name, recipient.corrected)
+
+        corrected_awardee = apply_corrected_details(awardee, recipient.corrected_name, recipient.corrected)
         return replace(
             recipient,
-            is_outsider=now.is_outsider,
-            printed_line=now.printed_line,
+            is_outsider=awardee.is_outsider,
+            printed_line=awardee.printed_line,
             # A draft of an earlier release lacks this, and must still agree with its grant.
-            corrected_by=_list_correction_numbers(other_changes, now) if now.printed_line else (),
-            corrected_line=corrected.printed_line if change.kind is DecisionKind.CORRECT else None,
-            name=now.name,
-            unit_name=now.unit_name,
-            name_at_achievement=now.name_at_achievement,
-            particulars=now.particulars,
-            merit="" if recipient.corrected == NO_CORRECTIONS else now.merit,
-            prize_vnd=now.prize_vnd if change.kind is DecisionKind.CANCEL else 0,
+            corrected_by=_list_correction_numbers(other_changes, awardee) if awardee.printed_line else (),
+            corrected_line=corrected_awardee.printed_line if change.kind is DecisionKind.CORRECT else None,
+            name=awardee.name,
+            unit_name=awardee.unit_name,
+            name_at_achievement=awardee.name_at_achievement,
+            particulars=awardee.particulars,
+            merit="" if recipient.corrected == NO_CORRECTIONS else awardee.merit,
+            prize_vnd=awardee.prize_vnd if change.kind is DecisionKind.CANCEL else 0,
         )
 
-    named = with_namesake_positions(map(sync_recipient_with_grant, change.recipients), grant.standing, current)
-    return with_recipients(cite_current_grant_number_and_date(change, grant), named)
+    recipients = with_namesake_positions(
+        map(sync_recipient_with_grant, change.recipients), grant.standing, current_recipients
+    )
+    return with_recipients(cite_current_grant_number_and_date(change, grant), recipients)
 
 
 def _list_correction_numbers(changes: Iterable[Decision], recipient: Recipient) -> tuple[str, ...]:
     numbers = []
     for change in sorted(changes, key=lambda change: change.stage_since):
         is_issued_correction = change.kind is DecisionKind.CORRECT and change.stage is DecisionStage.ISSUED
-        if is_issued_correction and any(other.nomination_id == recipient.nomination_id for other in change.standing):
+        if is_issued_correction and any(
+            correction.nomination_id == recipient.nomination_id for correction in change.standing
+        ):
             numbers.append(change.number)
     return tuple(numbers)
 
@@ -93,19 +100,23 @@ def check_correction_has_effect(
     change: Decision, grant: Decision, changes: Iterable[Decision], *, for_every_recipient: bool
 ) -> None:
     """Raise NameUnchanged if a correction changes nobody or, with ``for_every_recipient``, leaves anybody unchanged."""
-    current = apply_later_decisions(grant, (one for one in changes if one.id != change.id)).standing
-    granted = {one.nomination_id: one for one in current}
-    unchanged = []
+    current_recipients = apply_later_decisions(
+        grant, (decision for decision in changes if decision.id != change.id)
+    ).standing
+    awardees_by_id = {recipient.nomination_id: recipient for recipient in current_recipients}
+
+    unchanged_recipients = []
     for correction in change.standing:
-        recipient = granted.get(correction.nomination_id)
+        recipient = awardees_by_id.get(correction.nomination_id)
         if (
             recipient
             and apply_corrected_details(recipient, correction.corrected_name, correction.corrected) == recipient
         ):
-            unchanged.append(recipient)
-    if unchanged and (for_every_recipient or len(unchanged) == len(change.standing)):
+            unchanged_recipients.append(recipient)
+
+    if unchanged_recipients and (for_every_recipient or len(unchanged_recipients) == len(change.standing)):
         variant = "nothing_corrected" if for_every_recipient else "already_corrected"
-        raise errors.NameUnchanged(recipient=unchanged[0].honoured_name, variant=variant)
+        raise errors.NameUnchanged(recipient=unchanged_recipients[0].honoured_name, variant=variant)
 
 
 def check_awards_changeable(change: Decision, changes: Iterable[Decision], nominations: Sequence[Nomination]) -> None:
@@ -118,12 +129,13 @@ def check_awards_changeable(change: Decision, changes: Iterable[Decision], nomin
             has granted the award again.
         DossierDestroyed: a nomination's dossier is destroyed, so it accepts no more acts.
     """
-    recipient_ids = {one.nomination_id for one in change.standing}
-    for other in changes:
-        if other.id != change.id and other.kind is DecisionKind.CANCEL and other.stage.has_number:
-            for one in other.standing:
-                if one.nomination_id in recipient_ids:
-                    raise errors.AlreadyCancelled(nomination=one.nomination_id)
+    recipient_ids = {recipient.nomination_id for recipient in change.standing}
+    for decision in changes:
+        if decision.id != change.id and decision.kind is DecisionKind.CANCEL and decision.stage.has_number:
+            for recipient in decision.standing:
+                if recipient.nomination_id in recipient_ids:
+                    raise errors.AlreadyCancelled(nomination=recipient.nomination_id)
+
     for case in nominations:
         if case.destroyed_at is not None:
             raise errors.DossierDestroyed(on=f"{case.destroyed_at.astimezone(HANOI):%d/%m/%Y}")
@@ -137,11 +149,14 @@ def check_undo_keeps_current_number(restored: Nomination, decisions: Iterable[De
     """
     recovery = restored.recovery
     decided_at = restored.decided_at
-    cited = restored.decision_number, decided_at and to_local_date(decided_at)
-    for one in (one for one in decisions if one.numbers_before):
-        if one.id == restored.decision_id and cited != (one.number, get_decision_date(one)):
+    cited_number_and_date = restored.decision_number, decided_at and to_local_date(decided_at)
+
+    renumbered_decisions = (decision for decision in decisions if decision.numbers_before)
+    for decision in renumbered_decisions:
+        is_cited = decision.id == restored.decision_id
+        if is_cited and cited_number_and_date != (decision.number, get_decision_date(decision)):
             raise errors.ActedOnSince()
-        if recovery and one.id == recovery.decision_id and recovery.cancelled_by != one.number:
+        if recovery and decision.id == recovery.decision_id and recovery.cancelled_by != decision.number:
             raise errors.ActedOnSince()
 
 

@@ -26,16 +26,21 @@ def find_namesake_positions(printed: Sequence[Recipient], renamed: Iterable[Reci
     Positions count from 1 among recipients of the same kind. ``renamed`` are the same recipients after corrections,
     since a correction can also make two names equal.
     """
-    bearers: dict[str, set[str]] = defaultdict(set)
-    for one in (*printed, *renamed):
-        bearers[canonicalize_name(strip_namesake_suffix(one.honoured_name))].add(one.nomination_id)
-    namesakes = {one for same in bearers.values() if len(same) > 1 for one in same}
-    counted = Counter[SubjectKind]()
+    ids_by_name: dict[str, set[str]] = defaultdict(set)
+    for recipient in (*printed, *renamed):
+        ids_by_name[canonicalize_name(strip_namesake_suffix(recipient.honoured_name))].add(recipient.nomination_id)
+
+    namesake_ids: set[str] = set()
+    for nomination_ids in ids_by_name.values():
+        if len(nomination_ids) > 1:
+            namesake_ids |= nomination_ids
+
+    counts_by_kind = Counter[SubjectKind]()
     positions = {}
-    for one in printed:
-        counted[one.subject_kind] += 1
-        if one.nomination_id in namesakes:
-            positions[one.nomination_id] = counted[one.subject_kind]
+    for recipient in printed:
+        counts_by_kind[recipient.subject_kind] += 1
+        if recipient.nomination_id in namesake_ids:
+            positions[recipient.nomination_id] = counts_by_kind[recipient.subject_kind]
     return positions
 
 
@@ -48,4 +53,4 @@ def with_namesake_positions(
     recipients: Iterable[Recipient], printed: Sequence[Recipient], renamed: Iterable[Recipient]
 ) -> tuple[Recipient, ...]:
     positions = find_namesake_positions(printed, renamed)
-    return tuple(replace(one, place=positions.get(one.nomination_id, 0)) for one in recipients)
+    return tuple(replace(recipient, place=positions.get(recipient.nomination_id, 0)) for recipient in recipients)

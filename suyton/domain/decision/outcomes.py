@@ -68,16 +68,16 @@ def list_acts_on_send_back(decision: Decision) -> Iterator[AddressedAct]:
 
 
 def list_acts_on_issue(decision: Decision) -> Iterator[AddressedAct]:
-    for one in decision.standing:
+    for recipient in decision.standing:
         facts = {"decided_on": get_decision_date(decision).isoformat()}
         if decision.kind is DecisionKind.CORRECT:
-            facts = {"name": ""} | _extract_corrected_fields(one, correct_recipient(one, one))
+            facts = {"name": ""} | _extract_corrected_fields(recipient, correct_recipient(recipient, recipient))
         elif decision.kind is DecisionKind.CANCEL and decision.ground is not None:
-            facts = {"ground": decision.ground.value, "money": str(one.prize_vnd)}
-        elif one.name:
-            facts["name"] = one.name
+            facts = {"ground": decision.ground.value, "money": str(recipient.prize_vnd)}
+        elif recipient.name:
+            facts["name"] = recipient.name
         act = ACT_ON_ISSUE[decision.kind]
-        yield one.nomination_id, _build_act_keyed_by_annulments(decision, act, decision.explanation, facts)
+        yield recipient.nomination_id, _build_act_keyed_by_annulments(decision, act, decision.explanation, facts)
 
 
 def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
@@ -85,10 +85,10 @@ def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
     if not decision.annulled_entries or decision.stage is DecisionStage.ISSUED:
         return
     entry = decision.annulled_entries[-1]
-    for one in decision.standing:
-        facts = {"number": entry.number} | _extract_corrected_fields(one, one)
+    for recipient in decision.standing:
+        facts = {"number": entry.number} | _extract_corrected_fields(recipient, recipient)
         act = ACT_ON_ANNULMENT[decision.kind]
-        yield one.nomination_id, _build_act_keyed_by_annulments(decision, act, entry.reason, facts)
+        yield recipient.nomination_id, _build_act_keyed_by_annulments(decision, act, entry.reason, facts)
 
 
 def _extract_corrected_fields(correction: Recipient, printed: Recipient) -> dict[str, str]:
@@ -110,15 +110,15 @@ def list_acts_on_renumbering(decision: Decision) -> Iterator[AddressedAct]:
     }
     act = _build_act_keyed_by_annulments(decision, NominationAct.NOTE_NUMBER, "", facts)
     act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
-    for one in decision.standing:
-        yield one.nomination_id, replace(act, facts=facts | {"money": str(one.prize_vnd)})
+    for recipient in decision.standing:
+        yield recipient.nomination_id, replace(act, facts=facts | {"money": str(recipient.prize_vnd)})
 
 
 def list_acts_on_strike(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the acts that make the nominations struck by the signer await another decision."""
-    for one in decision.recipients:
-        if one.struck_by_signer and decision.kind.takes_from_lists:
-            yield one.nomination_id, _build_strike_act(decision, one)
+    for recipient in decision.recipients:
+        if recipient.struck_by_signer and decision.kind.takes_from_lists:
+            yield recipient.nomination_id, _build_strike_act(decision, recipient)
 
 
 def _build_strike_act(decision: Decision, recipient: Recipient) -> ListAct:
@@ -129,17 +129,17 @@ def _build_strike_act(decision: Decision, recipient: Recipient) -> ListAct:
 
 def _address_to_all_recipients(decision: Decision, act: ListAct) -> Iterator[AddressedAct]:
     if decision.kind.takes_from_lists:
-        for one in decision.standing:
-            yield one.nomination_id, act
+        for recipient in decision.standing:
+            yield recipient.nomination_id, act
 
 
 def _build_act_keyed_by_annulments(
     decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]
 ) -> ListAct:
     """Build an act that can recur after an annulment, with a new idempotency key each time."""
-    made = _build_nomination_act(decision, act, reason, facts)
-    annulments = len(decision.annulled_entries)
-    return replace(made, key=f"{made.key}:annulled-{annulments}") if annulments else made
+    list_act = _build_nomination_act(decision, act, reason, facts)
+    annulment_count = len(decision.annulled_entries)
+    return replace(list_act, key=f"{list_act.key}:annulled-{annulment_count}") if annulment_count else list_act
 
 
 def _build_nomination_act(

@@ -22,9 +22,15 @@ PRECEDENT_TAGS = frozenset({*_SIGNER_KINDS, SCORES_CORRECTED, TIE_BROKEN, COUNCI
 
 def list_source_chains(case: Nomination, entries: Iterable[Entry]) -> list[str]:
     """List the audit chains of the nomination's round, its sitting, and the drafts that it has left."""
-    drafts = (one.facts.get("source", "") for one in entries if one.tag in LEFT_DRAFT_TAGS)
-    chains = (case.round_id and f"round:{case.round_id}", case.sitting_id and f"sitting:{case.sitting_id}", *drafts)
-    return [*filter(None, dict.fromkeys(chains))]
+    chains = []
+    if case.round_id:
+        chains.append(f"round:{case.round_id}")
+    if case.sitting_id:
+        chains.append(f"sitting:{case.sitting_id}")
+    for entry in entries:
+        if entry.tag in LEFT_DRAFT_TAGS and entry.facts.get("source"):
+            chains.append(entry.facts["source"])
+    return list(dict.fromkeys(chains))
 
 
 def list_earlier_acts(
@@ -36,9 +42,13 @@ def list_earlier_acts(
     may have changed since.
     """
     ballot_names = [candidate.unit_name for candidate in candidates if candidate.nomination_id == case.id]
-    reasons = {(one.facts.get("source"), one.reason) for one in own if one.tag in LEFT_DRAFT_TAGS}
-    for entry in (one for chain in list_source_chains(case, own) for one in sources.get(chain, ())):
-        if entry.tag in _SIGNER_KINDS and (entry.chain, entry.reason) in reasons:
+    drafts_and_reasons = {(entry.facts.get("source"), entry.reason) for entry in own if entry.tag in LEFT_DRAFT_TAGS}
+    source_entries: list[Entry] = []
+    for chain in list_source_chains(case, own):
+        source_entries.extend(sources.get(chain, ()))
+
+    for entry in source_entries:
+        if entry.tag in _SIGNER_KINDS and (entry.chain, entry.reason) in drafts_and_reasons:
             yield UnusualFact(_SIGNER_KINDS[entry.tag], entry.account_name, entry.reason)
         elif entry.tag == SCORES_CORRECTED and not case.subject_id:
             yield UnusualFact(IrregularityKind.SCORES_CORRECTED, entry.facts[CORRECTED_SCORES_FACT], entry.reason)
@@ -55,7 +65,7 @@ def list_nominee_facts(
     if _has_name(case, signer_name):
         yield UnusualFact(IrregularityKind.NAMED_LIKE_SIGNER)
     voters: Sequence[Voter | Opinion] = (*sitting.roll, *sitting.first_opinions, *sitting.opinions) if sitting else ()
-    if any(_has_name(case, one.name) for one in voters):
+    if any(_has_name(case, voter.name) for voter in voters):
         yield UnusualFact(IrregularityKind.NAMED_LIKE_VOTER)
 
 

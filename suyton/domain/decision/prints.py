@@ -88,11 +88,12 @@ def find_print(prints: Sequence[Print], version: int) -> Print | None:
     For version 0, prints that show their version are preferred; other copies count only if there is no such print.
     """
     if not version:
-        candidates = [one for one in prints if one.shows_version] or prints
-        return candidates[-1] if candidates else None
-    for candidate in prints:
-        if candidate.version == version:
-            return candidate
+        preferred_prints = [print_ for print_ in prints if print_.shows_version] or prints
+        return preferred_prints[-1] if preferred_prints else None
+
+    for print_ in prints:
+        if print_.version == version:
+            return print_
     raise errors.PrintUnknown(version=version)
 
 
@@ -119,28 +120,31 @@ def list_changes_since_print(printed: PrintContent, current: PrintContent) -> It
         yield DraftChange(ChangedPart.SIGNER, "", printed.signer_name, current.signer_name)
     if printed.grant and printed.grant != current.grant:
         yield DraftChange(ChangedPart.GRANT, "", printed.grant, current.grant)
-    remaining = {name.nomination_id: name for name in current.names}
+
+    current_names_by_id = {name.nomination_id: name for name in current.names}
     for before in printed.names:
-        after = remaining.get(before.nomination_id)
+        after = current_names_by_id.get(before.nomination_id)
         if after is None:
             yield DraftChange(ChangedPart.REMOVED, before.name)
             continue
-        for changed_part, old, new in (
+        for changed_part, old_value, new_value in (
             (ChangedPart.NAME, before.name, after.name),
             (ChangedPart.MERIT, before.merit, after.merit),
             (ChangedPart.PRIZE, str(before.prize_vnd), str(after.prize_vnd)),
         ):
-            if old != new:
-                yield DraftChange(changed_part, before.name, old, new)
+            if old_value != new_value:
+                yield DraftChange(changed_part, before.name, old_value, new_value)
 
 
 def with_undeducted_prizes_as_printed(entered: Decision, printed: Print) -> Decision:
     """Restore a recipient's full prize if the signed sheet shows it without the deduction for same-day titles."""
-    on_sheet = {one.nomination_id: one.prize_vnd for one in printed.content.names}
-    in_full = (deduct_prize_already_paid(one, 0) for one in entered.recipients)
-    pairs = zip(in_full, entered.recipients, strict=True)
-    recipients = tuple(full if on_sheet.get(one.nomination_id) == full.prize_vnd else one for full, one in pairs)
-    return entered if recipients == entered.recipients else with_recipients(entered, recipients)
+    printed_prizes = {name.nomination_id: name.prize_vnd for name in printed.content.names}
+    recipients = []
+    for recipient in entered.recipients:
+        fully_paid_recipient = deduct_prize_already_paid(recipient, 0)
+        is_printed_in_full = printed_prizes.get(recipient.nomination_id) == fully_paid_recipient.prize_vnd
+        recipients.append(fully_paid_recipient if is_printed_in_full else recipient)
+    return entered if tuple(recipients) == entered.recipients else with_recipients(entered, recipients)
 
 
 def check_unchanged_since_print(printed: Print, current: PrintContent) -> None:
@@ -148,7 +152,7 @@ def check_unchanged_since_print(printed: Print, current: PrintContent) -> None:
     if changes:
         raise errors.DraftChanged(
             version=printed.version,
-            changes=json.dumps([vars(one) for one in changes[:MAX_CHANGES_LISTED]], ensure_ascii=False),
+            changes=json.dumps([vars(change) for change in changes[:MAX_CHANGES_LISTED]], ensure_ascii=False),
             count=len(changes),
         )
 
@@ -184,8 +188,8 @@ def check_authority_at_print(assignment: Assignment, printed: Print, entered: De
 
     The sheet shows only a date, and the signer's authority may have been revoked earlier on that day.
     """
-    ended = assignment.valid_to is not None and assignment.valid_to <= printed.printed_at
-    if ended and entered.dated_on == to_local_date(printed.printed_at):
+    has_ended = assignment.valid_to is not None and assignment.valid_to <= printed.printed_at
+    if has_ended and entered.dated_on == to_local_date(printed.printed_at):
         raise errors.AuthorityEndedBeforePrint(signer=entered.signer_name, version=printed.version)
 
 
@@ -201,11 +205,11 @@ def read_print_version_from_qr(decision: Decision, qr_codes: Iterable[str]) -> i
 
     Raises ScanOfOtherDecision if the QR code has the lookup code of another decision.
     """
-    found = [match for match in map(_QR_CODE.search, qr_codes) if match]
-    own = [match for match in found if match["code"] == decision.code]
-    if found and not own:
-        raise errors.ScanOfOtherDecision(code=format_lookup_code(found[0]["code"]))
-    return int(own[0]["version"] or 0) if own else None
+    matches = [match for match in map(_QR_CODE.search, qr_codes) if match]
+    own_matches = [match for match in matches if match["code"] == decision.code]
+    if matches and not own_matches:
+        raise errors.ScanOfOtherDecision(code=format_lookup_code(matches[0]["code"]))
+    return int(own_matches[0]["version"] or 0) if own_matches else None
 
 
 def choose_print_version(entered_version: int | None, on_scan: int | None, prints: Sequence[Print]) -> int | None:
@@ -216,8 +220,8 @@ def choose_print_version(entered_version: int | None, on_scan: int | None, print
     """
     if on_scan and entered_version and on_scan != entered_version:
         raise errors.ScanOfOtherPrint(on_scan=on_scan, version=entered_version)
-    first = prints[0].version if prints and on_scan == 0 else None
-    return entered_version or on_scan or first
+    first_version = prints[0].version if prints and on_scan == 0 else None
+    return entered_version or on_scan or first_version
 
 
 _DRAFT_FOOTER_TEXTS = ("Mã tra cứu", "Bản in số")

@@ -50,8 +50,8 @@ class RevocationSource:
     def is_refresh_due(self, at: datetime) -> bool:
         if self.tried_at is None:
             return True
-        lasts = self.valid_to is not None and self.valid_to > at + OCSP_REFRESH_INTERVAL
-        if self.failure is None and not lasts:
+        outlasts_next_refresh = self.valid_to is not None and self.valid_to > at + OCSP_REFRESH_INTERVAL
+        if self.failure is None and not outlasts_next_refresh:
             return True  # renew a short-lived response before it expires
         is_valid_crl = self.kind is SourceKind.CRL and self.failure is None
         return at >= self.tried_at + (CRL_REFRESH_INTERVAL if is_valid_crl else OCSP_REFRESH_INTERVAL)

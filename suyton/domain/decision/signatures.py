@@ -24,10 +24,11 @@ def read_recorded_signature(entry: Entry, chain: Iterable[Entry], signer_id: str
 
     ``signer_id`` is the decision's current signer. It replaces the id that older entries lack.
     """
-    later = [one.tag for one in _list_superseding_entries(entry, chain)]
-    status = SignatureStatus.CORRECTED if later else SignatureStatus.CURRENT
-    if ENTRY_ANNULLED in later:
+    later_tags = [later_entry.tag for later_entry in _list_superseding_entries(entry, chain)]
+    status = SignatureStatus.CORRECTED if later_tags else SignatureStatus.CURRENT
+    if ENTRY_ANNULLED in later_tags:
         status = SignatureStatus.ANNULLED
+
     facts = entry.facts
     capacity = facts.get("capacity", "")
     signature = RecordedSignature(
@@ -42,7 +43,7 @@ def read_recorded_signature(entry: Entry, chain: Iterable[Entry], signer_id: str
     return replace(
         signature,
         name=facts.get("signer", ""),
-        account_id=facts.get("signer_id", "" if later else signer_id),
+        account_id=facts.get("signer_id", "" if later_tags else signer_id),
         entered_by=entry.account_name,
         dated_on=date.fromisoformat(facts["dated_on"]) if "dated_on" in facts else None,
     )
@@ -50,16 +51,18 @@ def read_recorded_signature(entry: Entry, chain: Iterable[Entry], signer_id: str
 
 def find_last_signature_correction(entry: Entry, chain: Iterable[Entry]) -> Entry:
     """Return the last correction of a signature entry, or the entry itself if it has none."""
-    corrections = (one for one in _list_superseding_entries(entry, chain) if one.tag == ENTRY_CORRECTED)
+    corrections = (
+        later_entry for later_entry in _list_superseding_entries(entry, chain) if later_entry.tag == ENTRY_CORRECTED
+    )
     return [entry, *corrections][-1]
 
 
 def _list_superseding_entries(entry: Entry, chain: Iterable[Entry]) -> Iterator[Entry]:
     """Yield the later corrections of an audit entry, up to and including its annulment."""
     is_later = False
-    for one in chain:
-        if is_later and one.tag in SUPERSEDING_TAGS:
-            yield one
-            if one.tag == ENTRY_ANNULLED:
+    for chain_entry in chain:
+        if is_later and chain_entry.tag in SUPERSEDING_TAGS:
+            yield chain_entry
+            if chain_entry.tag == ENTRY_ANNULLED:
                 return
-        is_later = is_later or one.key == entry.key
+        is_later = is_later or chain_entry.key == entry.key

@@ -101,7 +101,7 @@ class SigningBatch:
         return self._list_ids_with_status(ItemStanding.FAILED)
 
     def _list_ids_with_status(self, status: ItemStanding) -> tuple[str, ...]:
-        return tuple(one.decision_id for one in self.items if one.standing is status)
+        return tuple(batch_item.decision_id for batch_item in self.items if batch_item.standing is status)
 
     def get_status_at(self, at: datetime) -> SigningBatchStatus:
         if self.ended_at is not None:
@@ -115,14 +115,14 @@ class SigningBatch:
 
 
 def _build_batch_identity_key(batch: SigningBatch) -> tuple[object, ...]:
-    ids = tuple(one.decision_id for one in batch.items)
-    return batch.account_id, batch.act, batch.publish, ids
+    decision_ids = tuple(batch_item.decision_id for batch_item in batch.items)
+    return batch.account_id, batch.act, batch.publish, decision_ids
 
 
 def create_signing_batch(
     batch_id: str, account_id: str, act: BatchAct, decision_ids: Sequence[str], at: datetime, *, publish: bool = False
 ) -> SigningBatch:
-    items = tuple(BatchItem(one) for one in dict.fromkeys(decision_ids))
+    items = tuple(BatchItem(decision_id) for decision_id in dict.fromkeys(decision_ids))
     return SigningBatch(
         id=batch_id, account_id=account_id, act=act, publish=publish, items=items, begun_at=at, beat_at=at
     )
@@ -158,7 +158,7 @@ def end_batch(batch: SigningBatch, at: datetime) -> SigningBatch:
 
 
 def _replace_batch_item(batch: SigningBatch, item: BatchItem, at: datetime) -> SigningBatch:
-    items = tuple(item if one.decision_id == item.decision_id else one for one in batch.items)
+    items = tuple(item if old_item.decision_id == item.decision_id else old_item for old_item in batch.items)
     return replace(batch, items=items, beat_at=at)
 
 
@@ -202,9 +202,9 @@ class Examination:
     """The transparency log proof embedded in the file, not yet verified."""
 
     def check_signatures(self) -> None:
-        for one in self.signatures:
-            if one.fault:
-                raise errors.EarlierSignatureInvalid(subject=one.subject, cause=one.fault)
+        for signature in self.signatures:
+            if signature.fault:
+                raise errors.EarlierSignatureInvalid(subject=signature.subject, cause=signature.fault)
 
 
 @dataclass(frozen=True)
@@ -230,11 +230,17 @@ class OpenedPaper:
 def hash_decision_content(decision: Decision) -> str:
     """Return the SHA-256 hash of a decision's content: names, merits, prizes and terms."""
     recipients = [
-        (one.nomination_id, one.honoured_name, one.corrected_name, one.merit, one.prize_vnd)
-        for one in decision.standing
+        (
+            recipient.nomination_id,
+            recipient.honoured_name,
+            recipient.corrected_name,
+            recipient.merit,
+            recipient.prize_vnd,
+        )
+        for recipient in decision.standing
     ]
     terms = decision.effective_on, decision.proposal, decision.copies_to, decision.explanation
-    corrections = [one.corrected for one in decision.standing if one.corrected != NO_CORRECTIONS]
+    corrections = [recipient.corrected for recipient in decision.standing if recipient.corrected != NO_CORRECTIONS]
     workplaces = [correction.workplace for correction in corrections if correction.changes_workplace]
     content = repr(
         (decision.kind.value, decision.award_id, decision.title, recipients, terms, *corrections, *workplaces)

@@ -68,6 +68,8 @@ def mark_issued_and_maybe_published(
 def with_first_golden_number(decision: Decision, golden_number: int | None) -> Decision:
     if not golden_number or decision.kind is not DecisionKind.GRANT:
         return decision
-    first = replace(decision.standing[0], golden_number=golden_number)
-    others = (first if one is decision.standing[0] else one for one in decision.recipients)
-    return replace(decision, recipients=tuple(others))
+    numbered_recipient = replace(decision.standing[0], golden_number=golden_number)
+    recipients = (
+        numbered_recipient if recipient is decision.standing[0] else recipient for recipient in decision.recipients
+    )
+    return replace(decision, recipients=tuple(recipients))

@@ -65,19 +65,21 @@ class WordMerit(OnDecision):
         if not case.kind.takes_from_lists:
             raise errors.NotAGrant()
         check_merit_length(self.citation)
-        for nomination_id in {*self.nomination_ids} - {one.nomination_id for one in case.standing}:
+        for nomination_id in {*self.nomination_ids} - {recipient.nomination_id for recipient in case.standing}:
             raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         self.check_citation(case)
-        names = {one.nomination_id: one.honoured_name for one in case.standing}
-        whose = {*(self.nomination_ids or names)}
+        names_by_id = {recipient.nomination_id: recipient.honoured_name for recipient in case.standing}
+        chosen_ids = {*(self.nomination_ids or names_by_id)}
         recipients = tuple(
-            replace(one, merit=self.citation) if one.nomination_id in whose else one for one in case.recipients
+            replace(recipient, merit=self.citation) if recipient.nomination_id in chosen_ids else recipient
+            for recipient in case.recipients
         )
-        facts = {"merit": self.citation, "recipients": str(len(whose))}
+
+        facts = {"merit": self.citation, "recipients": str(len(chosen_ids))}
         if len(self.nomination_ids) == 1:
-            facts |= {"nomination": self.nomination_ids[0], "unit": names[self.nomination_ids[0]]}
+            facts |= {"nomination": self.nomination_ids[0], "unit": names_by_id[self.nomination_ids[0]]}
         return Change(replace(case, recipients=recipients, paper=None), facts)
 
 
@@ -117,16 +119,19 @@ class StrikeRecipient(OnDecision):
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_chairman(case, act.actor, self.require_permission(case, act.at).capacity.role)
-        named = {one.nomination_id: one for one in case.standing}
-        if self.nomination_id not in named:
+        recipients_by_id = {recipient.nomination_id: recipient for recipient in case.standing}
+        if self.nomination_id not in recipients_by_id:
             raise errors.NotARecipient(number=case.number or case.title, nomination=self.nomination_id)
-        if len(named) == 1:
-            raise errors.LastRecipient(recipient=named[self.nomination_id].honoured_name)
+        if len(recipients_by_id) == 1:
+            raise errors.LastRecipient(recipient=recipients_by_id[self.nomination_id].honoured_name)
+
         recipients = tuple(
-            replace(one, struck=self.reason, struck_by_signer=True) if one.nomination_id == self.nomination_id else one
-            for one in case.recipients
+            replace(recipient, struck=self.reason, struck_by_signer=True)
+            if recipient.nomination_id == self.nomination_id
+            else recipient
+            for recipient in case.recipients
         )
-        name = named[self.nomination_id].honoured_name
+        name = recipients_by_id[self.nomination_id].honoured_name
         after = replace(case, recipients=recipients, paper=None)
         return Change(after, {"nomination": self.nomination_id, "unit": name})
 

@@ -92,6 +92,7 @@ class OnPaper(OnDecision):
             raise errors.DayAhead(day=f"{self.signed_on:%d/%m/%Y}")
         signer = self.signer or Signer(case.signer_id, case.signer_name, case.signer_role)
         check_role_may_sign(signer.role, case.award_id, rulebook)
+
         after = replace(
             with_paper_signer_and_capacity(case, signer, self.assignment, self.signed_on),
             is_on_paper=True,
@@ -102,6 +103,7 @@ class OnPaper(OnDecision):
         )
         if after.issued_paper is None:
             raise errors.DossierIncomplete(missing=PAPER_ORIGINAL_KIND)
+
         facts = {
             "dated_on": self.signed_on.isoformat(),
             "signer": signer.name,
@@ -146,13 +148,14 @@ class IssueOnPaper(OnPaper):
         if self.drawn is not None:
             if case.revision != self.drawn.draft.revision:
                 raise errors.DocumentNotPrepared(title=case.title)
-            named = with_recipients(self.drawn.draft, self.drawn.recipients)
-            case = replace(named, paper=self.drawn.paper)
-        entered = self.enter(case, act, rulebook)
-        after = replace(entered.state, print_version=self.print_version or 0)
+            rendered_draft = with_recipients(self.drawn.draft, self.drawn.recipients)
+            case = replace(rendered_draft, paper=self.drawn.paper)
+
+        change = self.enter(case, act, rulebook)
+        after = replace(change.state, print_version=self.print_version or 0)
         after = with_first_golden_number(after, self.golden_number)
         return mark_issued_and_maybe_published(
-            after, {**entered.facts, **build_prize_audit_facts(after)}, act, publish=self.publish
+            after, {**change.facts, **build_prize_audit_facts(after)}, act, publish=self.publish
         )
 
 
@@ -172,14 +175,14 @@ class CorrectEntry(OnPaper):
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_signed_on_paper(case)
-        entered = self.enter(case, act, rulebook)
-        after = entered.state
+        change = self.enter(case, act, rulebook)
+        after = change.state
         if (after.number, after.dated_on) != (case.number, case.dated_on):
             after = replace(after, numbers_before=(*case.numbers_before, case.number))
         if self.base_wages and self.signed_on != case.dated_on:
             rules = replace(rulebook, base_wages=self.base_wages)
             after = with_calculated_prizes(after, rules, end_of_day(self.signed_on))
-        return Change(after, {**entered.facts, "number_before": case.number})
+        return Change(after, {**change.facts, "number_before": case.number})
 
 
 def _check_is_signer_or_has_role(decision: Decision, act: Act, *roles: Role) -> None:

@@ -62,11 +62,12 @@ class Draft(OnDecision):
         check_role_may_sign(case.signer_role, case.award_id, rulebook)
         if self.named is not None:
             check_draft_nominations(case, self.named)
-        corrects = case.kind is DecisionKind.CORRECT
+
+        is_correction = case.kind is DecisionKind.CORRECT
         after = replace(
             case,
             due_at=signing_deadline(act.at, rulebook),
-            exchange_due_at=artefact_exchange_deadline(act.at, rulebook) if corrects else None,
+            exchange_due_at=artefact_exchange_deadline(act.at, rulebook) if is_correction else None,
         )
         facts = {"signer": case.signer_name, "recipients": str(len(case.recipients))}
         return Change(with_base_wage(after, rulebook, act.at), facts)
@@ -97,19 +98,21 @@ class Prepare(OnDecision):
         check_signer_or_drafting_office(case, act.actor, self.require_permission(case, act.at).capacity.role)
         if self.drawn is None:
             return Change(case)
+
         draft = self.drawn.draft
         recipients = self.drawn.recipients
         paper = self.drawn.paper
         if case.revision != draft.revision:
             # Another act changed the draft while it was being rendered.
             raise errors.DocumentNotPrepared(title=case.title)
-        renamed = {
-            now.nomination_id: now.unit_name
-            for drafted, now in zip(draft.recipients, recipients, strict=True)
-            if now.unit_name != drafted.unit_name
+
+        new_unit_names = {
+            recipient.nomination_id: recipient.unit_name
+            for drafted_recipient, recipient in zip(draft.recipients, recipients, strict=True)
+            if recipient.unit_name != drafted_recipient.unit_name
         }
         after = replace(with_recipients(draft, recipients), paper=paper)
-        return Change(after, {"sha256": paper.sha256} | renamed)
+        return Change(after, {"sha256": paper.sha256} | new_unit_names)
 
 
 class Sign(OnDecision):
@@ -134,17 +137,19 @@ class Sign(OnDecision):
         check_role_may_sign(case.signer_role, case.award_id, rulebook)
         if not self.is_looked_up:  # in the validator, which cannot read the database
             return build_case_step(case, case, permission, act, {})
+
         after = with_signing_capacity(case, self.assignment, act)
         if case.paper is None or self.document is None or after.capacity != case.capacity:
             raise errors.DocumentNotPrepared(title=case.title)
         due_at = issue_deadline(act.at, rulebook)
         after = replace(after, signed_at=act.at, signed_paper=self.document, due_at=due_at)
+
         facts = {"capacity": after.capacity, "assignment": after.assignment_id}
         if self.act is DecisionAct.HAND_IN:
             facts |= {"signer": case.signer_name, "signer_id": case.signer_id}
         facts |= {**build_prize_audit_facts(after), "sha256": self.document.sha256}
-        chairman = self.assignment.chairman_id if self.assignment and after.assignment_id else ""
-        return build_case_step(case, after, permission, act, facts, on_behalf_of=chairman)
+        chairman_id = self.assignment.chairman_id if self.assignment and after.assignment_id else ""
+        return build_case_step(case, after, permission, act, facts, on_behalf_of=chairman_id)
 
     def check_actor(self, case: Decision, act: Act) -> None:
         """Raise NotTheSigner unless the actor may submit the signed file."""
@@ -222,7 +227,7 @@ class ReleaseNumber(OnDecision):
     example = {"reason": "Chứng thư của người ký đã bị thu hồi."}
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        recipients = tuple(replace(one, golden_number=0) for one in case.recipients)
+        recipients = tuple(replace(recipient, golden_number=0) for recipient in case.recipients)
         after = replace(case, number="", dated_on=None, numbered_paper=None, recipients=recipients)
         return Change(after, {"number_before": case.number})
 
