@@ -98,8 +98,8 @@ class Ballot:
 
     def base(self, candidate: Candidate) -> int:
         """Count the voters of which the threshold is a share, excluding recused voters if the rule says so."""
-        dropped = self.rule(candidate.award_id).recusal is Recusal.DROPS
-        return self.electorate - (self.recused(candidate) if dropped else 0)
+        drops_recused = self.rule(candidate.award_id).recusal is Recusal.DROPS
+        return self.electorate - (self.recused(candidate) if drops_recused else 0)
 
 
 Choices = Mapping[str, Choice]
@@ -170,10 +170,10 @@ def list_absorbed_voters(has_voted: Mapping[str, bool], successors: Mapping[str,
     A unit that has already voted keeps the shared vote; otherwise the successor does. ``successors`` maps each
     merged unit to its successor.
     """
-    keepers: dict[str, str] = {}
-    for unit_id in sorted(has_voted, key=lambda one: (not has_voted[one], one in successors)):
-        keepers.setdefault(successors.get(unit_id, unit_id), unit_id)
-    return {one for one in has_voted if not has_voted[one]} - {*keepers.values()}
+    voters_by_successor: dict[str, str] = {}
+    for unit_id in sorted(has_voted, key=lambda unit_id: (not has_voted[unit_id], unit_id in successors)):
+        voters_by_successor.setdefault(successors.get(unit_id, unit_id), unit_id)
+    return {unit_id for unit_id in has_voted if not has_voted[unit_id]} - {*voters_by_successor.values()}
 
 
 class LineResult(StrEnum):
@@ -234,7 +234,7 @@ class Tally:
     @property
     def counted_lines(self) -> tuple[TallyLine, ...]:
         """The candidates' tally lines; empty if the ballot papers were destroyed unopened for lack of a quorum."""
-        is_opened = self.quorum_met or any(one.yes + one.no + one.abstain for one in self.lines)
+        is_opened = self.quorum_met or any(line.yes + line.no + line.abstain for line in self.lines)
         return self.lines if is_opened else ()
 
     def facts(self) -> dict[str, str]:
@@ -261,22 +261,27 @@ def tally_ballot(ballot: Ballot, papers: Sequence[Choices], ranking: Ranking = (
 
 def group_choices_by_candidate(ballot: Ballot, papers: Sequence[Choices]) -> ChoicesByCandidate:
     """Group the papers' choices by candidate; raise KeyError if one omits a candidate with no recusals."""
-    return {
-        one.nomination_id: [
-            paper[one.nomination_id] for paper in papers if one.nomination_id in paper or not ballot.recused(one)
+    choices_by_candidate = {}
+    for candidate in ballot.slate:
+        nomination_id = candidate.nomination_id
+        choices_by_candidate[nomination_id] = [
+            paper[nomination_id] for paper in papers if nomination_id in paper or not ballot.recused(candidate)
         ]
-        for one in ballot.slate
-    }
+    return choices_by_candidate
 
 
 def tally_grouped_choices(
     ballot: Ballot, paper_count: int, choices_by_candidate: ChoicesByCandidate, ranking: Ranking = ()
 ) -> Tally:
-    on_slate = {candidate.award_id for candidate in ballot.slate}
-    quorums = (ballot.rule(award_id).quorum for award_id in on_slate)
+    award_ids = {candidate.award_id for candidate in ballot.slate}
+    quorums = (ballot.rule(award_id).quorum for award_id in award_ids)
     quorum_needed = max((quorum.least_of(ballot.electorate) for quorum in quorums), default=0)
     quorum_met = _count_quorum_participants(ballot, paper_count) >= quorum_needed
-    lines = [_tally_candidate(ballot, one, choices_by_candidate[one.nomination_id], quorum_met) for one in ballot.slate]
+
+    lines = [
+        _tally_candidate(ballot, candidate, choices_by_candidate[candidate.nomination_id], quorum_met)
+        for candidate in ballot.slate
+    ]
     lines = apply_award_quotas(lines, ballot.rules, ranking)
     return Tally(
         ballot_id=ballot.id,
@@ -297,11 +302,11 @@ def tally_turnout(ballot: Ballot, voters: Collection[str], opinions: int, author
     Raises:
         TooManyVotes: somebody would be counted twice, or there are more votes than voters.
     """
-    cast = len(voters) + opinions
-    everyone = (*voters, *authors)
-    if cast > ballot.electorate or len(set(everyone)) < len(everyone):
+    votes_cast = len(voters) + opinions
+    participant_ids = (*voters, *authors)
+    if votes_cast > ballot.electorate or len(set(participant_ids)) < len(participant_ids):
         raise errors.TooManyVotes(ballot=ballot.id)
-    return tally_grouped_choices(ballot, cast, {one.nomination_id: () for one in ballot.slate})
+    return tally_grouped_choices(ballot, votes_cast, {candidate.nomination_id: () for candidate in ballot.slate})
 
 
 def apply_award_quotas(
@@ -333,22 +338,23 @@ def _count_quorum_participants(ballot: Ballot, paper_count: int) -> int:
 
 
 def _tally_candidate(ballot: Ballot, candidate: Candidate, answers: Sequence[Choice], quorum_met: bool) -> TallyLine:
-    yes = answers.count(Choice.YES)
-    needed = ballot.rule(candidate.award_id).count_votes_needed(ballot.base(candidate))
+    yes_votes = answers.count(Choice.YES)
+    votes_needed = ballot.rule(candidate.award_id).count_votes_needed(ballot.base(candidate))
     if not quorum_met:
         result = LineResult.QUORUM_MISSED
-    elif yes >= needed:
+    elif yes_votes >= votes_needed:
         result = LineResult.CARRIED
     else:
         result = LineResult.BELOW_THRESHOLD
+
     return TallyLine(
         nomination_id=candidate.nomination_id,
         unit_name=candidate.unit_name,
         award_id=candidate.award_id,
-        yes=yes,
+        yes=yes_votes,
         no=answers.count(Choice.NO),
         abstain=answers.count(Choice.ABSTAIN),
-        needed=needed,
+        needed=votes_needed,
         result=result,
         recused=ballot.recused(candidate),
     )
@@ -358,24 +364,28 @@ def _apply_quota(
     lines: list[TallyLine], award_id: str, quota: int, ranking: Ranking, tie_result: LineResult
 ) -> list[TallyLine]:
     """Pass the top candidates up to the quota; those tied at the cut-off get ``tie_result``, the rest lose."""
-    places = {name: place for place, equals in enumerate(ranking) for name in equals}
+    ranks_by_id: dict[str, int] = {}
+    for rank, nomination_ids in enumerate(ranking):
+        ranks_by_id |= dict.fromkeys(nomination_ids, rank)
 
     def ranking_sort_key(line: TallyLine) -> tuple[int, int]:
-        return (-line.yes, places.get(line.nomination_id, len(places)))
+        return (-line.yes, ranks_by_id.get(line.nomination_id, len(ranks_by_id)))
 
-    passed = [line for line in lines if line.award_id == award_id and line.result is LineResult.CARRIED]
-    if len(passed) <= quota:
+    passed_lines = [line for line in lines if line.award_id == award_id and line.result is LineResult.CARRIED]
+    if len(passed_lines) <= quota:
         return lines
-    passed.sort(key=ranking_sort_key)
-    first_out = ranking_sort_key(passed[quota])
-    straddled = quota > 0 and ranking_sort_key(passed[quota - 1]) == first_out
-    at_the_edge = tie_result if straddled else LineResult.OVER_QUOTA
-    left_out = {
-        line: at_the_edge if ranking_sort_key(line) == first_out else LineResult.OVER_QUOTA
-        for line in passed
-        if ranking_sort_key(line) >= first_out
-    }
-    return [replace(line, result=left_out[line]) if line in left_out else line for line in lines]
+
+    passed_lines.sort(key=ranking_sort_key)
+    cut_off_key = ranking_sort_key(passed_lines[quota])  # that of the first candidate without a place
+    is_tie_at_cut_off = quota > 0 and ranking_sort_key(passed_lines[quota - 1]) == cut_off_key
+
+    changed_lines = {}
+    for line in passed_lines:
+        if is_tie_at_cut_off and ranking_sort_key(line) == cut_off_key:
+            changed_lines[line] = replace(line, result=tie_result)
+        elif ranking_sort_key(line) >= cut_off_key:
+            changed_lines[line] = replace(line, result=LineResult.OVER_QUOTA)
+    return [changed_lines.get(line, line) for line in lines]
 
 
 @dataclass(frozen=True)
@@ -422,18 +432,23 @@ class BallotPaperSection:
 def split_paper_by_award(
     slate: Sequence[Candidate], rules: Sequence[AwardBallotRule]
 ) -> tuple[BallotPaperSection, ...]:
-    by_award = {award_rule.award_id: award_rule.rule for award_rule in rules}
-    return tuple(
-        BallotPaperSection(award_id, by_award[award_id], tuple(one for one in slate if one.award_id == award_id))
-        for award_id in dict.fromkeys(one.award_id for one in slate)
-    )
+    rules_by_award_id = {award_rule.award_id: award_rule.rule for award_rule in rules}
+    sections = []
+    for award_id in dict.fromkeys(candidate.award_id for candidate in slate):
+        candidates = tuple(candidate for candidate in slate if candidate.award_id == award_id)
+        sections.append(BallotPaperSection(award_id, rules_by_award_id[award_id], candidates))
+    return tuple(sections)
 
 
 def list_recused_nominations(
     slate: Sequence[Candidate], rules: Sequence[AwardBallotRule], voter: Voter
 ) -> frozenset[str]:
-    by_award = {award_rule.award_id: award_rule.rule for award_rule in rules}
-    return frozenset(one.nomination_id for one in slate if is_voter_recused(one, by_award[one.award_id], voter))
+    rules_by_award_id = {award_rule.award_id: award_rule.rule for award_rule in rules}
+    return frozenset(
+        candidate.nomination_id
+        for candidate in slate
+        if is_voter_recused(candidate, rules_by_award_id[candidate.award_id], voter)
+    )
 
 
 def validate_ballot_paper(
@@ -449,34 +464,63 @@ def validate_ballot_paper(
     mark candidates, an unmarked one counts as “no”. Raises BallotPaperHasUnknownNames, VoteOnOwnNomination, PaperIncomplete, NotAMark or
     TooManyMarks.
     """
-    foreign = sorted(set(choices) - {candidate.nomination_id for candidate in slate})
-    if foreign:
-        raise errors.BallotPaperHasUnknownNames(names=errors.ListFact(foreign))
-    answered = [one.unit_name for one in slate if one.nomination_id in {*recused_ids} & {*choices}]
-    if answered:
-        raise errors.VoteOnOwnNomination(names=errors.ListFact(answered))
-    slate = [one for one in slate if one.nomination_id not in recused_ids]
-    completed: dict[str, Choice] = dict(choices)
-    sections = split_paper_by_award(slate, rules)
-    blank = [one for part in sections for one in part.candidates if part.is_choice_missing(one, choices)]
-    if blank and default_choice is None:
+    _check_names_on_paper(slate, choices, recused_ids)
+    candidates = [candidate for candidate in slate if candidate.nomination_id not in recused_ids]
+    sections = split_paper_by_award(candidates, rules)
+
+    full_paper = dict(choices) | _fill_blank_lines(sections, choices, default_choice)
+    for section in sections:
+        if section.rule.form is PaperForm.CHOOSE:
+            full_paper |= _fill_unmarked_with_no(section, choices)
+        _check_yes_votes_within_limit(section, full_paper)
+    return {candidate.nomination_id: full_paper[candidate.nomination_id] for candidate in candidates}
+
+
+def _check_names_on_paper(slate: Sequence[Candidate], choices: Choices, recused_ids: Collection[str]) -> None:
+    """Refuse a choice for somebody who is not on the slate, or from whom the voter is recused."""
+    unknown_ids = sorted(set(choices) - {candidate.nomination_id for candidate in slate})
+    if unknown_ids:
+        raise errors.BallotPaperHasUnknownNames(names=errors.ListFact(unknown_ids))
+
+    forbidden_ids = set(recused_ids) & set(choices)
+    forbidden_names = [candidate.unit_name for candidate in slate if candidate.nomination_id in forbidden_ids]
+    if forbidden_names:
+        raise errors.VoteOnOwnNomination(names=errors.ListFact(forbidden_names))
+
+
+def _fill_blank_lines(
+    sections: Sequence[BallotPaperSection], choices: Choices, default_choice: Choice | None
+) -> dict[str, Choice]:
+    """Return the default for each required choice that is missing. Raise PaperIncomplete if there is no default."""
+    blank_candidates = []
+    for section in sections:
+        for candidate in section.candidates:
+            if section.is_choice_missing(candidate, choices):
+                blank_candidates.append(candidate)
+
+    if not blank_candidates:
+        return {}
+    if default_choice is None:
         raise errors.PaperIncomplete(
-            missing=errors.ListFact(one.unit_name for one in blank),
-            nomination_ids=errors.ListFact(one.nomination_id for one in blank),
+            missing=errors.ListFact(candidate.unit_name for candidate in blank_candidates),
+            nomination_ids=errors.ListFact(candidate.nomination_id for candidate in blank_candidates),
         )
-    completed |= {one.nomination_id: default_choice for one in blank if default_choice is not None}
-    for part in sections:
-        if part.rule.form is PaperForm.CHOOSE:
-            completed |= _fill_unmarked_with_no(part, choices)
-        supported = sum(completed[one.nomination_id] is Choice.YES for one in part.candidates)
-        if part.max_yes_votes is not None and supported > part.max_yes_votes:
-            raise errors.TooManyMarks(award=part.award_id, most=str(part.max_yes_votes), marked=str(supported))
-    return {candidate.nomination_id: completed[candidate.nomination_id] for candidate in slate}
+    return {candidate.nomination_id: default_choice for candidate in blank_candidates}
+
+
+def _check_yes_votes_within_limit(section: BallotPaperSection, choices: Choices) -> None:
+    yes_votes = sum(choices[candidate.nomination_id] is Choice.YES for candidate in section.candidates)
+    if section.max_yes_votes is not None and yes_votes > section.max_yes_votes:
+        raise errors.TooManyMarks(award=section.award_id, most=str(section.max_yes_votes), marked=str(yes_votes))
 
 
 def _fill_unmarked_with_no(section: BallotPaperSection, choices: Choices) -> dict[str, Choice]:
-    marks = {one.nomination_id: choices.get(one.nomination_id, Choice.NO) for one in section.candidates}
-    unclear = [one.unit_name for one in section.candidates if marks[one.nomination_id] is Choice.ABSTAIN]
-    if unclear:
-        raise errors.NotAMark(names=errors.ListFact(unclear))
+    marks = {
+        candidate.nomination_id: choices.get(candidate.nomination_id, Choice.NO) for candidate in section.candidates
+    }
+    abstained_names = [
+        candidate.unit_name for candidate in section.candidates if marks[candidate.nomination_id] is Choice.ABSTAIN
+    ]
+    if abstained_names:
+        raise errors.NotAMark(names=errors.ListFact(abstained_names))
     return marks

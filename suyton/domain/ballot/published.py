@@ -85,12 +85,14 @@ def build_published_count(
     """
     votes = [*(paper.choices for paper in papers), *opinions]
     tally = tally_ballot(ballot, votes, ranking)
+
     # Released checkers read format 1, so the key of format 2 is published only if the result depends on it.
-    in_format_1 = replace(ballot, quorum_by_votes=False)
-    if ballot.quorum_by_votes and tally_ballot(in_format_1, votes, ranking) == tally:
-        ballot = in_format_1
+    format_1_ballot = replace(ballot, quorum_by_votes=False)
+    if ballot.quorum_by_votes and tally_ballot(format_1_ballot, votes, ranking) == tally:
+        ballot = format_1_ballot
     file_format = 2 if ballot.quorum_by_votes else 1
-    if not ballot.secret or not any(ballot.recused(one) for one in ballot.slate):
+
+    if not ballot.secret or not any(ballot.recused(candidate) for candidate in ballot.slate):
         return PublishedCount(
             ballot=ballot,
             sealed=paper_hashes,
@@ -100,8 +102,11 @@ def build_published_count(
             tally=tally,
             format=file_format,
         )
-    by_candidate = group_choices_by_candidate(ballot, [paper.choices for paper in papers])
-    lines = tuple(PublishedLine(name, tuple(sorted(choices))) for name, choices in by_candidate.items())
+
+    choices_by_candidate = group_choices_by_candidate(ballot, [paper.choices for paper in papers])
+    lines = tuple(
+        PublishedLine(nomination_id, tuple(sorted(choices))) for nomination_id, choices in choices_by_candidate.items()
+    )
     return PublishedCount(
         ballot=ballot,
         sealed=paper_hashes,
@@ -120,10 +125,13 @@ def recount_published_votes(published: PublishedCount) -> Tally:
     if not published.lines:
         choices = [*(paper.choices for paper in published.papers), *opinions]
         return tally_ballot(ballot, choices, published.ranking)
-    written = group_choices_by_candidate(ballot, opinions)
-    lines = {line.nomination_id: [*line.choices, *written[line.nomination_id]] for line in published.lines}
-    cast = len(published.sealed) + len(opinions)
-    return tally_grouped_choices(ballot, cast, lines, published.ranking)
+
+    opinions_by_candidate = group_choices_by_candidate(ballot, opinions)
+    choices_by_candidate = {
+        line.nomination_id: [*line.choices, *opinions_by_candidate[line.nomination_id]] for line in published.lines
+    }
+    votes_cast = len(published.sealed) + len(opinions)
+    return tally_grouped_choices(ballot, votes_cast, choices_by_candidate, published.ranking)
 
 
 @dataclass(frozen=True)
@@ -165,38 +173,45 @@ class Arithmetic:
 
 def explain_tally_arithmetic(ballot: Ballot, tally: Tally) -> Arithmetic:
     ballot = replace(ballot, electorate=tally.electorate)  # the count may have left out silent members
-    bases = {one.nomination_id: ballot.base(one) for one in ballot.slate}
-    counted = tuple(dict.fromkeys(line.award_id for line in tally.lines))
-    quorums = [ballot.rule(award_id).quorum for award_id in counted]
-    strictest = max(quorums, key=lambda share: share.least_of(tally.electorate), default=None)
-    return Arithmetic(
-        "" if strictest is None else str(strictest),
-        tuple(
-            LineSum(
-                nomination_id=line.nomination_id,
-                unit_name=line.unit_name,
-                award_id=line.award_id,
-                share=str(ballot.rule(line.award_id).threshold),
-                base=bases[line.nomination_id],
-                needed=line.needed,
-                yes=line.yes,
-                result=line.result,
-                recused=line.recused,
-            )
-            for line in tally.lines
-        ),
-        tuple(found for one in counted if (found := _find_exceeded_quota(ballot, tally, one))),
+    bases_by_id = {candidate.nomination_id: ballot.base(candidate) for candidate in ballot.slate}
+    award_ids = tuple(dict.fromkeys(line.award_id for line in tally.lines))
+
+    quorums = [ballot.rule(award_id).quorum for award_id in award_ids]
+    strictest_quorum = max(quorums, key=lambda share: share.least_of(tally.electorate), default=None)
+    line_sums = tuple(_explain_line(ballot, line, bases_by_id[line.nomination_id]) for line in tally.lines)
+
+    quota_sums = []
+    for award_id in award_ids:
+        quota_sum = _find_exceeded_quota(ballot, tally, award_id)
+        if quota_sum:
+            quota_sums.append(quota_sum)
+
+    quorum_share = "" if strictest_quorum is None else str(strictest_quorum)
+    return Arithmetic(quorum_share, line_sums, tuple(quota_sums))
+
+
+def _explain_line(ballot: Ballot, line: TallyLine, base: int) -> LineSum:
+    return LineSum(
+        nomination_id=line.nomination_id,
+        unit_name=line.unit_name,
+        award_id=line.award_id,
+        share=str(ballot.rule(line.award_id).threshold),
+        base=base,
+        needed=line.needed,
+        yes=line.yes,
+        result=line.result,
+        recused=line.recused,
     )
 
 
 def _find_exceeded_quota(ballot: Ballot, tally: Tally, award_id: str) -> QuotaSum | None:
     quota = ballot.rule(award_id).quota
     lines = [line for line in tally.lines if line.award_id == award_id]
-    passed = sum(line.yes >= line.needed for line in lines)
-    if quota is None or passed <= quota or not tally.quorum_met:
+    passed_count = sum(line.yes >= line.needed for line in lines)
+    if quota is None or passed_count <= quota or not tally.quorum_met:
         return None
-    carried = sum(line.result is LineResult.CARRIED for line in lines)
-    return QuotaSum(award_id, quota, passed, carried)
+    carried_count = sum(line.result is LineResult.CARRIED for line in lines)
+    return QuotaSum(award_id, quota, passed_count, carried_count)
 
 
 CAST_TAG = "voter:ballot:cast"
@@ -269,7 +284,7 @@ class CountVerification:
     def discrepancies(self) -> tuple[str, ...]:
         """The codes of failed checks, and the nominations whose recounted result differs."""
         return (
-            *(one.code for one in self.findings if not one.holds),
+            *(finding.code for finding in self.findings if not finding.holds),
             *(line.published.nomination_id for line in self.lines if not line.holds),
         )
 
@@ -282,16 +297,18 @@ def verify_published_count(published: PublishedCount) -> CountVerification:
     preconditions = tuple(_verify_recount_inputs(published))
     if not all(finding.holds for finding in preconditions):
         return CountVerification((*preconditions, *_verify_papers_against_roll(published)), ())
-    counted = recount_published_votes(published)
+
+    recount = recount_published_votes(published)
     findings = (
         *preconditions,
         *_verify_papers_against_roll(published),
-        *_compare_tally_totals(published.tally, counted),
+        *_compare_tally_totals(published.tally, recount),
     )
+
     published_lines = {line.nomination_id: line for line in published.tally.lines}
     lines = tuple(
         RecountedLine(published_lines[line.nomination_id], line)
-        for line in counted.lines
+        for line in recount.lines
         if line.nomination_id in published_lines
     )
     return CountVerification(findings, lines)
@@ -302,19 +319,24 @@ def is_receipt_published(published: PublishedCount, paper_hash: str) -> bool:
 
 
 def _verify_recount_inputs(published: PublishedCount) -> Iterator[CountFinding]:
+    """Check the rules, the slate and the papers, without which the votes cannot be counted again."""
     ballot = published.ballot
-    known = {line.award_id for line in ballot.rules if (line.rule.quota or 0) >= 0}
-    lacking = sorted({one.award_id for one in ballot.slate} - known)
-    yield CountFinding("rules", not lacking, {"awards": ", ".join(lacking)})
-    twice = _find_duplicates(one.nomination_id for one in ballot.slate)
-    yield CountFinding("slate", not twice, {"twice": ", ".join(twice)})
-    if lacking or twice:
+    ruled_award_ids = {award_rule.award_id for award_rule in ballot.rules if (award_rule.rule.quota or 0) >= 0}
+    award_ids_without_rule = sorted({candidate.award_id for candidate in ballot.slate} - ruled_award_ids)
+    yield CountFinding("rules", not award_ids_without_rule, {"awards": ", ".join(award_ids_without_rule)})
+
+    repeated_ids = _find_duplicates(candidate.nomination_id for candidate in ballot.slate)
+    yield CountFinding("slate", not repeated_ids, {"twice": ", ".join(repeated_ids)})
+    if award_ids_without_rule or repeated_ids:
         return  # without these the papers cannot be validated
+
     papers = [(_list_paper_recusals(ballot, paper), paper.choices) for paper in published.papers]
     papers += [(frozenset(), opinion) for opinion in published.opinions]
-    invalid_position = next(
-        (position for position, one in enumerate(papers, 1) if not _is_paper_valid(ballot, *one)), 0
-    )
+    invalid_position = 0
+    for position, (recused_ids, choices) in enumerate(papers, 1):
+        if not _is_paper_valid(ballot, recused_ids, choices):
+            invalid_position = position
+            break
     yield CountFinding("valid", not invalid_position, {"count": str(len(papers)), "faulty": str(invalid_position)})
     yield CountFinding("cut", _is_split_by_candidate_correct(published))
 
@@ -327,13 +349,14 @@ def _list_paper_recusals(ballot: Ballot, paper: PublishedBallotPaper) -> frozens
 def _is_split_by_candidate_correct(published: PublishedCount) -> bool:
     """Return whether votes are published per candidate, not as whole papers, exactly when secrecy requires it."""
     ballot = published.ballot
-    reveals_voter = ballot.secret and any(ballot.recused(one) for one in ballot.slate)
+    reveals_voter = ballot.secret and any(ballot.recused(candidate) for candidate in ballot.slate)
     if not published.lines:
         return not (reveals_voter and published.papers)
-    slate = [one.nomination_id for one in ballot.slate]
-    named = [line.nomination_id for line in published.lines]
-    in_order = all(list(line.choices) == sorted(line.choices) for line in published.lines)
-    return reveals_voter and not published.papers and sorted(named) == sorted(slate) and in_order
+
+    slate_ids = [candidate.nomination_id for candidate in ballot.slate]
+    published_ids = [line.nomination_id for line in published.lines]
+    is_sorted = all(list(line.choices) == sorted(line.choices) for line in published.lines)
+    return reveals_voter and not published.papers and sorted(published_ids) == sorted(slate_ids) and is_sorted
 
 
 def _verify_papers_against_roll(published: PublishedCount) -> Iterator[CountFinding]:
@@ -342,18 +365,21 @@ def _verify_papers_against_roll(published: PublishedCount) -> Iterator[CountFind
     paper_hashes = published.sealed
     papers = published.papers
     yield _verify_all_papers_decrypted(published)
-    broken = [one for one in paper_hashes if not _SHA256_PATTERN.fullmatch(one)]
-    yield CountFinding("sums", not broken, {"broken": ", ".join(broken)})
-    twice = _find_duplicates(paper_hashes)
-    yield CountFinding("once", not twice, {"twice": ", ".join(twice)})
+
+    malformed_hashes = [paper_hash for paper_hash in paper_hashes if not _SHA256_PATTERN.fullmatch(paper_hash)]
+    yield CountFinding("sums", not malformed_hashes, {"broken": ", ".join(malformed_hashes)})
+    repeated_hashes = _find_duplicates(paper_hashes)
+    yield CountFinding("once", not repeated_hashes, {"twice": ", ".join(repeated_hashes)})
     yield CountFinding("sorted", list(paper_hashes) == sorted(paper_hashes))
-    doubled = _find_duplicates(voter.id for voter in ballot.roll)
-    cast = max(len(paper_hashes), len(papers))
-    roll = {"cast": str(cast), "roll": str(len(ballot.roll)), "twice": ", ".join(doubled)}
-    yield CountFinding("roll", not doubled and cast <= len(ballot.roll), roll)
-    answered = (len(paper_hashes) if published.lines else len(papers)) + len(published.opinions)
-    total = {"answered": str(answered), "electorate": str(ballot.electorate)}
-    yield CountFinding("electorate", answered <= ballot.electorate, total)
+
+    repeated_voter_ids = _find_duplicates(voter.id for voter in ballot.roll)
+    papers_cast = max(len(paper_hashes), len(papers))
+    roll_facts = {"cast": str(papers_cast), "roll": str(len(ballot.roll)), "twice": ", ".join(repeated_voter_ids)}
+    yield CountFinding("roll", not repeated_voter_ids and papers_cast <= len(ballot.roll), roll_facts)
+
+    answer_count = (len(paper_hashes) if published.lines else len(papers)) + len(published.opinions)
+    electorate_facts = {"answered": str(answer_count), "electorate": str(ballot.electorate)}
+    yield CountFinding("electorate", answer_count <= ballot.electorate, electorate_facts)
     yield CountFinding("names_secret" if ballot.secret else "names_open", _do_paper_names_fit_secrecy(published))
 
 
@@ -362,15 +388,16 @@ def _verify_all_papers_decrypted(published: PublishedCount) -> CountFinding:
     ballot = published.ballot
     encrypted_count = len(published.sealed)
     if not published.lines:
-        lengths = {"sealed": str(encrypted_count), "papers": str(len(published.papers))}
-        return CountFinding("lengths", encrypted_count == len(published.papers), lengths)
-    recused = {one.nomination_id: ballot.recused(one) for one in ballot.slate}
-    wrong = [
+        facts = {"sealed": str(encrypted_count), "papers": str(len(published.papers))}
+        return CountFinding("lengths", encrypted_count == len(published.papers), facts)
+
+    recusal_counts = {candidate.nomination_id: ballot.recused(candidate) for candidate in ballot.slate}
+    wrong_ids = [
         line.nomination_id
         for line in published.lines
-        if not encrypted_count - recused.get(line.nomination_id, 0) <= len(line.choices) <= encrypted_count
+        if not encrypted_count - recusal_counts.get(line.nomination_id, 0) <= len(line.choices) <= encrypted_count
     ]
-    return CountFinding("line_lengths", not wrong, {"sealed": str(encrypted_count), "wrong": ", ".join(wrong)})
+    return CountFinding("line_lengths", not wrong_ids, {"sealed": str(encrypted_count), "wrong": ", ".join(wrong_ids)})
 
 
 def _do_paper_names_fit_secrecy(published: PublishedCount) -> bool:
@@ -382,25 +409,30 @@ def _do_paper_names_fit_secrecy(published: PublishedCount) -> bool:
     return not _find_duplicates(voter_id for voter_id, _ in names) and roll.issuperset(names)
 
 
-def _compare_tally_totals(published: Tally, counted: Tally) -> Iterator[CountFinding]:
-    published_ids = [line.nomination_id for line in published.lines]
-    same = published_ids == [line.nomination_id for line in counted.lines]
-    yield CountFinding("candidates", same)
-    pairs = {
-        "ballot": (published.ballot_id, counted.ballot_id),
-        "electorate": (published.electorate, counted.electorate),
-        "cast": (published.cast, counted.cast),
-        "quorum_needed": (published.quorum_needed, counted.quorum_needed),
-        "quorum_met": (published.quorum_met, counted.quorum_met),
+def _compare_tally_totals(published_tally: Tally, recount: Tally) -> Iterator[CountFinding]:
+    published_ids = [line.nomination_id for line in published_tally.lines]
+    has_same_candidates = published_ids == [line.nomination_id for line in recount.lines]
+    yield CountFinding("candidates", has_same_candidates)
+
+    figures_by_name = {
+        "ballot": (published_tally.ballot_id, recount.ballot_id),
+        "electorate": (published_tally.electorate, recount.electorate),
+        "cast": (published_tally.cast, recount.cast),
+        "quorum_needed": (published_tally.quorum_needed, recount.quorum_needed),
+        "quorum_met": (published_tally.quorum_met, recount.quorum_met),
     }
-    wrong = [f"{name} {stated} ≠ {found}" for name, (stated, found) in pairs.items() if stated != found]
+    differences = [
+        f"{name} {published_value} ≠ {recounted_value}"
+        for name, (published_value, recounted_value) in figures_by_name.items()
+        if published_value != recounted_value
+    ]
     facts = {
-        "cast": str(counted.cast),
-        "electorate": str(counted.electorate),
-        "quorum": str(counted.quorum_needed),
-        "wrong": "; ".join(wrong),
+        "cast": str(recount.cast),
+        "electorate": str(recount.electorate),
+        "quorum": str(recount.quorum_needed),
+        "wrong": "; ".join(differences),
     }
-    yield CountFinding("totals", not wrong, facts)
+    yield CountFinding("totals", not differences, facts)
 
 
 def _is_paper_valid(ballot: Ballot, recused_ids: frozenset[str], choices: Choices) -> bool:
@@ -454,9 +486,14 @@ def assess_ballot_secrecy(paper_count: int, rules: Sequence[BallotRule]) -> Reve
     A ballot is secret if any of its awards is voted on in secret. The highest ``secrecy_least`` of its awards applies
     to the whole ballot.
     """
-    secret = any(rule.secret for rule in rules)
-    stated = [rule.secrecy_least for rule in rules if rule.secrecy_least is not None]
-    return Revealing(secret, paper_count, max(stated, default=None), _list_secrecy_leaks(paper_count) if secret else ())
+    is_secret = any(rule.secret for rule in rules)
+    stated_minimums = [rule.secrecy_least for rule in rules if rule.secrecy_least is not None]
+    return Revealing(
+        is_secret,
+        paper_count,
+        max(stated_minimums, default=None),
+        _list_secrecy_leaks(paper_count) if is_secret else (),
+    )
 
 
 def _list_secrecy_leaks(paper_count: int) -> tuple[Leak, ...]:
