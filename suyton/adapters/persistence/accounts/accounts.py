@@ -99,15 +99,15 @@ class Accounts(Queries):
         """Return the account with its past, present and future appointments: stored ones first, then derived."""
         with self._transactions.open_read_session() as session:
             rows = session.scalars(_SELECT_APPOINTMENTS, {"account": account.id})
-            appointed = tuple(Appointment(*one) for one in rows)
+            stored_appointments = tuple(Appointment(*row) for row in rows)
             load_provinces = partial(read_provinces, session)
-            held = add_derived_appointments(session, appointed, load_provinces)
-            return Actor(account.id, account.name, (*held, *councils.read_stand_in_roles(session, account.id)))
+            appointments = add_derived_appointments(session, stored_appointments, load_provinces)
+            return Actor(account.id, account.name, (*appointments, *councils.read_stand_in_roles(session, account.id)))
 
     def list_role_holders(
         self, roles: Collection[Role], scope_id: str, at: datetime
     ) -> tuple[tuple[Account, Role], ...]:
-        found = self._list_rows(
+        rows = self._list_rows(
             select(AccountRow, AppointmentRow.role)
             .join(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
             .where(AppointmentRow.role.in_(roles), AppointmentRow.scope_id == scope_id)
@@ -115,20 +115,20 @@ class Accounts(Queries):
             .order_by(AccountRow.id)
             .distinct()
         )
-        held = [(from_row(row, Account), role) for row, role in found]
+        holders = [(from_row(row, Account), role) for row, role in rows]
 
         def get_sort_key(holder: tuple[Account, Role]) -> tuple[str, str]:
             return holder[1], vietnamese_sort_key(holder[0].name, is_person=True)
 
-        return tuple(sorted(held, key=get_sort_key))
+        return tuple(sorted(holders, key=get_sort_key))
 
     def get_council(self, council_id: str, at: datetime) -> Council:
         """Return the council with the members who hold a seat at ``at``. Raises Unknown."""
         holders = self.list_role_holders({Role.COUNCIL_MEMBER}, council_id, at)
         with self._transactions.open_read_session() as session:
             row = require_found(session.get(CouncilRow, council_id), "council", council_id)
-            stored = from_row(row, Council)
-        return sync_council_members(stored, self._disambiguate_names([account for account, _ in holders], at))
+            council = from_row(row, Council)
+        return sync_council_members(council, self._disambiguate_names([account for account, _ in holders], at))
 
     def get_council_for_sitting(self, council_id: str, at: datetime) -> Council:
         """Return the council, omitting accounts that were named as a stand-in during their current appointment."""
@@ -145,42 +145,48 @@ class Accounts(Queries):
     def was_appointed_by(self, council_id: str, account_id: str, at: datetime) -> bool:
         """Return whether a member's appointment was entered after ``at``, but with that day or one before as its first."""
         with self._transactions.open_read_session() as session:
-            entered = councils.list_entered_appointments(session, council_id, account_id)
-        return any(start_of_day(one.begins_on) <= at < one.at for one in entered)
+            appointments = councils.list_entered_appointments(session, council_id, account_id)
+        return any(start_of_day(appointment.begins_on) <= at < appointment.at for appointment in appointments)
 
     def list_former_members(self, council_id: str, since: datetime, at: datetime) -> dict[str, str]:
         """Map ids to names for the accounts whose role as a member ended in this period."""
         query = select(AccountRow.id, AccountRow.name).join(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
-        ended = query.filter_by(role=Role.COUNCIL_MEMBER, scope_id=council_id)
-        return dict(self._list_rows(ended.where(AppointmentRow.valid_to.between(since, at)).order_by(AccountRow.id)))
+        members_query = query.filter_by(role=Role.COUNCIL_MEMBER, scope_id=council_id)
+        return dict(
+            self._list_rows(members_query.where(AppointmentRow.valid_to.between(since, at)).order_by(AccountRow.id))
+        )
 
     def _disambiguate_names(
         self, accounts: Sequence[Account], at: datetime, name_role: Callable[[str], str] | None = None
     ) -> dict[str, str]:
         """Return display names by id; namesakes get their unit in brackets, else their role, else their username."""
-        names = {one.id: one.name for one in accounts}
-        alike = {id_ for ids in group_namesakes(names) for id_ in ids}
-        if not alike:
+        names = {account.id: account.name for account in accounts}
+        namesake_ids = {account_id for group in group_namesakes(names) for account_id in group}
+        if not namesake_ids:
             return names
-        held = self._list_rows(
+
+        role_rows = self._list_rows(
             select(AppointmentRow.account_id, UnitRow.name, AppointmentRow.role)
             .outerjoin(UnitRow, AppointmentRow.scope_id == UnitRow.id)
-            .where(AppointmentRow.account_id.in_(alike), *_build_current_role_filter(at))
+            .where(AppointmentRow.account_id.in_(namesake_ids), *_build_current_role_filter(at))
             .order_by(AppointmentRow.scope_id, AppointmentRow.role)
         )
-        units = {id_: unit for id_, unit, _ in held if unit}
-        roles = {id_: name_role(role) for id_, _, role in held} if name_role else {}
-        details = {one.id: (units.get(one.id, ""), roles.get(one.id, ""), one.login) for one in accounts}
+        unit_names = {account_id: unit_name for account_id, unit_name, _ in role_rows if unit_name}
+        role_names = {account_id: name_role(role) for account_id, _, role in role_rows} if name_role else {}
+        details = {
+            account.id: (unit_names.get(account.id, ""), role_names.get(account.id, ""), account.login)
+            for account in accounts
+        }
         return tell_namesakes_apart(names, details)
 
     def list_staffed_scopes(self, role: Role, scope_ids: Collection[str], at: datetime) -> frozenset[str]:
         """Return those of these scopes in which somebody holds the role at ``at``."""
-        found = self._list_values(
+        staffed_ids = self._list_values(
             select(AppointmentRow.scope_id)
             .where(AppointmentRow.role == role, AppointmentRow.scope_id.in_(scope_ids))
             .where(*_build_current_role_filter(at))
         )
-        return frozenset(found)
+        return frozenset(staffed_ids)
 
     def hash_password(self, password: str) -> HashedPassword:
         """Hash a password once, so that it can be set on several accounts cheaply."""
@@ -192,12 +198,13 @@ class Accounts(Queries):
             # Nobody may act as the system process by taking its account id.
             message = f"the account id “{account.id}” is kept for the process itself"
             raise ValueError(message)
+
         # Hashing is slow on purpose, so it happens before the write transaction.
-        hashed = self.hash_password(password) if isinstance(password, str) else password
+        new_hash = self.hash_password(password) if isinstance(password, str) else password
         with self._transactions.open_write_session() as session:
-            stored = session.get(AccountRow, account.id)
-            old_hash = stored.password_hash if stored is not None else make_password_placeholder(datetime.now(UTC))
-            password_hash = old_hash if hashed is None else hashed.text
+            row = session.get(AccountRow, account.id)
+            old_hash = row.password_hash if row is not None else make_password_placeholder(datetime.now(UTC))
+            password_hash = old_hash if new_hash is None else new_hash.text
             session.merge(to_row(account, AccountRow, password_hash=password_hash))
 
     def add_appointment(self, account_id: str, appointment: Appointment) -> None:
@@ -221,19 +228,24 @@ class Accounts(Queries):
         scans = (paper.scan,) if paper and paper.scan else ()
         act = Act(key, actor, at, attachments=scans, asked=hash_user_input(assignment))
         tag = assigning.ENTERED if paper else assigning.GIVEN
+
         with self._transactions.open_write_session() as session:
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
+
             if paper:
-                office = _find_standing_body_id(session, assignment)
+                standing_body_id = _find_standing_body_id(session, assignment)
                 signer = load_signer_actor(session, assignment.signer_id)
-                revoked = list_revoked_assignments(session, assignment.signer_id, assignment.province_id)
-                step = assigning.record_paper_assignment(assignment, paper, office, act, signer, revoked)
+                revoked_assignments = list_revoked_assignments(session, assignment.signer_id, assignment.province_id)
+                step = assigning.record_paper_assignment(
+                    assignment, paper, standing_body_id, act, signer, revoked_assignments
+                )
             else:
                 step = assigning.grant_signing_authority(assignment, act)
             if session.get(AssignmentRow, assignment.id) is not None:
                 raise IdempotencyKeyReused(key=key)
+
             session.add(to_row(step.state, AssignmentRow))
             _notify_of_paper_assignment(session, step)
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
@@ -263,20 +275,24 @@ class Accounts(Queries):
             chain = assigning.assignment_chain_id(assignment_id)
             head = lock_audit_chain(session, chain)
             assignment = from_row(row, Assignment)
-            by_office = assigning.is_office_ending_paper_authority(assignment, act)
-            tag = assigning.ENDED if by_office else assigning.REVOKED
+            is_ended_by_office = assigning.is_office_ending_paper_authority(assignment, act)
+            tag = assigning.ENDED if is_ended_by_office else assigning.REVOKED
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
-            office = _find_standing_body_id(session, assignment)
-            step = assigning.revoke_assignment(assignment, act, office, from_start=from_start)
+
+            standing_body_id = _find_standing_body_id(session, assignment)
+            step = assigning.revoke_assignment(assignment, act, standing_body_id, from_start=from_start)
             row.valid_to = step.state.valid_to
-            if not (by_office or from_start):
-                others = (from_row(one, Assignment) for one in rows.values() if one is not row)
-                for overlapping in assigning.revoke_overlapping_assignments(assignment, others, act):
-                    rows[overlapping.state.id].valid_to = overlapping.state.valid_to
+            if not (is_ended_by_office or from_start):
+                other_assignments = (
+                    from_row(other_row, Assignment) for other_row in rows.values() if other_row is not row
+                )
+                for overlap_step in assigning.revoke_overlapping_assignments(assignment, other_assignments, act):
+                    rows[overlap_step.state.id].valid_to = overlap_step.state.valid_to
                     append_audit_entry(
-                        session, lock_audit_chain(session, overlapping.entry.chain), overlapping.entry, NO_FILTER_KEYS
+                        session, lock_audit_chain(session, overlap_step.entry.chain), overlap_step.entry, NO_FILTER_KEYS
                     )
+
             _notify_of_paper_assignment(session, step)
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
@@ -326,25 +342,30 @@ def derive_appointments(
     load_years_led: Callable[[Collection[str]], Iterable[BlocYear]],
 ) -> tuple[Appointment, ...]:
     """Add the derived appointments, calling each data source only if it is needed."""
-    if any(one.role not in UNIT_LEVEL_ROLES for one in appointments):
+    if any(appointment.role not in UNIT_LEVEL_ROLES for appointment in appointments):
         appointments = (*appointments, *derive_merged_province_roles(appointments, load_provinces()))
-    if not any(one.role in UNIT_LEVEL_ROLES for one in appointments):
+    if not any(appointment.role in UNIT_LEVEL_ROLES for appointment in appointments):
         return appointments
+
     units = load_units()
-    officer = (*appointments, *derive_merged_unit_roles(appointments, units))
-    at_units = {one.scope_id for one in officer if one.role in UNIT_LEVEL_ROLES}
+    appointments_after_mergers = (*appointments, *derive_merged_unit_roles(appointments, units))
+    unit_ids = {
+        appointment.scope_id for appointment in appointments_after_mergers if appointment.role in UNIT_LEVEL_ROLES
+    }
     return (
-        *officer,
-        *derive_bloc_roles(officer, load_years_led(at_units), units),
-        *derive_child_unit_roles(officer, units),
+        *appointments_after_mergers,
+        *derive_bloc_roles(appointments_after_mergers, load_years_led(unit_ids), units),
+        *derive_child_unit_roles(appointments_after_mergers, units),
     )
 
 
 def load_signer_actor(session: Session, account_id: str) -> Actor:
     """Return a person with their appointments; an unknown id has none."""
     row = session.get(AccountRow, account_id)
-    held = tuple(Appointment(*one) for one in session.scalars(_SELECT_APPOINTMENTS, {"account": account_id}))
-    appointments = add_derived_appointments(session, held, partial(read_provinces, session))
+    stored_appointments = tuple(
+        Appointment(*columns) for columns in session.scalars(_SELECT_APPOINTMENTS, {"account": account_id})
+    )
+    appointments = add_derived_appointments(session, stored_appointments, partial(read_provinces, session))
     return Actor(account_id, row.name if row else account_id, appointments)
 
 

@@ -19,11 +19,11 @@ _NOTICES = {ENTERED: "assignment_entered", ENDED: "assignment_ended"}
 
 def lock_assignments_of_signer(session: Session, assignment_id: str) -> dict[str, AssignmentRow]:
     """Lock an assignment and all others of its signer in its province, and return them by id."""
-    signer = select(AssignmentRow.signer_id, AssignmentRow.province_id).filter_by(id=assignment_id)
-    if (found := session.execute(signer).first()) is None:
+    signer_query = select(AssignmentRow.signer_id, AssignmentRow.province_id).filter_by(id=assignment_id)
+    if (signer := session.execute(signer_query).first()) is None:
         return {}
-    rows = select(AssignmentRow).filter_by(signer_id=found.signer_id, province_id=found.province_id)
-    return {row.id: row for row in session.scalars(rows.order_by(AssignmentRow.id).with_for_update())}
+    query = select(AssignmentRow).filter_by(signer_id=signer.signer_id, province_id=signer.province_id)
+    return {row.id: row for row in session.scalars(query.order_by(AssignmentRow.id).with_for_update())}
 
 
 def list_revoked_assignments(session: Session, signer_id: str, province_id: str) -> list[RevokedAssignment]:
@@ -44,6 +44,7 @@ def build_assignment_notices(step: Step[Assignment], signer_name: str) -> Iterat
     entry = step.entry
     if entry.tag not in _NOTICES:
         return
+
     facts = {name: entry.facts[name] for name in ("number", "valid_from", "valid_to")}
     facts |= {"by": entry.account_name, "signer": signer_name, "reason": entry.reason}
     for role, account_id in ((Role.CHAIRMAN, ""), (Role.VICE_CHAIRMAN, assignment.signer_id)):

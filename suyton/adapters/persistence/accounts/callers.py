@@ -69,8 +69,8 @@ def _select_caller(
     credential: type[TokenRow | SessionRow], columns: Sequence[Any], *validity_filters: ColumnElement[bool]
 ) -> Select[*tuple[Any, ...]]:
     """Build the query for a token's or session's account, joined to its appointments, led blocs and all provinces."""
-    scope = AppointmentRow.scope_id
-    leads = or_(BlocYearRow.leader_unit_id == scope, BlocYearRow.deputy_unit_id == scope)
+    scope_id = AppointmentRow.scope_id
+    leads_bloc = or_(BlocYearRow.leader_unit_id == scope_id, BlocYearRow.deputy_unit_id == scope_id)
     return (
         select(
             *_COLUMNS,
@@ -78,15 +78,15 @@ def _select_caller(
             exists().where(PasskeyRow.account_id == AccountRow.id).label("has_key"),
             exists().where(LETTER_MAY_NAME_ACCOUNT).label("may_stand_in"),
             or_(
-                exists().where(UnitEndingRow.successor_id == scope),
-                exists().where(UnitRow.parent_id == scope),
+                exists().where(UnitEndingRow.successor_id == scope_id),
+                exists().where(UnitRow.parent_id == scope_id),
                 exists().where(UnitEndingRow.unit_id.in_((BlocYearRow.leader_unit_id, BlocYearRow.deputy_unit_id))),
             ).label("depends_on_units"),
         )
         .select_from(credential)
         .join(AccountRow, AccountRow.id == credential.account_id)
         .outerjoin(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
-        .outerjoin(BlocYearRow, and_(AppointmentRow.role == Role.UNIT_OFFICER, leads))
+        .outerjoin(BlocYearRow, and_(AppointmentRow.role == Role.UNIT_OFFICER, leads_bloc))
         .outerjoin(ProvinceRow, true())
         .where(credential.secret_sha256 == bindparam("sum"), AccountRow.build_active_filter(bindparam("at")))
         .where(*validity_filters)
@@ -128,15 +128,21 @@ class Callers(Queries):
 
     def _build_identity(self, rows: Rows) -> Identity:
         (account,) = _extract_distinct_values(rows, Account)
-        appointed = _extract_distinct_values(rows, Appointment)
-        provinces = {one.id: one for one in _extract_distinct_values(rows, Province)}
+        stored_appointments = _extract_distinct_values(rows, Appointment)
+        provinces = {province.id: province for province in _extract_distinct_values(rows, Province)}
+
         if any(row.depends_on_units for row in rows):
             # Other units were merged into theirs or are under it, or a bloc's leader has ended. That takes more queries.
             with self._transactions.open_read_session() as session:
-                appointments = add_derived_appointments(session, appointed, lambda: provinces)
+                appointments = add_derived_appointments(session, stored_appointments, lambda: provinces)
         else:
-            years = sorted(_extract_distinct_values(rows, BlocYear), key=lambda one: (one.bloc_id, one.year))
-            appointments = derive_appointments(appointed, lambda: provinces, UnitHistories, lambda _: years)
+            years_led = sorted(
+                _extract_distinct_values(rows, BlocYear), key=lambda bloc_year: (bloc_year.bloc_id, bloc_year.year)
+            )
+            appointments = derive_appointments(
+                stored_appointments, lambda: provinces, UnitHistories, lambda _: years_led
+            )
+
         if rows[0].may_stand_in:
             with self._transactions.open_read_session() as session:
                 appointments += read_stand_in_roles(session, account.id)

@@ -35,13 +35,15 @@ LETTER_MAY_NAME_ACCOUNT: ColumnElement[bool] = and_(
 
 def read_stand_in_roles(session: Session, account_id: str) -> tuple[Appointment, ...]:
     """Return the roles that an account has from appointment letters, each for one sitting."""
-    letters = select(EntryRow.chain).join(AccountRow, LETTER_MAY_NAME_ACCOUNT).where(AccountRow.id == account_id)
+    letter_chains = select(EntryRow.chain).join(AccountRow, LETTER_MAY_NAME_ACCOUNT).where(AccountRow.id == account_id)
     roles: list[Appointment] = []
-    for chain in sorted({*session.scalars(letters)}):
+    for chain in sorted({*session.scalars(letter_chains)}):
         sitting = _read_sitting(session, chain)
-        for one in sitting.stand_ins:
-            if one.account_id == account_id:
-                roles += derive_stand_in_roles(sitting, _read_memberships(session, sitting.council_id, one.member_id))
+        for stand_in in sitting.stand_ins:
+            if stand_in.account_id == account_id:
+                roles += derive_stand_in_roles(
+                    sitting, _read_memberships(session, sitting.council_id, stand_in.member_id)
+                )
     return tuple(roles)
 
 
@@ -51,7 +53,7 @@ def _read_sitting(session: Session, chain: str) -> Sitting:
 
 def _read_memberships(session: Session, council_id: str, account_id: str) -> list[Appointment]:
     query = select(bundle_columns(Appointment, AppointmentRow)).where(_is_membership(council_id))
-    return [Appointment(*one) for one in session.scalars(query.where(AppointmentRow.account_id == account_id))]
+    return [Appointment(*columns) for columns in session.scalars(query.where(AppointmentRow.account_id == account_id))]
 
 
 def _is_membership(council_id: str) -> ColumnElement[bool]:
@@ -61,8 +63,11 @@ def _is_membership(council_id: str) -> ColumnElement[bool]:
 def _map_memberships(session: Session, council_id: str, at: datetime) -> dict[str, Appointment]:
     """Map the id of each account that holds a member's role at ``at`` to that appointment."""
     query = select(AppointmentRow.account_id, bundle_columns(Appointment, AppointmentRow))
-    found = ((id_, Appointment(*one)) for id_, one in session.execute(query.where(_is_membership(council_id))))
-    return {id_: one for id_, one in found if one.is_live(at)}
+    memberships = (
+        (account_id, Appointment(*columns))
+        for account_id, columns in session.execute(query.where(_is_membership(council_id)))
+    )
+    return {account_id: appointment for account_id, appointment in memberships if appointment.is_live(at)}
 
 
 class EnteredAppointment(NamedTuple):
@@ -90,20 +95,30 @@ def _list_letters(session: Session) -> Iterator[tuple[str, datetime]]:
         if STAND_IN_ACCOUNT_FACT in facts:
             yield facts[STAND_IN_ACCOUNT_FACT], at
         elif (sitting := _read_sitting(session, chain)).body is Station.COUNCIL:  # 1.3.0 logged only the name
-            yield from ((one.account_id, at) for one in sitting.stand_ins if one.name == facts["stand_in"])
+            yield from (
+                (stand_in.account_id, at) for stand_in in sitting.stand_ins if stand_in.name == facts["stand_in"]
+            )
 
 
 def unseat_stand_ins(session: Session, council: Council, at: datetime) -> Council:
     """Return the council without seats for those who were given a member's role only in order to stand in."""
     letters = [*_list_letters(session)]
-    held = _map_memberships(session, council.id, at) if letters else {}
-    letters = [(id_, recorded_at) for id_, recorded_at in letters if id_ in held]
-    council = council.with_stand_ins({id_ for id_, recorded_at in letters if held[id_].is_live(recorded_at)})
-    for id_, recorded_at in letters:
-        # A role may have been entered in advance, to begin on the day of the sitting.
-        entered = list_entered_appointments(session, council.id, id_) if recorded_at < held[id_].valid_from else ()
-        if any(one.at <= recorded_at and start_of_day(one.begins_on) == held[id_].valid_from for one in entered):
-            council = unseat_if_surplus(council, session.get_one(CouncilRow, council.id).seats, id_)
+    memberships = _map_memberships(session, council.id, at) if letters else {}
+    letters = [(account_id, recorded_at) for account_id, recorded_at in letters if account_id in memberships]
+    stand_in_ids = {account_id for account_id, recorded_at in letters if memberships[account_id].is_live(recorded_at)}
+    council = council.with_stand_ins(stand_in_ids)
+
+    # A role may have been entered in advance, to begin on the day of the sitting.
+    for account_id, recorded_at in letters:
+        member_from = memberships[account_id].valid_from
+        if recorded_at >= member_from:
+            continue
+        was_entered_before_letter = any(
+            appointment.at <= recorded_at and start_of_day(appointment.begins_on) == member_from
+            for appointment in list_entered_appointments(session, council.id, account_id)
+        )
+        if was_entered_before_letter:
+            council = unseat_if_surplus(council, session.get_one(CouncilRow, council.id).seats, account_id)
     return council
 
 
@@ -111,15 +126,17 @@ def restore_posts(session: Session, council: Council, sitting: Sitting, at: date
     """Return the council with the posts that it had at ``at``, if they were assigned anew since and are known."""
     query = select(EntryRow.at, EntryRow.facts).filter_by(tag=COUNCIL_SEATED, chain=f"province:{council.province_id}")
     seatings = session.execute(query.order_by(EntryRow.sequence)).all()
-    earlier = [facts for seated_at, facts in seatings if seated_at <= at]
-    if len(earlier) == len(seatings):
+    earlier_seatings = [facts for seated_at, facts in seatings if seated_at <= at]
+    if len(earlier_seatings) == len(seatings):
         return council
-    if earlier:
-        facts = earlier[-1]
-        vice_chairs, committee = (facts.get(name, "").split(", ") for name in ("vice_chairs", "committee"))
-        restored = council.with_posts(facts.get("decision_number", ""), facts["chair"], vice_chairs, committee)
+
+    if earlier_seatings:
+        facts = earlier_seatings[-1]
+        vice_chairs = facts.get("vice_chairs", "").split(", ")
+        committee = facts.get("committee", "").split(", ")
+        past_council = council.with_posts(facts.get("decision_number", ""), facts["chair"], vice_chairs, committee)
     else:  # the first posts were loaded from a file
-        restored = sync_council_members(
+        past_council = sync_council_members(
             Council(
                 id=council.id,
                 name=council.name,
@@ -129,7 +146,7 @@ def restore_posts(session: Session, council: Council, sitting: Sitting, at: date
             ),
             {seat.account_id: seat.name for seat in council.seats},
         )
-    return restored if any(seat.post == "chair" for seat in restored.seats) else council
+    return past_council if any(seat.post == "chair" for seat in past_council.seats) else council
 
 
 def find_council_for_tie(session: Session, sitting: Sitting, at: datetime) -> Council | None:

@@ -113,10 +113,11 @@ class Credentials(Queries):
         with self._transactions.open_write_session() as session:
             if read_provinces(session):
                 return None
-            new = dataclass_to_columns(FIRST_ADMIN_ACCOUNT, AccountRow) | {
+
+            columns = dataclass_to_columns(FIRST_ADMIN_ACCOUNT, AccountRow) | {
                 "password_hash": make_password_placeholder(at)
             }
-            insert_if_absent(session, AccountRow, **new)
+            insert_if_absent(session, AccountRow, **columns)
             row = session.get_one(AccountRow, FIRST_ADMIN_ACCOUNT.id, with_for_update=True)
             link = _build_password_link(row)
             if link and link.works_until <= at:
@@ -162,9 +163,9 @@ class Credentials(Queries):
 
     def change_password(self, account: Account, password: str, current_secret: str) -> None:
         """Change the password, and end all sessions and tokens but the current one."""
-        hashed = self._check_and_hash_password(account, password)
+        new_hash = self._check_and_hash_password(account, password)
         with self._transactions.open_write_session() as session:
-            require_account(session, account.id).password_hash = hashed
+            require_account(session, account.id).password_hash = new_hash
             delete_sessions_and_tokens(session, account.id, hash_secret(current_secret))
 
     def _check_and_hash_password(self, account: Account, password: str) -> str:
@@ -203,24 +204,31 @@ class Credentials(Queries):
         """
         with self._transactions.open_write_session() as session:
             row = session.get(AccountRow, account_id, with_for_update=True)
-            of_account = select(LinkedIdentityRow).where(LinkedIdentityRow.account_id == account_id)
-            existing = session.scalars(of_account.where(LinkedIdentityRow.provider == provider)).one_or_none()
-            if row is None or not row.is_active_at(datetime.now(UTC)) or (existing and existing.subject != subject):
+            identities_query = select(LinkedIdentityRow).where(LinkedIdentityRow.account_id == account_id)
+            existing_link = session.scalars(
+                identities_query.where(LinkedIdentityRow.provider == provider)
+            ).one_or_none()
+            if (
+                row is None
+                or not row.is_active_at(datetime.now(UTC))
+                or (existing_link and existing_link.subject != subject)
+            ):
                 return None
+
             identity = {"provider": provider, "subject": subject}
             insert_if_absent(session, LinkedIdentityRow, **identity, account_id=account_id)
-            stored = session.get_one(LinkedIdentityRow, (provider, subject))
-            return from_row(row, Account) if stored.account_id == account_id else None
+            stored_link = session.get_one(LinkedIdentityRow, (provider, subject))
+            return from_row(row, Account) if stored_link.account_id == account_id else None
 
     # --- signing in -------------------------------------------------------------------------------
 
     def authenticate_by_password(self, login: str, password: str, at: datetime) -> Account | None:
         """Return the account if it is open and the password is right. An unknown login takes just as long."""
         row = self._find_first_value(_select_account_by_login(login, AccountRow))
-        stored = "" if row is None else row.password_hash
-        if not self._passwords.verify_password(password, stored) or row is None or not row.is_active_at(at):
+        password_hash = "" if row is None else row.password_hash
+        if not self._passwords.verify_password(password, password_hash) or row is None or not row.is_active_at(at):
             return None
-        if self._passwords.needs_rehash(stored):
+        if self._passwords.needs_rehash(password_hash):
             self._rehash_password(row.id, password)
         return from_row(row, Account)
 
@@ -232,24 +240,25 @@ class Credentials(Queries):
         """Create a cookie that identifies the browser at sign-in until the password changes. It grants no access."""
         device = secrets.token_hex(16)
         with self._transactions.open_read_session() as session:
-            stored = require_account(session, account_id).password_hash
-        return f"{device}.{_sign_with_password_hash(f'{account_id}/{device}', stored)}"
+            password_hash = require_account(session, account_id).password_hash
+        return f"{device}.{_sign_with_password_hash(f'{account_id}/{device}', password_hash)}"
 
     def verify_device_cookie(self, login: str, cookie: str) -> str:
         """Return the device id in a cookie if it is valid for this login, else an empty string."""
         device, _, signature = cookie.partition(".")
         with self._transactions.open_read_session() as session:
-            found = session.execute(_select_account_by_login(login, AccountRow.id, AccountRow.password_hash))
-            account_id, stored = found.one_or_none() or ("", "")
+            rows = session.execute(_select_account_by_login(login, AccountRow.id, AccountRow.password_hash))
+            account_id, password_hash = rows.one_or_none() or ("", "")
+
         # The account id is signed too, since demo accounts share one password hash.
-        expected = _sign_with_password_hash(f"{account_id}/{device}", stored)
-        is_valid = hmac.compare_digest(expected.encode(), signature.encode())
-        return device if is_valid and stored else ""
+        expected_signature = _sign_with_password_hash(f"{account_id}/{device}", password_hash)
+        is_valid = hmac.compare_digest(expected_signature.encode(), signature.encode())
+        return device if is_valid and password_hash else ""
 
     def _rehash_password(self, account_id: str, password: str) -> None:
-        renewed = self._passwords.hash_password(password)
+        new_hash = self._passwords.hash_password(password)
         with self._transactions.open_write_session() as session:
-            session.get_one(AccountRow, account_id).password_hash = renewed
+            session.get_one(AccountRow, account_id).password_hash = new_hash
 
     def create_session(self, account_id: str, at: datetime, expires_at: datetime) -> tuple[str, SignInSession]:
         """Return a new session with its secret cookie value. If the account has a passkey, the session awaits it."""
@@ -259,6 +268,7 @@ class Credentials(Queries):
             account = from_row(require_account(session, account_id), Account)
             # Every sign-in deletes expired sessions, so the table needs no cleanup job.
             session.execute(delete(SessionRow).where(SessionRow.expires_at <= at))
+
             has_key = exists().where(PasskeyRow.account_id == account_id)
             awaits_key = session.scalar(select(has_key)) is True
             session.add(

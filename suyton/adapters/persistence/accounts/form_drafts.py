@@ -67,18 +67,22 @@ class FormDrafts(Queries):
         """
         with self._transactions.open_write_session() as session:
             session.execute(delete(FormDraftRow).where(FormDraftRow.saved_at < draft.saved_at - DRAFT_RETENTION))
+
             values = dataclass_to_columns(draft, FormDraftRow)
             if not insert_if_absent(session, FormDraftRow, **values):
-                of_form = {name: values.pop(name) for name in ("account_id", "place", "act")}
-                replacing = (
-                    update(FormDraftRow).filter_by(**of_form).where(_match_drafts_seen_by_tab(edit)).values(**values)
+                form_key = {name: values.pop(name) for name in ("account_id", "place", "act")}
+                update_draft = (
+                    update(FormDraftRow).filter_by(**form_key).where(_match_drafts_seen_by_tab(edit)).values(**values)
                 )
-                if session.execute(replacing.returning(FormDraftRow.act)).first() is None:
+                if session.execute(update_draft.returning(FormDraftRow.act)).first() is None:
                     return False
-            own = FormDraftRow.account_id == draft.account_id
-            newest = select(FormDraftRow.saved_at).where(own).order_by(FormDraftRow.saved_at.desc())
-            too_many = FormDraftRow.saved_at <= newest.offset(MAX_DRAFTS_PER_ACCOUNT).limit(1).scalar_subquery()
-            session.execute(delete(FormDraftRow).where(own, too_many))
+
+            is_of_account = FormDraftRow.account_id == draft.account_id
+            save_times = select(FormDraftRow.saved_at).where(is_of_account).order_by(FormDraftRow.saved_at.desc())
+            is_over_limit = (
+                FormDraftRow.saved_at <= save_times.offset(MAX_DRAFTS_PER_ACCOUNT).limit(1).scalar_subquery()
+            )
+            session.execute(delete(FormDraftRow).where(is_of_account, is_over_limit))
             return True
 
     def has_newer_draft(self, account_id: str, page_url: str, act: str, edit: DraftEdit) -> bool:

@@ -33,8 +33,8 @@ def check_password_strength(password: str, personal_words: Iterable[str]) -> Non
     """Raise PasswordShort, or PasswordTooWeak if it is easy to guess. There are no composition rules."""
     if len(password) < MIN_PASSWORD_LENGTH:
         raise PasswordShort(least=MIN_PASSWORD_LENGTH)
-    graded = zxcvbn.zxcvbn(password[:MAX_SCORED_LENGTH], user_inputs=["suyton", *personal_words])
-    if graded["score"] < MIN_PASSWORD_SCORE:
+    strength = zxcvbn.zxcvbn(password[:MAX_SCORED_LENGTH], user_inputs=["suyton", *personal_words])
+    if strength["score"] < MIN_PASSWORD_SCORE:
         raise PasswordTooWeak()
 
 
@@ -51,9 +51,9 @@ class Passwords:
 
     def verify_password(self, password: str, stored: str) -> bool:
         """Verify a password against its hash. A placeholder matches none, in equal time."""
-        chosen = "" if stored.startswith((UNUSABLE_HASH_PREFIX, SERVICE_ACCOUNT_PREFIX)) else stored
+        usable_hash = "" if stored.startswith((UNUSABLE_HASH_PREFIX, SERVICE_ACCOUNT_PREFIX)) else stored
         try:
-            return self._hasher.verify(chosen or self._nobodys, password) and bool(chosen)
+            return self._hasher.verify(usable_hash or self._nobodys, password) and bool(usable_hash)
         except (VerificationError, InvalidHashError):
             return False
 

@@ -69,8 +69,8 @@ class People(Queries):
         """List everyone who works or worked for the province."""
         with self._transactions.open_read_session() as session:
             people = _load_people(session, session.scalars(select(AccountRow).order_by(AccountRow.id)))
-        ours = (one for one in people if one.province_id == province_id)
-        return tuple(sorted(ours, key=lambda one: vietnamese_sort_key(one.name, is_person=True)))
+        staff = (person for person in people if person.province_id == province_id)
+        return tuple(sorted(staff, key=lambda person: vietnamese_sort_key(person.name, is_person=True)))
 
     def list_taken_logins(self) -> frozenset[str]:
         """List all account ids and logins of all provinces; a new account may use none of them as its login."""
@@ -84,7 +84,7 @@ class People(Queries):
     def list_ids_with_audit_chain(self) -> frozenset[str]:
         """Return the ids of the accounts that have an audit chain, which administrators manage."""
         chains = select(ChainRow.chain).where(ChainRow.chain.startswith(account_chain_id("")))
-        return frozenset(one.removeprefix(account_chain_id("")) for one in self._list_values(chains))
+        return frozenset(chain.removeprefix(account_chain_id("")) for chain in self._list_values(chains))
 
     def apply_request(self, case: Person, request: OnPerson, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
         """Apply an act to the stored account, or to ``case`` if the act creates it.
@@ -94,24 +94,28 @@ class People(Queries):
         """
         request = request.with_input_hash()
         with self._transactions.open_write_session() as session:
-            others = dict(
-                _list_follow_up_requests(request, case, _find_planned_departure(session, request, case, at), at)
-            )
+            departure_before_lock = _find_planned_departure(session, request, case, at)
+            follow_ups_by_account_id = dict(_list_follow_up_requests(request, case, departure_before_lock, at))
             # Lock the chains in sorted order, to avoid deadlocks.
-            for chain in sorted(map(account_chain_id, {case.id, *others})):
+            for chain in sorted(map(account_chain_id, {case.id, *follow_ups_by_account_id})):
                 lock_audit_chain(session, chain)
+
             (tag,) = request.possible_audit_tags
             if receipt := find_receipt_by_key(session, case.chain, tag, request.to_act(key, at)):
                 return receipt
-            leaving = _find_planned_departure(session, request, case, at)
-            receipt = _apply_request_to_account(session, case, request, key, at, rulebook, leaving)
-            for number, (account_id, following) in enumerate(_list_follow_up_requests(request, case, leaving, at)):
-                other = _load_person(session, require_account(session, account_id))
-                if other.province_id != case.province_id:
+
+            departure = _find_planned_departure(session, request, case, at)
+            receipt = _apply_request_to_account(session, case, request, key, at, rulebook, departure)
+
+            for number, (account_id, follow_up) in enumerate(_list_follow_up_requests(request, case, departure, at)):
+                other_person = _load_person(session, require_account(session, account_id))
+                if other_person.province_id != case.province_id:
                     raise Unknown(noun="account", id=account_id)
                 # One account may get several entries, and a key is unique within its chain.
-                own_key = f"{key}:{number}" if number else key
-                _apply_request_to_account(session, other, following.with_input_hash(), own_key, at, rulebook)
+                follow_up_key = f"{key}:{number}" if number else key
+                _apply_request_to_account(
+                    session, other_person, follow_up.with_input_hash(), follow_up_key, at, rulebook
+                )
             return receipt
 
 
@@ -130,24 +134,28 @@ def _find_planned_departure(session: Session, request: OnPerson, case: Person, a
     closes_at = session.scalar(select(AccountRow.closes_at).filter_by(id=case.id))
     if closes_at is None or closes_at <= at:
         return None
-    entries = [one.entry for one in read_chain_entries(session, case.chain)]
-    planned = [one for one in entries if one.tag == DISMISSED_TAG][-1]
-    assigned = select(EntryRow.chain, EntryRow.facts).where(
-        EntryRow.tag == APPOINTED_TAG, EntryRow.at == planned.at, EntryRow.key.startswith(planned.key, autoescape=True)
+
+    entries = [sealed_entry.entry for sealed_entry in read_chain_entries(session, case.chain)]
+    dismissal = [entry for entry in entries if entry.tag == DISMISSED_TAG][-1]
+    succession_entries = select(EntryRow.chain, EntryRow.facts).where(
+        EntryRow.tag == APPOINTED_TAG,
+        EntryRow.at == dismissal.at,
+        EntryRow.key.startswith(dismissal.key, autoescape=True),
     )
-    named = {(chain, facts["office"]) for chain, facts in session.execute(assigned)}
-    later = select(AppointmentRow).where(
+    successions = {(chain, facts["office"]) for chain, facts in session.execute(succession_entries)}
+
+    later_appointments = select(AppointmentRow).where(
         AppointmentRow.account_id != case.id, AppointmentRow.in_place_of == "", AppointmentRow.valid_from >= closes_at
     )
     successors = []
-    filled = set()
-    for row in session.scalars(later.order_by(AppointmentRow.role, AppointmentRow.scope_id)):
+    filled_offices = set()
+    for row in session.scalars(later_appointments.order_by(AppointmentRow.role, AppointmentRow.scope_id)):
         office = Office(row.role, row.scope_id)
-        if row.valid_from == closes_at and (account_chain_id(row.account_id), str(office)) in named:
+        if row.valid_from == closes_at and (account_chain_id(row.account_id), str(office)) in successions:
             successors.append(Successor(str(office), row.account_id))
         elif row.role in SINGLE_HOLDER_ROLES:
-            filled.add(office)
-    return PlannedLeaving(closes_at, entries, tuple(successors), frozenset(filled))
+            filled_offices.add(office)
+    return PlannedLeaving(closes_at, entries, tuple(successors), frozenset(filled_offices))
 
 
 def _apply_request_to_account(
@@ -157,13 +165,14 @@ def _apply_request_to_account(
     key: str,
     at: datetime,
     rulebook: Rulebook,
-    leaving: PlannedLeaving | None = None,
+    departure: PlannedLeaving | None = None,
 ) -> Receipt:
     act = request.to_act(key, at)
     (tag,) = request.possible_audit_tags
     head = lock_audit_chain(session, case.chain)
     if receipt := find_receipt_by_key(session, case.chain, tag, act):
         return receipt
+
     row = session.get(AccountRow, case.id)
     if isinstance(request, AdmitPerson):
         request.require_permission(case, at)  # first, so that an unauthorised user learns no logins
@@ -171,16 +180,19 @@ def _apply_request_to_account(
             raise LoginTaken(login=case.login)
     else:
         case = _load_person(session, require_found(row, "account", case.id))
-    step = request.validate_and_apply(leaving.restore_role_end_dates(case) if leaving else case, act, rulebook)
+
+    step = request.validate_and_apply(departure.restore_role_end_dates(case) if departure else case, act, rulebook)
     request.check_expected_revision(head.length)
     if isinstance(request, AdmitPerson | Appoint):
         _check_office_exists(session, case.province_id, request.office)
+
     for notice in build_duty_cut_notices(step.entry, case, step.state):
         insert_notice(session, notice)
     if isinstance(request, EnterAbsence):
         substitute = _require_eligible_substitute(session, case, request, at)
         for notice in build_absence_notices(step.entry, case, substitute):
             insert_notice(session, notice)
+
     _store_account_and_appointments(
         session, step.state, ends_access=request.invalidates_password(case, step.state), at=at
     )
@@ -192,26 +204,31 @@ def _store_account_and_appointments(session: Session, after: Person, *, ends_acc
     if row is None:
         row = AccountRow(id=after.id, login=after.login, password_hash=make_password_placeholder(at))
         session.add(row)
-    row.name, row.closes_at = after.name, after.closes_at
+    row.name = after.name
+    row.closes_at = after.closes_at
     row.active = after.stage is PersonStage.AT_WORK or after.closes_at is not None
+
     if ends_access:
         row.password_hash = make_password_placeholder(at)
-        for opened in (SessionRow, TokenRow, PasskeyRow):
-            session.execute(delete(opened).where(opened.account_id == after.id))
+        for credential_table in (SessionRow, TokenRow, PasskeyRow):
+            session.execute(delete(credential_table).where(credential_table.account_id == after.id))
     session.flush()
+
     session.execute(delete(AppointmentRow).where(AppointmentRow.account_id == after.id))
     session.execute(delete(AppointmentRow).where(AppointmentRow.in_place_of == after.id))
-    session.add_all(to_row(one, AppointmentRow, account_id=after.id) for one in after.offices)
-    for one in after.stand_ins:
-        held = {"account_id": one.account_id, **dataclass_to_columns(one.held, AppointmentRow)}
+    session.add_all(to_row(appointment, AppointmentRow, account_id=after.id) for appointment in after.offices)
+    for stand_in in after.stand_ins:
+        columns = {"account_id": stand_in.account_id, **dataclass_to_columns(stand_in.held, AppointmentRow)}
         # If they hold the office themselves from the same time, their own row stays.
-        insert_if_absent(session, AppointmentRow, **held)
+        insert_if_absent(session, AppointmentRow, **columns)
 
 
 def _check_office_exists(session: Session, province_id: str, office: str) -> None:
     provinces = read_provinces(session)
     unit_ids = list_province_unit_ids(session, provinces, province_id)
-    if office not in {str(one) for one in list_assignable_offices(provinces[province_id], unit_ids)}:
+    if office not in {
+        str(assignable_office) for assignable_office in list_assignable_offices(provinces[province_id], unit_ids)
+    }:
         raise OfficeUnknown(office=office)
 
 
@@ -233,37 +250,44 @@ def _load_person(session: Session, row: AccountRow) -> Person:
 def _load_people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
     """Load people with their appointments and substitutes, in a fixed number of queries."""
     accounts = list(rows)
-    ids = [row.id for row in accounts]
-    held: dict[str, list[Appointment]] = {account_id: [] for account_id in ids}
-    found = session.scalars(
+    account_ids = [row.id for row in accounts]
+
+    appointments: dict[str, list[Appointment]] = {account_id: [] for account_id in account_ids}
+    appointment_rows = session.scalars(
         select(AppointmentRow)
-        .where(AppointmentRow.account_id.in_(ids))
+        .where(AppointmentRow.account_id.in_(account_ids))
         .order_by(AppointmentRow.valid_from, AppointmentRow.role, AppointmentRow.scope_id)
     )
-    for one in found:
-        held[one.account_id].append(from_row(one, Appointment))
-    stand_ins: dict[str, list[Substitute]] = {account_id: [] for account_id in ids}
-    for one in session.scalars(select(AppointmentRow).where(AppointmentRow.in_place_of.in_(ids))):
-        substitute = Substitute(one.account_id, from_row(one, Appointment))
-        stand_ins[one.in_place_of].append(substitute)
+    for row in appointment_rows:
+        appointments[row.account_id].append(from_row(row, Appointment))
+
+    stand_ins: dict[str, list[Substitute]] = {account_id: [] for account_id in account_ids}
+    for row in session.scalars(select(AppointmentRow).where(AppointmentRow.in_place_of.in_(account_ids))):
+        substitute = Substitute(row.account_id, from_row(row, Appointment))
+        stand_ins[row.in_place_of].append(substitute)
+
     provinces = read_provinces(session)
     province_by_scope = _map_scopes_to_provinces(session)
-    chains = select(ChainRow.chain, ChainRow.length).where(ChainRow.chain.in_([account_chain_id(one) for one in ids]))
-    lengths = dict(session.execute(chains).all())
+    chains = select(ChainRow.chain, ChainRow.length).where(
+        ChainRow.chain.in_([account_chain_id(account_id) for account_id in account_ids])
+    )
+    chain_lengths = dict(session.execute(chains).all())
     now = datetime.now(UTC)
     return [
         Person(
             id=row.id,
             login=row.login,
             name=row.name,
-            province_id=_find_account_province_id(provinces, province_by_scope, held[row.id]),
+            province_id=_find_account_province_id(provinces, province_by_scope, appointments[row.id]),
             stage=PersonStage.AT_WORK if row.is_active_at(now) else PersonStage.GONE,
-            stage_since=held[row.id][0].valid_from if held[row.id] else datetime.min.replace(tzinfo=UTC),
-            offices=tuple(held[row.id]),
+            stage_since=appointments[row.id][0].valid_from
+            if appointments[row.id]
+            else datetime.min.replace(tzinfo=UTC),
+            offices=tuple(appointments[row.id]),
             stand_ins=tuple(stand_ins[row.id]),
             has_password=not row.password_hash.startswith(UNUSABLE_HASH_PREFIX),
             closes_at=row.closes_at,
-            revision=lengths.get(account_chain_id(row.id), 0),
+            revision=chain_lengths.get(account_chain_id(row.id), 0),
         )
         for row in accounts
     ]
@@ -272,7 +296,11 @@ def _load_people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
 def _map_scopes_to_provinces(session: Session) -> Mapping[str, str]:
     units = dict(session.execute(select(UnitRow.id, UnitRow.province_id)).all())
     blocs = dict(session.execute(select(BlocRow.id, BlocRow.province_id)).all())
-    central_scopes = {body: one.id for one in read_provinces(session).values() for body in one.province_level_scope_ids}
+    central_scopes = {
+        scope_id: province.id
+        for province in read_provinces(session).values()
+        for scope_id in province.province_level_scope_ids
+    }
     return {**units, **blocs, **central_scopes}
 
 
@@ -280,8 +308,8 @@ def _find_account_province_id(
     provinces: Mapping[str, Province], province_by_scope: Mapping[str, str], appointments: Iterable[Appointment]
 ) -> str:
     """Find the province that administers an account. Empty unless there is exactly one."""
-    found = {
-        resolve_current_province_id(provinces, province_by_scope.get(extract_bloc_id(one.scope_id), ""))
-        for one in appointments
+    province_ids = {
+        resolve_current_province_id(provinces, province_by_scope.get(extract_bloc_id(appointment.scope_id), ""))
+        for appointment in appointments
     }
-    return found.pop() if len(found) == 1 else ""
+    return province_ids.pop() if len(province_ids) == 1 else ""
