@@ -22,13 +22,14 @@ BATCH_SIZE = 10_000
 class AuditMarks(Queries):
     def record_verified_chain_heads(self, *, failed_chains: Container[str] = ()) -> str:
         """Record the head of each audit chain that has grown, and return the hash over all recorded heads."""
-        marked = select(func.max(MarkRow.length)).where(MarkRow.chain == ChainRow.chain)
-        grown = select(ChainRow.chain, ChainRow.length, ChainRow.hash).where(
-            ChainRow.length > func.coalesce(marked.scalar_subquery(), 0)
+        marked_length = select(func.max(MarkRow.length)).where(MarkRow.chain == ChainRow.chain)
+        grown_chains = select(ChainRow.chain, ChainRow.length, ChainRow.hash).where(
+            ChainRow.length > func.coalesce(marked_length.scalar_subquery(), 0)
         )
+
         with self._transactions.open_write_session() as session:
             take_advisory_lock(session.connection(), _LOCK)
-            heads = session.execute(grown, execution_options={"yield_per": BATCH_SIZE})
+            heads = session.execute(grown_chains, execution_options={"yield_per": BATCH_SIZE})
             for batch in heads.mappings().partitions():
                 marks = [dict(head) for head in batch if head["chain"] not in failed_chains]
                 if marks:
@@ -41,16 +42,17 @@ class AuditMarks(Queries):
         Stored outside the database, it reveals an audit log that was rewritten or restored: the hash of the first
         412 marks must never change.
         """
-        marks = select(MarkRow.id, MarkRow.chain, MarkRow.length, MarkRow.hash).order_by(MarkRow.id)
+        query = select(MarkRow.id, MarkRow.chain, MarkRow.length, MarkRow.hash).order_by(MarkRow.id)
         if last_mark_id is not None:
-            marks = marks.where(MarkRow.id <= last_mark_id)
-        number = 0
+            query = query.where(MarkRow.id <= last_mark_id)
+
+        mark_id = 0
         digest = hashlib.sha256()
         with self._transactions.open_read_session() as session:
-            rows = session.execute(marks, execution_options={"yield_per": BATCH_SIZE})
-            for number, chain, length, hash_ in rows:  # noqa: B007 (the last number is used)
-                digest.update(f"{chain} {length} {hash_}\n".encode())
-        return f"{number}:{digest.hexdigest()}"
+            rows = session.execute(query, execution_options={"yield_per": BATCH_SIZE})
+            for mark_id, chain, length, head_hash in rows:  # noqa: B007 (the last id is used)
+                digest.update(f"{chain} {length} {head_hash}\n".encode())
+        return f"{mark_id}:{digest.hexdigest()}"
 
     def old_chain_heads_match_hash(self, earlier_hash: str) -> bool:
         last = earlier_hash.partition(":")[0]

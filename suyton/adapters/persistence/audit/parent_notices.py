@@ -13,12 +13,12 @@ from suyton.ports import Notice
 def build_parent_change_notices(before: UnitHistories, step: Step[UnitHistory]) -> Iterator[Notice]:
     unit = step.state
     entry = step.entry
-    former_id = before.get_history(unit.unit_id).parent_id
+    former_parent_id = before.get_history(unit.unit_id).parent_id
     day = to_local_date(entry.at)
-    for code, parent_id in (("parent_removed", former_id), ("parent_set", unit.parent_id)):
-        if parent_id and former_id != unit.parent_id:
-            parent = before.get_history(parent_id).name_on(day)
-            facts = {"unit": unit.name_on(day), "parent": parent, "by": entry.account_name}
+    for code, parent_id in (("parent_removed", former_parent_id), ("parent_set", unit.parent_id)):
+        if parent_id and former_parent_id != unit.parent_id:
+            parent_name = before.get_history(parent_id).name_on(day)
+            facts = {"unit": unit.name_on(day), "parent": parent_name, "by": entry.account_name}
             key = f"{entry.chain}:{entry.key}:{code}"
             yield Notice(
                 key=key,
@@ -34,7 +34,8 @@ def build_parent_change_notices(before: UnitHistories, step: Step[UnitHistory]) 
 def make_parent_acted_notice(units: UnitHistories, entry: Entry) -> Notice:
     """Build the notice that tells a unit that its parent acted for it; one per case, kind of act, account and day."""
     day = to_local_date(entry.at)
-    unit, parent = (units.get_history(one).name_on(day) for one in (entry.scope_id, entry.author.inherited_from))
+    unit_name = units.get_history(entry.scope_id).name_on(day)
+    parent_name = units.get_history(entry.author.inherited_from).name_on(day)
     return Notice(
         key=f"{entry.chain}:parent_acted:{entry.scope_id}:{entry.tag}:{entry.account_id}:{day}",
         role=Role.UNIT_OFFICER,
@@ -42,5 +43,5 @@ def make_parent_acted_notice(units: UnitHistories, entry: Entry) -> Notice:
         subject=entry.chain,
         code="parent_acted",
         at=entry.at,
-        facts={"by": entry.account_name, "parent": parent, "unit": unit, "tag": entry.tag},
+        facts={"by": entry.account_name, "parent": parent_name, "unit": unit_name, "tag": entry.tag},
     )

@@ -16,14 +16,14 @@ def build_absence_notices(entry: Entry, absent: Person, substitute: Person) -> I
     for code, account_id in (("substitute_named", absent.id), ("named_substitute", substitute.id)):
         if account_id != entry.account_id:
             key = f"{entry.chain}:{entry.key}:{code}"
-            own = account_chain_id(account_id)
+            account_chain = account_chain_id(account_id)
             role = Role(entry.role)
             scope_id = entry.scope_id
             yield Notice(
                 key=key,
                 role=role,
                 scope_id=scope_id,
-                subject=own,
+                subject=account_chain,
                 code=code,
                 at=entry.at,
                 account_id=account_id,
@@ -33,19 +33,27 @@ def build_absence_notices(entry: Entry, absent: Person, substitute: Person) -> I
 
 def build_duty_cut_notices(entry: Entry, before: Person, after: Person) -> Iterator[Notice]:
     """Yield a notice to the other party of each substitution that an act on this person shortened or cancelled."""
-    named_again = entry.facts.get("substitute")
-    substitutes = {one.account_id for one in before.list_unexpired_substitutes(entry.at) if one not in after.stand_ins}
-    absent = {one.in_place_of for one in before.list_stand_in_duties(entry.at) if one not in after.offices}
-    for code, account_ids in (("stand_in_duty_cut", substitutes - {named_again}), ("substitute_lost", absent)):
+    new_substitute_id = entry.facts.get("substitute")
+    cut_substitute_ids = {
+        substitute.account_id
+        for substitute in before.list_unexpired_substitutes(entry.at)
+        if substitute not in after.stand_ins
+    }
+    absentee_ids = {duty.in_place_of for duty in before.list_stand_in_duties(entry.at) if duty not in after.offices}
+
+    for code, account_ids in (
+        ("stand_in_duty_cut", cut_substitute_ids - {new_substitute_id}),
+        ("substitute_lost", absentee_ids),
+    ):
         for account_id in sorted(account_ids - {entry.account_id}):
             key = f"{entry.chain}:{entry.key}:{code}:{account_id}"
-            own = account_chain_id(account_id)
+            account_chain = account_chain_id(account_id)
             facts = {"by": entry.account_name, "name": before.name}
             yield Notice(
                 key=key,
                 role=Role(entry.role),
                 scope_id=entry.scope_id,
-                subject=own,
+                subject=account_chain,
                 code=code,
                 at=entry.at,
                 account_id=account_id,
