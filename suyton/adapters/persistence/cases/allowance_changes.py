@@ -35,9 +35,11 @@ class AllowanceChanges:
 
         if terms := find_terms(self._on_page(claim.province_id, own.award_id, own.id)):
             return own.raise_to(terms)
+
         # A rules file that is put back is not archived again, so the newest one need not be that of a later case.
-        in_files = self._in_files(extract_pack_name(claim.pack_id), own.award_id, own.id)
-        return own.raise_to(find_terms([one for one in in_files if claim.proposed_at and claim.proposed_at < one[0]]))
+        file_changes = self._in_files(extract_pack_name(claim.pack_id), own.award_id, own.id)
+        later_changes = [(at, terms) for at, terms in file_changes if claim.proposed_at and claim.proposed_at < at]
+        return own.raise_to(find_terms(later_changes))
 
     def _read_page_changes(self, province_id: str, award_id: str, allowance_id: str) -> _Changes:
         query = select(EntryRow.at, EntryRow.facts).where(
@@ -55,8 +57,11 @@ class AllowanceChanges:
             if extract_pack_name(edition) == pack_name and is_edition_of_files(edition):
                 rulebook = find_archived_rulebook(self._session, edition, sha256)
                 rules = rulebook.only([award_id]).awards if rulebook else ()
-                found = (
-                    one.format_terms() for rule in rules for one in rule.list_allowances() if one.id == allowance_id
+                matching_terms = (
+                    allowance.format_terms()
+                    for rule in rules
+                    for allowance in rule.list_allowances()
+                    if allowance.id == allowance_id
                 )
-                changes.append((at, next(found, {})))
+                changes.append((at, next(matching_terms, {})))
         return changes

@@ -50,38 +50,44 @@ class Casework(Queries):
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
-            current = _read_officers(session, [case.id], act.at).get(case.id)
-            entry = casework.build_casework_entry(case, current, officer, instead_of, act)
+
+            current_officer = _read_officers(session, [case.id], act.at).get(case.id)
+            entry = casework.build_casework_entry(case, current_officer, officer, instead_of, act)
             session.execute(delete(CaseworkRow).filter_by(id=case.id))
             if officer:
                 # After a merger of provinces, the officer's own standing body (listed first) is not the case's.
                 office_id = officer.scopes(Role.STANDING_OFFICER, act.at)[0]
                 session.add(CaseworkRow(id=case.id, officer_id=officer.account_id, office_id=office_id, since=act.at))
+
             insert_notices(session, build_casework_notices(case, entry))
             return append_audit_entry(session, head, entry, NO_FILTER_KEYS)
 
 
 def _read_officers(session: Session, nomination_ids: Collection[str], at: datetime) -> dict[str, CaseOfficer]:
     query = select_assigned_nomination_ids(at).where(CaseworkRow.id.in_(nomination_ids))
-    named = query.join(AccountRow, AccountRow.id == CaseworkRow.officer_id)
-    rows = session.execute(named.add_columns(AccountRow.id, AccountRow.name, CaseworkRow.since)).all()
+    accounts_query = query.join(AccountRow, AccountRow.id == CaseworkRow.officer_id)
+    rows = session.execute(accounts_query.add_columns(AccountRow.id, AccountRow.name, CaseworkRow.since)).all()
     if not rows:
         return {}
-    standing_in = select(AppointmentRow.in_place_of, AppointmentRow.account_id).where(AppointmentRow.in_place_of != "")
-    pairs = session.execute(standing_in.where(*build_serving_officer_filter(at))).all()
-    return {
-        id_: CaseOfficer(officer_id, name, since, tuple(one for absent, one in pairs if absent == officer_id))
-        for id_, officer_id, name, since in rows
-    }
+
+    substitutes_query = select(AppointmentRow.in_place_of, AppointmentRow.account_id).where(
+        AppointmentRow.in_place_of != ""
+    )
+    substitutions = session.execute(substitutes_query.where(*build_serving_officer_filter(at))).all()
+    officers = {}
+    for nomination_id, officer_id, name, since in rows:
+        substitute_ids = tuple(account_id for absent_id, account_id in substitutions if absent_id == officer_id)
+        officers[nomination_id] = CaseOfficer(officer_id, name, since, substitute_ids)
+    return officers
 
 
 def build_casework_notices(case: Nomination, entry: Entry) -> Iterator[Notice]:
     """Yield notices to whoever gets the dossier and whoever loses it, unless they did it themselves."""
-    after = entry.facts.get("officer")
-    before = entry.facts.get("officer_before")
+    new_officer_id = entry.facts.get("officer")
+    old_officer_id = entry.facts.get("officer_before")
     facts = {"by": entry.account_name, "unit": case.title, "award": case.award_id}
-    for code, account_id in (("dossier_given", after), ("dossier_taken_away", before)):
-        if account_id and account_id != entry.account_id and after != before:
+    for code, account_id in (("dossier_given", new_officer_id), ("dossier_taken_away", old_officer_id)):
+        if account_id and account_id != entry.account_id and new_officer_id != old_officer_id:
             key = f"{entry.chain}:{entry.key}:{code}"
             yield Notice(
                 key=key,

@@ -38,7 +38,7 @@ class UploadRecords(Queries):
         return bool(self.filter_uploaded_by([sha256], account_id))
 
     def filter_uploaded_by(self, hashes: Collection[str], account_id: str) -> set[str]:
-        return {one for (one,) in self._fetch_rows(_SELECT_OWN_UPLOADS, hashes=[*hashes], account=account_id)}
+        return {sha256 for (sha256,) in self._fetch_rows(_SELECT_OWN_UPLOADS, hashes=[*hashes], account=account_id)}
 
     def list_upload_names(self, sha256: str) -> tuple[str, ...]:
         names = select(UploadRow.name).where(UploadRow.sha256 == sha256).order_by(UploadRow.at, UploadRow.account_id)

@@ -43,8 +43,8 @@ def erase_dossier_personal_data(session: Session, step: Step[Nomination]) -> Non
     """
     case = step.state
     if case.subject_id and not case.is_other_unit_itself:
-        for id_ in _list_unneeded_record_ids(session, case):
-            _delete_subject_record(session, id_, step)
+        for record_id in _list_unneeded_record_ids(session, case):
+            _delete_subject_record(session, record_id, step)
     _remove_name_from_bulk_acts(session, case.id)
     erase_chain_data(session, case.chain)
 
@@ -97,45 +97,50 @@ def _remove_name_from_bulk_acts(session: Session, case_id: str) -> None:
 def _list_unneeded_record_ids(session: Session, case: Nomination) -> list[str]:
     """List all records of the dossier's subject, or none if anything still needs one of them."""
     lock_people(session)  # or two last dossiers, destroyed at once, would each leave the records to the other
-    ids = sorted(list_joined_record_ids(session, case.subject_id))
+    record_ids = sorted(list_joined_record_ids(session, case.subject_id))
     unit_by_record = dict(
-        session.execute(select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(ids))).all()
+        session.execute(select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(record_ids))).all()
     )
+
     state = NominationRow.state
-    others = select(NominationRow.year, state["destroyed_at"].as_string()).where(
+    other_dossiers_query = select(NominationRow.year, state["destroyed_at"].as_string()).where(
         build_record_unit_filter({case.record_unit_id, *unit_by_record.values()}),
         NominationRow.id != case.id,
-        state["subject_id"].as_string().in_(ids),
+        state["subject_id"].as_string().in_(record_ids),
     )
-    dossiers = session.execute(others).all()
-    has_units_own_record = any(id_ == unit_id for id_, unit_id in unit_by_record.items())
-    if has_units_own_record or not all(destroyed_at for _, destroyed_at in dossiers):
+    other_dossiers = session.execute(other_dossiers_query).all()
+    has_units_own_record = any(record_id == unit_id for record_id, unit_id in unit_by_record.items())
+    if has_units_own_record or not all(destroyed_at for _, destroyed_at in other_dossiers):
         return []
-    last_year = max([case.year, *(year for year, _ in dossiers)])
-    fact = select(FactRow.id).where(
-        FactRow.subject_id.in_(ids),
+
+    last_year = max([case.year, *(year for year, _ in other_dossiers)])
+    needed_facts = select(FactRow.id).where(
+        FactRow.subject_id.in_(record_ids),
         FactRow.standing != FactStanding.STRUCK,
         or_(FactRow.kind == FactKind.HONOUR, FactRow.year > last_year),
     )
-    standing_import = select(ImportedRecordRow.import_id).where(
-        ImportedRecordRow.subject_id.in_(ids),
+    imports_in_force = select(ImportedRecordRow.import_id).where(
+        ImportedRecordRow.subject_id.in_(record_ids),
         ImportedRecordRow.import_id == HistoryImportRow.id,
         IS_IMPORT_IN_FORCE,
     )
-    return [] if any(session.scalar(one.limit(1)) for one in (fact, standing_import)) else ids
+    is_needed = session.scalar(needed_facts.limit(1)) or session.scalar(imports_in_force.limit(1))
+    return [] if is_needed else record_ids
 
 
-def _delete_subject_record(session: Session, id_: str, step: Step[Nomination]) -> None:
+def _delete_subject_record(session: Session, record_id: str, step: Step[Nomination]) -> None:
     """Delete a record of a dossier's subject. Its files are destroyed with the dossier's."""
-    chain = f"subject:{id_}"
-    unit_id = session.scalar(select(SubjectRow.unit_id).filter_by(id=id_)) or step.state.record_unit_id
-    for row in (FactRow, ClosedYearRow, DisciplineAccessLogRow, ImportedRecordRow):
-        session.execute(delete(row).where(row.subject_id == id_))
-    session.execute(delete(SubjectRow).where(SubjectRow.id == id_))
-    uses = DocumentUseRow.chain == chain
-    for sha256 in session.scalars(select(DocumentUseRow.sha256).where(uses)).all():
+    chain = f"subject:{record_id}"
+    unit_id = session.scalar(select(SubjectRow.unit_id).filter_by(id=record_id)) or step.state.record_unit_id
+    for table in (FactRow, ClosedYearRow, DisciplineAccessLogRow, ImportedRecordRow):
+        session.execute(delete(table).where(table.subject_id == record_id))
+    session.execute(delete(SubjectRow).where(SubjectRow.id == record_id))
+
+    is_used_by_record = DocumentUseRow.chain == chain
+    for sha256 in session.scalars(select(DocumentUseRow.sha256).where(is_used_by_record)).all():
         insert_if_absent(session, DocumentUseRow, sha256=sha256, chain=step.state.chain)
-    session.execute(delete(DocumentUseRow).where(uses))
+    session.execute(delete(DocumentUseRow).where(is_used_by_record))
+
     replace_tasks(session, chain, ())
     _redact_chain(session, chain)
     entry = replace(step.entry, chain=chain, stage_from="", stage_to="")

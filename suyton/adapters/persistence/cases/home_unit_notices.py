@@ -20,6 +20,7 @@ def build_home_unit_notices(before: NominationStage | None, step: Step[Nominatio
     case = step.state
     if not case.home_unit_id:
         return
+
     if step.entry.tag in list_audit_tags(NominationAct.PROPOSE):
         code = "proposed_by_other_unit"
     elif case.stage is NominationStage.AWARDED and before is not case.stage:
@@ -28,14 +29,15 @@ def build_home_unit_notices(before: NominationStage | None, step: Step[Nominatio
         code = "award_through_other_unit_ended"
     else:
         return
+
     key = f"{case.chain}:{case.revision}:{code}"
-    record = build_nomination_subject(case).chain
+    record_chain = build_nomination_subject(case).chain
     facts = {"name": case.honoured_name, "proposer": case.unit_name, "award": case.named_award}
     yield Notice(
         key=key,
         role=Role.UNIT_OFFICER,
         scope_id=case.home_unit_id,
-        subject=record,
+        subject=record_chain,
         code=code,
         at=step.entry.at,
         facts=facts,

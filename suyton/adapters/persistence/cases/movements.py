@@ -43,8 +43,15 @@ def build_movement_invitations(movement: Movement, unit_ids: Iterable[str], at: 
     facts = {"title": movement.name, "until": movement.ends_on.isoformat()}
     for unit_id in unit_ids:
         key = f"{movement.chain}:movement_launched:{unit_id}"
-        recipient = Role.UNIT_OFFICER, unit_id
-        yield Notice(key, *recipient, movement.chain, "movement_launched", at, facts=facts)
+        yield Notice(
+            key=key,
+            role=Role.UNIT_OFFICER,
+            scope_id=unit_id,
+            subject=movement.chain,
+            code="movement_launched",
+            at=at,
+            facts=facts,
+        )
 
 
 def _list_active_unit_ids(session: Session, movement: Movement, at: datetime) -> Iterator[str]:
@@ -57,13 +64,13 @@ def _list_active_unit_ids(session: Session, movement: Movement, at: datetime) ->
 
 def _list_self_nominated_unit_ids(session: Session, movement: Movement) -> set[str]:
     state = NominationRow.state
-    found = select(NominationRow.unit_id).where(
+    query = select(NominationRow.unit_id).where(
         NominationRow.year >= movement.begins_on.year,
         NominationRow.kind == CommendationKind.MOVEMENT,
         state["achievement_id"].as_string() == movement.id,
         NominationRow.honoured_name == NominationRow.unit_name,
     )
-    return set(session.scalars(found))
+    return set(session.scalars(query))
 
 
 def find_nomination_movement(session: Session, case: Nomination) -> Movement | None:
@@ -85,13 +92,13 @@ class Movements(Queries):
 
     def list_movements(self, as_of: date | None = None) -> tuple[Movement, ...]:
         """List all movements, latest end first, optionally as of the end of a day."""
-        found = self._list_values(select_case_states_as_of(MovementRow, as_of))
-        return tuple(sorted(found, key=lambda one: (one.ends_on, one.id), reverse=True))
+        movements = self._list_values(select_case_states_as_of(MovementRow, as_of))
+        return tuple(sorted(movements, key=lambda movement: (movement.ends_on, movement.id), reverse=True))
 
     def get_movement(self, movement_id: str, as_of: date | None = None) -> Movement:
         query = select_case_states_as_of(MovementRow, as_of).where(MovementRow.id == movement_id)
-        found: Movement | None = self._find_first_value(query)
-        return require_found(found, "movement", movement_id)
+        movement: Movement | None = self._find_first_value(query)
+        return require_found(movement, "movement", movement_id)
 
     def find_last_day(self, candidature: Candidature) -> date | None:
         """Find the last day for dossiers of the movement that a proposal names, if any."""
@@ -109,19 +116,20 @@ class Movements(Queries):
             head = lock_audit_chain(session, case.chain)
             if receipt := find_receipt_by_key(session, case.chain, tag, act):
                 return receipt
+
             row = session.get(MovementRow, case.id)
             step = request.validate_and_apply(row.state if row else case, act, rulebook)
             request.check_expected_revision(head.length)
             if row is None or row.state.name != step.state.name:
                 check_movement_name_free(step.state, session.scalars(select(MovementRow.state)))
+
             save_movement_within_allowances(session, step.state)
-            replace_tasks(
-                session, case.chain, list_open_tasks(step.state, _list_self_nominated_unit_ids(session, step.state))
-            )
+            nominated_unit_ids = _list_self_nominated_unit_ids(session, step.state)
+            replace_tasks(session, case.chain, list_open_tasks(step.state, nominated_unit_ids))
             if step.state.stage is MovementStage.LAUNCHED and row is None:
-                for notice in build_movement_invitations(
-                    step.state, _list_active_unit_ids(session, step.state, at), at
-                ):
+                active_unit_ids = _list_active_unit_ids(session, step.state, at)
+                for notice in build_movement_invitations(step.state, active_unit_ids, at):
                     insert_notice(session, notice)
+
             unit_id = step.entry.facts.get("unit")
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))

@@ -25,8 +25,9 @@ def derive_tasks_and_announce_tie(session: Session, sitting: Sitting, at: dateti
     """Return the sitting's tasks, and notify whoever has to settle its tie and has no stored task for that yet."""
     tasks = derive_sitting_tasks(session, sitting, at)
     if sitting.stage is SittingStage.TIED:
-        stored = _identify_stored_tasks(session, sitting)
-        insert_notices(session, announce_tie(sitting, [one for one in tasks if identify_task(one) not in stored], at))
+        stored_keys = _identify_stored_tasks(session, sitting)
+        new_tasks = [task for task in tasks if identify_task(task) not in stored_keys]
+        insert_notices(session, announce_tie(sitting, new_tasks, at))
     return tasks
 
 
@@ -38,10 +39,10 @@ def _identify_stored_tasks(session: Session, sitting: Sitting) -> set[object]:
 class SittingTasks(Queries):
     def refresh_tasks(self, sitting: Sitting, at: datetime) -> None:
         with self._transactions.open_read_session() as session:
-            expected = {*map(identify_task, derive_sitting_tasks(session, sitting, at))}
-            if expected == _identify_stored_tasks(session, sitting):
+            expected_keys = {*map(identify_task, derive_sitting_tasks(session, sitting, at))}
+            if expected_keys == _identify_stored_tasks(session, sitting):
                 return
         with self._transactions.open_write_session() as session:
             lock_audit_chain(session, sitting.chain)
-            stored = session.get_one(SittingRow, sitting.id).state
-            replace_tasks(session, sitting.chain, derive_tasks_and_announce_tie(session, stored, at))
+            current_sitting = session.get_one(SittingRow, sitting.id).state
+            replace_tasks(session, sitting.chain, derive_tasks_and_announce_tie(session, current_sitting, at))
