@@ -27,8 +27,8 @@ def refresh_cited_grant_details(session: Session, change: Decision) -> Decision:
 
 def lock_unissued_grant_changes(session: Session, grant_id: str) -> Sequence[Decision]:
     stages = DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED
-    unissued = DecisionRow.stage.in_(stages)
-    query = select(DecisionRow.state).where(DecisionRow.refers_to == grant_id, unissued)
+    is_unissued = DecisionRow.stage.in_(stages)
+    query = select(DecisionRow.state).where(DecisionRow.refers_to == grant_id, is_unissued)
     return session.scalars(query.order_by(DecisionRow.id).with_for_update()).all()
 
 
@@ -40,10 +40,12 @@ def is_change_obsolete(session: Session, change: Decision) -> bool:
     """
     if not change.refers_to or change.is_closed:
         return False
+
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
-    named = NominationRow.id.in_([one.nomination_id for one in change.standing])
-    nominations = session.scalars(select(NominationRow.state).where(named)).all()
+    is_recipient = NominationRow.id.in_([recipient.nomination_id for recipient in change.standing])
+    nominations = session.scalars(select(NominationRow.state).where(is_recipient)).all()
     changes = list_changes_to_grants(session, change.refers_to)
+
     try:
         citing.check_awards_changeable(change, changes, nominations)
         if grant is not None and change.stage in SIGNED_STAGES:
@@ -62,27 +64,30 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
         NameUnchanged: see :func:`citing.check_correction_has_effect`.
     """
     is_released = previous_stage is DecisionStage.NUMBERED and change.stage is DecisionStage.SIGNED
-    advances = change.stage in SIGNED_STAGES and change.stage is not previous_stage and not is_released
-    if not change.refers_to or not (advances or previous_stage is None):
+    is_advancing = change.stage in SIGNED_STAGES and change.stage is not previous_stage and not is_released
+    if not change.refers_to or not (is_advancing or previous_stage is None):
         return
+
     # Locked first, so that two changes of one award, or a corrected entry, come one after another.
-    of_grant = select(DecisionRow.state).filter_by(id=change.refers_to)
-    grant = session.scalar(of_grant.with_for_update())
-    named = NominationRow.id.in_([one.nomination_id for one in change.standing])
-    cases = select(NominationRow.state).where(named).order_by(NominationRow.id)
-    nominations = session.scalars(cases.with_for_update(key_share=True)).all()
+    grant_query = select(DecisionRow.state).filter_by(id=change.refers_to)
+    grant = session.scalar(grant_query.with_for_update())
+    is_recipient = NominationRow.id.in_([recipient.nomination_id for recipient in change.standing])
+    cases_query = select(NominationRow.state).where(is_recipient).order_by(NominationRow.id)
+    nominations = session.scalars(cases_query.with_for_update(key_share=True)).all()
     changes = list_changes_to_grants(session, change.refers_to)
+
     citing.check_awards_changeable(change, changes, nominations)
     is_unsigned = previous_stage in {None, DecisionStage.IN_SIGNING}
     if grant and is_unsigned and change.kind is DecisionKind.CORRECT:
         citing.check_correction_has_effect(change, grant, changes, for_every_recipient=previous_stage is None)
-    if grant is None or not advances:
+
+    if grant is None or not is_advancing:
         return
     try:
         citing.check_change_matches_grant(change, grant, changes)
-    except GrantChanged as changed:
+    except GrantChanged as error:
         if previous_stage is DecisionStage.IN_SIGNING:
-            raise DocumentNotPrepared(title=change.title) from changed
+            raise DocumentNotPrepared(title=change.title) from error
         raise
 
 

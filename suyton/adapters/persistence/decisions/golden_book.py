@@ -29,29 +29,39 @@ def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before
         NumberTaken: the first number that the clerk typed belongs to another certificate.
     """
     decision = step.state
-    old = _find_golden_book_series(before)
-    new = _find_golden_book_series(decision)
-    if old == new:
+    old_series = _find_golden_book_series(before)
+    new_series = _find_golden_book_series(decision)
+    if old_series == new_series:
         return step
-    if before is not None and old is not None:
-        _release_golden_numbers(session, old, before)
-    if new is None:
+    if before is not None and old_series is not None:
+        _release_golden_numbers(session, old_series, before)
+    if new_series is None:
         return step
-    last = _lock_number_series(session, new)
-    reserved = take_reserved_golden_numbers(session, decision, new.year) if old is None else []
-    if old is None:
-        numbers = reserved or _choose_golden_numbers(session, new, decision, last)
+
+    last_number = _lock_number_series(session, new_series)
+    reserved_numbers = take_reserved_golden_numbers(session, decision, new_series.year) if old_series is None else []
+    if old_series is None:
+        numbers = reserved_numbers or _choose_golden_numbers(session, new_series, decision, last_number)
     else:
-        numbers = _choose_numbers_in_other_year(session, new, decision, last)
+        numbers = _choose_numbers_in_other_year(session, new_series, decision, last_number)
+
     # Papers are often entered after later ones, and so are lost decisions, so neither moves the series back.
-    _set_last_number(session, new, max(last, numbers[-1]) if decision.is_on_paper or reserved else numbers[-1])
-    given = dict(zip((one.nomination_id for one in decision.standing), numbers, strict=True))
+    if decision.is_on_paper or reserved_numbers:
+        _set_last_number(session, new_series, max(last_number, numbers[-1]))
+    else:
+        _set_last_number(session, new_series, numbers[-1])
+
+    numbers_by_case_id = dict(zip((recipient.nomination_id for recipient in decision.standing), numbers, strict=True))
     rows = [
-        {**asdict(new), "number": number, "decision_id": _join_decision_nomination_ids(decision, nomination_id)}
-        for nomination_id, number in given.items()
+        {**asdict(new_series), "number": number, "decision_id": _join_decision_nomination_ids(decision, nomination_id)}
+        for nomination_id, number in numbers_by_case_id.items()
     ]
     session.execute(insert(NumberGivenRow), rows)
-    recipients = tuple(replace(one, golden_number=given.get(one.nomination_id, 0)) for one in decision.recipients)
+
+    recipients = tuple(
+        replace(recipient, golden_number=numbers_by_case_id.get(recipient.nomination_id, 0))
+        for recipient in decision.recipients
+    )
     span = " - ".join(map(str, dict.fromkeys((numbers[0], numbers[-1]))))
     entry = replace(step.entry, facts={**step.entry.facts, "golden_number": span})
     return Step(replace(decision, recipients=recipients), entry)
@@ -74,10 +84,10 @@ def _join_decision_nomination_ids(decision: Decision, nomination_id: str) -> str
 
 def _choose_golden_numbers(session: Session, series: NumberSeries, decision: Decision, last: int) -> Sequence[int]:
     """Choose golden-book numbers, starting at the number that the clerk typed, or else after ``last``."""
-    typed = decision.standing[0].golden_number
-    numbers = [*islice(_iter_free_numbers(session, series, typed or last + 1), decision.names)]
-    if typed and numbers[0] != typed:
-        refusal: DomainError = NumberTaken(number=format_decision_number(typed, series.symbol))
+    typed_number = decision.standing[0].golden_number
+    numbers = [*islice(_iter_free_numbers(session, series, typed_number or last + 1), decision.names)]
+    if typed_number and numbers[0] != typed_number:
+        refusal: DomainError = NumberTaken(number=format_decision_number(typed_number, series.symbol))
         refusal.concerns = ("golden_number",)
         raise refusal
     return numbers
@@ -87,15 +97,15 @@ def _choose_numbers_in_other_year(
     session: Session, series: NumberSeries, decision: Decision, last: int
 ) -> Sequence[int]:
     """Reuse the certificates' old numbers if all are free and above ``last``; otherwise take the next free ones."""
-    old_numbers = [one.golden_number or position for position, one in enumerate(decision.standing, 1)]
+    old_numbers = [recipient.golden_number or position for position, recipient in enumerate(decision.standing, 1)]
     if min(old_numbers) > last and not _list_taken_numbers(session, series, last + 1).intersection(old_numbers):
         return old_numbers
     return [*islice(_iter_free_numbers(session, series, last + 1), decision.names)]
 
 
 def _iter_free_numbers(session: Session, series: NumberSeries, first: int) -> Iterator[int]:
-    taken = _list_taken_numbers(session, series, first)
-    return (number for number in count(first) if number not in taken)
+    taken_numbers = _list_taken_numbers(session, series, first)
+    return (number for number in count(first) if number not in taken_numbers)
 
 
 def _list_taken_numbers(session: Session, series: NumberSeries, first: int) -> set[int]:
@@ -118,28 +128,29 @@ def _find_last_number_including_legacy(session: Session, series: NumberSeries, l
     Earlier versions stored no number unless the clerk typed one, and such a decision's certificates count from 1.
     """
     row = DecisionRow
-    in_year = row.dated_on.between(date(series.year, 1, 1), date(series.year, 12, 31))
-    longer = select(row.state).where(
+    is_in_year = row.dated_on.between(date(series.year, 1, 1), date(series.year, 12, 31))
+    longer_grants_query = select(row.state).where(
         row.province_id == series.province_id,
         row.kind == DecisionKind.GRANT,
         row.stage.in_([stage for stage in DecisionStage if stage.has_number]),
-        or_(in_year, row.dated_on.is_(None)),
+        or_(is_in_year, row.dated_on.is_(None)),
         row.names > last,
     )
-    unlisted = (one for one in session.scalars(longer) if not one.standing[0].golden_number)
-    return max((one.names for one in unlisted if _find_golden_book_series(one) == series), default=last)
+    unnumbered_grants = (grant for grant in session.scalars(longer_grants_query) if not grant.standing[0].golden_number)
+    return max((grant.names for grant in unnumbered_grants if _find_golden_book_series(grant) == series), default=last)
 
 
 def _release_golden_numbers(session: Session, series: NumberSeries, decision: Decision) -> None:
     """Free a decision's numbers, and rewind the series if they were the last ones assigned."""
-    numbers = [one.golden_number for one in decision.standing if one.golden_number]
-    last = _lock_number_series(session, series)
+    numbers = [recipient.golden_number for recipient in decision.standing if recipient.golden_number]
+    last_number = _lock_number_series(session, series)
+
     # Earlier versions entered a number under the nomination's id alone.
-    ids = [one.nomination_id for one in decision.standing]
-    holders = [*ids, *(_join_decision_nomination_ids(decision, one) for one in ids)]
-    held = NumberGivenRow.number.in_(numbers) & NumberGivenRow.decision_id.in_(holders)
-    session.execute(delete(NumberGivenRow).filter_by(**asdict(series)).where(held))
-    if last in numbers:
+    case_ids = [recipient.nomination_id for recipient in decision.standing]
+    holder_ids = [*case_ids, *(_join_decision_nomination_ids(decision, case_id) for case_id in case_ids)]
+    is_held = NumberGivenRow.number.in_(numbers) & NumberGivenRow.decision_id.in_(holder_ids)
+    session.execute(delete(NumberGivenRow).filter_by(**asdict(series)).where(is_held))
+    if last_number in numbers:
         _set_last_number(session, series, min(numbers) - 1)
 
 

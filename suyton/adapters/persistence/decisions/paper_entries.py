@@ -45,6 +45,7 @@ class PaperEntries(Queries):
         with self._transactions.open_write_session() as session:
             if shows_version:  # the sheet for signing, which cannot be refused once it is signed
                 check_recipients(session, decision, Progress.SIGNED)
+
             lock_audit_chain(session, decision.chain)
             query = select(DecisionPrintRow).filter_by(decision_id=decision.id)
             row = session.scalars(query.order_by(DecisionPrintRow.version.desc())).first()
@@ -66,9 +67,9 @@ class PaperEntries(Queries):
     def dry_run_paper_decision_step(self, step: Step[Decision]) -> Decision:
         """Return the decision as this step would leave it, running the same checks."""
         with self._transactions.open_read_session() as session:
-            stored = session.get_one(DecisionRow, step.state.id).state
-            check_signer_is_not_drafter(session, step, stored)
-            after = check_paper_entry_step(session, step, stored).state
+            before = session.get_one(DecisionRow, step.state.id).state
+            check_signer_is_not_drafter(session, step, before)
+            after = check_paper_entry_step(session, step, before).state
             if is_number_taken(session, after):  # a dry run allocates no number
                 raise NumberTaken(number=after.number)
             return after
@@ -90,6 +91,7 @@ def check_paper_entry_step(session: Session, step: Step[Decision], before: Decis
         _check_annullable(session, before)
     if tag not in {ISSUED_ON_PAPER, ENTRY_CORRECTED}:
         return step
+
     after = step.state
     if tag == ISSUED_ON_PAPER:
         _check_not_entered_by_drafter(session, step)
@@ -100,16 +102,17 @@ def check_paper_entry_step(session: Session, step: Step[Decision], before: Decis
             prints.check_submission_before_answers(after, list_decision_nominations(session, after))
     if after.issued_paper and after.issued_paper != before.issued_paper:
         _check_scan_not_reused(session, after.id, after.issued_paper.sha256)
-    complete = _check_against_printed_version if tag == ISSUED_ON_PAPER else _update_prizes_for_new_date
-    step = complete(session, step, before)
+
+    complete_step = _check_against_printed_version if tag == ISSUED_ON_PAPER else _update_prizes_for_new_date
+    step = complete_step(session, step, before)
     if after.dated_on != before.dated_on and not step.state.print_version:
         _check_no_edits_after_paper_date(session, after)
     return step
 
 
 def list_decision_nominations(session: Session, decision: Decision) -> Sequence[Nomination]:
-    named = [recipient.nomination_id for recipient in decision.standing]
-    query = select(NominationRow.state).where(NominationRow.id.in_(named))
+    nomination_ids = [recipient.nomination_id for recipient in decision.standing]
+    query = select(NominationRow.state).where(NominationRow.id.in_(nomination_ids))
     return session.scalars(query.order_by(NominationRow.id)).all()
 
 
@@ -119,7 +122,8 @@ def _check_not_entered_by_drafter(session: Session, step: Step[Decision]) -> Non
     drafter = find_drafter(session, step.entry.chain)
     if entry.author.is_independent_of(drafter):
         return
-    clerks = (
+
+    other_clerks_query = (
         select(AccountRow.name)
         .join(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
         .where(AppointmentRow.role == Role.RECORDS_CLERK, AppointmentRow.scope_id == entry.scope_id)
@@ -127,27 +131,29 @@ def _check_not_entered_by_drafter(session: Session, step: Step[Decision]) -> Non
         .where(AppointmentRow.valid_from <= entry.at)
         .where(AppointmentRow.valid_to.is_(None) | (AppointmentRow.valid_to > entry.at))
     )
-    names = ", ".join(sorted(set(session.scalars(clerks))))
+    names = ", ".join(sorted(set(session.scalars(other_clerks_query))))
     if not names:
         raise DrafterCannotIssue(clerks=names, variant="no_other_clerk")
     raise DrafterCannotIssue(clerks=names)
 
 
 def _check_against_printed_version(session: Session, step: Step[Decision], draft: Decision) -> Step[Decision]:
-    entered = step.state
-    printed = prints.find_print(_list_prints(session, entered.id), entered.print_version)
-    if printed is None:
+    decision = step.state
+    printout = prints.find_print(_list_prints(session, decision.id), decision.print_version)
+    if printout is None:
         return step
-    entered = prints.with_undeducted_prizes_as_printed(entered, printed)
+
+    decision = prints.with_undeducted_prizes_as_printed(decision, printout)
     # The sheet names the draft's signer, although another may have signed in their place.
-    as_drafted = replace(entered, signer_id=draft.signer_id, signer_name=draft.signer_name)
-    prints.check_unchanged_since_print(printed, prints.extract_print_content(as_drafted))
-    if assignment := session.get(AssignmentRow, entered.assignment_id):
-        prints.check_authority_at_print(from_row(assignment, Assignment), printed, entered)
-    facts = {**step.entry.facts, "print_version": str(printed.version)}
+    decision_as_drafted = replace(decision, signer_id=draft.signer_id, signer_name=draft.signer_name)
+    prints.check_unchanged_since_print(printout, prints.extract_print_content(decision_as_drafted))
+    if assignment := session.get(AssignmentRow, decision.assignment_id):
+        prints.check_authority_at_print(from_row(assignment, Assignment), printout, decision)
+
+    facts = {**step.entry.facts, "print_version": str(printout.version)}
     if "total_vnd" in facts:
-        facts["total_vnd"] = str(entered.total_vnd)
-    return Step(replace(entered, print_version=printed.version), replace(step.entry, facts=facts))
+        facts["total_vnd"] = str(decision.total_vnd)
+    return Step(replace(decision, print_version=printout.version), replace(step.entry, facts=facts))
 
 
 def _check_no_edits_after_paper_date(session: Session, entered: Decision) -> None:
@@ -176,12 +182,12 @@ def _check_scan_not_reused(session: Session, decision_id: str, sha256: str) -> N
         .join(DecisionRow, DecisionRow.id == DecisionFileRow.decision_id)
         .where(DecisionFileRow.sha256 == sha256)
     )
-    for stage, other in session.execute(query):
+    for stage, decision in session.execute(query):
         if stage is PaperStage.PREPARED:
             raise ScanIsDraft()
-        current = map_files_by_stage(other)[stage]
-        if other.id != decision_id and current and current.sha256 == sha256:
-            raise ScanTaken(number=other.number or other.title)
+        current_file = map_files_by_stage(decision)[stage]
+        if decision.id != decision_id and current_file and current_file.sha256 == sha256:
+            raise ScanTaken(number=decision.number or decision.title)
 
 
 def _list_prints(session: Session, decision_id: str) -> tuple[Print, ...]:

@@ -25,12 +25,18 @@ class PrizeQueries(Queries):
     def sum_prizes(self, filters: NominationFilter) -> int:
         """Sum what `map_prizes` returns, without reading the names of a decision whose recipients all match."""
         row = choose_current_or_past_table(filters)
-        counted = select(row.decision_id, func.count()).where(*build_nomination_conditions(filters, row))
-        is_whole = tuple_(DecisionRow.id, DecisionRow.names).in_(counted.group_by(row.decision_id))
-        whole = select(func.sum(DecisionRow.total_vnd)).where(is_whole, *_build_readable_conditions(filters))
+        matches_per_decision = select(row.decision_id, func.count()).where(*build_nomination_conditions(filters, row))
+        is_whole = tuple_(DecisionRow.id, DecisionRow.names).in_(matches_per_decision.group_by(row.decision_id))
+        whole_decisions_sum = select(func.sum(DecisionRow.total_vnd)).where(
+            is_whole, *_build_readable_conditions(filters)
+        )
         with self._transactions.open_read_session() as session:
-            others = _select_prizes(session, filters, [~is_whole, *_build_readable_conditions(filters)]).subquery()
-            return sum(int(session.scalar(one) or 0) for one in (whole, select(func.sum(others.c.vnd))))
+            other_prizes = _select_prizes(
+                session, filters, [~is_whole, *_build_readable_conditions(filters)]
+            ).subquery()
+            return sum(
+                int(session.scalar(query) or 0) for query in (whole_decisions_sum, select(func.sum(other_prizes.c.vnd)))
+            )
 
 
 def _build_readable_conditions(filters: NominationFilter) -> list[ColumnElement[bool]]:
@@ -38,22 +44,24 @@ def _build_readable_conditions(filters: NominationFilter) -> list[ColumnElement[
 
 
 def _select_prizes(
-    session: Session, filters: NominationFilter, decisions: list[ColumnElement[bool]]
+    session: Session, filters: NominationFilter, decision_conditions: list[ColumnElement[bool]]
 ) -> Select[str, int]:
+    """Select each matching nomination's id and prize from the JSON of its decision."""
     row = choose_current_or_past_table(filters)
-    matching = select(row.decision_id, row.id).where(*build_nomination_conditions(filters, row))
+    matching_cases = select(row.decision_id, row.id).where(*build_nomination_conditions(filters, row))
     # Materialised, so that the database unpacks only these decisions.
-    lists = (
+    recipient_lists = (
         select(DecisionRow.id, type_coerce(DecisionRow.state, JSON)["recipients"].label("recipients"))
-        .where(DecisionRow.id.in_(matching.with_only_columns(row.decision_id)), *decisions)
+        .where(DecisionRow.id.in_(matching_cases.with_only_columns(row.decision_id)), *decision_conditions)
         .cte()
         .prefix_with("MATERIALIZED")
     )
+
     unpack = func.jsonb_array_elements if session.get_bind().dialect.name == "postgresql" else func.json_each
-    recipient = unpack(lists.c.recipients).table_valued(column("value", JSON), joins_implicitly=True).c.value
+    recipient = unpack(recipient_lists.c.recipients).table_valued(column("value", JSON), joins_implicitly=True).c.value
     nomination_id = recipient["nomination_id"].as_string()
     return (
         select(nomination_id, recipient["prize_vnd"].as_integer().label("vnd"))
-        .select_from(lists)
-        .where(tuple_(lists.c.id, nomination_id).in_(matching))
+        .select_from(recipient_lists)
+        .where(tuple_(recipient_lists.c.id, nomination_id).in_(matching_cases))
     )

@@ -14,7 +14,7 @@ from suyton.domain.decision.revocation import RevocationSource, SeenRevocations
 class SqlRevocationStore(Queries):
     def list_fetching_provinces(self) -> tuple[str, ...]:
         rows = self._list_rows(select(OwnPapersRow.province_id, OwnPapersRow.settings))
-        return tuple(id_ for id_, settings in rows if settings.fetches_revocations)
+        return tuple(province_id for province_id, settings in rows if settings.fetches_revocations)
 
     def list_sources(self) -> tuple[RevocationSource, ...]:
         query = select(Row).order_by(Row.authority, Row.kind, Row.subject, Row.id)
@@ -32,11 +32,13 @@ class SqlRevocationStore(Queries):
                 session.execute(update(Row).where(Row.id == source.id, is_not_newer).values(columns))
 
     def save_fetch_failure(self, source: RevocationSource) -> None:
-        failed = update(Row).where(Row.id == source.id)
+        update_source = update(Row).where(Row.id == source.id)
         with self._transactions.open_write_session() as session:
             if not insert_if_absent(session, Row, **dataclass_to_columns(source, Row)):
                 session.execute(
-                    failed.values(tried_at=source.tried_at, failure=source.failure, http_status=source.http_status)
+                    update_source.values(
+                        tried_at=source.tried_at, failure=source.failure, http_status=source.http_status
+                    )
                 )
 
     def count_seen_revocations(self) -> int:

@@ -32,6 +32,7 @@ def build_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Not
     entry = step.entry
     if entry.tag not in _SIGNER_NOTICE_CODES:
         return
+
     decision = before if entry.tag == ENTRY_ANNULLED else after
     facts = {
         "title": decision.title,
@@ -56,13 +57,13 @@ def build_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Not
         )
 
     code = _SIGNER_NOTICE_CODES[entry.tag]
-    province = after.province_id
+    province_id = after.province_id
     if after.signer_id != entry.account_id:
-        yield build_notice(code, after.signer_role, province, after.signer_id)
+        yield build_notice(code, after.signer_role, province_id, after.signer_id)
     if before.signer_id not in {after.signer_id, entry.account_id}:
         former_code = code if entry.tag == ENTRY_ANNULLED else "other_signer_entered"
-        yield build_notice(former_code, before.signer_role, province, before.signer_id)
+        yield build_notice(former_code, before.signer_role, province_id, before.signer_id)
     if entry.tag in _CLERK_NOTICE_TAGS and entry.role != Role.RECORDS_CLERK:
-        yield build_notice(code, Role.RECORDS_CLERK, province)
+        yield build_notice(code, Role.RECORDS_CLERK, province_id)
     if entry.tag == ENTRY_ANNULLED:
         yield build_notice(code, Role.STANDING_OFFICER, after.standing_body_id)

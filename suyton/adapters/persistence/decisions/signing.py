@@ -69,14 +69,17 @@ def check_and_number_decision(
         return _correct_decision_number(session, step)
     if decision.stage is previous_stage or step.entry.tag == NUMBER_RELEASED:
         return step
+
     if decision.is_on_paper and decision.dated_on is not None:
         _check_hand_signer_was_assigned(session, decision)
         return _assign_decision_number(session, step, decision.dated_on.year)
+
     if decision.stage is DecisionStage.SIGNED and decision.signed_at is not None:
         if decision.assignment_id:
             _check_assignment_live(session, decision, decision.signed_at)
         if list_recipients_as_of(session, decision, decision.signed_at) != decision.recipients:
             raise errors.DocumentNotPrepared(title=decision.title)
+
     if decision.stage is DecisionStage.NUMBERED and decision.dated_on is not None:
         if has_signer_left(load_signer_actor(session, decision.signer_id), decision, decision.dated_on):
             step = Step(
@@ -94,11 +97,13 @@ def list_recipients_as_of(session: Session, decision: Decision, at: datetime) ->
     if decision.refers_to:
         return refresh_cited_grant_details(session, decision).recipients
     day = to_local_date(at)
-    named = with_current_recipient_names(session, decision.recipients, day)
+    recipients = with_current_recipient_names(session, decision.recipients, day)
     if not decision.is_title:
-        return named
-    paid = map_prize_deductions(session, [decision], day)
-    return tuple(deduct_prize_already_paid(one, paid.get(one.nomination_id, 0)) for one in named)
+        return recipients
+    deductions = map_prize_deductions(session, [decision], day)
+    return tuple(
+        deduct_prize_already_paid(recipient, deductions.get(recipient.nomination_id, 0)) for recipient in recipients
+    )
 
 
 def _check_assignment_live(session: Session, decision: Decision, at: datetime) -> None:
@@ -133,19 +138,22 @@ def _assign_decision_number(session: Session, step: Step[Decision], year: int) -
     decision = step.state
     facts = dict(step.entry.facts)
     check_numbering_allowed(session, decision)
+
     series = NumberSeries(decision.province_id, year, decision.symbol)
-    previous_last = read_last_number_of_series(session, series)
-    requested = int(decision.number.partition("/")[0] or 0)
+    last_number = read_last_number_of_series(session, series)
+    requested_number = int(decision.number.partition("/")[0] or 0)
     settings_row = session.get(OwnPapersRow, decision.province_id)
-    if not requested and settings_row and settings_row.settings.is_register_shared:
+    if not requested_number and settings_row and settings_row.settings.is_register_shared:
         raise errors.NumberMissing()
-    reserved = take_reserved_number(session, decision, year, requested)
-    number = allocate_number(session, series, decision.id, reserved or requested)
-    if decision.is_on_paper or reserved:
-        _continue_series_from_highest(session, series, previous_last)
+
+    reserved_number = take_reserved_number(session, decision, year, requested_number)
+    number = allocate_number(session, series, decision.id, reserved_number or requested_number)
+    if decision.is_on_paper or reserved_number:
+        _continue_series_from_highest(session, series, last_number)
+
     facts["number"] = format_decision_number(number, series.symbol)
-    if requested > previous_last + 1:
-        facts["passed_over"] = f"{previous_last + 1} - {number - 1}"
+    if requested_number > last_number + 1:
+        facts["passed_over"] = f"{last_number + 1} - {number - 1}"
     after = replace(decision, number=facts["number"])
     return Step(after, replace(step.entry, facts=facts))
 
@@ -157,11 +165,12 @@ def _correct_decision_number(session: Session, step: Step[Decision]) -> Step[Dec
         raise errors.DocumentNotPrepared(title=decision.title)
     series = NumberSeries(decision.province_id, decision.dated_on.year, decision.symbol)
     check_numbering_allowed(session, decision)
+
     session.execute(delete(NumberGivenRow).filter_by(decision_id=decision.id))
-    requested = int(decision.number.partition("/")[0])
-    reserved = take_reserved_number(session, decision, series.year, requested)
-    allocate_number(session, series, decision.id, requested)
-    if decision.is_on_paper or reserved:
+    requested_number = int(decision.number.partition("/")[0])
+    reserved_number = take_reserved_number(session, decision, series.year, requested_number)
+    allocate_number(session, series, decision.id, requested_number)
+    if decision.is_on_paper or reserved_number:
         _continue_series_from_highest(session, series)
     return Step(decision, replace(step.entry, facts={**step.entry.facts, "number": decision.number}))
 
@@ -174,16 +183,16 @@ def release_decision_number(session: Session, decision: Decision) -> None:
     # After an annulment a signed sheet may bear the number, and is still to be entered.
     if not decision.is_on_paper:
         series = NumberSeries(row.province_id, row.year, row.symbol)
-        was_last = update(DecisionNumberRow).filter_by(**asdict(series), last=row.number)
-        session.execute(was_last.values(last=row.number - 1))
+        update_if_last = update(DecisionNumberRow).filter_by(**asdict(series), last=row.number)
+        session.execute(update_if_last.values(last=row.number - 1))
     session.delete(row)
 
 
 def peek_next_number(session: Session, series: NumberSeries) -> int:
-    last = read_last_number_of_series(session, series)
-    taken = select(NumberGivenRow.number).filter_by(**asdict(series))
-    ahead = {*session.scalars(taken.where(NumberGivenRow.number > last))}
-    return next(number for number in count(last + 1) if number not in ahead)
+    last_number = read_last_number_of_series(session, series)
+    query = select(NumberGivenRow.number).filter_by(**asdict(series))
+    taken_numbers = {*session.scalars(query.where(NumberGivenRow.number > last_number))}
+    return next(number for number in count(last_number + 1) if number not in taken_numbers)
 
 
 def set_next_number_of_series(session: Session, series: NumberSeries, number: int) -> None:
@@ -204,8 +213,8 @@ def _continue_series_from_highest(session: Session, series: NumberSeries, minimu
 
 
 def read_last_number_of_series(session: Session, series: NumberSeries) -> int:
-    found = select(DecisionNumberRow.last).filter_by(**asdict(series))
-    return session.scalar(found) or 0
+    query = select(DecisionNumberRow.last).filter_by(**asdict(series))
+    return session.scalar(query) or 0
 
 
 def allocate_number(session: Session, series: NumberSeries, holder_id: str, requested: int = 0) -> int:
@@ -215,21 +224,23 @@ def allocate_number(session: Session, series: NumberSeries, holder_id: str, requ
     """
     key = asdict(series)
     insert_if_absent(session, DecisionNumberRow, **key, last=0)
-    last = update(DecisionNumberRow).filter_by(**key)
+    update_series = update(DecisionNumberRow).filter_by(**key)
     # Write before reading, so that concurrent callers wait at the row lock.
-    counted = last.values(last=DecisionNumberRow.last + 1).returning(DecisionNumberRow.last)
-    following = session.execute(counted).scalar_one()
-    number = requested or following
+    increment = update_series.values(last=DecisionNumberRow.last + 1).returning(DecisionNumberRow.last)
+    next_number = session.execute(increment).scalar_one()
+
+    number = requested or next_number
     while not insert_if_absent(session, NumberGivenRow, **key, number=number, decision_id=holder_id):
-        has = select(NumberGivenRow.number).filter_by(decision_id=holder_id)
-        if (own := session.scalar(has)) is not None:
-            number = own
+        holder_query = select(NumberGivenRow.number).filter_by(decision_id=holder_id)
+        if (existing_number := session.scalar(holder_query)) is not None:
+            number = existing_number
             break
         if requested:
             raise errors.NumberTaken(number=format_decision_number(number, series.symbol))
         number += 1
-    if number != following:
-        session.execute(last.values(last=number))
+
+    if number != next_number:
+        session.execute(update_series.values(last=number))
     return number
 
 
@@ -241,7 +252,7 @@ def find_live_assignment(session: Session, signer_id: str, province_id: str, at:
         .order_by(AssignmentRow.valid_from.desc(), AssignmentRow.id)
     )
     assignments = (from_row(row, Assignment) for row in rows)
-    return next((one for one in assignments if one.is_live(at)), None)
+    return next((assignment for assignment in assignments if assignment.is_live(at)), None)
 
 
 def find_assignment_on_day(session: Session, decision: Decision, day: date) -> Assignment | None:
@@ -252,7 +263,7 @@ def find_assignment_on_day(session: Session, decision: Decision, day: date) -> A
         .order_by(AssignmentRow.valid_from.desc(), AssignmentRow.id)
     )
     assignments = (from_row(row, Assignment) for row in rows)
-    return next((one for one in assignments if is_signer_assigned_on(one, decision, day)), None)
+    return next((assignment for assignment in assignments if is_signer_assigned_on(assignment, decision, day)), None)
 
 
 class SqlCertificates(Queries):
@@ -271,14 +282,16 @@ class SqlCertificates(Queries):
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, certificates.BOUND, act):
                 return receipt
+
             step = certificates.bind_certificate_to_holder(bound, act)
             is_new_file = bool(file) and insert_if_absent(
                 session, CertificateFileRow, fingerprint=fingerprint, content=file
             )
-            if (stored := session.get(CertificateRow, fingerprint)) is not None:
-                if is_new_file and stored.holder == bound.holder and stored.unbound_at is None:
+            if (row := session.get(CertificateRow, fingerprint)) is not None:
+                if is_new_file and row.holder == bound.holder and row.unbound_at is None:
                     return build_receipt(next(iter(read_chain_entries(session, chain))))
-                raise errors.CertificateTaken(subject=stored.subject, holder=stored.holder)
+                raise errors.CertificateTaken(subject=row.subject, holder=row.holder)
+
             session.add(_build_certificate_row(step.state))
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
@@ -292,6 +305,7 @@ class SqlCertificates(Queries):
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, certificates.UNBOUND, act):
                 return receipt
+
             row = session.get_one(CertificateRow, fingerprint, populate_existing=True)
             step = certificates.unbind_signing_certificate(_build_bound_certificate(row), act)
             row.unbound_at = step.state.unbound_at
@@ -306,6 +320,7 @@ class SqlCertificates(Queries):
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, certificates.TRIED, act):
                 return receipt
+
             row = session.get_one(CertificateRow, fingerprint, populate_existing=True)
             step = certificates.record_test_signature(_build_bound_certificate(row), act)
             row.tried_at = step.state.tried_at
@@ -313,8 +328,8 @@ class SqlCertificates(Queries):
 
     def bound_to(self, holder: str, at: datetime) -> tuple[BoundCertificate, ...]:
         query = select(CertificateRow).where(CertificateRow.holder == holder)
-        found = _build_sorted_certificates(self._list_values(query))
-        return tuple(bound for bound in found if bound.is_bound_at(at))
+        bindings = _build_sorted_certificates(self._list_values(query))
+        return tuple(binding for binding in bindings if binding.is_bound_at(at))
 
     def all_bound(self, province_id: str) -> tuple[BoundCertificate, ...]:
         query = select(CertificateRow).where(CertificateRow.province_id == province_id)
@@ -322,8 +337,8 @@ class SqlCertificates(Queries):
 
 
 def _build_sorted_certificates(rows: Iterable[CertificateRow]) -> tuple[BoundCertificate, ...]:
-    found = (_build_bound_certificate(row) for row in rows)
-    return tuple(sorted(found, key=lambda one: (one.bound_at, one.certificate.fingerprint)))
+    bindings = (_build_bound_certificate(row) for row in rows)
+    return tuple(sorted(bindings, key=lambda binding: (binding.bound_at, binding.certificate.fingerprint)))
 
 
 def _build_certificate_row(bound: BoundCertificate) -> CertificateRow:
@@ -344,15 +359,18 @@ def _build_bound_certificate(row: CertificateRow) -> BoundCertificate:
 def with_current_recipient_names(session: Session, recipients: Sequence[Recipient], day: date) -> tuple[Recipient, ...]:
     """Use units' names as of ``day`` and people's current names; an unknown unit keeps its proposed name."""
     units = read_unit_histories(session)
-    is_listed = NominationRow.id.in_([one.nomination_id for one in recipients])
+    is_listed = NominationRow.id.in_([recipient.nomination_id for recipient in recipients])
     cases = {case.id: case for case in session.scalars(select(NominationRow.state).where(is_listed))}
     names = {case.id: case.subject_name for case in cases.values() if case.subject_id}
     names |= find_current_nominee_names(session, cases.values())
-    named = (one if one.struck else replace(one, name=names.get(one.nomination_id) or one.name) for one in recipients)
-    return tuple(
-        _set_recipient_unit_name(recipient, cases.get(recipient.nomination_id), units, day).with_updated_line()
-        for recipient in named
-    )
+
+    current_recipients = []
+    for recipient in recipients:
+        if not recipient.struck:
+            recipient = replace(recipient, name=names.get(recipient.nomination_id) or recipient.name)
+        case = cases.get(recipient.nomination_id)
+        current_recipients.append(_set_recipient_unit_name(recipient, case, units, day).with_updated_line())
+    return tuple(current_recipients)
 
 
 def _set_recipient_unit_name(
@@ -360,12 +378,14 @@ def _set_recipient_unit_name(
 ) -> Recipient:
     if recipient.struck or recipient.unit_id not in units.by_id:
         return recipient
-    printed = units.get_printed_name(recipient.unit_id, day)
+    printed_name = units.get_printed_name(recipient.unit_id, day)
     if case is None:
-        return replace(recipient, unit_name=printed)
-    ended = case.achieved_to or date(case.year, 12, 31)
-    earlier = units.get_history(recipient.unit_id).name_on(min(ended, day))
-    return replace(recipient, unit_name=printed, name_at_achievement="" if earlier == printed else earlier)
+        return replace(recipient, unit_name=printed_name)
+    achieved_on = case.achieved_to or date(case.year, 12, 31)
+    earlier_name = units.get_history(recipient.unit_id).name_on(min(achieved_on, day))
+    return replace(
+        recipient, unit_name=printed_name, name_at_achievement="" if earlier_name == printed_name else earlier_name
+    )
 
 
 class SigningBatches(Queries):
@@ -403,13 +423,13 @@ class SigningBatches(Queries):
 
     def record_item_result(self, batch_id: str, item: BatchItem, at: datetime) -> None:
         """Record the result for one decision of a batch, and a heartbeat."""
-        marked = (
+        update_item = (
             update(SigningBatchItemRow)
             .where(SigningBatchItemRow.batch_id == batch_id, SigningBatchItemRow.decision_id == item.decision_id)
             .values(**asdict(item))
         )
         with self._transactions.open_write_session() as session:
-            session.execute(marked)
+            session.execute(update_item)
             session.execute(_build_batch_update(batch_id).values(beat_at=at))
 
     def record_heartbeat(self, batch_id: str, at: datetime) -> bool:
@@ -443,8 +463,8 @@ class ReadDrafts(Queries):
 
         The signing page shows it as unread, unless the user has read the same file there.
         """
-        known = self.find_read_status(account_id, [decision_id]).get(decision_id)
-        if known is None or known.sha256 != sha256:
+        status = self.find_read_status(account_id, [decision_id]).get(decision_id)
+        if status is None or status.sha256 != sha256:
             self._upsert_read_status(account_id, decision_id, words="", sha256=sha256)
 
     def set_left_for_later(self, account_id: str, decision_id: str, is_left: bool) -> None:
@@ -479,6 +499,7 @@ def _load_batches_with_items(session: Session, rows: Iterable[SigningBatchRow]) 
     rows = tuple(rows)
     if not rows:
         return ()
+
     query = (
         select(SigningBatchItemRow)
         .where(SigningBatchItemRow.batch_id.in_([row.id for row in rows]))

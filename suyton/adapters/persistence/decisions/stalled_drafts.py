@@ -49,21 +49,25 @@ class UnsignedDrafts(Queries):
         Offices, assignments, certificates and the province's signing mode all count. The standing
         body is notified once of a draft that its signer cannot sign, so that it can choose another.
         """
-        acts: dict[str, set[str]] = defaultdict(set)
-        expected: dict[str, set[str]] = {}
+        stored_acts_by_chain: dict[str, set[str]] = defaultdict(set)
+        expected_acts_by_chain: dict[str, set[str]] = {}
         with self._transactions.open_read_session() as session:
-            standing = cache(partial(_read_signer_authority, session, at))
-            setup = cache(partial(read_signing_setup, session, at))
+            read_authority = cache(partial(_read_signer_authority, session, at))
+            read_setup = cache(partial(read_signing_setup, session, at))
             for task in session.scalars(select(TaskRow).where(TaskRow.act.in_(_DRAFT_TASK_ACTS))):
-                acts[task.subject].add(task.act)
+                stored_acts_by_chain[task.subject].add(task.act)
                 signer_id = task.account_id
                 province_id = task.scope_id
-                if task.act in SIGNER_TASKS and standing(signer_id, task.role, province_id) is SignerAuthority.READY:
-                    methods = setup(province_id).get_signing_options(signer_id, task.since)
-                    expected[task.subject] = set(list_signing_task_names(methods))
-        for subject, stored_acts in acts.items():
-            if stored_acts != expected.get(subject):
-                self._refresh_tasks_of_draft(subject, stored_acts, at)
+                if (
+                    task.act in SIGNER_TASKS
+                    and read_authority(signer_id, task.role, province_id) is SignerAuthority.READY
+                ):
+                    methods = read_setup(province_id).get_signing_options(signer_id, task.since)
+                    expected_acts_by_chain[task.subject] = set(list_signing_task_names(methods))
+
+        for chain, stored_acts in stored_acts_by_chain.items():
+            if stored_acts != expected_acts_by_chain.get(chain):
+                self._refresh_tasks_of_draft(chain, stored_acts, at)
 
     def _refresh_tasks_of_draft(self, chain: str, stored_acts: set[str], at: datetime) -> None:
         with self._transactions.open_write_session() as session:
@@ -71,16 +75,18 @@ class UnsignedDrafts(Queries):
             row = session.get(DecisionRow, chain.removeprefix("decision:"))
             if row is None or row.stage is not DecisionStage.IN_SIGNING:
                 return
+
             draft = row.state
             if is_change_obsolete(session, draft):
                 _save_tasks_and_notify_clerk(session, draft, list_obsolete_draft_tasks(draft), at)
                 return
-            standing = _read_signer_authority(session, at, draft.signer_id, draft.signer_role, draft.province_id)
-            tasks = list_open_tasks(draft, standing, read_signing_options(session, draft, at))
-            if {one.act for one in tasks} == stored_acts:
+
+            authority = _read_signer_authority(session, at, draft.signer_id, draft.signer_role, draft.province_id)
+            tasks = list_open_tasks(draft, authority, read_signing_options(session, draft, at))
+            if {task.act for task in tasks} == stored_acts:
                 return
             _save_tasks_and_notify_clerk(session, draft, tasks, at)
-            if standing is not SignerAuthority.READY:
+            if authority is not SignerAuthority.READY:
                 insert_notice(session, make_signer_unable_notice(draft, at))
 
 
@@ -110,15 +116,15 @@ def _update_tasks_of_one_decision(session: Session, decision: Decision, at: date
 
 def _save_tasks_and_notify_clerk(session: Session, decision: Decision, tasks: Sequence[Task], at: datetime) -> None:
     replace_tasks(session, decision.chain, tasks)
-    if any(one.act == DecisionAct.ISSUE_ON_PAPER for one in tasks):
+    if any(task.act == DecisionAct.ISSUE_ON_PAPER for task in tasks):
         insert_notice(session, make_clerk_print_request_notice(decision, at))
 
 
 def _read_signer_authority(
     session: Session, at: datetime, account_id: str, role: Role, province_id: str
 ) -> SignerAuthority:
-    held = select(AppointmentRow).filter_by(account_id=account_id, role=role, scope_id=province_id)
-    if not any(one.valid_from <= at and (one.valid_to is None or at < one.valid_to) for one in session.scalars(held)):
+    query = select(AppointmentRow).filter_by(account_id=account_id, role=role, scope_id=province_id)
+    if not any(row.valid_from <= at and (row.valid_to is None or at < row.valid_to) for row in session.scalars(query)):
         return SignerAuthority.GONE
     if role is Role.CHAIRMAN or find_live_assignment(session, account_id, province_id, at):
         return SignerAuthority.READY
