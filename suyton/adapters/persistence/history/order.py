@@ -64,18 +64,22 @@ class PublicPositions:
     @classmethod
     def load_from_database(cls, session: Session) -> Self:
         rows = select(RestoreRow.place, RestoreRow.skipped).order_by(RestoreRow.place.desc())
-        return cls(tuple((position, skipped) for position, skipped in session.execute(rows)))
+        return cls(tuple((position, skip_count) for position, skip_count in session.execute(rows)))
 
     def to_public_position(self, position: int) -> int:
-        return position + next((skipped for last, skipped in self.restores if position > last), 0)
+        return position + next(
+            (skip_count for last_position, skip_count in self.restores if position > last_position), 0
+        )
 
     def to_internal_position(self, public_position: int) -> int:
         """Return the internal position; if a restore lost it, raise Unknown with the last valid one as ``reached``."""
-        for last, skipped in self.restores:
-            if public_position - skipped > last:
-                return public_position - skipped
-            if public_position > self.to_public_position(last):
-                raise Unknown(noun="event", id=str(public_position), reached=str(self.to_public_position(last)))
+        for last_position, skip_count in self.restores:
+            if public_position - skip_count > last_position:
+                return public_position - skip_count
+            if public_position > self.to_public_position(last_position):
+                raise Unknown(
+                    noun="event", id=str(public_position), reached=str(self.to_public_position(last_position))
+                )
         return public_position
 
 
@@ -135,10 +139,11 @@ class AuditLogOrder(Queries):
     def _assign_position_batch(self) -> None:
         with self._transactions.open_write_session() as session:
             take_advisory_lock(session.connection(), _LOCK)
-            last = session.scalar(LAST_POSITION) or 0
-            unassigned: Iterable[int] = session.scalars(_SELECT_UNASSIGNED)
+            last_position = session.scalar(LAST_POSITION) or 0
+            unassigned_ids: Iterable[int] = session.scalars(_SELECT_UNASSIGNED)
             assignments = [
-                {"of_entry": entry, "given": position} for position, entry in enumerate(unassigned, start=last + 1)
+                {"of_entry": entry, "given": position}
+                for position, entry in enumerate(unassigned_ids, start=last_position + 1)
             ]
             if assignments:
                 session.connection().execute(_ASSIGN_POSITION, assignments)
@@ -160,29 +165,30 @@ class AuditLogOrder(Queries):
         At most :data:`BATCH_SIZE` positions are scanned, however few match, unless an index finds one case's entries.
         Raises Unknown for a position that was not reached yet or was lost in a restore.
         """
-        last = self.assign_and_get_last_position()
+        last_position = self.assign_and_get_last_position()
         with self._transactions.open_read_session() as session:
             positions = PublicPositions.load_from_database(session)
-        public_position = position
-        position = positions.to_internal_position(position)
-        if position > last:
-            raise Unknown(noun="event", id=str(public_position))
-        end = last if filters.chain else min(position + BATCH_SIZE, last)
+        start_position = positions.to_internal_position(position)
+        if start_position > last_position:
+            raise Unknown(noun="event", id=str(position))
+
+        end_position = last_position if filters.chain else min(start_position + BATCH_SIZE, last_position)
         columns = select(_POSITION, EntryRow.tag, EntryRow.at, EntryRow.chain)
         query = (
             columns.join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
-            .where(AuditPositionRow.place > position, AuditPositionRow.place <= end)
+            .where(AuditPositionRow.place > start_position, AuditPositionRow.place <= end_position)
             .where(*build_audit_filter_conditions(filters))
             .order_by(AuditPositionRow.place)
             .limit(limit)
         )
         entries = tuple(
-            OrderedEntry(positions.to_public_position(internal), tag, at, chain)
-            for internal, tag, at, chain in self._list_rows(query)
+            OrderedEntry(positions.to_public_position(internal_position), tag, at, chain)
+            for internal_position, tag, at, chain in self._list_rows(query)
         )
+
         if len(entries) == limit:
             return OrderedEntries(entries, entries[-1].place)
-        return OrderedEntries(entries, positions.to_public_position(end))
+        return OrderedEntries(entries, positions.to_public_position(end_position))
 
     def build_events(self, entries: Sequence[OrderedEntry], public_url: str) -> tuple[Event, ...]:
         """Build the events of these entries, adding the stage that each act led to."""
@@ -190,9 +196,9 @@ class AuditLogOrder(Queries):
             return ()
         with self._transactions.open_read_session() as session:
             positions = PublicPositions.load_from_database(session)
-            internal = [positions.to_internal_position(one.place) for one in entries]
+            internal_positions = [positions.to_internal_position(entry.place) for entry in entries]
             query = select(_POSITION, EntryRow.stage_to).join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
-            stages = dict(session.execute(query.where(_POSITION.in_(internal))).all())
+            stages = dict(session.execute(query.where(_POSITION.in_(internal_positions))).all())
 
         def build_event(entry: OrderedEntry, stage: str) -> Event:
             is_closed = stage in CLOSED_STAGES if entry.chain.startswith("nomination:") else None
@@ -207,18 +213,21 @@ class AuditLogOrder(Queries):
                 is_closed=is_closed,
             )
 
-        return tuple(build_event(one, stages.get(at, "")) for one, at in zip(entries, internal, strict=True))
+        return tuple(
+            build_event(entry, stages.get(position, ""))
+            for entry, position in zip(entries, internal_positions, strict=True)
+        )
 
     def get_entry_at_position(self, position: int, visibility: Visibility) -> SealedEntry:
         """Return the entry at a public position, redacted for this reader. Raises Unknown."""
         with open_entry_reader(self._transactions, visibility) as reader:
             session = reader.session
-            internal = PublicPositions.load_from_database(session).to_internal_position(position)
+            internal_position = PublicPositions.load_from_database(session).to_internal_position(position)
             query = (
                 select(EntryRow)
                 .join(AuditPositionRow, EntryRow.id == AuditPositionRow.entry_id)
                 .where(
-                    AuditPositionRow.place == internal,
+                    AuditPositionRow.place == internal_position,
                     *build_audit_filter_conditions(HistoryFilter(visible_to=visibility)),
                 )
             )

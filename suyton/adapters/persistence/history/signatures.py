@@ -33,22 +33,24 @@ SIGNER_ID = case(
 
 def build_current_signature_filter() -> ColumnElement[bool]:
     """Build the condition for signature entries that were neither corrected nor annulled."""
-    later = aliased(EntryRow)
-    superseding = select(later.id).where(
-        later.chain == EntryRow.chain, later.sequence > EntryRow.sequence, later.tag.in_(SUPERSEDING_TAGS)
+    later_entry = aliased(EntryRow)
+    superseding_entries = select(later_entry.id).where(
+        later_entry.chain == EntryRow.chain,
+        later_entry.sequence > EntryRow.sequence,
+        later_entry.tag.in_(SUPERSEDING_TAGS),
     )
-    return and_(EntryRow.tag.in_(SIGNATURE_TAGS), ~superseding.exists())
+    return and_(EntryRow.tag.in_(SIGNATURE_TAGS), ~superseding_entries.exists())
 
 
 def build_signing_period_filter(since: datetime | None, before: datetime | None) -> list[ColumnElement[bool]]:
     """Build SQL conditions for signatures in a period; one on paper counts on its date, not when entered."""
-    on_paper = EntryRow.tag.in_(PAPER_ENTRY_TAGS)
+    is_on_paper = EntryRow.tag.in_(PAPER_ENTRY_TAGS)
     dated_on = _FACTS["dated_on"].as_string()
     conditions = []
     if since is not None:
-        first = to_local_date(since).isoformat()
-        conditions += [EntryRow.at >= since, or_(~on_paper, dated_on >= first)]
+        first_day = to_local_date(since).isoformat()
+        conditions += [EntryRow.at >= since, or_(~is_on_paper, dated_on >= first_day)]
     if before is not None:
-        following = to_local_date(before).isoformat()
-        conditions.append(or_(EntryRow.at < before, and_(on_paper, dated_on < following)))
+        day_after_period = to_local_date(before).isoformat()
+        conditions.append(or_(EntryRow.at < before, and_(is_on_paper, dated_on < day_after_period)))
     return conditions
