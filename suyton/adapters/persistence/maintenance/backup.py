@@ -50,6 +50,7 @@ def find_database_state(database_url: str) -> DatabaseState:
     url = parse_database_url(database_url)
     if _is_sqlite(url) and not Path(url.database or "").exists():
         return DatabaseState.MISSING
+
     with ExitStack() as stack:
         try:
             connection = stack.enter_context(_connect(url))
@@ -114,10 +115,11 @@ def check_backup_readable(file: Path) -> None:
     """Read the whole backup without changing it. Raises BackupDamaged."""
     if is_postgres_dump(file):
         # Its table of contents is intact even if the file is truncated.
-        read = _call_postgres_client(None, "pg_restore", f"--file={os.devnull}", str(file))
-        if read.returncode:
-            raise BackupDamaged(file, read.stderr.strip())
+        process = _call_postgres_client(None, "pg_restore", f"--file={os.devnull}", str(file))
+        if process.returncode:
+            raise BackupDamaged(file, process.stderr.strip())
         return
+
     try:
         with closing(_open_sqlite_backup(file)) as backup:
             [(result,)] = backup.execute("PRAGMA integrity_check(1)")
@@ -141,6 +143,7 @@ def restore_database(file: Path, database_url: str) -> None:
     if _is_sqlite(url):
         _restore_sqlite(file, Path(url.database or ""))
         return
+
     check_no_connections(database_url)
     read_command = [_require_program_path("pg_restore"), *RESTORE_WITHOUT_ROLES, "--file=-", str(file)]
     write_command = [_require_program_path("psql"), *_build_dbname_argument(url), "-Xq", "--set=ON_ERROR_STOP=1"]
@@ -161,10 +164,11 @@ def restore_database(file: Path, database_url: str) -> None:
             _copy_script_for_any_server(cast(IO[bytes], reader.stdout), script)
             if reader.wait() == 0:  # otherwise the transaction is rolled back
                 script.write(b"COMMIT;\n")
+
         if psql.wait() or reader.returncode:
             stderr.seek(0)
-            why = stderr.read().decode(errors="replace").strip()
-            raise CannotStart(cause="restore_failed", database=url.database, fault=why)
+            error_text = stderr.read().decode(errors="replace").strip()
+            raise CannotStart(cause="restore_failed", database=url.database, fault=error_text)
 
 
 def _copy_script_for_any_server(source: IO[bytes], target: IO[bytes]) -> None:
@@ -193,12 +197,13 @@ def restore_to_temp_database(file: Path, server_url: str) -> Iterator[str]:
             _restore_sqlite(file, Path(folder) / file.name)
             yield f"sqlite:///{folder}/{file.name}"
         return
+
     check_backup_fits_database(file, server_url)
     url = parse_database_url(server_url)
     # Always the same name, so that a check removes what a killed one left. A long name would be cut off.
     name = f"suyton_temporary_copy_{hash_text(url.database or '')[:8]}"
-    with _connect_to_server(url) as turn:
-        turn.execute(select(func.pg_advisory_lock(TEMPORARY_COPY_LOCK)))  # until the connection ends
+    with _connect_to_server(url) as lock_connection:
+        lock_connection.execute(select(func.pg_advisory_lock(TEMPORARY_COPY_LOCK)))  # until the connection ends
         _drop_postgres_database(url, name)
         _create_postgres_database(url, name)
         try:
@@ -311,17 +316,17 @@ def _build_postgres_environment(url: URL | None) -> dict[str, str]:
 
 
 def _require_program_path(program: str) -> str:
-    found = which(program)
-    if found is None:
+    path = which(program)
+    if path is None:
         raise CannotStart(cause="program_missing", program=program)
-    return found
+    return path
 
 
 def _run_postgres_client(url: URL, program: str, *arguments: str) -> None:
-    ended = _call_postgres_client(url, program, *arguments)
-    if ended.returncode:
+    process = _call_postgres_client(url, program, *arguments)
+    if process.returncode:
         # Further lines quote the statement.
-        raise CannotStart(cause="program_failed", program=program, fault=" ".join(ended.stderr.splitlines()[:2]))
+        raise CannotStart(cause="program_failed", program=program, fault=" ".join(process.stderr.splitlines()[:2]))
 
 
 def _call_postgres_client(url: URL | None, program: str, *arguments: str) -> "subprocess.CompletedProcess[str]":

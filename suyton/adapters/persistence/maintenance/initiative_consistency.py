@@ -24,33 +24,39 @@ def find_initiatives_counted_twice(session: Session, cases: Iterable[Nomination]
     files = read_subject_files(session, [*map(build_nomination_subject, suspects)])
     records = build_subject_records(session, files, with_member_counts=False)
     for case, file, record in zip(suspects, files, records, strict=True):
-        passed = (
+        passed_cases = (
             _list_cases_without_reserved_initiative(session, list_live_cases(session, file.linked))
             if record.initiatives
             else ()
         )
-        yield from (one for one in verify_initiatives_suffice(record, passed) if one.subject == case.chain)
+        yield from (
+            violation
+            for violation in verify_initiatives_suffice(record, passed_cases)
+            if violation.subject == case.chain
+        )
 
 
 def _list_cases_without_reserved_initiative(
     session: Session, cases: Iterable[Nomination]
 ) -> list[tuple[Nomination, str, Rulebook]]:
     """List the cases that passed appraisal on a ground that requires initiatives, but have reserved no initiative."""
-    by_chain = {
+    cases_by_chain = {
         case.chain: case
         for case in cases
         if case.stage in RESERVING_STAGES and not (case.used_initiatives or case.destroyed_at)
     }
-    passes = select(EntryRow.chain, EntryRow.facts).where(
-        EntryRow.chain.in_(by_chain), EntryRow.tag.in_(APPRAISAL_TAGS)
+    appraisals_query = select(EntryRow.chain, EntryRow.facts).where(
+        EntryRow.chain.in_(cases_by_chain), EntryRow.tag.in_(APPRAISAL_TAGS)
     )
-    found = []
-    for chain, facts in dict(session.execute(passes.order_by(EntryRow.id)).all()).items():
-        case = by_chain[chain]
+    last_appraisal_facts = dict(session.execute(appraisals_query.order_by(EntryRow.id)).all())
+
+    cases_with_grounds = []
+    for chain, facts in last_appraisal_facts.items():
+        case = cases_by_chain[chain]
         ground_id = facts.get("verdict_ground", "")
         rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
         if rulebook and "verdict" in facts and "initiative:" not in facts.get("open_questions", ""):
             conditions = rulebook.award(case.award_id).list_conditions(case.kind, ground_id)
-            if any(one.measure is Measure.INITIATIVE for one in conditions):
-                found.append((case, ground_id, rulebook))
-    return found
+            if any(condition.measure is Measure.INITIATIVE for condition in conditions):
+                cases_with_grounds.append((case, ground_id, rulebook))
+    return cases_with_grounds

@@ -26,45 +26,53 @@ from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
 def find_input_violations(session: Session, page: Iterable[Nomination]) -> Iterator[Violation]:
     """Yield violations in the entered data of open and awarded cases, with a fixed number of queries."""
     cases = {case.chain: case for case in page if case.stage in LIVE_STAGES and case.destroyed_at is None}
-    entries = defaultdict(list)
+    entries_by_chain = defaultdict(list)
     for entry in _read_entries(session, EntryRow.chain.in_(cases), nominations.INPUT_HISTORY_TAGS):
-        entries[entry.chain].append(entry)
+        entries_by_chain[entry.chain].append(entry)
     yield from _find_units_nominated_as_own_part(session, cases.values())
+
     launches = _read_movement_launches(session)
     for chain, case in cases.items():
         proposed_at = case.proposed_at or case.stage_since
-        known = [
-            one
-            for one, at in launches
-            if one.id == case.achievement_id or (one.province_id == case.province_id and at < proposed_at)
+        known_movements = [
+            movement
+            for movement, launched_at in launches
+            if movement.id == case.achievement_id
+            or (movement.province_id == case.province_id and launched_at < proposed_at)
         ]
         yield from nominations.verify_year_follows_achievement(case)
-        yield from nominations.verify_movement_identified(case, known)
-        yield from nominations.verify_day_of_receipt(case, entries[chain])
-        yield from nominations.verify_council_voted_last(case, entries[chain])
+        yield from nominations.verify_movement_identified(case, known_movements)
+        yield from nominations.verify_day_of_receipt(case, entries_by_chain[chain])
+        yield from nominations.verify_council_voted_last(case, entries_by_chain[chain])
+
     answers = _read_answers_sharing_scans(session, cases)
-    yield from (one for one in nominations.find_scans_used_for_two_answers(answers) if one.subject in cases)
+    yield from (
+        violation for violation in nominations.find_scans_used_for_two_answers(answers) if violation.subject in cases
+    )
 
 
 def _find_units_nominated_as_own_part(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
-    within = [
-        one for one in cases if one.subject_kind not in NON_UNIT_SUBJECT_KINDS and one.honoured_id != one.record_unit_id
+    cases_of_unit_parts = [
+        case
+        for case in cases
+        if case.subject_kind not in NON_UNIT_SUBJECT_KINDS and case.honoured_id != case.record_unit_id
     ]
-    if not within:
+    if not cases_of_unit_parts:
         return
+
     units = read_unit_histories(session)
     provinces = read_provinces(session)
-    for case in within:
+    for case in cases_of_unit_parts:
         if case.record_unit_id in units.by_id and case.province_id in provinces:
             yield from records.verify_collective_is_not_its_unit(case, units, provinces[case.province_id].name)
 
 
 def _read_answers_sharing_scans(session: Session, chains: Collection[str]) -> list[Entry]:
     """Read the agencies' answers on these cases, and on all cases that have one of their scans."""
-    own = _read_entries(session, EntryRow.chain.in_(chains), ANSWER_TAGS)
-    scans = {scan.sha256 for entry in own for scan in entry.attachments}
-    sharing = select(DocumentUseRow.chain).where(DocumentUseRow.sha256.in_(scans))
-    return _read_entries(session, EntryRow.chain.in_(sharing), ANSWER_TAGS)
+    answers = _read_entries(session, EntryRow.chain.in_(chains), ANSWER_TAGS)
+    scan_hashes = {scan.sha256 for entry in answers for scan in entry.attachments}
+    chains_using_scans = select(DocumentUseRow.chain).where(DocumentUseRow.sha256.in_(scan_hashes))
+    return _read_entries(session, EntryRow.chain.in_(chains_using_scans), ANSWER_TAGS)
 
 
 def _read_entries(session: Session, of_chains: ColumnElement[bool], tags: Collection[str]) -> list[Entry]:

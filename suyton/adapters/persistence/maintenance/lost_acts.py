@@ -110,13 +110,13 @@ class Loss:
 
     @property
     def acts_on_cases(self) -> list[LostAct]:
-        return [one for one in self.acts if not one.is_vote]
+        return [act for act in self.acts if not act.is_vote]
 
 
 class LostActs(Queries):
     def is_stored(self, receipt: Receipt) -> bool:
         rows = self._fetch_rows(_FIND_HASH, chain=receipt.chain, sequence=receipt.sequence)
-        return [one.hash for one in rows] == [receipt.hash]
+        return [row.hash for row in rows] == [receipt.hash]
 
     def find_new(self, confirmed: ConfirmedActs) -> tuple[LostAct, ...]:
         """List the run's acts that are neither in the audit log nor recorded as lost."""
@@ -127,24 +127,25 @@ class LostActs(Queries):
         """Store the run's lost acts, if it has any, and reserve the numbers that they gave."""
         if not self.find_new(confirmed):
             return
+
         with self._transactions.open_write_session() as session:
             take_advisory_lock(session.connection(), _LOCK)
-            if not (lost := _find_new(session, confirmed)):
+            if not (lost_acts := _find_new(session, confirmed)):
                 return
             if not session.scalar(select(LostActRow.hash).where(_IS_UNACCEPTED).limit(1)):
-                skip_published_positions(session, _find_complete_until(session, lost[0].at))
-            insert_missing_rows(session, LostActRow, [asdict(one) for one in lost])
-            if confirmed.decision and lost[-1].number:
+                skip_published_positions(session, _find_complete_until(session, lost_acts[0].at))
+            insert_missing_rows(session, LostActRow, [asdict(act) for act in lost_acts])
+            if confirmed.decision and lost_acts[-1].number:
                 reserve_numbers(session, confirmed.decision)
-        log.error("acts.lost", extra={"chain": confirmed.chain, "count": len(lost)})
+        log.error("acts.lost", extra={"chain": confirmed.chain, "count": len(lost_acts)})
 
     def list_unaccepted(self) -> tuple[LostAct, ...]:
         return self._list_as_dataclasses(LostAct, select(LostActRow).where(_IS_UNACCEPTED).order_by(LostActRow.at))
 
     def check_cases(self, *chains: str) -> None:
         """Raise StaleRevision if one of the cases has lost acts, and their loss is not accepted yet."""
-        if affected := {*self._list_values(select(LostActRow.chain).where(_IS_UNACCEPTED))}.intersection(chains):
-            raise build_acts_lost_error(min(affected))
+        if affected_chains := {*self._list_values(select(LostActRow.chain).where(_IS_UNACCEPTED))}.intersection(chains):
+            raise build_acts_lost_error(min(affected_chains))
 
     def list_open_ballots(self) -> tuple[UncountedBallot, ...]:
         with self._transactions.open_read_session() as session:
@@ -152,32 +153,32 @@ class LostActs(Queries):
 
     def describe_loss(self, unrecorded: Sequence[LostAct] = ()) -> Loss | None:
         """Describe the loss that is not accepted yet, including these acts; return None if there is none."""
-        acts = sorted({*self.list_unaccepted(), *unrecorded}, key=lambda one: (one.at, one.chain))
+        acts = sorted({*self.list_unaccepted(), *unrecorded}, key=lambda act: (act.at, act.chain))
         if not acts:
             return None
         with self._transactions.open_read_session() as session:
-            authors = select(AccountRow.id, AccountRow.name).where(AccountRow.id.in_({one.account_id for one in acts}))
+            authors = select(AccountRow.id, AccountRow.name).where(AccountRow.id.in_({act.account_id for act in acts}))
             names = dict(session.execute(authors).all())
             return Loss(tuple(acts), names, _find_complete_until(session, acts[0].at), _list_open_ballots(session))
 
     def accept(self, loss: Loss, at: datetime) -> Loss:
         """Clear the mark, and notify everybody who has an act to repeat."""
         with self._transactions.open_write_session() as session:
-            without_names = update(LostActRow).values(title="", recipients="")  # they would outlast the dossier
-            for one in loss.acts:
-                session.execute(without_names.filter_by(hash=one.hash).values(accepted_at=at))
-            chains = select(EntryRow.chain).where(EntryRow.chain.in_({one.chain for one in loss.acts}))
+            clear_names = update(LostActRow).values(title="", recipients="")  # they would outlast the dossier
+            for act in loss.acts:
+                session.execute(clear_names.filter_by(hash=act.hash).values(accepted_at=at))
+            chains = select(EntryRow.chain).where(EntryRow.chain.in_({act.chain for act in loss.acts}))
             insert_notices(session, build_loss_notices(loss, {*session.scalars(chains.distinct())}, at))
         return replace(loss, is_accepted=True)
 
 
 def build_loss_notices(loss: Loss, stored_chains: set[str], at: datetime) -> Iterator[Notice]:
     """Yield the notices. A user's list begins with the last one stored, so that of the first act comes last."""
-    decisions = {one.chain: _describe_decision(one) for one in loss.acts if one.recipients}
+    decision_titles = {act.chain: _describe_decision(act) for act in loss.acts if act.recipients}
     for act in reversed(loss.acts):
         if act.needs_author:
             subject = act.chain if act.chain in stored_chains else LOST_SUBJECT
-            facts = {"title": decisions.get(act.chain, act.title), "tag": act.tag, "done_at": act.at.isoformat()}
+            facts = {"title": decision_titles.get(act.chain, act.title), "tag": act.tag, "done_at": act.at.isoformat()}
             yield Notice(
                 key=f"lost:{act.hash}",
                 role=Role.PROCESS,
@@ -188,6 +189,7 @@ def build_loss_notices(loss: Loss, stored_chains: set[str], at: datetime) -> Ite
                 account_id=act.account_id,
                 facts=facts,
             )
+
     for ballot in loss.ballots:
         facts = {"title": ballot.title, "since": loss.complete_until.isoformat()}
         for voter_id in ballot.awaited:
@@ -210,34 +212,38 @@ def _describe_decision(last_act: LostAct) -> str:
 
 
 def _find_new(session: Session, confirmed: ConfirmedActs) -> tuple[LostAct, ...]:
+    """Find the confirmed acts that are neither in the audit log nor already recorded as lost."""
     chain = confirmed.chain
     decision = confirmed.decision
-    known = select(EntryRow.hash).filter_by(chain=chain).union(select(LostActRow.hash).filter_by(chain=chain))
-    hashes = {*session.scalars(known)}
-    lost = [
+    hashes_query = select(EntryRow.hash).filter_by(chain=chain).union(select(LostActRow.hash).filter_by(chain=chain))
+    known_hashes = {*session.scalars(hashes_query)}
+    lost_acts = [
         LostAct(
-            hash=one.hash,
+            hash=receipt.hash,
             chain=chain,
             title=confirmed.title,
-            key=one.key,
-            tag=one.tag,
-            at=one.at,
-            account_id=confirmed.authors.get(one.key, ""),
+            key=receipt.key,
+            tag=receipt.tag,
+            at=receipt.at,
+            account_id=confirmed.authors.get(receipt.key, ""),
         )
-        for one in confirmed.receipts
-        if one.hash not in hashes
+        for receipt in confirmed.receipts
+        if receipt.hash not in known_hashes
     ]
-    if not (lost and decision) or _is_issue_stored(session, decision):
-        return tuple(lost)
-    lost[-1] = replace(lost[-1], recipients="; ".join(map(_format_recipient, decision.standing)))
+    if not (lost_acts and decision) or _is_issue_stored(session, decision):
+        return tuple(lost_acts)
+
+    lost_acts[-1] = replace(lost_acts[-1], recipients="; ".join(map(_format_recipient, decision.standing)))
     if decision.stage.has_number:
-        lost[-1] = replace(lost[-1], number=decision.number, is_number_taken=is_number_taken(session, decision))
-    return tuple(lost)
+        lost_acts[-1] = replace(
+            lost_acts[-1], number=decision.number, is_number_taken=is_number_taken(session, decision)
+        )
+    return tuple(lost_acts)
 
 
 def _is_issue_stored(session: Session, decision: Decision) -> bool:
-    issued = select(DecisionRow.id).filter_by(id=decision.id, stage=DecisionStage.ISSUED, number=decision.number)
-    return session.scalar(issued) is not None
+    query = select(DecisionRow.id).filter_by(id=decision.id, stage=DecisionStage.ISSUED, number=decision.number)
+    return session.scalar(query) is not None
 
 
 def _format_recipient(recipient: Recipient) -> str:
@@ -253,10 +259,10 @@ def _list_open_ballots(session: Session) -> tuple[UncountedBallot, ...]:
     ballots = session.scalars(select(BallotRow).filter_by(stage=BallotStage.OPEN).order_by(BallotRow.id))
     return tuple(
         UncountedBallot(
-            row.id,
-            row.owner,
-            row.state.title or row.id,
-            {one.voter_id: one.name for one in row.roll if not one.has_voted},
+            id=row.id,
+            owner=row.owner,
+            title=row.state.title or row.id,
+            awaited={voter.voter_id: voter.name for voter in row.roll if not voter.has_voted},
         )
         for row in ballots
     )

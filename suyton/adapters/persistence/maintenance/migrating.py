@@ -33,6 +33,7 @@ def migrate_schema(engine: Engine, revision: str = "head") -> None:
                 "The database is from before version 1.0, and stays as it is: this version cannot "
                 "open it. Begin with an empty database or another folder (--var)."
             )
+
         config = _build_alembic_config()
         config.attributes["connection"] = connection
         try:
@@ -72,13 +73,15 @@ def grant_service_role(engine: Engine, role_url: str) -> None:
         driver = connection.connection.driver_connection
         if not isinstance(driver, psycopg.Connection):
             raise CannotStart(cause="owner_without_roles")
+
         if not driver.execute("SELECT FROM pg_roles WHERE rolname = %s", [name]).fetchall():
             # Hashed here, so that the password cannot appear in the server's log.
-            hashed = driver.pgconn.encrypt_password(password.encode(), name.encode(), b"scram-sha-256")
+            password_hash = driver.pgconn.encrypt_password(password.encode(), name.encode(), b"scram-sha-256")
             create_role = sql.SQL("CREATE ROLE {} LOGIN PASSWORD {}")
-            driver.execute(create_role.format(sql.Identifier(name), hashed.decode()))
-        existing = filter(inspect(connection).has_table, (REVISION_TABLE, LEGACY_REVISION_TABLE))
-        revision_tables = sql.SQL(", ").join(map(sql.Identifier, existing))
+            driver.execute(create_role.format(sql.Identifier(name), password_hash.decode()))
+
+        existing_tables = filter(inspect(connection).has_table, (REVISION_TABLE, LEGACY_REVISION_TABLE))
+        revision_tables = sql.SQL(", ").join(map(sql.Identifier, existing_tables))
         driver.execute(sql.SQL(_GRANTS).format(role=sql.Identifier(name), revision_tables=revision_tables))
 
 

@@ -51,9 +51,9 @@ class PendingUpgrades(Queries):
         return self._find_first_value(overlong.limit(1)) is not None
 
     def list_ids_without_deadline(self) -> list[str]:
-        waiting = select(NominationRow.state).where(NominationRow.stage.in_(STAGES_THAT_LOST_DEADLINES))
+        query = select(NominationRow.state).where(NominationRow.stage.in_(STAGES_THAT_LOST_DEADLINES))
         with self._transactions.open_read_session() as session:
-            return [one.id for one in list_cases_without_deadline(session, session.scalars(waiting).all())]
+            return [case.id for case in list_cases_without_deadline(session, session.scalars(query).all())]
 
     def mark_done(self, name: str) -> None:
         with self._transactions.open_write_session() as session:
@@ -76,7 +76,9 @@ class PendingUpgrades(Queries):
 
 def list_cases_without_deadline(session: Session, cases: Iterable[Nomination]) -> Iterator[Nomination]:
     find_rulebook = cache(partial(find_archived_rulebook, session))
-    for case in (one for one in cases if one.stage in STAGES_THAT_LOST_DEADLINES and one.due_at is None):
+    for case in cases:
+        if case.stage not in STAGES_THAT_LOST_DEADLINES or case.due_at is not None:
+            continue
         rulebook = find_rulebook(case.pack_id, case.pack_sha256)
         if rulebook and has_lost_deadline(case, rulebook):
             yield case
@@ -86,8 +88,10 @@ def _store_unsent_messages(session: Session, chains: Iterable[str]) -> None:
     for chain in sorted(chains):
         lock_audit_chains(session, [chain])
         if case := load_round_sitting_or_decision(session, chain):
-            new = [one for one in _list_unsent_messages(session, case) if not _is_known(session, one)]
-            store_messages(session, new, case.stage_since)
+            new_messages = [
+                message for message in _list_unsent_messages(session, case) if not _is_known(session, message)
+            ]
+            store_messages(session, new_messages, case.stage_since)
 
 
 def _is_known(session: Session, message: Message) -> bool:
@@ -97,24 +101,34 @@ def _is_known(session: Session, message: Message) -> bool:
 
 
 def _list_unsent_messages(session: Session, case: ListCase) -> list[Message]:
-    changed: Collection[str] = ()
+    changed_ids: Collection[str] = ()
     if isinstance(case, BlocRound):
         nominations = _read_nominations(session, NominationRow.round_id == case.id)
         is_newer = exists().where(EntryRow.chain == "nomination:" + NominationRow.id, EntryRow.at > case.stage_since)
-        changed = set(session.scalars(select(NominationRow.id).where(NominationRow.round_id == case.id, is_newer)))
+        changed_ids = set(session.scalars(select(NominationRow.id).where(NominationRow.round_id == case.id, is_newer)))
         rulebook = find_archived_rulebook(session, case.pack_id, case.pack_sha256)
-        acts = unsent_messages.list_unsent_acts_of_round(case, nominations, changed, rulebook)
+        acts = unsent_messages.list_unsent_acts_of_round(case, nominations, changed_ids, rulebook)
     else:
-        held = set(session.scalars(select(ReservationRow.nomination_id).filter_by(holder=case.chain)))
-        names = case.all_items if isinstance(case, Sitting) else case.recipients
-        nominations = _read_nominations(session, NominationRow.id.in_({*held, *(one.nomination_id for one in names)}))
-        reserved = [one for one in nominations if one.id in held or find_holding_chain(one) == case.chain]
+        reserved_ids = set(session.scalars(select(ReservationRow.nomination_id).filter_by(holder=case.chain)))
+        nominees = case.all_items if isinstance(case, Sitting) else case.recipients
+        nominations = _read_nominations(
+            session, NominationRow.id.in_({*reserved_ids, *(nominee.nomination_id for nominee in nominees)})
+        )
+        reserved_nominations = [
+            nomination
+            for nomination in nominations
+            if nomination.id in reserved_ids or find_holding_chain(nomination) == case.chain
+        ]
         if isinstance(case, Sitting):
-            acts = unsent_messages.list_unsent_acts_of_sitting(case, reserved)
+            acts = unsent_messages.list_unsent_acts_of_sitting(case, reserved_nominations)
         else:
-            acts = unsent_messages.list_unsent_acts_of_decision(case, reserved)
-    left = unsent_messages.list_unsent_withdrawals(case, nominations, changed)
-    return [*address_to_nominations(acts), *(build_withdrawal(one, case.chain, str(one.revision)) for one in left)]
+            acts = unsent_messages.list_unsent_acts_of_decision(case, reserved_nominations)
+
+    withdrawals = (
+        build_withdrawal(nomination, case.chain, str(nomination.revision))
+        for nomination in unsent_messages.list_unsent_withdrawals(case, nominations, changed_ids)
+    )
+    return [*address_to_nominations(acts), *withdrawals]
 
 
 def _read_nominations(session: Session, where: ColumnElement[bool]) -> list[Nomination]:

@@ -25,6 +25,7 @@ from suyton.domain.consistency import people
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.final_check.check import FinalCheck
 from suyton.domain.final_check.repeats import list_repeated_honours
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.nomination import Nomination
@@ -35,48 +36,70 @@ SELECT_LINKED_RECORDS = select(SubjectRow.id).where(SubjectRow.earlier_id != "")
 
 def find_award_violations(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
     checks = read_final_checks(session, [case for case in cases if case.stage is NominationStage.AWARDED])
-    found = [(one.case, [*list_repeated_honours(one.case, one.evidence.record, one.rulebook)]) for one in checks]
-    other_ids = {repeat.nomination_id for _, repeats in found for repeat in repeats}
-    awarded = select(NominationRow.id, NominationRow.stage_since).where(NominationRow.id.in_(other_ids))
-    awarded_at = dict(session.execute(awarded).all()) if other_ids else {}
-    for case, repeats in found:
-        yield from people.verify_awarded_once(case, repeats, awarded_at)
-    kept = [one for one in checks if one.case.destroyed_at is None]
-    stage = NominationStage.AWARDED
-    awards = select(bundle_columns(Entry, EntryRow)).where(
-        EntryRow.chain.in_([one.case.chain for one in kept]), EntryRow.stage_to == stage, EntryRow.stage_from != stage
+    yield from _find_repeated_awards(session, checks)
+    yield from _find_unrecorded_doubts(session, [check for check in checks if check.case.destroyed_at is None])
+
+
+def _find_repeated_awards(session: Session, checks: Iterable[FinalCheck]) -> Iterator[Violation]:
+    cases_with_repeats = []
+    other_case_ids: set[str] = set()
+    for check in checks:
+        repeats = list(list_repeated_honours(check.case, check.evidence.record, check.rulebook))
+        cases_with_repeats.append((check.case, repeats))
+        other_case_ids.update(repeat.nomination_id for repeat in repeats)
+
+    query = select(NominationRow.id, NominationRow.stage_since).where(NominationRow.id.in_(other_case_ids))
+    award_times = dict(session.execute(query).all()) if other_case_ids else {}
+    for case, repeats in cases_with_repeats:
+        yield from people.verify_awarded_once(case, repeats, award_times)
+
+
+def _find_unrecorded_doubts(session: Session, checks: list[FinalCheck]) -> Iterator[Violation]:
+    """Find the awards whose audit entry lacks a doubt that the final check raises."""
+    query = select(bundle_columns(Entry, EntryRow)).where(
+        EntryRow.chain.in_([check.case.chain for check in checks]),
+        EntryRow.stage_to == NominationStage.AWARDED,
+        EntryRow.stage_from != NominationStage.AWARDED,
     )
-    last_awards = {one.chain: one for one in starmap(Entry, session.scalars(awards.order_by(EntryRow.id)))}
+    last_award_entries = {entry.chain: entry for entry in starmap(Entry, session.scalars(query.order_by(EntryRow.id)))}
+
+    checks = add_other_cases(session, checks)
+    checks_by_case_id = {check.case.id: check for check in checks}
     # Reading every nominee's namesakes would take long, and only a deed or a once-only award can repeat theirs.
-    kept = add_other_cases(session, kept)
-    singular = add_namesakes(session, [one for one in kept if one.case.achievement_id or one.case.is_once_only])
-    for check in {one.case.id: one for one in (*kept, *singular)}.values():
-        if award := last_awards.get(check.case.chain):
-            yield from people.verify_doubts_recorded(check, award)
+    checks_needing_namesakes = [check for check in checks if check.case.achievement_id or check.case.is_once_only]
+    for check in add_namesakes(session, checks_needing_namesakes):
+        checks_by_case_id[check.case.id] = check
+
+    for check in checks_by_case_id.values():
+        if award_entry := last_award_entries.get(check.case.chain):
+            yield from people.verify_doubts_recorded(check, award_entry)
 
 
 def find_renamings_without_warning(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
     """Find the corrections that gave a nominee, without a warning, the name of somebody who was on record before."""
-    awarded = {case.chain: case for case in cases if case.stage is NominationStage.AWARDED and case.subject_name}
+    awarded_cases = {case.chain: case for case in cases if case.stage is NominationStage.AWARDED and case.subject_name}
     corrections = select(EntryRow.chain, EntryRow.at, EntryRow.facts).where(
-        EntryRow.chain.in_(awarded), EntryRow.tag.in_(CORRECTION_TAGS)
+        EntryRow.chain.in_(awarded_cases), EntryRow.tag.in_(CORRECTION_TAGS)
     )
-    renamed = [
-        (awarded[chain], at)
-        for chain, at, facts in session.execute(corrections)
-        if facts.get("before") != facts.get("after") == awarded[chain].subject_name
-        and UNMET_CONDITIONS_FACT not in facts
-    ]
-    others = map_namesakes_of_new_names(session, [(case, case.subject_name) for case, _ in renamed])
-    for case, at in (one for one in renamed if others[one[0].id]):
-        files = read_subject_files(session, others[case.id], at)
-        proposed = read_cases_of_people(session, [one.linked for one in files], NominationRow.proposed_at < at)
-        if any(proposed) or any(one.facts for one in files):
+    renamings = []
+    for chain, at, facts in session.execute(corrections):
+        case = awarded_cases[chain]
+        gave_current_name = facts.get("after") == case.subject_name and facts.get("before") != case.subject_name
+        if gave_current_name and UNMET_CONDITIONS_FACT not in facts:
+            renamings.append((case, at))
+
+    namesakes = map_namesakes_of_new_names(session, [(case, case.subject_name) for case, _ in renamings])
+    for case, at in renamings:
+        if not namesakes[case.id]:
+            continue
+        files = read_subject_files(session, namesakes[case.id], at)
+        earlier_cases = read_cases_of_people(session, [file.linked for file in files], NominationRow.proposed_at < at)
+        if any(earlier_cases) or any(file.facts for file in files):
             yield people.build_renaming_without_warning_violation(case)
 
 
 def find_prizes_paid_twice(session: Session, issued: Iterable[Decision]) -> Iterator[Violation]:
-    for day in sorted({get_decision_date(one) for one in issued if one.is_title}):
+    for day in sorted({get_decision_date(decision) for decision in issued if decision.is_title}):
         titles = list_titles_in_force(session, day, DecisionRow.stage == DecisionStage.ISSUED)
         yield from people.verify_only_highest_prize_paid(titles, map_nominees(session, titles))
 

@@ -56,14 +56,20 @@ class ScheduledJobs(Queries):
         """Give each province's administrators one notice per current problem, and delete notices of solved ones."""
         codes = set(problem_codes)
         now = datetime.now(UTC)
-        is_ours = NoticeRow.subject == SERVICE_SUBJECT
-        if not codes and not self._find_first_value(select(NoticeRow.id).where(is_ours)):
+        is_service_notice = NoticeRow.subject == SERVICE_SUBJECT
+        if not codes and not self._find_first_value(select(NoticeRow.id).where(is_service_notice)):
             return
+
         with self._transactions.open_write_session() as session:
             take_advisory_lock(session.connection(), _LOCK)
-            session.execute(delete(NoticeRow).where(is_ours, NoticeRow.code.not_in(codes)))
-            sent = {tuple(row) for row in session.execute(select(NoticeRow.code, NoticeRow.scope_id).where(is_ours))}
-            for code, province_id in sorted({*product(codes, session.scalars(select(ProvinceRow.id)))} - sent):
+            session.execute(delete(NoticeRow).where(is_service_notice, NoticeRow.code.not_in(codes)))
+
+            sent_pairs = {
+                tuple(row)
+                for row in session.execute(select(NoticeRow.code, NoticeRow.scope_id).where(is_service_notice))
+            }
+            needed_pairs = set(product(codes, session.scalars(select(ProvinceRow.id))))
+            for code, province_id in sorted(needed_pairs - sent_pairs):
                 # With the time in its key, a problem that recurs is e-mailed again.
                 key = f"{SERVICE_SUBJECT}:{code}:{province_id}:{now.isoformat()}"
                 insert_notice(

@@ -39,22 +39,27 @@ class StoredRuleUse:
 def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
     with Session(engine.execution_options(suyton_writes=False)) as session:
         has_own_rules = inspect(session.connection()).has_table(OwnRulesRow.__tablename__)
-        own = select(OwnRulesRow.province_id, OwnRulesRow.content).order_by(OwnRulesRow.edition)
-        cases = select(NominationRow.state).where(NominationRow.stage.not_in(CLOSED_STAGES)).order_by(NominationRow.id)
-        with_open_case = select(NominationRow.round_id).where(NominationRow.stage.not_in(CLOSED_STAGES))
-        rounds = select(RoundRow.state).where(~RoundRow.is_closed | RoundRow.id.in_(with_open_case))
-        used = (select(row.pack_id, row.pack_sha256).distinct() for row in (NominationRow, RoundRow))
+        own_rules_query = select(OwnRulesRow.province_id, OwnRulesRow.content).order_by(OwnRulesRow.edition)
+        cases_query = (
+            select(NominationRow.state).where(NominationRow.stage.not_in(CLOSED_STAGES)).order_by(NominationRow.id)
+        )
+        round_ids_of_open_cases = select(NominationRow.round_id).where(NominationRow.stage.not_in(CLOSED_STAGES))
+        rounds_query = select(RoundRow.state).where(~RoundRow.is_closed | RoundRow.id.in_(round_ids_of_open_cases))
+        edition_queries = (select(table.pack_id, table.pack_sha256).distinct() for table in (NominationRow, RoundRow))
         rulebooks = session.scalars(select(RulebookRow.content).order_by(RulebookRow.kept_at))
-        attested = select(FactRow.content["what"].as_string()).where(
+        attestations_query = select(FactRow.content["what"].as_string()).where(
             FactRow.kind == FactKind.ATTESTATION, FactRow.standing != FactStanding.STRUCK
         )
+
         return StoredRuleUse(
-            rulebooks={(one.pack_id, one.pack_sha256): one for one in rulebooks},
-            open_cases=list(session.scalars(cases)),
-            rounds=list(session.scalars(rounds.order_by(RoundRow.id))),
-            editions_in_use={(id_, sha256) for query in used for id_, sha256 in session.execute(query)},
-            own_rules=dict(session.execute(own).all()) if has_own_rules else {},
-            attestations=Counter(session.scalars(attested)),
+            rulebooks={(rulebook.pack_id, rulebook.pack_sha256): rulebook for rulebook in rulebooks},
+            open_cases=list(session.scalars(cases_query)),
+            rounds=list(session.scalars(rounds_query.order_by(RoundRow.id))),
+            editions_in_use={
+                (pack_id, sha256) for query in edition_queries for pack_id, sha256 in session.execute(query)
+            },
+            own_rules=dict(session.execute(own_rules_query).all()) if has_own_rules else {},
+            attestations=Counter(session.scalars(attestations_query)),
         )
 
 

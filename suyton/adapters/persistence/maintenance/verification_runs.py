@@ -83,11 +83,11 @@ class SqlVerifications(Queries):
         checkpoints: Iterable[Checkpoint] = (),
     ) -> Iterator[BrokenLink]:
         """Yield the broken links, then record the heads of the intact chains and sign a checkpoint."""
-        broken = set()
+        broken_chains = set()
         for link in self.find_broken_links(documents, earlier_hash, on_progress, checkpoints):
-            broken.add(link.chain)
+            broken_chains.add(link.chain)
             yield link
-        self._marks.record_verified_chain_heads(failed_chains=broken)
+        self._marks.record_verified_chain_heads(failed_chains=broken_chains)
         self._log.sign_checkpoint_if_log_grew()
 
     def list_stale_columns(self) -> list[tuple[str, str]]:
@@ -106,15 +106,15 @@ class SqlVerifications(Queries):
 
     def _verify_and_store(self, key: str, documents: DocumentStore | None, earlier_hash: str) -> Verification:
         began_at = datetime.now(UTC)
-        broken = tuple(self.verify_log_and_record_heads(documents, earlier_hash))
+        broken_links = tuple(self.verify_log_and_record_heads(documents, earlier_hash))
         violations = tuple(self._consistency.find_violations())
         result = Verification(
             id=key,
             began_at=began_at,
             ended_at=datetime.now(UTC),
             chains=self._queries.count_audit_chains(),
-            broken=len(broken),
-            links=broken[:MAX_STORED_FINDINGS],
+            broken=len(broken_links),
+            links=broken_links[:MAX_STORED_FINDINGS],
             book_sum=self._marks.get_new_hash_unless_old_broken(earlier_hash),
             undestroyed=tuple(islice(self._delete_reappeared_files(documents), MAX_STORED_FINDINGS)),
             violated=len(violations),
