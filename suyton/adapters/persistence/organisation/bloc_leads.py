@@ -17,9 +17,11 @@ from suyton.domain.round.leading import do_endings_change_lead
 
 def without_undone_endings(session: Session, round_: BlocRound) -> BlocRound:
     """Return the round without the mergers and dissolutions that were taken back since it recorded them."""
-    recorded = {line.unit_id: line.ended_on for line in round_.scores if line.ended_on}
-    standing = read_unit_endings(session) if recorded else {}
-    return round_.with_endings({unit_id: day for unit_id, day in recorded.items() if unit_id in standing})
+    recorded_endings = {line.unit_id: line.ended_on for line in round_.scores if line.ended_on}
+    current_endings = read_unit_endings(session) if recorded_endings else {}
+    return round_.with_endings(
+        {unit_id: day for unit_id, day in recorded_endings.items() if unit_id in current_endings}
+    )
 
 
 def notify_of_changed_leads(session: Session, unit_id: str, key: str, at: datetime) -> None:

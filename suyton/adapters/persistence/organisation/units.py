@@ -81,21 +81,24 @@ class Units(Queries):
         receipts = []
         with self._transactions.open_write_session() as session:
             province = _lock_and_get_province(session, rows[0])
-            own = list_province_unit_ids(session, read_provinces(session), province.id)
-            ours = {*own, *(unit.id for unit in units)}
-            known = (one for id_, one in read_unit_histories(session).by_id.items() if id_ in ours)
-            namesakes = unit_changes.UnitNameIndex(known, to_local_date(at))
+            province_unit_ids = list_province_unit_ids(session, read_provinces(session), province.id)
+            relevant_ids = {*province_unit_ids, *(unit.id for unit in units)}
+            histories = (
+                history for unit_id, history in read_unit_histories(session).by_id.items() if unit_id in relevant_ids
+            )
+            name_index = unit_changes.UnitNameIndex(histories, to_local_date(at))
+
             for unit, row in zip(units, rows, strict=True):
                 chain = unit_changes.format_unit_chain_name(unit.id)
-                values = {name: given for name, given in asdict(unit).items() if given is not None}
+                values = {name: value for name, value in asdict(unit).items() if value is not None}
                 act = Act(key, actor, at, asked=hash_user_input(values, decision_number))
                 head = lock_audit_chain(session, chain)
                 receipt = find_receipt_by_key(session, chain, unit_changes.FOUNDED, act)
                 if receipt is None:
-                    others = namesakes.find_conflicts(unit)
-                    where = province.standing_body_id
-                    step = unit_changes.create_unit(others, unit, decision_number, where, act)
-                    namesakes.add(step.state)
+                    conflicts = name_index.find_conflicts(unit)
+                    body_id = province.standing_body_id
+                    step = unit_changes.create_unit(conflicts, unit, decision_number, body_id, act)
+                    name_index.add(step.state)
                     session.add(row)
                     receipt = append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit.id))
                 receipts.append(receipt)
@@ -110,10 +113,11 @@ class Units(Queries):
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, blocs.FOUNDED, act):
                 return receipt
-            own = list_province_unit_ids(session, read_provinces(session), province.id, BlocRow)
-            ours = select(BlocRow).where(BlocRow.id.in_([bloc.id, *own]))
-            known = [from_row(one, Bloc) for one in session.scalars(ours)]
-            step = blocs.create_bloc(bloc, known, province.standing_body_id, act)
+
+            province_bloc_ids = list_province_unit_ids(session, read_provinces(session), province.id, BlocRow)
+            query = select(BlocRow).where(BlocRow.id.in_([bloc.id, *province_bloc_ids]))
+            existing_blocs = [from_row(bloc_row, Bloc) for bloc_row in session.scalars(query)]
+            step = blocs.create_bloc(bloc, existing_blocs, province.standing_body_id, act)
             session.add(row)
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(bloc_id=bloc.id))
 
@@ -124,8 +128,9 @@ class Units(Queries):
             province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
             if receipt := find_receipt_by_key(session, chain, unit_changes.CLASSIFIED, act):
                 return receipt
-            where = build_role_scopes(province.standing_body_id, province.id)
-            step = unit_changes.set_unit_kind(read_unit_histories(session), unit_id, kind, where, act)
+
+            scopes = build_role_scopes(province.standing_body_id, province.id)
+            step = unit_changes.set_unit_kind(read_unit_histories(session), unit_id, kind, scopes, act)
             head = lock_audit_chain(session, chain)
             session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(kind=kind))
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
@@ -137,14 +142,18 @@ class Units(Queries):
             province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
             if receipt := find_receipt_by_key(session, chain, unit_changes.PARENT_SET, act):
                 return receipt
-            known = read_unit_histories(session).by_id
-            own_ids = list_province_unit_ids(session, read_provinces(session), province.id)
-            own = UnitHistories({id_: known[id_] for id_ in own_ids})
+
+            histories = read_unit_histories(session).by_id
+            province_unit_ids = list_province_unit_ids(session, read_provinces(session), province.id)
+            province_units = UnitHistories(
+                {province_unit_id: histories[province_unit_id] for province_unit_id in province_unit_ids}
+            )
             scopes = build_role_scopes(province.standing_body_id, province.id)
-            step = unit_changes.set_unit_parent(own, unit_id, parent_id, scopes, act)
+            step = unit_changes.set_unit_parent(province_units, unit_id, parent_id, scopes, act)
+
             head = lock_audit_chain(session, chain)
             session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(parent_id=parent_id))
-            insert_notices(session, build_parent_change_notices(own, step))
+            insert_notices(session, build_parent_change_notices(province_units, step))
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
     def correct_name_spelling(
@@ -156,18 +165,20 @@ class Units(Queries):
             province = _lock_and_get_province(session, session.get(UnitRow, unit_id))
             if receipt := find_receipt_by_key(session, chain, unit_changes.RESPELLED, act):
                 return receipt
-            where = build_role_scopes(province.standing_body_id, province.id)
-            known = read_unit_histories(session)
-            step = unit_changes.correct_unit_spelling(known, unit_id, name, short_name, where, act)
+
+            scopes = build_role_scopes(province.standing_body_id, province.id)
+            units = read_unit_histories(session)
+            step = unit_changes.correct_unit_spelling(units, unit_id, name, short_name, scopes, act)
+
             head = lock_audit_chain(session, chain)
-            spelt = {"name": name, "short_name": short_name}
-            if present := step.state.find_renaming_on(to_local_date(at)):
-                row = session.get_one(UnitNameRow, (unit_id, present.valid_from))
+            new_names = {"name": name, "short_name": short_name}
+            if renaming := step.state.find_renaming_on(to_local_date(at)):
+                row = session.get_one(UnitNameRow, (unit_id, renaming.valid_from))
                 row.name = name
                 row.short_name = short_name
                 session.flush()  # the audit entry's state hash is read back from the database
             else:
-                session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(**spelt))
+                session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(**new_names))
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
     def rename_unit(self, unit_id: str, name: UnitName, actor: Actor, key: str, at: datetime) -> Receipt:
@@ -188,14 +199,11 @@ class Units(Queries):
         expected_revision: int | None = None,
     ) -> Receipt:
         is_merger = ending.successor_id != ""
-        end, tag = (
-            (unit_changes.merge_unit, unit_changes.MERGED)
-            if is_merger
-            else (unit_changes.dissolve_unit, unit_changes.DISSOLVED)
-        )
+        end_unit = unit_changes.merge_unit if is_merger else unit_changes.dissolve_unit
+        tag = unit_changes.MERGED if is_merger else unit_changes.DISSOLVED
 
         def apply_ending(units: UnitHistories, body_id: str, act: Act) -> Step[UnitHistory]:
-            return end(units, unit_id, ending, body_id, act)
+            return end_unit(units, unit_id, ending, body_id, act)
 
         row = to_row(ending, UnitEndingRow, unit_id=unit_id)
         act = Act(key, actor, at, asked=hash_user_input(ending))
@@ -210,11 +218,13 @@ class Units(Queries):
             body_id = _lock_and_get_province(session, session.get(UnitRow, unit_id)).standing_body_id
             if receipt := find_receipt_by_key(session, chain, unit_changes.TAKEN_BACK, act):
                 return receipt
-            known = read_unit_histories(session)
-            step = unit_changes.take_back_last_change(known, unit_id, body_id, act)
+
+            units = read_unit_histories(session)
+            step = unit_changes.take_back_last_change(units, unit_id, body_id, act)
             head = lock_audit_chain(session, chain)
             check_expected_revision(expected_revision, head.length)
-            before = known.get_history(unit_id)
+
+            before = units.get_history(unit_id)
             if before.ending:
                 session.execute(delete(UnitEndingRow).filter_by(unit_id=unit_id))
                 restore_absorbed_voters(session, f"{chain}:{head.length}", at)
@@ -237,9 +247,11 @@ class Units(Queries):
             body_id = _lock_and_get_province(session, session.get(UnitRow, unit_id)).standing_body_id
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
+
             step = change(read_unit_histories(session), body_id, act)
             head = lock_audit_chain(session, chain)
             check_expected_revision(expected_revision, head.length)
+
             session.add(row)
             if isinstance(row, UnitEndingRow):
                 session.flush()
@@ -266,8 +278,9 @@ class Units(Queries):
             province = _lock_and_get_province(session, session.get(BlocRow, bloc_id))
             if receipt := find_receipt_by_key(session, chain, blocs.ROTATED, act):
                 return receipt
-            where = build_role_scopes(province.standing_body_id, province.id)
-            step = _build_leader_rotation_step(session, bloc_id, year, leaders, members, where, act)
+
+            scopes = build_role_scopes(province.standing_body_id, province.id)
+            step = _build_leader_rotation_step(session, bloc_id, year, leaders, members, scopes, act)
             head = lock_audit_chain(session, chain)
             _store_bloc_year(session, step.state)
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(bloc_id=bloc_id))
@@ -284,21 +297,23 @@ def _build_leader_rotation_step(
 ) -> Step[BlocYear]:
     if session.get(BlocRow, bloc_id) is None:
         raise Unknown(noun="bloc", id=bloc_id)
+
     rows = session.scalars(select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id))
     years = [from_row(row, BlocYear) for row in rows]
     units = read_unit_histories(session)
     plan = blocs.get_or_derive_bloc_year(bloc_id, year, years, units, to_local_date(act.at))
     leader_unit_id, deputy_unit_id = leaders
-    requested = replace(
+    requested_year = replace(
         plan,
         leader_unit_id=leader_unit_id,
         deputy_unit_id=deputy_unit_id,
         member_unit_ids=members or plan.member_unit_ids,
     )
-    begun = session.get(RoundRow, build_round_id(bloc_id, year)) is not None
-    stage = BlocYearStage.BEGUN if begun else BlocYearStage.PLANNED
-    elsewhere = session.scalars(_select_members_of_other_blocs(plan)).all() if members else ()
-    return blocs.set_bloc_leaders_and_members(requested, units, stage, role_scopes, act, elsewhere)
+
+    has_begun = session.get(RoundRow, build_round_id(bloc_id, year)) is not None
+    stage = BlocYearStage.BEGUN if has_begun else BlocYearStage.PLANNED
+    members_of_other_blocs = session.scalars(_select_members_of_other_blocs(plan)).all() if members else ()
+    return blocs.set_bloc_leaders_and_members(requested_year, units, stage, role_scopes, act, members_of_other_blocs)
 
 
 def _select_members_of_other_blocs(plan: BlocYear) -> Select[str]:
