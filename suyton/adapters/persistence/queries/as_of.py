@@ -61,14 +61,14 @@ class spans(FunctionElement[bool]):  # noqa: N801 (it is written like a function
 
 @compiles(spans)
 def _compile_spans(element: spans, compiler: SQLCompiler, **options: Any) -> str:
-    since, until, day = (compiler.process(one, **options) for one in element.clauses)
+    since, until, day = (compiler.process(clause, **options) for clause in element.clauses)
     return f"({since} <= {day} AND {until} > {day})"
 
 
 @compiles(spans, "postgresql")
 def _compile_spans_as_range(element: spans, compiler: SQLCompiler, **options: Any) -> str:
     """Compile to an indexable range test; with two comparisons PostgreSQL would estimate a quarter of all rows."""
-    since, until, day = (compiler.process(one, **options) for one in element.clauses)
+    since, until, day = (compiler.process(clause, **options) for clause in element.clauses)
     return f"daterange({since}, {until}) @> {day}"
 
 
@@ -80,6 +80,7 @@ def alias_nominations_as_of(day: date | None, *, open_only: bool = False) -> typ
     """
     if day is None:
         return NominationRow
+
     that_day = literal(day, Date())
     conditions = [NominationHistoryRow.since <= that_day, NominationHistoryRow.until > that_day]
     # Free text has no history outside the audit log, so that it can be erased.
@@ -96,6 +97,7 @@ def alias_nominations_as_of(day: date | None, *, open_only: bool = False) -> typ
         # An expression that no index covers. Otherwise PostgreSQL scans all nominations, newest
         # first, expecting to fill the page soon, and on a quiet day it never does.
         past_columns["proposed_at"] = func.coalesce(NominationHistoryRow.proposed_at, NominationHistoryRow.stage_since)
+
     columns = (past_columns.get(column.key, column).label(column.key) for column in NominationRow.__table__.columns)
     # An outer join, so that a query that only counts can skip the nominations table.
     past_rows = (
@@ -109,8 +111,10 @@ def alias_nominations_as_of(day: date | None, *, open_only: bool = False) -> typ
 
 # --- whole cases ----------------------------------------------------------------------------------
 
-_HISTORY_COLUMNS = tuple(one.key for one in _HISTORY_TABLE.columns if one.key in NominationRow.__table__.columns)
-_HISTORY_FIELDS = tuple(one.name for one in fields(Nomination) if one.name in _HISTORY_COLUMNS)
+_HISTORY_COLUMNS = tuple(
+    column.key for column in _HISTORY_TABLE.columns if column.key in NominationRow.__table__.columns
+)
+_HISTORY_FIELDS = tuple(field.name for field in fields(Nomination) if field.name in _HISTORY_COLUMNS)
 
 
 def select_past_columns(row: type[NominationRow]) -> Bundle[Any]:
@@ -121,14 +125,14 @@ def select_past_columns(row: type[NominationRow]) -> Bundle[Any]:
 def read_past_nominations(session: Session, rows: Iterable[Sequence[Any]], day: date) -> tuple[Nomination, ...]:
     """Reconstruct the states of these nominations as of the end of a day."""
     cases = [replace(state, **dict(zip(_HISTORY_FIELDS, past_values, strict=True))) for state, *past_values in rows]
-    logs = _read_entries_by_chain(session, [one.chain for one in cases])
-    return tuple(rewind_nomination(one, logs[one.chain], end_of_day(day)) for one in cases)
+    logs = _read_entries_by_chain(session, [case.chain for case in cases])
+    return tuple(rewind_nomination(case, logs[case.chain], end_of_day(day)) for case in cases)
 
 
 def _read_entries_by_chain(session: Session, chains: Sequence[str]) -> defaultdict[str, list[Entry]]:
     logs: defaultdict[str, list[Entry]] = defaultdict(list)
-    for chained in read_chain_entries(session, *chains):
-        logs[chained.entry.chain].append(chained.entry)
+    for sealed_entry in read_chain_entries(session, *chains):
+        logs[sealed_entry.entry.chain].append(sealed_entry.entry)
     return logs
 
 
@@ -181,14 +185,17 @@ def derive_end_of_day_states(entries: Sequence[Entry]) -> Iterator[PastState]:
     """Derive a case's end-of-day states; an entry dated before its predecessor counts from the latter's day."""
     if not entries:
         return
+
     since = date.min
     stage_since = entries[0].at
     proposed_at = entries[0].at
-    for entry, following in zip(entries, (*entries[1:], None), strict=True):
+    for entry, next_entry in zip(entries, (*entries[1:], None), strict=True):
         since = max(since, to_local_date(entry.at))
-        stage_since = entry.at if entry.stage_from != entry.stage_to else stage_since
-        proposed_at = entry.at if entry.tag in PROPOSAL_TAGS else proposed_at
-        until = to_local_date(following.at) if following else FAR_FUTURE
+        if entry.stage_from != entry.stage_to:
+            stage_since = entry.at
+        if entry.tag in PROPOSAL_TAGS:
+            proposed_at = entry.at
+        until = to_local_date(next_entry.at) if next_entry else FAR_FUTURE
         if until > since:
             yield PastState(since=since, until=until, last=entry, stage_since=stage_since, proposed_at=proposed_at)
 
@@ -204,38 +211,41 @@ def backfill_missing_history(transactions: Transactions) -> None:
         pass
 
 
-def _backfill_history_batch(transactions: Transactions, after: str) -> str:
+def _backfill_history_batch(transactions: Transactions, after_id: str) -> str:
     """Backfill one batch, and return its last id; empty when there are no more."""
     has_history = select(NominationHistoryRow).where(NominationHistoryRow.nomination_id == NominationRow.id).exists()
-    lacking = select(NominationRow.id).where(NominationRow.id > after, ~has_history)
+    ids_query = select(NominationRow.id).where(NominationRow.id > after_id, ~has_history)
     with transactions.open_write_session() as session:
-        ids = session.scalars(lacking.order_by(NominationRow.id).limit(BACKFILL_BATCH_SIZE)).all()
+        ids = session.scalars(ids_query.order_by(NominationRow.id).limit(BACKFILL_BATCH_SIZE)).all()
         # Lock the chains, so that a concurrent act is either read here or written afterwards.
-        chains = [f"nomination:{one}" for one in ids]
+        chains = [f"nomination:{case_id}" for case_id in ids]
         heads = select(ChainRow.chain).where(ChainRow.chain.in_(chains)).order_by(ChainRow.chain)
         session.execute(heads.with_for_update())
+
         logs = _read_entries_by_chain(session, chains)
         rows = session.scalars(select(NominationRow).where(NominationRow.id.in_(ids)))
-        past = [one for row in rows for one in _build_history_rows(row, logs[f"nomination:{row.id}"])]
-        if past:
-            session.connection().execute(insert(_HISTORY_TABLE), past)
+        history_rows: list[dict[str, Any]] = []
+        for row in rows:
+            history_rows += _build_history_rows(row, logs[f"nomination:{row.id}"])
+        if history_rows:
+            session.connection().execute(insert(_HISTORY_TABLE), history_rows)
         return ids[-1] if ids else ""
 
 
 def _build_history_rows(row: NominationRow, entries: Sequence[Entry]) -> Iterator[dict[str, Any]]:
-    now = {name: getattr(row, name) for name in _HISTORY_COLUMNS}
-    for one in derive_end_of_day_states(entries):
-        derived = {
-            "stage": one.last.stage_to,
-            "stage_since": one.stage_since,
-            "proposed_at": one.proposed_at,
-            "is_closed": one.last.stage_to in CLOSED_STAGES,
+    current_values = {name: getattr(row, name) for name in _HISTORY_COLUMNS}
+    for period in derive_end_of_day_states(entries):
+        past_values = {
+            "stage": period.last.stage_to,
+            "stage_since": period.stage_since,
+            "proposed_at": period.proposed_at,
+            "is_closed": period.last.stage_to in CLOSED_STAGES,
             "is_held": False,
             **dict.fromkeys(("due_at", "decided_at")),
             **dict.fromkeys(("sitting_id", "decision_id", "decision_number", "outcome"), ""),
         }
-        values = now if one.until == FAR_FUTURE else now | derived
-        yield {"nomination_id": row.id, "since": one.since, "until": one.until, **values}
+        values = current_values if period.until == FAR_FUTURE else current_values | past_values
+        yield {"nomination_id": row.id, "since": period.since, "until": period.until, **values}
 
 
 # Built once: building a frequent statement costs more than running it.

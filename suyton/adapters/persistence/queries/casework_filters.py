@@ -34,6 +34,13 @@ def select_assigned_nomination_ids(at: datetime) -> Select[str]:
 
 def select_own_nomination_ids(actor: Actor, at: datetime) -> Select[str]:
     """Select the nominations of this officer, and of those for whom they substitute."""
-    held = (one for one in actor.appointments if one.role is Role.STANDING_OFFICER and one.is_live(at))
-    officers = {actor.account_id, *(one.in_place_of for one in held if one.in_place_of)}
-    return select_assigned_nomination_ids(at).where(CaseworkRow.officer_id.in_(sorted(officers)))
+    appointments = (
+        appointment
+        for appointment in actor.appointments
+        if appointment.role is Role.STANDING_OFFICER and appointment.is_live(at)
+    )
+    officer_ids = {
+        actor.account_id,
+        *(appointment.in_place_of for appointment in appointments if appointment.in_place_of),
+    }
+    return select_assigned_nomination_ids(at).where(CaseworkRow.officer_id.in_(sorted(officer_ids)))

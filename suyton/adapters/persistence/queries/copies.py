@@ -25,15 +25,15 @@ def select_possible_copies(case: Nomination, visibility: Visibility) -> Select[N
     list.
     """
     row = NominationRow
-    other = aliased(NominationRow)
-    matches = [_select_cases_using(list_report_hashes(case))]
+    other_case = aliased(NominationRow)
+    match_queries = [_select_cases_using(list_report_hashes(case))]
     if summary_hash := hash_summary(case.summary):
-        matches.append(select(other.id).where(other.summary_hash == summary_hash))
-    same_list = _select_cases_using({paper.sha256 for paper in case.dossier if paper.kind == "proposal_list"})
+        match_queries.append(select(other_case.id).where(other_case.summary_hash == summary_hash))
+    ids_with_same_list = _select_cases_using({paper.sha256 for paper in case.dossier if paper.kind == "proposal_list"})
     return (
         select(row.state)
-        .where(row.id.in_(union(*matches)), *build_visibility_conditions(visibility))
-        .where(or_(row.year < case.year, (row.unit_id != case.unit_id) & row.id.not_in(same_list)))
+        .where(row.id.in_(union(*match_queries)), *build_visibility_conditions(visibility))
+        .where(or_(row.year < case.year, (row.unit_id != case.unit_id) & row.id.not_in(ids_with_same_list)))
         .order_by(row.year.desc(), row.sort_name)
         .limit(MAX_COPIES)
     )
@@ -41,5 +41,5 @@ def select_possible_copies(case: Nomination, visibility: Visibility) -> Select[N
 
 class DuplicateDossierQueries(Queries):
     def list_possible_copies(self, case: Nomination, visibility: Visibility) -> list[PossibleCopy]:
-        others = self._list_values(select_possible_copies(case, visibility))
-        return [found for other in others if (found := find_possible_copy(case, other))]
+        other_cases = self._list_values(select_possible_copies(case, visibility))
+        return [copy for other_case in other_cases if (copy := find_possible_copy(case, other_case))]

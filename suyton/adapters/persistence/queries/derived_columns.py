@@ -34,9 +34,11 @@ _NOT_COMPARED = {"state", "drawn_revision", "derived_by"}
 
 def find_differing_column(stored: CaseRow, state: Any) -> str | None:
     """Name the first column that is not what this version derives from the state."""
-    derived = vars(type(stored)(state=state))
-    names = (name for name in stored.__mapper__.columns.keys() if name in derived)  # noqa: SIM118 (it is no dict)
-    return next((name for name in names if name not in _NOT_COMPARED and derived[name] != getattr(stored, name)), None)
+    derived_values = vars(type(stored)(state=state))
+    names = (name for name in stored.__mapper__.columns.keys() if name in derived_values)  # noqa: SIM118 (it is no dict)
+    return next(
+        (name for name in names if name not in _NOT_COMPARED and derived_values[name] != getattr(stored, name)), None
+    )
 
 
 def find_stale_columns(session: Session) -> Iterator[tuple[str, str]]:

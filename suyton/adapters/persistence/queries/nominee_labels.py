@@ -19,13 +19,22 @@ def read_nominee_labels(session: Session, labels: Mapping[str, str]) -> dict[str
     ``labels`` is keyed by nomination id. The labels of two nominations of the same nominee are left unchanged. No
     query runs if all labels differ.
     """
-    alike = [id_ for ids in group_namesakes(labels) for id_ in ids]
-    if not alike:
+    namesake_ids = [case_id for group in group_namesakes(labels) for case_id in group]
+    if not namesake_ids:
         return dict(labels)
+
     record = SubjectRow
     query = select(NominationRow.id, record.id, record.workplace, _POST, record.birth, record.staff_number)
-    rows = session.execute(query.join(record, record.id == _SUBJECT_ID).where(NominationRow.id.in_(alike))).all()
-    keys = {id_: f"{subject_id} {labels[id_]}" for id_, subject_id, *_ in rows}
-    details = {keys[id_]: (place, post or "", birth[:4], number) for id_, _, place, post, birth, number in rows}
-    distinct = tell_namesakes_apart({key: labels[id_] for id_, key in keys.items()}, details)
-    return {**labels, **{id_: distinct[key] for id_, key in keys.items()}}
+    rows = session.execute(query.join(record, record.id == _SUBJECT_ID).where(NominationRow.id.in_(namesake_ids))).all()
+
+    nominee_keys = {}
+    labels_by_nominee = {}
+    details_by_nominee = {}
+    for case_id, subject_id, workplace, post, birth, staff_number in rows:
+        nominee_key = f"{subject_id} {labels[case_id]}"
+        nominee_keys[case_id] = nominee_key
+        labels_by_nominee[nominee_key] = labels[case_id]
+        details_by_nominee[nominee_key] = (workplace, post or "", birth[:4], staff_number)
+
+    distinct_labels = tell_namesakes_apart(labels_by_nominee, details_by_nominee)
+    return dict(labels) | {case_id: distinct_labels[nominee_key] for case_id, nominee_key in nominee_keys.items()}

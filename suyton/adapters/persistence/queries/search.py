@@ -49,18 +49,19 @@ class Search(Queries):
         words = " ".join(fold_for_search(text).split())
         if not words:
             return ()
+
         with self._transactions.open_read_session() as session:
             units = read_unit_histories(session)
-            found = [
+            results = [
                 *_search_units(units, words),
                 *_search_rows_by_name(session, "bloc", BlocRow, words),
                 *(_search_accounts(session, words, visibility) if visibility.is_provincial_staff else ()),
                 *_search_cases(session, words, units, visibility, limit),
             ]
             if _DECISION_NUMBER.fullmatch(words):
-                earlier = map(_build_decision_result, _find_by_former_number(session, words, visibility))
-                found += [one for one in earlier if one not in found]
-        return tuple(sorted(found, key=lambda one: _rank_search_result(one, words))[:limit])
+                former_number_results = map(_build_decision_result, _find_by_former_number(session, words, visibility))
+                results += [result for result in former_number_results if result not in results]
+        return tuple(sorted(results, key=lambda result: _rank_search_result(result, words))[:limit])
 
     def find_decisions_by_number(self, number: str, visibility: Visibility, year: int = 0) -> tuple[Found, ...]:
         """Find the decisions with this number, however it is typed.
@@ -75,15 +76,17 @@ class Search(Queries):
         )
         with self._transactions.open_read_session() as session:
             rows = [row for row in session.scalars(query) if _has_typed_decision_symbol(row.number, number)]
-            found = _filter_decisions_by_year(rows, year) if year else rows
-            if not found:
-                earlier = _find_by_former_number(session, number, visibility)
-                found = _filter_decisions_by_year(earlier, year) or rows or earlier
-            return tuple(map(_build_decision_result, found))
+            matches = _filter_decisions_by_year(rows, year) if year else rows
+            if not matches:
+                renumbered_rows = _find_by_former_number(session, number, visibility)
+                matches = _filter_decisions_by_year(renumbered_rows, year) or rows or renumbered_rows
+            return tuple(map(_build_decision_result, matches))
 
     def search_honoured_names(self, phrases: Iterable[str], visibility: Visibility) -> tuple[str, ...]:
         """Find names of honoured people and households whose cases contain one of these phrases."""
-        matches = [NominationRow.search_text.contains(f" {fold_for_search(one)}", autoescape=True) for one in phrases]
+        matches = [
+            NominationRow.search_text.contains(f" {fold_for_search(phrase)}", autoescape=True) for phrase in phrases
+        ]
         if not matches:
             return ()
         names = select(NominationRow.honoured_name).where(
@@ -95,14 +98,16 @@ class Search(Queries):
 
     def find_case_titles_and_facts(self, chains: Iterable[str], visibility: Visibility) -> Mapping[str, Found]:
         """Look up nominations, sittings and decisions by ``type:id``, one query per type; omit invisible ones."""
-        ids = group_chain_ids_by_type(chains)
-        found: list[Found] = []
+        ids_by_type = group_chain_ids_by_type(chains)
+        results: list[Found] = []
         with self._transactions.open_read_session() as session:
             for case_type, (row, to_result) in _RESULT_BUILDERS.items():
-                if case_type in ids:
-                    query = select(row).where(row.id.in_(ids[case_type]), *build_visibility_conditions(visibility, row))
-                    found += map(to_result, session.scalars(query))
-        return {one.subject: one for one in found}
+                if case_type in ids_by_type:
+                    query = select(row).where(
+                        row.id.in_(ids_by_type[case_type]), *build_visibility_conditions(visibility, row)
+                    )
+                    results += map(to_result, session.scalars(query))
+        return {result.subject: result for result in results}
 
 
 MAX_NAMES = 500
@@ -126,18 +131,18 @@ def _filter_decisions_by_year(rows: Iterable[DecisionRow], year: int) -> list[De
 def _find_by_former_number(session: Session, number: str, visibility: Visibility) -> list[DecisionRow]:
     """Find the decisions that once had this number, according to the audit log."""
     facts = type_coerce(EntryRow.facts, JSON)
-    numbers = [facts[name].as_string() for name in ("number", "number_before")]
-    found = (
-        select(DecisionRow, *numbers)
+    number_columns = [facts[name].as_string() for name in ("number", "number_before")]
+    query = (
+        select(DecisionRow, *number_columns)
         .join(EntryRow, DecisionRow.id == func.substr(EntryRow.chain, len("decision:") + 1))
         .where(EntryRow.tag.in_((*PAPER_ENTRY_TAGS, RENUMBERED)), *build_visibility_conditions(visibility, DecisionRow))
-        .where(or_(*(_build_decision_number_condition(one, number) for one in numbers)))
+        .where(or_(*(_build_decision_number_condition(column, number) for column in number_columns)))
         .order_by(DecisionRow.id)
     )
     rows = {
         row.id: row
-        for row, given, before in session.execute(found)
-        if _has_typed_decision_symbol(given or before, number)
+        for row, logged_number, number_before in session.execute(query)
+        if _has_typed_decision_symbol(logged_number or number_before, number)
     }
     return list(rows.values())
 
@@ -150,24 +155,25 @@ def _rank_search_result(found: Found, words: str) -> int:
 
 
 def _contains_all_words(words: str, *names: str) -> bool:
-    folded = fold_for_search(" ".join(names))
-    return all(word in folded for word in words.split())
+    search_text = fold_for_search(" ".join(names))
+    return all(word in search_text for word in words.split())
 
 
 def _search_units(units: UnitHistories, words: str) -> Iterator[Found]:
     """Find units by any name they ever had. The result shows the latest name."""
     for unit in units.by_id.values():
         if _contains_all_words(words, unit.unit_id, *unit.all_names):
-            *earlier, latest = (unit.founding_name, *(one.name for one in unit.names))
-            before = next((one for one in earlier if _contains_all_words(words, one)), "")
-            facts = {"before": before} if before and not _contains_all_words(words, latest) else {}
-            yield Found("unit", unit.unit_id, latest, facts)
+            names = [unit.founding_name, *(renaming.name for renaming in unit.names)]
+            *former_names, latest_name = names
+            former_name = next((name for name in former_names if _contains_all_words(words, name)), "")
+            facts = {"before": former_name} if former_name and not _contains_all_words(words, latest_name) else {}
+            yield Found("unit", unit.unit_id, latest_name, facts)
 
 
 def _search_accounts(session: Session, words: str, visibility: Visibility) -> Iterator[Found]:
     """Find accounts in the provinces in which the reader is provincial staff."""
-    ours = () if visibility.everything else [AccountRow.id.in_(select_visible_account_ids(visibility))]
-    return _search_rows_by_name(session, "account", AccountRow, words, *ours)
+    conditions = () if visibility.everything else [AccountRow.id.in_(select_visible_account_ids(visibility))]
+    return _search_rows_by_name(session, "account", AccountRow, words, *conditions)
 
 
 def _search_rows_by_name(
@@ -193,8 +199,8 @@ def _search_cases(
             matches = build_nomination_text_search(words, units)
         else:
             matches = build_word_search_conditions(row_type.search_text, words)
-        found = select(row_type).where(*matches, *build_visibility_conditions(visibility, row_type))
-        return session.scalars(found.order_by(sort_column.desc(), row_type.id).limit(limit))
+        query = select(row_type).where(*matches, *build_visibility_conditions(visibility, row_type))
+        return session.scalars(query.order_by(sort_column.desc(), row_type.id).limit(limit))
 
     yield from map(_build_round_result, find_newest_matches(RoundRow, RoundRow.year))
     yield from map(_build_decision_result, find_newest_matches(DecisionRow, DecisionRow.drafted_at))

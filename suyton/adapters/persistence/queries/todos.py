@@ -63,8 +63,8 @@ class TodoCategory:
     """Whether it is the standing body's task on a dossier that no officer has."""
 
     def matches_filter(self, filters: "TodoCategory") -> bool:
-        pairs = ((getattr(filters, one.name), getattr(self, one.name)) for one in fields(filters))
-        return all(required in ("", False, own) for required, own in pairs)
+        pairs = ((getattr(filters, field.name), getattr(self, field.name)) for field in fields(filters))
+        return all(required_value in ("", False, value) for required_value, value in pairs)
 
 
 _TASK_NOMINATION_ID = func.substr(TaskRow.subject, len("nomination:") + 1)
@@ -111,35 +111,35 @@ class Todos(Queries):
         answer come last.
         """
         columns = _ORDERS.get(order, _ORDERS[CaseOrder.DUE])
-        by = [one.desc() if turned else one.asc() for one in columns]
+        sort_order = [column.desc() if turned else column.asc() for column in columns]
+
         # Choose the page first, without joining the cases if possible: there may be thousands.
         needs_join = order is CaseOrder.NAME or category.award_id
-        chosen = _join_nominations(select(TaskRow.id)) if needs_join else select(TaskRow.id)
-        chosen = chosen.where(build_recipient_filter(actor, at, TaskRow), *_build_todo_conditions(category, actor, at))
-        page = chosen.order_by(*by).offset(start).limit(limit)
-        assigned = select_assigned_nomination_ids(at).where(_IS_CASEWORK, CaseworkRow.id == _TASK_NOMINATION_ID)
-        officer = assigned.with_only_columns(CaseworkRow.officer_id).scalar_subquery()
-        query = _join_nominations(select(TASK_COLUMNS, LIST_ROW_COLUMNS, officer))
-        query = query.where(TaskRow.id.in_(page)).order_by(*by)
+        task_ids = _join_nominations(select(TaskRow.id)) if needs_join else select(TaskRow.id)
+        task_ids = task_ids.where(
+            build_recipient_filter(actor, at, TaskRow), *_build_todo_conditions(category, actor, at)
+        )
+        page_ids = task_ids.order_by(*sort_order).offset(start).limit(limit)
+
+        casework = select_assigned_nomination_ids(at).where(_IS_CASEWORK, CaseworkRow.id == _TASK_NOMINATION_ID)
+        officer_id = casework.with_only_columns(CaseworkRow.officer_id).scalar_subquery()
+        query = _join_nominations(select(TASK_COLUMNS, LIST_ROW_COLUMNS, officer_id))
+        query = query.where(TaskRow.id.in_(page_ids)).order_by(*sort_order)
         with self._transactions.open_read_session() as session:
-            rows = [
-                Todo(build_task(task), build_case_index_row(case_row) if case_row.id else None, (), officer_id or "")
-                for task, case_row, officer_id in session.execute(query)
-            ]
-            cases = with_distinct_titles(session, (one.case for one in rows if one.case))
-            rows = [replace(one, case=cases[one.case.id]) if one.case else one for one in rows]
-            return tuple(_add_awaited_agencies(session, rows))
+            return tuple(_add_awaited_agencies(session, _read_todos(session, query)))
 
     def count_by_category(self, actor: Actor, at: datetime) -> Counter[TodoCategory]:
         flags = TaskRow.until < at, _match_own_tasks(actor, at), _AWAITS_AGENCY, _match_unassigned_tasks(at)
-        category: tuple[Any, ...] = (
+        category_columns: tuple[Any, ...] = (
             TaskRow.act,
             func.coalesce(NominationRow.award_id, ""),
             *(case((flag, 1), else_=0) for flag in flags),
         )
-        labelled = [one.label(f"sort_{number}") for number, one in enumerate(category)]
-        each = _join_nominations(select(*labelled)).where(build_recipient_filter(actor, at, TaskRow)).subquery()
-        query = select(*each.c, func.count()).group_by(*each.c)
+        labelled_columns = [column.label(f"sort_{number}") for number, column in enumerate(category_columns)]
+        tasks = (
+            _join_nominations(select(*labelled_columns)).where(build_recipient_filter(actor, at, TaskRow)).subquery()
+        )
+        query = select(*tasks.c, func.count()).group_by(*tasks.c)
         return Counter(
             {
                 TodoCategory(act, award_id, *map(bool, flags)): count
@@ -180,8 +180,20 @@ def _build_todo_conditions(filters: TodoCategory, actor: Actor, at: datetime) ->
         yield _AWAITS_AGENCY
 
 
+def _read_todos(session: Session, query: Select[*tuple[Any, ...]]) -> list[Todo]:
+    """Read rows of (task, case, officer's id), giving distinct titles to the cases of namesakes."""
+    todos = []
+    for task_row, case_row, officer_id in session.execute(query):
+        task = build_task(task_row)
+        nomination = build_case_index_row(case_row) if case_row.id else None
+        todos.append(Todo(task, nomination, officer_id=officer_id or ""))
+
+    cases = with_distinct_titles(session, (todo.case for todo in todos if todo.case))
+    return [replace(todo, case=cases[todo.case.id]) if todo.case else todo for todo in todos]
+
+
 def _add_awaited_agencies(session: Session, todos: list[Todo]) -> Iterable[Todo]:
-    subjects = {one.task.subject for one in todos if one.task.act == NominationAct.PASS_APPRAISAL}
+    subjects = {todo.task.subject for todo in todos if todo.task.act == NominationAct.PASS_APPRAISAL}
     agencies_by_subject: dict[str, tuple[str, ...]] = {}
     if subjects:
         query = select(TaskRow.subject, TaskRow.scope_id).where(
@@ -189,9 +201,10 @@ def _add_awaited_agencies(session: Session, todos: list[Todo]) -> Iterable[Todo]
         )
         for subject, agency_id in session.execute(query.order_by(TaskRow.id)):
             agencies_by_subject[subject] = (*agencies_by_subject.get(subject, ()), agency_id)
+
     return (
-        replace(one, agencies=agencies_by_subject.get(one.task.subject, ()))
-        if one.task.act == NominationAct.PASS_APPRAISAL
-        else one
-        for one in todos
+        replace(todo, agencies=agencies_by_subject.get(todo.task.subject, ()))
+        if todo.task.act == NominationAct.PASS_APPRAISAL
+        else todo
+        for todo in todos
     )
