@@ -33,13 +33,13 @@ def list_records_with_possible_copies(session: Session, unit_ids: Collection[str
     These are linked records, and records with several awards of which at least one was not imported.
     """
     is_confirmed = FactRow.standing == FactStanding.CONFIRMED
-    mixed = (
+    mixed_records = (
         _select_honours(unit_ids)
         .where(FactRow.standing.in_(JUDGED_FACT_STATUSES))
         .group_by(FactRow.subject_id)
         .having(func.count() > 1, func.count(case((is_confirmed, 1))) > 0, func.count(case((~_IS_IMPORTED, 1))) > 0)
     )
-    return set(session.scalars(union(mixed, select_linked_record_ids(unit_ids))))
+    return set(session.scalars(union(mixed_records, select_linked_record_ids(unit_ids))))
 
 
 def read_last_award_years(session: Session, unit_ids: Collection[str]) -> list[tuple[str, str, int]]:
@@ -49,48 +49,61 @@ def read_last_award_years(session: Session, unit_ids: Collection[str]) -> list[t
         .where(FactRow.standing.in_(VALID_HONOUR_STATUSES), FactRow.content["cancelled"].as_boolean().is_not(True))
         .add_columns(_AWARD_ID, func.max(FactRow.year))
     )
-    return [(id_, award, year) for id_, award, year in session.execute(query.group_by(FactRow.subject_id, "award_id"))]
+    return [
+        (record_id, award, year)
+        for record_id, award, year in session.execute(query.group_by(FactRow.subject_id, "award_id"))
+    ]
 
 
 def count_honoured_members(
     session: Session, unit_ids: Collection[str], until: datetime | None
 ) -> defaultdict[str, list[MemberHonours]]:
     """Count the people of each unit who received an award in a year, according to those people's records."""
-    counted: defaultdict[str, list[MemberHonours]] = defaultdict(list)
+    honours_by_unit_id: defaultdict[str, list[MemberHonours]] = defaultdict(list)
     if not unit_ids:
-        return counted
+        return honours_by_unit_id
+
     query = (
         _select_honours(unit_ids)
         .with_only_columns(SubjectRow.unit_id, FactRow.year, _AWARD_ID, func.count(FactRow.subject_id.distinct()))
         .where(SubjectRow.kind == SubjectKind.INDIVIDUAL, FactRow.standing.in_(VALID_HONOUR_STATUSES))
-        .where(*([FactRow.declared_at <= until] if until else ()))
         .group_by(SubjectRow.unit_id, FactRow.year, "award_id")
     )
+    if until:
+        query = query.where(FactRow.declared_at <= until)
+
     counts = Counter({(unit_id, year, award): count for unit_id, year, award, count in session.execute(query)})
     if counts:
         counts -= _count_duplicate_award_holders(session, unit_ids, until)
     for (unit_id, year, award_id), count in sorted(counts.items()):
-        counted[unit_id].append(MemberHonours(year, award_id, count))
-    return counted
+        honours_by_unit_id[unit_id].append(MemberHonours(year, award_id, count))
+    return honours_by_unit_id
 
 
 def _count_duplicate_award_holders(
     session: Session, unit_ids: Collection[str], until: datetime | None
 ) -> Counter[tuple[str, int, str]]:
     """Count, by unit, year and award, the records to subtract from a count because their award is a duplicate."""
-    linked = read_linked_records(session, list_records_with_possible_copies(session, unit_ids))
-    facts = read_facts_by_record(session, linked, FactRow.kind == FactKind.HONOUR)
+    people = read_linked_records(session, list_records_with_possible_copies(session, unit_ids))
+    facts_by_record = read_facts_by_record(session, people, FactRow.kind == FactKind.HONOUR)
+
     surplus = Counter[tuple[str, int, str]]()
-    for person in set(linked.values()):
-        copy_ids = map_copies(fact for id_ in person.ids for fact in facts[id_])
-        stored = [
-            ((record.unit_id, fact.year, fact.content.award_id), fact)
-            for record in person.records
-            if record.unit_id in unit_ids and record.kind is SubjectKind.INDIVIDUAL
-            for fact in facts[record.id]
-            if isinstance(fact.content, Honour) and fact.standing in VALID_HONOUR_STATUSES
-            if not (until and fact.declared_at and fact.declared_at > until)
-        ]
-        surplus.update(key for key, _ in {(key, fact.subject_id) for key, fact in stored})
-        surplus.subtract({key for key, fact in stored if fact.id not in copy_ids})
+    for person in set(people.values()):
+        copy_ids = map_copies(fact for record_id in person.ids for fact in facts_by_record[record_id])
+        counted_records = set()
+        original_keys = set()
+        for record in person.records:
+            if record.unit_id not in unit_ids or record.kind is not SubjectKind.INDIVIDUAL:
+                continue
+            for fact in facts_by_record[record.id]:
+                is_too_new = until and fact.declared_at and fact.declared_at > until
+                if isinstance(fact.content, Honour) and fact.standing in VALID_HONOUR_STATUSES and not is_too_new:
+                    key = record.unit_id, fact.year, fact.content.award_id
+                    counted_records.add((key, fact.subject_id))
+                    if fact.id not in copy_ids:
+                        original_keys.add(key)
+
+        # The SQL count has each of the person's records, but the person counts once, and only for an original.
+        surplus.update(key for key, _ in counted_records)
+        surplus.subtract(original_keys)
     return surplus

@@ -4,6 +4,7 @@ from collections import Counter
 from dataclasses import dataclass
 
 from sqlalchemy import func, select
+from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.persistence.records.record_links import read_linked_records
@@ -38,34 +39,42 @@ class AwardFilter:
 class MostHonouredQueries(Queries):
     def list_most_honoured(self, filters: AwardFilter, limit: int) -> list[AwardCount]:
         """List the people and collectives with the most awards. The limit may cut off some who tie for last place."""
-        units = filters.visible_to.record_unit_ids
-        stored = select(FactRow.subject_id, func.count()).join(SubjectRow, SubjectRow.id == FactRow.subject_id)
-        stored = stored.where(
-            FactRow.kind == FactKind.HONOUR,
-            FactRow.standing.in_(VALID_HONOUR_STATUSES),
-            *([FactRow.year == filters.year] if filters.year else []),
-            *([FactRow.content["award_id"].as_string() == filters.award_id] if filters.award_id else []),
-            *([SubjectRow.unit_id.in_(units)] if units is not None else []),
-        )
+        reader_units = filters.visible_to.record_unit_ids
+        leaders = list[AwardCount]()
         with self._transactions.open_read_session() as session:
-            counts: dict[str, int] = dict(session.execute(stored.group_by(FactRow.subject_id)).all())
-            # The stored rows include copies, so they give only the most that a person can have.
-            most = Counter[Subject]()
-            for record_id, linked in read_linked_records(session, counts).items():
-                person = linked.readable_by(units)
-                if record_id in counts and (not filters.unit_id or person.newest.unit_id == filters.unit_id):
-                    most[person.newest] += counts[record_id]
-            candidates = most.most_common()
-            found = list[AwardCount]()
+            candidates = _count_stored_honours(session, filters).most_common()
             for start in range(0, len(candidates), PEOPLE_PER_QUERY):
-                if len(found) == limit and candidates[start][1] <= found[-1].awards:
+                _, highest_possible_count = candidates[start]
+                if len(leaders) == limit and highest_possible_count <= leaders[-1].awards:
                     break
+
                 people = [subject for subject, _ in candidates[start : start + PEOPLE_PER_QUERY]]
-                records = build_subject_records(session, read_subject_files(session, people, None, units))
-                found += (
-                    AwardCount(subject, sum(map(filters.matches, record.honours)))
-                    for subject, record in zip(people, records, strict=True)
-                )
-                found = sorted((one for one in found if one.awards), key=lambda one: (-one.awards, one.subject.id))
-                del found[limit:]
-        return found
+                records = build_subject_records(session, read_subject_files(session, people, None, reader_units))
+                for subject, record in zip(people, records, strict=True):
+                    honours = [honour for honour in record.honours if filters.matches(honour)]
+                    if honours:
+                        leaders.append(AwardCount(subject, len(honours)))
+                leaders.sort(key=lambda leader: (-leader.awards, leader.subject.id))
+                del leaders[limit:]
+        return leaders
+
+
+def _count_stored_honours(session: Session, filters: AwardFilter) -> Counter[Subject]:
+    """Count each person's matching rows. They include copies, so they give only the most that a person can have."""
+    reader_units = filters.visible_to.record_unit_ids
+    query = select(FactRow.subject_id, func.count()).join(SubjectRow, SubjectRow.id == FactRow.subject_id)
+    query = query.where(FactRow.kind == FactKind.HONOUR, FactRow.standing.in_(VALID_HONOUR_STATUSES))
+    if filters.year:
+        query = query.where(FactRow.year == filters.year)
+    if filters.award_id:
+        query = query.where(FactRow.content["award_id"].as_string() == filters.award_id)
+    if reader_units is not None:
+        query = query.where(SubjectRow.unit_id.in_(reader_units))
+    counts_by_record: dict[str, int] = dict(session.execute(query.group_by(FactRow.subject_id)).all())
+
+    counts_by_person = Counter[Subject]()
+    for record_id, linked_records in read_linked_records(session, counts_by_record).items():
+        person = linked_records.readable_by(reader_units)
+        if record_id in counts_by_record and (not filters.unit_id or person.newest.unit_id == filters.unit_id):
+            counts_by_person[person.newest] += counts_by_record[record_id]
+    return counts_by_person

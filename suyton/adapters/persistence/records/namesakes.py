@@ -1,8 +1,9 @@
 """Finds records in any unit that may belong to the same person as a given record, and reads their facts and cases."""
 
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
+from itertools import chain, starmap
 
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
@@ -30,82 +31,141 @@ def list_possible_duplicates(session: Session, record: Subject) -> list[Subject]
 
 def _read_possible_duplicates(session: Session, records: Sequence[Subject]) -> list[dict[Subject, Resemblance]]:
     """Find each record's possible duplicates. A person appears once, by the record that resembles it most."""
-    ids: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
-    for keys in split_for_queries({"", *(build_plain_name_key(record.name) for record in records)}):
-        named = select(SubjectRow.name, SubjectRow.standing_body_id, SubjectRow.id)
-        for name, body_id, id_ in session.execute(named.where(SubjectRow.plain_name_key.in_(keys))):
-            ids[build_plain_name_key(name), body_id].add(id_)
-    pairs = [(one, ids[build_plain_name_key(one.name), one.standing_body_id] - {one.id}) for one in records]
-    record_ids = {id_ for record, namesake_ids in pairs if namesake_ids for id_ in (record.id, *namesake_ids)}
-    linked = read_linked_records(session, record_ids)
+    records_with_namesakes = _pair_with_namesake_ids(session, records)
+    record_ids: set[str] = set()
+    for record, namesake_ids in records_with_namesakes:
+        if namesake_ids:
+            record_ids.update((record.id, *namesake_ids))
+
+    people = read_linked_records(session, record_ids)
     successors = read_merged_units(session) if record_ids else {}
+    return [
+        _rank_namesakes(record, namesake_ids, people, successors) for record, namesake_ids in records_with_namesakes
+    ]
 
-    def compare(record: Subject, other: Subject) -> Resemblance:
-        birth = linked[record.id].birth if record.id in linked else ""
-        return compare_subjects(
-            replace(record, birth=birth or record.birth),
-            replace(other, birth=linked[other.id].birth),
-            is_same_unit=len({successors.get(one.unit_id, one.unit_id) for one in (record, other)}) == 1,
-        )
 
-    def find_duplicates(record: Subject, namesake_ids: set[str]) -> dict[Subject, Resemblance]:
-        people = {linked[id_] for id_ in namesake_ids} - {linked.get(record.id)}
-        compared = (
-            [(one, compare(record, one)) for one in person.records if one.id in namesake_ids] for person in people
-        )
-        best = (max(of_person, key=lambda pair: pair[1]) for of_person in compared)
-        alike = (pair for pair in best if pair[1] is not Resemblance.NONE)
-        return dict(sorted(alike, key=lambda pair: (-pair[1], pair[0].unit_id, pair[0].id)))
+def _pair_with_namesake_ids(session: Session, records: Sequence[Subject]) -> list[tuple[Subject, set[str]]]:
+    """Pair each record with the ids of the others that have its name and its standing body."""
+    ids_by_name_and_body: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
+    query = select(SubjectRow.name, SubjectRow.standing_body_id, SubjectRow.id)
+    for name_keys in split_for_queries({"", *(build_plain_name_key(record.name) for record in records)}):
+        for name, body_id, record_id in session.execute(query.where(SubjectRow.plain_name_key.in_(name_keys))):
+            ids_by_name_and_body[build_plain_name_key(name), body_id].add(record_id)
 
-    return [find_duplicates(*pair) for pair in pairs]
+    return [
+        (record, ids_by_name_and_body[build_plain_name_key(record.name), record.standing_body_id] - {record.id})
+        for record in records
+    ]
+
+
+def _rank_namesakes(
+    record: Subject, namesake_ids: set[str], people: Mapping[str, LinkedRecords], successors: Mapping[str, str]
+) -> dict[Subject, Resemblance]:
+    """Map each other person's closest record to its resemblance to this one, the likeliest first."""
+    other_people = {people[namesake_id] for namesake_id in namesake_ids} - {people.get(record.id)}
+    duplicates = {}
+    for person in other_people:
+        comparisons = [
+            (namesake, _compare_records(record, namesake, people, successors))
+            for namesake in person.records
+            if namesake.id in namesake_ids
+        ]
+        closest_record, resemblance = max(comparisons, key=lambda comparison: comparison[1])
+        if resemblance is not Resemblance.NONE:
+            duplicates[closest_record] = resemblance
+
+    ranking = sorted(duplicates, key=lambda namesake: (-duplicates[namesake], namesake.unit_id, namesake.id))
+    return {namesake: duplicates[namesake] for namesake in ranking}
+
+
+def _compare_records(
+    record: Subject, namesake: Subject, people: Mapping[str, LinkedRecords], successors: Mapping[str, str]
+) -> Resemblance:
+    """Compare two records, taking dates of birth from their linked records and following mergers of their units."""
+    birth = people[record.id].birth if record.id in people else ""
+    unit_id = successors.get(record.unit_id, record.unit_id)
+    namesake_unit_id = successors.get(namesake.unit_id, namesake.unit_id)
+    return compare_subjects(
+        replace(record, birth=birth or record.birth),
+        replace(namesake, birth=people[namesake.id].birth),
+        is_same_unit=unit_id == namesake_unit_id,
+    )
 
 
 def read_namesakes(
     session: Session, cases: Sequence[Nomination], nominees: Sequence[Subject]
 ) -> list[tuple[NamesakeEvidence, ...]]:
     """Read the records and cases of each nominee's namesakes, in a fixed number of queries."""
-    duplicates = [
-        {one: resemblance for one, resemblance in some.items() if should_check_namesake(case, resemblance)}
-        for case, some in zip(cases, _read_possible_duplicates(session, nominees), strict=True)
-    ]
-    subjects = [*dict.fromkeys(one for some in duplicates for one in some)]
+    namesakes_per_case = []
+    for case, duplicates in zip(cases, _read_possible_duplicates(session, nominees), strict=True):
+        namesakes = {
+            subject: resemblance
+            for subject, resemblance in duplicates.items()
+            if should_check_namesake(case, resemblance)
+        }
+        namesakes_per_case.append(namesakes)
+    subjects = list(dict.fromkeys(chain.from_iterable(namesakes_per_case)))
     if not subjects:
         return [() for _ in cases]
+
     files = read_subject_files(session, subjects)
     records = build_subject_records(session, files, with_member_counts=False)
-    row = NominationRow
-    repeating = [
-        case
-        for case, some in zip(cases, duplicates, strict=True)
-        if any(should_check_namesake_awards(case, one) for one in some.values())
-    ]
-    is_alike = row.kind.in_({one.kind for one in repeating}) | row.award_id.in_({one.award_id for one in repeating})
-    is_current = ~row.is_closed | row.year.in_({one.year for one in repeating})
-    is_relevant = or_(row.is_held, row.stage == NominationStage.CANCELLED, is_alike & is_current)
-    their_cases = read_cases_of_people(session, [file.linked for file in files], is_relevant)
-    units = select(UnitRow.id, UnitRow.name).where(UnitRow.id.in_({one.unit_id for one in subjects}))
-    unit_names = dict(session.execute(units).all())
-    known = {
-        subject: (unit_names.get(subject.unit_id, ""), record, file.facts, own)
-        for subject, record, file, own in zip(subjects, records, files, their_cases, strict=True)
-    }
-    return [
-        tuple(NamesakeEvidence(resemblance, *known[one]) for one, resemblance in some.items()) for some in duplicates
-    ]
+    is_relevant = _match_relevant_namesake_cases(cases, namesakes_per_case)
+    cases_per_subject = read_cases_of_people(session, [file.linked for file in files], is_relevant)
+    units_query = select(UnitRow.id, UnitRow.name).where(UnitRow.id.in_({subject.unit_id for subject in subjects}))
+    unit_names = dict(session.execute(units_query).all())
+
+    positions = {subject: position for position, subject in enumerate(subjects)}
+
+    def build_evidence(subject: Subject, resemblance: Resemblance) -> NamesakeEvidence:
+        position = positions[subject]
+        return NamesakeEvidence(
+            resemblance=resemblance,
+            unit_name=unit_names.get(subject.unit_id, ""),
+            record=records[position],
+            facts=files[position].facts,
+            cases=cases_per_subject[position],
+        )
+
+    return [tuple(starmap(build_evidence, namesakes.items())) for namesakes in namesakes_per_case]
+
+
+def _match_relevant_namesake_cases(
+    cases: Sequence[Nomination], namesakes_per_case: Sequence[Mapping[Subject, Resemblance]]
+) -> ColumnElement[bool]:
+    """Match the nominations that are on hold or cancelled, or whose award one of these cases might repeat."""
+    kinds = set()
+    award_ids = set()
+    years = set()
+    for case, namesakes in zip(cases, namesakes_per_case, strict=True):
+        if any(should_check_namesake_awards(case, resemblance) for resemblance in namesakes.values()):
+            kinds.add(case.kind)
+            award_ids.add(case.award_id)
+            years.add(case.year)
+
+    is_alike = NominationRow.kind.in_(kinds) | NominationRow.award_id.in_(award_ids)
+    is_current = ~NominationRow.is_closed | NominationRow.year.in_(years)
+    return or_(NominationRow.is_held, NominationRow.stage == NominationStage.CANCELLED, is_alike & is_current)
 
 
 def map_namesakes_of_new_names(session: Session, names: Sequence[tuple[Nomination, str]]) -> dict[str, list[Subject]]:
     """For each (case, new name), map the case's id to other people's records with that name in the nominee's unit."""
     identities = [(case, SubjectIdentity(case.record_unit_id, case.subject_kind, name)) for case, name in names]
     candidates = load_record_candidates(session, [identity for _, identity in identities])
-    named = [
-        (case, [one for one in candidates.list_for(identity) if one.id != case.honoured_id])
-        for case, identity in identities
-    ]
-    people = map_person_ids(
-        session, (id_ for case, some in named for one in some for id_ in (case.honoured_id, one.id))
-    )
-    return {case.id: [one for one in some if people[one.id] != people[case.honoured_id]] for case, some in named}
+
+    cases_with_records = []
+    record_ids = []
+    for case, identity in identities:
+        records = [record for record in candidates.list_for(identity) if record.id != case.honoured_id]
+        cases_with_records.append((case, records))
+        for record in records:
+            record_ids += [case.honoured_id, record.id]
+    person_ids = map_person_ids(session, record_ids)
+
+    namesakes = {}
+    for case, records in cases_with_records:
+        namesakes[case.id] = [record for record in records if person_ids[record.id] != person_ids[case.honoured_id]]
+    return namesakes
 
 
 def read_cases_of_people(
@@ -113,15 +173,24 @@ def read_cases_of_people(
 ) -> list[tuple[Nomination, ...]]:
     """Read each person's matching cases on all their records, oldest first."""
     row = NominationRow
-    found = dict[str, Nomination]()
+    cases_by_id = dict[str, Nomination]()
     for records in split_for_queries({record for person in people for record in person.records}):
-        ids = {one.id for one in records}
-        unit_ids = {one.unit_id for one in records}
-        is_theirs = or_(row.unit_id.in_(ids & unit_ids), row.state["subject_id"].as_string().in_(ids))
+        record_ids = {record.id for record in records}
+        unit_ids = {record.unit_id for record in records}
+        is_theirs = or_(row.unit_id.in_(record_ids & unit_ids), row.state["subject_id"].as_string().in_(record_ids))
         query = select(row.state).where(build_record_unit_filter(unit_ids), *where, is_theirs)
-        found |= {case.id: case for case in session.scalars(query)}
-    by_record = defaultdict(list)
-    for case in found.values():
-        by_record[case.honoured_id].append(case)
-    of_people = ((case for id_ in person.ids for case in by_record[id_]) for person in people)
-    return [tuple(sorted(own, key=lambda case: (case.proposed_at or case.stage_since, case.id))) for own in of_people]
+        for case in session.scalars(query):
+            cases_by_id[case.id] = case
+
+    cases_by_record_id = defaultdict(list)
+    for case in cases_by_id.values():
+        cases_by_record_id[case.honoured_id].append(case)
+
+    cases_per_person = []
+    for person in people:
+        cases = []
+        for record_id in person.ids:
+            cases += cases_by_record_id[record_id]
+        cases.sort(key=lambda case: (case.proposed_at or case.stage_since, case.id))
+        cases_per_person.append(tuple(cases))
+    return cases_per_person

@@ -42,16 +42,19 @@ class RecordCandidates:
     def list_for(self, identity: SubjectIdentity) -> list[Subject]:
         """List the candidates that `match_identity` needs: namesakes, and the records to which they were joined."""
         unit_id = self.get_present_unit_id(identity.unit_id)
-        ids = [*self._ids_by_key.get((unit_id, "number", identity.staff_number), ())]
+        record_ids = [*self._ids_by_key.get((unit_id, "number", identity.staff_number), ())]
         for name in list_names(identity):
-            named = self._ids_by_key.get((unit_id, "name", build_plain_name_key(name)), ())
-            ids += (id_ for id_ in named if do_names_resemble(name, self.by_id[id_].name))
-        found: dict[str, Subject] = {}
-        for id_ in ids:
-            if id_ not in found:
-                found[id_] = self.by_id[id_]
-                ids += self._ids_by_key.get((unit_id, "earlier", id_), ())
-        return list(found.values())
+            namesake_ids = self._ids_by_key.get((unit_id, "name", build_plain_name_key(name)), ())
+            record_ids += (
+                record_id for record_id in namesake_ids if do_names_resemble(name, self.by_id[record_id].name)
+            )
+
+        records: dict[str, Subject] = {}
+        for record_id in record_ids:  # the list grows as the loop follows joins
+            if record_id not in records:
+                records[record_id] = self.by_id[record_id]
+                record_ids += self._ids_by_key.get((unit_id, "earlier", record_id), ())
+        return list(records.values())
 
 
 def load_record_candidates(session: Session, identities: Collection[SubjectIdentity]) -> RecordCandidates:
@@ -59,20 +62,35 @@ def load_record_candidates(session: Session, identities: Collection[SubjectIdent
     candidates = RecordCandidates(successors=read_merged_units(session) if identities else None)
     get_unit_id = candidates.get_present_unit_id
     for batch in split_for_queries(identities):
-        unit_ids = {get_unit_id(identity.unit_id) for identity in batch}
-        name_keys = {build_plain_name_key(name) for identity in batch for name in list_names(identity)}
-        numbers = {identity.staff_number for identity in batch} - {""}
-        may_match = or_(SubjectRow.plain_name_key.in_({"", *name_keys}), SubjectRow.staff_number.in_(numbers))
-        rows = session.execute(SELECT_SUBJECTS.where(may_match))
-        ids = [row.id for row in rows if get_unit_id(row.unit_id) in unit_ids and row.id not in candidates.by_id]
-        linked = read_linked_records(session, ids)
-        for person, unit_id in dict.fromkeys(
-            (linked[id_], get_unit_id(one.unit_id)) for id_ in ids for one in linked[id_].records if one.id == id_
-        ):
-            own_unit_ids = {one.unit_id for one in person.records if get_unit_id(one.unit_id) == unit_id}
+        record_ids = _find_new_candidate_ids(session, batch, candidates)
+        people = read_linked_records(session, record_ids)
+
+        people_at_units = []
+        for record_id in record_ids:
+            person = people[record_id]
+            people_at_units += [
+                (person, get_unit_id(record.unit_id)) for record in person.records if record.id == record_id
+            ]
+
+        for person, unit_id in dict.fromkeys(people_at_units):
+            own_unit_ids = {record.unit_id for record in person.records if get_unit_id(record.unit_id) == unit_id}
             for record in _restrict_records_to_units(person, own_unit_ids):
                 candidates.add(record)
     return candidates
+
+
+def _find_new_candidate_ids(
+    session: Session, identities: Collection[SubjectIdentity], candidates: RecordCandidates
+) -> list[str]:
+    """Find the records in these identities' units that may match by name or staff number, and are not loaded yet."""
+    get_unit_id = candidates.get_present_unit_id
+    unit_ids = {get_unit_id(identity.unit_id) for identity in identities}
+    name_keys = {build_plain_name_key(name) for identity in identities for name in list_names(identity)}
+    staff_numbers = {identity.staff_number for identity in identities} - {""}
+
+    may_match = or_(SubjectRow.plain_name_key.in_({"", *name_keys}), SubjectRow.staff_number.in_(staff_numbers))
+    rows = session.execute(SELECT_SUBJECTS.where(may_match))
+    return [row.id for row in rows if get_unit_id(row.unit_id) in unit_ids and row.id not in candidates.by_id]
 
 
 def _restrict_records_to_units(person: LinkedRecords, unit_ids: Collection[str]) -> Iterator[Subject]:

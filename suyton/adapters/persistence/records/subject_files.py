@@ -1,7 +1,7 @@
 """Reads everything that is known of a person or collective, from all records that are linked to the one asked for."""
 
 from collections import defaultdict
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from itertools import starmap
@@ -21,7 +21,14 @@ from suyton.adapters.persistence.records.record_links import (
 from suyton.adapters.persistence.records.stored_facts import read_facts_by_record
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, ClosedYearRow, FactRow, SubjectRow
 from suyton.domain.record.award_names import resolve_award_ids_by_index
-from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, ClosedYear, FactStanding, Subject, build_subject_record
+from suyton.domain.record.fact_acts import (
+    JUDGED_FACT_STATUSES,
+    ClosedYear,
+    FactStanding,
+    RecordedFact,
+    Subject,
+    build_subject_record,
+)
 from suyton.domain.record.fact_copies import drop_copies, map_copies
 from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
 from suyton.domain.record.record import FactKind, Initiative, SubjectRecord
@@ -39,35 +46,63 @@ def read_subject_files(
     only_honours: bool = False,
 ) -> list[SubjectFile]:
     """Read each subject's facts up to ``until``. A subject that is not stored, or is another unit's, gets no facts."""
-    stored = read_linked_records(session, (one.id for one in subjects))
-    people = [_select_own_records(one, stored) for one in subjects]
-    ids = {id_ for person in people for id_ in person.readable_by(reader_units).ids}
-    where = [FactRow.declared_at <= until] if until else []
-    facts = read_facts_by_record(session, ids, *where, *([FactRow.kind == FactKind.HONOUR] if only_honours else ()))
-    closed: defaultdict[str, list[ClosedYear]] = defaultdict(list)
-    for some in split_for_queries(() if only_honours else ids):
-        query = select(*list_columns(ClosedYear, ClosedYearRow)).where(ClosedYearRow.subject_id.in_(some))
+    people_by_record_id = read_linked_records(session, (subject.id for subject in subjects))
+    people = [_select_own_records(subject, people_by_record_id) for subject in subjects]
+    record_ids: set[str] = set()
+    for person in people:
+        record_ids.update(person.readable_by(reader_units).ids)
+
+    conditions = []
+    if until:
+        conditions.append(FactRow.declared_at <= until)
+    if only_honours:
+        conditions.append(FactRow.kind == FactKind.HONOUR)
+    facts_by_record = read_facts_by_record(session, record_ids, *conditions)
+    closed_years_by_record = _read_closed_years(session, () if only_honours else record_ids)
+
+    return [
+        _build_subject_file(subject, person, reader_units, facts_by_record, closed_years_by_record)
+        for subject, person in zip(subjects, people, strict=True)
+    ]
+
+
+def _read_closed_years(session: Session, record_ids: Iterable[str]) -> defaultdict[str, list[ClosedYear]]:
+    years_by_record: defaultdict[str, list[ClosedYear]] = defaultdict(list)
+    for batch in split_for_queries(record_ids):
+        query = select(*list_columns(ClosedYear, ClosedYearRow)).where(ClosedYearRow.subject_id.in_(batch))
         for year in starmap(ClosedYear, session.execute(query).all()):
-            closed[year.subject_id].append(year)
-
-    def build_file(subject: Subject, person: LinkedRecords) -> SubjectFile:
-        readable = person.readable_by(reader_units)
-        own = drop_copies(fact for id_ in readable.ids for fact in facts[id_])
-        years = {year.year: year for id_ in readable.ids for year in closed[id_]}
-        return SubjectFile(
-            subject,
-            tuple(sorted(own, key=lambda fact: -fact.year)),
-            tuple(years[year] for year in sorted(years, reverse=True)),
-            readable if readable.records else LinkedRecords((subject,)),
-            is_partial=readable != person,
-        )
-
-    return list(map(build_file, subjects, people))
+            years_by_record[year.subject_id].append(year)
+    return years_by_record
 
 
-def _select_own_records(subject: Subject, stored: Mapping[str, LinkedRecords]) -> LinkedRecords:
-    person = stored.get(subject.id, LinkedRecords(()))
-    is_own = any((one.id, one.unit_id) == (subject.id, subject.unit_id) for one in person.records)
+def _build_subject_file(
+    subject: Subject,
+    person: LinkedRecords,
+    reader_units: ReaderUnits,
+    facts_by_record: Mapping[str, list[RecordedFact]],
+    closed_years_by_record: Mapping[str, list[ClosedYear]],
+) -> SubjectFile:
+    """Gather the facts and closed years of the person's readable records, latest year first."""
+    readable_records = person.readable_by(reader_units)
+    facts = []
+    closed_years = {}
+    for record_id in readable_records.ids:
+        facts += facts_by_record[record_id]
+        for closed_year in closed_years_by_record[record_id]:
+            closed_years[closed_year.year] = closed_year
+
+    return SubjectFile(
+        subject=subject,
+        facts=tuple(sorted(drop_copies(facts), key=lambda fact: -fact.year)),
+        closed_years=tuple(closed_years[year] for year in sorted(closed_years, reverse=True)),
+        linked=readable_records if readable_records.records else LinkedRecords((subject,)),
+        is_partial=readable_records != person,
+    )
+
+
+def _select_own_records(subject: Subject, people: Mapping[str, LinkedRecords]) -> LinkedRecords:
+    person = people.get(subject.id, LinkedRecords(()))
+    is_own = any((record.id, record.unit_id) == (subject.id, subject.unit_id) for record in person.records)
     return person if is_own else LinkedRecords(())
 
 
@@ -76,61 +111,89 @@ def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set
 
     ``where`` may use the columns of the fact and of its record.
     """
-    other = aliased(FactRow)
-    is_imported = [row.source.startswith("history_import:") for row in (FactRow, other)]
+    other_fact = aliased(FactRow)
+    import_conditions = [row.source.startswith("history_import:") for row in (FactRow, other_fact)]
     may_be_copy = or_(
         match_linked_records(),
         exists().where(
-            other.subject_id == SubjectRow.id,
-            other.id != FactRow.id,
-            other.kind == FactKind.HONOUR,
-            other.standing.in_(JUDGED_FACT_STATUSES),
-            ~and_(*is_imported),  # an import adds nothing that another has put on its record
+            other_fact.subject_id == SubjectRow.id,
+            other_fact.id != FactRow.id,
+            other_fact.kind == FactKind.HONOUR,
+            other_fact.standing.in_(JUDGED_FACT_STATUSES),
+            ~and_(*import_conditions),  # an import adds nothing that another has put on its record
         ),
     )
+
     suspects = select(SubjectRow.id).join(FactRow, FactRow.subject_id == SubjectRow.id)
-    confirmed = FactRow.kind == FactKind.HONOUR, FactRow.standing == FactStanding.CONFIRMED
-    linked = read_linked_records(session, session.scalars(suspects.where(*confirmed, *where, may_be_copy)))
-    honours = read_facts_by_record(session, linked, FactRow.kind == FactKind.HONOUR)
-    people = set(linked.values())
-    return {id_ for person in people for id_ in map_copies(fact for one in person.ids for fact in honours[one])}
+    honour_conditions = FactRow.kind == FactKind.HONOUR, FactRow.standing == FactStanding.CONFIRMED
+    people = read_linked_records(session, session.scalars(suspects.where(*honour_conditions, *where, may_be_copy)))
+    honours = read_facts_by_record(session, people, FactRow.kind == FactKind.HONOUR)
+
+    copy_ids: set[str] = set()
+    for person in set(people.values()):
+        copy_ids.update(map_copies(fact for record_id in person.ids for fact in honours[record_id]))
+    return copy_ids
 
 
 def build_subject_records(
     session: Session, files: Sequence[SubjectFile], until: datetime | None = None, *, with_member_counts: bool = True
 ) -> list[SubjectRecord]:
     """Build each subject's record from its valid facts, its initiative uses, rewarded periods and honoured members."""
-    contents = (fact.content for file in files for fact in file.facts)
-    claim = ClaimedAchievementRow
-    used_by = dict[str, str]()
-    initiative_ids = {content.id for content in contents if isinstance(content, Initiative)}
-    uses = read_initiative_uses(session, initiative_ids)
-    for ids in split_for_queries(uses):
-        used = select(claim.key, claim.nomination_id).where(claim.what == "initiative", claim.key.in_(ids))
-        used_by |= dict(session.execute(used).all())
-    unit_ids = {one.subject.id for one in files if with_member_counts and _is_unit(one.subject)}
-    of_members = count_honoured_members(session, unit_ids, until)
-    records = [
-        build_subject_record(file.subject, file.facts, (one.year for one in file.closed_years), used_by)
-        for file in files
-    ]
+    uses_by_initiative = read_initiative_uses(session, _collect_initiative_ids(files))
+    case_ids_by_initiative = _read_initiative_holders(session, uses_by_initiative)
+    unit_ids = {file.subject.id for file in files if with_member_counts and _is_unit(file.subject)}
+    member_honours = count_honoured_members(session, unit_ids, until)
+
+    records = []
+    for file in files:
+        closed_years = (closed_year.year for closed_year in file.closed_years)
+        records.append(build_subject_record(file.subject, file.facts, closed_years, case_ids_by_initiative))
     records = _resolve_former_award_names(session, files, records)
-    named = [{one.nomination_id for one in record.honours if one.achievement_id} - {""} for record in records]
-    periods = read_achievement_periods(session, set[str]().union(*named))
-    return [
-        replace(
-            record,
-            member_honours=(*record.member_honours, *of_members[record.subject_id]),
-            periods={id_: periods[id_] for id_ in sorted(ids) if id_ in periods},
-            initiative_uses=tuple(use for one in record.initiatives for use in uses.get(one.id, ())),
-            imported_years=_find_imported_years(file),
+
+    case_ids_per_record = [_collect_achievement_case_ids(record) for record in records]
+    periods = read_achievement_periods(session, set[str]().union(*case_ids_per_record))
+
+    full_records = []
+    for file, record, case_ids in zip(files, records, case_ids_per_record, strict=True):
+        initiative_uses = []
+        for initiative in record.initiatives:
+            initiative_uses += uses_by_initiative.get(initiative.id, [])
+        full_records.append(
+            replace(
+                record,
+                member_honours=(*record.member_honours, *member_honours[record.subject_id]),
+                periods={case_id: periods[case_id] for case_id in sorted(case_ids) if case_id in periods},
+                initiative_uses=tuple(initiative_uses),
+                imported_years=_find_imported_years(file),
+            )
         )
-        for file, record, ids in zip(files, records, named, strict=True)
-    ]
+    return full_records
+
+
+def _collect_initiative_ids(files: Iterable[SubjectFile]) -> set[str]:
+    contents = (fact.content for file in files for fact in file.facts)
+    return {content.id for content in contents if isinstance(content, Initiative)}
+
+
+def _read_initiative_holders(session: Session, initiative_ids: Iterable[str]) -> dict[str, str]:
+    """Map initiatives' ids to the id of the case that has reserved each exclusively."""
+    claim = ClaimedAchievementRow
+    case_ids = dict[str, str]()
+    for batch in split_for_queries(initiative_ids):
+        query = select(claim.key, claim.nomination_id).where(claim.what == "initiative", claim.key.in_(batch))
+        case_ids |= dict(session.execute(query).all())
+    return case_ids
+
+
+def _collect_achievement_case_ids(record: SubjectRecord) -> set[str]:
+    """Return the ids of the nominations whose honours on this record reward a named achievement."""
+    return {honour.nomination_id for honour in record.honours if honour.achievement_id} - {""}
 
 
 def _find_imported_years(file: SubjectFile) -> frozenset[int]:
-    return frozenset(closed.year for closed in file.closed_years if closed.closed_by.startswith("history_import:"))
+    return frozenset(
+        closed_year.year for closed_year in file.closed_years if closed_year.closed_by.startswith("history_import:")
+    )
 
 
 def _resolve_former_award_names(
@@ -138,9 +201,12 @@ def _resolve_former_award_names(
 ) -> list[SubjectRecord]:
     """Give each imported award the id of the province's own award that once had its name."""
     pairs = [(file.subject.standing_body_id, record) for file, record in zip(files, records, strict=True)]
-    bodies = {body for body, record in pairs if any(one.imported_from for one in record.honours)}
-    names = {body: read_former_award_names(session, body) for body in bodies}
-    return [resolve_award_ids_by_index(record, names[body]) if names.get(body) else record for body, record in pairs]
+    body_ids = {body_id for body_id, record in pairs if any(honour.imported_from for honour in record.honours)}
+    former_names = {body_id: read_former_award_names(session, body_id) for body_id in body_ids}
+    return [
+        resolve_award_ids_by_index(record, former_names[body_id]) if former_names.get(body_id) else record
+        for body_id, record in pairs
+    ]
 
 
 def _is_unit(subject: Subject) -> bool:
