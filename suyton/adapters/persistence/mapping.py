@@ -57,8 +57,8 @@ def build_ballot_from_row(row: BallotRow) -> Ballot:
 
 
 def build_turnout_from_row(row: BallotRow) -> Turnout:
-    awaited = tuple(Voter(roll_row.voter_id, roll_row.name) for roll_row in row.roll if not roll_row.has_voted)
-    return Turnout(row.id, len(row.roll) - len(awaited), len(row.roll), awaited)
+    awaited_voters = tuple(Voter(roll_row.voter_id, roll_row.name) for roll_row in row.roll if not roll_row.has_voted)
+    return Turnout(row.id, len(row.roll) - len(awaited_voters), len(row.roll), awaited_voters)
 
 
 @cache
@@ -67,8 +67,8 @@ def _get_fact_adapter(kind: FactKind) -> TypeAdapter[Fact]:
 
 
 def fact_content_to_json(content: Fact, kind: FactKind) -> dict[str, object]:
-    dumped: dict[str, object] = _get_fact_adapter(kind).dump_python(content, mode="json")
-    return dumped
+    content_json: dict[str, object] = _get_fact_adapter(kind).dump_python(content, mode="json")
+    return content_json
 
 
 def build_fact_row(fact: RecordedFact, declared_at: datetime) -> FactRow:

@@ -46,8 +46,8 @@ class UtcDateTime(TypeDecorator[datetime]):
     def process_result_value(self, value: object, dialect: Dialect) -> datetime | None:
         if value is None:
             return None
-        parsed = value if isinstance(value, datetime) else datetime.fromisoformat(str(value))
-        return parsed.astimezone(UTC)
+        timestamp = value if isinstance(value, datetime) else datetime.fromisoformat(str(value))
+        return timestamp.astimezone(UTC)
 
 
 class EnumText(TypeDecorator[EnumT], Generic[EnumT]):

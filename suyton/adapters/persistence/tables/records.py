@@ -40,7 +40,8 @@ class SubjectRow(Base):
 
     @validates("name")
     def _update_name_keys(self, _column: str, name: str) -> str:
-        self.name_key, self.plain_name_key = build_name_key(name), build_plain_name_key(name)
+        self.name_key = build_name_key(name)
+        self.plain_name_key = build_plain_name_key(name)
         return name
 
 
