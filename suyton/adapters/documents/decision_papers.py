@@ -48,8 +48,8 @@ class DecisionRenderer:
 
     def render_signing_test_page(self, bound: BoundCertificate) -> bytes:
         content = {"title": "Trang thử ký số", "name": bound.certificate.subject}
-        rendered = self._renderer.render(DocumentKind.SIGNING_TEST, content, bound.bound_at)
-        return self._fields.add_empty_fields(rendered)
+        rendered_pdf = self._renderer.render(DocumentKind.SIGNING_TEST, content, bound.bound_at)
+        return self._fields.add_empty_fields(rendered_pdf)
 
     def fill(self, decision: Decision, signed: bytes, proof: str = "") -> bytes:
         place = self._offices(decision.province_id).place

@@ -19,7 +19,7 @@ def load_fonts(extra_dirs: Sequence[Path] = (), *, system_fonts: bool = True) ->
     """Load the bundled fonts, those in ``extra_dirs``, and Times New Roman if installed."""
     dirs = [BUNDLED_FONTS_DIR, *extra_dirs]
     if system_fonts:
-        installed = typst.Fonts(include_embedded_fonts=False).fonts()
-        times = (Path(one.path) for one in installed if one.family == TIMES and one.path)
-        dirs += sorted({path.parent for path in times})
+        installed_fonts = typst.Fonts(include_embedded_fonts=False).fonts()
+        times_paths = (Path(font.path) for font in installed_fonts if font.family == TIMES and font.path)
+        dirs += sorted({path.parent for path in times_paths})
     return typst.Fonts(include_system_fonts=False, font_paths=dirs)

@@ -25,17 +25,20 @@ class MirroredFiles:
 
     def sync_folder(self) -> Path | None:
         """Sync and return the folder; None if no file is listed yet. Raises the document store's errors."""
-        listed = self._named()
-        if not listed and self._home is None:
+        files_by_path = self._named()
+        if not files_by_path and self._home is None:
             return None
+
         with self._lock:
             if self._home is None:
                 self._home = create_temporary_folder(self, "suyton-files-")
             mirror_dir = self._home
-            for path in self._copied.keys() - listed.keys():
+
+            for path in self._copied.keys() - files_by_path.keys():
                 (mirror_dir / path).unlink(missing_ok=True)
                 del self._copied[path]
-            for path, file in listed.items():
+
+            for path, file in files_by_path.items():
                 if self._copied.get(path) != file:
                     self._copy_from_store_atomically(file, mirror_dir / path)
                     self._copied[path] = file

@@ -62,9 +62,9 @@ class IssuingOffices:
 
     def __call__(self, province_id: str) -> IssuingOffice:
         """Return the province's office with the province's own settings applied."""
-        province, own = self._heading(province_id)
+        province, settings = self._heading(province_id)
         office = self._load_default_office(province_id, province)
-        return replace(office.apply_province_overrides(own.office), shifts=own.shifts) if own else office
+        return replace(office.apply_province_overrides(settings.office), shifts=settings.shifts) if settings else office
 
     def get_default_office(self, province_id: str) -> IssuingOffice:
         """Return the province's office, ignoring the province's own settings."""
@@ -93,10 +93,10 @@ def render_sample_papers(
 
     Raises CharacterUnprintable, TemplateFailed, and the errors of :meth:`IssuingOffice.check_symbols_and_legal_bases`.
     """
-    on = to_local_date(at)
-    office.check_symbols_and_legal_bases(on)
+    day = to_local_date(at)
+    office.check_symbols_and_legal_bases(day)
     return {
-        kind: renderer.render(kind, build_sample_content(kind, office, rulebook, on, terms), at).pdf
+        kind: renderer.render(kind, build_sample_content(kind, office, rulebook, day, terms), at).pdf
         for kind in KINDS_WITH_SAMPLES[:3]
     }
 
@@ -123,6 +123,7 @@ def read_office_file(province_id: str, templates_dir: Path | None = None) -> Iss
         overprint=_parse_print_positions(root.get_table("overprint")),
         stock=_parse_preprinted_sheet_layout(root.get_table("stock")) if root.has_key("stock") else CertificateStock(),
     )
+
     if office.province_id != province_id:
         root.raise_invalid_key("province_id", f"is {office.province_id!r}", province_id)
     decisions.check_all_keys_read()
@@ -182,7 +183,8 @@ def _parse_print_position(section: Section) -> TextPosition:
     align = section.get_text("align", "center")
     if align not in ALIGNMENTS:
         section.raise_invalid_key("align", f"is {align!r}", ", ".join(ALIGNMENTS))
-    spot = TextPosition(
+
+    position = TextPosition(
         left=_parse_number(section, "left"),
         top=_parse_number(section, "top"),
         width=_parse_number(section, "width"),
@@ -190,12 +192,12 @@ def _parse_print_position(section: Section) -> TextPosition:
         align=align,
     )
     section.check_all_keys_read()
-    return spot
+    return position
 
 
 def _parse_number(section: Section, name: str, minimum: int = 0) -> float:
-    allowed = f"a number from {minimum}"
-    value = section.get_raw_value(name, allowed)
+    expectation = f"a number from {minimum}"
+    value = section.get_raw_value(name, expectation)
     if isinstance(value, bool) or not isinstance(value, int | float) or value < minimum:
-        section.raise_invalid_key(name, f"is {value!r}", allowed)
+        section.raise_invalid_key(name, f"is {value!r}", expectation)
     return float(value)

@@ -27,8 +27,10 @@ CROP_MARGIN_POINTS = 28
 PREVIEW_CACHE_SIZE = 64
 UPLOAD_PICTURE_PIXELS = 1190, 3570
 """The width of an upload's picture, which is that of A4, and the height that makes a very long page narrower."""
-FIRST_PAGES, LAST_PAGES = 90, 10
-"""How many pages of a long upload are previewed. Signatures are usually on the last ones."""
+FIRST_PAGES = 90
+"""How many pages at the start of a long upload are previewed."""
+LAST_PAGES = 10
+"""How many pages at its end are previewed. Signatures are usually there."""
 NEARLY_WHITE = 250
 """Grey levels above this (of 255) are invisible on paper."""
 
@@ -66,8 +68,8 @@ def extract_upload_texts(pdf: bytes) -> list[PageText]:
     """Extract the text of the first and the last pages of an upload."""
     with _open_pdf(pdf) as document:
         indexes = range(len(document))
-        shown = sorted({*indexes[:FIRST_PAGES], *indexes[-LAST_PAGES:]})
-        return [_extract_page_text(_flatten(document, at), at + 1) for at in shown]
+        shown_indexes = sorted({*indexes[:FIRST_PAGES], *indexes[-LAST_PAGES:]})
+        return [_extract_page_text(_flatten(document, index), index + 1) for index in shown_indexes]
 
 
 def render_upload_page(pdf: bytes, page: int) -> Image.Image | None:
@@ -75,9 +77,9 @@ def render_upload_page(pdf: bytes, page: int) -> Image.Image | None:
     with _open_pdf(pdf) as document:
         if not 1 <= page <= len(document):
             return None
-        whole = _flatten(document, page - 1)
-        scale = min(most / side for most, side in zip(UPLOAD_PICTURE_PIXELS, whole.get_size(), strict=True))
-        image: Image.Image = whole.render(scale=scale).to_pil()
+        pdf_page = _flatten(document, page - 1)
+        scale = min(limit / side for limit, side in zip(UPLOAD_PICTURE_PIXELS, pdf_page.get_size(), strict=True))
+        image: Image.Image = pdf_page.render(scale=scale).to_pil()
     return image
 
 
@@ -137,13 +139,14 @@ def _flatten(document: Any, number: int) -> Any:
 def _flatten_and_crop(document: Any, number: int) -> Any:
     """Return the page of a generated PDF, flattened and with its margins cropped, which enlarges the text."""
     with closing(_flatten(document, number)) as page:
-        bounds = [one.get_bounds() for one in page.get_objects(max_depth=1)] or [page.get_mediabox()]
-        left, bottom, right, top = page.get_mediabox()
+        object_bounds = [page_object.get_bounds() for page_object in page.get_objects(max_depth=1)]
+        lefts, bottoms, rights, tops = zip(*(object_bounds or [page.get_mediabox()]), strict=True)
+        page_left, page_bottom, page_right, page_top = page.get_mediabox()
         page.set_cropbox(
-            max(left, min(one[0] for one in bounds) - CROP_MARGIN_POINTS),
-            max(bottom, min(one[1] for one in bounds) - CROP_MARGIN_POINTS),
-            min(right, max(one[2] for one in bounds) + CROP_MARGIN_POINTS),
-            min(top, max(one[3] for one in bounds) + CROP_MARGIN_POINTS),
+            max(page_left, min(lefts) - CROP_MARGIN_POINTS),
+            max(page_bottom, min(bottoms) - CROP_MARGIN_POINTS),
+            min(page_right, max(rights) + CROP_MARGIN_POINTS),
+            min(page_top, max(tops) + CROP_MARGIN_POINTS),
         )
     return document[number]
 

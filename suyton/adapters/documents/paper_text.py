@@ -12,10 +12,12 @@ def clean_for_printing(content: object) -> object:
     dropped, except newlines and tabs. Archives reject them, and some could disguise a name.
     """
     if isinstance(content, str):
-        visible = (one for one in content if one in ALLOWED_CONTROL_CHARS or unicodedata.category(one)[0] != "C")
-        return unicodedata.normalize("NFC", "".join(visible))
+        visible_chars = (
+            char for char in content if char in ALLOWED_CONTROL_CHARS or unicodedata.category(char)[0] != "C"
+        )
+        return unicodedata.normalize("NFC", "".join(visible_chars))
     if isinstance(content, dict):
         return {name: clean_for_printing(value) for name, value in content.items()}
     if isinstance(content, list | tuple):
-        return [clean_for_printing(one) for one in content]
+        return [clean_for_printing(value) for value in content]
     return content

@@ -19,12 +19,12 @@ def build_decision_pdf_adapters(
 ) -> Paperwork:
     """Build the adapters; raise SettingsFault for bad signing settings, TemplateFailed for bad templates."""
     signing = build_signing_adapters(settings, MirroredFiles(store, list_files).sync_folder, revocations)
-    papers = DecisionRenderer(
+    renderer = DecisionRenderer(
         TypstRenderer(settings.templates_dir),
         signing.number_fields,
         IssuingOffices(settings.templates_dir, find_settings),
         settings.public_url,
     )
     return Paperwork(
-        papers=papers, signer=signing.signer, checker=signing.checker, store=store, has_key=signing.has_key
+        papers=renderer, signer=signing.signer, checker=signing.checker, store=store, has_key=signing.has_key
     )

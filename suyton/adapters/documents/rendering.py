@@ -107,6 +107,7 @@ class TypstRenderer:
         """Raise CharacterUnprintable if no available font has one of the text's characters."""
         if _COVERED_BY_ALL_FONTS.fullmatch(text):
             return
+
         content_json = _serialize_content_with_qr_code({"title": SIGNS, "text": text})
         with self._lock:
             try:
@@ -137,6 +138,7 @@ class TypstRenderer:
                 raise _convert_typst_error(f"{kind.value}.typ", error) from error
             finally:
                 self._evict_typst_cache()
+
         assert isinstance(pdf, bytes)  # noqa: S101 (no output was named, and a PDF is one file)
         # Later revisions must start after a newline (ISO 19005-2, 6.1.9).
         return RenderedPdf(pdf + b"\n", {place.pop("name"): FieldPosition(**place) for place in places})
@@ -165,9 +167,11 @@ def _serialize_content_with_qr_code(content: Content) -> str:
 
 def _convert_typst_error(template: str, error: typst.TypstError) -> DomainError:
     """Convert a Typst error to TemplateFailed, or to CharacterUnprintable for a missing glyph."""
-    if unprintable := _MISSING_GLYPH.search(error.message):
-        return CharacterUnprintable(sign=unprintable["sign"])
-    found = _TYPST_ERROR.search(error.diagnostic)
-    if found is None:
+    if glyph_match := _MISSING_GLYPH.search(error.message):
+        return CharacterUnprintable(sign=glyph_match["sign"])
+    error_match = _TYPST_ERROR.search(error.diagnostic)
+    if error_match is None:
         return TemplateFailed(template=template, line=0, problem=error.message)
-    return TemplateFailed(template=Path(found["file"]).name, line=found["line"], problem=found["problem"])
+    return TemplateFailed(
+        template=Path(error_match["file"]).name, line=error_match["line"], problem=error_match["problem"]
+    )

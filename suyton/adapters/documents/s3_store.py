@@ -48,12 +48,12 @@ class S3Store:
 
     def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
         """Store a stream by hash, repairing a damaged copy. Raises FileTooLarge, or StoreUnavailable (safe to retry)."""
-        with tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES) as spooled:
-            sha256, size = copy_and_hash(content, spooled, self._limit_mb)
-            spooled.seek(0)
+        with tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES) as buffer:
+            sha256, size = copy_and_hash(content, buffer, self._limit_mb)
+            buffer.seek(0)
             try:
                 self._client.upload_fileobj(
-                    spooled, self._bucket, self._build_object_key(sha256), ExtraArgs={"ContentType": media_type}
+                    buffer, self._bucket, self._build_object_key(sha256), ExtraArgs={"ContentType": media_type}
                 )
             except (*UNAVAILABLE_ERRORS, ClientError) as error:
                 raise StoreUnavailable() from error
@@ -63,17 +63,17 @@ class S3Store:
 
     def open(self, sha256: str) -> BinaryIO:
         """Download a document and verify its hash. Raises DocumentMissing, DocumentDamaged, StoreUnavailable."""
-        spooled: IO[bytes] = tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES)  # noqa: SIM115 (it is given on)
+        buffer: IO[bytes] = tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES)  # noqa: SIM115 (it is given on)
         try:
             with _convert_s3_errors(sha256):
-                self._client.download_fileobj(self._bucket, self._build_object_key(sha256), spooled)
-            if hash_stream(spooled) != sha256:
+                self._client.download_fileobj(self._bucket, self._build_object_key(sha256), buffer)
+            if hash_stream(buffer) != sha256:
                 raise DocumentDamaged(sha256=sha256)
         except BaseException:
-            spooled.close()
+            buffer.close()
             raise
-        spooled.seek(0)
-        return cast(BinaryIO, spooled)
+        buffer.seek(0)
+        return cast(BinaryIO, buffer)
 
     def has(self, sha256: str) -> bool:
         """Return whether a document is stored. Raises StoreUnavailable."""

@@ -43,16 +43,17 @@ class FolderStore:
     def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
         """Store a stream atomically, durably and idempotently; on FileTooLarge or StoreFull nothing is stored."""
         self._directory.mkdir(parents=True, exist_ok=True)
-        descriptor, temporary = tempfile.mkstemp(prefix="incoming-", dir=self._directory)
+        descriptor, temporary_path = tempfile.mkstemp(prefix="incoming-", dir=self._directory)
         try:
             with os.fdopen(descriptor, "wb") as file:
                 sha256, size = copy_and_hash(content, file, self._limit_mb)
                 file.flush()
                 os.fsync(file.fileno())
-            self._move_into_place(Path(temporary), sha256)
+            self._move_into_place(Path(temporary_path), sha256)
         except BaseException:
-            Path(temporary).unlink(missing_ok=True)
+            Path(temporary_path).unlink(missing_ok=True)
             raise
+
         return DocumentReference(
             sha256=sha256, size=size, media_type=media_type, name=sanitize_file_name(name), kind=kind
         )
@@ -66,6 +67,7 @@ class FolderStore:
             if not any(self._directory.iterdir()):  # as a share that is not mounted
                 raise
             raise DocumentMissing(sha256=sha256) from None
+
         try:
             if hash_stream(file) != sha256:
                 raise DocumentDamaged(sha256=sha256)
@@ -97,7 +99,7 @@ class FolderStore:
 
     def copy_documents_to(self, other: "FolderStore") -> tuple[str, ...]:
         """Copy the documents that ``other`` lacks or has damaged. Return the hashes of those damaged here."""
-        damaged = []
+        damaged_hashes = []
         for path in sorted(self._directory.glob("??/*")):
             if other.has_intact(path.name):
                 other.touch_document(path.name)
@@ -106,10 +108,10 @@ class FolderStore:
                 with self.open(path.name) as content:
                     other.put(content, "", path.name, "")
             except DocumentDamaged:
-                damaged.append(path.name)
+                damaged_hashes.append(path.name)
             except DocumentMissing:
                 continue  # destroyed meanwhile, or not a document
-        return tuple(damaged)
+        return tuple(damaged_hashes)
 
     def has_intact(self, sha256: str) -> bool:
         try:
@@ -118,10 +120,11 @@ class FolderStore:
             return False
         return True
 
-    def _move_into_place(self, temporary: Path, sha256: str) -> None:
+    def _move_into_place(self, temporary_path: Path, sha256: str) -> None:
         path = self._get_document_path(sha256)
         path.parent.mkdir(exist_ok=True)
-        temporary.replace(path)
+        temporary_path.replace(path)
+
         # Fsync the folders too, or a power cut could still lose the directory entry.
         for folder in (path.parent, self._directory):
             descriptor = os.open(folder, os.O_RDONLY)

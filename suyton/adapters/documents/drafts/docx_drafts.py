@@ -42,8 +42,9 @@ class WordDraftRenderer:
         encoded_template = b64encode(template or self.read_default_template(kind)).decode()
         request = json.dumps({"template": encoded_template, "content": content}).encode()
         output = self._confined.run_module("suyton.adapters.documents.drafts.filling", given=request)
-        if output.startswith(b"PK"):
+        if output.startswith(b"PK"):  # a .docx file is a ZIP archive
             return output
+
         failure = json.loads(output)
         if failure["line"]:
             raise WordTemplateFaulty(template=f"{kind.value}.docx", **failure)

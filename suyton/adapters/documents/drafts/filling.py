@@ -72,10 +72,11 @@ def _check_no_external_references(draft: DocxTemplate) -> None:
     Checking only the template is not enough, because it could assemble such a reference from pieces.
     """
     package = draft.docx.part.package
-    for one in package.iter_rels():
-        kind = one.reltype.rpartition("/")[2]
-        if not ALLOWED_RELATIONSHIPS.fullmatch(kind) or (one.is_external and kind != "hyperlink"):
+    for relationship in package.iter_rels():
+        kind = relationship.reltype.rpartition("/")[2]
+        if not ALLOWED_RELATIONSHIPS.fullmatch(kind) or (relationship.is_external and kind != "hyperlink"):
             raise ExternalReference(f"“{kind}” is not used here")
+
     for part in package.iter_parts():
         if not part.partname.endswith(".xml"):
             continue
@@ -92,9 +93,9 @@ def _clean_strings_recursively(value: Any) -> Any:
     if isinstance(value, str):
         return _CONTROL_CHARS.sub("", unicodedata.normalize("NFC", value))
     if isinstance(value, dict):
-        return {name: _clean_strings_recursively(one) for name, one in value.items()}
+        return {name: _clean_strings_recursively(member) for name, member in value.items()}
     if isinstance(value, list):
-        return [_clean_strings_recursively(one) for one in value]
+        return [_clean_strings_recursively(member) for member in value]
     return value
 
 
@@ -104,9 +105,10 @@ def _describe_template_error(draft: DocxTemplate, error: Exception) -> dict[str,
     paragraphs = _list_paragraph_texts(draft)
     if not 0 < line <= len(paragraphs):
         return {"line": 0, **_classify_template_error(error)}
+
     excerpt = paragraphs[line - 1][:MAX_EXCERPT_CHARS]
-    number = sum(bool(one) for one in paragraphs[:line])
-    return {"line": number, "words": excerpt, **_classify_template_error(error)}
+    paragraph_number = len([paragraph for paragraph in paragraphs[:line] if paragraph])
+    return {"line": paragraph_number, "words": excerpt, **_classify_template_error(error)}
 
 
 def _classify_template_error(error: Exception) -> dict[str, str]:
@@ -132,7 +134,7 @@ def _list_paragraph_texts(draft: DocxTemplate) -> list[str]:
         return []
     source = draft.patch_xml(draft.get_part_xml(part))
     lines = re.sub(r"<w:p([ >])", r"\n<w:p\1", source).splitlines()
-    return [_XML_TAG.sub("", one).strip() for one in lines]
+    return [_XML_TAG.sub("", line).strip() for line in lines]
 
 
 if __name__ == "__main__":

@@ -18,9 +18,10 @@ _REMOVED_ELEMENTS = tuple(
 def strip_comments_template_and_fields(package: OpcPackage) -> None:
     """Remove comments and the attached template, and turn fields into static text."""
     for part in package.iter_parts():
-        for one in [*part.rels.values()]:
-            if _REMOVED_RELATIONSHIPS.fullmatch(one.reltype.rpartition("/")[2]):
-                del part.rels[one.rId]
+        for relationship in [*part.rels.values()]:
+            if _REMOVED_RELATIONSHIPS.fullmatch(relationship.reltype.rpartition("/")[2]):
+                del part.rels[relationship.rId]
+
         root = getattr(part, "element", None)
         if root is not None:
             for element in [*root.iter(*_REMOVED_ELEMENTS), *_iter_field_markup(root)]:
@@ -37,6 +38,7 @@ def _iter_field_markup(root: BaseOxmlElement) -> Iterator[BaseOxmlElement]:
                     element.addprevious(child)
                 yield element
             continue
+
         if element.get(qn("w:fldCharType")) == "begin":
             open_fields.append([])
         if not open_fields:
@@ -44,6 +46,6 @@ def _iter_field_markup(root: BaseOxmlElement) -> Iterator[BaseOxmlElement]:
         open_fields[-1].append(element)
         if element.get(qn("w:fldCharType")) == "end":
             markup = open_fields.pop()
-            instruction = "".join(one.text or "" for one in markup if one.tag == qn("w:instrText"))
+            instruction = "".join(node.text or "" for node in markup if node.tag == qn("w:instrText"))
             if not PAGE_NUMBER_FIELD.fullmatch(instruction):
                 yield from markup

@@ -43,48 +43,65 @@ def require_one_added_signature(
         raise errors.DocumentAltered(cause="other_original")
     if len(after) == len(before):
         raise errors.NotSigned(field=field_name)
-    _, end_marker, rest = after[len(before) :].rpartition(b"%%EOF")
-    if end_marker and rest.strip(b"\0\t\n\f\r "):
+    _, end_marker, trailing_bytes = after[len(before) :].rpartition(b"%%EOF")
+    if end_marker and trailing_bytes.strip(b"\0\t\n\f\r "):
         raise errors.DocumentAltered(cause="bytes_after_signature")
-    old, new = (PdfFileReader(BytesIO(pdf)) for pdf in (before, after))
-    signatures = _list_added_signatures(old, new)
+
+    old_file = PdfFileReader(BytesIO(before))
+    new_file = PdfFileReader(BytesIO(after))
+    signatures = _list_added_signatures(old_file, new_file)
     if not signatures:
         raise errors.NotSigned(field=field_name)
+
     signature = signatures[0]
     _check_signature_field_and_locks(signature, field_name)
-    _check_earlier_signature_survives(old, signature)
+    _check_earlier_signature_survives(old_file, signature)
     if len(signatures) > 1:
         raise errors.DocumentAltered(cause="several_signatures", variant="several_signatures")
-    if not _adds_only_signatures(old, new, signature):
-        if _has_moved_prepared_field(old, signature):
-            raise errors.DocumentAltered(cause="other_changes", variant="field_moved")
-        known = _list_object_numbers(old)
-        if (first := min(_list_object_numbers(new) - known, default=max(known))) < max(known):
-            raise errors.DocumentMalformed(
-                cause=f"Object {first} fills a gap in a paper of version 1.1 or earlier.", variant="old_paper"
-            )
-        raise errors.DocumentAltered(cause="other_changes")
-    _check_content_not_covered(before, old, new)
-    return SignedFile(after, new), signature
+    if not _adds_only_signatures(old_file, new_file, signature):
+        raise _explain_other_changes(old_file, new_file, signature)
+    _check_content_not_covered(before, old_file, new_file)
+    return SignedFile(after, new_file), signature
 
 
-def _has_moved_prepared_field(old: PdfFileReader, signature: EmbeddedPdfSignature) -> bool:
+def _explain_other_changes(
+    old_file: PdfFileReader, new_file: PdfFileReader, signature: EmbeddedPdfSignature
+) -> errors.DomainError:
+    """Build the error for a file to which more than a signature was added."""
+    if _has_moved_prepared_field(old_file, signature):
+        return errors.DocumentAltered(cause="other_changes", variant="field_moved")
+
+    old_numbers = _list_object_numbers(old_file)
+    added_numbers = _list_object_numbers(new_file) - old_numbers
+    if added_numbers and min(added_numbers) < max(old_numbers):
+        return errors.DocumentMalformed(
+            cause=f"Object {min(added_numbers)} fills a gap in a paper of version 1.1 or earlier.", variant="old_paper"
+        )
+    return errors.DocumentAltered(cause="other_changes")
+
+
+def _has_moved_prepared_field(old_file: PdfFileReader, signature: EmbeddedPdfSignature) -> bool:
     """Return whether the signing tool changed the field's box, as PDFBox does to sign invisibly."""
-    prepared = (field.get_object() for _, _, field in enumerate_sig_fields(old, with_name=signature.field_name))
-    return any(one.get("/Rect") != signature.sig_field.get("/Rect") for one in prepared)
+    prepared_fields = (
+        field.get_object() for _, _, field in enumerate_sig_fields(old_file, with_name=signature.field_name)
+    )
+    return any(field.get("/Rect") != signature.sig_field.get("/Rect") for field in prepared_fields)
 
 
 def _list_object_numbers(reader: PdfFileReader) -> set[int]:
-    revisions = range(reader.xrefs.total_revisions)
-    return {one.idnum for revision in revisions for one in reader.xrefs.explicit_refs_in_revision(revision)}
+    numbers: set[int] = set()
+    for revision in range(reader.xrefs.total_revisions):
+        numbers.update(reference.idnum for reference in reader.xrefs.explicit_refs_in_revision(revision))
+    return numbers
 
 
-def _list_added_signatures(old: PdfFileReader, new: PdfFileReader) -> list[EmbeddedPdfSignature]:
-    known = {name for name, _, _ in enumerate_sig_fields(old, filled_status=True)}
-    filled = {name for name, _, _ in enumerate_sig_fields(new, filled_status=True)}
-    if filled - known - {one.field_name for one in new.embedded_signatures}:  # pyHanko skips what it cannot read
+def _list_added_signatures(old_file: PdfFileReader, new_file: PdfFileReader) -> list[EmbeddedPdfSignature]:
+    old_fields = {name for name, _, _ in enumerate_sig_fields(old_file, filled_status=True)}
+    filled_fields = {name for name, _, _ in enumerate_sig_fields(new_file, filled_status=True)}
+    readable_fields = {signature.field_name for signature in new_file.embedded_signatures}
+    if filled_fields - old_fields - readable_fields:  # pyHanko skips what it cannot read
         raise errors.DocumentMalformed(cause="The signature is unreadable, or has an unknown SubFilter.")
-    return [one for one in new.embedded_regular_signatures if one.field_name not in known]
+    return [signature for signature in new_file.embedded_regular_signatures if signature.field_name not in old_fields]
 
 
 def _adds_only_signatures(old: PdfFileReader, new: PdfFileReader, signature: EmbeddedPdfSignature) -> bool:
@@ -115,48 +132,53 @@ def _check_signature_field_and_locks(signature: EmbeddedPdfSignature, field_name
     """
     if signature.field_name in SIGNATURE_FIELD_LOCKS and signature.field_name != field_name:
         raise errors.NotSigned(field=field_name)
-    locked = signature.fieldmdp
-    locks = locked is not None and any(map(locked.is_locked, (*FILLABLE_FIELDS, SEAL)))
-    if signature.docmdp_level is MDPPerm.NO_CHANGES or (locks and field_name != SEAL):
+
+    field_lock = signature.fieldmdp
+    locks_unfilled_field = field_lock is not None and any(map(field_lock.is_locked, (*FILLABLE_FIELDS, SEAL)))
+    if signature.docmdp_level is MDPPerm.NO_CHANGES or (locks_unfilled_field and field_name != SEAL):
         raise errors.SignatureLocks()
 
 
-def _check_earlier_signature_survives(old: PdfFileReader, signature: EmbeddedPdfSignature) -> None:
+def _check_earlier_signature_survives(old_file: PdfFileReader, signature: EmbeddedPdfSignature) -> None:
     """Raise if adding this seal would invalidate the earlier signature.
 
     CertifiedTooLate: it certifies a file that is already signed. SealFieldRequired: the earlier signature locks new
     fields, as fields prepared by older versions do.
     """
-    for earlier in old.embedded_regular_signatures:
+    for earlier_signature in old_file.embedded_regular_signatures:
         if _is_certifying_signature(signature):
             raise errors.CertifiedTooLate()
-        if earlier.fieldmdp is not None and earlier.fieldmdp.is_locked(signature.field_name):
+        if earlier_signature.fieldmdp is not None and earlier_signature.fieldmdp.is_locked(signature.field_name):
             raise errors.SealFieldRequired()
 
 
-def _check_content_not_covered(before: bytes, old: PdfFileReader, new: PdfFileReader) -> None:
+def _check_content_not_covered(before: bytes, old_file: PdfFileReader, new_file: PdfFileReader) -> None:
     """Raise SignatureCovers if an added box, signed or not, hides or crowds the content.
 
     Content includes the fields still to be filled in. In the signing block a box may touch the
     signer's title and name, as on paper.
     """
-    for page, (known, present) in enumerate(zip(_iter_page_annotations(old), _iter_page_annotations(new), strict=True)):
-        for box in (_read_field_box(present[one]) for one in present.keys() - known):
-            if not box.is_empty and not _is_box_clear_of_content(before, old, page, box, known.values()):
+    pages = zip(_iter_page_annotations(old_file), _iter_page_annotations(new_file), strict=True)
+    for page, (old_annotations, new_annotations) in enumerate(pages):
+        for reference in new_annotations.keys() - old_annotations:
+            box = _read_field_box(new_annotations[reference])
+            if not box.is_empty and not _is_box_clear_of_content(before, old_file, page, box, old_annotations.values()):
                 raise errors.SignatureCovers()
 
 
 def _is_box_clear_of_content(
-    before: bytes, old: PdfFileReader, page: int, box: Box, annotations: Iterable[DictionaryObject]
+    before: bytes, old_file: PdfFileReader, page: int, box: Box, annotations: Iterable[DictionaryObject]
 ) -> bool:
-    if any(box.overlaps(_read_field_box(one)) for one in annotations if one.get("/T") in FILLABLE_FIELDS):
+    if any(box.overlaps(_read_field_box(field)) for field in annotations if field.get("/T") in FILLABLE_FIELDS):
         return False
-    signing_page, block = _locate_signing_block(old)
+
+    signing_page, block = _locate_signing_block(old_file)
     # Text may come close to the block, so a box inside the block needs no margin.
-    return all(
-        is_area_blank(before, page, box.add_margin(margin), block.add_margin(margin) if page == signing_page else None)
-        for margin in (0, MIN_TEXT_DISTANCE)
-    )
+    for margin in (0, MIN_TEXT_DISTANCE):
+        ignored_area = block.add_margin(margin) if page == signing_page else None
+        if not is_area_blank(before, page, box.add_margin(margin), ignored_area):
+            return False
+    return True
 
 
 def _read_field_box(field: DictionaryObject) -> Box:
@@ -168,8 +190,9 @@ def _iter_page_annotations(reader: PdfFileReader) -> Iterator[dict[Reference, Di
     """Yield the annotations of each page. A field may have widgets on several pages."""
     for number in range(int(reader.root["/Pages"]["/Count"])):
         page, _ = reader.find_page_for_modification(number)
-        listed = page.get_object().get("/Annots", ArrayObject()).get_object()
-        yield {one.reference: one.get_object() for one in map(listed.raw_get, range(len(listed)))}
+        annotations = page.get_object().get("/Annots", ArrayObject()).get_object()
+        pointers = map(annotations.raw_get, range(len(annotations)))
+        yield {pointer.reference: pointer.get_object() for pointer in pointers}
 
 
 def _locate_signing_block(reader: PdfFileReader) -> tuple[int, Box]:
@@ -182,8 +205,8 @@ def _locate_signing_block(reader: PdfFileReader) -> tuple[int, Box]:
         if fields[0].reference in annotations
     )
     return page, Box(
-        min(one.left for one in boxes) - TOLERANCE_POINTS,
-        min(one.bottom for one in boxes) - SIGNER_LINE_HEIGHT,
-        max(one.right for one in boxes) + TOLERANCE_POINTS,
-        max(one.top for one in boxes) + SIGNER_LINE_HEIGHT,
+        min(box.left for box in boxes) - TOLERANCE_POINTS,
+        min(box.bottom for box in boxes) - SIGNER_LINE_HEIGHT,
+        max(box.right for box in boxes) + TOLERANCE_POINTS,
+        max(box.top for box in boxes) + SIGNER_LINE_HEIGHT,
     )

@@ -18,8 +18,12 @@ from suyton.adapters.documents.font_loading import load_fonts
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import PictureDamaged, PictureTooLarge
 
-TEXT_POINTS, PERSON_POINTS, OFFICE_POINTS = 13, 10, 8
-"""Font sizes: for number and date, and for the text of a signature or seal without an image."""
+TEXT_POINTS = 13
+"""The font size of the number and the date."""
+PERSON_POINTS = 10
+"""The font size of a signature without an image."""
+OFFICE_POINTS = 8
+"""The font size of a seal without an image."""
 
 SEAL_TEXT_SHARE = 2 / 3
 """The fraction of the seal's field that does not overlap the signature's field."""
@@ -69,8 +73,8 @@ class AppearanceRenderer:
     def _render_picture(self, picture: Path, size: Size) -> bytes:
         try:
             with picture.open("rb") as file:
-                chunk, width, height = _PNG_HEADER.unpack(file.read(_PNG_HEADER.size))
-            if chunk != b"IHDR":
+                chunk_type, width, height = _PNG_HEADER.unpack(file.read(_PNG_HEADER.size))
+            if chunk_type != b"IHDR":
                 raise PictureDamaged()
             if width * height > MAX_PIXELS:
                 raise PictureTooLarge(width=width, height=height, limit=MAX_PIXELS // 10**6)

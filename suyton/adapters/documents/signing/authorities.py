@@ -1,7 +1,7 @@
 """The state of each trusted certificate authority, for the administrator and the health checks."""
 
 import asyncio
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 from asn1crypto import x509
 
 from suyton.adapters.documents.signing.certificates import require_unrevoked_path
-from suyton.adapters.documents.signing.revocation_lists import is_dated_ahead
+from suyton.adapters.documents.signing.revocation_lists import RevocationList, is_dated_ahead
 from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot, find_crl_signer, get_common_name
 from suyton.domain.decision.revocation import CRL_REFRESH_INTERVAL, SourceKind
 from suyton.domain.errors import CertificateRevoked, CertificateUntrusted
@@ -49,33 +49,49 @@ class Authority:
             return False
         if self.fetched_at and at - self.fetched_at < 2 * CRL_REFRESH_INTERVAL:
             return self.revocations_to <= at
-        notice = min(CRL_EXPIRY_WARNING, (self.revocations_to - self.revocations_from) / 2)
-        return self.revocations_to - notice <= at
+        warning_period = min(CRL_EXPIRY_WARNING, (self.revocations_to - self.revocations_from) / 2)
+        return self.revocations_to - warning_period <= at
 
 
 def iter_authorities(trust: TrustFolder) -> Iterator[Authority]:
     """Describe each authority as of now; not for use in an event loop."""
-    trusted = trust.load_snapshot()
+    snapshot = trust.load_snapshot()
     now = datetime.now(UTC)
-    sources = [one for one in trust.list_fetched_sources() if one.kind is SourceKind.CRL]
-    for authority in trusted.authorities:
+    crl_sources = [source for source in trust.list_fetched_sources() if source.kind is SourceKind.CRL]
+
+    for authority in snapshot.authorities:
         name = get_common_name(authority.subject)
-        ocsp_to = trusted.find_next_ocsp_expiry(authority.subject)
-        own = [one for one in trusted.crls if not is_dated_ahead(one.this_update) and find_crl_signer(one, [authority])]
-        base = max((one for one in own if not one.is_delta), key=lambda one: one.this_update, default=None)
-        lacks_delta = base and base.names_delta and not ocsp_to and not any(one.completes(base, now) for one in own)
+        ocsp_to = snapshot.find_next_ocsp_expiry(authority.subject)
+        crls = _list_crls_signed_by(authority, snapshot)
+        base_crl = _find_newest_base_crl(crls)
+        lacks_delta = base_crl and not ocsp_to and _is_delta_missing(base_crl, crls, now)
+        fetch_times = [
+            source.succeeded_at for source in crl_sources if source.authority == name and source.succeeded_at
+        ]
+
         yield Authority(
             name,
             authority.not_valid_after,
-            revocations_from=base.this_update if base else None,
-            revocations_to=base.next_update if base else None,
-            certified_by=trusted.find_missing_issuer(authority),
+            revocations_from=base_crl.this_update if base_crl else None,
+            revocations_to=base_crl.next_update if base_crl else None,
+            certified_by=snapshot.find_missing_issuer(authority),
             ocsp_to=ocsp_to,
-            fetched_at=max(
-                (one.succeeded_at for one in sources if one.authority == name and one.succeeded_at), default=None
-            ),
-            problem=_find_certificate_problem(authority, trusted, now) or ("delta_missing" if lacks_delta else ""),
+            fetched_at=max(fetch_times, default=None),
+            problem=_find_certificate_problem(authority, snapshot, now) or ("delta_missing" if lacks_delta else ""),
         )
+
+
+def _list_crls_signed_by(authority: x509.Certificate, snapshot: TrustSnapshot) -> list[RevocationList]:
+    return [crl for crl in snapshot.crls if not is_dated_ahead(crl.this_update) and find_crl_signer(crl, [authority])]
+
+
+def _find_newest_base_crl(crls: Sequence[RevocationList]) -> RevocationList | None:
+    base_crls = [crl for crl in crls if not crl.is_delta]
+    return max(base_crls, key=lambda crl: crl.this_update, default=None)
+
+
+def _is_delta_missing(base_crl: RevocationList, crls: Sequence[RevocationList], now: datetime) -> bool:
+    return base_crl.names_delta and not any(crl.completes(base_crl, now) for crl in crls)
 
 
 def _find_certificate_problem(authority: x509.Certificate, trusted: TrustSnapshot, at: datetime) -> str:

@@ -38,24 +38,26 @@ def split_authority_file(content: bytes, file: str, known: Sequence[x509.Certifi
     ``known`` are the other authorities that may have signed a list.
     """
     certificates = []
-    lists = []
+    crls = []
     try:
         for der in dict.fromkeys(split_der_objects(content)):
             try:
                 certificates.append(parse_certificate(der))
             except ValueError:
-                lists.append(parse_crl_cached(der))
-        authorities = [one for one in certificates if one.ca]
+                crls.append(parse_crl_cached(der))
+        authorities = [certificate for certificate in certificates if certificate.ca]
         parts = [
             *map(_describe_authority, authorities),
-            *(_describe_crl(one, [*authorities, *known]) for one in lists),
+            *(_describe_crl(crl, [*authorities, *known]) for crl in crls),
         ]
     except (ValueError, TypeError, LookupError) as error:
         raise AuthorityUnreadable(file=file) from error
+
     if not parts or has_unfinished_pem_block(content):
         raise AuthorityUnreadable(file=file)
-    if any(is_dated_ahead(one.this_update) for one in lists):
+    if any(is_dated_ahead(crl.this_update) for crl in crls):
         raise AuthorityUnreadable(file=file, variant="dated_ahead")
+
     is_whole_file = decode_pem_blocks(content) == [parts[0].content]
     return [replace(parts[0], content=content)] if is_whole_file else parts
 
@@ -66,14 +68,14 @@ def _describe_authority(certificate: x509.Certificate) -> AuthorityFile:
     return AuthorityFile(certificate.dump(), place, get_common_name(certificate.subject), certificate.not_valid_after)
 
 
-def _describe_crl(listed: RevocationList, authorities: Sequence[x509.Certificate]) -> AuthorityFile:
+def _describe_crl(crl: RevocationList, authorities: Sequence[x509.Certificate]) -> AuthorityFile:
     """Build the `AuthorityFile` of a CRL, choosing its path in the trust store.
 
     CRLs with the same issuer, key, scope and kind (base or delta) share the file name up to the first dot. The rest
     of the name sorts them by age.
     """
     # Only the signature tells the key. Without a known signer a list is a series of its own, and replaces none.
-    signer = find_crl_signer(listed, authorities)
-    series = f"{identify_signer(signer)} {listed.is_delta} ".encode() + listed.scope if signer else listed.der
-    place = f"{CRLS}/{sha256(series).hexdigest()[:16]}.{listed.this_update:%Y%m%d%H%M%S}-{listed.number:040x}.crl"
-    return AuthorityFile(listed.der, place, get_common_name(listed.issuer), listed.next_update)
+    signer = find_crl_signer(crl, authorities)
+    series = f"{identify_signer(signer)} {crl.is_delta} ".encode() + crl.scope if signer else crl.der
+    path = f"{CRLS}/{sha256(series).hexdigest()[:16]}.{crl.this_update:%Y%m%d%H%M%S}-{crl.number:040x}.crl"
+    return AuthorityFile(crl.der, path, get_common_name(crl.issuer), crl.next_update)

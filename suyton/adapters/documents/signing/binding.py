@@ -37,28 +37,31 @@ class CertificateBinder:
         Raises CertificateExpired, CertificateRevoked, CertificateUntrusted, and the repository's errors.
         """
         at = bound.bound_at
-        file = dump_certificates_as_pem(parse_x509_certificates(content))
+        pem_file = dump_certificates_as_pem(parse_x509_certificates(content))
         bind_certificate_to_holder(bound, Act(key, actor, at))  # Check permission before any network request.
-        known = await asyncio.to_thread(self._certificates.all_bound, bound.province_id)
+
+        bindings = await asyncio.to_thread(self._certificates.all_bound, bound.province_id)
         # A repeated request gets its receipt, even if the certificate was revoked since.
-        if all(one.certificate != bound.certificate for one in known):
+        if all(binding.certificate != bound.certificate for binding in bindings):
             if bound.province_id in await asyncio.to_thread(self._revocations.list_fetching_provinces):
                 with suppress(ValueError, OSError):  # find_problem names an unreadable folder
-                    await self._fetcher.refresh_revocation_data([file])
-            problem = await asyncio.to_thread(find_signing_certificate_problem, file, self._trust)
+                    await self._fetcher.refresh_revocation_data([pem_file])
+            problem = await asyncio.to_thread(find_signing_certificate_problem, pem_file, self._trust)
             check_certificate_bindable(bound, problem)
-        return await asyncio.to_thread(self._certificates.bind, bound, actor, key, at, file)
+
+        return await asyncio.to_thread(self._certificates.bind, bound, actor, key, at, pem_file)
 
 
 def find_signing_certificate_problem(file: bytes, trust: TrustFolder) -> DomainError | None:
     """Return the error with which signing with the certificate in ``file`` would be refused now, if any."""
-    certificate, *others = parse_x509_certificates(file)
+    certificate, *other_certificates = parse_x509_certificates(file)
     try:
-        trusted = trust.load_snapshot()
+        snapshot = trust.load_snapshot()
     except (ValueError, OSError):
         return make_untrusted_error(certificate, "folder_unreadable", certificate.issuer)
+
     try:
-        require_valid_certificate(certificate, trusted, datetime.now(UTC), others)
+        require_valid_certificate(certificate, snapshot, datetime.now(UTC), other_certificates)
     except DomainError as problem:
         return problem
     except (ValueError, TypeError):  # a malformed extension

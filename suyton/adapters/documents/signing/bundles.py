@@ -29,8 +29,8 @@ def _unpack_if_pkcs7(der: bytes) -> Iterator[bytes]:
     if not fields.startswith(_OBJECT_IDENTIFIER_TAG):  # certificates and lists begin with a SEQUENCE
         yield der
         return
-    signed = cms.ContentInfo.load(der)["content"]
-    if not isinstance(signed, cms.SignedData):
+    signed_data = cms.ContentInfo.load(der)["content"]
+    if not isinstance(signed_data, cms.SignedData):
         raise TypeError("this PKCS#7 file holds no certificates")
-    for part in (*(signed["certificates"] or ()), *(signed["crls"] or ())):
+    for part in (*(signed_data["certificates"] or ()), *(signed_data["crls"] or ())):
         yield part.chosen.dump()

@@ -67,17 +67,17 @@ def compute_fingerprint(certificate: x509.Certificate) -> str:
 def parse_x509_certificates(content: bytes) -> list[x509.Certificate]:
     """Load the certificates of a PEM or DER file, stopping at the first invalid block."""
     blocks = pem.unarmor(content, multiple=True) if pem.detect(content) else [("", "", content)]
-    found = []
+    certificates = []
     with suppress(ValueError, TypeError):
         for _, _, der in blocks:
             certificate = x509.Certificate.load(der, strict=True)
             to_domain_certificate(certificate)  # a broken one fails here, not during validation
-            found.append(certificate)
-    return found
+            certificates.append(certificate)
+    return certificates
 
 
 def dump_certificates_as_pem(certificates: Iterable[x509.Certificate]) -> bytes:
-    return b"".join(pem.armor("CERTIFICATE", one.dump()) for one in certificates)
+    return b"".join(pem.armor("CERTIFICATE", certificate.dump()) for certificate in certificates)
 
 
 def require_valid_certificate(
@@ -102,6 +102,7 @@ def require_valid_certificate(
             valid_from=valid_from.isoformat(),
             valid_to=valid_to.isoformat(),
         )
+
     usage = certificate.key_usage_value
     if usage is not None and not usage.native & set(SIGNING_KEY_USAGES):
         raise make_untrusted_error(certificate, "key_usage", certificate.issuer)
@@ -115,11 +116,12 @@ async def require_unrevoked_path(
     others: Sequence[x509.Certificate],
     crls: Sequence[crl.CertificateList],
 ) -> None:
-    *alternatives, last = await build_trusted_paths(certificate, trusted, at, others)
-    for path in alternatives:
+    """Raise unless one trusted path has no revoked certificate. The error is that of the last path."""
+    *other_paths, last_path = await build_trusted_paths(certificate, trusted, at, others)
+    for path in other_paths:
         with suppress(CertificateRevoked, CertificateUntrusted):
             return await require_unrevoked(path, trusted, at, others, crls)
-    return await require_unrevoked(last, trusted, at, others, crls)
+    return await require_unrevoked(last_path, trusted, at, others, crls)
 
 
 async def build_trusted_paths(
@@ -131,7 +133,8 @@ async def build_trusted_paths(
         paths = await context.path_builder.async_build_paths(certificate)
     except PathBuildingError:
         paths = []
-    valid = []
+
+    valid_paths = []
     refusals = []
     for path in paths:
         try:
@@ -142,23 +145,24 @@ async def build_trusted_paths(
         except ValidationError:
             refusals.append(make_untrusted_error(certificate, "path_invalid", certificate.issuer))
         else:
-            valid.append(path)
-    if not valid:
+            valid_paths.append(path)
+
+    if not valid_paths:
         raise refusals[0] if refusals else _explain_missing_trust_path(certificate, trusted, others)
-    return valid
+    return valid_paths
 
 
 def _require_valid_chain_links(path: ValidationPath, at: datetime) -> None:
     """Raise CertificateUntrusted for a weak algorithm, bad signature or expired issuer; pyHanko omits causes."""
     chain = list(path.iter_certs(include_root=True))
-    for issuer, issued in pairwise(chain):
-        algorithm = issued["signature_algorithm"]
+    for issuer, certificate in pairwise(chain):
+        algorithm = certificate["signature_algorithm"]
         key = issuer.public_key
         if not ALGORITHM_POLICY.signature_algorithm_allowed(algorithm, at, key):
             raise make_untrusted_error(chain[-1], "weak_algorithm", issuer.subject)
         try:
-            signed = issued["tbs_certificate"].dump()
-            SignatureVerifier().validate_signature(issued.signature, signed, key, algorithm)
+            signed_bytes = certificate["tbs_certificate"].dump()
+            SignatureVerifier().validate_signature(certificate.signature, signed_bytes, key, algorithm)
         except (InvalidSignature, ValueError):
             raise make_untrusted_error(chain[-1], "bad_signature", issuer.subject) from None
         if not issuer.not_valid_before <= at <= issuer.not_valid_after:
@@ -166,18 +170,19 @@ def _require_valid_chain_links(path: ValidationPath, at: datetime) -> None:
 
 
 def _explain_missing_trust_path(
-    certificate: x509.Certificate, trusted: TrustSnapshot, others: Sequence[x509.Certificate]
+    certificate: x509.Certificate, snapshot: TrustSnapshot, other_certificates: Sequence[x509.Certificate]
 ) -> CertificateUntrusted:
     """Build the error that says why there is no path, following issuers by name to the first missing one."""
-    known = {one.subject.hashable: one for one in (*others, *trusted.intermediates)}
-    roots = {one.subject.hashable for one in trusted.roots}
-    last = certificate
-    while last.issuer.hashable not in roots:
-        issuer = known.pop(last.issuer.hashable, None)
+    issuers_by_name = {issuer.subject.hashable: issuer for issuer in (*other_certificates, *snapshot.intermediates)}
+    root_names = {root.subject.hashable for root in snapshot.roots}
+
+    chain_end = certificate
+    while chain_end.issuer.hashable not in root_names:
+        issuer = issuers_by_name.pop(chain_end.issuer.hashable, None)
         if issuer is None:
-            cause = "issuer_unknown" if last.issuer == certificate.issuer else "chain_incomplete"
-            return make_untrusted_error(certificate, cause, last.issuer)
-        last = issuer
+            cause = "issuer_unknown" if chain_end.issuer == certificate.issuer else "chain_incomplete"
+            return make_untrusted_error(certificate, cause, chain_end.issuer)
+        chain_end = issuer
     return make_untrusted_error(certificate, "other_key", certificate.issuer)
 
 
@@ -195,11 +200,11 @@ def has_trusted_issuer_with_crl(certificate: Certificate, trusted: TrustSnapshot
 
     Issuers are compared by name, because certificates bound by older releases have no stored file.
     """
-    crl_issuers = {one.issuer.human_friendly for one in trusted.crls}
+    crl_issuers = {revocation_list.issuer.human_friendly for revocation_list in trusted.crls}
     return certificate.issuer in {
-        _format_x509_name(one, "subject")
-        for one in trusted.authorities
-        if one.subject.human_friendly in crl_issuers and not trusted.find_missing_issuer(one)
+        _format_x509_name(authority, "subject")
+        for authority in trusted.authorities
+        if authority.subject.human_friendly in crl_issuers and not trusted.find_missing_issuer(authority)
     }
 
 

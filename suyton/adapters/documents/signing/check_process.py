@@ -22,9 +22,9 @@ class _FixedTrust(TrustFolder):
 
 def main() -> None:
     (file,) = apply_resource_limits()
-    trusted = pickle.load(sys.stdin.buffer)  # noqa: S301 (written by the parent process)
-    found = PadesChecker(_FixedTrust(trusted)).examine(Path(file).read_bytes())
-    sys.stdout.buffer.write(EXAMINATION_ADAPTER.dump_json(found))
+    snapshot = pickle.load(sys.stdin.buffer)  # noqa: S301 (written by the parent process)
+    examination = PadesChecker(_FixedTrust(snapshot)).examine(Path(file).read_bytes())
+    sys.stdout.buffer.write(EXAMINATION_ADAPTER.dump_json(examination))
     sys.stdout.buffer.flush()
     flush_and_exit(0)
 

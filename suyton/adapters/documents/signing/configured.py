@@ -51,6 +51,7 @@ def build_signing_adapters(
             f"SUYTON_TSA_URL is missing: signatures of level {level} need a time-stamp authority. "
             "Set it to its address, or SUYTON_PADES_LEVEL to b-b."
         )
+
     trust = TrustFolder(settings.trust_dir, find_uploads_dir, revocations)
     try:
         TrustFolder(settings.trust_dir).load_snapshot()  # The database may still be unavailable.
@@ -59,10 +60,10 @@ def build_signing_adapters(
     appearances = build_on_first_use(AppearanceRenderer)
 
     def build_signer() -> PaperSigner:
-        ring = keys.KeyRing(settings.signing_keys_dir, find_uploads_dir)
+        key_ring = keys.KeyRing(settings.signing_keys_dir, find_uploads_dir)
         url = settings.tsa_url
         stamper = requests_client.RequestsHTTPTimeStamper(url, timeout=TSA_TIMEOUT_SECONDS) if url else None
-        return signer.PadesSigner(ring, trust, appearances, level=signer.PadesLevel(level), time_stamper=stamper)
+        return signer.PadesSigner(key_ring, trust, appearances, level=signer.PadesLevel(level), time_stamper=stamper)
 
     return SigningAdapters(
         number_fields=build_on_first_use(lambda: number_fields.NumberFields(appearances)),

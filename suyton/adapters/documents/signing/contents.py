@@ -15,15 +15,15 @@ DER_NULL = b"\x05\x00"
 def gap_holds_only_signature(pdf: bytes, signature: EmbeddedPdfSignature) -> bool:
     """Return whether the gap in the byte range contains only the signature."""
     try:
-        start, before, after, rest = (int(number) for number in signature.byte_range)
+        start, gap_start, gap_end, tail_length = (int(number) for number in signature.byte_range)
     except (TypeError, ValueError):
         return False
-    if start != 0 or not 0 < before < after or rest < 0 or after + rest > len(pdf):
+    if start != 0 or not 0 < gap_start < gap_end or tail_length < 0 or gap_end + tail_length > len(pdf):
         return False
     return (
         _signer_id_matches_exactly(signature)
         and _has_no_algorithm_parameters(signature.signer_info)
-        and _is_exact_hex_of_signature(pdf[before:after], signature.pkcs7_content)
+        and _is_exact_hex_of_signature(pdf[gap_start:gap_end], signature.pkcs7_content)
     )
 
 

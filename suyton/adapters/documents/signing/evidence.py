@@ -78,30 +78,31 @@ class SignedFile:
         return covers and gap_holds_only_signature(self.pdf, last)
 
     def hash_up_to_signature(self, signature: EmbeddedPdfSignature) -> str:
-        _, _, after, rest = (int(number) for number in signature.byte_range)
-        return hashlib.sha256(self.pdf[: after + rest]).hexdigest()
+        _, _, gap_end, tail_length = (int(number) for number in signature.byte_range)
+        return hashlib.sha256(self.pdf[: gap_end + tail_length]).hexdigest()
 
     def verify_signature(self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot) -> SignatureEvidence:
         """Verify one signature. Raises ValueError if it is too broken to identify a signer."""
-        intact = False
-        valid = False
+        is_intact = False
+        is_valid = False
         stamped_at = None
         malformation = ""
-        if at := _read_unverified_timestamp(signature) or signature.self_reported_timestamp:
+        if claimed_time := _read_unverified_timestamp(signature) or signature.self_reported_timestamp:
             try:
-                intact, valid, stamped_at = self._check_integrity_and_timestamp(signature, trusted, at)
+                is_intact, is_valid, stamped_at = self._check_integrity_and_timestamp(signature, trusted, claimed_time)
             except (SignatureValidationError, PdfError) as error:
                 malformation = str(error)
         else:
             malformation = "The signature has no signing time."
+
         crls = self._read_embedded_crls()
         return SignatureEvidence(
             field=signature.field_name,
             certificate=signature.signer_cert,
             others=tuple(signature.other_embedded_certs),
             crls=crls,
-            intact=intact and gap_holds_only_signature(self.pdf, signature),
-            valid=valid,
+            intact=is_intact and gap_holds_only_signature(self.pdf, signature),
+            valid=is_valid,
             covers_file=self._is_unaltered_since_signing(signature),
             signed_at=stamped_at or signature.self_reported_timestamp,
             stamped=stamped_at is not None,
@@ -111,16 +112,16 @@ class SignedFile:
         )
 
     def _check_integrity_and_timestamp(
-        self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot, at: datetime
+        self, signature: EmbeddedPdfSignature, snapshot: TrustSnapshot, at: datetime
     ) -> tuple[bool, bool, datetime | None]:
         """Return whether the signature is intact and valid, and its trusted time stamp if any."""
-        context = trusted.build_path_context(at, signature.other_embedded_certs)
+        context = snapshot.build_path_context(at, signature.other_embedded_certs)
         status = asyncio.run(
             async_validate_pdf_signature(signature, context, skip_diff=True, key_usage_settings=_ANY_KEY_USAGE)
         )
         stamp = status.timestamp_validity
-        attested = stamp is not None and self._is_trusted_timestamp(stamp, trusted, at)
-        return status.intact, status.valid, stamp.timestamp if stamp and attested else None
+        is_attested = stamp is not None and self._is_trusted_timestamp(stamp, snapshot, at)
+        return status.intact, status.valid, stamp.timestamp if stamp and is_attested else None
 
     def _is_unaltered_since_signing(self, signature: EmbeddedPdfSignature) -> bool:
         """Return whether only the number, date, signatures and time stamps were added later."""
@@ -144,21 +145,21 @@ class SignedFile:
     def _read_embedded_crls(self) -> tuple[crl.CertificateList, ...]:
         store = DocumentSecurityStore.read_dss(self.reader) if "/DSS" in self.reader.root else None
         streams = store.crls if store is not None else ()
-        return tuple(crl.CertificateList.load(one.get_object().data) for one in streams)
+        return tuple(crl.CertificateList.load(stream.get_object().data) for stream in streams)
 
     def _determine_pades_level(
-        self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot, *, stamped: bool, has_crls: bool
+        self, signature: EmbeddedPdfSignature, snapshot: TrustSnapshot, *, stamped: bool, has_crls: bool
     ) -> str:
         if not stamped:
             return "B-B"
         if not has_crls:
             return "B-T"
-        later = [
+        later_stamps = [
             stamp
             for stamp in self.reader.embedded_timestamp_signatures
             if stamp.signed_revision > signature.signed_revision
         ]
-        return "B-LTA" if any(self._is_valid_document_timestamp(stamp, trusted) for stamp in later) else "B-LT"
+        return "B-LTA" if any(self._is_valid_document_timestamp(stamp, snapshot) for stamp in later_stamps) else "B-LT"
 
     def _is_valid_document_timestamp(self, stamp: EmbeddedPdfSignature, trusted: TrustSnapshot) -> bool:
         content = stamp.signed_data["encap_content_info"]["content"]
@@ -180,12 +181,12 @@ class SignedFile:
 
 def _find_weak_digest(signature: EmbeddedPdfSignature) -> str:
     """Return the name of a broken hash function that the signature (not its certificates) uses, or ""."""
-    used = [signature.md_algorithm]
+    digests = [signature.md_algorithm]
     with suppress(ValueError):  # plain RSA names no hash function of its own
-        used.append(signature.signer_info["signature_algorithm"].hash_algo)
+        digests.append(signature.signer_info["signature_algorithm"].hash_algo)
     if signature.sig_object.get("/SubFilter") == "/adbe.pkcs7.sha1":
-        used.append("sha1")
-    return next((_WEAK_DIGESTS[one] for one in used if one in _WEAK_DIGESTS), "")
+        digests.append("sha1")
+    return next((_WEAK_DIGESTS[digest] for digest in digests if digest in _WEAK_DIGESTS), "")
 
 
 def _read_unverified_timestamp(signature: EmbeddedPdfSignature) -> datetime | None:

@@ -72,45 +72,52 @@ class RevocationFetcher:
         Only sources that are due are fetched, unless ``everything`` is set. A failure is stored
         with its source, not raised.
         """
-        trusted = await asyncio.to_thread(self._trust.load_snapshot)
-        await asyncio.to_thread(remember_revocations, trusted, self._store, files)
+        snapshot = await asyncio.to_thread(self._trust.load_snapshot)
+        await asyncio.to_thread(remember_revocations, snapshot, self._store, files)
+
+        bundles = [[intermediate] for intermediate in snapshot.intermediates]
+        bundles.extend(map(parse_x509_certificates, files))
         paths = []
-        for certificate, *others in [*([one] for one in trusted.intermediates), *map(parse_x509_certificates, files)]:
+        for certificate, *other_certificates in bundles:
             with suppress(CertificateUntrusted, ValueError, TypeError):
-                paths.append((await build_trusted_paths(certificate, trusted, datetime.now(UTC), others))[0])
-        targets = await asyncio.to_thread(_map_fetch_targets, paths, trusted)
-        await self._refresh_sources(targets.values(), trusted, everything=everything)
+                trusted_paths = await build_trusted_paths(certificate, snapshot, datetime.now(UTC), other_certificates)
+                paths.append(trusted_paths[0])
+
+        first_targets = await asyncio.to_thread(_map_fetch_targets, paths, snapshot)
+        await self._refresh_sources(first_targets.values(), snapshot, everything=everything)
+
         # A list that has just arrived may name a delta list.
-        trusted = await asyncio.to_thread(self._trust.load_snapshot)
-        named = await asyncio.to_thread(_map_fetch_targets, paths, trusted)
-        await self._refresh_sources([named[id_] for id_ in named.keys() - targets], trusted, everything=everything)
+        snapshot = await asyncio.to_thread(self._trust.load_snapshot)
+        all_targets = await asyncio.to_thread(_map_fetch_targets, paths, snapshot)
+        new_targets = [all_targets[source_id] for source_id in all_targets.keys() - first_targets]
+        await self._refresh_sources(new_targets, snapshot, everything=everything)
 
     async def _refresh_sources(
-        self, targets: Iterable[_FetchTarget], trusted: TrustSnapshot, *, everything: bool
+        self, targets: Iterable[_FetchTarget], snapshot: TrustSnapshot, *, everything: bool
     ) -> None:
         now = datetime.now(UTC)
-        known = {one.id: one for one in await asyncio.to_thread(self._store.list_sources)}
+        stored_sources_by_id = {source.id: source for source in await asyncio.to_thread(self._store.list_sources)}
         slots = asyncio.Semaphore(MAX_PARALLEL)
 
         async def refresh_if_due(target: _FetchTarget) -> None:
-            source = known.get(target.source.id, target.source)
+            source = stored_sources_by_id.get(target.source.id, target.source)
             if everything or source.is_refresh_due(now):
                 async with slots:
-                    await self._refresh_source(replace(target, source=source), trusted)
+                    await self._refresh_source(replace(target, source=source), snapshot)
 
         await asyncio.gather(*map(refresh_if_due, targets))
 
-    async def _refresh_source(self, target: _FetchTarget, trusted: TrustSnapshot) -> None:
+    async def _refresh_source(self, target: _FetchTarget, snapshot: TrustSnapshot) -> None:
         try:
-            verified, content = await _fetch_verified_revocation_data(target, trusted)
+            verified_source, content = await _fetch_verified_revocation_data(target, snapshot)
         except _FetchFailed as error:
             _log.warning("revocations.failed %s %s", target.source.address, error.failure)
-            failed = replace(
+            failed_source = replace(
                 target.source, tried_at=datetime.now(UTC), failure=error.failure, http_status=error.http_status
             )
-            await asyncio.to_thread(self._store.save_fetch_failure, failed)
+            await asyncio.to_thread(self._store.save_fetch_failure, failed_source)
         else:
-            await asyncio.to_thread(self._store.save_fetched_content, verified, content)
+            await asyncio.to_thread(self._store.save_fetched_content, verified_source, content)
 
 
 def _map_fetch_targets(paths: Iterable[ValidationPath], trusted: TrustSnapshot) -> Mapping[str, _FetchTarget]:
@@ -125,25 +132,39 @@ def _map_fetch_targets(paths: Iterable[ValidationPath], trusted: TrustSnapshot) 
 
 
 def _list_revocation_sources(
-    certificate: x509.Certificate, issuer: x509.Certificate, trusted: TrustSnapshot
+    certificate: x509.Certificate, issuer: x509.Certificate, snapshot: TrustSnapshot
 ) -> Iterator[RevocationSource]:
     authority = get_common_name(issuer.subject)
     fingerprint = compute_fingerprint(certificate)
-    points = [*(certificate.crl_distribution_points_value or ()), *(certificate.freshest_crl_value or ())]
-    for listed in trusted.crls:
-        if listed.names_delta and find_crl_signer(listed, [issuer]):
-            points += listed.build_excerpt().freshest_crl_value
-    for names in (one["distribution_point"] for one in points):
-        for name in names.chosen if names and names.name == "full_name" else ():
-            if name.name == "uniform_resource_identifier":
-                id_ = _hash_revocation_source_id(SourceKind.CRL, name.native, compute_fingerprint(issuer))
-                yield RevocationSource(id_, SourceKind.CRL, name.native, authority)
+
+    distribution_points = [*(certificate.crl_distribution_points_value or ()), *(certificate.freshest_crl_value or ())]
+    for crl in snapshot.crls:
+        if crl.names_delta and find_crl_signer(crl, [issuer]):
+            distribution_points += crl.build_excerpt().freshest_crl_value
+
+    for url in _iter_crl_urls(distribution_points):
+        source_id = _hash_revocation_source_id(SourceKind.CRL, url, compute_fingerprint(issuer))
+        yield RevocationSource(source_id, SourceKind.CRL, url, authority)
+
     for url in certificate.ocsp_urls:
-        id_ = _hash_revocation_source_id(SourceKind.OCSP, url, fingerprint)
-        subject = get_common_name(certificate.subject)
         yield RevocationSource(
-            id=id_, kind=SourceKind.OCSP, address=url, authority=authority, subject=subject, fingerprint=fingerprint
+            id=_hash_revocation_source_id(SourceKind.OCSP, url, fingerprint),
+            kind=SourceKind.OCSP,
+            address=url,
+            authority=authority,
+            subject=get_common_name(certificate.subject),
+            fingerprint=fingerprint,
         )
+
+
+def _iter_crl_urls(distribution_points: Iterable[x509.DistributionPoint]) -> Iterator[str]:
+    for point in distribution_points:
+        names = point["distribution_point"]
+        if not names or names.name != "full_name":
+            continue
+        for name in names.chosen:
+            if name.name == "uniform_resource_identifier":
+                yield name.native
 
 
 def _hash_revocation_source_id(*parts: str) -> str:
@@ -151,27 +172,29 @@ def _hash_revocation_source_id(*parts: str) -> str:
 
 
 async def _fetch_verified_revocation_data(
-    target: _FetchTarget, trusted: TrustSnapshot
+    target: _FetchTarget, snapshot: TrustSnapshot
 ) -> tuple[RevocationSource, bytes]:
     """Return the updated source and its verified CRL or OCSP response as DER."""
-    previous = target.source
+    old_source = target.source
     try:
-        if previous.kind is SourceKind.CRL:
-            content = split_der_objects(await _download_revocation_data(previous))[0]
-            verified = await asyncio.to_thread(_verify_crl, target, content)
+        if old_source.kind is SourceKind.CRL:
+            content = split_der_objects(await _download_revocation_data(old_source))[0]
+            new_source = await asyncio.to_thread(_verify_crl, target, content)
         else:
             authority = target.path.find_issuing_authority(target.certificate)
             request = format_ocsp_request(target.certificate, authority, certid_hash_algo="sha1", request_nonces=False)
-            content = await _download_revocation_data(previous, request.dump())
-            verified = await _verify_ocsp_answer(target, content, trusted)
+            content = await _download_revocation_data(old_source, request.dump())
+            new_source = await _verify_ocsp_answer(target, content, snapshot)
     except (ValueError, TypeError, LookupError):
         raise _FetchFailed(FetchFailure.UNREADABLE) from None
-    if previous.issued_at and verified.issued_at and verified.issued_at < previous.issued_at:
+
+    if old_source.issued_at and new_source.issued_at and new_source.issued_at < old_source.issued_at:
         raise _FetchFailed(FetchFailure.OUTDATED)  # an old answer must not undo a revocation
+
     now = datetime.now(UTC)
     digest = sha256(content).hexdigest()
-    done = replace(verified, tried_at=now, succeeded_at=now, failure=None, http_status=None)
-    return replace(done, sha256=digest), content
+    new_source = replace(new_source, tried_at=now, succeeded_at=now, failure=None, http_status=None, sha256=digest)
+    return new_source, content
 
 
 async def _download_revocation_data(source: RevocationSource, ocsp_request: bytes | None = None) -> bytes:
@@ -181,6 +204,7 @@ async def _download_revocation_data(source: RevocationSource, ocsp_request: byte
     if ocsp_request is not None:
         method = "POST"
         headers = headers | {"Content-Type": "application/ocsp-request"}
+
     content = bytearray()
     try:
         async with (
@@ -202,32 +226,36 @@ async def _download_revocation_data(source: RevocationSource, ocsp_request: byte
 
 
 def _verify_crl(target: _FetchTarget, content: bytes) -> RevocationSource:
-    parsed = parse_crl_cached(content)
-    if not find_crl_signer(parsed, [target.issuer]):
+    crl = parse_crl_cached(content)
+    if not find_crl_signer(crl, [target.issuer]):
         raise _FetchFailed(FetchFailure.NOT_SIGNED)
-    valid_to = _require_unexpired_valid_to(parsed.this_update, parsed.next_update)
-    return replace(target.source, issued_at=parsed.this_update, valid_to=valid_to)
+    valid_to = _require_unexpired_valid_to(crl.this_update, crl.next_update)
+    return replace(target.source, issued_at=crl.this_update, valid_to=valid_to)
 
 
-async def _verify_ocsp_answer(target: _FetchTarget, content: bytes, trusted: TrustSnapshot) -> RevocationSource:
+async def _verify_ocsp_answer(target: _FetchTarget, content: bytes, snapshot: TrustSnapshot) -> RevocationSource:
     """Verify an OCSP response as of now, since its responder's certificate may be newer than the PDF's signature."""
     response = ocsp.OCSPResponse.load(content, strict=True)
     if response["response_status"].native != "successful":
         raise _FetchFailed(FetchFailure.NO_STATUS)
-    basic = response.basic_ocsp_response
-    (answer,) = basic["tbs_response_data"]["responses"]
+
+    basic_response = response.basic_ocsp_response
+    (answer,) = basic_response["tbs_response_data"]["responses"]
     status = answer["cert_status"]
     if status.name == "unknown":
         raise _FetchFailed(FetchFailure.NO_STATUS)
     issued_at = answer["this_update"].native
     valid_to = _require_unexpired_valid_to(issued_at, answer["next_update"].native)
+
     # pyHanko recognizes the authority by serial number and signature, without comparing keys.
     issuer = target.issuer
-    if any(one.issuer_serial == issuer.issuer_serial and one.sha256 != issuer.sha256 for one in basic["certs"] or ()):
-        raise _FetchFailed(FetchFailure.NOT_SIGNED)
+    for certificate in basic_response["certs"] or ():
+        if certificate.issuer_serial == issuer.issuer_serial and certificate.sha256 != issuer.sha256:
+            raise _FetchFailed(FetchFailure.NOT_SIGNED)
+
     revoked_at = None
     try:
-        context = trusted.build_ocsp_context(datetime.now(UTC), issuer, response)
+        context = snapshot.build_ocsp_context(datetime.now(UTC), issuer, response)
         await verify_ocsp_response(target.certificate, target.path, context)
     except RevokedError as error:
         revoked_at = error.revocation_dt

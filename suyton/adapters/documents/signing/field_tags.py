@@ -16,40 +16,43 @@ def add_field_to_structure_tree(revision: Revision, field: IndirectObject) -> No
     """Append the field to the PDF's structure tree. Do nothing if the PDF is untagged."""
     if "/StructTreeRoot" not in revision.root:
         return
-    tags = revision.root["/StructTreeRoot"]
-    children = tags["/K"]
-    document = children.raw_get(0) if isinstance(children, ArrayObject) else tags.raw_get("/K")
+
+    tree_root = revision.root["/StructTreeRoot"]
+    children = tree_root["/K"]
+    document_reference = children.raw_get(0) if isinstance(children, ArrayObject) else tree_root.raw_get("/K")
     widget = field.get_object()
     element = DictionaryObject(
         {
             NameObject("/Type"): NameObject("/StructElem"),
             NameObject("/S"): NameObject("/Form"),
-            NameObject("/P"): document,
+            NameObject("/P"): document_reference,
             NameObject("/Pg"): widget.raw_get("/P"),
             NameObject("/Alt"): TextStringObject(widget["/TU"]),
             NameObject("/K"): DictionaryObject({NameObject("/Type"): NameObject("/OBJR"), NameObject("/Obj"): field}),
         }
     )
+
     reference = revision.add_object(element)
-    document_element = document.get_object()
+    document_element = document_reference.get_object()
     document_element["/K"].append(reference)
     revision.update_container(document_element["/K"])
-    widget[NameObject("/StructParent")] = _add_to_parent_tree(revision, tags, reference)
+    widget[NameObject("/StructParent")] = _add_to_parent_tree(revision, tree_root, reference)
 
 
-def _add_to_parent_tree(revision: Revision, tags: DictionaryObject, element: IndirectObject) -> NumberObject:
+def _add_to_parent_tree(revision: Revision, tree_root: DictionaryObject, element: IndirectObject) -> NumberObject:
     """Add the element to the PDF's parent tree (ISO 32000-1, 7.9.7); return its key."""
-    number = NumberObject(int(tags["/ParentTreeNextKey"]))
-    tree = tags["/ParentTree"]
-    if "/Nums" in tree:
-        tree["/Nums"].extend([number, element])
-        revision.update_container(tree["/Nums"])
+    key = NumberObject(int(tree_root["/ParentTreeNextKey"]))
+    parent_tree = tree_root["/ParentTree"]
+    if "/Nums" in parent_tree:
+        parent_tree["/Nums"].extend([key, element])
+        revision.update_container(parent_tree["/Nums"])
     else:
         leaf = DictionaryObject(
-            {NameObject("/Limits"): ArrayObject([number, number]), NameObject("/Nums"): ArrayObject([number, element])}
+            {NameObject("/Limits"): ArrayObject([key, key]), NameObject("/Nums"): ArrayObject([key, element])}
         )
-        tree["/Kids"].append(revision.add_object(leaf))
-        revision.update_container(tree["/Kids"])
-    tags[NameObject("/ParentTreeNextKey")] = NumberObject(int(number) + 1)
-    revision.update_container(tags)
-    return number
+        parent_tree["/Kids"].append(revision.add_object(leaf))
+        revision.update_container(parent_tree["/Kids"])
+
+    tree_root[NameObject("/ParentTreeNextKey")] = NumberObject(int(key) + 1)
+    revision.update_container(tree_root)
+    return key

@@ -113,10 +113,12 @@ class KeyRing:
         location = self._locate_key(holder)
         if _UNUSABLE_IN_SECRET.search(secret):
             raise WrongSecret(holder=holder)
+
         if isinstance(location, TokenKey):
             with open_token_key(location, holder, secret) as key:
                 yield key
             return
+
         try:
             loaded_key = load_pkcs12_key(location.read_bytes(), secret)
         except OSError:
@@ -131,23 +133,24 @@ class KeyRing:
             uploads_dir and uploads_dir / signature_picture_path(holder),
             build_holder_path(self._folder, holder, "png"),
         )
-        return next((one for one in paths if one and one.is_file()), None)
+        return next((path for path in paths if path and path.is_file()), None)
 
     def _locate_key(self, holder: str) -> Path | TokenKey:
         config_file = build_holder_path(self._folder, holder, "toml")
-        file = build_holder_path(self._folder, holder, "p12")
-        if config_file is None or file is None:
+        key_file = build_holder_path(self._folder, holder, "p12")
+        if config_file is None or key_file is None:
             raise KeyMissing(holder=holder)
-        if not file.parent.is_dir():
+        if not key_file.parent.is_dir():
             raise StoreUnavailable(variant="signing_keys")
         if not config_file.is_file():
-            return file
+            return key_file
+
         try:
             config = tomllib.loads(config_file.read_text(encoding="utf-8"))
             if "file" in config:
                 return config_file.parent / str(config["file"])
-            key = config["key"]
-            return TokenKey(config["module"], config["token"], key, config.get("certificate", key))
+            key_label = config["key"]
+            return TokenKey(config["module"], config["token"], key_label, config.get("certificate", key_label))
         except (KeyError, tomllib.TOMLDecodeError):
             raise KeyMissing(holder=holder) from None
 
@@ -173,8 +176,9 @@ class InMemorySigner(Signer):
 
 def load_pkcs12_key(content: bytes, password: str) -> InMemorySigner:
     """Load the key; raise ValueError if the password is wrong or the file has no RSA or elliptic-curve key."""
-    key, certificate, others = pkcs12.load_key_and_certificates(content, password.encode())
+    key, certificate, issuers = pkcs12.load_key_and_certificates(content, password.encode())
     if certificate is None or not isinstance(key, EllipticCurvePrivateKey | RSAPrivateKey):
         raise ValueError("no key with its certificate")
-    own, *chain = (x509.Certificate.load(one.public_bytes(Encoding.DER)) for one in (certificate, *others))
-    return InMemorySigner(key, own, chain)
+
+    chain = [x509.Certificate.load(link.public_bytes(Encoding.DER)) for link in (certificate, *issuers)]
+    return InMemorySigner(key, chain[0], chain[1:])

@@ -25,11 +25,15 @@ from suyton.adapters.documents.signing.revision import Revision, import_appearan
 from suyton.ports.documents import ANNEX_DATE, ANNEX_NUMBER, DATE, NUMBER, PROOF, SEAL, SIGNATURE
 
 POINTS_PER_MM = 72 / 25.4
-HAS_SIGNATURES, APPEND_ONLY = 1, 2
-"""Form flags (ISO 32000-1, 12.7.2): signatures exist, and the file may only be appended to."""
+HAS_SIGNATURES = 1
+"""The form flag that says that signatures exist (ISO 32000-1, 12.7.2)."""
+APPEND_ONLY = 2
+"""The form flag that says that the file may only be appended to."""
 
-PRINTED, READ_ONLY = 4, 1
-"""The annotation flag that PDF/A requires, and the field flag that prevents typing."""
+PRINTED = 4
+"""The annotation flag that PDF/A requires."""
+READ_ONLY = 1
+"""The field flag that prevents typing."""
 MULTILINE = 1 << 12
 """The multiline flag of a text field (ISO 32000-1, 12.7.4.3)."""
 
@@ -64,6 +68,7 @@ class NumberFields:
         form[NameObject("/SigFlags")] = NumberObject(HAS_SIGNATURES | APPEND_ONLY)
         revision.root[NameObject("/AcroForm")] = revision.add_object(form)
         revision.update_root()
+
         for name, position in paper.places.items():
             if name in SIGNATURE_FIELD_LOCKS:
                 _add_signature_field(revision, name, position)
@@ -81,12 +86,13 @@ class NumberFields:
         """
         revision = Revision(signed)
         day = dated.rpartition(", ")[2]
-        values = {NUMBER: number, DATE: dated, ANNEX_NUMBER: number, ANNEX_DATE: day}
+        texts_by_field = {NUMBER: number, DATE: dated, ANNEX_NUMBER: number, ANNEX_DATE: day}
         if proof:
-            values[PROOF] = proof
+            texts_by_field[PROOF] = proof
+
         for reference in revision.root["/AcroForm"]["/Fields"]:
             field = reference.get_object()
-            text = values.get(str(field.get("/T")))
+            text = texts_by_field.get(str(field.get("/T")))
             if text is not None:
                 field[NameObject("/V")] = TextStringObject(text)
                 if "/Rect" in field:
@@ -112,6 +118,7 @@ class NumberFields:
                 ),
             }
         )
+
         reference = revision.add_object(field)
         self._render_text_into_field(revision, field, "")
         revision.root["/AcroForm"]["/Fields"].append(reference)
@@ -156,6 +163,7 @@ def _add_signature_field(revision: Revision, name: str, position: FieldPosition)
         readable_field_name=FIELD_LABELS[name],
     )
     append_signature_field(revision, spec)
+
     (_, _, reference) = next(enumerate_sig_fields(revision, with_name=name))
     reference.get_object()[NameObject("/F")] = NumberObject(PRINTED)
     add_field_to_structure_tree(revision, reference)

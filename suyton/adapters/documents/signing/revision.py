@@ -23,11 +23,12 @@ class Revision(IncrementalPdfFileWriter):
         # pyHanko takes /Size for the last number in use, but it is the first free one (ISO 32000-1, 7.5.5).
         # LibreOffice and Poppler write broken files when a number is skipped.
         self._lastobj_id = self.prev.trailer["/Size"] - 1
-        first = self._document_id[0]
-        changed = ByteStringObject(hashlib.sha256(pdf).digest()[:16])
+
+        permanent_id = self._document_id[0]
+        revision_id = ByteStringObject(hashlib.sha256(pdf).digest()[:16])
         if "/ID" not in self.prev.trailer:
-            first = changed
-        self._document_id = ArrayObject([first, changed])
+            permanent_id = revision_id
+        self._document_id = ArrayObject([permanent_id, revision_id])
 
     def _update_meta(self) -> None:
         """Do nothing, so that pyHanko leaves the metadata unchanged."""

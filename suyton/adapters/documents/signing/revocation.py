@@ -41,11 +41,18 @@ async def require_unrevoked(
     hold can be lifted by a later source.
     """
     chain = list(path.iter_certs(include_root=True))
-    lists = [one for one in (*trusted.crls, *_parse_embedded_crls(crls)) if not is_dated_ahead(one.this_update)]
-    known = (*chain, *others)
+    all_crls = (*trusted.crls, *_parse_embedded_crls(crls))
+    usable_crls = [revocation_list for revocation_list in all_crls if not is_dated_ahead(revocation_list.this_update)]
+    known_certificates = (*chain, *others)
+
     for issuer, certificate in pairwise(chain):
         check = _CertificateCheck(
-            certificate=certificate, issuer=issuer, path=path, trusted=trusted, lists=lists, others=known
+            certificate=certificate,
+            issuer=issuer,
+            path=path,
+            trusted=trusted,
+            lists=usable_crls,
+            others=known_certificates,
         )
         if await check.is_known_good(at):
             continue
@@ -99,27 +106,41 @@ class _CertificateCheck:
 
     async def is_known_good(self, at: datetime) -> bool:
         """Return whether a current CRL or OCSP response covers the certificate; raise CertificateRevoked if revoked."""
-        revocations = [one for one in self._iter_revocations() if one.revoked_at <= at and one.reason != _REMOVED]
-        lists = list(self._merge_base_and_delta_crls(at))
-        for one in revocations:
-            if one.reason != _HOLD or not await self._is_lifted(one):
-                raise self._make_revoked_error(one.revoked_at)
+        revocations = [
+            revocation
+            for revocation in self._iter_revocations()
+            if revocation.revoked_at <= at and revocation.reason != _REMOVED
+        ]
+        merged_crls = list(self._merge_base_and_delta_crls(at))
+        for revocation in revocations:
+            if revocation.reason != _HOLD or not await self._is_lifted(revocation):
+                raise self._make_revoked_error(revocation.revoked_at)
+
         if revocations:  # all are lifted holds, which an earlier list may still have
-            lists = [one for one in lists if not one.entry or _read_entry(one.entry)[1] != _HOLD]
-        if await self._is_cleared_by_crls(lists, at):
+            merged_crls = [
+                merged_crl
+                for merged_crl in merged_crls
+                if not merged_crl.entry or _read_entry(merged_crl.entry)[1] != _HOLD
+            ]
+        if await self._is_cleared_by_crls(merged_crls, at):
             return True
-        ends = (one.revoked_at or one.valid_to for one, _ in self.trusted.list_ocsp_answers(self.certificate))
-        return any(until and at <= until for until in ends)
+
+        validity_ends = (
+            answer.revoked_at or answer.valid_to for answer, _ in self.trusted.list_ocsp_answers(self.certificate)
+        )
+        return any(end and at <= end for end in validity_ends)
 
     def explain_unusable_crls(self, at: datetime) -> str:
-        named = [one for one in self.lists if one.issuer == self.certificate.issuer and not one.is_delta]
-        bases = [one for one in named if self._is_signed_by_issuer(one)]
-        if not bases:
-            return "list_invalid" if named else "list_missing"
-        current = [one for one in bases if one.is_current(at)]
-        if not current:
+        crls_naming_issuer = [
+            base for base in self.lists if base.issuer == self.certificate.issuer and not base.is_delta
+        ]
+        signed_crls = [base for base in crls_naming_issuer if self._is_signed_by_issuer(base)]
+        if not signed_crls:
+            return "list_invalid" if crls_naming_issuer else "list_missing"
+        current_crls = [base for base in signed_crls if base.is_current(at)]
+        if not current_crls:
             return "list_expired"
-        return "delta_missing" if any(self._lacks_delta(one, at) for one in current) else "list_invalid"
+        return "delta_missing" if any(self._lacks_delta(base, at) for base in current_crls) else "list_invalid"
 
     def _is_signed_by_issuer(self, listed: RevocationList) -> bool:
         """Return whether the certificate's issuer signed this CRL. pyHanko accepts any key with the issuer's name."""
@@ -128,12 +149,14 @@ class _CertificateCheck:
     def _iter_revocations(self) -> Iterator[_Revocation]:
         serial = get_serial_bytes(self.certificate)
         signer = identify_signer(self.issuer)
-        for seen in self.trusted.remembered:
-            if seen.signer == signer and (entry := seen.entries.get(serial)):
-                yield _Revocation(seen.issued_at, *_read_entry(entry))
-        for listed in self.lists:
-            if (entry := listed.find_entry(self.certificate)) and self._is_signed_by_issuer(listed):
-                yield _Revocation(listed.this_update, *_read_entry(entry))
+        for remembered_list in self.trusted.remembered:
+            if remembered_list.signer == signer and (entry := remembered_list.entries.get(serial)):
+                yield _Revocation(remembered_list.issued_at, *_read_entry(entry))
+
+        for revocation_list in self.lists:
+            if (entry := revocation_list.find_entry(self.certificate)) and self._is_signed_by_issuer(revocation_list):
+                yield _Revocation(revocation_list.this_update, *_read_entry(entry))
+
         for _, response in self.trusted.list_ocsp_answers(self.certificate):
             answer = read_ocsp_answer(response)
             for entry in to_crl_entries(answer).values():
@@ -144,10 +167,15 @@ class _CertificateCheck:
         for answer, _ in self.trusted.list_ocsp_answers(self.certificate):
             if answer.issued_at and answer.issued_at > hold.issued_at:
                 return True  # if it has a hold too, that one is judged by itself
+
         # Judge as of the hold, so that it stays lifted after the later list has expired.
         at = max(hold.issued_at, hold.revoked_at) + timedelta(seconds=1)
-        later = (one for one in self._merge_base_and_delta_crls(at) if one.issued_at > hold.issued_at)
-        return await self._is_cleared_by_crls([one for one in later if self._is_signed_by_issuer(one.base)], at)
+        later_crls = [
+            merged_crl
+            for merged_crl in self._merge_base_and_delta_crls(at)
+            if merged_crl.issued_at > hold.issued_at and self._is_signed_by_issuer(merged_crl.base)
+        ]
+        return await self._is_cleared_by_crls(later_crls, at)
 
     def _merge_base_and_delta_crls(self, at: datetime) -> Iterator[_MergedCrl]:
         """Yield each usable base CRL merged with its latest delta CRL (RFC 5280, 5.2.4)."""
@@ -155,23 +183,27 @@ class _CertificateCheck:
             is_of_namesake = base.issuer == self.certificate.issuer and not self._is_signed_by_issuer(base)
             if base.is_delta or is_of_namesake or self._lacks_delta(base, at):
                 continue
-            deltas = (one for one in self._list_deltas(base) if one.can_update(base))
-            latest = max(deltas, key=lambda one: (one.this_update, one.number), default=base)
-            entry = latest.find_entry(self.certificate) or base.find_entry(self.certificate)
-            yield _MergedCrl(base, latest.this_update, entry)
+            deltas = (delta for delta in self._list_deltas(base) if delta.can_update(base))
+            latest_crl = max(deltas, key=lambda delta: (delta.this_update, delta.number), default=base)
+            entry = latest_crl.find_entry(self.certificate) or base.find_entry(self.certificate)
+            yield _MergedCrl(base, latest_crl.this_update, entry)
 
     def _lacks_delta(self, base: RevocationList, at: datetime) -> bool:
         if not (base.names_delta or self.certificate.freshest_crl_value):
             return False
-        return not any(one.completes(base, at) for one in self._list_deltas(base))
+        return not any(delta.completes(base, at) for delta in self._list_deltas(base))
 
     def _list_deltas(self, base: RevocationList) -> list[RevocationList]:
-        deltas = [one for one in self.lists if one.is_delta and (one.issuer, one.scope) == (base.issuer, base.scope)]
+        deltas = [
+            delta for delta in self.lists if delta.is_delta and (delta.issuer, delta.scope) == (base.issuer, base.scope)
+        ]
         signer = find_crl_signer(base, [*self.others, *self.trusted.authorities]) if deltas else None
-        return [one for one in deltas if signer and find_crl_signer(one, [signer])]
+        return [delta for delta in deltas if signer and find_crl_signer(delta, [signer])]
 
-    async def _is_cleared_by_crls(self, lists: Iterable[_MergedCrl], at: datetime) -> bool:
-        context = self.trusted.build_crl_context(at, self.others, [(one.base, one.entry) for one in lists])
+    async def _is_cleared_by_crls(self, merged_crls: Iterable[_MergedCrl], at: datetime) -> bool:
+        context = self.trusted.build_crl_context(
+            at, self.others, [(merged_crl.base, merged_crl.entry) for merged_crl in merged_crls]
+        )
         try:
             await verify_crl(self.certificate, self.path, context, use_deltas=False)
         except RevokedError as error:
@@ -191,8 +223,8 @@ def _read_entry(der: bytes) -> tuple[datetime, str]:
 
 
 def _parse_embedded_crls(crls: Iterable[crl.CertificateList]) -> Iterable[RevocationList]:
-    for one in crls:
+    for embedded_crl in crls:
         try:
-            yield parse_crl_cached(one.dump())
+            yield parse_crl_cached(embedded_crl.dump())
         except (ValueError, TypeError):
             continue  # a broken list in a signed file proves nothing either way

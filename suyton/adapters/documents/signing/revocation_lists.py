@@ -72,6 +72,7 @@ class RevocationList:
         serial = get_serial_bytes(certificate)
         if not self.is_indirect or serial not in self.entries:
             return self.entries.get(serial, b"") if self.issuer == certificate.issuer else b""
+
         # In an indirect list, an entry that names an issuer does so for the entries after it too.
         issuer = self.issuer
         for entry in self.load_full_crl()["tbs_cert_list"]["revoked_certificates"]:
@@ -83,12 +84,12 @@ class RevocationList:
     def build_excerpt(self, entry: bytes = b"") -> crl.CertificateList:
         """Return a copy of the CRL that has only this entry; its signature still covers :attr:`signed_bytes`."""
         full_crl = self.load_full_crl()
-        entries = parser.emit(*_SEQUENCE, entry)
+        entries = _wrap_in_sequence(entry)
         fields = full_crl["tbs_cert_list"]
         parts = (entries if name == "revoked_certificates" else fields[name].dump() for name in fields)
-        signed = parser.emit(*_SEQUENCE, b"".join(parts))
+        signed_part = _wrap_in_sequence(b"".join(parts))
         signature = full_crl["signature_algorithm"].dump() + full_crl["signature"].dump()
-        return crl.CertificateList.load(parser.emit(*_SEQUENCE, signed + signature))
+        return crl.CertificateList.load(_wrap_in_sequence(signed_part + signature))
 
 
 @dataclass(frozen=True)
@@ -120,22 +121,30 @@ def _add_issuer_to_crl_entry(entry: crl.RevokedCertificate, issuer: x509.Name) -
 _parsed_crls: WeakValueDictionary[bytes, RevocationList] = WeakValueDictionary()
 
 
+def _wrap_in_sequence(contents: bytes) -> bytes:
+    class_, method, tag = _SEQUENCE
+    der: bytes = parser.emit(class_, method, tag, contents)
+    return der
+
+
 def parse_crl_cached(der: bytes) -> RevocationList:
     """Parse a CRL, reusing one already in memory. Raises ValueError or TypeError."""
     key = sha256(der).digest()
-    found = _parsed_crls.get(key)
-    if found is None:
-        found = _parsed_crls[key] = _parse_crl(der)
-    return found
+    revocation_list = _parsed_crls.get(key)
+    if revocation_list is None:
+        revocation_list = _parse_crl(der)
+        _parsed_crls[key] = revocation_list
+    return revocation_list
 
 
 def _parse_crl(der: bytes) -> RevocationList:
-    whole = crl.CertificateList.load(der, strict=True)
-    fields = whole["tbs_cert_list"]
-    scope = whole.issuing_distribution_point_value
-    number = whole.crl_number_value
-    base_number = whole.delta_crl_indicator_value
-    found = RevocationList(
+    full_crl = crl.CertificateList.load(der, strict=True)
+    fields = full_crl["tbs_cert_list"]
+    scope = full_crl.issuing_distribution_point_value
+    number = full_crl.crl_number_value
+    base_number = full_crl.delta_crl_indicator_value
+
+    revocation_list = RevocationList(
         der=der,
         issuer=x509.Name.load(fields["issuer"].dump()),
         this_update=fields["this_update"].native,
@@ -145,10 +154,10 @@ def _parse_crl(der: bytes) -> RevocationList:
         base_number=None if base_number is None else base_number.native,
         scope=b"" if scope is None else scope.dump(),
         is_indirect=scope is not None and scope["indirect_crl"].native,
-        names_delta=bool(whole.freshest_crl_value),
+        names_delta=bool(full_crl.freshest_crl_value),
     )
-    found.build_excerpt().native  # noqa: B018 (a broken header fails here, not at the first signature)
-    return found
+    revocation_list.build_excerpt().native  # noqa: B018 (a broken header fails here, not at the first signature)
+    return revocation_list
 
 
 def index_crl_entries(entries: bytes) -> dict[bytes, bytes]:
@@ -174,12 +183,13 @@ def to_crl_entries(answer: ocsp.SingleResponse) -> dict[bytes, bytes]:
     """Convert an OCSP response to CRL entries by serial number: one if the certificate is revoked, else none."""
     if answer["cert_status"].name != "revoked":
         return {}
-    revoked = answer["cert_status"].chosen
+
+    revocation = answer["cert_status"].chosen
     entry = {
         "user_certificate": answer["cert_id"]["serial_number"].native,
-        "revocation_date": x509.Time("general_time", revoked["revocation_time"].native),
+        "revocation_date": x509.Time("general_time", revocation["revocation_time"].native),
         "crl_entry_extensions": [
-            {"extn_id": "crl_reason", "extn_value": revoked["revocation_reason"].native or "unspecified"}
+            {"extn_id": "crl_reason", "extn_value": revocation["revocation_reason"].native or "unspecified"}
         ],
     }
     return index_crl_entries(crl.RevokedCertificate(entry).dump())

@@ -14,31 +14,38 @@ from suyton.ports.documents import RevocationStore
 
 def list_possible_crl_signers(trusted: TrustSnapshot, files: Iterable[bytes]) -> list[x509.Certificate]:
     """List the trust store's authorities, and the issuer certificates bundled in these signing certificate files."""
-    return [*trusted.authorities, *(one for file in files for one in parse_x509_certificates(file)[1:])]
+    signers = list(trusted.authorities)
+    for file in files:
+        signers += parse_x509_certificates(file)[1:]
+    return signers
 
 
 def remember_revocations(trusted: TrustSnapshot, store: RevocationStore, files: Iterable[bytes]) -> None:
     """Store the entries of the lists and OCSP answers in use. Call it before any of them is replaced or removed."""
-    for seen in _iter_verified_entries(trusted, list_possible_crl_signers(trusted, files)):
-        new = set(seen.entries.values())
-        for known in trusted.remembered:
-            if known.signer == seen.signer:
-                new.difference_update(known.entries.values())
-        if entries := b"".join(sorted(new)):
-            id_ = sha256(seen.signer.encode() + entries).hexdigest()
-            store.save_seen_revocations(SeenRevocations(id_, seen.signer, seen.issued_at, entries))
+    for current_list in _iter_verified_entries(trusted, list_possible_crl_signers(trusted, files)):
+        new_entries = set(current_list.entries.values())
+        for remembered_list in trusted.remembered:
+            if remembered_list.signer == current_list.signer:
+                new_entries.difference_update(remembered_list.entries.values())
+
+        if entries_der := b"".join(sorted(new_entries)):
+            record_id = sha256(current_list.signer.encode() + entries_der).hexdigest()
+            store.save_seen_revocations(
+                SeenRevocations(record_id, current_list.signer, current_list.issued_at, entries_der)
+            )
 
 
-def _iter_verified_entries(trusted: TrustSnapshot, signers: Sequence[x509.Certificate]) -> Iterator[SignedEntries]:
-    for listed in trusted.crls:
+def _iter_verified_entries(snapshot: TrustSnapshot, signers: Sequence[x509.Certificate]) -> Iterator[SignedEntries]:
+    for crl in snapshot.crls:
         # An indirect list's serial numbers belong to other issuers than its signer.
-        if not listed.is_indirect and (signer := find_crl_signer(listed, signers)):
-            yield SignedEntries(identify_signer(signer), listed.this_update, listed.entries)
-    for answer in map(read_ocsp_answer, trusted.responses):
-        asked = answer["cert_id"]
-        digest = asked["hash_algorithm"]["algorithm"].native
-        hashes = asked.native
-        for one in signers:
-            name_and_key = getattr(one.subject, digest), getattr(one.public_key, digest)
+        if not crl.is_indirect and (signer := find_crl_signer(crl, signers)):
+            yield SignedEntries(identify_signer(signer), crl.this_update, crl.entries)
+
+    for answer in map(read_ocsp_answer, snapshot.responses):
+        certificate_id = answer["cert_id"]
+        algorithm = certificate_id["hash_algorithm"]["algorithm"].native
+        hashes = certificate_id.native
+        for issuer in signers:
+            name_and_key = getattr(issuer.subject, algorithm), getattr(issuer.public_key, algorithm)
             if name_and_key == (hashes["issuer_name_hash"], hashes["issuer_key_hash"]):
-                yield SignedEntries(identify_signer(one), answer["this_update"].native, to_crl_entries(answer))
+                yield SignedEntries(identify_signer(issuer), answer["this_update"].native, to_crl_entries(answer))

@@ -50,9 +50,9 @@ class SandboxedExaminer:
 
     def _pickle_trust_snapshot(self) -> bytes:
         """Serialize the parsed trust store, so that the subprocess need not parse it again."""
-        trusted = self._trust.require_snapshot()
-        if self._pickled is None or self._pickled[0] is not trusted:
-            out = BytesIO()
-            _DerPickler(out).dump(trusted)
-            self._pickled = trusted, out.getvalue()
+        snapshot = self._trust.require_snapshot()
+        if self._pickled is None or self._pickled[0] is not snapshot:
+            buffer = BytesIO()
+            _DerPickler(buffer).dump(snapshot)
+            self._pickled = snapshot, buffer.getvalue()
         return self._pickled[1]

@@ -98,23 +98,24 @@ class SignatureVerifier(DefaultSignatureValidator):
 
 def find_crl_signer(listed: RevocationList, authorities: Iterable[x509.Certificate]) -> x509.Certificate | None:
     """Return the first of these authorities that has the name of the list's issuer and the key that signed it."""
-    return next(
-        (one for one in authorities if one.subject == listed.issuer and _is_signed_with(listed, one.public_key)), None
-    )
+    for authority in authorities:
+        if authority.subject == listed.issuer and _is_signed_with(listed, authority.public_key):
+            return authority
+    return None
 
 
-def _is_signed_with(listed: RevocationList, key: keys.PublicKeyInfo) -> bool:
-    if key.sha256 not in listed.verified_keys:
-        whole = listed.load_full_crl()
+def _is_signed_with(revocation_list: RevocationList, key: keys.PublicKeyInfo) -> bool:
+    if key.sha256 not in revocation_list.verified_keys:
+        full_crl = revocation_list.load_full_crl()
         try:
             SignatureVerifier().validate_signature(
-                whole.signature, listed.signed_bytes, key, whole["signature_algorithm"]
+                full_crl.signature, revocation_list.signed_bytes, key, full_crl["signature_algorithm"]
             )
         except (InvalidSignature, ValueError):
-            listed.verified_keys[key.sha256] = False
+            revocation_list.verified_keys[key.sha256] = False
         else:
-            listed.verified_keys[key.sha256] = True
-    return listed.verified_keys[key.sha256]
+            revocation_list.verified_keys[key.sha256] = True
+    return revocation_list.verified_keys[key.sha256]
 
 
 def identify_signer(authority: x509.Certificate) -> str:
@@ -144,7 +145,7 @@ class TrustSnapshot:
 
     def build_long_term_signing_context(self, at: datetime, others: Iterable[x509.Certificate]) -> ValidationContext:
         """Build a context with the CRLs and OCSP responses that long-term signatures embed."""
-        crls = [one.load_full_crl() for one in self.crls]
+        crls = [revocation_list.load_full_crl() for revocation_list in self.crls]
         return self._build_validation_context(at, others, crls=crls, ocsps=self.responses)
 
     def build_crl_context(
@@ -153,12 +154,19 @@ class TrustSnapshot:
         """Build a validation context from (CRL, entry) pairs, reducing each CRL to that one entry."""
         # pyHanko verifies each signature only once, so a forged list must not borrow a real one's.
         # The earlier list wins, and entered lists come before those in a signed file.
-        distinct = {one.load_full_crl().signature: (one, entry) for one, entry in reversed(lists)}
-        excerpts = [(one.build_excerpt(entry), one) for one, entry in distinct.values()]
-        originals = {part["tbs_cert_list"].dump(): whole for part, whole in excerpts}
-        return self._build_validation_context(
-            at, others, crls=[part for part, _ in excerpts], signature_validator=SignatureVerifier(originals)
-        )
+        pairs_by_signature = {}
+        for revocation_list, entry in reversed(lists):
+            pairs_by_signature[revocation_list.load_full_crl().signature] = revocation_list, entry
+
+        excerpts = []
+        originals_by_excerpt = {}
+        for revocation_list, entry in pairs_by_signature.values():
+            excerpt = revocation_list.build_excerpt(entry)
+            excerpts.append(excerpt)
+            originals_by_excerpt[excerpt["tbs_cert_list"].dump()] = revocation_list
+
+        verifier = SignatureVerifier(originals_by_excerpt)
+        return self._build_validation_context(at, others, crls=excerpts, signature_validator=verifier)
 
     def build_ocsp_context(
         self, at: datetime, issuer: x509.Certificate, response: ocsp.OCSPResponse
@@ -167,11 +175,11 @@ class TrustSnapshot:
         return self._build_validation_context(at, [issuer], ocsps=[response], signature_validator=verifier)
 
     def _build_validation_context(
-        self, at: datetime, others: Iterable[x509.Certificate], **options: Any
+        self, at: datetime, other_certificates: Iterable[x509.Certificate], **options: Any
     ) -> ValidationContext:
         return ValidationContext(
             trust_roots=list(self.roots),
-            other_certs=[*self.intermediates, *others],
+            other_certs=[*self.intermediates, *other_certificates],
             moment=at,
             best_signature_time=at,
             allow_fetching=False,
@@ -182,42 +190,47 @@ class TrustSnapshot:
 
     def list_ocsp_answers(self, certificate: x509.Certificate) -> list[tuple[RevocationSource, bytes]]:
         answers = zip(self.answers, self.responses, strict=True)
-        return [(one, response) for one, response in answers if one.fingerprint == certificate.sha256.hex()]
+        return [(source, response) for source, response in answers if source.fingerprint == certificate.sha256.hex()]
 
     def find_next_ocsp_expiry(self, authority: x509.Name) -> datetime | None:
         now = datetime.now(UTC)
         name = get_common_name(authority)
-        ends = (one.valid_to for one in self.answers if one.authority == name)
-        return min((end for end in ends if end and end > now), default=None)
+        expiries = (answer.valid_to for answer in self.answers if answer.authority == name)
+        return min((expiry for expiry in expiries if expiry and expiry > now), default=None)
 
     def find_missing_issuer(self, authority: x509.Certificate) -> str:
         """Return the name of the first missing issuer, or "" if the chain reaches a root."""
-        known = {one.subject.human_friendly: one for one in self.intermediates}
-        roots = {one.subject.human_friendly for one in self.roots}
-        seen = set[str]()
+        intermediates_by_name = {
+            intermediate.subject.human_friendly: intermediate for intermediate in self.intermediates
+        }
+        root_names = {root.subject.human_friendly for root in self.roots}
+
+        visited_names = set[str]()
         name = authority.subject.human_friendly
-        while name in known and name not in roots | seen:
-            seen.add(name)
-            authority = known[name]
+        while name in intermediates_by_name and name not in root_names | visited_names:
+            visited_names.add(name)
+            authority = intermediates_by_name[name]
             name = authority.issuer.human_friendly
-        return "" if name in roots else get_common_name(authority.issuer)
+        return "" if name in root_names else get_common_name(authority.issuer)
 
     def list_revocation_expiries(self) -> dict[str, datetime]:
         """Return when each authority's revocation data expires, by the authority's name."""
-        ends: dict[str, datetime] = {}
-        for one in self.crls:
-            name = one.issuer.human_friendly
-            for until in filter(None, (one.next_update, self.find_next_ocsp_expiry(one.issuer))):
-                ends[name] = max(until, ends.get(name, until))
-        return ends
+        expiries: dict[str, datetime] = {}
+        for revocation_list in self.crls:
+            name = revocation_list.issuer.human_friendly
+            for expiry in filter(
+                None, (revocation_list.next_update, self.find_next_ocsp_expiry(revocation_list.issuer))
+            ):
+                expiries[name] = max(expiry, expiries.get(name, expiry))
+        return expiries
 
     def list_authority_expiries(self) -> dict[str, datetime]:
         """Return when each authority's certificate expires, by the authority's name."""
-        ends: dict[str, datetime] = {}
-        for one in self.authorities:
-            name = one.subject.human_friendly
-            ends[name] = max(one.not_valid_after, ends.get(name, one.not_valid_after))
-        return ends
+        expiries: dict[str, datetime] = {}
+        for authority in self.authorities:
+            name = authority.subject.human_friendly
+            expiries[name] = max(authority.not_valid_after, expiries.get(name, authority.not_valid_after))
+        return expiries
 
 
 def get_common_name(name: x509.Name) -> str:
@@ -253,24 +266,29 @@ class TrustFolder:
     def load_snapshot(self) -> TrustSnapshot:
         """Return the snapshot, reloaded if a file or source changed; raise ValueError for an invalid file."""
         folders = self.list_folders()
-        sources = [one for one in self.list_fetched_sources() if one.sha256]
+        sources = [source for source in self.list_fetched_sources() if source.sha256]
         seen_count = self._fetched.count_seen_revocations() if self._fetched else 0
-        state = tuple(_list_file_mtimes_and_sizes(folders)), tuple(one.sha256 for one in sources), seen_count
-        known, trusted = self._last
-        if state != known:
-            answers = tuple(one for one in sources if one.kind is SourceKind.OCSP)
-            lists = self._load_fetched_revocation_data(one for one in sources if one.kind is SourceKind.CRL)
-            roots, bundled = _load_roots(folders)
-            trusted = TrustSnapshot(
-                roots=roots,
-                intermediates=(*bundled, *chain(*_parse_subfolder(folders, INTERMEDIATES, parse_certificate))),
-                crls=(*chain(*_parse_subfolder(folders, CRLS, parse_crl_cached)), *map(parse_crl_cached, lists)),
-                answers=answers,
-                responses=self._load_fetched_revocation_data(answers),
-                remembered=self._load_remembered_revocations(seen_count),
-            )
-            self._last = state, trusted
-        return trusted
+        cache_key = tuple(_list_file_mtimes_and_sizes(folders)), tuple(source.sha256 for source in sources), seen_count
+        last_cache_key, last_snapshot = self._last
+        if cache_key == last_cache_key:
+            return last_snapshot
+
+        ocsp_sources = tuple(source for source in sources if source.kind is SourceKind.OCSP)
+        fetched_crls = self._load_fetched_revocation_data(source for source in sources if source.kind is SourceKind.CRL)
+        roots, bundled_intermediates = _load_roots(folders)
+        snapshot = TrustSnapshot(
+            roots=roots,
+            intermediates=(
+                *bundled_intermediates,
+                *chain(*_parse_subfolder(folders, INTERMEDIATES, parse_certificate)),
+            ),
+            crls=(*chain(*_parse_subfolder(folders, CRLS, parse_crl_cached)), *map(parse_crl_cached, fetched_crls)),
+            answers=ocsp_sources,
+            responses=self._load_fetched_revocation_data(ocsp_sources),
+            remembered=self._load_remembered_revocations(seen_count),
+        )
+        self._last = cache_key, snapshot
+        return snapshot
 
     def require_snapshot(self) -> TrustSnapshot:
         """Return the snapshot for verifying a signature; raise CheckerBusy if a file or the folder cannot be read.
@@ -278,25 +296,25 @@ class TrustFolder:
         A missing trust folder is no error if it never existed and administrators have uploaded root certificates.
         """
         try:
-            trusted = self.load_snapshot()
+            snapshot = self.load_snapshot()
         except (ValueError, OSError) as error:  # the service status names the file
             raise CheckerBusy(variant="signatures_unchecked") from error
-        if self._folder and not self._folder.is_dir() and (self._had_folder or not trusted.roots):
+        if self._folder and not self._folder.is_dir() and (self._had_folder or not snapshot.roots):
             raise CheckerBusy(variant="signatures_unchecked")
-        return trusted
+        return snapshot
 
     def list_fetched_sources(self) -> Sequence[RevocationSource]:
         return self._fetched.list_sources() if self._fetched else ()
 
     def _load_fetched_revocation_data(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
-        return tuple(self._fetched.read_source_content(one.id) for one in sources) if self._fetched else ()
+        return tuple(self._fetched.read_source_content(source.id) for source in sources) if self._fetched else ()
 
     def _load_remembered_revocations(self, count: int) -> tuple[SignedEntries, ...]:
         if self._fetched and count != len(self._remembered):
             self._remembered = {
-                one.id: self._remembered.get(one.id)
-                or SignedEntries(one.signer, one.issued_at, index_crl_entries(one.entries))
-                for one in self._fetched.list_seen_revocations()
+                record.id: self._remembered.get(record.id)
+                or SignedEntries(record.signer, record.issued_at, index_crl_entries(record.entries))
+                for record in self._fetched.list_seen_revocations()
             }
         return tuple(self._remembered.values())
 
@@ -304,12 +322,15 @@ class TrustFolder:
 def _load_roots(folders: Iterable[Path]) -> tuple[tuple[x509.Certificate, ...], tuple[x509.Certificate, ...]]:
     """Return the root certificates, and the intermediates that are bundled in one file with their issuer."""
     roots: list[x509.Certificate] = []
-    bundled: list[x509.Certificate] = []
-    for file in _parse_subfolder(folders, ROOTS, parse_certificate):
-        for one in file:
-            is_below = one.subject != one.issuer and any(other.subject == one.issuer for other in file)
-            (bundled if is_below else roots).append(one)
-    return tuple(roots), tuple(bundled)
+    intermediates: list[x509.Certificate] = []
+    for bundle in _parse_subfolder(folders, ROOTS, parse_certificate):
+        for certificate in bundle:
+            is_self_issued = certificate.subject == certificate.issuer
+            if not is_self_issued and any(issuer.subject == certificate.issuer for issuer in bundle):
+                intermediates.append(certificate)
+            else:
+                roots.append(certificate)
+    return tuple(roots), tuple(intermediates)
 
 
 def _parse_subfolder(folders: Iterable[Path], subfolder: str, parse: Callable[[bytes], Kind]) -> Iterator[list[Kind]]:
@@ -323,16 +344,16 @@ def _parse_subfolder(folders: Iterable[Path], subfolder: str, parse: Callable[[b
 
 
 def parse_certificate(der: bytes) -> x509.Certificate:
-    found = x509.Certificate.load(der, strict=True)
-    found.native  # noqa: B018 (it is parsed whole here, not at the first signature)
-    return found
+    certificate = x509.Certificate.load(der, strict=True)
+    certificate.native  # noqa: B018 (it is parsed whole here, not at the first signature)
+    return certificate
 
 
 def _list_subfolder_files(folders: Iterable[Path], subfolder: str) -> Iterator[Path]:
     for folder in folders:
         if (folder / subfolder).is_dir():
-            files = (one for one in (folder / subfolder).iterdir() if one.is_file())
-            yield from sorted(one for one in files if not one.name.startswith("."))
+            files = (path for path in (folder / subfolder).iterdir() if path.is_file())
+            yield from sorted(file for file in files if not file.name.startswith("."))
 
 
 def _list_file_mtimes_and_sizes(folders: Iterable[Path]) -> Iterator[tuple[str, int, int]]:

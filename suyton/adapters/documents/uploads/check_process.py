@@ -14,8 +14,8 @@ def main() -> None:
         with pypdfium2.PdfDocument(sys.stdin.buffer.read()) as document:
             kind = "pdf" if len(document) else "damaged"
     except pypdfium2.PdfiumError as error:
-        locked = error.err_code in {FPDF_ERR_PASSWORD, FPDF_ERR_SECURITY}
-        kind = "encrypted" if locked else "damaged"
+        is_locked = error.err_code in {FPDF_ERR_PASSWORD, FPDF_ERR_SECURITY}
+        kind = "encrypted" if is_locked else "damaged"
     sys.stdout.write(kind)
 
 

@@ -58,9 +58,11 @@ class Uploads:
         ):
             content = drop_macros(content)
             name = make_safe_file_name(name, "xlsx")
+
         file_kind = self._require_allowed_kind(self._detect_file_kind(content), name, kind)
         if self._scanner is not None:
             self._scanner.check_virus_free(content, name)
+
         content.seek(0)
         safe_name = make_safe_file_name(name, file_kind, self._rule.name_letters)
         return self._store.put(content, MEDIA_TYPES[file_kind], safe_name, kind)
@@ -80,8 +82,8 @@ class Uploads:
         if detected_file_kind in _PLAIN_TEXT_KINDS and extension in _PLAIN_TEXT_KINDS:
             detected_file_kind = extension
         if detected_file_kind not in self._rule.kinds:
-            allowed = ", ".join(list_usable_file_types(paper_kind, self._rule.kinds))
-            raise FileKindRefused(name=file_name, found=detected_file_kind, allowed=allowed)
+            allowed_types = ", ".join(list_usable_file_types(paper_kind, self._rule.kinds))
+            raise FileKindRefused(name=file_name, found=detected_file_kind, allowed=allowed_types)
         if detected_file_kind in _PLAIN_TEXT_KINDS and extension not in {"", *ALLOWED_FILE_TYPES}:
             raise FileMisnamed(name=file_name, said=extension, found=detected_file_kind)
         return detected_file_kind

@@ -70,12 +70,13 @@ def detect_file_kind(content: BinaryIO) -> str:
         return detect_ole_kind(content)
     if head[4:12] in _HEIC_MAGIC:
         return "heic"
-    found = next((kind for first, kind in _MAGIC_NUMBERS if head.startswith(first)), "")
-    if found and not head.startswith(_AMBIGUOUS_MAGIC):
-        return found
+
+    kind_by_magic = next((kind for magic, kind in _MAGIC_NUMBERS if head.startswith(magic)), "")
+    if kind_by_magic and not head.startswith(_AMBIGUOUS_MAGIC):
+        return kind_by_magic
     if _is_text(content, head):
         return _detect_markup_or_plain_text(head)
-    return found or ("pdf" if _PDF_MAGIC in head else "unknown")
+    return kind_by_magic or ("pdf" if _PDF_MAGIC in head else "unknown")
 
 
 _PDF_PAGE = re.compile(rb"/Type\s{0,9}/Page[\s/>]")
@@ -90,6 +91,7 @@ def may_be_unreadable_pdf(content: BinaryIO) -> bool:
     content.seek(max(0, content.seek(0, 2) - _HEAD_BYTES))
     if b"%%EOF" not in content.read():
         return True
+
     content.seek(0)
     window = b""
     has_page = False
@@ -105,8 +107,8 @@ def _detect_markup_or_plain_text(head: bytes) -> str:
     start = head.replace(b"\x00", b"").lstrip(_BEFORE_TEXT)
     if start.startswith(_PDF_MAGIC):
         return "pdf"
-    if marked := _MARKUP.search(start):
-        return "svg" if b"<svg" in marked.group().lower() else "html"
+    if markup := _MARKUP.search(start):
+        return "svg" if b"<svg" in markup.group().lower() else "html"
     return "xml" if start.startswith(b"<?xml") else "txt"
 
 
@@ -142,18 +144,21 @@ def detect_zip_kind(content: BinaryIO) -> str:
 
 
 def _detect_ooxml_kind(package: zipfile.ZipFile, names: list[str]) -> str:
-    with package.open("[Content_Types].xml") as types:
-        content_types = types.read(_TYPES_BYTES).lower()
-    lower = [name.lower() for name in names]
+    with package.open("[Content_Types].xml") as types_file:
+        content_types = types_file.read(_TYPES_BYTES).lower()
+    lowercase_names = [name.lower() for name in names]
     if (
         b"macroenabled" in content_types
         or b"vbaproject" in content_types
-        or any(name.endswith("vbaproject.bin") for name in lower)
-        or any(name.startswith("xl/macrosheets/") for name in lower)
+        or any(name.endswith("vbaproject.bin") for name in lowercase_names)
+        or any(name.startswith("xl/macrosheets/") for name in lowercase_names)
     ):
         return "macros"
-    main = _OOXML.search(content_types)
-    return "archive" if main is None else "docx" if main[1] == b"wordprocessing" else "xlsx"
+
+    main_part = _OOXML.search(content_types)
+    if main_part is None:
+        return "archive"
+    return "docx" if main_part[1] == b"wordprocessing" else "xlsx"
 
 
 def _detect_opendocument_kind(package: zipfile.ZipFile, names: list[str]) -> str:
@@ -175,10 +180,11 @@ def _is_zip_directory_small(content: BinaryIO) -> bool:
         offset = tail.rfind(_ZIP_END_MAGIC)
     if offset < 0 or len(tail) - offset < _ZIP_END_BYTES:
         return False
-    (length,) = struct.unpack_from("<L", tail, offset + 12)
-    zip64 = tail[max(0, offset - 20) : offset].startswith(b"PK\x06\x07")
+
+    (directory_bytes,) = struct.unpack_from("<L", tail, offset + 12)
+    is_zip64 = tail[max(0, offset - 20) : offset].startswith(b"PK\x06\x07")
     content.seek(0)
-    return not zip64 and length <= _MAX_DIRECTORY_BYTES
+    return not is_zip64 and directory_bytes <= _MAX_DIRECTORY_BYTES
 
 
 OLE_MAGIC = bytes.fromhex("d0cf11e0a1b11ae1")
@@ -205,10 +211,13 @@ def detect_ole_kind(content: BinaryIO) -> str:
     try:
         reader = _OleReader(content)
         entries = dict(reader.iter_entries())
-        word = entries.get("worddocument")
-        flags = reader.read_stream_start(word, next(iter(entries.values())))[11:12] if word else b""
+        flags = b""
+        if word_entry := entries.get("worddocument"):
+            root_entry = next(iter(entries.values()))
+            flags = reader.read_stream_start(word_entry, root_entry)[11:12]
     except (struct.error, ValueError, OverflowError):
         return "unknown"
+
     if entries.keys() & _MACRO_STREAMS:
         return "macros"
     if flags and flags[0] & _IS_ENCRYPTED:
@@ -223,10 +232,10 @@ class _OleReader:
         self._content = content
         content.seek(0)
         header = content.read(512)
-        (shift,) = struct.unpack_from("<H", header, 30)
-        if shift not in {9, 12}:
-            raise ValueError(shift)
-        self._sector_bytes = 1 << shift
+        (sector_shift,) = struct.unpack_from("<H", header, 30)
+        if sector_shift not in {9, 12}:
+            raise ValueError(sector_shift)
+        self._sector_bytes = 1 << sector_shift
         (self._first,) = struct.unpack_from("<L", header, 48)
         (self._more_table,) = struct.unpack_from("<L", header, 68)
         self._table = list(struct.unpack_from(f"<{_FAT_SECTORS_IN_HEADER}L", header, 76))
@@ -250,8 +259,8 @@ class _OleReader:
                 return
             directory = self._read_sector(sector)
             for offset in range(0, len(directory), _ENTRY_BYTES):
-                (length,) = struct.unpack_from("<H", directory, offset + 64)
-                name = directory[offset : offset + max(0, min(length, 64) - 2)]
+                (name_length,) = struct.unpack_from("<H", directory, offset + 64)
+                name = directory[offset : offset + max(0, min(name_length, 64) - 2)]
                 yield name.decode("utf-16-le", "replace").lower(), directory[offset : offset + _ENTRY_BYTES]
             sector = self._find_next_sector(sector)
         raise ValueError("a directory without end")
@@ -268,8 +277,10 @@ class _OleReader:
     def _extend_allocation_table(self) -> None:
         if self._more_table >= _SECTOR_NUMBER_LIMIT:
             raise ValueError("a sector past the table")
-        *listed, self._more_table = struct.unpack(f"<{self._sector_bytes // 4}L", self._read_sector(self._more_table))
-        self._table += listed
+        *table_sectors, self._more_table = struct.unpack(
+            f"<{self._sector_bytes // 4}L", self._read_sector(self._more_table)
+        )
+        self._table += table_sectors
         if len(self._table) > 1_000_000:
             raise ValueError("a table without end")
 
@@ -287,7 +298,8 @@ _CONTROL_CHARS = re.compile("[\x00-\x08\x0b\x0e-\x1f\x7f]")
 def _is_text(content: BinaryIO, head: bytes) -> bool:
     """Return whether the file is UTF-8, UTF-16 with a BOM or cp1258, without control codes."""
     has_bom = head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return any(_is_text_in_encoding(content, one) for one in (("utf-16",) if has_bom else ("utf-8", "cp1258")))
+    encodings = ("utf-16",) if has_bom else ("utf-8", "cp1258")
+    return any(_is_text_in_encoding(content, encoding) for encoding in encodings)
 
 
 def _is_text_in_encoding(content: BinaryIO, encoding: str) -> bool:

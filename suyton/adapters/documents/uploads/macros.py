@@ -15,20 +15,23 @@ _ELEMENT = re.compile(rb"<[^<>]*>")
 
 def drop_macros(content: BinaryIO) -> BinaryIO:
     """Convert an .xlsm workbook to .xlsx, or return it unchanged if that fails."""
-    out = BytesIO()
+    output = BytesIO()
     try:
-        with ZipFile(content) as source, ZipFile(out, "w") as target:
-            parts = [one for one in source.infolist() if "vbaproject" not in one.filename.lower()]
-            if sum(one.file_size for one in parts) > MAX_UNPACKED_BYTES:
+        with ZipFile(content) as source, ZipFile(output, "w") as target:
+            members = [member for member in source.infolist() if "vbaproject" not in member.filename.lower()]
+            if sum(member.file_size for member in members) > MAX_UNPACKED_BYTES:
                 return content
-            for one in parts:
-                part = source.read(one)
-                if one.filename.endswith(("[Content_Types].xml", ".rels")):
-                    part = _ELEMENT.sub(_drop_vba_reference, part).replace(_XLSM_CONTENT_TYPE, _XLSX_CONTENT_TYPE)
-                target.writestr(one, part, ZIP_DEFLATED)
+
+            for member in members:
+                member_bytes = source.read(member)
+                if member.filename.endswith(("[Content_Types].xml", ".rels")):
+                    member_bytes = _ELEMENT.sub(_drop_vba_reference, member_bytes).replace(
+                        _XLSM_CONTENT_TYPE, _XLSX_CONTENT_TYPE
+                    )
+                target.writestr(member, member_bytes, ZIP_DEFLATED)
     except (BadZipFile, zlib.error, OSError, ValueError, EOFError, RuntimeError):
         return content
-    return out
+    return output
 
 
 def _drop_vba_reference(element: re.Match[bytes]) -> bytes:

@@ -13,14 +13,14 @@ A4_PIXELS = 1697, MAX_SIDE_PIXELS
 
 def photos_to_pdf(photos: Iterable[bytes]) -> bytes:
     """Make a deterministic PDF with one A4 page per PNG or JPEG, without the camera's metadata."""
-    first, *rest = (ImageOps.pad(load_upright_photo(photo), A4_PIXELS, color="white") for photo in photos)
+    first_page, *other_pages = (ImageOps.pad(load_upright_photo(photo), A4_PIXELS, color="white") for photo in photos)
     pdf = BytesIO()
-    first.save(
+    first_page.save(
         pdf,
         "PDF",
-        resolution=first.width / A4_INCHES,
+        resolution=first_page.width / A4_INCHES,
         save_all=True,
-        append_images=rest,
+        append_images=other_pages,
         creationDate=None,
         modDate=None,
     )
@@ -30,12 +30,12 @@ def photos_to_pdf(photos: Iterable[bytes]) -> bytes:
 def load_upright_photo(photo: bytes) -> Image.Image:
     """Load a PNG or JPEG of any depth of colour as RGB, on white where it is transparent."""
     Image.MAX_IMAGE_PIXELS = None  # phones take 200 million; the process has its own memory limit
-    with Image.open(BytesIO(photo), formats=("PNG", "JPEG")) as stored:
-        image = _convert_for_scaling(stored)
+    with Image.open(BytesIO(photo), formats=("PNG", "JPEG")) as stored_image:
+        image = _convert_for_scaling(stored_image)
         image.thumbnail((MAX_SIDE_PIXELS, MAX_SIDE_PIXELS), reducing_gap=1)  # decodes a JPEG smaller
-        upright = ImageOps.exif_transpose(image).convert("RGBA")
-    page = Image.new("RGB", upright.size, "white")
-    page.paste(upright, mask=upright)
+        upright_image = ImageOps.exif_transpose(image).convert("RGBA")
+    page = Image.new("RGB", upright_image.size, "white")
+    page.paste(upright_image, mask=upright_image)
     return page
 
 

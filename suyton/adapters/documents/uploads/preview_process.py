@@ -22,15 +22,17 @@ from suyton.adapters.sandbox import apply_resource_limits
 
 
 def main() -> None:
-    (page,) = map(int, apply_resource_limits())
+    """Write a PNG of the requested page to stdout, or for page 0 the texts of the pages as JSON."""
+    (page_number,) = map(int, apply_resource_limits())
     content = sys.stdin.buffer.read()
     photo = load_upright_photo(content) if content.startswith((b"\x89PNG", b"\xff\xd8\xff")) else None
-    if not page:
+
+    if not page_number:
         texts = [PageText("", photo.width, photo.height, number=1)] if photo else extract_upload_texts(content)
         sys.stdout.write(json.dumps(list(map(astuple, texts))))
-    elif photo and page == 1:
+    elif photo and page_number == 1:
         sys.stdout.buffer.write(encode_png(ImageOps.contain(photo, UPLOAD_PICTURE_PIXELS)))
-    elif not photo and (image := render_upload_page(content, page)):
+    elif not photo and (image := render_upload_page(content, page_number)):
         sys.stdout.buffer.write(encode_png(image))
 
 

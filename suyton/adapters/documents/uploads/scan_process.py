@@ -18,13 +18,14 @@ PAGES_INSPECTED = 3
 
 
 def main() -> None:
+    """Convert the photos on stdin to a PDF, or inspect the PDF on stdin. Write nothing if the input is unreadable."""
     command, *sizes = apply_resource_limits()
-    files = sys.stdin.buffer
+    stdin = sys.stdin.buffer
     try:
         if command == "convert":
-            output = photos_to_pdf(files.read(int(size)) for size in sizes)
+            output = photos_to_pdf(stdin.read(int(size)) for size in sizes)
         else:
-            output = _inspect_scanned_pdf(files.read())
+            output = _inspect_scanned_pdf(stdin.read())
     except (OSError, SyntaxError, ValueError, pypdfium2.PdfiumError):  # Pillow raises the first 3
         output = b""
     sys.stdout.buffer.write(output)
@@ -34,16 +35,21 @@ def _inspect_scanned_pdf(pdf: bytes) -> bytes:
     with pypdfium2.PdfDocument(pdf) as document:
         if not len(document):
             return b""
+
         pages = [document[index] for index in range(min(len(document), PAGES_INSPECTED))]
         pictures = (
             page.render(scale=MAX_SIDE_PIXELS / max(page.get_size()), grayscale=True).to_pil() for page in pages
         )
-        found = {
-            "text": " ".join(page.get_textpage().get_text_range() for page in pages),
-            "has_image": any(True for page in document for _ in page.get_objects([FPDF_PAGEOBJ_IMAGE])),
-            "qr_codes": [code.text for picture in pictures for code in zxingcpp.read_barcodes(picture)],
-        }
-    return json.dumps(found).encode()
+        text = " ".join(page.get_textpage().get_text_range() for page in pages)
+        has_image = any(_has_image(page) for page in document)
+        qr_codes: list[str] = []
+        for picture in pictures:
+            qr_codes.extend(code.text for code in zxingcpp.read_barcodes(picture))
+    return json.dumps({"text": text, "has_image": has_image, "qr_codes": qr_codes}).encode()
+
+
+def _has_image(page: pypdfium2.PdfPage) -> bool:
+    return any(True for _ in page.get_objects([FPDF_PAGEOBJ_IMAGE]))
 
 
 if __name__ == "__main__":

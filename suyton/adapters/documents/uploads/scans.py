@@ -56,17 +56,19 @@ class ScanReader:
         for file, kind in zip(files, kinds, strict=True):
             if kind != "pdf" and kind not in PHOTO_KINDS:
                 raise NotAScan(name=file.name)
-        first = files[0]
+
+        first_file = files[0]
         if kinds == ["pdf"]:
             pdf = contents[0]
-            document = replace(first, size=len(pdf), media_type=MEDIA_TYPES["pdf"])
+            document = replace(first_file, size=len(pdf), media_type=MEDIA_TYPES["pdf"])
         elif "pdf" in kinds:
             raise ScanInParts(most=MAX_PHOTOS)
         else:
             sizes = (str(len(content)) for content in contents)
             pdf = self._run_scan_process(files, "convert", *sizes, stdin=b"".join(contents))
-            name = make_safe_file_name(first.name, "pdf")
-            document = self._store.put(BytesIO(pdf), MEDIA_TYPES["pdf"], name, first.kind)
+            name = make_safe_file_name(first_file.name, "pdf")
+            document = self._store.put(BytesIO(pdf), MEDIA_TYPES["pdf"], name, first_file.kind)
+
         return Scan(document, **json.loads(self._run_scan_process(files, "inspect", stdin=pdf)))
 
     def _load_file_bytes(self, file: DocumentReference) -> bytes:

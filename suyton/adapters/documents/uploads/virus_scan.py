@@ -43,11 +43,12 @@ class ClamdScanner:
         except OSError as error:
             log.warning("scanner.unavailable %s", type(error).__name__)
             raise ScannerUnavailable() from error
+
         status = answer.rpartition(" ")[2]
         if status == _FOUND and not answer.startswith(_NOT_FULLY_SCANNED):
-            found = answer.removeprefix("stream: ").removesuffix(f" {_FOUND}")
-            log.warning("upload.infected %s", found)
-            raise FileInfected(name=name, found=found)
+            virus_name = answer.removeprefix("stream: ").removesuffix(f" {_FOUND}")
+            log.warning("upload.infected %s", virus_name)
+            raise FileInfected(name=name, found=virus_name)
         if answer != f"stream: {_CLEAN}":
             # Such as a file longer than the daemon's settings allow.
             log.warning("scanner.unsure %s", answer)
@@ -63,6 +64,7 @@ class ClamdScanner:
                 connection.close()
                 raise
             return connection
+
         host, _, port = self._address.rpartition(":")
         return socket.create_connection((host.strip("[]"), int(port)), self._timeout)
 
@@ -74,10 +76,11 @@ def _stream_to_scanner(connection: socket.socket, content: BinaryIO) -> str:
         while chunk := content.read(CHUNK_BYTES):
             connection.sendall(_LENGTH.pack(len(chunk)) + chunk)
         connection.sendall(_LENGTH.pack(0))
+
     reply = b""
     while not reply.endswith(b"\0") and len(reply) < _MAX_REPLY_BYTES:
-        received = connection.recv(_MAX_REPLY_BYTES)
-        if not received:
+        reply_part = connection.recv(_MAX_REPLY_BYTES)
+        if not reply_part:
             break
-        reply += received
+        reply += reply_part
     return reply.rstrip(b"\0\n").decode("utf-8", "replace")
