@@ -34,30 +34,31 @@ def stream_bagit_zip(
     name: str, info: Mapping[str, str], payload: Iterable[tuple[str, BinaryIO]], at: datetime
 ) -> Iterator[bytes]:
     """Yield a ZIP of the folder ``name``, reading ``payload`` lazily into ``data/`` and closing each file."""
-    out = _OutputBuffer()
-    hashes = dict[str, str]()
-    octets = 0
-    with ZipFile(out, "w") as archive:  # type: ignore[call-overload] # it writes, and asks no more
+    output = _OutputBuffer()
+    hashes_by_path = dict[str, str]()
+    payload_bytes = 0
+    with ZipFile(output, "w") as archive:  # type: ignore[call-overload] # it writes, and asks no more
         for path, content in payload:
             digest = sha256()
             with content, archive.open(_build_zip_entry(f"{name}/data/{path}", content, at), "w") as target:
                 while chunk := content.read(CHUNK_BYTES):
                     digest.update(chunk)
-                    octets += len(chunk)
+                    payload_bytes += len(chunk)
                     target.write(chunk)
-                    yield out.drain_bytes()
-            hashes[f"data/{path}"] = digest.hexdigest()
-        about = {**info, "Payload-Oxum": f"{octets}.{len(hashes)}"}
-        tags = {
+                    yield output.drain_bytes()
+            hashes_by_path[f"data/{path}"] = digest.hexdigest()
+
+        bag_info = {**info, "Payload-Oxum": f"{payload_bytes}.{len(hashes_by_path)}"}
+        tag_files = {
             "bagit.txt": _BAGIT_DECLARATION,
-            "bag-info.txt": "".join(f"{label}: {value}\n" for label, value in about.items()),
-            "manifest-sha256.txt": _format_bagit_manifest(hashes),
+            "bag-info.txt": "".join(f"{label}: {value}\n" for label, value in bag_info.items()),
+            "manifest-sha256.txt": _format_bagit_manifest(hashes_by_path),
         }
-        tag_hashes = {tag: hash_text(text) for tag, text in tags.items()}
-        tags["tagmanifest-sha256.txt"] = _format_bagit_manifest(tag_hashes)
-        for tag, text in tags.items():
-            archive.writestr(_build_zip_entry(f"{name}/{tag}", None, at), text)
-    yield out.drain_bytes()
+        tag_hashes = {file_name: hash_text(text) for file_name, text in tag_files.items()}
+        tag_files["tagmanifest-sha256.txt"] = _format_bagit_manifest(tag_hashes)
+        for file_name, text in tag_files.items():
+            archive.writestr(_build_zip_entry(f"{name}/{file_name}", None, at), text)
+    yield output.drain_bytes()
 
 
 def _format_bagit_manifest(hashes: Mapping[str, str]) -> str:

@@ -37,8 +37,8 @@ def build_case_file_zip(
     minutes: Iterable[tuple[str, BinaryIO]] = (),
 ) -> BinaryIO:
     """Build a case file as a rewound ZIP. The ``history`` PDF and the ``minutes`` are only for reading, not proof."""
-    packed = SpooledTemporaryFile(max_size=IN_MEMORY)  # noqa: SIM115 (whoever asked reads it)
-    with ZipFile(packed, "w", ZIP_DEFLATED) as archive:
+    zip_file = SpooledTemporaryFile(max_size=IN_MEMORY)  # noqa: SIM115 (whoever asked reads it)
+    with ZipFile(zip_file, "w", ZIP_DEFLATED) as archive:
         archive.writestr(HISTORY, history)
         archive.writestr(KEY, f"{key}\n")
         for proof in proofs:
@@ -47,8 +47,8 @@ def build_case_file_zip(
             for name, content in members:
                 with content, archive.open(folder + name, "w", force_zip64=True) as target:
                     shutil.copyfileobj(content, target)
-    packed.seek(0)
-    return cast(BinaryIO, packed)
+    zip_file.seek(0)
+    return cast(BinaryIO, zip_file)
 
 
 @dataclass(frozen=True)
@@ -74,14 +74,15 @@ def verify_case_file(file: IO[bytes], keys: Collection[Verifier] = ()) -> CaseFi
     """Verify a case file against ``keys``, or else its own key; raise NoCaseFile if it is unreadable."""
     try:
         with ZipFile(file) as archive:
-            top = _find_zip_root_folder(archive)
-            key = _read_zip_member_text(archive, top + KEY).strip()
-            trusted = tuple(keys) or (Verifier.parse_public_key(key),)
+            root_folder = _find_zip_root_folder(archive)
+            key = _read_zip_member_text(archive, root_folder + KEY).strip()
+            trusted_keys = tuple(keys) or (Verifier.parse_public_key(key),)
             problems: list[CaseFileProblem] = []
-            proofs = dict(_iter_verified_inclusion_proofs(archive, top, trusted, problems))
-            hashes = {name: _hash_zip_member(archive, name) for name in _list_zip_members(archive, top + FILES)}
+            proofs = dict(_iter_verified_inclusion_proofs(archive, root_folder, trusted_keys, problems))
+            hashes = {name: _hash_zip_member(archive, name) for name in _list_zip_members(archive, root_folder + FILES)}
     except (BadZipFile, KeyError, OSError, ValueError, RuntimeError, ProofFault) as error:
         raise NoCaseFile(str(error)) from error
+
     entries = {position: proof.parsed_entry for position, proof in sorted(proofs.items())}
     problems += [*_find_hash_chain_gaps(proofs), *_find_attachment_problems(entries.values(), hashes)]
     return CaseFileReport(key, tuple(entries.items()), len(hashes), tuple(problems))
@@ -94,7 +95,7 @@ def _find_zip_root_folder(archive: ZipFile) -> str:
 
 
 def _list_zip_members(archive: ZipFile, folder: str) -> list[str]:
-    files = (one.filename for one in archive.infolist() if not one.is_dir())
+    files = (member.filename for member in archive.infolist() if not member.is_dir())
     return sorted(name for name in files if name.startswith(folder))
 
 
@@ -127,26 +128,28 @@ def _find_hash_chain_gaps(proofs: Mapping[int, Proof]) -> Iterator[CaseFileProbl
     """Yield a failure for each gap in a hash chain, or if there are no entries."""
     if not proofs:
         yield CaseFileProblem("empty", {})
-    ends: dict[str, tuple[int, str]] = {}
+
+    ends_by_chain: dict[str, tuple[int, str]] = {}
     for _, proof in sorted(proofs.items()):
         entry = proof.parsed_entry
         chain = str(entry.content["chain"])
-        length, end = ends.get(chain, (0, GENESIS_HASH))
-        if (entry.sequence, entry.previous_hash) != (length + 1, end):
+        length, last_hash = ends_by_chain.get(chain, (0, GENESIS_HASH))
+        if (entry.sequence, entry.previous_hash) != (length + 1, last_hash):
             yield CaseFileProblem("gap", {"case": chain, "line": length + 1})
-        ends[chain] = entry.sequence, hash_text(proof.words)
+        ends_by_chain[chain] = entry.sequence, hash_text(proof.words)
 
 
 def _find_attachment_problems(entries: Iterable[ProvedEntry], hashes: Mapping[str, str]) -> Iterator[CaseFileProblem]:
     """Yield a failure for each attachment missing or altered, and each unreferenced file."""
-    present = set(hashes.values())
-    referenced = set()
+    present_hashes = set(hashes.values())
+    referenced_hashes = set()
     for entry in entries:
         for paper in entry.content.get("attachments", ()):
-            referenced.add(paper["sha256"])
-            if paper["sha256"] not in present:
+            referenced_hashes.add(paper["sha256"])
+            if paper["sha256"] not in present_hashes:
                 yield CaseFileProblem("missing", {"file": paper["name"] or paper["sha256"]})
-        referenced |= set(entry.entry_facts.values())
+        referenced_hashes |= set(entry.entry_facts.values())
+
     for name, digest in hashes.items():
-        if digest not in referenced:
+        if digest not in referenced_hashes:
             yield CaseFileProblem("stranger", {"file": name})

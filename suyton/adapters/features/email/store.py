@@ -69,11 +69,11 @@ class EmailStore(Queries):
 
     def list_preferences_by_frequency(self, frequency: EmailFrequency) -> tuple[EmailPreferences, ...]:
         """List the preferences of all open accounts that want some topic at this frequency."""
-        columns = (getattr(EmailPreferenceRow, one.value) for one in EmailTopic)
+        columns = (getattr(EmailPreferenceRow, topic.value) for topic in EmailTopic)
         query = (
             select(EmailPreferenceRow)
             .join(AccountRow, AccountRow.id == EmailPreferenceRow.account_id)
-            .where(AccountRow.build_active_filter(datetime.now(UTC)), or_(*(one == frequency for one in columns)))
+            .where(AccountRow.build_active_filter(datetime.now(UTC)), or_(*(column == frequency for column in columns)))
             .order_by(EmailPreferenceRow.account_id)
         )
         return self._list_as_dataclasses(EmailPreferences, query)
@@ -93,8 +93,8 @@ class EmailStore(Queries):
             .order_by(SentEmailRow.sent_at)
         )
         return tuple(
-            (from_row(one, SentEmail), from_row(preferences, EmailPreferences))
-            for one, preferences in self._list_rows(query)
+            (from_row(email_row, SentEmail), from_row(preferences_row, EmailPreferences))
+            for email_row, preferences_row in self._list_rows(query)
         )
 
     def record_sent_email(self, email: SentEmail) -> None:
@@ -107,7 +107,9 @@ class EmailStore(Queries):
     def list_refusals_since(self, since: datetime, limit: int | None = None) -> tuple[str, ...]:
         """List the SMTP error of each e-mail sent after ``since``, newest first; "" for an accepted e-mail."""
         query = select(SentEmailRow.refusal).where(SentEmailRow.sent_at > since)
-        return tuple(one for (one,) in self._list_rows(query.order_by(SentEmailRow.sent_at.desc()).limit(limit)))
+        return tuple(
+            refusal for (refusal,) in self._list_rows(query.order_by(SentEmailRow.sent_at.desc()).limit(limit))
+        )
 
     def find_outage(self) -> MailOutage | None:
         return next(iter(self._list_as_dataclasses(MailOutage, select(MailOutageRow))), None)

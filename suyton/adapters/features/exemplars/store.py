@@ -73,24 +73,30 @@ class Exemplars(Queries):
         """
         if not visibility.is_provincial_staff:
             return []
+
         row = NominationRow
-        honoured = (
+        awarded_cases_query = (
             select(row.state)
             .where(row.year == year, row.stage == NominationStage.AWARDED, row.decision_id != "")
             .where(*build_visibility_conditions(visibility))
             .order_by(row.round_id == "", row.decided_at.desc())
             .limit(MAX_ACTS_SCANNED)
         )
-        found = []
+
+        suggestions = []
         with self._transactions.open_read_session() as session:
-            read = cache(partial(_read_case_state, session))
-            existing = set(session.scalars(select(ExemplarRow.id)))
-            for case in session.scalars(honoured).all():
-                if build_exemplar_id(case.id) not in existing and not case.destroyed_at:
-                    round_ = read(RoundRow, case.round_id)
-                    sitting = read(SittingRow, case.sitting_id)
-                    found.append(suggest_exemplar(case, round_, sitting and sitting.tally))
-        return sorted(filter(None, found), key=lambda one: -one.endorsement_count - bool(one.points_ahead))
+            read_state = cache(partial(_read_case_state, session))
+            exemplar_ids = set(session.scalars(select(ExemplarRow.id)))
+            for case in session.scalars(awarded_cases_query).all():
+                if build_exemplar_id(case.id) not in exemplar_ids and not case.destroyed_at:
+                    round_ = read_state(RoundRow, case.round_id)
+                    sitting = read_state(SittingRow, case.sitting_id)
+                    suggestions.append(suggest_exemplar(case, round_, sitting and sitting.tally))
+
+        def count_reasons(suggestion: ExemplarSuggestion) -> int:
+            return suggestion.endorsement_count + (1 if suggestion.points_ahead else 0)
+
+        return sorted(filter(None, suggestions), key=count_reasons, reverse=True)
 
     def apply_request(self, id_: str, request: OnExemplar, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
         """Apply an act to the stored exemplar, or create the exemplar."""
@@ -98,82 +104,86 @@ class Exemplars(Queries):
         act = request.to_act(key, at)
         chain = f"exemplar:{id_}"
         (tag,) = request.possible_audit_tags
+
         with self._transactions.open_write_session() as session:
             if isinstance(request, OpenExemplar):  # so that its award is not cancelled meanwhile
                 lock_audit_chain(session, f"nomination:{request.nomination_id}")
             head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, tag, act, request.hash_every_input_field()):
                 return receipt
-            model = _read_case_state(session, ExemplarRow, id_)
+
+            exemplar = _read_case_state(session, ExemplarRow, id_)
             if isinstance(request, OpenExemplar):
                 case = _read_case_state(session, NominationRow, request.nomination_id)
                 award = _read_exemplar_award(session, case)
-                model = replace(model or lifecycle.build_new_exemplar(case, award, at), award=award)
-                request.require_permission(model, at)
+                exemplar = replace(exemplar or lifecycle.build_new_exemplar(case, award, at), award=award)
+                request.require_permission(exemplar, at)
                 lifecycle.check_nomination_awarded(case)
-            entries = [one.entry for one in read_chain_entries(session, chain)]
+
+            entries = [sealed_entry.entry for sealed_entry in read_chain_entries(session, chain)]
             # Earlier releases kept withdrawals in the audit log only.
-            model = replace(model, withdrawn=consents.list_withdrawn_consents(entries))
-            step = request.validate_and_apply(model, act, rulebook)
+            exemplar = replace(exemplar, withdrawn=consents.list_withdrawn_consents(entries))
+
+            step = request.validate_and_apply(exemplar, act, rulebook)
             request.check_expected_revision(head.length)
             if isinstance(request, RecordConsent):
                 consents.check_consent_paper_is_new(step.entry, entries)
             if isinstance(request, WriteExemplar | PublishExemplar):
                 _check_consent_form_not_published(session, step.state)
-            return _save_exemplar_step(session, step, request.get_concerned_unit_id(model))
+            return _save_exemplar_step(session, step, request.get_concerned_unit_id(exemplar))
 
     def remind_units_of_due_reports(self, at: datetime) -> None:
         """Notify each unit whose report on applying an exemplary model is due soon. Idempotent."""
-        due = [
-            one
-            for model in self.list_exemplars(ExemplarStage.ON_SHOW)
-            for one in build_unit_report_reminders(model, at)
-        ]
+        reminders: list[Notice] = []
+        for exemplar in self.list_exemplars(ExemplarStage.ON_SHOW):
+            reminders.extend(build_unit_report_reminders(exemplar, at))
+
         with self._transactions.open_write_session() as session:
-            for notice in due:
+            for notice in reminders:
                 insert_notice(session, notice)
 
 
-def _check_consent_form_not_published(session: Session, model: Exemplar) -> None:
+def _check_consent_form_not_published(session: Session, exemplar: Exemplar) -> None:
     """Raise ConsentPaperShown if a file to be published is any exemplar's consent form."""
-    recorded = session.scalars(select(EntryRow.attachments).filter_by(tag=consents.RECORDED))
-    private = {paper.sha256 for papers in recorded for paper in papers}
-    for paper in model.method.papers:
-        if paper.sha256 in private:
+    consent_hashes: set[str] = set()
+    for attachments in session.scalars(select(EntryRow.attachments).filter_by(tag=consents.RECORDED)):
+        consent_hashes.update(attachment.sha256 for attachment in attachments)
+
+    for paper in exemplar.method.papers:
+        if paper.sha256 in consent_hashes:
             raise ConsentPaperShown(name=paper.name or paper.sha256)
 
 
 def sync_exemplar_with_nomination(session: Session, step: Step[Nomination]) -> None:
     """Update an exemplar after an act on its case, or create one for a unit named in a movement's review."""
     case = step.state
-    id_ = build_exemplar_id(step.state.id)
+    exemplar_id = build_exemplar_id(step.state.id)
     act = Act(f"process:case:{case.revision}", SYSTEM_ACTOR, step.entry.at)
-    if session.scalar(select(ExemplarRow.id).where(ExemplarRow.id == id_)):
+    if session.scalar(select(ExemplarRow.id).where(ExemplarRow.id == exemplar_id)):
         _update_exemplar_from_case(session, case, act)
-    elif step.entry.stage_from != case.stage == NominationStage.AWARDED:
+    elif case.stage == NominationStage.AWARDED and step.entry.stage_from != case.stage:
         movement = find_nomination_movement(session, case)
         if movement and case.unit_id in movement.exemplary:
-            begun = lifecycle.build_new_exemplar(case, _read_exemplar_award(session, case), act.at)
-            named = replace(begun, title=movement.name)
-            _save_exemplar_step(
-                session, lifecycle.build_system_step_on_exemplar(named, ExemplarAct.OPEN, act), case.unit_id
-            )
+            exemplar = lifecycle.build_new_exemplar(case, _read_exemplar_award(session, case), act.at)
+            exemplar = replace(exemplar, title=movement.name)
+            opening_step = lifecycle.build_system_step_on_exemplar(exemplar, ExemplarAct.OPEN, act)
+            _save_exemplar_step(session, opening_step, case.unit_id)
 
 
 def sync_exemplars_with_decision(session: Session, cases: Iterable[Nomination], step: Step[Decision]) -> None:
     """Update the exemplars of these cases, since an exemplar links to its decision only while that is public."""
-    by_model = {build_exemplar_id(case.id): case for case in cases}
+    cases_by_exemplar_id = {build_exemplar_id(case.id): case for case in cases}
     act = Act(f"process:{step.state.chain}:{step.state.revision}", SYSTEM_ACTOR, step.entry.at)
-    for id_ in session.scalars(select(ExemplarRow.id).where(ExemplarRow.id.in_(by_model))).all():
-        _update_exemplar_from_case(session, by_model[id_], act)
+    for exemplar_id in session.scalars(select(ExemplarRow.id).where(ExemplarRow.id.in_(cases_by_exemplar_id))).all():
+        _update_exemplar_from_case(session, cases_by_exemplar_id[exemplar_id], act)
 
 
 def _update_exemplar_from_case(session: Session, case: Nomination, act: Act) -> None:
-    id_ = build_exemplar_id(case.id)
-    lock_audit_chain(session, f"exemplar:{id_}")
-    model = _read_case_state(session, ExemplarRow, id_)
-    if followed := lifecycle.sync_exemplar_with_case(model, case, _read_exemplar_award(session, case), act):
-        _save_exemplar_step(session, followed, case.unit_id)
+    exemplar_id = build_exemplar_id(case.id)
+    lock_audit_chain(session, f"exemplar:{exemplar_id}")
+    exemplar = _read_case_state(session, ExemplarRow, exemplar_id)
+    if step := lifecycle.sync_exemplar_with_case(exemplar, case, _read_exemplar_award(session, case), act):
+        _save_exemplar_step(session, step, case.unit_id)
 
 
 def _read_case_state(session: Session, row_type: type[CaseRow | ExemplarRow], id_: str) -> Any:
@@ -186,44 +196,47 @@ def _read_exemplar_award(session: Session, case: Nomination) -> ExemplarAward:
 
 
 def _save_exemplar_step(session: Session, step: Step[Exemplar], unit_id: str) -> Receipt:
-    model = step.state
-    head = lock_audit_chain(session, model.chain)
-    session.merge(ExemplarRow(state=model))
-    replace_tasks(session, model.chain, list_open_tasks(model, step.entry.at))
+    exemplar = step.state
+    head = lock_audit_chain(session, exemplar.chain)
+    session.merge(ExemplarRow(state=exemplar))
+    replace_tasks(session, exemplar.chain, list_open_tasks(exemplar, step.entry.at))
     for notice in build_exemplar_notices(step):
         insert_notice(session, notice)
-    if model.stage is ExemplarStage.FORGOTTEN:
-        erase_chain_data(session, model.chain)
-        session.execute(delete(FormDraftRow).where(FormDraftRow.place.contains(model.id)))
+
+    if exemplar.stage is ExemplarStage.FORGOTTEN:
+        erase_chain_data(session, exemplar.chain)
+        session.execute(delete(FormDraftRow).where(FormDraftRow.place.contains(exemplar.id)))
     return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))
 
 
 def build_exemplar_notices(step: Step[Exemplar]) -> Iterator[Notice]:
     """Yield the notices that an exemplar was published, hidden, taken up or confirmed."""
-    model = step.state
+    exemplar = step.state
     entry = step.entry
 
     def make_notice(code: str, scope_id: str, role: Role = Role.UNIT_OFFICER) -> Notice:
-        key = f"{model.chain}:{model.revision}:{role}:{scope_id}"
+        key = f"{exemplar.chain}:{exemplar.revision}:{role}:{scope_id}"
         return Notice(
             key=key,
             role=role,
             scope_id=scope_id,
-            subject=model.chain,
+            subject=exemplar.chain,
             code=code,
             at=entry.at,
-            facts={"title": model.title},
+            facts={"title": exemplar.title},
         )
 
-    if model.is_public != (entry.stage_from == ExemplarStage.ON_SHOW):
-        code = "exemplar_shown" if model.is_public else "exemplar_hidden"
-        yield make_notice(code, model.unit_id)
+    was_public = entry.stage_from == ExemplarStage.ON_SHOW
+    if exemplar.is_public != was_public:
+        code = "exemplar_shown" if exemplar.is_public else "exemplar_hidden"
+        yield make_notice(code, exemplar.unit_id)
         if entry.role != Role.STANDING_OFFICER:
-            yield make_notice(code, model.standing_body_id, Role.STANDING_OFFICER)
-        yield from (make_notice(code, one) for one in model.list_units_with_status(UptakeStanding.APPLYING))
+            yield make_notice(code, exemplar.standing_body_id, Role.STANDING_OFFICER)
+        for unit_id in exemplar.list_units_with_status(UptakeStanding.APPLYING):
+            yield make_notice(code, unit_id)
     elif entry.tag == "unit:uptake:begun":
-        yield make_notice("exemplar_taken_up", model.unit_id)
-    elif entry.facts.get("unit") in model.list_units_with_status(UptakeStanding.CONFIRMED):
+        yield make_notice("exemplar_taken_up", exemplar.unit_id)
+    elif entry.facts.get("unit") in exemplar.list_units_with_status(UptakeStanding.CONFIRMED):
         yield make_notice("uptake_confirmed", entry.facts["unit"])
 
 

@@ -55,66 +55,105 @@ def read_facts_not_undone(session: Session, subject_ids: Collection[str]) -> dic
 
     Facts of every status are included.
     """
-    linked = read_linked_records(session, subject_ids)
-    facts = read_facts_by_record(session, {*subject_ids, *linked}, FactRow.source.not_in(_UNDONE_IMPORTS))
-    return {
-        id_: [fact for one in (linked[id_].ids if id_ in linked else [id_]) for fact in facts[one]]
-        for id_ in subject_ids
-    }
+    people = read_linked_records(session, subject_ids)
+    facts_by_record = read_facts_by_record(session, {*subject_ids, *people}, FactRow.source.not_in(_UNDONE_IMPORTS))
+
+    facts_by_subject_id = {}
+    for subject_id in subject_ids:
+        record_ids = people[subject_id].ids if subject_id in people else [subject_id]
+        person_facts: list[RecordedFact] = []
+        for record_id in record_ids:
+            person_facts.extend(facts_by_record[record_id])
+        facts_by_subject_id[subject_id] = person_facts
+    return facts_by_subject_id
 
 
 def write_batch(
     session: Session, case: HistoryImport, batch: int, changes: Sequence[RecordChange], at: datetime
 ) -> BatchCounts:
     """Add a batch's records, facts and closed years, except what others have added since it was planned."""
-    ids = [change.subject.id for change in changes]
+    subject_ids = [change.subject.id for change in changes]
     lock_people(session)
     heads = lock_chain_heads(session, [change.subject.chain for change in changes])
-    stored = set(session.scalars(select(SubjectRow.id).where(SubjectRow.id.in_(ids))))
-    recorded = read_facts_not_undone(session, ids)
-    new_facts = {
-        change.subject.id: list(KnownFacts(recorded[change.subject.id]).take_new_facts(change.facts))
-        for change in changes
-    }
-    added = sum(map(len, new_facts.values()))
-    for id_, change in zip(ids, changes, strict=True):
-        new_facts[id_] += list_copies((*change.facts, *change.copies), id_, recorded[id_])
-    subjects = [dataclass_to_columns(one.subject, SubjectRow) for one in changes if one.subject.id not in stored]
-    facts = [
-        _build_fact_columns(case, subject_id, number, content, at)
-        for subject_id, contents in new_facts.items()
-        for number, content in enumerate(contents)
-    ]
-    years = [
-        {"subject_id": change.subject.id, "year": year, "closed_by": case.chain}
-        for change in changes
-        for year in change.closed_years
-    ]
-    created = {one.subject.id for one in changes if one.subject.id != one.subject.unit_id} - stored
-    links = [
-        {
-            "import_id": case.id,
-            "batch": batch,
-            "subject_id": id_,
-            "is_new": id_ in created,
-            "namesake_id": one.namesake_id,
-            "overlap": _OVERLAP.dump_json(one.overlap, exclude_defaults=True).decode() if one.overlap else "",
-        }
-        for id_, one in zip(ids, changes, strict=True)
-    ]
-    insert_missing_rows(session, SubjectRow, subjects)
-    insert_missing_rows(session, ClosedYearRow, years)
-    for row_kind, rows in ((FactRow, facts), (ImportedRecordRow, links)):
-        if rows:
-            session.connection().execute(insert(row_kind), rows)
-    units = {
+    stored_ids = set(session.scalars(select(SubjectRow.id).where(SubjectRow.id.in_(subject_ids))))
+    created_ids = {change.subject.id for change in changes if change.subject.id != change.subject.unit_id} - stored_ids
+    facts_by_subject_id, new_fact_count = _choose_facts_to_add(changes, read_facts_not_undone(session, subject_ids))
+
+    _insert_subjects(session, changes, stored_ids)
+    _insert_closed_years(session, case, changes)
+    _insert_facts(session, case, facts_by_subject_id, at)
+    _link_records_to_import(session, case, batch, changes, created_ids)
+
+    unit_by_subject = {
         change.subject.id: change.subject.unit_id
         for change in changes
         if change.facts or change.copies or change.closed_years
     }
-    counts = {subject_id: len(contents) for subject_id, contents in new_facts.items()}
-    _log_record_changes(session, case, ImportAct.ADD_TO_RECORD, heads, units, counts, at)
-    return BatchCounts(facts_added=added, records_created=len(created))
+    fact_counts = {subject_id: len(facts) for subject_id, facts in facts_by_subject_id.items()}
+    _log_record_changes(session, case, ImportAct.ADD_TO_RECORD, heads, unit_by_subject, fact_counts, at)
+    return BatchCounts(facts_added=new_fact_count, records_created=len(created_ids))
+
+
+def _choose_facts_to_add(
+    changes: Sequence[RecordChange], recorded_facts: Mapping[str, Sequence[RecordedFact]]
+) -> tuple[dict[str, list[ListedFact]], int]:
+    """Return each record's new facts followed by its copies, and the number of new facts without the copies."""
+    facts_by_subject_id = {}
+    for change in changes:
+        known_facts = KnownFacts(recorded_facts[change.subject.id])
+        facts_by_subject_id[change.subject.id] = list(known_facts.take_new_facts(change.facts))
+    new_fact_count = sum(map(len, facts_by_subject_id.values()))
+
+    for change in changes:
+        subject_id = change.subject.id
+        copies = list_copies((*change.facts, *change.copies), subject_id, recorded_facts[subject_id])
+        facts_by_subject_id[subject_id].extend(copies)
+    return facts_by_subject_id, new_fact_count
+
+
+def _insert_subjects(session: Session, changes: Sequence[RecordChange], stored_ids: Collection[str]) -> None:
+    rows = [
+        dataclass_to_columns(change.subject, SubjectRow) for change in changes if change.subject.id not in stored_ids
+    ]
+    insert_missing_rows(session, SubjectRow, rows)
+
+
+def _insert_closed_years(session: Session, case: HistoryImport, changes: Sequence[RecordChange]) -> None:
+    rows: list[dict[str, object]] = []
+    for change in changes:
+        rows += [
+            {"subject_id": change.subject.id, "year": year, "closed_by": case.chain} for year in change.closed_years
+        ]
+    insert_missing_rows(session, ClosedYearRow, rows)
+
+
+def _insert_facts(
+    session: Session, case: HistoryImport, facts_by_subject_id: Mapping[str, Sequence[ListedFact]], at: datetime
+) -> None:
+    rows = []
+    for subject_id, facts in facts_by_subject_id.items():
+        for number, fact in enumerate(facts):
+            rows.append(_build_fact_columns(case, subject_id, number, fact, at))
+    if rows:
+        session.connection().execute(insert(FactRow), rows)
+
+
+def _link_records_to_import(
+    session: Session, case: HistoryImport, batch: int, changes: Sequence[RecordChange], created_ids: Collection[str]
+) -> None:
+    rows = [
+        {
+            "import_id": case.id,
+            "batch": batch,
+            "subject_id": change.subject.id,
+            "is_new": change.subject.id in created_ids,
+            "namesake_id": change.namesake_id,
+            "overlap": _OVERLAP.dump_json(change.overlap, exclude_defaults=True).decode() if change.overlap else "",
+        }
+        for change in changes
+    ]
+    if rows:
+        session.connection().execute(insert(ImportedRecordRow), rows)
 
 
 def _build_fact_columns(
@@ -142,31 +181,53 @@ def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) 
     A record that an import created is deleted if only undone imports refer to it.
     """
     lock_people(session)
-    own_ids = session.scalars(select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)).all()
-    people = read_linked_records(session, own_ids)
+    subject_ids = session.scalars(select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)).all()
+    people = read_linked_records(session, subject_ids)
+
     # Another list may have skipped a fact on any record of the person.
     overlaps = _read_skipped_duplicates(session, people)
-    overlapped_ids = {id_ for _, subject_id, _ in overlaps for id_ in people[subject_id].ids}
-    changed_ids = {*own_ids, *(subject_id for _, subject_id, _ in overlaps)}
-    heads = lock_chain_heads(session, [f"subject:{id_}" for id_ in changed_ids])
-    records = select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(changed_ids)).with_for_update()
-    units = dict(session.execute(records).all())
-    confirmed = select(FactRow).filter_by(source=case.chain, standing=FactStanding.CONFIRMED)
-    lost: defaultdict[str, list[RecordedFact]] = defaultdict(list)
-    for row in session.scalars(confirmed.where(FactRow.subject_id.in_(overlapped_ids.intersection(own_ids)))):
+    overlapped_ids: set[str] = set()
+    changed_ids = set(subject_ids)
+    for _, subject_id, _ in overlaps:
+        overlapped_ids.update(people[subject_id].ids)
+        changed_ids.add(subject_id)
+
+    heads = lock_chain_heads(session, [f"subject:{subject_id}" for subject_id in changed_ids])
+    units_query = select(SubjectRow.id, SubjectRow.unit_id).where(SubjectRow.id.in_(changed_ids)).with_for_update()
+    unit_by_subject = dict(session.execute(units_query).all())
+
+    facts_query = select(FactRow).filter_by(source=case.chain, standing=FactStanding.CONFIRMED)
+    removed_facts: defaultdict[str, list[RecordedFact]] = defaultdict(list)
+    for row in session.scalars(facts_query.where(FactRow.subject_id.in_(overlapped_ids.intersection(subject_ids)))):
         for subject_id in people[row.subject_id].ids:
-            lost[subject_id].append(build_fact_from_row(row))
-    striking = update(FactRow).where(FactRow.subject_id.in_(own_ids), FactRow.source == case.chain)
-    struck = session.connection().scalars(striking.values(standing=FactStanding.STRUCK).returning(FactRow.subject_id))
-    counts = Counter(struck.all())
-    session.execute(delete(ClosedYearRow).where(ClosedYearRow.subject_id.in_(own_ids)).filter_by(closed_by=case.chain))
-    _restore_skipped_duplicates(session, case, batch, overlaps, lost, at)
-    unused = _find_unused_imported_records(session, own_ids)
-    session.execute(delete(FactRow).where(FactRow.subject_id.in_(unused)))
-    session.execute(delete(SubjectRow).where(SubjectRow.id.in_(unused)))
+            removed_facts[subject_id].append(build_fact_from_row(row))
+
+    fact_counts = _strike_imported_facts(session, case, subject_ids)
+    session.execute(
+        delete(ClosedYearRow).where(ClosedYearRow.subject_id.in_(subject_ids)).filter_by(closed_by=case.chain)
+    )
+    _restore_skipped_duplicates(session, case, batch, overlaps, removed_facts, at)
+
+    unused_ids = _find_unused_imported_records(session, subject_ids)
+    session.execute(delete(FactRow).where(FactRow.subject_id.in_(unused_ids)))
+    session.execute(delete(SubjectRow).where(SubjectRow.id.in_(unused_ids)))
+
     # One person's records can be in two batches, and each batch needs a key of its own on their chains.
-    _log_record_changes(session, case, ImportAct.REMOVE_FROM_RECORD, heads, units, counts, at, f":{batch}")
-    return BatchCounts(records_removed=len(unused))
+    _log_record_changes(
+        session, case, ImportAct.REMOVE_FROM_RECORD, heads, unit_by_subject, fact_counts, at, key_suffix=f":{batch}"
+    )
+    return BatchCounts(records_removed=len(unused_ids))
+
+
+def _strike_imported_facts(session: Session, case: HistoryImport, subject_ids: Collection[str]) -> Counter[str]:
+    """Strike the import's facts from these records, and count them by record."""
+    statement = (
+        update(FactRow)
+        .where(FactRow.subject_id.in_(subject_ids), FactRow.source == case.chain)
+        .values(standing=FactStanding.STRUCK)
+        .returning(FactRow.subject_id)
+    )
+    return Counter(session.connection().scalars(statement).all())
 
 
 def _read_skipped_duplicates(
@@ -185,17 +246,21 @@ def _read_skipped_duplicates(
         imports.stage.in_([ImportStage.IMPORTING, ImportStage.IMPORTED]),
     )
     rows = session.execute(query.order_by(imports.started_at)).all()
+
     states = session.scalars(select(imports.state).where(imports.id.in_({row.import_id for row in rows})))
-    cases = {case.id: case for case in states}
-    return [(cases[import_id], subject_id, _OVERLAP.validate_json(text)) for import_id, subject_id, text in rows]
+    imports_by_id = {case.id: case for case in states}
+    return [
+        (imports_by_id[import_id], subject_id, _OVERLAP.validate_json(overlap_json))
+        for import_id, subject_id, overlap_json in rows
+    ]
 
 
 def _restore_skipped_duplicates(
     session: Session,
-    undone: HistoryImport,
+    undone_import: HistoryImport,
     batch: int,
     overlaps: Sequence[tuple[HistoryImport, str, Overlap]],
-    lost: Mapping[str, Sequence[RecordedFact]],
+    removed_facts: Mapping[str, Sequence[RecordedFact]],
     at: datetime,
 ) -> None:
     """Restore the removed facts and closed years that another import had skipped as duplicates.
@@ -203,52 +268,61 @@ def _restore_skipped_duplicates(
     Each is credited to the first import that skipped it. As in `write_batch`, a fact that the person still has from
     another source is stored as a copy.
     """
-    recorded = read_facts_not_undone(session, {subject_id for _, subject_id, _ in overlaps})
-    facts: list[dict[str, object]] = []
-    closers: dict[tuple[str, int], str] = {}
-    added = Counter[str]()
-    for heir, subject_id, overlap in overlaps:
-        taken = list(filter(KnownFacts(lost.get(subject_id, ())).includes, overlap.facts))
-        of_person = recorded[subject_id]
-        new = list(KnownFacts(of_person).take_new_facts(taken))
-        added[heir.id] += len(new)
-        for number, content in enumerate((*new, *list_copies(taken, subject_id, of_person))):
-            facts.append(_build_fact_columns(heir, subject_id, f"{undone.id}.{batch}.{number}", content, at))
-            of_person.append(build_fact_from_row(FactRow(**facts[-1])))
+    recorded_facts = read_facts_not_undone(session, {subject_id for _, subject_id, _ in overlaps})
+    fact_rows: list[dict[str, object]] = []
+    closing_chains: dict[tuple[str, int], str] = {}
+    fact_counts_by_import_id = Counter[str]()
+
+    for other_import, subject_id, overlap in overlaps:
+        facts_to_restore = list(filter(KnownFacts(removed_facts.get(subject_id, ())).includes, overlap.facts))
+        person_facts = recorded_facts[subject_id]
+        new_facts = list(KnownFacts(person_facts).take_new_facts(facts_to_restore))
+        fact_counts_by_import_id[other_import.id] += len(new_facts)
+        for number, content in enumerate((*new_facts, *list_copies(facts_to_restore, subject_id, person_facts))):
+            fact_rows.append(
+                _build_fact_columns(other_import, subject_id, f"{undone_import.id}.{batch}.{number}", content, at)
+            )
+            person_facts.append(build_fact_from_row(FactRow(**fact_rows[-1])))
         for year in overlap.closed_years:
-            closers.setdefault((subject_id, year), heir.chain)
-    if facts:
-        session.connection().execute(insert(FactRow), facts)
-    years = [{"subject_id": id_, "year": year, "closed_by": chain} for (id_, year), chain in closers.items()]
-    insert_missing_rows(session, ClosedYearRow, years)
-    for import_id, count in added.items():
-        counting = update(HistoryImportRow).filter_by(id=import_id)
-        session.connection().execute(counting.values(facts_added=HistoryImportRow.facts_added + count))
+            closing_chains.setdefault((subject_id, year), other_import.chain)
+
+    if fact_rows:
+        session.connection().execute(insert(FactRow), fact_rows)
+    year_rows = [
+        {"subject_id": subject_id, "year": year, "closed_by": chain}
+        for (subject_id, year), chain in closing_chains.items()
+    ]
+    insert_missing_rows(session, ClosedYearRow, year_rows)
+
+    for import_id, count in fact_counts_by_import_id.items():
+        import_update = update(HistoryImportRow).filter_by(id=import_id)
+        session.connection().execute(import_update.values(facts_added=HistoryImportRow.facts_added + count))
 
 
 def _find_unused_imported_records(session: Session, subject_ids: Collection[str]) -> set[str]:
     """Find the records that an import created, and that no nomination, other act or other import has used since."""
     link = ImportedRecordRow
-    creations = select(link.subject_id, HistoryImportRow.started_at).where(
+    creations_query = select(link.subject_id, HistoryImportRow.started_at).where(
         link.subject_id.in_(subject_ids), link.is_new, link.import_id == HistoryImportRow.id
     )
-    created = session.execute(creations).all()
-    if not created:
+    creation_rows = session.execute(creations_query).all()
+    if not creation_rows:
         return set()
-    ids = {id_ for id_, _ in created}
-    since = min(started_at for _, started_at in created)
-    nominee = NominationRow.state["subject_id"].as_string()
-    uses = (
-        select(nominee).where(NominationRow.stage_since >= since, nominee.in_(ids)),
+
+    created_ids = {subject_id for subject_id, _ in creation_rows}
+    since = min(started_at for _, started_at in creation_rows)
+    nominee_id = NominationRow.state["subject_id"].as_string()
+    usage_queries = (
+        select(nominee_id).where(NominationRow.stage_since >= since, nominee_id.in_(created_ids)),
         select(func.substr(EntryRow.chain, len("subject:") + 1)).where(
-            EntryRow.chain.in_([f"subject:{id_}" for id_ in ids]),
+            EntryRow.chain.in_([f"subject:{subject_id}" for subject_id in created_ids]),
             EntryRow.tag.not_in(PER_RECORD_TAGS),
         ),
-        select(SubjectRow.earlier_id).where(SubjectRow.earlier_id.in_(ids)),
-        select(FactRow.subject_id).where(FactRow.subject_id.in_(ids), FactRow.standing != FactStanding.STRUCK),
-        select(ClosedYearRow.subject_id).where(ClosedYearRow.subject_id.in_(ids)),
+        select(SubjectRow.earlier_id).where(SubjectRow.earlier_id.in_(created_ids)),
+        select(FactRow.subject_id).where(FactRow.subject_id.in_(created_ids), FactRow.standing != FactStanding.STRUCK),
+        select(ClosedYearRow.subject_id).where(ClosedYearRow.subject_id.in_(created_ids)),
     )
-    return ids.difference(*(session.scalars(query) for query in uses))
+    return created_ids.difference(*(session.scalars(query) for query in usage_queries))
 
 
 def _log_record_changes(
@@ -261,12 +335,15 @@ def _log_record_changes(
     at: datetime,
     key_suffix: str = "",
 ) -> None:
-    entry = apply_import_act(case, import_act, build_system_import_act(case, import_act, at)).entry
+    """Append an entry about the import to the audit log of each changed record."""
+    import_entry = apply_import_act(case, import_act, build_system_import_act(case, import_act, at)).entry
     entries = []
     for subject_id, unit_id in unit_by_subject.items():
         facts = {"source": case.chain, "list_hash": case.file.sha256, "fact_count": str(fact_counts[subject_id])}
-        own = replace(entry, chain=f"subject:{subject_id}", key=entry.key + key_suffix, facts=facts)
-        entries.append((own, AuditFilterKeys(unit_id=unit_id)))
+        record_entry = replace(
+            import_entry, chain=f"subject:{subject_id}", key=import_entry.key + key_suffix, facts=facts
+        )
+        entries.append((record_entry, AuditFilterKeys(unit_id=unit_id)))
     append_entry_to_each_chain(session, heads, entries)
 
 

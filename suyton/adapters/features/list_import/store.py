@@ -55,12 +55,17 @@ class SpreadsheetMappings(Queries):
             .where(HistoryImportRow.id != except_import_id)
             .order_by(HistoryImportRow.started_at)
         )
-        found: dict[str, tuple[Texts, Mapping[str, Texts]]] = {}
+
+        corrections_by_unit_id: dict[str, tuple[Texts, Mapping[str, Texts]]] = {}
         with self._transactions.open_read_session() as session:
             for row in session.scalars(query):
-                columns, answers = found.get(unit_id := row.kind.removeprefix(_HISTORY), ({}, {}))
-                found[unit_id] = _merge_keeping_newest(columns, row.columns), _merge_answers(answers, row.answers)
-        return found
+                unit_id = row.kind.removeprefix(_HISTORY)
+                columns, answers = corrections_by_unit_id.get(unit_id, ({}, {}))
+                corrections_by_unit_id[unit_id] = (
+                    _merge_keeping_newest(columns, row.columns),
+                    _merge_answers(answers, row.answers),
+                )
+        return corrections_by_unit_id
 
 
 def _merge_answers(saved: Mapping[str, Texts], added: Mapping[str, Texts]) -> dict[str, dict[str, str]]:

@@ -53,11 +53,11 @@ STATUSES: Mapping[NominationStage, str] = {
 stopped, 9 done, 10 result given. The mapping is guessed; all other stages are under way.
 """
 
-LIST_FILED, FETCH_PAPER = "LayDanhSachHoSo", "getfile"
-"""Guessed. In public code, new dossiers are pushed, with these fields, and never polled.
+LIST_FILED = "LayDanhSachHoSo"
+"""Guessed. In public code, new dossiers are pushed, with these fields, and never polled."""
 
-Files are fetched by their `DuongDan`, in base64, from a provincial adapter.
-"""
+FETCH_PAPER = "getfile"
+"""Guessed. In public code, files are fetched by their `DuongDan`, in base64, from a provincial adapter."""
 
 PERSON = "1"
 ORGANISATION = "2"
@@ -93,25 +93,26 @@ class PortalConfig:
     @classmethod
     def from_file(cls, file: Path, public_url: str) -> Self:
         root = Section.from_toml_file(file)
-        password = Path(root.get_text("password_file"))
-        if not password.is_file():
-            root.raise_invalid_key("password_file", f"{password} is not there", "a readable file")
-        access = cls(
-            root.get_text("address").rstrip("/"),
-            root.get_text("sign_in"),
-            root.get_text("report"),
-            root.get_text("destination", ""),
-            root.get_text("unit"),
-            root.get_text("user"),
-            password.read_text("utf-8").strip(),
-            start_of_day(root.get_date("since")),
-            _read_text_mapping(root.get_table("procedures")),
-            _read_text_mapping(root.get_table("units")) if root.has_key("units") else {},
-            _read_text_mapping(root.get_table("papers")) if root.has_key("papers") else {},
-            public_url,
+        password_file = Path(root.get_text("password_file"))
+        if not password_file.is_file():
+            root.raise_invalid_key("password_file", f"{password_file} is not there", "a readable file")
+
+        config = cls(
+            address=root.get_text("address").rstrip("/"),
+            sign_in=root.get_text("sign_in"),
+            report=root.get_text("report"),
+            destination=root.get_text("destination", ""),
+            unit=root.get_text("unit"),
+            user=root.get_text("user"),
+            password=password_file.read_text("utf-8").strip(),
+            since=start_of_day(root.get_date("since")),
+            procedures=_read_text_mapping(root.get_table("procedures")),
+            units=_read_text_mapping(root.get_table("units")) if root.has_key("units") else {},
+            papers=_read_text_mapping(root.get_table("papers")) if root.has_key("papers") else {},
+            public_url=public_url,
         )
         root.check_all_keys_read()
-        return access
+        return config
 
 
 def _read_text_mapping(section: Section) -> Mapping[str, str]:
@@ -157,9 +158,9 @@ class PortalSession:
         self._http = httpx.Client(
             base_url=access.address, headers={"dstcode": access.destination}, timeout=TIMEOUT_SECONDS
         )
-        signing_in = {"username": access.user, "password": access.password}
+        credentials = {"username": access.user, "password": access.password}
         try:
-            self._session = self._post_json(access.sign_in, signing_in).get("session")
+            self._session = self._post_json(access.sign_in, credentials).get("session")
         except PortalUnavailable:
             self.close()
             raise
@@ -173,9 +174,10 @@ class PortalSession:
         Officials' names and reasons are not sent. Papers are sent as URLs behind our own permission
         check; that the portal accepts URLs is guessed.
         """
-        day = proposed.entry.at.astimezone(HANOI)
-        own_number = f"{self.access.unit}-{day:%y%m%d}-{int(proposed.hash[:8], 16):010}"  # a guessed form
-        number = find_portal_number(proposed.entry) or own_number
+        proposed_at = proposed.entry.at.astimezone(HANOI)
+        generated_number = f"{self.access.unit}-{proposed_at:%y%m%d}-{int(proposed.hash[:8], 16):010}"  # a guessed form
+        number = find_portal_number(proposed.entry) or generated_number
+
         is_person = case.subject_kind in {SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD}
         dossier = {
             "MaHoSo": number,
@@ -199,6 +201,7 @@ class PortalSession:
                 for paper in case.dossier
             ],
         }
+
         is_registered = bool(self._call_service("TraCuuHoSo", MaHoSo=number).get("result"))
         status = STATUSES.get(NominationStage(stage_change.stage_to), UNDER_WAY)
         self._send_progress(
@@ -215,20 +218,22 @@ class PortalSession:
         self._send_progress(dossier, True, Role.STANDING_OFFICER, datetime.now(UTC), reason, NOT_RECEIVED)
 
     def list_filed_dossiers(self, procedure: str) -> Mapping[str, Json]:
-        found = self._call_service(LIST_FILED, MaTTHC=procedure, TrangThaiHoSo=NEW).get("result") or []
-        if not isinstance(found, list) or not all(isinstance(one, dict) for one in found):
+        dossiers = self._call_service(LIST_FILED, MaTTHC=procedure, TrangThaiHoSo=NEW).get("result") or []
+        if not isinstance(dossiers, list) or not all(isinstance(dossier, dict) for dossier in dossiers):
             raise PortalUnavailable(f"{LIST_FILED}: no list")
-        return {str(one.get("MaHoSo")): one for one in found}
+        return {str(dossier.get("MaHoSo")): dossier for dossier in dossiers}
 
     def download_dossier_files(self, filed: FiledDossier) -> Iterator[tuple[str, str, bytes]]:
         """Yield each file's name, our kind of paper, and its content."""
-        for one in (one for one in filed.papers if one.is_deleted != "True"):
+        for paper in filed.papers:
+            if paper.is_deleted == "True":
+                continue
             try:
-                given = self._call_service(FETCH_PAPER, DuongDan=one.path)["result"]
-                content = b64decode(given, validate=True)
+                base64_content = self._call_service(FETCH_PAPER, DuongDan=paper.path)["result"]
+                content = b64decode(base64_content, validate=True)
             except (KeyError, TypeError, ValueError) as error:
-                raise PortalUnavailable(f"{FETCH_PAPER}: {one.name}: {type(error).__name__}") from error
-            yield one.name, self.access.papers.get(one.part, one.part or "other"), content
+                raise PortalUnavailable(f"{FETCH_PAPER}: {paper.name}: {type(error).__name__}") from error
+            yield paper.name, self.access.papers.get(paper.part, paper.part or "other"), content
 
     def _send_progress(
         self, dossier: Json, is_registered: bool, role: str, at: datetime, description: str, status: str
@@ -264,8 +269,8 @@ class PortalSession:
 
 def find_portal_number(proposed: Entry) -> str:
     """Return the dossier's number at the portal, or an empty string if it was not filed there."""
-    source, _, given = proposed.key.partition(":")[2].partition(" ")
-    return given if source == SOURCE else ""
+    source, _, number = proposed.key.partition(":")[2].partition(" ")
+    return number if source == SOURCE else ""
 
 
 def _format_portal_time(timestamp: datetime | None) -> str:

@@ -24,10 +24,10 @@ class PortalBacklogItem:
 
 class PortalBacklog(Queries):
     def list_items_by_chain(self) -> Mapping[str, PortalBacklogItem]:
-        waiting = self._list_as_dataclasses(
+        backlog = self._list_as_dataclasses(
             PortalBacklogItem, select(PortalBacklogRow).order_by(PortalBacklogRow.place)
         )
-        return {one.chain: one for one in waiting}
+        return {backlog_item.chain: backlog_item for backlog_item in backlog}
 
     def save_item(self, item: PortalBacklogItem) -> None:
         with self._transactions.open_write_session() as session:

@@ -50,42 +50,50 @@ class _DeadlineSpan:
 
 def find_late_dossiers(session: Session, scope: SearchScope) -> Iterator[AuditException]:
     chain = literal("nomination:").concat(NominationRow.id)
-    names = ("received_at", "last_day", "waived_by", "reason")
-    parts = [NominationRow.state["lateness", name].as_string() for name in names]
-    query = select(chain, *parts).where(
+    field_names = ("received_at", "last_day", "waived_by", "reason")
+    lateness_columns = [NominationRow.state["lateness", name].as_string() for name in field_names]
+    query = select(chain, *lateness_columns).where(
         # Columns narrow the search before any state is read. A day of receipt may precede the proposal.
         NominationRow.proposed_at < scope.before + timedelta(days=366),
         or_(NominationRow.stage_since >= scope.since, ~NominationRow.is_closed),
-        parts[0] != "",  # in this form PostgreSQL uses the index of late dossiers
+        lateness_columns[0] != "",  # in this form PostgreSQL uses the index of late dossiers
         scope.match_chain(chain),
     )
-    for case, received, last_day, waived_by, reason in session.execute(query):
-        at = datetime.fromisoformat(received)
-        due_at = datetime.fromisoformat(last_day)
-        if scope.since <= at < scope.before:
+
+    for case_chain, received_text, last_day_text, waived_by, reason in session.execute(query):
+        received_at = datetime.fromisoformat(received_text)
+        due_at = datetime.fromisoformat(last_day_text)
+        if scope.since <= received_at < scope.before:
             source = ExceptionSource.LATE_DOSSIER
             yield AuditException(
-                ExceptionKind.LATE, source, at, case, by=waived_by or "", reason=reason or "", due_at=due_at
+                ExceptionKind.LATE,
+                source,
+                received_at,
+                case_chain,
+                by=waived_by or "",
+                reason=reason or "",
+                due_at=due_at,
             )
 
 
 def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[AuditException]:
     """Yield each deadline that was overdue at some time in the period, once for each case."""
-    latest = min(scope.before, scope.now)
-    if latest <= scope.since:
+    period_end = min(scope.before, scope.now)
+    if period_end <= scope.since:
         return
-    spans = [*_read_nomination_spans(session, scope, latest), *_read_list_spans(session, scope)]
-    last = {(one.chain, one.due_at): one for one in sorted(spans, key=lambda one: one.until) if one.due_at < latest}
-    overdue = _select_overdue_spans(session, [one for one in last.values() if one.until >= scope.since.date()])
-    by_deadline = {(one.chain, one.due_at): one for one in overdue}
+    spans_by_deadline = _map_overdue_spans(session, scope, period_end)
+
     # The daily states hold only a case's first deadline; the tasks hold all that run now.
-    tasks = select(*_TASK_COLUMNS).where(TaskRow.until < latest, ~IS_INVITATION, scope.match_chain(TaskRow.subject))
-    awaited: dict[tuple[str, datetime], list[Task]] = {key: [] for key in by_deadline}
-    for task in starmap(Task, session.execute(tasks.order_by(TaskRow.id))):
-        awaited.setdefault((task.subject, task.until or latest), []).append(task)
+    tasks_query = select(*_TASK_COLUMNS).where(
+        TaskRow.until < period_end, ~IS_INVITATION, scope.match_chain(TaskRow.subject)
+    )
+    tasks_by_deadline: dict[tuple[str, datetime], list[Task]] = {deadline: [] for deadline in spans_by_deadline}
+    for task in starmap(Task, session.execute(tasks_query.order_by(TaskRow.id))):
+        tasks_by_deadline.setdefault((task.subject, task.until or period_end), []).append(task)
+
     today = _to_day(scope.now)
-    for (chain, due_at), open_tasks in awaited.items():
-        span = by_deadline.get((chain, due_at))
+    for (chain, due_at), open_tasks in tasks_by_deadline.items():
+        span = spans_by_deadline.get((chain, due_at))
         yield AuditException(
             ExceptionKind.LATE,
             ExceptionSource.MISSED_DEADLINE,
@@ -98,21 +106,36 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
         )
 
 
-_TASK_COLUMNS = [getattr(TaskRow, one.name) for one in fields(Task)]
+_TASK_COLUMNS = [getattr(TaskRow, field.name) for field in fields(Task)]
 
 
-def _read_nomination_spans(session: Session, scope: SearchScope, latest: datetime) -> Iterator[_DeadlineSpan]:
+def _map_overdue_spans(
+    session: Session, scope: SearchScope, period_end: datetime
+) -> dict[tuple[str, datetime], _DeadlineSpan]:
+    """Map the audit chain and due time of each missed deadline to its last span."""
+    spans = [*_read_nomination_spans(session, scope, period_end), *_read_list_spans(session, scope)]
+    spans.sort(key=lambda span: span.until)
+    last_spans = {(span.chain, span.due_at): span for span in spans if span.due_at < period_end}
+    spans_in_period = [span for span in last_spans.values() if span.until >= scope.since.date()]
+    return {(span.chain, span.due_at): span for span in _select_overdue_spans(session, spans_in_period)}
+
+
+def _read_nomination_spans(session: Session, scope: SearchScope, period_end: datetime) -> Iterator[_DeadlineSpan]:
     row = NominationHistoryRow
     chain = literal("nomination:").concat(row.nomination_id)
     # PostgreSQL has an index for exactly this comparison; SQLite stores times in UTC.
-    due_at = func.timezone("UTC", row.due_at) if session.get_bind().dialect.name == "postgresql" else row.due_at
+    utc_due_at = func.timezone("UTC", row.due_at) if session.get_bind().dialect.name == "postgresql" else row.due_at
     query = select(chain, row.stage, row.due_at, row.until).where(
-        row.due_at < latest,
+        row.due_at < period_end,
         row.until >= scope.since.date(),
-        row.until >= func.date(due_at),
+        row.until >= func.date(utc_due_at),
         scope.match_chain(chain),
     )
-    return (_DeadlineSpan(case, stage.value, due, until) for case, stage, due, until in session.execute(query) if due)
+    return (
+        _DeadlineSpan(case_chain, stage.value, deadline, until)
+        for case_chain, stage, deadline, until in session.execute(query)
+        if deadline
+    )
 
 
 _DEADLINE_FIELD_BY_STAGE = {
@@ -123,29 +146,39 @@ _DEADLINE_FIELD_BY_STAGE = {
 
 
 def _read_list_spans(session: Session, scope: SearchScope) -> Iterator[_DeadlineSpan]:
+    """Yield, for each stored state of a decision or round, its deadline and the day until which the state lasted."""
     row = CaseSnapshotRow
-    names = ("stage", "scores_due_at", "due_at")
-    decisions = select(literal("decision:").concat(DecisionRow.id)).where(
+    field_names = ("stage", "scores_due_at", "due_at")
+    decision_chains = select(literal("decision:").concat(DecisionRow.id)).where(
         DecisionRow.drafted_at < scope.before, or_(DecisionRow.stage_since >= scope.since, ~DecisionRow.is_closed)
     )
-    chains = decisions.union_all(select(literal("round:").concat(RoundRow.id)))
-    query = select(row.chain, row.since, *(row.state[name].as_string().label(name) for name in names))
+    chains = decision_chains.union_all(select(literal("round:").concat(RoundRow.id)))
+    query = select(row.chain, row.since, *(row.state[name].as_string().label(name) for name in field_names))
     query = query.where(row.chain.in_(chains), scope.match_chain(row.chain)).order_by(row.chain, row.since)
-    for one, following in pairwise([*session.execute(query), None]):
-        name = _DEADLINE_FIELD_BY_STAGE.get(one.stage) if one else None
-        if one and name and (due_at := getattr(one, name)):
-            until = following.since if following and following.chain == one.chain else date.max
-            yield _DeadlineSpan(one.chain, one.stage, datetime.fromisoformat(due_at), until)
+
+    for snapshot, next_snapshot in pairwise([*session.execute(query), None]):
+        deadline_field = _DEADLINE_FIELD_BY_STAGE.get(snapshot.stage) if snapshot else None
+        if snapshot and deadline_field and (due_at := getattr(snapshot, deadline_field)):
+            until = next_snapshot.since if next_snapshot and next_snapshot.chain == snapshot.chain else date.max
+            yield _DeadlineSpan(snapshot.chain, snapshot.stage, datetime.fromisoformat(due_at), until)
 
 
 def _select_overdue_spans(session: Session, spans: Iterable[_DeadlineSpan]) -> list[_DeadlineSpan]:
     """Keep the spans whose deadline was missed. On the due day, any act up to the due time counts as in time."""
-    reached = [one for one in spans if one.until >= _to_day(one.due_at)]
-    on_last_day = {one.chain for one in reached if one.until == _to_day(one.due_at)}
-    times = defaultdict(list)
-    for chain, at in session.execute(select(EntryRow.chain, EntryRow.at).where(EntryRow.chain.in_(on_last_day))):
-        times[chain].append(at)
-    return [one for one in reached if not any(_to_day(at) == one.until and at <= one.due_at for at in times[one.chain])]
+    due_spans = [span for span in spans if span.until >= _to_day(span.due_at)]
+    chains_ended_on_due_day = {span.chain for span in due_spans if span.until == _to_day(span.due_at)}
+
+    act_times_by_chain = defaultdict(list)
+    query = select(EntryRow.chain, EntryRow.at).where(EntryRow.chain.in_(chains_ended_on_due_day))
+    for chain, at in session.execute(query):
+        act_times_by_chain[chain].append(at)
+
+    overdue_spans = []
+    for span in due_spans:
+        was_in_time = any(_to_day(at) == span.until and at <= span.due_at for at in act_times_by_chain[span.chain])
+        if not was_in_time:
+            overdue_spans.append(span)
+    return overdue_spans
 
 
 def _to_day(at: datetime) -> date:

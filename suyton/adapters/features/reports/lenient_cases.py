@@ -17,15 +17,18 @@ def find_lenient_cases(session: Session, scope: SearchScope, laws: LegalProcedur
     """Yield an exception for each nomination of the period and each leniency of the rules that it follows."""
     row = NominationRow
     chain = literal("nomination:").concat(NominationRow.id)
-    in_period = (row.proposed_at >= scope.since, row.proposed_at < scope.before)
-    for edition, sha256 in session.execute(select(row.pack_id, row.pack_sha256).where(*in_period).distinct()).all():
+    period_conditions = (row.proposed_at >= scope.since, row.proposed_at < scope.before)
+
+    for edition, sha256 in session.execute(
+        select(row.pack_id, row.pack_sha256).where(*period_conditions).distinct()
+    ).all():
         rulebook = find_archived_rulebook(session, edition, sha256)
-        for one in list_leniencies([rulebook] if rulebook else [], laws):
-            cases = select(row.state, row.proposed_at).filter_by(
-                pack_id=edition, pack_sha256=sha256, award_id=one.award_id
+        for leniency in list_leniencies([rulebook] if rulebook else [], laws):
+            cases_query = select(row.state, row.proposed_at).filter_by(
+                pack_id=edition, pack_sha256=sha256, award_id=leniency.award_id
             )
-            for case, at in session.execute(cases.where(*in_period, scope.match_chain(chain))):
-                if one.route in {(), case.route}:
-                    source = ExceptionSource(one.kind)
-                    details = {"legal_basis": one.source}
+            for case, at in session.execute(cases_query.where(*period_conditions, scope.match_chain(chain))):
+                if leniency.route in {(), case.route}:
+                    source = ExceptionSource(leniency.kind)
+                    details = {"legal_basis": leniency.source}
                     yield AuditException(ExceptionKind.SKIPPED, source, at, case.chain, details=details)

@@ -169,59 +169,67 @@ class Statistics(Queries):
     def count_by_report_category(self, filters: NominationFilter) -> Mapping[HonourCategory, int]:
         row = choose_current_or_past_table(filters)
         category = (row.award_id, row.kind, row.subject_kind, row.occupation)
-        counted = select(*category, func.count()).where(*build_nomination_conditions(filters, row)).group_by(*category)
+        query = select(*category, func.count()).where(*build_nomination_conditions(filters, row)).group_by(*category)
         return {
-            HonourCategory(award, kind, subject, occupation): cases
-            for award, kind, subject, occupation, cases in self._list_rows(counted)
+            HonourCategory(award_id, kind, subject_kind, occupation): count
+            for award_id, kind, subject_kind, occupation, count in self._list_rows(query)
         }
 
     def measure_timeliness(
         self, year: int, visibility: Visibility, get_rulebook: Callable[[Nomination], Rulebook]
     ) -> Timeliness:
         """Measure how long the year's latest awards of each kind took, and list the longest-waiting open cases."""
-        honoured = NominationFilter(year=year, stages=HONOURED_STAGES, visible_to=visibility)
-        under_way = build_nomination_conditions(NominationFilter(is_open=True, visible_to=visibility))
+        honours_filter = NominationFilter(year=year, stages=HONOURED_STAGES, visible_to=visibility)
+        open_conditions = build_nomination_conditions(NominationFilter(is_open=True, visible_to=visibility))
         row = NominationRow
-        named = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
+        cases_query = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
         # Materialised first: in ``stage_since`` order, years of closed cases precede them.
-        found = named.where(*under_way).cte().prefix_with("MATERIALIZED")
-        longest = select(found).order_by(found.c.stage_since, found.c.id).limit(MAX_CASES_LISTED)
+        open_cases = cases_query.where(*open_conditions).cte().prefix_with("MATERIALIZED")
+        longest_waiting_query = (
+            select(open_cases).order_by(open_cases.c.stage_since, open_cases.c.id).limit(MAX_CASES_LISTED)
+        )
+
         with self._transactions.open_read_session() as session:
-            awarded_kinds = {one.kind for one in _count_honours_by_category(session, honoured)}
+            awarded_kinds = {honours.kind for honours in _count_honours_by_category(session, honours_filter)}
             arrivals_by_kind = {
-                one: _read_stage_histories(session, replace(honoured, kind=one))
-                for one in CommendationKind
-                if one in awarded_kinds
+                kind: _read_stage_histories(session, replace(honours_filter, kind=kind))
+                for kind in CommendationKind
+                if kind in awarded_kinds
             }
-            waiting_cases = tuple(LyingCase(*one) for one in session.execute(longest))
-        kinds = (
+            waiting_cases = tuple(LyingCase(*case_row) for case_row in session.execute(longest_waiting_query))
+
+        timings = (
             measure_award_processing_times(kind, cases, get_rulebook)
             for kind, cases in arrivals_by_kind.items()
             if cases
         )
-        sudden_first = sorted(kinds, key=lambda one: one.kind is not CommendationKind.SUDDEN)
-        return Timeliness(year, tuple(sudden_first), waiting_cases)
+        sorted_timings = sorted(timings, key=lambda timing: timing.kind is not CommendationKind.SUDDEN)
+        return Timeliness(year, tuple(sorted_timings), waiting_cases)
 
     def collect_metrics(self, now: datetime) -> WorkloadMetrics:
         """Collect metrics from precomputed counts and tables of open work only, as this runs every few seconds."""
-        late = select(TaskRow.subject).where(TaskRow.until < now, ~IS_INVITATION).distinct().subquery()
-        refused = SentEmailRow.refusal != "", SentEmailRow.sent_at > now - timedelta(days=1)
-        waiting = {
+        overdue_cases = select(TaskRow.subject).where(TaskRow.until < now, ~IS_INVITATION).distinct().subquery()
+        refusal_conditions = SentEmailRow.refusal != "", SentEmailRow.sent_at > now - timedelta(days=1)
+        undelivered_queries = {
             "receiver": select(func.count()).select_from(UnsentEventRow),
             "portal": select(func.count()).select_from(PortalBacklogRow),
-            "mailbox": select(func.count()).select_from(SentEmailRow).where(*refused),
+            "mailbox": select(func.count()).select_from(SentEmailRow).where(*refusal_conditions),
         }
+
         with self._transactions.open_read_session() as session:
+            case_counts: dict[tuple[str, ...], int] = {}
+            for case_type, count_query in _OPEN_CASE_QUERIES.items():
+                for stage, count in session.execute(count_query):
+                    case_counts[case_type, stage] = count
+
             return WorkloadMetrics(
-                cases={
-                    (case_type, stage): cases
-                    for case_type, counted in _OPEN_CASE_QUERIES.items()
-                    for stage, cases in session.execute(counted)
-                },
-                overdue=_count_rows_by_column(session, extract_case_type(late.c.subject)),
+                cases=case_counts,
+                overdue=_count_rows_by_column(session, extract_case_type(overdue_cases.c.subject)),
                 tasks=_count_rows_by_column(session, TaskRow.role),
                 unsignalled_votes=session.scalar(select(func.count()).select_from(TurnoutRow)) or 0,
-                undelivered={(recipient,): session.scalar(counted) or 0 for recipient, counted in waiting.items()},
+                undelivered={
+                    (recipient,): session.scalar(query) or 0 for recipient, query in undelivered_queries.items()
+                },
                 backed_up_at=session.scalar(select(func.max(BackupRow.taken_at))),
             )
 
@@ -235,27 +243,33 @@ class Statistics(Queries):
         with self._transactions.open_read_session() as session:
             units = filters.units if filters.units.by_id else read_unit_histories(session)
             filters = replace(filters, units=units, is_credited=True)
-            every_year = replace(filters, year=0, stages=())
-            years = _count_cases_by_year(session, replace(every_year, stages=HONOURED_STAGES))
-            usual = (one for one in (*preferred_years, *years) if one in years)
-            year = filters.year or next(usual, min(preferred_years, default=now.astimezone(HANOI).year))
-            honoured = replace(filters, year=year, stages=HONOURED_STAGES)
+            all_years_filter = replace(filters, year=0, stages=())
+
+            counts_by_year = _count_cases_by_year(session, replace(all_years_filter, stages=HONOURED_STAGES))
+            years_with_honours = (
+                candidate_year
+                for candidate_year in (*preferred_years, *counts_by_year)
+                if candidate_year in counts_by_year
+            )
+            year = filters.year or next(years_with_honours, min(preferred_years, default=now.astimezone(HANOI).year))
+
+            honours_filter = replace(filters, year=year, stages=HONOURED_STAGES)
             return Figures(
                 year=year,
-                honoured=tuple(_count_honours_by_category(session, honoured)),
-                years=years,
-                open=tuple(_count_open_cases_by_age(session, every_year, now)),
-                late=_count_overdue_by_month(session, every_year, now),
-                pace=_average_days_per_stage(session, honoured),
-                working=_count_worker_honourees_by_year(session, replace(every_year, stages=HONOURED_STAGES)),
+                honoured=tuple(_count_honours_by_category(session, honours_filter)),
+                years=counts_by_year,
+                open=tuple(_count_open_cases_by_age(session, all_years_filter, now)),
+                late=_count_overdue_by_month(session, all_years_filter, now),
+                pace=_average_days_per_stage(session, honours_filter),
+                working=_count_worker_honourees_by_year(session, replace(all_years_filter, stages=HONOURED_STAGES)),
             )
 
 
 def _count_rows_by_column(
     session: Session, column: ColumnElement[str] | InstrumentedAttribute[Role]
 ) -> dict[tuple[str, ...], int]:
-    counted = select(column, func.count()).group_by(column)
-    return {(str(value),): count for value, count in session.execute(counted)}
+    query = select(column, func.count()).group_by(column)
+    return {(str(value),): count for value, count in session.execute(query)}
 
 
 def _build_open_stage_count_query(row_type: type[RoundRow] | type[SittingRow]) -> Select[str, int]:
@@ -275,71 +289,77 @@ _OPEN_CASE_QUERIES: Mapping[str, Select[Any, int]] = {
 
 
 def _count_honours_by_category(session: Session, filters: NominationFilter) -> list[Honoured]:
-    row, cases, conditions = choose_count_source(filters)
-    unit: Any = row.unit_id
+    row, case_count, conditions = choose_count_source(filters)
+    unit_column: Any = row.unit_id
     if filters.credits_successor_units:  # the precomputed counts lack the date of the decision
         row = choose_current_or_past_table(filters)
-        cases = func.count()
+        case_count = func.count()
         conditions = build_nomination_conditions(filters, row)
-        unit = build_credited_unit_column(filters.units, row)
-    category = (row.bloc_id, unit, row.award_id, row.kind, row.subject_kind)
-    counted = select(*category, cases).where(*conditions).group_by(*category).having(cases > 0)
-    return [Honoured(*found) for found in session.execute(counted.order_by(*category))]
+        unit_column = build_credited_unit_column(filters.units, row)
+
+    category_columns = (row.bloc_id, unit_column, row.award_id, row.kind, row.subject_kind)
+    query = select(*category_columns, case_count).where(*conditions).group_by(*category_columns).having(case_count > 0)
+    return [Honoured(*count_row) for count_row in session.execute(query.order_by(*category_columns))]
 
 
 def _count_cases_by_year(session: Session, filters: NominationFilter) -> dict[int, int]:
-    row, cases, conditions = choose_count_source(filters)
-    counted = select(row.year, cases).where(*conditions).group_by(row.year)
-    found = session.execute(counted.having(cases > 0).order_by(row.year.desc()))
-    return dict(found.all())
+    row, case_count, conditions = choose_count_source(filters)
+    query = select(row.year, case_count).where(*conditions).group_by(row.year)
+    count_rows = session.execute(query.having(case_count > 0).order_by(row.year.desc()))
+    return dict(count_rows.all())
 
 
 def _count_worker_honourees_by_year(session: Session, filters: NominationFilter) -> tuple[Working, ...]:
     row = choose_current_or_past_table(filters)
-    workers = func.count().filter(row.occupation == Occupation.WORKER)
-    counted = (
-        select(row.year, func.count(), workers)
+    worker_count = func.count().filter(row.occupation == Occupation.WORKER)
+    query = (
+        select(row.year, func.count(), worker_count)
         .where(row.occupation.is_not(None), *build_nomination_conditions(filters, row))
         .group_by(row.year)
         .order_by(row.year.desc())
         .limit(YEARS_COMPARED)
     )
-    return tuple(Working(*found) for found in session.execute(counted))
+    return tuple(Working(*count_row) for count_row in session.execute(query))
 
 
 def _count_open_cases_by_age(session: Session, filters: NominationFilter, now: datetime) -> list[OpenCases]:
-    under_way = replace(filters, is_open=True)
-    row = choose_current_or_past_table(under_way)
+    open_filter = replace(filters, is_open=True)
+    row = choose_current_or_past_table(open_filter)
     since = row.stage_since
-    month = now - MONTH
-    quarter = now - QUARTER
-    counted = (
+    month_ago = now - MONTH
+    quarter_ago = now - QUARTER
+    query = (
         select(
             row.stage,
-            func.count().filter(since > month),
-            func.count().filter(since <= month, since > quarter),
-            func.count().filter(since <= quarter),
+            func.count().filter(since > month_ago),
+            func.count().filter(since <= month_ago, since > quarter_ago),
+            func.count().filter(since <= quarter_ago),
             func.min(since),
         )
-        .where(*build_nomination_conditions(under_way, row))
+        .where(*build_nomination_conditions(open_filter, row))
         .group_by(row.stage)
         .order_by(row.stage)
     )
-    return [OpenCases(*found) for found in session.execute(counted)]
+    return [OpenCases(*count_row) for count_row in session.execute(query)]
 
 
 def _count_overdue_by_month(session: Session, filters: NominationFilter, now: datetime) -> tuple[Month, ...]:
-    firsts = _list_last_twelve_months(now)
-    starts = [datetime(first.year, first.month, 1, tzinfo=HANOI) for first in firsts]
-    late = replace(filters, is_open=True, late=now)
-    row = choose_current_or_past_table(late)
-    is_due_before = partial(match_nominations_due_before, late, row)
-    counts = (
-        func.count().filter(is_due_before(end), *([~is_due_before(start)] if start != starts[0] else []))
-        for start, end in zip(starts, [*starts[1:], now], strict=True)
-    )
-    found = session.execute(select(*counts).where(*build_nomination_conditions(late, row))).one()
-    return tuple(Month(first, count) for first, count in zip(firsts, found, strict=True))
+    """Count the overdue cases by the month of their deadline. The first month includes all earlier ones."""
+    months = _list_last_twelve_months(now)
+    month_starts = [datetime(month.year, month.month, 1, tzinfo=HANOI) for month in months]
+    overdue_filter = replace(filters, is_open=True, late=now)
+    row = choose_current_or_past_table(overdue_filter)
+    is_due_before = partial(match_nominations_due_before, overdue_filter, row)
+
+    count_columns = []
+    for start, end in pairwise([*month_starts, now]):
+        conditions = [is_due_before(end)]
+        if start != month_starts[0]:
+            conditions.append(~is_due_before(start))
+        count_columns.append(func.count().filter(*conditions))
+
+    counts = session.execute(select(*count_columns).where(*build_nomination_conditions(overdue_filter, row))).one()
+    return tuple(Month(month, count) for month, count in zip(months, counts, strict=True))
 
 
 def _list_last_twelve_months(now: datetime) -> list[date]:
@@ -350,42 +370,49 @@ def _list_last_twelve_months(now: datetime) -> list[date]:
 
 def _average_days_per_stage(session: Session, filters: NominationFilter) -> Pace:
     row = choose_current_or_past_table(filters)
-    latest = (
+    latest_chains = (
         select(literal("nomination:").concat(row.id))
         .where(*build_nomination_conditions(filters, row))
         .order_by(row.proposed_at.desc())
         .limit(MAX_CASES_TIMED)
     )
-    by_then = [EntryRow.at <= end_of_day(filters.on)] if filters.on else []
-    steps = (
+    date_conditions = [EntryRow.at <= end_of_day(filters.on)] if filters.on else []
+    steps_query = (
         select(EntryRow.chain, EntryRow.stage_to, EntryRow.at)
-        .where(EntryRow.chain.in_(latest), *by_then)
+        .where(EntryRow.chain.in_(latest_chains), *date_conditions)
         .order_by(EntryRow.chain, EntryRow.sequence)
     )
-    took: dict[NominationStage, timedelta] = defaultdict(timedelta)
+
+    time_by_stage: dict[NominationStage, timedelta] = defaultdict(timedelta)
     chains = set()
-    for (chain, stage, at), (next_chain, _, next_at) in pairwise(session.execute(steps).all()):
+    for (chain, stage, at), (next_chain, _, next_at) in pairwise(session.execute(steps_query).all()):
         if chain == next_chain:
             chains.add(chain)
-            took[NominationStage(stage)] += next_at - at
-    days = {stage: span / timedelta(days=1) / len(chains) for stage, span in took.items() if span}
-    return Pace(len(chains), days)
+            time_by_stage[NominationStage(stage)] += next_at - at
+
+    days_by_stage = {
+        stage: total_time / timedelta(days=1) / len(chains) for stage, total_time in time_by_stage.items() if total_time
+    }
+    return Pace(len(chains), days_by_stage)
 
 
 def _read_stage_histories(session: Session, filters: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
-    latest = (
+    latest_cases_query = (
         select(NominationRow.state)
         .where(*build_nomination_conditions(filters))
         .order_by(NominationRow.proposed_at.desc())
         .limit(MAX_CASES_TIMED)
     )
-    cases = {one.chain: one for one in session.scalars(latest)}
-    moves = (
+    cases_by_chain = {case.chain: case for case in session.scalars(latest_cases_query)}
+    if not cases_by_chain:
+        return []
+
+    moves_query = (
         select(EntryRow.chain, EntryRow.stage_to, EntryRow.at)
-        .where(EntryRow.chain.in_(cases), EntryRow.stage_to != EntryRow.stage_from)
+        .where(EntryRow.chain.in_(cases_by_chain), EntryRow.stage_to != EntryRow.stage_from)
         .order_by(EntryRow.sequence)
     )
     arrivals_by_chain = defaultdict(list)
-    for chain, stage, at in session.execute(moves) if cases else ():
+    for chain, stage, at in session.execute(moves_query):
         arrivals_by_chain[chain].append((NominationStage(stage), at))
-    return [(cases[chain], arrivals) for chain, arrivals in arrivals_by_chain.items()]
+    return [(cases_by_chain[chain], arrivals) for chain, arrivals in arrivals_by_chain.items()]

@@ -55,8 +55,8 @@ _PRIVATE_KEY_PREFIX = "whsk_"
 
 def list_webhook_public_keys(subscription: Subscription, at: datetime) -> tuple[str, ...]:
     return tuple(
-        WebhookAsymmetricSigner(one).public_key() if one.startswith(_PRIVATE_KEY_PREFIX) else one
-        for one in subscription.list_valid_keys(at)
+        WebhookAsymmetricSigner(key).public_key() if key.startswith(_PRIVATE_KEY_PREFIX) else key
+        for key in subscription.list_valid_keys(at)
     )
 
 
@@ -65,7 +65,7 @@ def list_hmac_secrets(receiver: Receiver, secret_cipher: Secrets, at: datetime) 
 
     Each is derived from a signing key. Whoever has it can forge messages to this receiver.
     """
-    return tuple(_derive_hmac_secret(one) for one in _decrypt_signing_keys(receiver, secret_cipher, at))
+    return tuple(_derive_hmac_secret(key) for key in _decrypt_signing_keys(receiver, secret_cipher, at))
 
 
 def _derive_hmac_secret(signing_key: str) -> str:
@@ -115,15 +115,16 @@ class HttpWebhookSender:
             self._subscriptions.list_events_due_for_retry, subscription_id, datetime.now(UTC)
         )
         has_delivered = False
-        for unsent in due_retries:
-            answer = await self._deliver_and_record(receiver, unsent)
+        for unsent_entry in due_retries:
+            answer = await self._deliver_and_record(receiver, unsent_entry)
             if stop_reason := _find_reason_to_stop_sending(answer):
                 return stop_reason
             has_delivered |= answer.is_accepted
         if receiver.subscription.stage is SubscriptionStage.UNPROVED:
             return SendResult.SOME if due_retries else SendResult.NOTHING
-        new, blocked_chains = await run_in_threadpool(self._find_new_events, receiver)
-        for entry in new.lines:
+
+        new_events, blocked_chains = await run_in_threadpool(self._find_new_events, receiver)
+        for entry in new_events.lines:
             if entry.chain in blocked_chains:
                 now = datetime.now(UTC)
                 await run_in_threadpool(self._subscriptions.queue_behind_failed_event, subscription_id, entry, now)
@@ -134,10 +135,11 @@ class HttpWebhookSender:
             has_delivered |= answer.is_accepted
             if not answer.is_accepted:
                 blocked_chains.add(entry.chain)
-        await run_in_threadpool(self._subscriptions.advance_log_position, subscription_id, new.reached)
+
+        await run_in_threadpool(self._subscriptions.advance_log_position, subscription_id, new_events.reached)
         if has_delivered:
             return await self._retry_early(receiver)
-        return SendResult.SOME if due_retries or new.lines else SendResult.NOTHING
+        return SendResult.SOME if due_retries or new_events.lines else SendResult.NOTHING
 
     async def _retry_early(self, receiver: Receiver) -> SendResult:
         """Send what a receiver missed while it was unavailable. Stop at a failure, so as not to flood it."""
@@ -156,45 +158,54 @@ class HttpWebhookSender:
             return None
         if receiver.subscription.is_closed:
             return None
-        reencrypted: dict[str, str] = {}
-        for name, stored in receiver.signing_keys.items():
-            if not self._secret_cipher.uses_current_key(stored):
+
+        reencrypted_keys: dict[str, str] = {}
+        for name, encrypted_key in receiver.signing_keys.items():
+            if not self._secret_cipher.uses_current_key(encrypted_key):
                 with suppress(PayloadUnreadable):
-                    reencrypted[name] = self._secret_cipher.encrypt(self._secret_cipher.decrypt(stored))
-        if reencrypted:
-            self._subscriptions.store_reencrypted_keys(subscription_id, reencrypted)
-        return replace(receiver, signing_keys={**receiver.signing_keys, **reencrypted})
+                    reencrypted_keys[name] = self._secret_cipher.encrypt(self._secret_cipher.decrypt(encrypted_key))
+        if reencrypted_keys:
+            self._subscriptions.store_reencrypted_keys(subscription_id, reencrypted_keys)
+        return replace(receiver, signing_keys={**receiver.signing_keys, **reencrypted_keys})
 
     def _find_new_events(self, receiver: Receiver) -> tuple[OrderedEntries, set[str]]:
         """Return the receiver's next events, and the audit chains with undelivered events."""
         subscription = receiver.subscription
-        reached = receiver.reached
-        if reached >= self._order.get_last_public_position():  # fast path: polled every second
-            return OrderedEntries((), reached), set()
-        undelivered = self._subscriptions.count_undelivered(subscription.id)
-        if sum(undelivered.values()) >= MAX_UNSENT:
-            return OrderedEntries((), reached), set(undelivered)
+        position = receiver.reached
+        if position >= self._order.get_last_public_position():  # fast path: polled every second
+            return OrderedEntries((), position), set()
+
+        undelivered_counts = self._subscriptions.count_undelivered(subscription.id)
+        if sum(undelivered_counts.values()) >= MAX_UNSENT:
+            return OrderedEntries((), position), set(undelivered_counts)
+
         visibility = self._queries.get_provincial_staff_visibility(subscription.province_id)
-        unwanted = () if subscription.types else PER_RECORD_TAGS
-        filters = HistoryFilter(visible_to=visibility, tags=subscription.types, except_tags=unwanted)
-        return self._order.list_visible_entries_after(reached, filters, EVENTS_PER_BATCH), set(undelivered)
+        excluded_tags = () if subscription.types else PER_RECORD_TAGS
+        filters = HistoryFilter(visible_to=visibility, tags=subscription.types, except_tags=excluded_tags)
+        return self._order.list_visible_entries_after(position, filters, EVENTS_PER_BATCH), set(undelivered_counts)
 
     async def _deliver_and_record(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:
-        id_ = receiver.subscription.id
+        subscription_id = receiver.subscription.id
         is_challenge = entry.place == 0
         now = datetime.now(UTC)
         answer = await (self._send_challenge(receiver, entry) if is_challenge else self._post_event(receiver, entry))
+
         if answer.status == GONE:
-            await run_in_threadpool(self._subscriptions.record_receiver_answer, id_, SubscriptionAct.LEAVE, now)
+            await run_in_threadpool(
+                self._subscriptions.record_receiver_answer, subscription_id, SubscriptionAct.LEAVE, now
+            )
         elif not answer.is_accepted:
             now = datetime.now(UTC)
-            note = self._subscriptions.record_failed_delivery
-            rest = answer.parse_retry_after(now)
-            await run_in_threadpool(note, id_, entry, answer.status, now, rest)
+            retry_after = answer.parse_retry_after(now)
+            await run_in_threadpool(
+                self._subscriptions.record_failed_delivery, subscription_id, entry, answer.status, now, retry_after
+            )
         elif is_challenge:
-            await run_in_threadpool(self._subscriptions.record_receiver_answer, id_, SubscriptionAct.PROVE, now)
+            await run_in_threadpool(
+                self._subscriptions.record_receiver_answer, subscription_id, SubscriptionAct.PROVE, now
+            )
         else:
-            await run_in_threadpool(self._subscriptions.record_delivery, id_, entry.place)
+            await run_in_threadpool(self._subscriptions.record_delivery, subscription_id, entry.place)
         return answer
 
     async def _post_event(
@@ -203,19 +214,17 @@ class HttpWebhookSender:
         subscription = receiver.subscription
         (event,) = await run_in_threadpool(self._order.build_events, [entry], self._at)
         body = _JSON.dump_json(event)
-        number = f"event-{entry.place}"
+        event_id = f"event-{entry.place}"
         now = datetime.now(UTC)
-        signatures = [
-            signature
-            for key in _decrypt_signing_keys(receiver, self._secret_cipher, now)
-            for signature in (
-                WebhookAsymmetricSigner(key).sign(subscription.id, number, now, body),
-                Webhook(_derive_hmac_secret(key)).sign(number, now, body),
-            )
-        ]
+
+        signatures = []
+        for key in _decrypt_signing_keys(receiver, self._secret_cipher, now):
+            signatures.append(WebhookAsymmetricSigner(key).sign(subscription.id, event_id, now, body))
+            signatures.append(Webhook(_derive_hmac_secret(key)).sign(event_id, now, body))
+
         headers = {
             "content-type": "application/json",
-            "webhook-id": number,
+            "webhook-id": event_id,
             "webhook-timestamp": str(int(now.timestamp())),
             "webhook-signature": " ".join(signatures),
         }
@@ -227,16 +236,17 @@ class HttpWebhookSender:
         answer = await self._post_event(receiver, entry, {"webhook-challenge": challenge})
         if not answer.is_accepted:
             return answer
-        given = answer.headers.get("webhook-challenge-response", "")
+
+        challenge_response = answer.headers.get("webhook-challenge-response", "")
         now = datetime.now(UTC)
         subscription = receiver.subscription
-        known: tuple[WebhookAsymmetric | Webhook, ...] = (
+        verifiers: tuple[WebhookAsymmetric | Webhook, ...] = (
             WebhookAsymmetric(subscription.id, list(list_webhook_public_keys(subscription, now))),
             *map(Webhook, list_hmac_secrets(receiver, self._secret_cipher, now)),
         )
-        for one in known:
+        for verifier in verifiers:
             with suppress(WebhookVerificationError):
-                one.verify_endpoint_verification_response(challenge, given)
+                verifier.verify_endpoint_verification_response(challenge, challenge_response)
                 return answer
         return DeliveryResult("unproved")
 

@@ -77,8 +77,8 @@ class Subscriptions(Queries):
     def list_for_provinces(self, province_ids: Collection[str]) -> tuple[Subscription, ...]:
         """List the subscriptions of these provinces, the newest first, ended ones included."""
         row = SubscriptionRow
-        found = self._list_values(select(row.state).where(row.province_id.in_(province_ids)))
-        return tuple(sorted(found, key=lambda one: one.stage_since, reverse=True))
+        subscriptions = self._list_values(select(row.state).where(row.province_id.in_(province_ids)))
+        return tuple(sorted(subscriptions, key=lambda subscription: subscription.stage_since, reverse=True))
 
     def get_subscription(self, subscription_id: str) -> Subscription:
         query = select(SubscriptionRow.state).where(SubscriptionRow.id == subscription_id)
@@ -86,8 +86,8 @@ class Subscriptions(Queries):
 
     def list_active_chains(self) -> tuple[str, ...]:
         row = SubscriptionRow
-        found = self._list_values(select(row.state).where(~row.is_closed))
-        return tuple(one.chain for one in found)
+        subscriptions = self._list_values(select(row.state).where(~row.is_closed))
+        return tuple(subscription.chain for subscription in subscriptions)
 
     def get_delivery_state(self, subscription_id: str) -> Receiver:
         row = SubscriptionRow
@@ -103,29 +103,36 @@ class Subscriptions(Queries):
         request = request.with_input_hash()
         act = request.to_act(key, at)
         (tag,) = request.possible_audit_tags
+
         with self._transactions.open_write_session() as session:
             head = lock_audit_chain(session, case.chain)
             if receipt := find_receipt_by_key(session, case.chain, tag, act):
                 return receipt
+
             row = session.get(SubscriptionRow, case.id, with_for_update=True)
             step = request.validate_and_apply(row.state if row else case, act, rules)
             request.check_expected_revision(head.length)
+
             if row is None:
                 # The receiver gets only future events. Earlier ones are in the feed.
-                last = session.scalar(LAST_POSITION) or 0
-                reached = PublicPositions.load_from_database(session).to_public_position(last)
-                row = SubscriptionRow(state=step.state, reached=reached, signing_keys={})
-                challenge = Unsent(0, tag, at, case.chain, due_at=at)
+                last_position = session.scalar(LAST_POSITION) or 0
+                public_position = PublicPositions.load_from_database(session).to_public_position(last_position)
+                row = SubscriptionRow(state=step.state, reached=public_position, signing_keys={})
+                challenge = Unsent(place=0, tag=tag, at=at, chain=case.chain, due_at=at)
                 session.add_all((row, UnsentEventRow(subscription_id=case.id, **vars(challenge))))
             row.state = step.state
+
             if isinstance(request, Subscribe | ChangeKey):
                 valid_keys = step.state.list_valid_keys(at)
-                still_valid = {key: encrypted for key, encrypted in row.signing_keys.items() if key in valid_keys}
-                row.signing_keys = {request.fresh_key: request.signing_key, **still_valid}
+                valid_signing_keys = {
+                    name: encrypted_key for name, encrypted_key in row.signing_keys.items() if name in valid_keys
+                }
+                row.signing_keys = {request.fresh_key: request.signing_key, **valid_signing_keys}
             if isinstance(request, SendAgain):
                 row.rests_until = None
-                theirs = update(UnsentEventRow).where(UnsentEventRow.subscription_id == case.id)
-                session.execute(theirs.values(tries=0, due_at=at))
+                events_update = update(UnsentEventRow).where(UnsentEventRow.subscription_id == case.id)
+                session.execute(events_update.values(tries=0, due_at=at))
+
             _derive_tasks(session, step.state, at)
             return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
@@ -135,6 +142,7 @@ class Subscriptions(Queries):
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
             if act not in PROCEDURE.open_acts(row.state.stage, SYSTEM_ACTOR, {}, at):
                 return  # it was ended meanwhile, or this was entered before
+
             step = record_key_proof_or_unsubscribe(row.state, act, at)
             row.state = step.state
             session.execute(_build_unsent_event_delete(subscription_id, 0))
@@ -145,18 +153,18 @@ class Subscriptions(Queries):
         """Store re-encrypted signing keys. A key that was created meanwhile stays as it is."""
         with self._transactions.open_write_session() as session:
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
-            stored = row.signing_keys.items()
-            row.signing_keys = {name: reencrypted.get(name, encrypted) for name, encrypted in stored}
+            stored_keys = row.signing_keys.items()
+            row.signing_keys = {name: reencrypted.get(name, encrypted_key) for name, encrypted_key in stored_keys}
 
     # --- delivery -------------------------------------------------------------------------------
 
     def list_events_due_for_retry(self, subscription_id: str, at: datetime) -> tuple[Unsent, ...]:
         """List, for each case, the first undelivered event if its retry is due."""
-        before = aliased(UnsentEventRow)
+        earlier_event = aliased(UnsentEventRow)
         is_first = ~(
-            select(before.place)
-            .where(before.subscription_id == subscription_id, before.chain == UnsentEventRow.chain)
-            .where(before.place < UnsentEventRow.place)
+            select(earlier_event.place)
+            .where(earlier_event.subscription_id == subscription_id, earlier_event.chain == UnsentEventRow.chain)
+            .where(earlier_event.place < UnsentEventRow.place)
             .exists()
         )
         query = (
@@ -174,8 +182,8 @@ class Subscriptions(Queries):
 
     def count_undelivered(self, subscription_id: str) -> Mapping[str, int]:
         """Count the undelivered events of each case."""
-        theirs = select(UnsentEventRow.chain, func.count()).where(UnsentEventRow.subscription_id == subscription_id)
-        return dict(self._list_rows(theirs.group_by(UnsentEventRow.chain)))
+        query = select(UnsentEventRow.chain, func.count()).where(UnsentEventRow.subscription_id == subscription_id)
+        return dict(self._list_rows(query.group_by(UnsentEventRow.chain)))
 
     def list_undelivered_events(
         self, subscription_id: str, case: str = "", tag: str = "", cursor: str = "", limit: int = 50
@@ -203,15 +211,16 @@ class Subscriptions(Queries):
         """
         retry_after = min(retry_after, MAX_RETRY_AFTER)
         with self._transactions.open_write_session() as session:
-            subscription = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
-            row = _get_or_add_unsent_event(session, subscription_id, event, at)
-            row.answer = result
+            subscription_row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
+            event_row = _get_or_add_unsent_event(session, subscription_id, event, at)
+            event_row.answer = result
             if retry_after:
-                subscription.rests_until = at + retry_after
-            if row.due_at and row.due_at <= at:
-                row.tries += 1
-                row.due_at = _schedule_retry(row.tries, at, retry_after)
-            _derive_tasks(session, subscription.state, at)
+                subscription_row.rests_until = at + retry_after
+            if event_row.due_at and event_row.due_at <= at:
+                event_row.tries += 1
+                event_row.due_at = _schedule_retry(event_row.tries, at, retry_after)
+
+            _derive_tasks(session, subscription_row.state, at)
             _advance_position(session, subscription_id, event.place)
 
     def queue_behind_failed_event(self, subscription_id: str, event: OrderedEntry, at: datetime) -> None:
@@ -256,5 +265,5 @@ def _build_unsent_event_delete(subscription_id: str, position: int) -> Delete:
 
 def _advance_position(session: Session, subscription_id: str, position: int) -> None:
     row = SubscriptionRow
-    moved = update(row).where(row.id == subscription_id, row.reached < position)
-    session.execute(moved.values(reached=position))
+    statement = update(row).where(row.id == subscription_id, row.reached < position)
+    session.execute(statement.values(reached=position))
