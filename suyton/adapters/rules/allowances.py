@@ -44,13 +44,17 @@ _ALLOWED_BY_TERM = {
 
 def parse_allowance(section: Section, allowance_id: str) -> Allowance:
     terms: dict[str, Any] = {
-        name: parse_enum(section, name, kind) for name, kind in _OPTIONAL_ENUM_TERMS.items() if section.has_key(name)
+        name: parse_enum(section, name, enum_type)
+        for name, enum_type in _OPTIONAL_ENUM_TERMS.items()
+        if section.has_key(name)
     }
     terms |= {name: section.get_text(name, "") for name in ("share", "of_award", "except_ground")}
     terms |= {name: section.get_texts(name) for name in _LIST_TERMS if section.has_key(name)}
+
     number = section.get_raw_value("number", _ALLOWED_BY_TERM["number"]) if section.has_key("number") else None
     if number is not None and type(number) is not int:
         section.raise_invalid_key("number", f"is {number!r}", _ALLOWED_BY_TERM["number"])
+
     allowance = Allowance(
         id=allowance_id,
         award_id=extract_award_id(section.path),
@@ -61,6 +65,7 @@ def parse_allowance(section: Section, allowance_id: str) -> Allowance:
         other_units=section.has_key("other_units") and section.get_bool("other_units"),
         **terms,
     )
+
     try:
         check_allowance(allowance)
     except AllowanceInvalid as error:
@@ -82,11 +87,11 @@ def build_allowance_table(texts: Iterable[str]) -> dict[str, Any]:
 
 def check_allowance_references(provisions: Mapping[str, Provision], known_paths: Iterable[str]) -> None:
     """Raise DataFileFault if an allowance names an award or ground that has no provision among ``known_paths``."""
-    known = set(known_paths)
+    paths = set(known_paths)
     for path, provision in provisions.items():
-        if isinstance(rule := provision.value, Allowance):
-            if rule.of_award and f"award.{rule.of_award}.decided_by" not in known:
-                raise DataFileFault(provision.file, f"{path}.of_award", f"is {rule.of_award!r}", "a known award")
-            if rule.except_ground and f"award.{rule.award_id}.ground.{rule.except_ground}" not in known:
-                problem = f"is {rule.except_ground!r}"
+        if isinstance(allowance := provision.value, Allowance):
+            if allowance.of_award and f"award.{allowance.of_award}.decided_by" not in paths:
+                raise DataFileFault(provision.file, f"{path}.of_award", f"is {allowance.of_award!r}", "a known award")
+            if allowance.except_ground and f"award.{allowance.award_id}.ground.{allowance.except_ground}" not in paths:
+                problem = f"is {allowance.except_ground!r}"
                 raise DataFileFault(provision.file, f"{path}.except_ground", problem, "a ground of the award")

@@ -19,8 +19,9 @@ from suyton.process import CannotStart
 
 CACHE_MAX_AGE_SECONDS = 5
 """How stale the cache of a province's rules may be when reading, not opening, a case."""
-PACK_CACHE_SIZE, RULEBOOK_CACHE_SIZE = 8, 64
-"""The sizes of the in-memory LRU caches."""
+# The sizes of the in-memory LRU caches.
+PACK_CACHE_SIZE = 8
+RULEBOOK_CACHE_SIZE = 64
 
 
 def archive_rulebooks(loaded: RulePacks, archive: RulebookArchive) -> "ArchivedRulebooks":
@@ -59,8 +60,8 @@ class ArchivedRulebooks:
         self._recent_packs: dict[str, tuple[float, RulePacks]] = {}
 
     def in_force(self, province_id: str) -> RulePacks:
-        own = self._archive.get_province_rules(province_id)
-        packs = self._apply_own_rules_cached(own) if own.edition else self._loaded
+        own_rules = self._archive.get_province_rules(province_id)
+        packs = self._apply_own_rules_cached(own_rules) if own_rules.edition else self._loaded
         self._recent_packs[province_id] = monotonic(), packs
         return packs
 
@@ -76,11 +77,12 @@ class ArchivedRulebooks:
         cached_at, packs = self._recent_packs.get(nomination.province_id, (-CACHE_MAX_AGE_SECONDS, self._loaded))
         if monotonic() - cached_at > CACHE_MAX_AGE_SECONDS:
             packs = self.in_force(nomination.province_id)
-        newest = packs.packs()[-1]
-        judging = (nomination.pack_id, nomination.pack_sha256)
-        loaded = {(one.pack_id, one.pack_sha256): one for one in (*self.packs(), *packs.packs())}
-        rulebook = loaded.get(judging) or self._archived(*judging)
-        return replace(rulebook.with_dated_rules_of(newest), chosen_because=nomination.pack_reason)
+
+        newest_rulebook = packs.packs()[-1]
+        edition_and_hash = (nomination.pack_id, nomination.pack_sha256)
+        loaded_rulebooks = {(pack.pack_id, pack.pack_sha256): pack for pack in (*self.packs(), *packs.packs())}
+        rulebook = loaded_rulebooks.get(edition_and_hash) or self._archived(*edition_and_hash)
+        return replace(rulebook.with_dated_rules_of(newest_rulebook), chosen_because=nomination.pack_reason)
 
     def select_for_day_of_receipt(self, begun: Nomination, received_on: date) -> Rulebook:
         """Return the rulebook with the national rules in force on ``received_on`` and the case's provincial rules.
@@ -90,35 +92,43 @@ class ArchivedRulebooks:
         """
         packs = self.in_force(begun.province_id)
         proposed_on = to_local_date(begun.proposed_at or begun.stage_since)
-        at_first, now = (packs.select_for_day_of_receipt(begun, day) for day in (proposed_on, received_on))
-        if extract_pack_name(now.pack_id) in map(extract_pack_name, (at_first.pack_id, begun.pack_id)):
+        rules_at_proposal = packs.select_for_day_of_receipt(begun, proposed_on)
+        rules_at_receipt = packs.select_for_day_of_receipt(begun, received_on)
+
+        unchanged_pack_names = (extract_pack_name(rules_at_proposal.pack_id), extract_pack_name(begun.pack_id))
+        if extract_pack_name(rules_at_receipt.pack_id) in unchanged_pack_names:
             pack_id = begun.pack_id
             sha256 = begun.pack_sha256
         else:
-            pack_id, sha256 = self._find_edition_with_own_rules(begun, now.pack_id)
-        reason = now.chosen_because.replace(now.pack_id, pack_id)
+            pack_id, sha256 = self._find_edition_with_own_rules(begun, rules_at_receipt.pack_id)
+
+        reason = rules_at_receipt.chosen_because.replace(rules_at_receipt.pack_id, pack_id)
         return self.of(replace(begun, pack_id=pack_id, pack_sha256=sha256, pack_reason=reason))
 
     def _find_edition_with_own_rules(self, case: Nomination, edition_id: str) -> tuple[str, str]:
         """Return the id and hash of the edition that joins ``edition_id``'s pack with the case's provincial rules."""
-        for own in (OwnRules(), *self._archive.list_province_rules(case.province_id)):
-            if self._loaded.do_own_rules_match_edition(own, case.pack_id):
-                editions = self._apply_own_rules_cached(own).list_editions()
-                found = get_edition(editions, extract_pack_name(edition_id))
-                return found.id, found.sha256
+        for own_rules in (OwnRules(), *self._archive.list_province_rules(case.province_id)):
+            if self._loaded.do_own_rules_match_edition(own_rules, case.pack_id):
+                editions = self._apply_own_rules_cached(own_rules).list_editions()
+                edition = get_edition(editions, extract_pack_name(edition_id))
+                return edition.id, edition.sha256
+
         # The province's rules file has changed since, so only the archive can have that edition.
-        if archived := self._archive.find_edition(edition_id.partition("+")[0] + extract_own_suffix(case.pack_id)):
-            return archived.id, archived.sha256
+        if archived_edition := self._archive.find_edition(
+            edition_id.partition("+")[0] + extract_own_suffix(case.pack_id)
+        ):
+            return archived_edition.id, archived_edition.sha256
         raise OwnRulesNotKept()
 
     def read(self, province_id: str, edition_id: str) -> tuple[Edition, Rulebook]:
         packs = self.in_force(province_id)
         for source in (packs, self._loaded):
-            if edition_id in {one.id for one in source.list_editions()}:
+            if edition_id in {edition.id for edition in source.list_editions()}:
                 return source.read(province_id, edition_id)
-        found = self._archive.find_edition(edition_id)
-        if found and (rulebook := self._archive.find_rulebook(found.id, found.sha256)):
-            return found, rulebook
+
+        archived_edition = self._archive.find_edition(edition_id)
+        if archived_edition and (rulebook := self._archive.find_rulebook(archived_edition.id, archived_edition.sha256)):
+            return archived_edition, rulebook
         return packs.read(province_id, edition_id)
 
     def packs(self) -> tuple[Rulebook, ...]:
@@ -130,6 +140,6 @@ class ArchivedRulebooks:
         return packs
 
     def _get_archived_rulebook(self, edition: str, sha256: str) -> Rulebook:
-        if found := self._archive.find_rulebook(edition, sha256):
-            return found
+        if rulebook := self._archive.find_rulebook(edition, sha256):
+            return rulebook
         raise RulesMissing(date=edition)

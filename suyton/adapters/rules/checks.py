@@ -35,11 +35,11 @@ REQUIRED_BALLOT_KEYS = ("threshold", "quorum", "secret", "quota")
 
 
 def check_distinct_start_dates(packs: tuple[Pack, ...]) -> None:
-    order = sorted(packs, key=lambda pack: pack.valid_from)
-    for earlier, later in pairwise(order):
-        if later.valid_from == earlier.valid_from:
-            problem = f"is {later.valid_from}, when pack {earlier.id} begins"
-            raise DataFileFault(later.file, "pack.valid_from", problem, "another day")
+    sorted_packs = sorted(packs, key=lambda pack: pack.valid_from)
+    for earlier_pack, later_pack in pairwise(sorted_packs):
+        if later_pack.valid_from == earlier_pack.valid_from:
+            problem = f"is {later_pack.valid_from}, when pack {earlier_pack.id} begins"
+            raise DataFileFault(later_pack.file, "pack.valid_from", problem, "another day")
 
 
 BINDING_CITATION_PREFIXES = ("Luật ", "Nghị định ")
@@ -52,8 +52,8 @@ class RuleWeakerThanLaw(DataFileFault):
     def __init__(self, file: str, key: str, law: Provision, pack: Pack) -> None:
         self.law = law
         problem = f"asks for less than {law.citation.source}, by which pack {pack.id} goes"
-        allowed = f"at least {law.value}" if isinstance(law.value, Ratio) else "what it says"
-        super().__init__(file, key, problem, allowed)
+        expectation = f"at least {law.value}" if isinstance(law.value, Ratio) else "what it says"
+        super().__init__(file, key, problem, expectation)
 
 
 class Unfounded(DataFileFault):
@@ -69,8 +69,8 @@ Papers = tuple[str, ...]
 
 def check_overlay_not_weaker(pack: Pack, overlay: Overlay) -> None:
     """Raise RuleWeakerThanLaw if the province's overlay relaxes a rule of a law or decree."""
-    for path, ours in resolve_former_names(pack, overlay.provisions).items():
-        if law := find_stricter_law(pack, path, ours.value):
+    for path, provision in resolve_former_names(pack, overlay.provisions).items():
+        if law := find_stricter_law(pack, path, provision.value):
             raise RuleWeakerThanLaw(overlay.file, path, law, pack)
 
 
@@ -122,12 +122,14 @@ def keep_silent_members_in_count(own: Provisions, national_pack: Pack) -> dict[s
     policy = own.get(f"policy.{UNRETURNED_OPINIONS}")
     if policy is None or policy.value is not Unreturned.LEFT_OUT:
         return {}
-    sources = {one.id: read_legal_procedure(national_pack, one.id).council_source for one in national_pack.awards}
+    sources_by_award_id = {
+        award.id: read_legal_procedure(national_pack, award.id).council_source for award in national_pack.awards
+    }
     return {
         f"award.{award_id}.council_ballot.{UNRETURNED_OPINIONS}": Provision(
             Unreturned.AGAINST, Citation(source, confirmed=False)
         )
-        for award_id, source in sources.items()
+        for award_id, source in sources_by_award_id.items()
         if source
     }
 
@@ -143,13 +145,13 @@ def _is_weaker_than_law(own_value: object, law: object) -> bool:
         case Ratio(), Ratio():
             return own_value.least_of(_LARGE_ELECTORATE) < law.least_of(_LARGE_ELECTORATE)
         case Condition(), Condition():
-            share = (own_value.at_least, law.at_least)
+            least_shares = (own_value.at_least, law.at_least)
             return (
                 own_value.measure is not law.measure
                 or own_value.any_of not in {law.any_of, *((name,) for name in law.formerly)}
                 or not set(own_value.formerly) <= set(law.formerly)
                 or (own_value.years < law.years or own_value.count < law.count)
-                or (None not in share and _is_weaker_than_law(*share))
+                or (None not in least_shares and _is_weaker_than_law(*least_shares))
             )
     return False
 
@@ -163,8 +165,13 @@ def check_pack_complete(pack: Pack) -> None:
     for name in CORE_LIMITS:
         if f"limit.{name}" not in pack.provisions:
             _raise_missing_provision(pack, f"limit.{name}", "a table with value and citation")
+
+    required_keys: list[str] = list(PLAIN_KEYS)
+    for body in BALLOT_TABLES:
+        required_keys.extend(f"{body}.{name}" for name in REQUIRED_BALLOT_KEYS)
+
     for award in pack.awards:
-        for key in (*PLAIN_KEYS, *(f"{body}.{name}" for body in BALLOT_TABLES for name in REQUIRED_BALLOT_KEYS)):
+        for key in required_keys:
             if find_award_provision(pack, award.id, key) is None:
                 _raise_missing_provision(pack, f"award.{award.id}.{key}", "a table with value and citation")
         _check_province_award_overrides(pack, award)
@@ -174,6 +181,7 @@ def check_pack_complete(pack: Pack) -> None:
             _check_ballot_choice_limits(pack, award.id, body)
             _check_revote_has_quota(pack, award.id, body)
             _check_secrecy_minimum_applies(pack, award.id, body)
+
     _check_tiebreak_group_named(pack)
     _check_no_orphan_provisions(pack)
 
@@ -187,87 +195,118 @@ def _check_province_award_overrides(pack: Pack, award: AwardName) -> None:
 
     Also check that none of its own awards is decided by a higher level.
     """
-    base = f"award.{award.id}"
+    award_path = f"award.{award.id}"
     for key in ("given_name", "given_name_en"):
-        if (found := pack.provisions.get(f"{base}.{key}")) and award.id not in NAMED_BY_PROVINCE:
-            raise DataFileFault(found.file, f"{base}.{key}", "is not known here", ", ".join(NAMED_BY_PROVINCE))
-    if (found := pack.provisions.get(f"{base}.retired")) and not award.is_own:
-        raise DataFileFault(found.file, f"{base}.retired", "is not known here", "an award of the province's own")
-    decider = pack.provisions[f"{base}.decided_by"]
+        if (provision := pack.provisions.get(f"{award_path}.{key}")) and award.id not in NAMED_BY_PROVINCE:
+            raise DataFileFault(
+                provision.file, f"{award_path}.{key}", "is not known here", ", ".join(NAMED_BY_PROVINCE)
+            )
+    if (provision := pack.provisions.get(f"{award_path}.retired")) and not award.is_own:
+        raise DataFileFault(
+            provision.file, f"{award_path}.retired", "is not known here", "an award of the province's own"
+        )
+
+    decider = pack.provisions[f"{award_path}.decided_by"]
     if award.is_own and LAST_STATION_BY_AUTHORITY[str(decider.value)] is Station.FORWARDING:
-        allowed = "chairman, unit_head, commune_chairman"
-        raise DataFileFault(decider.file, f"{base}.decided_by", f"is {decider.value!r}", allowed)
+        expectation = "chairman, unit_head, commune_chairman"
+        raise DataFileFault(decider.file, f"{award_path}.decided_by", f"is {decider.value!r}", expectation)
 
 
 def _check_award_routes(pack: Pack, award_id: str) -> None:
     """Check that each route ends at the award's decider, and each ground has a route."""
-    base = f"award.{award_id}"
+    award_path = f"award.{award_id}"
     decided_by = find_award_provision(pack, award_id, "decided_by")
-    routes = {path: provision for path, provision in pack.provisions.items() if path.startswith(f"{base}.route.")}
+    routes = {path: provision for path, provision in pack.provisions.items() if path.startswith(f"{award_path}.route.")}
     if not routes:
-        _raise_missing_provision(pack, f"{base}.route", "a route for each kind of commendation, such as merit")
-    kinds = set()
+        _raise_missing_provision(pack, f"{award_path}.route", "a route for each kind of commendation, such as merit")
+
+    kinds_with_route = set()
     for path, provision in routes.items():
         assert isinstance(provision.value, Route)  # noqa: S101 (the reader made it so)
-        kinds.add(provision.value.kind)
+        kinds_with_route.add(provision.value.kind)
         if error := find_route_error(provision.value.stations, str(decided_by.value if decided_by else "")):
-            allowed = "bloc, appraisal, standing_committee or council, then the end; or its own end"
-            raise DataFileFault(provision.file, f"{path}.stations", error, allowed)
+            expectation = "bloc, appraisal, standing_committee or council, then the end; or its own end"
+            raise DataFileFault(provision.file, f"{path}.stations", error, expectation)
+
     for path, provision in pack.provisions.items():
-        if path.startswith(f"{base}.ground.") and isinstance(provision.value, Ground):
+        if path.startswith(f"{award_path}.ground.") and isinstance(provision.value, Ground):
             for kind in provision.value.kinds:
-                if kind not in kinds:
+                if kind not in kinds_with_route:
                     problem = f"names {kind.value}, for which the award has no route"
-                    raise DataFileFault(provision.file, f"{path}.kinds", problem, ", ".join(sorted(kinds)))
+                    raise DataFileFault(provision.file, f"{path}.kinds", problem, ", ".join(sorted(kinds_with_route)))
 
 
 def _check_ballot_choice_limits(pack: Pack, award_id: str, body: str) -> None:
-    found = {key: find_award_provision(pack, award_id, f"{body}.{key}") for key in BALLOT_KEYS}
-    values = {key: one.value for key, one in found.items() if one}
-    chosen = values.get("form") is PaperForm.CHOOSE
-    base = f"award.{award_id}.{body}"
-    if chosen and values["quota"] is None and "choose_at_most" not in values:
-        _raise_missing_provision(pack, f"{base}.choose_at_most", "how many may be chosen, or a quota")
-    is_default = f"{base}.choose_at_most" not in pack.provisions and f"{base}.form" in pack.provisions
-    if (figure := found["choose_at_most"]) and not chosen and not is_default:
+    """Check that ``choose_at_most`` and ``caps_yes`` fit the ballot's form and quota."""
+    provisions = {key: find_award_provision(pack, award_id, f"{body}.{key}") for key in BALLOT_KEYS}
+    values = {key: provision.value for key, provision in provisions.items() if provision}
+    is_choice_form = values.get("form") is PaperForm.CHOOSE
+
+    ballot_path = f"award.{award_id}.{body}"
+    if is_choice_form and values["quota"] is None and "choose_at_most" not in values:
+        _raise_missing_provision(pack, f"{ballot_path}.choose_at_most", "how many may be chosen, or a quota")
+
+    is_limit_from_default = (
+        f"{ballot_path}.choose_at_most" not in pack.provisions and f"{ballot_path}.form" in pack.provisions
+    )
+    if (choice_limit := provisions["choose_at_most"]) and not is_choice_form and not is_limit_from_default:
         problem = "stands where candidates are not chosen"
-        allowed = 'it with form "choose"'
-        raise Unfounded(file=figure.file, key=f"{base}.choose_at_most", problem=problem, allowed=allowed, needs="form")
-    if (caps := found["caps_yes"]) and caps.value and (chosen or values["quota"] is None):
-        problem = "caps by a quota that is not there, or a form that is capped already"
-        needs = "form" if chosen else "quota"
+        expectation = 'it with form "choose"'
         raise Unfounded(
-            file=caps.file, key=f"{base}.caps_yes", problem=problem, allowed='a quota, and form "each"', needs=needs
+            file=choice_limit.file,
+            key=f"{ballot_path}.choose_at_most",
+            problem=problem,
+            allowed=expectation,
+            needs="form",
+        )
+
+    if (yes_cap := provisions["caps_yes"]) and yes_cap.value and (is_choice_form or values["quota"] is None):
+        problem = "caps by a quota that is not there, or a form that is capped already"
+        needed_key = "form" if is_choice_form else "quota"
+        raise Unfounded(
+            file=yes_cap.file,
+            key=f"{ballot_path}.caps_yes",
+            problem=problem,
+            allowed='a quota, and form "each"',
+            needs=needed_key,
         )
 
 
 def _check_revote_has_quota(pack: Pack, award_id: str, body: str) -> None:
-    found = find_award_provision(pack, award_id, f"{body}.second_ballots")
+    second_ballots = find_award_provision(pack, award_id, f"{body}.second_ballots")
     quota = find_award_provision(pack, award_id, f"{body}.quota")
-    if found and (quota is None or quota.value is None):
+    if second_ballots and (quota is None or quota.value is None):
         key = f"award.{award_id}.{body}.second_ballots"
         raise Unfounded(
-            file=found.file, key=key, problem="stands where no quota makes a tie", allowed="a quota", needs="quota"
+            file=second_ballots.file,
+            key=key,
+            problem="stands where no quota makes a tie",
+            allowed="a quota",
+            needs="quota",
         )
 
 
 def _check_secrecy_minimum_applies(pack: Pack, award_id: str, body: str) -> None:
     """Check that the minimum number of voters for secrecy is set only for a secret vote."""
-    found = find_award_provision(pack, award_id, f"{body}.secrecy_least")
+    secrecy_minimum = find_award_provision(pack, award_id, f"{body}.secrecy_least")
     secret = find_award_provision(pack, award_id, f"{body}.secret")
-    if found and not (secret and secret.value):
+    if secrecy_minimum and not (secret and secret.value):
         key = f"award.{award_id}.{body}.secrecy_least"
         raise Unfounded(
-            file=found.file, key=key, problem="stands where the vote is open", allowed="a secret vote", needs="secret"
+            file=secrecy_minimum.file,
+            key=key,
+            problem="stands where the vote is open",
+            allowed="a secret vote",
+            needs="secret",
         )
 
 
 def _check_no_council_recusal(pack: Pack, award_id: str) -> None:
     """Raise DataFileFault if a council's ballot has a recusal rule, since members' units are not known."""
-    found = find_award_provision(pack, award_id, "council_ballot.recusal")
-    if found and found.value is not Recusal.NONE:
+    recusal = find_award_provision(pack, award_id, "council_ballot.recusal")
+    if recusal and recusal.value is not Recusal.NONE:
         key = f"award.{award_id}.council_ballot.recusal"
-        raise DataFileFault(found.file, key, "cannot be applied to persons", '"none"')
+        raise DataFileFault(recusal.file, key, "cannot be applied to persons", '"none"')
 
 
 def _check_tiebreak_group_named(pack: Pack) -> None:
@@ -275,20 +314,22 @@ def _check_tiebreak_group_named(pack: Pack) -> None:
     if rule is None or rule.value is not EqualScores.GROUP:
         return
     if "policy.equal_scores_group" not in pack.provisions:
-        allowed = "the group's name in the bloc's table"
-        raise DataFileFault(rule.file, "policy.equal_scores_group", "is missing", allowed)
+        expectation = "the group's name in the bloc's table"
+        raise DataFileFault(rule.file, "policy.equal_scores_group", "is missing", expectation)
 
 
 def _check_no_orphan_provisions(pack: Pack) -> None:
-    named = {award.id for award in pack.awards}
-    for path, found in pack.provisions.items():
+    award_ids = {award.id for award in pack.awards}
+    for path, provision in pack.provisions.items():
         parts = path.split(".")
-        if parts[0] == "award" and parts[1] not in named:
-            raise DataFileFault(found.file, f"award.{parts[1]}.name_vi", "is missing", "a text that is not blank")
+        if parts[0] == "award" and parts[1] not in award_ids:
+            raise DataFileFault(provision.file, f"award.{parts[1]}.name_vi", "is missing", "a text that is not blank")
         if "condition" in parts:
-            ground = ".".join(parts[: parts.index("condition")])
-            if ground not in pack.provisions:
-                raise DataFileFault(found.file, f"{ground}.name_vi", "is missing", "a ground with its conditions")
+            ground_path = ".".join(parts[: parts.index("condition")])
+            if ground_path not in pack.provisions:
+                raise DataFileFault(
+                    provision.file, f"{ground_path}.name_vi", "is missing", "a ground with its conditions"
+                )
 
 
 def _raise_missing_provision(pack: Pack, path: str, allowed: str) -> None:

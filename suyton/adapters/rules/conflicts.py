@@ -53,38 +53,47 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
     """List the conflicts of the province's rules. The ids of blocs are checked if ``bloc_ids`` is given."""
     for path, provision in pack.provisions.items():
         value = provision.value
-        found: list[Facts] = []
+        problems: list[Facts] = []
         if isinstance(value, Allowance):
-            found += _check_allowance(pack, rulebook.award(value.award_id), value)
+            problems += _check_allowance(pack, rulebook.award(value.award_id), value)
         elif isinstance(value, Condition):
-            found += _check_condition(rulebook, value)
+            problems += _check_condition(rulebook, value)
             if provision.origin is not Origin.STATE:
-                found += _check_condition_fits_routes(rulebook.award(extract_award_id(path)), value)
+                problems += _check_condition_fits_routes(rulebook.award(extract_award_id(path)), value)
         elif isinstance(value, CutOff):
-            found += _check_submission_deadline(pack, rulebook, path, value)
+            problems += _check_submission_deadline(pack, rulebook, path, value)
         if bloc_ids is not None:
-            found += (
-                {"variant": "bloc_unknown", "bloc": one} for one in _list_blocs(path, value) if one not in bloc_ids
+            problems += (
+                {"variant": "bloc_unknown", "bloc": bloc_id}
+                for bloc_id in _list_blocs(path, value)
+                if bloc_id not in bloc_ids
             )
-        yield from (Conflict(path, tuple(facts.items())) for facts in found)
+        yield from (Conflict(path, tuple(facts.items())) for facts in problems)
+
     for award in rulebook.awards:
         if award.candidates is CandidateRule.ANY_MEMBER and award.must_lead_bloc:
             yield Conflict(f"award.{award.id}.candidates", (("variant", "must_lead"),))
 
 
 def _check_submission_deadline(pack: Pack, rulebook: Rulebook, path: str, last_day: CutOff) -> Iterator[Facts]:
-    def format_day(one: CutOff) -> str:
-        return f"{one.day:02}/{one.month:02}"
+    def format_day(cut_off: CutOff) -> str:
+        return f"{cut_off.day:02}/{cut_off.month:02}"
 
     is_own = pack.provisions[path].origin is not Origin.STATE
-    order = attrgetter("years_later", "month", "day")
-    closing = pack.provisions[LAST_YEAR_UNTIL].value if LAST_YEAR_UNTIL in pack.provisions else None
+    sort_key = attrgetter("years_later", "month", "day")
+    closing_day = pack.provisions[LAST_YEAR_UNTIL].value if LAST_YEAR_UNTIL in pack.provisions else None
+
     if last_day.years_later > MAX_YEARS_LATER:
         yield {"variant": "late_last_day", "years": str(last_day.years_later)}
     elif _is_deadline_too_early(rulebook, path, last_day):
         yield {"variant": "early_last_day", "day": format_day(last_day)}
-    elif is_own and isinstance(closing, CutOff) and last_day.years_later and order(last_day) > order(closing):
-        yield {"variant": "after_closing", "day": format_day(last_day), "closing": format_day(closing)}
+    elif (
+        is_own
+        and isinstance(closing_day, CutOff)
+        and last_day.years_later
+        and sort_key(last_day) > sort_key(closing_day)
+    ):
+        yield {"variant": "after_closing", "day": format_day(last_day), "closing": format_day(closing_day)}
 
 
 def _is_deadline_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> bool:
@@ -95,7 +104,7 @@ def _is_deadline_too_early(rulebook: Rulebook, path: str, last_day: CutOff) -> b
     if path == LAST_YEAR_UNTIL:
         return not last_day.years_later and (last_day.month, last_day.day) != (12, 31)
     awards = rulebook.only([extract_award_id(path)]).awards
-    has_own_season = any(one.is_own and not one.begins_in_bloc for one in awards)
+    has_own_season = any(award.is_own and not award.begins_in_bloc for award in awards)
     return not last_day.years_later and last_day.month < EARLIEST_DEADLINE_MONTH and not has_own_season
 
 
@@ -119,12 +128,16 @@ def _check_allowance(pack: Pack, award: AwardRule, allowance: Allowance) -> Iter
 def _is_cap_on(award: AwardRule, cap: Allowance, allowance: Allowance) -> bool:
     """Return whether every case that counts against ``allowance`` is also limited by ``cap``."""
     refuses = cap.if_exceeded is IfExceeded.REFUSE
-    steps = list(Milestone)
+    milestones = list(Milestone)
     # Many may be proposed for few awards, so a lower number at a later step is no conflict.
-    refuses_first = refuses and steps.index(cap.milestone) <= steps.index(allowance.milestone)
+    refuses_first = refuses and milestones.index(cap.milestone) <= milestones.index(allowance.milestone)
+
     if allowance.per is not AllowanceScope.BLOC:
-        ignored = {"id", "source", "number", "if_exceeded", "counted_from"}
-        return refuses_first and replace(cap, **{name: getattr(allowance, name) for name in ignored}) == allowance
+        ignored_fields = {"id", "source", "number", "if_exceeded", "counted_from"}
+        return (
+            refuses_first and replace(cap, **{name: getattr(allowance, name) for name in ignored_fields}) == allowance
+        )
+
     if cap.except_ground or not cap.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, ""):
         return False
     if cap.per is AllowanceScope.BLOC and set(cap.bloc_ids or [""]) & set(allowance.bloc_ids or [""]):
@@ -151,20 +164,25 @@ def _applies_to_any_case(award: AwardRule, allowance: Allowance) -> bool:
     subjects = set(award.subjects)
     if allowance.per is AllowanceScope.BLOC:
         subjects &= {SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE}
-    return any(
-        allowance.counts(kind, subject, "")
-        for kind in kinds
-        for route in award.ways(kind).values()
-        if stations is None or stations.intersection(route)
-        for subject in subjects
-    )
+
+    for kind in kinds:
+        has_route = any(stations is None or stations.intersection(route) for route in award.ways(kind).values())
+        if has_route and any(allowance.counts(kind, subject, "") for subject in subjects):
+            return True
+    return False
 
 
 def _check_condition_fits_routes(award: AwardRule, condition: Condition) -> Iterator[Facts]:
     """Report a condition that tests a bloc's scores or a movement, but applies to cases without a bloc or movement."""
-    grounds = [one for one in award.grounds if condition in one.conditions]
-    kinds = condition.kinds or [kind for one in grounds for kind in one.kinds] or CommendationKind
-    routes = [(kind, route) for kind in kinds for route in award.ways(kind).values()]
+    ground_kinds: list[CommendationKind] = []
+    for ground in award.grounds:
+        if condition in ground.conditions:
+            ground_kinds.extend(ground.kinds)
+
+    routes = []
+    for kind in condition.kinds or ground_kinds or CommendationKind:
+        routes += [(kind, route) for route in award.ways(kind).values()]
+
     if condition.measure is Measure.LEADS_BLOC and not any(Station.BLOC in route for _, route in routes):
         yield {"variant": "no_bloc"}
     if condition.measure is Measure.MOVEMENT_YEARS and any(kind is not CommendationKind.MOVEMENT for kind, _ in routes):
@@ -173,25 +191,30 @@ def _check_condition_fits_routes(award: AwardRule, condition: Condition) -> Iter
 
 def _check_condition(rulebook: Rulebook, condition: Condition) -> Iterator[Facts]:
     """Yield a conflict if a condition lacks its accepted values, or names a value that no fact can have."""
-    awards = [one.id for one in rulebook.awards]
-    ratings = [one.value for one in RatingLevel]
-    known = {
+    award_ids = [award.id for award in rulebook.awards]
+    ratings = [level.value for level in RatingLevel]
+    known_values = {
         Measure.RATING: ratings,
-        Measure.HONOUR: awards,
-        Measure.MEMBER_HONOUR: awards,
-        Measure.RATING_OR_HONOUR: [*ratings, *awards],
+        Measure.HONOUR: award_ids,
+        Measure.MEMBER_HONOUR: award_ids,
+        Measure.RATING_OR_HONOUR: [*ratings, *award_ids],
         Measure.INITIATIVE: [*INITIATIVE_SCOPES],
         Measure.NO_DISCIPLINE: [*DISCIPLINE_LEVELS],
     }.get(condition.measure, condition.any_of)
-    if known and not condition.any_of:
-        yield {"variant": "no_content", "known": ", ".join(known)}
+
+    if known_values and not condition.any_of:
+        yield {"variant": "no_content", "known": ", ".join(known_values)}
     if condition.measure is Measure.SHARE and condition.at_least is None:
         yield {"variant": "no_least_share"}
-    for one in (name for held in condition.held for name in (held.award_id, *held.besides)):
-        if one not in (*awards, *ratings) and _ID.fullmatch(one):
-            yield {"variant": "value_unknown", "value": one, "known": ", ".join(awards)}
+
+    for prerequisite in condition.held:
+        for value in (prerequisite.award_id, *prerequisite.besides):
+            if value not in (*award_ids, *ratings) and _ID.fullmatch(value):
+                yield {"variant": "value_unknown", "value": value, "known": ", ".join(award_ids)}
+
     # An imported award keeps its name, so only what looks like an id must be a known award.
     takes_names = condition.measure in {Measure.HONOUR, Measure.RATING_OR_HONOUR}
-    for one in condition.any_of:
-        if one not in known and not (takes_names and not _ID.fullmatch(one)):
-            yield {"variant": "value_unknown", "value": one, "known": ", ".join(known)}
+    for value in condition.any_of:
+        is_award_name = takes_names and not _ID.fullmatch(value)
+        if value not in known_values and not is_award_name:
+            yield {"variant": "value_unknown", "value": value, "known": ", ".join(known_values)}

@@ -36,15 +36,16 @@ class UnreachedAward:
 def tighten_packs(packs: tuple[Pack, ...], national_packs: tuple[Pack, ...]) -> tuple[Pack, ...]:
     """Correct the packs, to which a file has been applied, wherever they are looser than the file or the law."""
     corrections = [
-        dict(_correct_defaults(pack, national)) | keep_silent_members_in_count(pack.provisions, national)
-        for pack, national in zip(packs, national_packs, strict=True)
+        dict(_correct_defaults(pack, national_pack)) | keep_silent_members_in_count(pack.provisions, national_pack)
+        for pack, national_pack in zip(packs, national_packs, strict=True)
     ]
     if not any(corrections):
         return packs
+
     # All packs get the suffix, because a case keeps it when its day of receipt moves it to another pack.
     return tuple(
-        replace(pack, provisions={**pack.provisions, **corrected}, overlay=pack.overlay + TIGHTENED_SUFFIX)
-        for pack, corrected in zip(packs, corrections, strict=True)
+        replace(pack, provisions={**pack.provisions, **corrected_provisions}, overlay=pack.overlay + TIGHTENED_SUFFIX)
+        for pack, corrected_provisions in zip(packs, corrections, strict=True)
     )
 
 
@@ -53,41 +54,49 @@ def _correct_defaults(pack: Pack, national_pack: Pack) -> Iterator[tuple[str, Pr
     for key, default in _list_file_defaults(pack):
         for award in national_pack.awards:
             path = f"award.{award.id}.{key}"
-            applied = find_award_provision(pack, award.id, key) or default
-            if path in pack.provisions and applied.origin is not Origin.STATE:
+            current_provision = find_award_provision(pack, award.id, key) or default
+            if path in pack.provisions and current_provision.origin is not Origin.STATE:
                 continue
-            national = _find_national_provision(national_pack, award.id, key, default)
-            chosen = national if national and is_looser(key, default.value, national.value) else default
-            if not _have_same_value(key, chosen, applied):
-                yield path, chosen
+
+            national_provision = _find_national_provision(national_pack, award.id, key, default)
+            stricter_provision = default
+            if national_provision and is_looser(key, default.value, national_provision.value):
+                stricter_provision = national_provision
+            if not _have_same_value(key, stricter_provision, current_provision):
+                yield path, stricter_provision
 
 
 def list_unreached_awards(pack: Pack) -> Iterator[UnreachedAward]:
     """List the awards that follow another value than one of the file's defaults."""
     for key, default in _list_file_defaults(pack):
         for award in pack.awards:
-            applied = pack.provisions.get(f"award.{award.id}.{key}", default)
-            if not _have_same_value(key, applied, default):
-                why = NotReached.PACK_IS_STRICTER if applied.origin is Origin.STATE else NotReached.SET_BY_PROVINCE
-                yield UnreachedAward(f"default.{key}", why, award.id)
+            provision = pack.provisions.get(f"award.{award.id}.{key}", default)
+            if not _have_same_value(key, provision, default):
+                reason = NotReached.PACK_IS_STRICTER if provision.origin is Origin.STATE else NotReached.SET_BY_PROVINCE
+                yield UnreachedAward(f"default.{key}", reason, award.id)
 
 
 def _list_file_defaults(pack: Pack) -> Iterator[tuple[str, Provision]]:
-    for path, found in pack.provisions.items():
-        if path.startswith("default.") and found.origin is Origin.FILE:
-            yield path.removeprefix("default."), found
+    for path, provision in pack.provisions.items():
+        if path.startswith("default.") and provision.origin is Origin.FILE:
+            yield path.removeprefix("default."), provision
 
 
 def _find_national_provision(national_pack: Pack, award_id: str, key: str, default: Provision) -> Provision | None:
     """Return what a default would replace. A last day for one kind of unit replaces the award's general one."""
-    found = find_award_provision(national_pack, award_id, key)
-    general = find_award_provision(national_pack, award_id, "cut_off")
-    if not found and general and isinstance(general.value, CutOff) and isinstance(default.value, CutOff):
-        return replace(general, value=replace(general.value, unit_kind=default.value.unit_kind))
-    return found
+    provision = find_award_provision(national_pack, award_id, key)
+    general_cut_off = find_award_provision(national_pack, award_id, "cut_off")
+    if (
+        not provision
+        and general_cut_off
+        and isinstance(general_cut_off.value, CutOff)
+        and isinstance(default.value, CutOff)
+    ):
+        return replace(general_cut_off, value=replace(general_cut_off.value, unit_kind=default.value.unit_kind))
+    return provision
 
 
-def _have_same_value(key: str, one: Provision, other: Provision) -> bool:
-    first = describe_provision(key, one)
-    second = describe_provision(key, other)
-    return (first.code, first.facts) == (second.code, second.facts)
+def _have_same_value(key: str, provision: Provision, other_provision: Provision) -> bool:
+    description = describe_provision(key, provision)
+    other_description = describe_provision(key, other_provision)
+    return (description.code, description.facts) == (other_description.code, other_description.facts)

@@ -17,7 +17,7 @@ ORDER_CLASSES = ("first", "second", "third")
 
 
 def describe_edition(pack: Pack) -> Edition:
-    its_own = list_uninherited_provisions(pack)
+    uninherited_provisions = list_uninherited_provisions(pack)
     text = serialize_pack(pack)
     return Edition(
         id=pack.edition_id,
@@ -28,8 +28,8 @@ def describe_edition(pack: Pack) -> Edition:
         based_on=pack.based_on,
         award_ids=tuple(award.id for award in pack.awards),
         provisions=tuple(
-            describe_provision(path, found, is_uninherited=path in its_own, amended=pack.amends)
-            for path, found in pack.provisions.items()
+            describe_provision(path, provision, is_uninherited=path in uninherited_provisions, amended=pack.amends)
+            for path, provision in pack.provisions.items()
         ),
         text=text,
         own_award_ids=tuple(award.id for award in pack.awards if award.is_own),
@@ -41,7 +41,7 @@ def describe_provision(
 ) -> Stated:
     value = provision.value
     citation = provision.citation
-    checked_against = find_cited_instrument(citation.source) if citation.confirmed and provision.phrase else ""
+    checked_instrument = find_cited_instrument(citation.source) if citation.confirmed and provision.phrase else ""
     code, facts = _describe_provision_value(path, value)
     return Stated(
         path=path,
@@ -56,29 +56,30 @@ def describe_provision(
         name_vi=value.name_vi if isinstance(value, Ground) else "",
         name_en=value.name_en if isinstance(value, Ground) else "",
         origin=provision.origin,
-        checked_against=checked_against,
-        is_text_amended=checked_against in amended,
+        checked_against=checked_instrument,
+        is_text_amended=checked_instrument in amended,
     )
 
 
 def list_uninherited_provisions(pack: Pack) -> dict[str, Provision]:
     return {
-        path: found
-        for path, found in pack.provisions.items()
-        if found.origin is not Origin.STATE or found.file.partition("/")[0] == pack.id
+        path: provision
+        for path, provision in pack.provisions.items()
+        if provision.origin is not Origin.STATE or provision.file.partition("/")[0] == pack.id
     }
 
 
 def list_award_routes(pack: Pack, award_id: str) -> tuple[tuple[str, tuple[str, ...]], ...]:
     prefix = f"award.{award_id}.route."
     return tuple(
-        (path.removeprefix(prefix), found.value.stations)
-        for path, found in pack.provisions.items()
-        if path.startswith(prefix) and isinstance(found.value, Route)
+        (path.removeprefix(prefix), provision.value.stations)
+        for path, provision in pack.provisions.items()
+        if path.startswith(prefix) and isinstance(provision.value, Route)
     )
 
 
 def _describe_provision_value(path: str, value: object) -> tuple[str, Facts]:
+    """Return the message code and the facts that put a provision's value into words."""
     match value:
         case Route():
             return "route", {"stations": ", ".join(value.stations)}
@@ -95,9 +96,10 @@ def _describe_provision_value(path: str, value: object) -> tuple[str, Facts]:
         case GeneralRule():
             return "general_in_part", {"months": str(value.months_left)}
         case CutOff():
-            code = "cut_off_later" if value.years_later else "cut_off"
-            day = {"day": f"{value.day:02}/{value.month:02}"}
-            return code, day | ({"years": str(value.years_later)} if value.years_later else {})
+            day = f"{value.day:02}/{value.month:02}"
+            if value.years_later:
+                return "cut_off_later", {"day": day, "years": str(value.years_later)}
+            return "cut_off", {"day": day}
     return _describe_simple_value(path, value)
 
 
@@ -109,25 +111,35 @@ def _describe_prize(prize: Prize) -> tuple[str, Facts]:
 
 
 def _describe_simple_value(path: str, value: object) -> tuple[str, Facts]:
-    head = path.partition(".")[0]
+    section = path.partition(".")[0]
     key = path.rpartition(".")[2]
     if isinstance(value, Allowance):
         return describe_allowance(value)
-    if head == "general":
-        between = {"awards": ", ".join(value)} if isinstance(value, tuple) else {}
-        return ("general_between" if between else "general"), between
-    if head in {"limit", "bloc_score_maximum"}:
-        code = "days" if key in CALENDAR_DAY_LIMITS else "working_days"
-        return ("score" if "score_maximum" in path else code), {"value": str(value)}
+    if section == "general" and isinstance(value, tuple):
+        return "general_between", {"awards": ", ".join(value)}
+    if section == "general":
+        return "general", {}
+    if section in {"limit", "bloc_score_maximum"}:
+        return _choose_limit_code(path, key), {"value": str(value)}
     if value is None:
         return "unlimited", {}
-    if key == "caps_yes":
-        return ("caps_yes" if value else "caps_not"), {}
-    if key == "retired":
-        return ("retired" if value else "not_retired"), {}
-    if isinstance(value, bool):
-        return ("secret" if value else "open"), {}
+    if key in {"caps_yes", "retired"} or isinstance(value, bool):
+        return _choose_flag_code(key, is_set=bool(value)), {}
     return key, {"value": ", ".join(value) if isinstance(value, tuple) else str(value)}
+
+
+def _choose_limit_code(path: str, key: str) -> str:
+    if "score_maximum" in path:
+        return "score"
+    return "days" if key in CALENDAR_DAY_LIMITS else "working_days"
+
+
+def _choose_flag_code(key: str, *, is_set: bool) -> str:
+    if key == "caps_yes":
+        return "caps_yes" if is_set else "caps_not"
+    if key == "retired":
+        return "retired" if is_set else "not_retired"
+    return "secret" if is_set else "open"
 
 
 def describe_allowance(allowance: Allowance) -> tuple[str, Facts]:
@@ -155,22 +167,22 @@ def _describe_condition(condition: Condition) -> tuple[str, Facts]:
 
 
 def _list_condition_facts(condition: Condition) -> Facts:
-    accepted = ", ".join(condition.any_of)
+    accepted_values = ", ".join(condition.any_of)
     years = str(condition.years)
     count = str(condition.count)
     match condition.measure:
         case Measure.RATING | Measure.HONOUR:
-            return {"accepted": accepted, "years": years}
+            return {"accepted": accepted_values, "years": years}
         case Measure.RATING_OR_HONOUR:
-            levels = [one for one in condition.any_of if one in set(RatingLevel)]
-            awards = [one for one in condition.any_of if one not in levels]
+            levels = [value for value in condition.any_of if value in set(RatingLevel)]
+            awards = [value for value in condition.any_of if value not in levels]
             return {"levels": ", ".join(levels), "awards": ", ".join(awards), "years": years}
         case Measure.INITIATIVE | Measure.MEMBER_HONOUR:
-            return {"accepted": accepted, "count": count}
+            return {"accepted": accepted_values, "count": count}
         case Measure.SHARE:
-            return {"accepted": accepted, "at_least": str(condition.at_least)}
+            return {"accepted": accepted_values, "at_least": str(condition.at_least)}
         case Measure.NO_DISCIPLINE | Measure.ATTESTED:
-            return {"accepted": accepted}
+            return {"accepted": accepted_values}
         case (
             Measure.LEADS_BLOC
             | Measure.NEVER_HELD

@@ -39,9 +39,9 @@ def serialize_pack(pack: Pack) -> str:
         "pack": [pack.id, pack.valid_from, pack.because],
         "awards": pack.awards,
         "provisions": {
-            path: (found.value, found.citation, found.phrase)
-            for path, found in pack.provisions.items()
-            if affects_case_judgement(path, found)
+            path: (provision.value, provision.citation, provision.phrase)
+            for path, provision in pack.provisions.items()
+            if affects_case_judgement(path, provision)
         },
     }
     return json.dumps(rules, sort_keys=True, ensure_ascii=False, default=_to_json_value)
@@ -56,11 +56,11 @@ def affects_case_judgement(path: str, provision: Provision) -> bool:
 def _to_json_value(value: object) -> object:
     if not is_dataclass(value):
         return str(value)
-    always = ALWAYS_HASHED_FIELDS.get(type(value).__name__, set())
+    always_hashed_names = ALWAYS_HASHED_FIELDS.get(type(value).__name__, set())
     return {
-        one.name: getattr(value, one.name)
-        for one in fields(value)
-        if one.name in always or getattr(value, one.name) != _get_field_default(one)
+        field.name: getattr(value, field.name)
+        for field in fields(value)
+        if field.name in always_hashed_names or getattr(value, field.name) != _get_field_default(field)
     }
 
 

@@ -109,8 +109,8 @@ _KEYS_WITH_DEFAULTS = {*tables.DEFAULT_KEYS, *tables.BALLOT_TABLES, tables.UNIT_
 _COMPANION_RULES = {"form": "choose_at_most", "equal_scores": "equal_scores_group", "given_name": "given_name_en"}
 
 
-def _list_enum_values(terms: type[StrEnum]) -> tuple[str, ...]:
-    return tuple(one.value for one in terms)
+def _list_enum_values(enum_type: type[StrEnum]) -> tuple[str, ...]:
+    return tuple(member.value for member in enum_type)
 
 
 def _list_settable_ballot_rules(body: str) -> Iterator[SettableRule]:
@@ -138,6 +138,7 @@ def _list_settable_rules() -> Iterator[SettableRule]:
     yield SettableRule("given_name", Shape.TEXT, more=Shape.TEXT)
     yield SettableRule("retired", Shape.YES_NO, ("yes", "no"))
     yield SettableRule("signed_for_by", Shape.MANY, (Role.VICE_CHAIRMAN, Role.CHAIRMAN))
+
     for unit_kind in UnitKind:
         yield SettableRule(f"{tables.UNIT_CUT_OFF}.{unit_kind}", Shape.DAY)
     for kind in CommendationKind:
@@ -146,16 +147,18 @@ def _list_settable_rules() -> Iterator[SettableRule]:
             yield SettableRule(f"route.{kind}_within", Shape.WAY)
     for subject in SubjectKind:
         yield SettableRule(f"prize.{subject}", Shape.MULTIPLE)
+
     yield SettableRule(BASE_WAGE_RULE, Shape.WAGE)
     for name in (*tables.CORE_LIMITS, *tables.FURTHER_LIMITS, *tables.CALENDAR_DAY_LIMITS):
         if f"limit.{name}" != _USUAL_SCALE_RULE:
             yield SettableRule(f"limit.{name}", Shape.COUNT)
     for name in tables.POLICY_ROLES:
         yield SettableRule(f"policy.{name}", Shape.ONE, tables.ROLES_IN_EVERY_CASE)
-    for name, terms in tables.POLICY_ENUMS.items():
-        if terms is not RulesBy:  # the Law says which of its rules judge a year
-            more = Shape.TEXT if name in _COMPANION_RULES else None
-            yield SettableRule(f"policy.{name}", Shape.ONE, _list_enum_values(terms), more)
+    for name, enum_type in tables.POLICY_ENUMS.items():
+        if enum_type is not RulesBy:  # the Law says which of its rules judge a year
+            companion_shape = Shape.TEXT if name in _COMPANION_RULES else None
+            yield SettableRule(f"policy.{name}", Shape.ONE, _list_enum_values(enum_type), companion_shape)
+
     yield SettableRule("policy.school_year_units", Shape.MANY, _list_enum_values(UnitKind))
     yield SettableRule("policy.fund", Shape.TEXT)
     yield SettableRule("general.one_reward_a_year", Shape.MANY)
@@ -163,7 +166,9 @@ def _list_settable_rules() -> Iterator[SettableRule]:
     yield SettableRule(_USUAL_SCALE_RULE, Shape.COUNT)  # last, because the blocs' own scales follow it
 
 
-SETTABLE_RULES: Mapping[str, SettableRule] = {one.rule: one for one in _list_settable_rules()}
+SETTABLE_RULES: Mapping[str, SettableRule] = {
+    settable_rule.rule: settable_rule for settable_rule in _list_settable_rules()
+}
 """The settable rules, in display order.
 
 The subjects, decider and conditions of the State's awards, and most rules across awards, are set by the
@@ -176,29 +181,30 @@ def get_settable_rule(rule: str) -> SettableRule:
         return SettableRule(rule, Shape.COUNT)
     if rule.startswith(f"{ALLOWANCE_RULE}."):
         return SettableRule(rule, Shape.ALLOWANCE)
-    known = SETTABLE_RULES.get(BASE_WAGE_RULE if rule.startswith(f"{BASE_WAGE_RULE}.") else rule)
-    if known is None:
+    settable_rule = SETTABLE_RULES.get(BASE_WAGE_RULE if rule.startswith(f"{BASE_WAGE_RULE}.") else rule)
+    if settable_rule is None:
         raise errors.Unknown(noun="own_rule", id=rule)
-    return known
+    return settable_rule
 
 
 def list_valid_routes(rule: str, decided_by: str) -> tuple[tuple[str, ...], ...]:
     """List the valid routes to an award's decider. Only the route for yearly merit may begin in a bloc."""
     if LAST_STATION_BY_AUTHORITY[decided_by] is Station.UNIT_DECISION:
         return ((Station.UNIT_DECISION,),)
-    begins = ((), (Station.BLOC,)) if rule == "route.merit" else ((),)
-    advised = ((), (Station.STANDING_COMMITTEE,), (Station.COUNCIL,))
-    rows = (
-        (*begin, Station.APPRAISAL, *advice, LAST_STATION_BY_AUTHORITY[decided_by])
-        for begin in begins
-        for advice in advised
-    )
-    return tuple(row for row in rows if not find_route_error(row, decided_by))
+
+    beginnings = ((), (Station.BLOC,)) if rule == "route.merit" else ((),)
+    routes = []
+    for beginning in beginnings:
+        for advisers in ((), (Station.STANDING_COMMITTEE,), (Station.COUNCIL,)):
+            route = (*beginning, Station.APPRAISAL, *advisers, LAST_STATION_BY_AUTHORITY[decided_by])
+            if not find_route_error(route, decided_by):
+                routes.append(route)
+    return tuple(routes)
 
 
 def list_required_paper_kinds(provisions: Iterable[Stated]) -> tuple[str, ...]:
-    found = ((*one.papers, *_list_dossier_paper_kinds(one)) for one in provisions)
-    return tuple(dict.fromkeys(chain.from_iterable(found)))
+    kind_lists = ((*provision.papers, *_list_dossier_paper_kinds(provision)) for provision in provisions)
+    return tuple(dict.fromkeys(chain.from_iterable(kind_lists)))
 
 
 def _list_dossier_paper_kinds(provision: Stated) -> tuple[str, ...]:
@@ -214,22 +220,28 @@ def list_awards_for_rule(
 ) -> tuple[str, ...]:
     """List the awards that a rule can be set for. A route or prize can be set only if ``paths`` already has it."""
     if settable_rule.rule in {"given_name", "retired"}:
-        allowed = NAMED_BY_PROVINCE if settable_rule.rule == "given_name" else own_award_ids
-        return tuple(one for one in award_ids if one in allowed)
-    must_be_there = settable_rule.rule.partition(".")[0] in {"route", "prize"}
-    return tuple(one for one in award_ids if not must_be_there or f"award.{one}.{settable_rule.rule}" in paths)
+        allowed_ids = NAMED_BY_PROVINCE if settable_rule.rule == "given_name" else own_award_ids
+        return tuple(award_id for award_id in award_ids if award_id in allowed_ids)
+    if settable_rule.rule.partition(".")[0] in {"route", "prize"}:
+        return tuple(award_id for award_id in award_ids if f"award.{award_id}.{settable_rule.rule}" in paths)
+    return tuple(award_ids)
 
 
 # --- reading ---------------------------------------------------------------------------------------
 
 
 def parse_own_rule(own_rule: OwnRule) -> Provision:
-    known = get_settable_rule(own_rule.rule)
-    if known.shape is Shape.WAGE:
+    settable_rule = get_settable_rule(own_rule.rule)
+    if settable_rule.shape is Shape.WAGE:
         return _parse_rule_value(
-            own_rule, BASE_WAGE_RULE, known.shape, (*own_rule.value, own_rule.rule.removeprefix(f"{BASE_WAGE_RULE}."))
+            own_rule,
+            BASE_WAGE_RULE,
+            settable_rule.shape,
+            (*own_rule.value, own_rule.rule.removeprefix(f"{BASE_WAGE_RULE}.")),
         )
-    return _parse_rule_value(own_rule, own_rule.rule, known.shape, own_rule.value[:1] if known.more else own_rule.value)
+    return _parse_rule_value(
+        own_rule, own_rule.rule, settable_rule.shape, own_rule.value[:1] if settable_rule.more else own_rule.value
+    )
 
 
 def describe_own_rule(own_rule: OwnRule) -> Stated:
@@ -246,59 +258,66 @@ def build_rule_path(rule: str, award_id: str = "") -> str:
     return f"award.{award_id}.{rule}" if award_id else f"default.{rule}"
 
 
-def _parse_rule_value(own_rule: OwnRule, rule: str, shape: Shape, value: tuple[str, ...]) -> Provision:
+def _parse_rule_value(own_rule: OwnRule, rule: str, shape: Shape, form_values: tuple[str, ...]) -> Provision:
+    """Parse a form's values by building the rules file that would hold them. Raises RuleValueWrong."""
     path = f"award.any.{rule}" if get_settable_rule(own_rule.rule).is_set_per_award else rule
     try:
-        table = build_allowance_table(value) if shape is Shape.ALLOWANCE else _build_toml_table(shape, value)
+        table = (
+            build_allowance_table(form_values) if shape is Shape.ALLOWANCE else _build_toml_table(shape, form_values)
+        )
         table |= {"citation": own_rule.citation.source, "confirmed": False}
         if path.startswith("general."):
             table["awards"] = table.pop("value")
+
         document: Any = [table] if shape is Shape.WAGE else table
         for name in reversed(path.split(".")):
             document = {name: document}
         if shape is Shape.WAGE:
             path = f"{path}.{table['valid_from']}"
-        provision = parse_awards_and_provisions(Section("", "", document))[1][path]
+        _, provisions = parse_awards_and_provisions(Section("", "", document))
+        provision = provisions[path]
     except (DataFileFault, ValueError, IndexError):
         raise errors.RuleValueWrong(rule=rule.rpartition(".")[2], shape=shape) from None
+
     # A file proves a confirmed citation by quoting it. Here a named user vouches for it.
-    term = provision.value
-    if isinstance(term, Route | CutOff | Prize | BaseWage):
-        term = replace(term, citation=own_rule.citation)
-    if isinstance(term, Allowance):
-        term = replace(term, award_id=own_rule.award_id)
-    return replace(provision, value=term, citation=own_rule.citation, note=own_rule.note, origin=Origin.PAGE)
+    parsed_value = provision.value
+    if isinstance(parsed_value, Route | CutOff | Prize | BaseWage):
+        parsed_value = replace(parsed_value, citation=own_rule.citation)
+    if isinstance(parsed_value, Allowance):
+        parsed_value = replace(parsed_value, award_id=own_rule.award_id)
+    return replace(provision, value=parsed_value, citation=own_rule.citation, note=own_rule.note, origin=Origin.PAGE)
 
 
-def _build_toml_table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
-    most = {Shape.MANY: len(value), Shape.WAY: len(value), Shape.DAY: 2, Shape.WAGE: 2}
-    if len(value) > most.get(shape, 1):
+def _build_toml_table(shape: Shape, form_values: tuple[str, ...]) -> dict[str, Any]:
+    max_counts = {Shape.MANY: len(form_values), Shape.WAY: len(form_values), Shape.DAY: 2, Shape.WAGE: 2}
+    if len(form_values) > max_counts.get(shape, 1):
         raise ValueError("more than one value")
+
     match shape:
         case Shape.COUNT:
-            return {"value": _parse_int(value[0])}
+            return {"value": _parse_int(form_values[0])}
         case Shape.QUOTA:
-            return {"value": _parse_int(value[0]) if value else values.UNLIMITED}
+            return {"value": _parse_int(form_values[0]) if form_values else values.UNLIMITED}
         case Shape.YES_NO:
-            return {"value": ("no", "yes").index(value[0]) == 1}
+            return {"value": ("no", "yes").index(form_values[0]) == 1}
         case Shape.MANY:
-            return {"value": list(value)}
+            return {"value": list(form_values)}
         case Shape.WAY:
-            return {"stations": list(value)}
+            return {"stations": list(form_values)}
         case Shape.MULTIPLE:
-            every = [
-                _require_regex_match(one.strip(), WAGE_MULTIPLE_PATTERN).replace(",", ".")
-                for one in value[0].split(";")
+            multiples = [
+                _require_regex_match(text.strip(), WAGE_MULTIPLE_PATTERN).replace(",", ".")
+                for text in form_values[0].split(";")
             ]
-            return {"multiple": every[-1]} | ({"by_class": every} if every[1:] else {})
+            return {"multiple": multiples[-1]} | ({"by_class": multiples} if multiples[1:] else {})
         case Shape.WAGE:
-            vnd = _require_regex_match(re.sub(r"[ .,]", "", value[0]), r"\d{6,9}")
-            return {"vnd": int(vnd), "valid_from": date.fromisoformat(value[1])}
+            vnd = _require_regex_match(re.sub(r"[ .,]", "", form_values[0]), r"\d{6,9}")
+            return {"vnd": int(vnd), "valid_from": date.fromisoformat(form_values[1])}
         case Shape.DAY:
-            day, month = map(_parse_int, value[0].split("/"))
-            later = ("0", "1", "2").index(value[1]) if value[1:] else 0
-            return {"day": day, "month": month} | ({"years_later": later} if later else {})
-    return {"value": value[0]}
+            day, month = map(_parse_int, form_values[0].split("/"))
+            years_later = ("0", "1", "2").index(form_values[1]) if form_values[1:] else 0
+            return {"day": day, "month": month} | ({"years_later": years_later} if years_later else {})
+    return {"value": form_values[0]}
 
 
 WAGE_MULTIPLE_PATTERN = r"\d{1,3}([.,]\d{1,3})?"
@@ -325,10 +344,8 @@ def format_as_form_values(settable_rule: SettableRule, provision: Stated) -> tup
         case Shape.WAY:
             return tuple(facts["stations"].split(", "))
         case Shape.MULTIPLE:
-            return (
-                "; ".join(facts[provision] for provision in ORDER_CLASSES if provision in facts)
-                or facts.get("multiple", ""),
-            )
+            multiples = [facts[order_class] for order_class in ORDER_CLASSES if order_class in facts]
+            return ("; ".join(multiples) or facts.get("multiple", ""),)
         case Shape.WAGE:
             return (facts["vnd"], facts["since"])
         case Shape.DAY:
@@ -347,25 +364,38 @@ def apply_own_rules(pack: Pack, rules: Iterable[OwnRule], national_pack: Pack) -
     Raise DataFileFault if a rule is weaker than ``national_pack`` or needs a missing provision, and DomainError if it
     cannot be parsed or names an unknown award.
     """
-    ours: dict[str, Provision | None] = {}
-    for one in sorted(rules, key=lambda rule: rule.award_id != ""):
-        ours |= _expand_rule_to_provisions(one, pack, national_pack)
-    own = Overlay("", "", "", {path: found for path, found in ours.items() if found})
-    check_overlay_not_weaker(national_pack, own)
-    ours |= keep_silent_members_in_count(own.provisions, national_pack)
-    merged = {path: found for path, found in {**pack.provisions, **ours}.items() if found}
-    if merged == pack.provisions:
+    # Rules for one award come last, so that they override those for all awards. None removes a provision.
+    overrides: dict[str, Provision | None] = {}
+    for own_rule in sorted(rules, key=lambda rule: rule.award_id != ""):
+        overrides |= _expand_rule_to_provisions(own_rule, pack, national_pack)
+
+    own_provisions = {path: provision for path, provision in overrides.items() if provision}
+    check_overlay_not_weaker(national_pack, Overlay(id="", file="", province_id="", provisions=own_provisions))
+    overrides |= keep_silent_members_in_count(own_provisions, national_pack)
+
+    provisions = {path: provision for path, provision in {**pack.provisions, **overrides}.items() if provision}
+    if provisions == pack.provisions:
         return pack
-    after = replace(pack, provisions=merged)
-    check_pack_complete(after)
-    judging = {path: one for path, one in ours.items() if one is None or affects_case_judgement(path, one)}
-    return replace(after, overlay=f"{pack.overlay}+{_hash_provisions(judging)}") if judging else after
+    new_pack = replace(pack, provisions=provisions)
+    check_pack_complete(new_pack)
+
+    overrides_affecting_cases = {
+        path: provision
+        for path, provision in overrides.items()
+        if provision is None or affects_case_judgement(path, provision)
+    }
+    if not overrides_affecting_cases:
+        return new_pack
+    return replace(new_pack, overlay=f"{pack.overlay}+{_hash_provisions(overrides_affecting_cases)}")
 
 
-def _hash_provisions(ours: Mapping[str, Provision | None]) -> str:
+def _hash_provisions(provisions: Mapping[str, Provision | None]) -> str:
     """Hash the provisions' values, not their citations, so cases under equal rules share an edition."""
-    stated = {path: found and describe_provision(path, found) for path, found in ours.items()}
-    rules = {path: one and [one.code, one.facts, one.papers] for path, one in stated.items()}
+    descriptions = {path: provision and describe_provision(path, provision) for path, provision in provisions.items()}
+    rules = {
+        path: description and [description.code, description.facts, description.papers]
+        for path, description in descriptions.items()
+    }
     return hash_canonical_json(rules)[:8]
 
 
@@ -378,46 +408,60 @@ def apply_allowed_rules(
     """
     with suppress(DataFileFault, errors.DomainError):
         return apply_own_rules(pack, rules, national_pack), {}
-    accepted: list[OwnRule] = []
-    rejected: dict[OwnRule, errors.DomainError] = {}
-    for one in rules:
+
+    accepted_rules: list[OwnRule] = []
+    errors_by_rule: dict[OwnRule, errors.DomainError] = {}
+    for rule in rules:
         try:
-            apply_own_rules(pack, [*accepted, one], national_pack)
-            accepted.append(one)
+            apply_own_rules(pack, [*accepted_rules, rule], national_pack)
+            accepted_rules.append(rule)
         except DataFileFault as error:
-            rejected[one] = convert_error_to_refusal(error)
+            errors_by_rule[rule] = convert_error_to_refusal(error)
         except errors.DomainError as refusal:
-            rejected[one] = refusal
-    return apply_own_rules(pack, accepted, national_pack), rejected
+            errors_by_rule[rule] = refusal
+    return apply_own_rules(pack, accepted_rules, national_pack), errors_by_rule
 
 
 def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pack) -> dict[str, Provision | None]:
     """Map the path of each provision that a province's rule sets to its new value, or to None to remove it."""
-    known = get_settable_rule(own_rule.rule)
-    found = parse_own_rule(own_rule)
-    paths = tuple(_list_paths_set_by_rule(own_rule, found, pack, national_pack))
-    if isinstance(found.value, Route):
-        return {path: _check_route_and_inherit_dossier(found, found.value, pack, path) for path in paths}
-    if isinstance(found.value, Prize):
-        order = {path: cast(Prize, pack.provisions[path].value).order for path in paths}
-        return {path: replace(found, value=replace(found.value, order=order[path])) for path in paths}
-    if isinstance(found.value, Allowance):
-        _check_own_allowance_references(dict.fromkeys(paths, found), pack)
-    if known.rule == "dossier":
+    settable_rule = get_settable_rule(own_rule.rule)
+    own_provision = parse_own_rule(own_rule)
+    paths = tuple(_list_paths_set_by_rule(own_rule, own_provision, pack, national_pack))
+
+    if isinstance(own_provision.value, Route):
+        return {
+            path: _check_route_and_inherit_dossier(own_provision, own_provision.value, pack, path) for path in paths
+        }
+    if isinstance(own_provision.value, Prize):
+        orders_by_path = {path: cast(Prize, pack.provisions[path].value).order for path in paths}
+        return {
+            path: replace(own_provision, value=replace(own_provision.value, order=orders_by_path[path]))
+            for path in paths
+        }
+    if isinstance(own_provision.value, Allowance):
+        _check_own_allowance_references(dict.fromkeys(paths, own_provision), pack)
+    if settable_rule.rule == "dossier":
         known_papers = list_required_paper_kinds(
             describe_provision(path, provision) for path, provision in pack.provisions.items()
         )
         if not {*own_rule.value} <= {*known_papers}:
-            raise errors.RuleValueWrong(rule=own_rule.rule, shape=known.shape)
-    if known.more is None:
-        return dict.fromkeys(paths, found)
-    more = _COMPANION_RULES[own_rule.rule.rpartition(".")[2]]
-    companion = own_rule.rule.removesuffix(own_rule.rule.rpartition(".")[2]) + more
-    given = _parse_rule_value(own_rule, companion, known.more, own_rule.value[1:]) if own_rule.value[1:] else None
-    both: dict[str, Provision | None] = {}
+            raise errors.RuleValueWrong(rule=own_rule.rule, shape=settable_rule.shape)
+
+    if settable_rule.more is None:
+        return dict.fromkeys(paths, own_provision)
+
+    rule_name = own_rule.rule.rpartition(".")[2]
+    companion_name = _COMPANION_RULES[rule_name]
+    companion_provision = None
+    if companion_values := own_rule.value[1:]:
+        companion_rule = own_rule.rule.removesuffix(rule_name) + companion_name
+        companion_provision = _parse_rule_value(own_rule, companion_rule, settable_rule.more, companion_values)
+
+    provisions: dict[str, Provision | None] = {}
     for path in paths:
-        both |= {path: found, f"{path.rpartition('.')[0]}.{more}": given}
-    return both
+        provisions[path] = own_provision
+        provisions[f"{path.rpartition('.')[0]}.{companion_name}"] = companion_provision
+    return provisions
 
 
 def _check_own_allowance_references(provisions: Mapping[str, Provision], pack: Pack) -> None:
@@ -443,14 +487,17 @@ def _list_paths_set_by_rule(own_rule: OwnRule, provision: Provision, pack: Pack,
 
     A rule for all awards also overrides each award's own provision, unless the law for that award is stricter.
     """
-    known = get_settable_rule(own_rule.rule)
+    settable_rule = get_settable_rule(own_rule.rule)
     own_award_ids = [award.id for award in pack.awards if award.is_own]
-    awards = list_awards_for_rule(known, (award.id for award in pack.awards), pack.provisions, own_award_ids)
-    is_lacking = known.is_set_per_award and not own_rule.award_id and not known.can_be_set_for_all_awards
-    if is_lacking or (own_rule.award_id and own_rule.award_id not in awards):
-        raise errors.AwardUnknown(pack=pack.edition_id, award=own_rule.award_id, known=", ".join(awards))
+    award_ids = list_awards_for_rule(settable_rule, (award.id for award in pack.awards), pack.provisions, own_award_ids)
+    lacks_award = (
+        settable_rule.is_set_per_award and not own_rule.award_id and not settable_rule.can_be_set_for_all_awards
+    )
+    if lacks_award or (own_rule.award_id and own_rule.award_id not in award_ids):
+        raise errors.AwardUnknown(pack=pack.edition_id, award=own_rule.award_id, known=", ".join(award_ids))
+
     yield build_rule_path(own_rule.rule, own_rule.award_id)
-    if own_rule.award_id or not known.is_set_per_award:
+    if own_rule.award_id or not settable_rule.is_set_per_award:
         return
     for award in pack.awards:
         path = f"award.{award.id}.{own_rule.rule}"

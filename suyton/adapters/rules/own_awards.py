@@ -30,19 +30,20 @@ def add_own_awards(
 
     A stored award can become invalid through a later rules file.
     """
-    after = pack
-    added = []
-    rejected = {}
+    new_pack = pack
+    added_awards = []
+    errors_by_award = {}
     for award in awards:
         try:
-            after = _add_award(after, award, paper_kinds)
-            added.append(asdict(replace(award, citation=Citation("", confirmed=False))))
+            new_pack = _add_award(new_pack, award, paper_kinds)
+            added_awards.append(asdict(replace(award, citation=Citation("", confirmed=False))))
         except DataFileFault as error:
-            rejected[award] = convert_error_to_refusal(error)
+            errors_by_award[award] = convert_error_to_refusal(error)
         except DomainError as refusal:
-            rejected[award] = refusal
-    suffix = f"+{hash_canonical_json(added)[:8]}" if added else ""
-    return replace(after, overlay=pack.overlay + suffix), rejected
+            errors_by_award[award] = refusal
+
+    suffix = f"+{hash_canonical_json(added_awards)[:8]}" if added_awards else ""
+    return replace(new_pack, overlay=pack.overlay + suffix), errors_by_award
 
 
 def list_known_paper_kinds(packs: Iterable[Pack]) -> tuple[str, ...]:
@@ -52,24 +53,30 @@ def list_known_paper_kinds(packs: Iterable[Pack]) -> tuple[str, ...]:
 
 
 def _add_award(pack: Pack, award: OwnAward, paper_kinds: Collection[str]) -> Pack:
-    if any(one.id == award.id or is_same_name(one.name_vi, award.name_vi) for one in pack.awards):
+    if any(
+        other_award.id == award.id or is_same_name(other_award.name_vi, award.name_vi) for other_award in pack.awards
+    ):
         refusal = NameTaken(name=award.name_vi)
         refusal.concerns = ("name_vi",)
         raise refusal
     _check_award_fields(award, paper_kinds)
-    (name,), provisions = parse_awards_and_provisions(Section("", "", {"award": {award.id: _build_toml_table(award)}}))
-    vouched = {path: _set_citation(one, award.citation) for path, one in provisions.items()}
-    name = replace(name, citation=award.citation, is_own=True)
-    after = replace(pack, awards=(*pack.awards, name), provisions={**pack.provisions, **vouched})
-    check_pack_complete(after)
-    return after
+
+    (award_name,), provisions = parse_awards_and_provisions(
+        Section("", "", {"award": {award.id: _build_toml_table(award)}})
+    )
+    cited_provisions = {path: _set_citation(provision, award.citation) for path, provision in provisions.items()}
+    award_name = replace(award_name, citation=award.citation, is_own=True)
+
+    new_pack = replace(pack, awards=(*pack.awards, award_name), provisions={**pack.provisions, **cited_provisions})
+    check_pack_complete(new_pack)
+    return new_pack
 
 
 def _check_award_fields(award: OwnAward, paper_kinds: Collection[str]) -> None:
     """Raise OwnAwardInvalid for the first field that is wrong, or that contradicts another."""
 
-    def is_choice(chosen: tuple[str, ...], options: Iterable[str]) -> bool:
-        return bool(chosen) and {*chosen} <= {*options}
+    def is_choice(values: tuple[str, ...], options: Iterable[str]) -> bool:
+        return bool(values) and {*values} <= {*options}
 
     is_for_units = not {SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE}.isdisjoint(award.subjects)
     is_valid_by_field = {
@@ -84,6 +91,7 @@ def _check_award_fields(award: OwnAward, paper_kinds: Collection[str]) -> None:
         "prize_multiple": not award.prize_multiple or _is_wage_multiple(award.prize_multiple),
         "prize_vnd": not award.prize_vnd or (not award.prize_multiple and _parse_vnd(award.prize_vnd) > 0),
     }
+
     for field, is_valid in is_valid_by_field.items():
         if not is_valid:
             refusal = OwnAwardInvalid(part=field)
@@ -104,12 +112,17 @@ def _parse_vnd(text: str) -> int:
 def _build_toml_table(award: OwnAward) -> dict[str, Any]:
     """Build the table that a rules file would have for this award."""
     source = {"citation": award.citation.source, "confirmed": False}
-    requirements: dict[str, Any] = {one: {"measure": one} for one in award.conditions}
+    requirements: dict[str, Any] = {measure: {"measure": measure} for measure in award.conditions}
     for text in award.standards:
         code = derive_own_code(text)
         requirements[code] = {"measure": Measure.ATTESTED.value, "any_of": [code], "name_vi": text}
-    prize: dict[str, Any] = {"vnd": _parse_vnd(award.prize_vnd)} if award.prize_vnd else {}
-    prize |= {"multiple": award.prize_multiple.replace(",", ".")} if award.prize_multiple else {}
+
+    prize: dict[str, Any] = {}
+    if award.prize_vnd:
+        prize["vnd"] = _parse_vnd(award.prize_vnd)
+    if award.prize_multiple:
+        prize["multiple"] = award.prize_multiple.replace(",", ".")
+
     return {
         "name_vi": award.name_vi,
         "name_en": award.name_en,
@@ -119,7 +132,7 @@ def _build_toml_table(award: OwnAward) -> dict[str, Any]:
         "subjects": {"value": list(dict.fromkeys(award.subjects))} | source,
         "dossier": {"value": list(dict.fromkeys(award.dossier))} | source,
         "route": {name: {"stations": stations} | source for name, stations in _build_routes(award).items()},
-        "requirement": {name: one | source for name, one in requirements.items()},
+        "requirement": {name: requirement | source for name, requirement in requirements.items()},
         "prize": dict.fromkeys(award.subjects, prize | source) if prize else {},
     }
 

@@ -76,30 +76,33 @@ def read_pack(file: Path) -> Pack:
     """Parse ``file`` and the other TOML files in its folder; raise DataFileFault."""
     root = _read_rule_file(file)
     pack = _parse_pack_header(root, file.parent.name)
-    others = sorted(path for path in file.parent.glob("*.toml") if path.name != MAIN_FILE_NAME)
-    for part in (root, *map(_read_rule_file, others)):
-        names, provisions = parse_awards_and_provisions(part)
-        for path in [f"award.{name.id}" for name in names] + list(provisions):
+
+    other_files = sorted(path for path in file.parent.glob("*.toml") if path.name != MAIN_FILE_NAME)
+    for section in (root, *map(_read_rule_file, other_files)):
+        award_names, provisions = parse_awards_and_provisions(section)
+        for path in [f"award.{name.id}" for name in award_names] + list(provisions):
             if path in pack.provisions or path in {f"award.{name.id}" for name in pack.awards}:
-                raise DataFileFault(part.file, path, "stands twice in the pack", "it once")
-        merged = {**pack.provisions, **provisions}
-        pack = replace(pack, awards=pack.awards + names, provisions=merged)
+                raise DataFileFault(section.file, path, "stands twice in the pack", "it once")
+        merged_provisions = {**pack.provisions, **provisions}
+        pack = replace(pack, awards=pack.awards + award_names, provisions=merged_provisions)
     return pack
 
 
 def read_overlay(file: Path) -> Overlay:
     root = _read_rule_file(file)
-    head = root.get_table("overlay")
-    overlay_id = head.get_text("id")
-    province_id = head.get_text("province_id")
-    version = head.get_positive_int("version") if head.has_key("version") else 1
-    calendar = head.get_text("calendar", "")
-    names, provisions = parse_awards_and_provisions(root)
-    for name in names:
+    header = root.get_table("overlay")
+    overlay_id = header.get_text("id")
+    province_id = header.get_text("province_id")
+    version = header.get_positive_int("version") if header.has_key("version") else 1
+    calendar = header.get_text("calendar", "")
+
+    award_names, provisions = parse_awards_and_provisions(root)
+    for name in award_names:
         if not re.fullmatch("[a-z][a-z0-9_]{0,59}", name.id):
-            allowed = "up to 60 small letters, digits and _, beginning with a letter"
-            raise DataFileFault(root.file, f"award.{name.id}", "is not a valid id", allowed)
-    awards = tuple(replace(name, is_own=True) for name in names)
+            expectation = "up to 60 small letters, digits and _, beginning with a letter"
+            raise DataFileFault(root.file, f"award.{name.id}", "is not a valid id", expectation)
+
+    awards = tuple(replace(name, is_own=True) for name in award_names)
     return Overlay(
         id=overlay_id,
         file=root.file,
@@ -118,44 +121,44 @@ def _read_rule_file(file: Path) -> Section:
 
 
 def _parse_pack_header(root: Section, folder: str) -> Pack:
-    head = root.get_table("pack")
+    header = root.get_table("pack")
     pack = Pack(
-        id=head.get_text("id"),
+        id=header.get_text("id"),
         file=root.file,
-        title=head.get_text("title"),
-        valid_from=head.get_date("valid_from"),
-        because=head.get_text("because"),
+        title=header.get_text("title"),
+        valid_from=header.get_date("valid_from"),
+        because=header.get_text("because"),
         awards=(),
         provisions={},
-        version=head.get_positive_int("version") if head.has_key("version") else 1,
-        based_on=head.get_text("based_on", ""),
-        without=head.get_optional_texts("without"),
-        amends=head.get_optional_texts("amends"),
+        version=header.get_positive_int("version") if header.has_key("version") else 1,
+        based_on=header.get_text("based_on", ""),
+        without=header.get_optional_texts("without"),
+        amends=header.get_optional_texts("amends"),
     )
     if pack.id != folder:
-        head.raise_invalid_key("id", f"is {pack.id!r}", f"the name of its folder, {folder!r}")
+        header.raise_invalid_key("id", f"is {pack.id!r}", f"the name of its folder, {folder!r}")
     return pack
 
 
 def parse_awards_and_provisions(root: Section) -> tuple[tuple[AwardName, ...], dict[str, Provision]]:
     provisions = tables.parse_non_award_provisions(root)
-    names: list[AwardName] = []
+    award_names: list[AwardName] = []
     if root.has_key("award"):
-        awards = root.get_table("award")
-        for award_id in awards.list_keys():
-            award = awards.get_table(award_id)
-            if any(award.has_key(name) for name in AWARD_NAME_KEYS):
-                names.append(_parse_award_name(award_id, award))
-            provisions |= tables.parse_award_provisions(award)
+        awards_table = root.get_table("award")
+        for award_id in awards_table.list_keys():
+            award_table = awards_table.get_table(award_id)
+            if any(award_table.has_key(name) for name in AWARD_NAME_KEYS):
+                award_names.append(_parse_award_name(award_id, award_table))
+            provisions |= tables.parse_award_provisions(award_table)
     root.check_all_keys_read("does not belong in this file")
-    return tuple(names), provisions
+    return tuple(award_names), provisions
 
 
 def _parse_award_name(award_id: str, award: Section) -> AwardName:
     name_vi = award.get_text("name_vi")
     name_en = award.get_text("name_en")
     category = values.parse_enum(award, "category", AwardCategory)
-    created = award.get_table("created_by")
-    citation = read_citation(created)
-    phrase = created.get_text("phrase", "")
+    origin_table = award.get_table("created_by")
+    citation = read_citation(origin_table)
+    phrase = origin_table.get_text("phrase", "")
     return AwardName(id=award_id, name_vi=name_vi, name_en=name_en, citation=citation, phrase=phrase, category=category)

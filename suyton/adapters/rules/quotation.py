@@ -14,17 +14,17 @@ _CITATION = re.compile(
 @cache
 def read_cited_text(citation: str) -> str:
     """Return the text cited as “Luật 06/2022/QH15 Điều 26 khoản 1”, or "" if unavailable."""
-    found = _CITATION.fullmatch(citation)
-    if found is None:
+    match = _CITATION.fullmatch(citation)
+    if match is None:
         return ""
-    body = _load_articles(found["number"]).get(found["article"], "")
-    return _split_by_heading(r"^(\d+)\. ", body).get(found["clause"], "") if found["clause"] else body
+    article_text = _load_articles(match["number"]).get(match["article"], "")
+    return _split_by_heading(r"^(\d+)\. ", article_text).get(match["clause"], "") if match["clause"] else article_text
 
 
 def find_cited_instrument(citation: str) -> str:
     """Return “Luật 06/2022/QH15” for “Luật 06/2022/QH15 Điều 26”, or "" if the citation has another form."""
-    found = _CITATION.fullmatch(citation)
-    return citation[: found.end("number")] if found else ""
+    match = _CITATION.fullmatch(citation)
+    return citation[: match.end("number")] if match else ""
 
 
 @cache

@@ -33,11 +33,11 @@ class TableSpec:
 
 
 def _one_of(choices: Iterable[str]) -> str:
-    return "one of " + ", ".join(f"`{one}`" for one in choices)
+    return "one of " + ", ".join(f"`{choice}`" for choice in choices)
 
 
 def _list_of(choices: Iterable[str]) -> str:
-    return "a list of " + ", ".join(f"`{one}`" for one in choices)
+    return "a list of " + ", ".join(f"`{choice}`" for choice in choices)
 
 
 def _value(meaning: str, holds: str) -> KeySpec:
@@ -168,7 +168,7 @@ ALLOWANCE = TableSpec(
 ROUTE = TableSpec(
     {
         "stations": KeySpec(
-            "The bodies in order. Required.", _list_of(one for one in terms.Station if one != "opinions")
+            "The bodies in order. Required.", _list_of(station for station in terms.Station if station != "opinions")
         ),
         "dossier": KeySpec(
             "The papers that replace the award's `dossier`. Not for a route that ends in `_within`.", PAPERS

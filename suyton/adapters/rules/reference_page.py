@@ -16,20 +16,21 @@ A key that ends in `.value` stands in a table with the keys of its [source](#sou
 
 def render_reference_page() -> Iterator[str]:
     yield _INTRODUCTION.rstrip()
-    pending = [RULE_FILE]
-    for table in pending:
+    tables = [RULE_FILE]
+    for table in tables:  # the list grows as nested tables are found
         rows = list(_list_rows(table))
         for _, key in rows:
-            if isinstance(key.holds, TableSpec) and key.holds not in pending:
-                pending.append(key.holds)
+            if isinstance(key.holds, TableSpec) and key.holds not in tables:
+                tables.append(key.holds)
+
         yield from ("", f"## {table.title}", "")
         if table.has_source:
             yield from (f"It also has the keys of its {_format_link(SOURCE)}.", "")
         yield from ("| key | meaning | value |", "|---|---|---|")
-        for key, same in groupby(rows, lambda row: row[1]):
-            paths = ", ".join(f"`{path}`" for path, _ in same)
-            holds = _format_link(key.holds) if isinstance(key.holds, TableSpec) else key.holds
-            yield f"| {paths} | {key.meaning} | {holds} |"
+        for key, rows_of_key in groupby(rows, lambda row: row[1]):
+            paths = ", ".join(f"`{path}`" for path, _ in rows_of_key)
+            value_description = _format_link(key.holds) if isinstance(key.holds, TableSpec) else key.holds
+            yield f"| {paths} | {key.meaning} | {value_description} |"
 
 
 def _list_rows(table: TableSpec, prefix: str = "") -> Iterator[tuple[str, KeySpec]]:

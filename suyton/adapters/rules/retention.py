@@ -46,20 +46,22 @@ def load_retention_periods() -> Retention:
     root = Section.from_toml_file(Path(__file__).with_suffix(".toml"))
     citation = read_citation(root)
     root.get_text("note")
-    given = root.get_table("years")
-    years = {}
+
+    years_table = root.get_table("years")
+    years_by_authority = {}
     for authority in LAST_STATION_BY_AUTHORITY:
-        value = given.get_raw_value(authority, "a whole number from 0")
+        value = years_table.get_raw_value(authority, "a whole number from 0")
         if not isinstance(value, int) or value < 0:
-            given.raise_invalid_key(authority, f"is {value!r}", "a whole number from 0")
-        years[authority] = value
-    given.check_all_keys_read()
-    handing_over = root.get_table("handing_over")
-    archived_by = read_citation(handing_over)
-    handing_over.get_text("note")
-    until_archived = handing_over.get_positive_int("to_own_archive") + handing_over.get_positive_int(
-        "to_historical_archive"
-    )
-    handing_over.check_all_keys_read()
+            years_table.raise_invalid_key(authority, f"is {value!r}", "a whole number from 0")
+        years_by_authority[authority] = value
+    years_table.check_all_keys_read()
+
+    handover_table = root.get_table("handing_over")
+    handover_citation = read_citation(handover_table)
+    handover_table.get_text("note")
+    years_until_archived = handover_table.get_positive_int("to_own_archive")
+    years_until_archived += handover_table.get_positive_int("to_historical_archive")
+    handover_table.check_all_keys_read()
+
     root.check_all_keys_read()
-    return Retention(years, citation, until_archived, archived_by)
+    return Retention(years_by_authority, citation, years_until_archived, handover_citation)

@@ -87,63 +87,67 @@ ProvisionsByPath = dict[str, Provision]
 
 
 def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
-    found = _parse_table_entries(root, "limit", _parse_positive_int_value)
-    found |= _parse_table_entries(root, "policy", _parse_policy_value)
-    found |= _parse_table_entries(root, "general", _parse_general_rule_value)
-    found |= _parse_table_entries(root, "bloc_score_maximum", _parse_positive_int_value)
+    provisions = _parse_table_entries(root, "limit", _parse_positive_int_value)
+    provisions |= _parse_table_entries(root, "policy", _parse_policy_value)
+    provisions |= _parse_table_entries(root, "general", _parse_general_rule_value)
+    provisions |= _parse_table_entries(root, "bloc_score_maximum", _parse_positive_int_value)
+
     if root.has_key("money"):
-        money = root.get_table("money")
-        for wage in money.get_optional_tables("base_wage"):
-            read = values.parse_base_wage(wage)
-            found[f"money.base_wage.{read.valid_from}"] = read_provision(wage, read)
-        if money.has_key("rounding"):
-            found["money.rounding"] = _parse_provision(money, "rounding", _parse_positive_int_value)
+        money_table = root.get_table("money")
+        for wage_table in money_table.get_optional_tables("base_wage"):
+            wage = values.parse_base_wage(wage_table)
+            provisions[f"money.base_wage.{wage.valid_from}"] = read_provision(wage_table, wage)
+        if money_table.has_key("rounding"):
+            provisions["money.rounding"] = _parse_provision(money_table, "rounding", _parse_positive_int_value)
+
     if root.has_key("default"):
-        default = root.get_table("default")
-        found |= _parse_simple_and_ballot_rules(default, DEFAULT_KEYS)
-        found |= _parse_table_entries(default, UNIT_CUT_OFF, values.parse_unit_deadline)
-    return found
+        default_table = root.get_table("default")
+        provisions |= _parse_simple_and_ballot_rules(default_table, DEFAULT_KEYS)
+        provisions |= _parse_table_entries(default_table, UNIT_CUT_OFF, values.parse_unit_deadline)
+    return provisions
 
 
 def parse_award_provisions(award: Section) -> ProvisionsByPath:
-    found = _parse_simple_and_ballot_rules(award, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
-    found |= _parse_simple_and_ballot_rules(award, ("opinions", "publication_after_council"))
-    found |= _parse_simple_and_ballot_rules(award, ("retired",))
+    provisions = _parse_simple_and_ballot_rules(award, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
+    provisions |= _parse_simple_and_ballot_rules(award, ("opinions", "publication_after_council"))
+    provisions |= _parse_simple_and_ballot_rules(award, ("retired",))
     for name in filter(award.has_key, ("given_name", "given_name_en")):
-        found[award.format_key_path(name)] = _parse_provision(award, name, values.parse_award_name)
+        provisions[award.format_key_path(name)] = _parse_provision(award, name, values.parse_award_name)
     if award.has_key("cut_off"):
         table = award.get_table("cut_off")
-        found[table.path] = read_provision(table, values.parse_submission_deadline(table))
-    found |= _parse_table_entries(award, UNIT_CUT_OFF, values.parse_unit_deadline)
-    found |= _parse_table_entries(award, UNCONFIRMED_CUT_OFF, values.parse_unit_deadline)
-    found |= _parse_table_entries(award, "prize", values.parse_prize)
-    found |= _parse_table_entries(award, "route", values.parse_route)
-    found |= _parse_table_entries(award, "requirement", values.parse_eligibility_condition)
-    found |= _parse_table_entries(award, "allowance", parse_allowance)
+        provisions[table.path] = read_provision(table, values.parse_submission_deadline(table))
+
+    provisions |= _parse_table_entries(award, UNIT_CUT_OFF, values.parse_unit_deadline)
+    provisions |= _parse_table_entries(award, UNCONFIRMED_CUT_OFF, values.parse_unit_deadline)
+    provisions |= _parse_table_entries(award, "prize", values.parse_prize)
+    provisions |= _parse_table_entries(award, "route", values.parse_route)
+    provisions |= _parse_table_entries(award, "requirement", values.parse_eligibility_condition)
+    provisions |= _parse_table_entries(award, "allowance", parse_allowance)
+
     if award.has_key("ground"):
-        grounds = award.get_table("ground")
-        for ground_id in grounds.list_keys():
-            found |= _parse_ground_provisions(grounds.get_table(ground_id), ground_id)
-    return found
+        grounds_table = award.get_table("ground")
+        for ground_id in grounds_table.list_keys():
+            provisions |= _parse_ground_provisions(grounds_table.get_table(ground_id), ground_id)
+    return provisions
 
 
 def _parse_simple_and_ballot_rules(section: Section, keys: tuple[str, ...]) -> ProvisionsByPath:
-    present = filter(section.has_key, keys)
-    found = {
+    present_keys = filter(section.has_key, keys)
+    provisions = {
         section.format_key_path(name): _parse_provision(section, name, values.parse_award_provision_value)
-        for name in present
+        for name in present_keys
     }
     for body in BALLOT_TABLES:
-        found |= _parse_table_entries(section, body, values.parse_award_provision_value)
-    return found
+        provisions |= _parse_table_entries(section, body, values.parse_award_provision_value)
+    return provisions
 
 
 def _parse_ground_provisions(section: Section, ground_id: str) -> ProvisionsByPath:
     """Parse a ground and its conditions; an overlay may give the conditions alone."""
-    found = _parse_table_entries(section, "condition", values.parse_eligibility_condition)
+    provisions = _parse_table_entries(section, "condition", values.parse_eligibility_condition)
     if section.list_keys() != ("condition",):
-        found[section.path] = read_provision(section, values.parse_award_ground(section, ground_id))
-    return found
+        provisions[section.path] = read_provision(section, values.parse_award_ground(section, ground_id))
+    return provisions
 
 
 def _parse_table_entries(parent: Section, key: str, parse_value: ValueParser) -> ProvisionsByPath:

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from decimal import Decimal, InvalidOperation
 from enum import StrEnum
+from itertools import chain
 from typing import TypeVar
 
 from suyton.adapters.rules.provision import read_citation
@@ -77,10 +78,10 @@ def split_opinion_bodies(text: str) -> tuple[tuple[str, ...], ...]:
 
 def _parse_opinion_bodies(section: Section) -> str:
     text = section.get_text("value")
-    bodies = [body for group in split_opinion_bodies(text) for body in group]
+    bodies = list(chain.from_iterable(split_opinion_bodies(text)))
     if not all(bodies) or len(set(bodies)) < len(bodies) or "/" in text:
-        allowed = 'names without "/", with ";" between steps and "+" between bodies that are asked together'
-        section.raise_invalid_key("value", "has a name that is empty, repeated or not allowed", allowed)
+        expectation = 'names without "/", with ";" between steps and "+" between bodies that are asked together'
+        section.raise_invalid_key("value", "has a name that is empty, repeated or not allowed", expectation)
     return text
 
 
@@ -156,40 +157,48 @@ def parse_prize(section: Section, subject: str) -> Prize:
     """Parse a fixed sum ``vnd``, or a multiple of the base wage, written as a string to avoid float rounding."""
     if section.has_key("vnd") and not section.has_key("multiple"):
         return Prize(SubjectKind(subject), Decimal(0), read_citation(section), vnd=section.get_positive_int("vnd"))
+
     multiple = _parse_wage_multiple(section, "multiple", section.get_text("multiple"))
-    by_class = tuple(_parse_wage_multiple(section, "by_class", one) for one in section.get_optional_texts("by_class"))
-    if len(by_class) not in {0, 3}:
-        section.raise_invalid_key("by_class", f"has {len(by_class)}", "one for each of three classes")
+    class_multiples = tuple(
+        _parse_wage_multiple(section, "by_class", text) for text in section.get_optional_texts("by_class")
+    )
+    if len(class_multiples) not in {0, 3}:
+        section.raise_invalid_key("by_class", f"has {len(class_multiples)}", "one for each of three classes")
     order = section.get_text("order", "")
     return Prize(
-        subject=SubjectKind(subject), multiple=multiple, citation=read_citation(section), by_class=by_class, order=order
+        subject=SubjectKind(subject),
+        multiple=multiple,
+        citation=read_citation(section),
+        by_class=class_multiples,
+        order=order,
     )
 
 
 def _parse_wage_multiple(section: Section, name: str, text: str) -> Decimal:
-    allowed = "a decimal above 0 as text, such as “1.5”"
+    expectation = "a decimal above 0 as text, such as “1.5”"
     try:
         multiple = Decimal(text)
     except InvalidOperation:
-        section.raise_invalid_key(name, f"is {text!r}", allowed)
+        section.raise_invalid_key(name, f"is {text!r}", expectation)
     if not multiple.is_finite() or multiple <= 0:
-        section.raise_invalid_key(name, f"is {text!r}", allowed)
+        section.raise_invalid_key(name, f"is {text!r}", expectation)
     return multiple
 
 
 def parse_submission_deadline(section: Section) -> CutOff:
     month = section.get_positive_int("month")
     day = section.get_positive_int("day")
-    later = section.get_positive_int("years_later") if section.has_key("years_later") else 0
+    years_later = section.get_positive_int("years_later") if section.has_key("years_later") else 0
     # Only yearly merit has such a deadline.
-    found = CutOff(
-        month=month, day=day, years_later=later, citation=read_citation(section), kinds=(CommendationKind.MERIT,)
+    cut_off = CutOff(
+        month=month, day=day, years_later=years_later, citation=read_citation(section), kinds=(CommendationKind.MERIT,)
     )
+
     try:
-        found.day_of(2023)
+        cut_off.day_of(2023)  # not a leap year
     except ValueError:
         section.raise_invalid_key("day", f"is {day} in month {month}", "a day that every year has")
-    return found
+    return cut_off
 
 
 def parse_unit_deadline(section: Section, unit_kind: str) -> CutOff:
@@ -208,29 +217,31 @@ def parse_choice(section: Section, name: str, allowed: tuple[str, ...]) -> str:
 
 
 def parse_enum(section: Section, name: str, enum_type: type[TermT]) -> TermT:
-    return enum_type(parse_choice(section, name, tuple(one.value for one in enum_type)))
+    return enum_type(parse_choice(section, name, tuple(member.value for member in enum_type)))
 
 
 def parse_ratio(section: Section, name: str, *, allow_more_than: bool = False) -> Ratio:
     """Parse “4/5”, or “>1/2” if allowed. A float would round, and votes count exactly."""
-    allowed = "a share from 0/1 to 1/1, written such as 4/5"
-    allowed += ", or >1/2 for more than a half" if allow_more_than else ""
-    value = section.get_raw_value(name, allowed)
+    expectation = "a share from 0/1 to 1/1, written such as 4/5"
+    if allow_more_than:
+        expectation += ", or >1/2 for more than a half"
+
+    value = section.get_raw_value(name, expectation)
     try:
-        given = Ratio.parse(str(value))
+        ratio = Ratio.parse(str(value))
     except ValueError:
-        section.raise_invalid_key(name, f"is {value!r}", allowed)
-    if given.more_than and (not allow_more_than or given.numerator == given.denominator):
-        section.raise_invalid_key(name, f"is {value!r}", allowed)
-    return given
+        section.raise_invalid_key(name, f"is {value!r}", expectation)
+    if ratio.more_than and (not allow_more_than or ratio.numerator == ratio.denominator):
+        section.raise_invalid_key(name, f"is {value!r}", expectation)
+    return ratio
 
 
 def _parse_enum_list(section: Section, name: str, enum_type: type[TermT]) -> tuple[TermT, ...]:
-    allowed = ", ".join(one.value for one in enum_type)
+    allowed_values = ", ".join(member.value for member in enum_type)
     texts = section.get_texts(name)
     for text in texts:
         if text not in set(enum_type):
-            section.raise_invalid_key(name, f"has {text!r}", allowed)
+            section.raise_invalid_key(name, f"has {text!r}", allowed_values)
     if not texts:
-        section.raise_invalid_key(name, "is empty", f"one or more of {allowed}")
+        section.raise_invalid_key(name, "is empty", f"one or more of {allowed_values}")
     return tuple(enum_type(text) for text in texts)

@@ -44,41 +44,44 @@ class WorkingCalendar:
     citation: Citation
 
     def apply_day_overrides(self, days: Iterable[OwnDay | AnnouncedDay]) -> "WorkingCalendar":
-        own = {one.day: one.is_worked for one in days}
-        off = {*self.days_off, *own} - {day for day, is_worked in own.items() if is_worked}
-        worked = {*self.days_worked, *own} - {day for day, is_worked in own.items() if not is_worked}
-        return replace(self, days_off=tuple(sorted(off)), days_worked=tuple(sorted(worked)))
+        overrides = {override.day: override.is_worked for override in days}
+        days_off = {*self.days_off, *overrides} - {day for day, is_worked in overrides.items() if is_worked}
+        days_worked = {*self.days_worked, *overrides} - {day for day, is_worked in overrides.items() if not is_worked}
+        return replace(self, days_off=tuple(sorted(days_off)), days_worked=tuple(sorted(days_worked)))
 
 
 def read_calendar(file: Path, province_file: Path | None = None) -> WorkingCalendar:
     root = Section.from_toml_file(file)
-    head = root.get_table("calendar")
-    first = head.get_positive_int("first_year")
-    last = head.get_positive_int("last_year")
-    swaps_known_to = head.get_positive_int("swaps_known_to")
-    citation = read_citation(head)
-    head.get_text("note", "")
-    head.check_all_keys_read()
-    years = range(first, last + 1)
+    header = root.get_table("calendar")
+    first_year = header.get_positive_int("first_year")
+    last_year = header.get_positive_int("last_year")
+    swaps_known_to = header.get_positive_int("swaps_known_to")
+    citation = read_citation(header)
+    header.get_text("note", "")
+    header.check_all_keys_read()
+
+    years = range(first_year, last_year + 1)
     if not years:
-        head.raise_invalid_key("last_year", f"is {last}", f"a year from {first} on")
+        header.raise_invalid_key("last_year", f"is {last_year}", f"a year from {first_year} on")
     if swaps_known_to not in years:
-        head.raise_invalid_key("swaps_known_to", f"is {swaps_known_to}", f"a year from {first} to {last}")
-    announced = _parse_announced_days(root, years)
+        header.raise_invalid_key("swaps_known_to", f"is {swaps_known_to}", f"a year from {first_year} to {last_year}")
+
+    announced_days = _parse_announced_days(root, years)
     if province_file:
-        province = Section.from_toml_file(province_file)
-        _check_no_unknown_keys(province, TABLES)
-        announced += _parse_announced_days(province, years)
+        province_root = Section.from_toml_file(province_file)
+        _check_no_unknown_keys(province_root, TABLES)
+        announced_days += _parse_announced_days(province_root, years)
+
     days_off = tuple(_list_weekday_holidays(years))
-    plain = WorkingCalendar(
+    holiday_calendar = WorkingCalendar(
         days_off=days_off,
         days_worked=(),
         years=years,
         swaps_known_to=swaps_known_to,
-        announced=announced,
+        announced=announced_days,
         citation=citation,
     )
-    return plain.apply_day_overrides(announced)
+    return holiday_calendar.apply_day_overrides(announced_days)
 
 
 def _list_weekday_holidays(years: range) -> Iterator[date]:
@@ -90,24 +93,31 @@ def _list_weekday_holidays(years: range) -> Iterator[date]:
 
 
 def _parse_announced_days(root: Section, years: range) -> tuple[AnnouncedDay, ...]:
-    found: list[AnnouncedDay] = []
+    announced_days: list[AnnouncedDay] = []
     for swap in root.get_optional_tables("swap"):
-        off = _parse_date_within_years(swap, "off", years)
-        worked = _parse_date_within_years(swap, "worked", years)
-        if off.weekday() > FRIDAY:
-            swap.raise_invalid_key("off", f"is {off}", "a day from Monday to Friday")
-        if worked.weekday() <= FRIDAY:
-            swap.raise_invalid_key("worked", f"is {worked}", "a Saturday or Sunday")
+        day_off = _parse_date_within_years(swap, "off", years)
+        day_worked = _parse_date_within_years(swap, "worked", years)
+        if day_off.weekday() > FRIDAY:
+            swap.raise_invalid_key("off", f"is {day_off}", "a day from Monday to Friday")
+        if day_worked.weekday() <= FRIDAY:
+            swap.raise_invalid_key("worked", f"is {day_worked}", "a Saturday or Sunday")
         citation = _parse_day_citation(swap)
-        found.append(AnnouncedDay(off, is_worked=False, name=f"thay cho {worked:%d/%m/%Y}", citation=citation))
-        found.append(AnnouncedDay(worked, is_worked=True, name=f"thay cho {off:%d/%m/%Y}", citation=citation))
+        announced_days.append(
+            AnnouncedDay(day_off, is_worked=False, name=f"thay cho {day_worked:%d/%m/%Y}", citation=citation)
+        )
+        announced_days.append(
+            AnnouncedDay(day_worked, is_worked=True, name=f"thay cho {day_off:%d/%m/%Y}", citation=citation)
+        )
+
     for kind in ("day_off", "day_worked"):
         for table in root.get_optional_tables(kind):
             day = _parse_date_within_years(table, "day", years)
             name = table.get_text("name")
-            found.append(AnnouncedDay(day, kind == "day_worked", name, _parse_day_citation(table)))
+            citation = _parse_day_citation(table)
+            announced_days.append(AnnouncedDay(day, is_worked=kind == "day_worked", name=name, citation=citation))
+
     root.check_all_keys_read()
-    return tuple(found)
+    return tuple(announced_days)
 
 
 def _parse_date_within_years(table: Section, name: str, years: range) -> date:

@@ -1,6 +1,6 @@
 """Reads the ministry's yearly tables from ``yearly_tables.toml``."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from functools import cache
 from itertools import chain
@@ -20,41 +20,61 @@ def load_yearly_report_layouts() -> Mapping[str, YearlyTable]:
     root = Section.from_toml_file(Path(__file__).with_suffix(".toml"))
     citation = read_citation(root)
     root.get_text("note")
-    rows = root.get_tables("row")
+    shared_rows = root.get_tables("row")
     tables = root.get_table("table")
-    numbers = [one.get_table("number") if one.has_key("number") else None for one in rows]
+    numberings = [row.get_table("number") if row.has_key("number") else None for row in shared_rows]
     root.check_all_keys_read()
-    found = {}
+
+    layouts_by_code = {}
     for code in tables.list_keys():
         table = tables.get_table(code)
-        columns = [_parse_report_row_or_column(one, str(at)) for at, one in enumerate(table.get_tables("column"), 2)]
-        awards = chain.from_iterable(one.award_id for one in columns)
-        found[code] = YearlyTable(
+        columns = _parse_columns(table)
+        layouts_by_code[code] = YearlyTable(
             code=code,
             name_vi=table.get_text("name_vi"),
             name_en=table.get_text("name_en"),
             citation=citation,
-            columns=(TableLine("1", "Tổng số", "All", tuple(dict.fromkeys(awards))), *columns),
-            rows=tuple(_parse_report_row_or_column(row, row.get_text("number", "")) for row in table.get_tables("row"))
-            if table.has_key("row")
-            else tuple(
-                _parse_report_row_or_column(row, number.get_text(code) if number else "")
-                for row, number in zip(rows, numbers, strict=True)
-                if number is None or number.has_key(code)
-            ),
+            columns=columns,
+            rows=_parse_own_rows(table) if table.has_key("row") else _parse_shared_rows(code, shared_rows, numberings),
         )
         table.check_all_keys_read()
-    return found
+    return layouts_by_code
+
+
+def _parse_columns(table: Section) -> tuple[TableLine, ...]:
+    """Parse a table's columns, and put one for their total first."""
+    sections = table.get_tables("column")
+    columns = [_parse_report_row_or_column(section, str(number)) for number, section in enumerate(sections, start=2)]
+    award_ids = chain.from_iterable(column.award_id for column in columns)
+    total_column = TableLine(number="1", name_vi="Tổng số", name_en="All", award_id=tuple(dict.fromkeys(award_ids)))
+    return (total_column, *columns)
+
+
+def _parse_own_rows(table: Section) -> tuple[TableLine, ...]:
+    return tuple(_parse_report_row_or_column(row, row.get_text("number", "")) for row in table.get_tables("row"))
+
+
+def _parse_shared_rows(
+    code: str, rows: Sequence[Section], numberings: Sequence[Section | None]
+) -> tuple[TableLine, ...]:
+    """Parse the rows that have a number in the table ``code``, or no numbers at all."""
+    lines = []
+    for row, numbering in zip(rows, numberings, strict=True):
+        if numbering is None:
+            lines.append(_parse_report_row_or_column(row, number=""))
+        elif numbering.has_key(code):
+            lines.append(_parse_report_row_or_column(row, numbering.get_text(code)))
+    return tuple(lines)
 
 
 def _parse_report_row_or_column(section: Section, number: str) -> TableLine:
     def parse_enum_list(name: str, enum_type: type[TermT]) -> tuple[TermT, ...]:
-        allowed = ", ".join(enum_type)
-        given = section.get_optional_texts(name)
-        unknown = [one for one in given if one not in set(enum_type)]
-        if unknown:
-            section.raise_invalid_key(name, f"names {unknown[0]!r}", allowed)
-        return tuple(map(enum_type, given))
+        allowed_values = ", ".join(enum_type)
+        texts = section.get_optional_texts(name)
+        unknown_texts = [text for text in texts if text not in set(enum_type)]
+        if unknown_texts:
+            section.raise_invalid_key(name, f"names {unknown_texts[0]!r}", allowed_values)
+        return tuple(map(enum_type, texts))
 
     is_without_occupation = section.has_key("without_occupation") and section.get_bool("without_occupation")
     line = TableLine(
