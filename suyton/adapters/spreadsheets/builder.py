@@ -45,10 +45,12 @@ class WorkbookBuilder:
         """Add a cell, unless it is blank."""
         if displayed.is_blank:
             return
+
         sheet = self._sheets[-1]
         reference = format_cell_reference(sheet.title, column, row)
         if len(displayed.text) > MAX_CELL_LENGTH:
             raise FileUnusable("cell_too_long", cell=reference, most=str(MAX_CELL_LENGTH))
+
         if row not in sheet.rows:
             sheet.rows[row] = {}
             self._rows += 1
@@ -57,11 +59,14 @@ class WorkbookBuilder:
             sheet.columns.add(column)
             _check_limit(len(sheet.columns), MAX_COLUMNS, "too_many_columns")
         self._count_against_size_limits(1, displayed.text)
-        text = displayed.text
-        number = displayed.number
-        fault = displayed.fault
+
         sheet.rows[row][column] = Cell(
-            place=reference, text=text, number=number, fault=fault, is_struck=is_struck, date_style=displayed.date_style
+            place=reference,
+            text=displayed.text,
+            number=displayed.number,
+            fault=displayed.fault,
+            is_struck=is_struck,
+            date_style=displayed.date_style,
         )
 
     def add_comment(self, text: str, row: int = 0) -> None:
@@ -99,19 +104,23 @@ class WorkbookBuilder:
     def _build_worksheet(self, sheet: _Sheet) -> WorksheetPage:
         last_row = max(sheet.rows)
         last_column = max(sheet.columns)
-        merged = []
+        merged_ranges = []
         for top, left, bottom, right in sheet.merged:
             # Cut to just beyond the filled area, so that callers can walk through a range.
-            area = (top, left, min(bottom, last_row + 1), min(right, last_column + 1))
-            self._count_against_size_limits(area[2] - top, sheet.rows[top][left].text)
-            merged.append(area)
+            cut_bottom = min(bottom, last_row + 1)
+            cut_right = min(right, last_column + 1)
+            self._count_against_size_limits(cut_bottom - top, sheet.rows[top][left].text)
+            merged_ranges.append((top, left, cut_bottom, cut_right))
+
         rows = {number: dict(sorted(row.items())) for number, row in sorted(sheet.rows.items())}
         hidden_rows = frozenset(sheet.hidden_rows & rows.keys())
-        hidden_columns = frozenset(c for c in sheet.columns if any(c in hidden for hidden in sheet.hidden_columns))
+        hidden_columns = frozenset(
+            column for column in sheet.columns if any(column in hidden_range for hidden_range in sheet.hidden_columns)
+        )
         page = WorksheetPage(
             title=sheet.title,
             rows=rows,
-            merged=tuple(merged),
+            merged=tuple(merged_ranges),
             is_hidden=sheet.is_hidden,
             hidden_rows=hidden_rows,
             lacks_formatting=self._lacks_formatting,
@@ -128,14 +137,18 @@ class WorkbookBuilder:
 
 def _drop_covered_cells(sheet: _Sheet) -> None:
     """Drop all cells of each merged range except its top-left one, then drop the empty ranges."""
-    numbers = sorted(sheet.rows)
+    row_numbers = sorted(sheet.rows)
     for top, left, bottom, right in sheet.merged:
-        for number in numbers[bisect_left(numbers, top) : bisect_right(numbers, bottom)]:
+        for number in row_numbers[bisect_left(row_numbers, top) : bisect_right(row_numbers, bottom)]:
             row = sheet.rows[number]
-            for column in [c for c in row if left <= c <= right and (number, c) != (top, left)]:
+            covered_columns = [column for column in row if left <= column <= right and (number, column) != (top, left)]
+            for column in covered_columns:
                 del row[column]
+
     sheet.rows = {number: row for number, row in sheet.rows.items() if row}
-    sheet.merged = [area for area in sheet.merged if area[1] in sheet.rows.get(area[0], ())]
+    sheet.merged = [
+        (top, left, bottom, right) for top, left, bottom, right in sheet.merged if left in sheet.rows.get(top, ())
+    ]
 
 
 def _check_limit(count: int, limit: int, error_code: str) -> None:

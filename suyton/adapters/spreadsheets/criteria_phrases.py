@@ -16,18 +16,20 @@ _POINTS = re.compile(
 
 def read_signed_points(text: str) -> tuple[Decimal, str] | None:
     """Parse “30”, “Tối đa 30 điểm”, “+20” or “Trừ 2” into points and a kind (bonus, deduction or ""); else None."""
-    found = _POINTS.fullmatch(fold_for_search(text))
-    if not found or (points := parse_points(found["number"])) is None:
+    match = _POINTS.fullmatch(fold_for_search(text))
+    if not match or (points := parse_points(match["number"])) is None:
         return None
-    return points, CriterionKind.BONUS.value if found["plus"] else CriterionKind.DEDUCTION.value if found[
-        "minus"
-    ] else ""
+    if match["plus"]:
+        return points, CriterionKind.BONUS.value
+    if match["minus"]:
+        return points, CriterionKind.DEDUCTION.value
+    return points, ""
 
 
 def read_points_in_name(name: str) -> Decimal:
     """Read the points of “Điểm thưởng (tối đa 50 điểm)”; return 0 if the name has none."""
-    found = re.search(r"\d[\d.,]*(?= ?(diem|d)\b)", fold_for_search(name))
-    return (found and parse_points(found[0])) or Decimal(0)
+    match = re.search(r"\d[\d.,]*(?= ?(diem|d)\b)", fold_for_search(name))
+    return (match and parse_points(match[0])) or Decimal(0)
 
 
 _KINDS = {
@@ -43,12 +45,15 @@ def list_criterion_kinds_in_name(name: str, *, is_part: bool) -> list[str]:
     Unless ``is_part``, the kind must begin the name or be alone in brackets, since the rest of a criterion's name
     may describe how it is scored.
     """
-    words = fold_for_search(re.sub(r"(?i)^thưởng\b", "điểm thưởng", name))  # without accents, it is also “thường”
-    outside = re.sub(r"\(.*?\)", " ", words)
+    folded_name = fold_for_search(re.sub(r"(?i)^thưởng\b", "điểm thưởng", name))  # without accents, it is also “thường”
+    text_outside_brackets = re.sub(r"\(.*?\)", " ", folded_name)
 
-    def announces(kind: str) -> bool:
-        start = rf"{_BEFORE_KIND}({kind})\b"
-        return bool(re.search(rf"^{start}|\({start}\)", words) or (is_part and re.search(rf"\b({kind})\b", outside)))
+    def announces(kind_pattern: str) -> bool:
+        start_pattern = rf"{_BEFORE_KIND}({kind_pattern})\b"
+        return bool(
+            re.search(rf"^{start_pattern}|\({start_pattern}\)", folded_name)
+            or (is_part and re.search(rf"\b({kind_pattern})\b", text_outside_brackets))
+        )
 
     return [kind.value for kind, pattern in _KINDS.items() if announces(pattern)]
 
@@ -60,10 +65,10 @@ _GRADE = re.compile(
 
 def are_alternative_grades(names: Sequence[str]) -> bool:
     """Return whether names such as “Xếp loại tốt” and “Xếp loại khá” differ only in their grade or threshold."""
-    words = [fold_for_search(name) for name in names]
-    subjects = [set(re.findall("[a-z]+", _GRADE.sub(" ", one))) - _BESIDE_GRADE for one in words]
-    longest = max(subjects, key=len, default=set())
-    return len(names) > 1 and all(map(_GRADE.search, words)) and all(one <= longest for one in subjects)
+    folded_names = [fold_for_search(name) for name in names]
+    word_sets = [set(re.findall("[a-z]+", _GRADE.sub(" ", name))) - _BESIDE_GRADE for name in folded_names]
+    largest_set = max(word_sets, key=len, default=set())
+    return len(names) > 1 and all(map(_GRADE.search, folded_names)) and all(words <= largest_set for words in word_sets)
 
 
 _BESIDE_GRADE = {"khong", "chua", "den", "tro", "len", "xuong", "do", "neu", "duoc"}

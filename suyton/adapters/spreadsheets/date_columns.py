@@ -5,6 +5,7 @@ A stored date can be in doubt too. Excel with American settings stores a typed 0
 """
 
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import chain
 
 from suyton.adapters.spreadsheets.cells import Cell, DateStyle
 from suyton.adapters.spreadsheets.mapping import Answers
@@ -35,11 +36,14 @@ class DateColumn:
         own_order = infer_displayed_day_order(cells)
         self._order = (order_of_file or DayOrder.DAY_FIRST) if own_order is None else own_order
         self._is_swapped = self._list_doubtful_styles(cells)
-        doubtful = [cell for cell in cells if self.depends_on_order(cell)]
-        stored = [cell for cell in doubtful if cell.date_style]
-        is_open = stored or (doubtful and self._order is DayOrder.MIXED)
-        guess = self._guess_answer(doubtful) if own_order is None and self._order is not DayOrder.MIXED else ""
-        self.question = self._build_question(heading, (stored or doubtful)[0], answers, guess) if is_open else None
+
+        doubtful_cells = [cell for cell in cells if self.depends_on_order(cell)]
+        date_cells = [cell for cell in doubtful_cells if cell.date_style]
+        needs_question = date_cells or (doubtful_cells and self._order is DayOrder.MIXED)
+        guess = self._guess_answer(doubtful_cells) if own_order is None and self._order is not DayOrder.MIXED else ""
+        self.question = (
+            self._build_question(heading, (date_cells or doubtful_cells)[0], answers, guess) if needs_question else None
+        )
 
     def _guess_answer(self, doubtful: Sequence[Cell]) -> str:
         """Return the answer that keeps the stored dates, or "" if the column mixes styles so that no answer does."""
@@ -58,12 +62,13 @@ class DateColumn:
         return styles
 
     def _build_question(self, heading: str, example: Cell, answers: Answers, guess: str) -> Question:
-        shown = self._show(example, " ".join(example.text.split()))
-        text = f"{heading}: {shown}".removeprefix(": ")
-        answers_single_dates = any(one.endswith(DayOrder.MIXED) for texts in answers.values() for one in texts)
+        shown_date = self._show(example, " ".join(example.text.split()))
+        text = f"{heading}: {shown_date}".removeprefix(": ")
+        answered_texts = chain.from_iterable(answers.values())
+        answers_single_dates = any(answered_text.endswith(DayOrder.MIXED) for answered_text in answered_texts)
         answer = answers.get(DAY_ORDER, {}).get(text) or (EACH_DATE if answers_single_dates else "")
-        first, second = split_day_and_month(shown) or (0, 0)
-        return Question.about_layout(DAY_ORDER, text, answer, guess, first=str(first), second=str(second))
+        first_number, second_number = split_day_and_month(shown_date) or (0, 0)
+        return Question.about_layout(DAY_ORDER, text, answer, guess, first=str(first_number), second=str(second_number))
 
     def depends_on_order(self, cell: Cell) -> bool:
         return cell.date_style in self._is_swapped and is_day_order_ambiguous(cell.text.strip())
@@ -78,6 +83,10 @@ class DateColumn:
             return text
         if not self.question:
             return append_day_order(text, self._order)
-        shown = self._show(cell, text)
-        readings = {DAY_FIRST: shown, MONTH_FIRST: swap_day_and_month(shown), EACH_DATE: shown + DayOrder.MIXED}
+        shown_date = self._show(cell, text)
+        readings = {
+            DAY_FIRST: shown_date,
+            MONTH_FIRST: swap_day_and_month(shown_date),
+            EACH_DATE: shown_date + DayOrder.MIXED,
+        }
         return readings[self.question.value or DAY_FIRST]

@@ -28,9 +28,9 @@ def format_as_displayed(value: object, number_format: str = GENERAL) -> Displaye
     if isinstance(value, bool):
         return DisplayedValue(str(value).upper())
     if isinstance(value, int | float):
-        shown = _format_number(value, _extract_number_format_codes(number_format))
+        displayed_number = _format_number(value, _extract_number_format_codes(number_format))
         symbol = _DECISION_SYMBOL.fullmatch(number_format[:_FORMAT_LENGTH])
-        return replace(shown, text=shown.text + symbol[1]) if symbol else shown
+        return replace(displayed_number, text=displayed_number.text + symbol[1]) if symbol else displayed_number
     if isinstance(value, date | time):
         text = _format_date(value, _extract_number_format_codes(number_format))
         return DisplayedValue(text, date_style=_read_date_style(number_format))
@@ -42,14 +42,17 @@ def format_excel_number_or_date(value: float, number_format: str, counts_from_19
     codes = _extract_number_format_codes(number_format)
     if not _DATE_CODE.search(codes):
         return format_as_displayed(value, number_format)
+
     epoch = datetime(1899, 12, 31 if value < _FICTITIOUS_LEAP_DAY else 30, tzinfo=UTC)
     try:
-        elapsed = timedelta(seconds=round(value * 86_400))
-        moment = (datetime(1904, 1, 1, tzinfo=UTC) if counts_from_1904 else epoch) + elapsed
+        duration = timedelta(seconds=round(value * 86_400))
+        moment = (datetime(1904, 1, 1, tzinfo=UTC) if counts_from_1904 else epoch) + duration
     except (OverflowError, ValueError):
         return DisplayedValue("#VALUE!", fault="error")
+
     if "[" in codes:  # a duration, such as [h]:mm
-        return DisplayedValue("{}:{:02}".format(*divmod(elapsed // timedelta(minutes=1), 60)))
+        hours, minutes = divmod(duration // timedelta(minutes=1), 60)
+        return DisplayedValue(f"{hours}:{minutes:02}")
     return format_as_displayed(moment.time() if 0 <= value < 1 else moment, number_format)
 
 

@@ -7,7 +7,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, lru_cache
-from itertools import islice
+from itertools import chain, islice
 from typing import BinaryIO, assert_never
 
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, WorksheetPage
@@ -26,6 +26,7 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
     ParsedSpreadsheet,
     Question,
     RowPart,
+    RowSplitter,
     SpreadsheetEntry,
     SpreadsheetFormat,
 )
@@ -62,29 +63,38 @@ def parse_worksheets(
     saved: SavedMapping,
 ) -> ParsedSpreadsheet:
     """Read a spreadsheet with the user's corrections. Raises FileUnusable if it has too many entries."""
-    titles = TitleReader((*spreadsheet_format.columns, *spreadsheet_format.labels), mapping.answers)
-    builder = _EntryBuilder(spreadsheet_format, mapping, saved, titles)
+    title_reader = TitleReader((*spreadsheet_format.columns, *spreadsheet_format.labels), mapping.answers)
+    builder = _EntryBuilder(spreadsheet_format, mapping, saved, title_reader)
     tables = find_tables(
         pages,
         list(builder.headings.values()),
         mapping.tables,
-        {key: name for key, name in saved.columns.items() if name != IGNORED},
+        {key: field_id for key, field_id in saved.columns.items() if field_id != IGNORED},
         splits_side_by_side=True,
         guess_more_columns=spreadsheet_format.guess_more_columns,
     )
-    read = [table for table in tables if table.should_be_imported]
-    dates = _build_date_columns(read, spreadsheet_format.columns, mapping)
-    extra = EXTRA_ENTRIES_IF_LONG if spreadsheet_format.is_long else EXTRA_ENTRIES
-    most = extra + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
+
+    imported_tables = [table for table in tables if table.should_be_imported]
+    date_columns_by_table = _build_date_columns(imported_tables, spreadsheet_format.columns, mapping)
+    max_entries = _compute_entry_limit(spreadsheet_format, tables)
     readers = (
-        _TableReader(builder=builder, spreadsheet_format=spreadsheet_format, table=one, dates=own, most_entries=most)
-        for one, own in zip(read, dates, strict=True)
+        _TableReader(
+            builder=builder,
+            spreadsheet_format=spreadsheet_format,
+            table=table,
+            dates=date_columns,
+            most_entries=max_entries,
+        )
+        for table, date_columns in zip(imported_tables, date_columns_by_table, strict=True)
     )
-    entries = tuple(islice((entry for reader in readers for entry in reader.read_rows()), most + 1))
-    if len(entries) > most:
-        raise FileUnusable("too_many", most=str(most))
+    all_entries = chain.from_iterable(reader.read_rows() for reader in readers)
+    entries = tuple(islice(all_entries, max_entries + 1))
+    if len(entries) > max_entries:
+        raise FileUnusable("too_many", most=str(max_entries))
+
     questions = tuple(builder.questions.values())
-    listed = tuple(titles.list_titles(read, {one.text for one in questions if one.field == REMARK}))
+    questioned_remarks = {question.text for question in questions if question.field == REMARK}
+    titles = tuple(title_reader.list_titles(imported_tables, questioned_remarks))
     return ParsedSpreadsheet(
         spreadsheet_format=spreadsheet_format,
         mapping=mapping,
@@ -92,26 +102,42 @@ def parse_worksheets(
         tables=tuple(tables),
         questions=questions,
         dropped=tuple(builder.dropped),
-        titles=listed,
+        titles=titles,
     )
+
+
+def _compute_entry_limit(spreadsheet_format: SpreadsheetFormat, tables: Iterable[Table]) -> int:
+    extra_entries = EXTRA_ENTRIES_IF_LONG if spreadsheet_format.is_long else EXTRA_ENTRIES
+    return extra_entries + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
 
 
 def _build_date_columns(
     tables: Sequence[Table], columns: Iterable[Column], mapping: SpreadsheetMapping
 ) -> list[dict[int, DateColumn]]:
     """Build a `DateColumn` for each date column of each table; an ambiguous one uses the day order of the others."""
-    fields = {column.id for column in columns if column.has_dates or column.clues.date_field}
+    date_fields = {column.id for column in columns if column.has_dates or column.clues.date_field}
+    cells_by_table = [_collect_cells_by_column(table, date_fields) for table in tables]
+    cell_lists = chain.from_iterable(cells_by_column.values() for cells_by_column in cells_by_table)
+    order_of_file = infer_displayed_day_order(chain.from_iterable(cell_lists))
 
-    def collect_cells(table: Table) -> dict[int, list[Cell]]:
-        rows = [row.cells for row in table.rows if table.should_import_row(row)]
-        return {c: [row[c] for row in rows if c in row] for c, name in table.columns.items() if name in fields}
+    date_columns_by_table = []
+    for table, cells_by_column in zip(tables, cells_by_table, strict=True):
+        date_columns = {}
+        for number, cells in cells_by_column.items():
+            heading = " ".join(table.header.texts.get(number, ()))
+            date_columns[number] = DateColumn(heading, cells, order_of_file, mapping.answers)
+        date_columns_by_table.append(date_columns)
+    return date_columns_by_table
 
-    cells = list(map(collect_cells, tables))
-    order = infer_displayed_day_order(cell for own in cells for column in own.values() for cell in column)
-    return [
-        {c: DateColumn(" ".join(table.header.texts.get(c, ())), own[c], order, mapping.answers) for c in own}
-        for table, own in zip(tables, cells, strict=True)
-    ]
+
+def _collect_cells_by_column(table: Table, field_ids: Collection[str]) -> dict[int, list[Cell]]:
+    """Collect the cells that the imported rows have in the columns of these fields."""
+    rows = [row.cells for row in table.rows if table.should_import_row(row)]
+    cells_by_column = {}
+    for number, field_id in table.columns.items():
+        if field_id in field_ids:
+            cells_by_column[number] = [row[number] for row in rows if number in row]
+    return cells_by_column
 
 
 class _RepeatedValueSplitter:
@@ -149,58 +175,85 @@ class _TableReader:
         self._builder = builder
         self._format = spreadsheet_format
         self._table = table
+
         self._columns = {column.id: column for column in spreadsheet_format.columns}
         self._name = spreadsheet_format.name_column.id
         self._name_heading = spreadsheet_format.name_column.heading
         self._mapped = set(table.columns.values())
-        self._lacking = {name: one.heading for name, one in self._columns.items() if name not in self._mapped}
+        self._lacking = {
+            field_id: column.heading for field_id, column in self._columns.items() if field_id not in self._mapped
+        }
         self._dates = dates
-        repeated = next((one for one in spreadsheet_format.columns if one.clues.split), None)
-        self._splitter = (
-            spreadsheet_format.build_splitter(table)
-            if spreadsheet_format.build_splitter
-            else repeated and _RepeatedValueSplitter(table, repeated, builder.headings[repeated.id])
-        )
+
+        self._splitter = self._build_splitter()
         self._split_fields = self._splitter.fields if self._splitter else ()
-        doubtful = (table.columns.get(c) for c in table.header.doubtful if table.mapping.get_field(c) is None)
-        self._doubtful_fields = {name for name in doubtful if name and self._columns[name].is_needed} - {self._name}
-        self._numbering = {c for c, texts in table.header.texts.items() if is_row_number_heading(texts[0])}
+        self._doubtful_fields = self._find_doubtful_fields()
+        self._numbering = {number for number, texts in table.header.texts.items() if is_row_number_heading(texts[0])}
         self._read_tick = cache(self._convert_tick)
         self._remarks = RemarkFinder(table, spreadsheet_format, builder.answers_about_remarks)
 
+    def _build_splitter(self) -> RowSplitter | None:
+        if self._format.build_splitter:
+            return self._format.build_splitter(self._table)
+        for column in self._format.columns:
+            if column.clues.split:
+                return _RepeatedValueSplitter(self._table, column, self._builder.headings[column.id])
+        return None
+
+    def _find_doubtful_fields(self) -> set[str]:
+        """Find the required fields, except the name, whose column has a doubtful heading and no correction."""
+        table = self._table
+        field_ids = (
+            table.columns.get(number) for number in table.header.doubtful if table.mapping.get_field(number) is None
+        )
+        return {field_id for field_id in field_ids if field_id and self._columns[field_id].is_needed} - {self._name}
+
     def read_rows(self) -> Iterator[SpreadsheetEntry]:
-        above: dict[str, str] = {}
-        carried: set[str] = set()
+        """Yield the entries of each imported row. A row without a name may continue the row above."""
+        texts_above: dict[str, str] = {}
+        carried_fields: set[str] = set()
         for row in self._table.rows:
             if row.reason in {*HEADING_REASONS, "note"} and not self._table.should_import_row(row):
-                above = above if row.reason == "heading" else {}
+                if row.reason != "heading":
+                    texts_above = {}
                 continue
+
             cells, empty_entry = self._read_cells(row)
-            own = self._read_row_wide_fields(cells)
+            own_texts = self._read_row_wide_fields(cells)
             is_numbered = min(row.cells) not in self._table.columns and has_row_number(row.cells)
             has_own_part = any(self._table.columns.get(column) in self._split_fields for column in cells)
-            continues = above and has_own_part and not own[self._name] and not is_numbered  # the name is written once
-            texts = above | {name: text for name, text in own.items() if text} if continues else self._inherit(row, own)
-            above = texts
-            carried = self._list_carried_fields(row) & (carried if continues else self._columns.keys())
-            if not (self._table.should_import_row(row) and (parts := self._split_row(row, cells, texts, empty_entry))):
+            is_continuation = texts_above and has_own_part and not own_texts[self._name] and not is_numbered
+            if is_continuation:
+                texts = texts_above | {field_id: text for field_id, text in own_texts.items() if text}
+                carried_fields = self._list_carried_fields(row) & carried_fields
+            else:
+                texts = self._inherit(row, own_texts)
+                carried_fields = self._list_carried_fields(row) & self._columns.keys()
+            texts_above = texts
+
+            parts = self._split_row(row, cells, texts, empty_entry) if self._table.should_import_row(row) else []
+            if not parts:
                 continue
-            if continues and not self._builder.ask_about_missing_name(self._name_heading, empty_entry):
+            if is_continuation and not self._builder.ask_about_missing_name(self._name_heading, empty_entry):
                 continue
+
             self._ask_about_dates(row, empty_entry)
             remarks = self._list_open_remarks(row, cells, parts)
             for part in parts:
-                part.guessed |= carried
-            dropped_before = len(self._builder.dropped)
+                part.guessed |= carried_fields
+
+            earlier_drop_count = len(self._builder.dropped)
             entries = list(islice(self._build_entries(row, texts, parts, remarks, empty_entry), self._most_entries + 1))
-            self._note_unused_words(row, cells, [*entries, *self._builder.dropped[dropped_before:]])
+            self._note_unused_words(row, cells, [*entries, *self._builder.dropped[earlier_drop_count:]])
             yield from entries
 
     def _list_carried_fields(self, row: SheetRow) -> set[str]:
         """List the fields whose value was copied from the row above, and the fields derived from those."""
         fields = {self._table.columns[column] for column in row.carried}.difference(self._split_fields)
-        derived = (name for name, one in self._columns.items() if one.derived_from in fields) if fields else ()
-        return fields.union(name for name in derived if name not in self._mapped)
+        derived_fields = (
+            (field_id for field_id, column in self._columns.items() if column.derived_from in fields) if fields else ()
+        )
+        return fields.union(field_id for field_id in derived_fields if field_id not in self._mapped)
 
     def _ask_about_dates(self, row: SheetRow, entry: SpreadsheetEntry) -> None:
         for number, dates in self._dates.items():
@@ -211,29 +264,45 @@ class _TableReader:
                     entry.faults.append(error)
 
     def _note_unused_words(self, row: SheetRow, cells: Mapping[int, str], entries: Sequence[SpreadsheetEntry]) -> None:
+        """Store on a row's entries the words of its cells that went into none of them."""
         if not (self._format.list_implied_texts and all(entry.values for entry in entries)):
             return
-        used = {*row.left_out}
+
+        used_texts = {*row.left_out}
         for entry in entries:
-            used.update(entry.texts.values(), self._format.list_implied_texts(entry.values))
-        read = ((self._columns[name], cells[c]) for c, name in self._table.columns.items() if c in cells)
-        found = (find_unused_words(one, text, used, is_name=one.id == self._name) for one, text in read)
-        unused = tuple(filter(None, found))
+            used_texts.update(entry.texts.values(), self._format.list_implied_texts(entry.values))
+
+        unused_texts = []
+        for number, field_id in self._table.columns.items():
+            if number not in cells:
+                continue
+            if text := find_unused_words(
+                self._columns[field_id], cells[number], used_texts, is_name=field_id == self._name
+            ):
+                unused_texts.append(text)
+
         for entry in entries:
-            entry.unused = unused
+            entry.unused = tuple(unused_texts)
 
     def _list_open_remarks(self, row: SheetRow, cells: Mapping[int, str], parts: Sequence[RowPart]) -> list[Remark]:
         """List the remarks about a row, except a revocation for which an award was already skipped or questioned."""
-        handled = (*row.left_out, *(text for part in parts for text in part.texts.values()))
-        remarks = self._remarks.list_remarks(row, cells)
-        return [one for one in remarks if not (says_revoked(one.text) and any(one.text in text for text in handled))]
+        handled_texts = list(row.left_out)
+        for part in parts:
+            handled_texts.extend(part.texts.values())
+
+        open_remarks = []
+        for remark in self._remarks.list_remarks(row, cells):
+            is_handled = says_revoked(remark.text) and any(remark.text in text for text in handled_texts)
+            if not is_handled:
+                open_remarks.append(remark)
+        return open_remarks
 
     def _read_cells(self, row: SheetRow) -> tuple[dict[int, str], SpreadsheetEntry]:
         """Return the texts of a row's visible cells, and an entry that has only their locations and errors so far."""
         table = self._table
         cells = {}
         faults = []
-        places = {name: self._locate(number, row) for number, name in reversed(list(table.columns.items()))}
+        places = {field_id: self._locate(number, row) for number, field_id in reversed(list(table.columns.items()))}
         for number, cell in sorted(row.cells.items()):
             text = normalize_text_keeping_lines(cell.text)
             if number in table.columns and cell.fault:
@@ -242,17 +311,20 @@ class _TableReader:
                 cells[number] = self._dates[number].read(cell, text)
             elif number in table.columns or number not in table.hidden_columns:
                 cells[number] = text
+
         # Errors about a column that the table lacks point at the row's name.
-        first = places.get(self._name) or self._locate(min(row.cells), row)
-        unread = tuple(text for c, text in cells.items() if c not in table.columns and c not in self._numbering)
+        name_place = places.get(self._name) or self._locate(min(row.cells), row)
+        unread_texts = tuple(
+            text for number, text in cells.items() if number not in table.columns and number not in self._numbering
+        )
         origin = table.mapping.table, row.number
         return cells, SpreadsheetEntry(
             values={},
-            places=dict.fromkeys(self._lacking, first) | places,
+            places=dict.fromkeys(self._lacking, name_place) | places,
             faults=faults,
             lacking=self._lacking,
             origin=origin,
-            unread=unread,
+            unread=unread_texts,
         )
 
     def _locate(self, column: int, row: SheetRow) -> str:
@@ -261,21 +333,30 @@ class _TableReader:
     def _read_row_wide_fields(self, cells: Mapping[int, str]) -> dict[str, str]:
         """Return the texts that all entries of a row share, by field id."""
         texts = dict.fromkeys(self._columns, "")
-        for number, name in self._table.columns.items():
-            column = self._columns[name]
+        for number, field_id in self._table.columns.items():
+            column = self._columns[field_id]
             text = cells.get(number, "")
-            if not text or name in self._split_fields:
+            if not text or field_id in self._split_fields:
                 continue
+
             if column.clues.date_field in texts and text[0].isdigit() and len(text) > 1:
                 texts[column.clues.date_field] = texts[column.clues.date_field] or text
-            if column.has_names or name == self._name:
+            if column.has_names or field_id == self._name:
                 text = trim_name(text)
             if column.choices:
-                text = self._read_tick(name, number, text)
-            if text and not (column.choices and texts[name]):
-                separator = " " if name == self._name else "/" if column.has_dates else ", "
-                texts[name] += separator + text if texts[name] else text
+                text = self._read_tick(field_id, number, text)
+
+            if not texts[field_id]:
+                texts[field_id] = text
+            elif text and not column.choices:
+                texts[field_id] += self._choose_separator(column) + text
         return texts
+
+    def _choose_separator(self, column: Column) -> str:
+        """Choose what joins the cells of a field that has several columns."""
+        if column.id == self._name:
+            return " "
+        return "/" if column.has_dates else ", "
 
     def _convert_tick(self, field_id: str, column: int, text: str) -> str:
         return convert_tick_to_heading_value(
@@ -309,19 +390,21 @@ class _TableReader:
         empty_entry: SpreadsheetEntry,
     ) -> Iterator[SpreadsheetEntry]:
         for part in parts:
-            places = {name: self._locate(column, row) for name, column in part.columns.items()}
-            placed = replace(
+            places = {field_id: self._locate(column, row) for field_id, column in part.columns.items()}
+            part_entry = replace(
                 empty_entry,
                 places={**empty_entry.places, **places},
                 faults=[*empty_entry.faults],
                 questions=[*empty_entry.questions],
             )
-            if not self._builder.ask_about_remarks(
-                [*remarks, *(Remark(one, stops=True) for one in part.doubts)], placed
-            ):
+
+            doubts = [Remark(text, stops=True) for text in part.doubts]
+            if not self._builder.ask_about_remarks([*remarks, *doubts], part_entry):
                 continue
-            for one in self._format.expand(texts | part.texts):
-                yield from self._builder.build_entry_per_name(one, part.guessed | self._doubtful_fields, placed)
+            for entry_texts in self._format.expand(texts | part.texts):
+                yield from self._builder.build_entry_per_name(
+                    entry_texts, part.guessed | self._doubtful_fields, part_entry
+                )
 
 
 class _EntryBuilder:
@@ -340,9 +423,12 @@ class _EntryBuilder:
         self._columns = {column.id: column for column in spreadsheet_format.columns}
         self._name = spreadsheet_format.name_column.id
         self._look_up = cache(self._resolve_value_or_question)
-        self.headings = {one.id: self._build_heading_matcher(one, titles) for one in spreadsheet_format.columns}
+        self.headings = {
+            column.id: self._build_heading_matcher(column, titles) for column in spreadsheet_format.columns
+        }
         self.headings |= {
-            one.id: Heading(one.id, (), clues=titles.correct_clues(one)) for one in spreadsheet_format.labels
+            column.id: Heading(column.id, (), clues=titles.correct_clues(column))
+            for column in spreadsheet_format.labels
         }
         self.answers_about_remarks = mapping.answers.get(REMARK, {})
         self.questions: dict[tuple[str, str], Question] = {}
@@ -350,8 +436,9 @@ class _EntryBuilder:
 
     def _build_heading_matcher(self, column: Column, titles: TitleReader) -> Heading:
         def is_choice(text: str) -> bool:
-            found = self._look_up(column.id, text, False)
-            return (found.guess if isinstance(found, Question) else found) not in {"", IGNORED}
+            value_or_question = self._look_up(column.id, text, False)
+            value = value_or_question.guess if isinstance(value_or_question, Question) else value_or_question
+            return value not in {"", IGNORED}
 
         clues = titles.correct_clues(column)
         if column.choices and not clues.recognize:
@@ -365,6 +452,7 @@ class _EntryBuilder:
         """Return the value that a text means, or a question if the text is unclear, missing or ``is_guessed``."""
         column = self._columns[field_id]
         text = " ".join(text.split()) if column.choices or column.parse or is_guessed else text
+
         guess = ""
         options: tuple[str, ...] = ()
         match column.read(text):
@@ -379,71 +467,88 @@ class _EntryBuilder:
                 options = meanings
             case unexpected:
                 assert_never(unexpected)
-        saved = self._saved.answers.get(field_id, {}).get(text, "") if column.is_remembered else ""
-        remembered = "" if saved == IGNORED else _read_answer(column, text, saved)
+
+        saved_answer = self._saved.answers.get(field_id, {}).get(text, "") if column.is_remembered else ""
+        remembered_value = "" if saved_answer == IGNORED else _read_answer(column, text, saved_answer)
         answer = _read_answer(column, text, self._mapping.answers.get(field_id, {}).get(text, ""))
-        labels = {one: one for one in options}
-        return Question(field_id, text, remembered or guess, answer, is_remembered=bool(remembered), options=labels)
+        labels = {option: option for option in options}
+        return Question(
+            field_id, text, remembered_value or guess, answer, is_remembered=bool(remembered_value), options=labels
+        )
 
     def _find_code(self, field_id: str, text: str) -> str:
-        found = self._look_up(field_id, text, False)
-        return found.value if isinstance(found, Question) else found
+        value_or_question = self._look_up(field_id, text, False)
+        return value_or_question.value if isinstance(value_or_question, Question) else value_or_question
 
     def _apply_cross_field_rules(self, texts: Mapping[str, str]) -> tuple[dict[str, str], set[str]]:
         """Apply the format's rules that span several fields; return the adjusted texts and the guessed fields."""
-        refined = dict(texts)
-        return refined, set(self._format.refine(refined, self._find_code) or ()) if self._format.refine else set()
+        refined_texts = dict(texts)
+        if not self._format.refine:
+            return refined_texts, set()
+        guessed_fields = self._format.refine(refined_texts, self._find_code)  # changes the texts in place
+        return refined_texts, set(guessed_fields or ())
 
     def build_entry_per_name(
         self, texts: dict[str, str], guessed: set[str], entry: SpreadsheetEntry
     ) -> Iterator[SpreadsheetEntry]:
         """Build the entries for the name in the spreadsheet, or for each name that the user typed instead."""
-        original = " ".join(texts[self._name].split())
-        refined, also_guessed = self._apply_cross_field_rules(texts)
-        name = refined[self._name].replace("\n", " ")
-        has_doubt = self._format.has_doubtful_name
-        answer = normalize_text_keeping_lines(self._mapping.answers.get(self._name, {}).get(original, ""))
-        is_doubtful = bool(name and has_doubt and has_doubt(refined, self._find_code))
-        if answer or is_doubtful or name not in {original, strip_honorific(original)}:
-            question = Question(self._name, original, "" if is_doubtful else name, answer, is_name=True)
+        original_name = " ".join(texts[self._name].split())
+        refined_texts, new_guesses = self._apply_cross_field_rules(texts)
+        name = refined_texts[self._name].replace("\n", " ")
+        has_doubtful_name = self._format.has_doubtful_name
+
+        answer = normalize_text_keeping_lines(self._mapping.answers.get(self._name, {}).get(original_name, ""))
+        is_doubtful = bool(name and has_doubtful_name and has_doubtful_name(refined_texts, self._find_code))
+        if answer or is_doubtful or name not in {original_name, strip_honorific(original_name)}:
+            question = Question(self._name, original_name, "" if is_doubtful else name, answer, is_name=True)
             entry = replace(
                 entry,
                 questions=[*entry.questions, self._count_row(question)],
-                original_name=original if question.value else "",
+                original_name=original_name if question.value else "",
             )
             if not question.value:
                 entry.faults = [
                     *entry.faults,
-                    entry.build_cell_error(self._name, "cell_fault.doubtful_name", given=original),
+                    entry.build_cell_error(self._name, "cell_fault.doubtful_name", given=original_name),
                 ]
+
         if answer == IGNORED:
             self.dropped.append(entry)
         elif not answer:
-            yield from self._build_entries(texts, refined | {self._name: name}, guessed | also_guessed, entry)
+            yield from self._build_entries(texts, refined_texts | {self._name: name}, guessed | new_guesses, entry)
         else:
-            names = [" ".join(part.split()) for part in answer.strip("; ").split(";")]
-            entry = replace(entry, retyped_cell=original)
-            for typed, around in zip(names, _list_texts_around_names(texts[self._name], names), strict=True):
-                retyped, also_guessed = self._apply_typed_name(texts, typed, *around)
+            typed_names = [" ".join(part.split()) for part in answer.strip("; ").split(";")]
+            entry = replace(entry, retyped_cell=original_name)
+            surroundings = _list_texts_around_names(texts[self._name], typed_names)
+            for typed_name, (honorific, post) in zip(typed_names, surroundings, strict=True):
+                retyped_texts, new_guesses = self._apply_typed_name(texts, typed_name, honorific, post)
                 # What the typed text does not say stays as it was read.
-                retyped |= {one: text for one, text in refined.items() if one in retyped and not retyped[one]}
-                yield from self._build_entries(texts, retyped, guessed | also_guessed, entry)
+                for field_id, text in refined_texts.items():
+                    if field_id in retyped_texts and not retyped_texts[field_id]:
+                        retyped_texts[field_id] = text
+                yield from self._build_entries(texts, retyped_texts, guessed | new_guesses, entry)
 
     def _apply_typed_name(
-        self, texts: dict[str, str], typed: str, honorific: str, beside: str
+        self, texts: dict[str, str], typed_text: str, honorific: str, post: str
     ) -> tuple[dict[str, str], set[str]]:
         """Return the adjusted texts and guessed fields, using the name (and any post) that the user typed."""
 
         def refine(cell: str) -> tuple[dict[str, str], set[str]]:
             return self._apply_cross_field_rules(texts | {self._name: cell})
 
-        own, _ = refine(typed)
-        rest = split_at_first_separator(typed)[1]
-        name = own[self._name] if rest and rest.casefold() not in own[self._name].casefold() else strip_honorific(typed)
-        alone, _ = refine(name)
-        kept, guessed = refine(", ".join(filter(None, (honorific + name, beside))))
-        retyped = {one: text for one, text in own.items() if text != alone.get(one)}
-        return kept | retyped | {self._name: name}, guessed - retyped.keys()
+        texts_from_typing, _ = refine(typed_text)
+        refined_name = texts_from_typing[self._name]
+        typed_post = split_at_first_separator(typed_text)[1]
+        is_post_split_off = typed_post and typed_post.casefold() not in refined_name.casefold()
+        name = refined_name if is_post_split_off else strip_honorific(typed_text)
+
+        # What the user typed beyond the bare name overrides what the cell says around the name.
+        texts_from_name, _ = refine(name)
+        texts_from_cell, guessed_fields = refine(", ".join(filter(None, (honorific + name, post))))
+        overrides = {
+            field_id: text for field_id, text in texts_from_typing.items() if text != texts_from_name.get(field_id)
+        }
+        return texts_from_cell | overrides | {self._name: name}, guessed_fields - overrides.keys()
 
     def ask_about_layout(self, question: Question, entry: SpreadsheetEntry) -> bool:
         """Add one of the `LAYOUT_QUESTIONS` to an entry; return False if its answer leaves the entry out."""
@@ -459,61 +564,95 @@ class _EntryBuilder:
 
     def ask_about_remarks(self, remarks: Sequence[Remark], entry: SpreadsheetEntry) -> bool:
         """Ask whether an entry with these remarks is imported; return False if an answer leaves it out."""
-        guesses = {to_question_text(one.text): TAKE for one in remarks}
-        guesses |= {to_question_text(one.text): "" for one in remarks if one.stops}
+        guesses = {to_question_text(remark.text): TAKE for remark in remarks}
+        guesses |= {to_question_text(remark.text): "" for remark in remarks if remark.stops}
         questions = [
             Question.about_layout(REMARK, text, self.answers_about_remarks.get(text, ""), guess)
             for text, guess in guesses.items()
         ]
+
         if any(question.answer == IGNORED for question in questions):
             entry.questions += (self._count_row(question) for question in questions if question.answer)
             self.dropped.append(entry)
             return False
+
         entry.questions += map(self._count_row, questions)
-        stops = (question.text for question in questions if not question.value)
-        entry.faults += (entry.build_cell_error(self._name, self._format.doubt_error, given=text) for text in stops)
+        blocking_texts = (question.text for question in questions if not question.value)
+        entry.faults += (
+            entry.build_cell_error(self._name, self._format.doubt_error, given=text) for text in blocking_texts
+        )
         return True
 
     def _count_row(self, question: Question) -> Question:
-        known = self.questions.setdefault((question.field, question.text), question)
-        known.rows += 1
-        known.guess = known.guess and question.guess  # a remark may stop only some of its rows
-        return known
+        shared_question = self.questions.setdefault((question.field, question.text), question)
+        shared_question.rows += 1
+        shared_question.guess = shared_question.guess and question.guess  # a remark may stop only some of its rows
+        return shared_question
 
     def _build_entries(
         self,
         cells: Mapping[str, str],
         texts: Mapping[str, str],
-        guessed: Collection[str],
+        guessed_fields: Collection[str],
         empty_entry: SpreadsheetEntry,
     ) -> Iterator[SpreadsheetEntry]:
         """Yield the entries for the adjusted ``texts``; none if the user chose to ignore a required value."""
-        found = {name: self._look_up(name, text, bool(text) and name in guessed) for name, text in texts.items()}
-        questions = [one for one in found.values() if isinstance(one, Question)]
-        dropping = [one for one in questions if one.value == IGNORED and self._columns[one.field].is_needed]
-        derived = {name: self._columns[name].derived_from for name in texts if texts[name] and not cells.get(name)}
-        values = dict.fromkeys(self._columns, "") | {
-            name: one if isinstance(one, str) else "" if one.value == IGNORED else one.value
-            for name, one in found.items()
-        }
+        values, questions = self._resolve_texts(texts, guessed_fields)
+        dropping_questions = [
+            question for question in questions if question.value == IGNORED and self._columns[question.field].is_needed
+        ]
         entry = replace(
             empty_entry,
             values=values,
             texts=texts,
-            places={**empty_entry.places, **{name: empty_entry.places[c] for name, c in derived.items() if c}},
-            questions=[*empty_entry.questions, *map(self._count_row, dropping or questions)],
+            places=self._locate_fields(cells, texts, empty_entry.places),
+            questions=[*empty_entry.questions, *map(self._count_row, dropping_questions or questions)],
         )
-        if dropping:
+        if dropping_questions:
             self.dropped.append(entry)
             return
-        open_questions = (one for one in questions if one.text and not one.value)
+
+        open_questions = (question for question in questions if question.text and not question.value)
         errors = [_build_question_error(entry, self._columns[question.field], question) for question in open_questions]
         entry.faults = [*entry.faults, *errors]
-        listed = next((name for name in texts if self._columns[name].lists_values and ", " in values[name]), "")
-        if not listed:
+
+        # A field that lists several values gives an entry for each.
+        list_fields = (
+            field_id for field_id in texts if self._columns[field_id].lists_values and ", " in values[field_id]
+        )
+        list_field = next(list_fields, "")
+        if not list_field:
             yield entry
-        for value in values[listed].split(", ") if listed else ():
-            yield replace(entry, values=values | {listed: value}, faults=[*entry.faults], questions=[*entry.questions])
+            return
+        for value in values[list_field].split(", "):
+            yield replace(
+                entry, values=values | {list_field: value}, faults=[*entry.faults], questions=[*entry.questions]
+            )
+
+    def _resolve_texts(
+        self, texts: Mapping[str, str], guessed_fields: Collection[str]
+    ) -> tuple[dict[str, str], list[Question]]:
+        """Return the value of every field, and the questions that the texts raise."""
+        values = dict.fromkeys(self._columns, "")
+        questions = []
+        for field_id, text in texts.items():
+            value_or_question = self._look_up(field_id, text, bool(text) and field_id in guessed_fields)
+            if isinstance(value_or_question, Question):
+                questions.append(value_or_question)
+                values[field_id] = "" if value_or_question.value == IGNORED else value_or_question.value
+            else:
+                values[field_id] = value_or_question
+        return values, questions
+
+    def _locate_fields(
+        self, cells: Mapping[str, str], texts: Mapping[str, str], cell_places: Mapping[str, str]
+    ) -> dict[str, str]:
+        """Return each field's cell reference. A text that was derived from another field points at that one's cell."""
+        places = dict(cell_places)
+        for field_id, text in texts.items():
+            if text and not cells.get(field_id) and (source_field := self._columns[field_id].derived_from):
+                places[field_id] = cell_places[source_field]
+        return places
 
 
 def _build_question_error(entry: SpreadsheetEntry, column: Column, question: Question) -> CellError:
@@ -530,18 +669,19 @@ def _list_texts_around_names(cell: str, names: Sequence[str]) -> list[tuple[str,
 
     A name without a post of its own gets the post that follows the last name.
     """
-    bare = (re.escape(split_at_first_separator(strip_honorific(name))[0]) for name in names)
-    found = [re.search(rf"(?i)\b((?:ông|bà) )?{name}(?!\w)", cell) for name in bare]
-    located = [one for one in found if one]
-    if len(located) < len(names):
-        return [("", split_at_first_separator(cell)[1] if len(names) == 1 else "")] * len(names)
+    name_patterns = (re.escape(split_at_first_separator(strip_honorific(name))[0]) for name in names)
+    search_results = [re.search(rf"(?i)\b((?:ông|bà) )?{pattern}(?!\w)", cell) for pattern in name_patterns]
+    matches = [match for match in search_results if match]
+    if len(matches) < len(names):
+        post = split_at_first_separator(cell)[1] if len(names) == 1 else ""
+        return [("", post)] * len(names)
 
-    def find_text_after(name: re.Match[str]) -> str:
-        end = min((other.start() for other in located if other.start() > name.start()), default=None)
-        return trim(split_at_first_separator(cell[name.end() : end])[1])
+    def find_text_after(name_match: re.Match[str]) -> str:
+        end = min((match.start() for match in matches if match.start() > name_match.start()), default=None)
+        return trim(split_at_first_separator(cell[name_match.end() : end])[1])
 
-    shared = find_text_after(max(located, key=re.Match.start))
-    return [(one[1] or "", find_text_after(one) or shared) for one in located]
+    shared_post = find_text_after(max(matches, key=re.Match.start))
+    return [(match[1] or "", find_text_after(match) or shared_post) for match in matches]
 
 
 def _read_answer(column: Column, text: str, answer: str) -> str:

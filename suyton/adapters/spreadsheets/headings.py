@@ -110,12 +110,12 @@ def get_name_heading(headings: Sequence[Heading]) -> Heading:
 
 def list_column_keys(texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
     """Return a key for each heading that stays the same when columns are added or moved."""
-    seen: Counter[str] = Counter()
+    counts_by_text: Counter[str] = Counter()
     keys = {}
     for column in sorted(texts):
         words = normalize_heading_text(" ".join(texts[column]))
-        seen[words] += 1
-        keys[column] = f"{words}@{seen[words]}"
+        counts_by_text[words] += 1
+        keys[column] = f"{words}@{counts_by_text[words]}"
     return keys
 
 
@@ -124,26 +124,45 @@ def find_remembered_fields(texts: Mapping[int, tuple[str, ...]], saved: Mapping[
     if not saved:
         return {}
     # Up to version 1.1, keys had no accents and another separator.
-    folded = {normalize_phrase(key.replace("#", " ")): name for key, name in saved.items() if "#" in key}
+    fields_by_old_key = {
+        normalize_phrase(key.replace("#", " ")): field_id for key, field_id in saved.items() if "#" in key
+    }
     keys = list_column_keys(texts).items()
-    found = {column: saved.get(key) or folded.get(normalize_phrase(fold_for_search(key))) for column, key in keys}
-    return {column: name for column, name in found.items() if name}
+    fields = {
+        column: saved.get(key) or fields_by_old_key.get(normalize_phrase(fold_for_search(key))) for column, key in keys
+    }
+    return {column: field_id for column, field_id in fields.items() if field_id}
 
 
 def find_side_by_side_starts(header: Header, name_field: str) -> list[int]:
     """List the columns at which a second table starts, because the name's heading and a neighbour of it repeat."""
-    words = {column: normalize_heading_text(" ".join(texts)) for column, texts in header.texts.items()}
-    first = min((c for c in header.fields.keys() & words.keys() if header.fields[c] == name_field), default=0)
+    texts_by_column = {column: normalize_heading_text(" ".join(texts)) for column, texts in header.texts.items()}
+    name_columns = (column for column in texts_by_column if header.fields.get(column) == name_field)
+    name_column = min(name_columns, default=0)
+    if not name_column:
+        return []
+    name_text = texts_by_column[name_column]
+
+    def has_same_neighbour(column: int, offset: int) -> bool:
+        neighbour = texts_by_column.get(name_column + offset)
+        return neighbour is not None and neighbour == texts_by_column.get(column + offset)
+
     starts = []
-    for column in sorted(words):
-        if 0 < first < column and words[column] == words[first] != words.get(column - 1):
-            left = 0
-            while first - left - 1 in words and words[first - left - 1] == words.get(column - left - 1):
-                left += 1
-            right = next((step for step in range(1, column - first) if words.get(first + step) != words[first]), 0)
-            if left or (right and first + right in words and words[first + right] == words.get(column + right)):
-                starts.append(column - left)
-    return [start for start in starts if start > first]
+    for column in sorted(texts_by_column):
+        repeats_name = texts_by_column[column] == name_text and texts_by_column.get(column - 1) != name_text
+        if column <= name_column or not repeats_name:
+            continue
+
+        left_neighbour_count = 0
+        while has_same_neighbour(column, -left_neighbour_count - 1):
+            left_neighbour_count += 1
+
+        # The name's heading may span several columns.
+        offsets = range(1, column - name_column)
+        right_offset = next((offset for offset in offsets if texts_by_column.get(name_column + offset) != name_text), 0)
+        if left_neighbour_count or (right_offset and has_same_neighbour(column, right_offset)):
+            starts.append(column - left_neighbour_count)
+    return [start for start in starts if start > name_column]
 
 
 class HeaderReader:
@@ -175,16 +194,19 @@ class HeaderReader:
         return above if above.last_row >= number and number in self._rows else self.read_header_starting_at(number)
 
     def read_header_starting_at(self, first_row: int) -> Header:
-        ids = {heading.id for heading in self._headings}
+        field_ids = {heading.id for heading in self._headings}
         cells = self._rows.get(first_row, {})
-        by_id = {column: cell.text for column, cell in cells.items() if cell.text in ids}
-        if self._name.id in by_id.values():  # our template: hidden ids above the headings
-            shown = {column: name for column, name in by_id.items() if column not in self._hidden_columns}
+        fields_by_column = {column: cell.text for column, cell in cells.items() if cell.text in field_ids}
+        if self._name.id in fields_by_column.values():  # our template: hidden ids above the headings
+            visible_fields = {
+                column: field_id for column, field_id in fields_by_column.items() if column not in self._hidden_columns
+            }
             texts = self._read_headings_by_column(first_row + 1, first_row + 1)
-            return Header(first_row, first_row + 1, texts, shown, is_template=True)
-        last = self._find_last_row(first_row)
-        texts = self._read_headings_by_column(first_row, last)
-        return self.build_header(first_row, last, texts)
+            return Header(first_row, first_row + 1, texts, visible_fields, is_template=True)
+
+        last_row = self._find_last_row(first_row)
+        texts = self._read_headings_by_column(first_row, last_row)
+        return self.build_header(first_row, last_row, texts)
 
     def _find_last_row(self, first: int) -> int:
         if len(self._rows.get(first, {})) < 2:
@@ -195,87 +217,124 @@ class HeaderReader:
             last += 1
         return last
 
-    def _is_subheading(self, first: int, number: int) -> bool:
+    def _is_subheading(self, first_row: int, number: int) -> bool:
         """Return whether a row holds subheadings under unmerged spanning headings, as in pasted cells and CSV."""
-        lower = self._rows.get(number, {})
-        filled = {column for above in range(first, number) for column in self._rows.get(above, {})}
-        if len(lower) < 2 or min(lower) <= min(filled) or lower.keys() <= filled:
+        row = self._rows.get(number, {})
+        heading_columns = self._collect_filled_columns(range(first_row, number))
+        if len(row) < 2 or min(row) <= min(heading_columns) or row.keys() <= heading_columns:
             return False
-        fields = self.build_header(first, number - 1, self._read_headings_by_column(first, number - 1)).fields
+
+        fields = self.build_header(first_row, number - 1, self._read_headings_by_column(first_row, number - 1)).fields
         return not any(
             cell.text.strip().lower() == "x"
             or (fields.get(column) == self._name.id and not _matches_normalized_text(self._name.clues.parts, cell.text))
-            for column, cell in lower.items()
+            for column, cell in row.items()
         )
 
-    def _read_headings_by_column(self, first: int, last: int) -> dict[int, tuple[str, ...]]:
+    def _collect_filled_columns(self, row_numbers: range) -> set[int]:
+        columns: set[int] = set()
+        for number in row_numbers:
+            columns.update(self._rows.get(number, ()))
+        return columns
+
+    def _read_headings_by_column(self, first_row: int, last_row: int) -> dict[int, tuple[str, ...]]:
+        """Return each column's headings from top to bottom. A spanning heading counts for every column under it."""
         texts: dict[int, tuple[str, ...]] = {}
-        for number in range(first, last + 1):
+        for number in range(first_row, last_row + 1):
             row = self._rows.get(number, {})
-            own = {column: " ".join(cell.text.split()) for column, cell in row.items()}
+            row_texts = {column: " ".join(cell.text.split()) for column, cell in row.items()}
             for _, left, _, right in self._merged.get(number, ()):
                 if left in row:
-                    own |= dict.fromkeys(range(left, min(right, left + 100) + 1), own[left])
-            below = {c for lower in range(number + 1, last + 1) for c in self._rows.get(lower, {})}
-            for column in sorted(below - own.keys()):
-                if column - 1 in own and texts.get(column) == texts.get(column - 1):
-                    own[column] = own[column - 1]
-            for column, text in own.items():
+                    row_texts |= dict.fromkeys(range(left, min(right, left + 100) + 1), row_texts[left])
+
+            # A heading that is not merged spans the empty cells to its right that have subheadings.
+            subheading_columns = self._collect_filled_columns(range(number + 1, last_row + 1))
+            for column in sorted(subheading_columns - row_texts.keys()):
+                if column - 1 in row_texts and texts.get(column) == texts.get(column - 1):
+                    row_texts[column] = row_texts[column - 1]
+
+            for column, text in row_texts.items():
                 texts[column] = (*texts.get(column, ()), text)
         return dict(sorted(texts.items()))
 
     def build_header(self, first_row: int, last_row: int, texts: Mapping[int, tuple[str, ...]]) -> Header:
         """Give each visible column the field that its heading fits best."""
-        shown = {c: own for c, own in _drop_gender_headings(texts).items() if c not in self._hidden_columns}
-        ids = {heading.id for heading in self._headings}
-        remembered = find_remembered_fields(texts, self._saved).items()
-        fields = {column: name for column, name in remembered if name in ids and column in shown}
-        likely = [c for c in shown if any(match_start(self._any_heading, normalize_heading_text(t)) for t in shown[c])]
-        ranked = sorted(
-            (rank, position, column)
-            for position, heading in enumerate(self._headings)
-            for column in likely
-            if (rank := min(rank_heading(heading, shown[column]), default=None))
-        )
-        doubtful: set[int] = set()
-        for (lacks_accents, height, *_), position, column in ranked:
-            heading = self._headings[position]
-            own = shown[column]
-            others = {c for c in fields if fields[c] == heading.id}
-            is_continued = column - 1 in others and shown[column - 1] == own
-            is_part = height < 0 or _matches_normalized_text(heading.clues.parts, own[-1])
-            is_own_heading = not height or any(one.extract_value_from_title(own[-1]) for one in self._headings)
-            may_repeat = heading.clues.split or (heading.clues.repeats and is_own_heading)
-            is_free = (
-                not others or is_continued or is_part or (may_repeat and (not lacks_accents or others <= doubtful))
-            )
-            if is_free and column not in fields:
-                fields[column] = heading.id
-                doubtful |= {column} if lacks_accents else set()
-        for pattern in self._name.clues.fallbacks:
-            if self._name.id not in fields.values():
-                found = (
-                    column for column in shown if shown[column] and _matches_normalized_text(pattern, shown[column][-1])
-                )
-                fields |= dict.fromkeys(found, self._name.id)
+        visible_texts = {
+            column: column_texts
+            for column, column_texts in _drop_gender_headings(texts).items()
+            if column not in self._hidden_columns
+        }
+        field_ids = {heading.id for heading in self._headings}
+        fields = {
+            column: field_id
+            for column, field_id in find_remembered_fields(texts, self._saved).items()
+            if field_id in field_ids and column in visible_texts
+        }
+        doubtful_columns = self._assign_fields_by_rank(fields, visible_texts)
+        self._assign_name_by_fallback(fields, visible_texts)
         return Header(
             first_row=first_row,
             last_row=last_row,
             texts=texts,
             fields=fields,
-            doubtful=frozenset(doubtful),
+            doubtful=frozenset(doubtful_columns),
             hidden=self._hidden_columns,
         )
+
+    def _rank_matches(self, texts: Mapping[int, tuple[str, ...]]) -> list[tuple[tuple[bool, int, int, int], int, int]]:
+        """List the rank, the field's position and the column for each field that fits a column, best first."""
+        matches = []
+        for column, column_texts in texts.items():
+            if not any(match_start(self._any_heading, normalize_heading_text(text)) for text in column_texts):
+                continue
+            for position, heading in enumerate(self._headings):
+                if rank := min(rank_heading(heading, column_texts), default=None):
+                    matches.append((rank, position, column))
+        return sorted(matches)
+
+    def _assign_fields_by_rank(self, fields: dict[int, str], texts: Mapping[int, tuple[str, ...]]) -> set[int]:
+        """Add the best matches to ``fields``. Return the columns that match only when accents are ignored."""
+        doubtful_columns: set[int] = set()
+        for (lacks_accents, height, *_), position, column in self._rank_matches(texts):
+            heading = self._headings[position]
+            lowest_text = texts[column][-1]
+            columns_of_field = {number for number in fields if fields[number] == heading.id}
+
+            is_continued = column - 1 in columns_of_field and texts[column - 1] == texts[column]
+            is_part = height < 0 or _matches_normalized_text(heading.clues.parts, lowest_text)
+            is_own_heading = not height or any(
+                other_heading.extract_value_from_title(lowest_text) for other_heading in self._headings
+            )
+            may_repeat = heading.clues.split or (heading.clues.repeats and is_own_heading)
+            is_repeat = may_repeat and (not lacks_accents or columns_of_field <= doubtful_columns)
+
+            if column not in fields and (not columns_of_field or is_continued or is_part or is_repeat):
+                fields[column] = heading.id
+                if lacks_accents:
+                    doubtful_columns.add(column)
+        return doubtful_columns
+
+    def _assign_name_by_fallback(self, fields: dict[int, str], texts: Mapping[int, tuple[str, ...]]) -> None:
+        """Give the name, if no column has it, to the columns of the first fallback pattern that matches."""
+        for pattern in self._name.clues.fallbacks:
+            if self._name.id in fields.values():
+                return
+            for column, column_texts in texts.items():
+                if column_texts and _matches_normalized_text(pattern, column_texts[-1]):
+                    fields[column] = self._name.id
 
 
 def _drop_gender_headings(texts: Mapping[int, tuple[str, ...]]) -> dict[int, tuple[str, ...]]:
     """Drop the heading “Nam” (male) if it is next to “Nữ” (female), so that it is not read as “Năm” (year)."""
-    women = {column for column in texts if _matches_normalized_text("nữ", texts[column][-1])}
-    men = {
-        next((c for c in (column - 1, column + 1) if c in texts and normalize_heading_text(texts[c][-1]) == "nam"), 0)
-        for column in women
-    }
-    return {column: own[:-1] if column in men else own for column, own in texts.items()}
+    kept_texts = dict(texts)
+    for column in texts:
+        if not _matches_normalized_text("nữ", texts[column][-1]):
+            continue
+        for neighbour in (column - 1, column + 1):
+            if neighbour in texts and normalize_heading_text(texts[neighbour][-1]) == "nam":
+                kept_texts[neighbour] = texts[neighbour][:-1]
+                break
+    return kept_texts
 
 
 def _matches_normalized_text(pattern: str, text: str) -> bool:
@@ -296,20 +355,19 @@ def rank_heading(heading: Heading, texts: Sequence[str]) -> Iterator[tuple[bool,
 
     The key's first item is True if the heading matches only when accents are ignored.
     """
-    known = list(map(normalize_heading_text, heading.words))
-    patterns = [
-        *((f"{words}$", 0, position) for position, words in enumerate(known)),
-        # “Đơn vị” is not “Đơn vị tính”.
-        *((f"{words} ", 1, position) for position, words in enumerate(known) if words.count(" ") > 1),
-        *([(f"(?:{heading.clues.parts})$", 0, len(known))] if heading.clues.parts else []),
-        *([(heading.clues.pattern, 2, 0)] if heading.clues.pattern else []),
-    ]
+    phrases = list(map(normalize_heading_text, heading.words))
+    # Each pattern comes with its closeness (0 is an exact match) and its position among the field's phrases.
+    patterns = [(f"{phrase}$", 0, position) for position, phrase in enumerate(phrases)]
+    # “Đơn vị” is not “Đơn vị tính”.
+    patterns += [(f"{phrase} ", 1, position) for position, phrase in enumerate(phrases) if phrase.count(" ") > 1]
+    if heading.clues.parts:
+        patterns.append((f"(?:{heading.clues.parts})$", 0, len(phrases)))
+    if heading.clues.pattern:
+        patterns.append((heading.clues.pattern, 2, 0))
+
     for height, text in enumerate(map(normalize_heading_text, reversed(texts))):
         for pattern, closeness, position in patterns:
             if match_start(pattern, text):
-                yield (
-                    not compile_phrase(pattern).match(text),
-                    -height if heading.clues.has_subheadings else height,
-                    closeness,
-                    position,
-                )
+                lacks_accents = not compile_phrase(pattern).match(text)
+                height_rank = -height if heading.clues.has_subheadings else height
+                yield lacks_accents, height_rank, closeness, position

@@ -58,11 +58,11 @@ def decode_legacy_font(text: str, font: str) -> str:
     if _UNICODE_ONLY.search(text):  # pasted into a cell that kept its old font
         return text
     if font.startswith(".Vn"):
-        decoded = text.translate(_TCVN3)
-        return decoded.upper() if font.endswith("H") else decoded
+        decoded_text = text.translate(_TCVN3)
+        return decoded_text.upper() if font.endswith("H") else decoded_text
     if font.upper().startswith("VNI"):
-        marked = _VNI_MARKED.sub(lambda match: match[1] + _VNI_MARKS[match[2].lower()], text)
-        return unicodedata.normalize("NFC", marked.translate(_VNI))
+        text_with_marks = _VNI_MARKED.sub(lambda match: match[1] + _VNI_MARKS[match[2].lower()], text)
+        return unicodedata.normalize("NFC", text_with_marks.translate(_VNI))
     return text
 
 
@@ -88,31 +88,38 @@ def decode_text_file(content: bytes) -> str:
         return content.decode("utf-8-sig")
     except UnicodeDecodeError:
         sample = content[:_SAMPLE_BYTES]
-    as_windows = count_valid_accented_syllables(sample.decode("cp1258", "replace"))
-    if count_valid_accented_syllables(decode_guessed_legacy_font(sample.decode("latin-1"))) > as_windows:
+
+    windows_syllable_count = count_valid_accented_syllables(sample.decode("cp1258", "replace"))
+    if count_valid_accented_syllables(decode_guessed_legacy_font(sample.decode("latin-1"))) > windows_syllable_count:
         return content.decode("cp1252", "replace")  # `decode_guessed_legacy_font` converts it
     return content.decode("cp1258", "replace")
 
 
 def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:
     """Decode cells typed in a legacy font whose name is lost; ambiguous texts follow the other cells' font."""
-    texts = {cell.text for row in rows.values() for cell in row.values()}
-    guesses = {text: font for text in texts if (font := guess_legacy_font(text))}
-    if not guesses:
+    texts: set[str] = set()
+    for row in rows.values():
+        texts.update(cell.text for cell in row.values())
+    fonts_by_text = {text: font for text in texts if (font := guess_legacy_font(text))}
+    if not fonts_by_text:
         return rows
-    [(usual, count)] = Counter(guesses.values()).most_common(1)
+
+    [(usual_font, count)] = Counter(fonts_by_text.values()).most_common(1)
     if count > 1 and not any(map(_UNICODE_ONLY.search, texts)):
         for text in texts:
-            best = decode_legacy_font(text, guesses.get(text, ""))
-            if count_valid_accented_syllables(decode_legacy_font(text, usual)) >= count_valid_accented_syllables(best):
-                guesses[text] = usual
-    return {
-        number: {
-            column: replace(cell, text=decode_legacy_font(cell.text, guesses.get(cell.text, "")))
+            best_reading = decode_legacy_font(text, fonts_by_text.get(text, ""))
+            if count_valid_accented_syllables(decode_legacy_font(text, usual_font)) >= count_valid_accented_syllables(
+                best_reading
+            ):
+                fonts_by_text[text] = usual_font
+
+    decoded_rows = {}
+    for number, row in rows.items():
+        decoded_rows[number] = {
+            column: replace(cell, text=decode_legacy_font(cell.text, fonts_by_text.get(cell.text, "")))
             for column, cell in row.items()
         }
-        for number, row in rows.items()
-    }
+    return decoded_rows
 
 
 def count_valid_accented_syllables(text: str) -> int:

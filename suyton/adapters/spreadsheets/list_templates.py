@@ -15,8 +15,12 @@ from openpyxl.worksheet.worksheet import Worksheet
 from suyton.adapters.spreadsheets.sheet_writing import write_row_values
 from suyton.adapters.spreadsheets.spreadsheet_format import Column
 
-NAMES, HEAD, FIRST = 2, 3, 4
-"""Row numbers: the hidden column ids, the headings, and the first data row."""
+NAMES = 2
+"""The number of the hidden row with the column ids."""
+HEAD = 3
+"""The number of the heading row."""
+FIRST = 4
+"""The number of the first data row."""
 CHOICES_REACH = 1000
 """How many rows have drop-downs."""
 
@@ -33,36 +37,39 @@ def build_import_template_xlsx(
     page.title = titles[0]
     write_row_values(page, 1, (hint,))
     page.cell(1, 1).alignment = Alignment(wrap_text=False)
-    write_row_values(page, NAMES, [one.id for one in columns])
+
+    write_row_values(page, NAMES, [column.id for column in columns])
     page.row_dimensions[NAMES].hidden = True
-    write_row_values(page, HEAD, [one.heading for one in columns])
+    write_row_values(page, HEAD, [column.heading for column in columns])
     for number, row in enumerate(rows, start=FIRST):
-        write_row_values(page, number, [row.get(one.id) for one in columns])
-    choices: Worksheet = workbook.create_sheet(titles[1])
-    for at, column in enumerate(columns, start=1):
-        letter = get_column_letter(at)
-        page.cell(HEAD, at).font = Font(bold=True)
+        write_row_values(page, number, [row.get(column.id) for column in columns])
+
+    choices_page: Worksheet = workbook.create_sheet(titles[1])
+    for column_number, column in enumerate(columns, start=1):
+        letter = get_column_letter(column_number)
+        page.cell(HEAD, column_number).font = Font(bold=True)
         page.column_dimensions[letter].width = column.width
         page.column_dimensions[letter].number_format = "@"  # text format, or 0912 becomes 912
-        choices.column_dimensions[letter].width = column.width
-        choices.cell(1, at).value = column.heading if column.choices else None
-        choices.cell(1, at).font = Font(bold=True)
-        for number, words in enumerate(column.choices, start=2):
-            choices.cell(number, at).value = words
+        choices_page.column_dimensions[letter].width = column.width
+        choices_page.cell(1, column_number).value = column.heading if column.choices else None
+        choices_page.cell(1, column_number).font = Font(bold=True)
+        for number, choice in enumerate(column.choices, start=2):
+            choices_page.cell(number, column_number).value = choice
         if column.choices:
             _add_drop_down(page, titles[1], letter, column)
     page.freeze_panes = f"B{FIRST}"
-    out = BytesIO()
-    workbook.save(out)
-    return out.getvalue()
+
+    output = BytesIO()
+    workbook.save(output)
+    return output.getvalue()
 
 
 def _add_drop_down(page: Worksheet, choices_sheet_title: str, column_letter: str, column: Column) -> None:
     """Add a drop-down to a column. Other values are reported when the list is parsed."""
-    quoted = choices_sheet_title.replace("'", "''")
-    listed = f"'{quoted}'!${column_letter}$2:${column_letter}${len(column.choices) + 1}"
-    offered = DataValidation(
-        type="list", formula1=listed, allow_blank=True, showErrorMessage=not column.keeps_other_texts
+    escaped_title = choices_sheet_title.replace("'", "''")
+    choices_range = f"'{escaped_title}'!${column_letter}$2:${column_letter}${len(column.choices) + 1}"
+    validation = DataValidation(
+        type="list", formula1=choices_range, allow_blank=True, showErrorMessage=not column.keeps_other_texts
     )
-    offered.add(f"{column_letter}{FIRST}:{column_letter}{CHOICES_REACH}")
-    page.add_data_validation(offered)
+    validation.add(f"{column_letter}{FIRST}:{column_letter}{CHOICES_REACH}")
+    page.add_data_validation(validation)

@@ -34,29 +34,32 @@ def write_workbook(out: BinaryIO, title: str, headings: Sequence[str], rows: Ite
 
     Rows are streamed, so memory use does not grow with the list.
     """
-    written = Workbook(write_only=True)
-    page: Worksheet = written.create_sheet(title)
-    rest = iter(rows)
-    first = list(islice(rest, MEASURED_ROWS))
-    for number, column in enumerate(zip(headings, *first, strict=True), start=1):
+    workbook = Workbook(write_only=True)
+    page: Worksheet = workbook.create_sheet(title)
+    remaining_rows = iter(rows)
+    first_rows = list(islice(remaining_rows, MEASURED_ROWS))
+    for number, column in enumerate(zip(headings, *first_rows, strict=True), start=1):
         width = max(len(str(value)) for value in column)
         page.column_dimensions[get_column_letter(number)].width = min(MAX_COLUMN_WIDTH, width + 3)
+
     page.freeze_panes = "A2"
     page.print_title_rows = "1:1"
     page.page_setup.orientation = "landscape"
     page.page_setup.fitToHeight = 0  # as many pages as it takes, each as wide as the list
     page.sheet_properties.pageSetUpPr = PageSetupProperties(fitToPage=True)
-    cells = [_build_cell(page, heading) for heading in headings]
-    for cell in cells:
+
+    heading_cells = [_build_cell(page, heading) for heading in headings]
+    for cell in heading_cells:
         if cell:
             cell.font = Font(bold=True)
-    page.append(cells)
-    last = 1
-    for row in _release_gil_between(chain(first, rest)):
+    page.append(heading_cells)
+
+    last_row = 1
+    for row in _release_gil_between(chain(first_rows, remaining_rows)):
         page.append([_build_cell(page, value) for value in row])
-        last += 1
-    page.auto_filter.ref = f"A1:{get_column_letter(len(headings))}{last}"
-    written.save(out)
+        last_row += 1
+    page.auto_filter.ref = f"A1:{get_column_letter(len(headings))}{last_row}"
+    workbook.save(out)
 
 
 def write_csv(

@@ -10,7 +10,7 @@ import zlib
 from collections.abc import Iterator
 from dataclasses import replace
 from decimal import Decimal
-from itertools import islice
+from itertools import chain, islice
 from typing import Any
 
 from suyton.adapters.sandbox import apply_resource_limits
@@ -44,9 +44,10 @@ def read_worksheets_to_compressed_json(data: bytes, guess_encoding: bool, is_lon
         pages = read_worksheets_of_any_format(data, get_read_limits(is_long))
         if guess_encoding:
             pages = tuple(replace(page, rows=decode_legacy_rows(page.rows)) for page in pages)
-        lines = (line for page in pages for line in _worksheet_to_json_lines(page))
+        lines = chain.from_iterable(map(_worksheet_to_json_lines, pages))
     except FileUnusable as error:
         lines = iter([{"error": error.code, "facts": error.facts}])
+
     text = "\n".join(json.dumps(line, ensure_ascii=False, default=str) for line in lines)
     return zlib.compress(text.encode(errors="replace"), level=1)
 
@@ -60,9 +61,9 @@ def parse_worksheets_from_output(output: bytes) -> tuple[WorksheetPage, ...]:
         elif "error" in line:
             raise FileUnusable(line["error"], **line["facts"])
         else:
-            hidden = {name: frozenset(line[name]) for name in _HIDDEN_PARTS}
-            tuples = {name: tuple(map(tuple, line[name])) for name in ("merged", "comments")}
-            pages.append(WorksheetPage(**line | hidden | tuples))
+            set_fields = {name: frozenset(line[name]) for name in _HIDDEN_PARTS}
+            tuple_fields = {name: tuple(map(tuple, line[name])) for name in ("merged", "comments")}
+            pages.append(WorksheetPage(**line | set_fields | tuple_fields))
     return tuple(pages)
 
 
@@ -75,9 +76,9 @@ def _worksheet_to_json_lines(page: WorksheetPage) -> Iterator[object]:
     """Yield the worksheet without its cells, then the cells in portions."""
     yield vars(page) | {"rows": {}} | {name: sorted(getattr(page, name)) for name in _HIDDEN_PARTS}
     cells = (
-        (row, column, cell.text, cell.number, cell.fault, cell.is_struck, cell.date_style)
-        for row, filled in page.rows.items()
-        for column, cell in filled.items()
+        (row_number, column, cell.text, cell.number, cell.fault, cell.is_struck, cell.date_style)
+        for row_number, row_cells in page.rows.items()
+        for column, cell in row_cells.items()
     )
     while portion := list(islice(cells, _CELLS_PER_LINE)):
         yield portion

@@ -7,7 +7,7 @@ preview, and its rows are imported unless the user says otherwise.
 import re
 from collections.abc import Collection, Iterator, Mapping
 from functools import cache
-from itertools import takewhile
+from itertools import chain, takewhile
 from typing import NamedTuple
 
 from suyton.adapters.spreadsheets.column_guesses import NO_TICK, PAST, TICK, is_tick_or_blank
@@ -55,37 +55,61 @@ class RemarkFinder:
         self._decision_field = spreadsheet_format.decision_field
         self._rows = [row for row in table.rows if table.should_import_row(row)]
         self._list_title_remarks = cache(self._find_title_remarks)
-        filled = {column for row in self._rows for column in row.cells}
-        unread = filled - table.columns.keys() - set(table.hidden_columns)
-        self._outcomes = set(filter(self._is_outcome_column, unread))
-        self._remarks = {c for c in unread if c not in table.header.texts or self._has_heading(c, _REMARK)}
+
+        filled_columns = set(chain.from_iterable(row.cells for row in self._rows))
+        unread_columns = filled_columns - table.columns.keys() - set(table.hidden_columns)
+        self._outcomes = set(filter(self._is_outcome_column, unread_columns))
+        self._remarks = set(filter(self._is_remark_column, unread_columns))
         self._expected = list(filter(self._has_passed_row, sorted(self._outcomes - self._remarks)))
-        self._decisions = [column for column, name in table.columns.items() if name == self._decision_field]
-        self._are_most_decided = 2 * sum(map(self._has_own_decision, self._rows)) > len(self._rows)
+
+        self._decisions = [column for column, field_id in table.columns.items() if field_id == self._decision_field]
+        decided_rows = list(filter(self._has_own_decision, self._rows))
+        self._are_most_decided = 2 * len(decided_rows) > len(self._rows)
+
         self._comments: dict[int, list[str]] = {}
         for row_number, text in table.comments:
             self._comments.setdefault(row_number, []).append(text)
-        notes = [*(row.text for row in table.rows if row.reason), *self._comments.get(0, ())]
-        marks = {mark for row in self._rows for mark in re.findall(_MARK, row.text)} if notes else set()
-        self._footnotes = {mark: text for note in notes for text, mark in _FOOTNOTE.findall(note) if mark in marks}
-        name = spreadsheet_format.name_column.id
-        self._shared = [] if table.header.is_template else list(self._find_table_remarks(name))
+        self._footnotes = self._collect_footnotes()
+        name_field = spreadsheet_format.name_column.id
+        self._shared = [] if table.header.is_template else list(self._find_table_remarks(name_field))
+
+    def _is_remark_column(self, column: int) -> bool:
+        return column not in self._table.header.texts or self._has_heading(column, _REMARK)
+
+    def _collect_footnotes(self) -> dict[str, str]:
+        """Map each mark that an imported row has, such as “(*)”, to its footnote."""
+        notes = [row.text for row in self._table.rows if row.reason]
+        notes.extend(self._comments.get(0, ()))
+        if not notes:
+            return {}
+
+        used_marks = set()
+        for row in self._rows:
+            used_marks.update(re.findall(_MARK, row.text))
+
+        footnotes_by_mark: dict[str, str] = {}
+        for note in notes:
+            footnotes_by_mark |= {mark: text for text, mark in _FOOTNOTE.findall(note) if mark in used_marks}
+        return footnotes_by_mark
 
     def list_remarks(self, row: SheetRow, texts: Mapping[int, str]) -> Iterator[Remark]:
         """Yield the remarks about a row, given the texts of its visible cells."""
         yield from self._list_title_remarks(row.labels, self._decision_field in row.inherited)
         yield from self._shared
+
         is_decided = self._has_own_decision(row)
         for column in sorted(texts.keys() - self._table.columns.keys()):
             for remark in self._read_cell(column, texts[column], is_decided):
                 yield Remark(remark.text) if row.reason else remark  # the user has ticked a skipped row
+
         footnotes = (self._footnotes.get(mark) for mark in re.findall(_MARK, row.text)) if self._footnotes else ()
         for note in filter(None, (*footnotes, *self._comments.get(row.number, ()))):
             yield Remark(note, self._stops(note, is_decided))
-        empty = [column for column in self._expected if column not in texts]
+
+        empty_columns = [column for column in self._expected if column not in texts]
         if self._are_most_decided and not (is_decided or self._decision_field in row.inherited):
-            empty += self._decisions[:1]
-        yield from (Remark(f"{self._get_heading(column)}: –") for column in empty)
+            empty_columns += self._decisions[:1]
+        yield from (Remark(f"{self._get_heading(column)}: –") for column in empty_columns)
 
     def _stops(self, text: str, is_decided: bool = False) -> bool:
         """Return whether a text refuses an award. Beside a decision's number, “proposed” is about another award."""
@@ -121,19 +145,22 @@ class RemarkFinder:
         )
 
     def _read_cell(self, column: int, text: str, is_decided: bool) -> Iterator[Remark]:
+        """Yield the remark, if any, in a cell whose column belongs to no field."""
         heading = self._get_heading(column)
         if column in self._outcomes and is_tick_or_blank(text):
-            if bool(TICK.fullmatch(text)) == self._stops(heading):
-                is_plain = TICK.fullmatch(text) or (
+            is_ticked = bool(TICK.fullmatch(text))
+            # A tick under a heading that refuses, or no tick under any other.
+            if is_ticked == self._stops(heading):
+                is_plain_refusal = is_ticked or (
                     text.isalpha() and match_whole(_APPROVAL, normalize_heading_text(heading))
                 )
-                yield Remark(f"{heading}: {text}", bool(is_plain))
+                yield Remark(f"{heading}: {text}", stops=bool(is_plain_refusal))
         elif column in self._remarks or column in self._outcomes:
             stops = self._stops(text, is_decided)
-            is_worded = len(text) > 1 and any(map(str.isalpha, text))
-            if not (stops or is_decided) and self._is_answered(whole_column := f"{heading}: …"):
-                yield Remark(whole_column)
-            elif stops or self._is_answered(text) or (is_worded and (column in self._remarks or _is_short(text))):
+            has_words = len(text) > 1 and any(map(str.isalpha, text))
+            if not (stops or is_decided) and self._is_answered(column_remark := f"{heading}: …"):
+                yield Remark(column_remark)
+            elif stops or self._is_answered(text) or (has_words and (column in self._remarks or _is_short(text))):
                 yield Remark(text, stops)
         elif self._is_answered(text) or (_is_short(text) and says_refused(text)):
             yield Remark(text)
@@ -141,11 +168,11 @@ class RemarkFinder:
     def _find_title_remarks(self, labels: Labels, has_decision: bool) -> list[Remark]:
         """List the titles and group rows that stop their rows, or need a look. The preview shows the others anyway."""
         remarks = []
-        for text in (text for texts in labels for text in texts):
+        for text in chain.from_iterable(labels):
             words = normalize_phrase(text)
             is_annex_of_draft = self._decision_field and not has_decision and find_all("kèm theo quyết định", words)
             if self._stops(text) and not self._table.header.is_template:
-                remarks.append(Remark(text, not match_start(_GENERAL, words)))
+                remarks.append(Remark(text, stops=not match_start(_GENERAL, words)))
             elif is_annex_of_draft or self._is_answered(text):
                 remarks.append(Remark(text))
         return remarks
@@ -153,14 +180,20 @@ class RemarkFinder:
     def _find_table_remarks(self, name_field: str) -> Iterator[Remark]:
         """Yield what the heading of the names, the page's header and the notes below the table say against it."""
         table = self._table
-        headings = (self._get_heading(column) for column, name in table.columns.items() if name == name_field)
-        yield from (Remark(one, self._stops(one)) for one in headings if self._stops(one) or self._is_answered(one))
-        below = takewhile(lambda row: row.reason, reversed(table.rows))
-        notes = (row.text for row in below if _is_note(row) and not is_title(row.text))
+        headings = (self._get_heading(column) for column, field_id in table.columns.items() if field_id == name_field)
+        yield from (
+            Remark(heading, self._stops(heading))
+            for heading in headings
+            if self._stops(heading) or self._is_answered(heading)
+        )
+
+        rows_below_table = takewhile(lambda row: row.reason, reversed(table.rows))
+        notes = (row.text for row in rows_below_table if _is_note(row) and not is_title(row.text))
         for note in (*notes, *self._comments.get(0, ())):
             is_about_some_rows = any(footnote in note for footnote in self._footnotes.values())
             if (self._stops(note) or self._is_answered(note)) and not is_about_some_rows:
-                yield Remark(note, bool(self._decision_field and match_start(_ABOUT_THE_LIST, normalize_phrase(note))))
+                stops = self._decision_field and match_start(_ABOUT_THE_LIST, normalize_phrase(note))
+                yield Remark(note, stops=bool(stops))
 
 
 def _is_note(row: SheetRow) -> bool:

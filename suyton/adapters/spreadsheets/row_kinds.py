@@ -58,7 +58,7 @@ def is_frame_text(text: str) -> bool:
 
 
 def is_column_numbering(row: Row) -> bool:
-    return len(row) > 1 and all(_COLUMN_NUMBER.fullmatch(c.text.strip()) for c in row.values())
+    return len(row) > 1 and all(_COLUMN_NUMBER.fullmatch(cell.text.strip()) for cell in row.values())
 
 
 def has_row_number(row: Row) -> bool:
@@ -102,7 +102,8 @@ class OpenGroups:
         """Start a worksheet, or the next table of a Word file, where earlier titles apply until they are replaced."""
         self._earlier_titles = self._earlier_titles | self._titles
         self._titles = {}
-        self._earlier_group_count, self._earlier_text_count = len(self._groups), len(self._title_texts)
+        self._earlier_group_count = len(self._groups)
+        self._earlier_text_count = len(self._title_texts)
         self._sheet = name
         self._note = ()
         self.add_title(values, ())
@@ -111,12 +112,14 @@ class OpenGroups:
         """Add the field values given by the sheet's name or by a title row above the headings."""
         if begins_table and self._main_fields & values.keys() & self.values.keys():
             self._earlier_titles = {
-                name: text for name, text in self._earlier_titles.items() if name in self._main_fields
+                field_id: text for field_id, text in self._earlier_titles.items() if field_id in self._main_fields
             }
             del self._groups[: self._earlier_group_count]
             self._title_texts = self._title_texts[self._earlier_text_count :]
-            self._earlier_group_count = self._earlier_text_count = 0
-        self._titles |= {name: text for name, text in values.items() if text != IGNORED}
+            self._earlier_group_count = 0
+            self._earlier_text_count = 0
+
+        self._titles |= {field_id: text for field_id, text in values.items() if text != IGNORED}
         self._title_texts += tuple(texts)
         self._collect_values()
 
@@ -127,21 +130,25 @@ class OpenGroups:
 
     def enter_row_group(self, group: Group) -> None:
         """Open a group, closing the previous group of the same kind and the groups nested in it."""
-        ended = next((at for at, other in enumerate(self._groups) if self._are_alike(group, other)), len(self._groups))
-        self._groups[ended:] = [group]
-        self._earlier_group_count = min(self._earlier_group_count, ended)
-        self._note = self._note if group.level else ()
+        sibling_depths = (depth for depth, open_group in enumerate(self._groups) if self._are_alike(group, open_group))
+        depth = next(sibling_depths, len(self._groups))
+        self._groups[depth:] = [group]
+        self._earlier_group_count = min(self._earlier_group_count, depth)
+        if not group.level:
+            self._note = ()
+
         if group.is_title and self._main_fields & group.values.keys() & self._titles.keys():
             # Another list begins, to which the first one's decision does not apply.
-            self._titles = {name: text for name, text in self._titles.items() if name in self._main_fields}
+            self._titles = {field_id: text for field_id, text in self._titles.items() if field_id in self._main_fields}
             self._title_texts = ()
         self._collect_values()
 
     def _are_alike(self, group: Group, other: Group) -> bool:
         if group.level or other.level:
             return group.level == other.level
-        main, other_main = (self._main_fields & one.values.keys() for one in (group, other))
-        return bool(main & other_main) or not (main or other_main)
+        fields = self._main_fields & group.values.keys()
+        other_fields = self._main_fields & other.values.keys()
+        return bool(fields & other_fields) or not (fields or other_fields)
 
     def _add_group_values(self, outer_values: Mapping[str, str], groups: Sequence[Group]) -> dict[str, str]:
         values = dict(outer_values)
@@ -161,44 +168,69 @@ class OpenGroups:
 
 def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: int) -> Group | None:
     """Read a row as a group row, such as “I. Tập thể”; return None if it is not one."""
-    cells = [(column, cell.text.strip()) for column, cell in row.items()]
-    level = ""
-    if number := _GROUP_NUMBER.fullmatch(cells[0][1]):
-        level = next(level for level in _LEVELS if number[level])
-        cells[:1] = [(cells[0][0], number["label"])] if number["label"] else []
-    if not cells or cells[0][0] > name_column or (cells[0][0] < name_column and name_column in row):
+    level, cells = _split_off_group_number(row)
+    if not cells:
         return None
-    label = cells[0][1]
-    others = [text for _, text in cells[1:] if not _GROUP_SIZE.fullmatch(text)]
+    label_column, label = cells[0]
+    if label_column > name_column or (label_column < name_column and name_column in row):
+        return None
+
+    other_texts = [text for _, text in cells[1:] if not _GROUP_SIZE.fullmatch(text)]
     is_section = level in {"roman", "letter"}
-    if others and not is_section:
+    if other_texts and not is_section:
         return None
-    if not is_section and cells[0][0] == name_column:
+
+    if not is_section and label_column == name_column:
         headings = [heading for heading in headings if not heading.clues.is_label_also_a_name]
-    if values := extract_field_values_from_titles([label], headings):
-        names_list = bool(match_start(_TITLE, normalize_heading_text(label)))
-        return Group(level, (label, *others), extract_field_values_from_titles(others, headings) | values, names_list)
-    return Group(level, (label,), {}) if is_section and not others else None
+    if label_values := extract_field_values_from_titles([label], headings):
+        is_list_title = bool(match_start(_TITLE, normalize_heading_text(label)))
+        values = extract_field_values_from_titles(other_texts, headings) | label_values
+        return Group(level, (label, *other_texts), values, is_list_title)
+    return Group(level, (label,), {}) if is_section and not other_texts else None
+
+
+def _split_off_group_number(row: Row) -> tuple[str, list[tuple[int, str]]]:
+    """Return the level of a row's leading number, such as “I.”, and the row's columns and texts without it."""
+    cells = [(column, cell.text.strip()) for column, cell in row.items()]
+    first_column, first_text = cells[0]
+    match = _GROUP_NUMBER.fullmatch(first_text)
+    if not match:
+        return "", cells
+
+    level = next(level for level in _LEVELS if match[level])
+    if match["label"]:
+        return level, [(first_column, match["label"]), *cells[1:]]
+    return level, cells[1:]
 
 
 def extract_field_values_from_titles(texts: Sequence[str], headings: Sequence[Heading]) -> dict[str, str]:
     """Return the field values that titles or labels state, by field id. A later text overrides an earlier one."""
-    found = ((heading.id, heading.extract_value_from_title(text)) for text in texts for heading in headings)
-    return {name: value for name, value in sorted(found, key=lambda pair: pair[1] != IGNORED) if value}
+    ignored_fields = {}
+    values = {}
+    for text in texts:
+        for heading in headings:
+            value = heading.extract_value_from_title(text)
+            if value == IGNORED:
+                ignored_fields[heading.id] = value
+            elif value:
+                values[heading.id] = value
+    return ignored_fields | values
 
 
 class RowClassifier:
     """Classifies the rows below a header that are not group rows, from top to bottom."""
 
     def __init__(self, page: WorksheetPage, headings: Sequence[Heading], columns: Mapping[int, str]) -> None:
-        by_id = {heading.id: heading for heading in headings}
-        self._columns = {column: by_id[name] for column, name in columns.items()}
+        headings_by_id = {heading.id: heading for heading in headings}
+        self._columns = {column: headings_by_id[field_id] for column, field_id in columns.items()}
         self._needed = {heading.id for heading in headings if heading.is_needed}
         self._name = get_name_heading(headings)
-        self.name_column = min((c for c in columns if columns[c] == self._name.id), default=1)
+        self.name_column = min((column for column in columns if columns[column] == self._name.id), default=1)
         self._spanning = {(top, left) for top, left, _, right in page.merged if right > left}
         self._previous_number = 0
-        self._is_numbered = self._is_signed = self._is_apart = False
+        self._is_numbered = False
+        self._is_signed = False
+        self._is_apart = False
 
     def start_section(self) -> None:
         """Note a group row or repeated headings, after which data rows may follow again."""
@@ -210,26 +242,31 @@ class RowClassifier:
         follows_gap = 0 < self._previous_number < number - 1
         self._previous_number = number
         self._is_apart = len(row) == 1 and (self._is_apart or follows_gap)
-        column, first = next(iter(row.items()))
-        filled = {self._columns[c].id for c in row if c in self._columns}
+
+        first_column, first_cell = next(iter(row.items()))
+        filled_fields = {self._columns[filled_column].id for filled_column in row if filled_column in self._columns}
         if is_total(row):
             return "total"
-        if (column < self.name_column and has_row_number(row)) or self._has_plausible_value(row, filled):
-            self._is_numbered |= column < self.name_column and has_row_number(row)
+
+        is_numbered = first_column < self.name_column and has_row_number(row)
+        if is_numbered or self._has_plausible_value(row, filled_fields):
+            self._is_numbered |= is_numbered
             self._is_signed = False
-            return "" if filled else "blank"
-        if _COUNT_LINE.match(first.text):
+            return "" if filled_fields else "blank"
+        if _COUNT_LINE.match(first_cell.text):
             return "total"
-        words = [normalize_heading_text(cell.text) for cell in row.values()]
-        stands_out = follows_gap or len(row) > 1 or first.text.isupper()
-        is_signers = stands_out and all(match_start(_SIGNER, text) or not text for text in words)
-        if any(match_start(_SIGNATURE, text) for text in words) or is_signers:
+
+        texts = [normalize_heading_text(cell.text) for cell in row.values()]
+        stands_out = follows_gap or len(row) > 1 or first_cell.text.isupper()
+        names_signers = stands_out and all(match_start(_SIGNER, text) or not text for text in texts)
+        if any(match_start(_SIGNATURE, text) for text in texts) or names_signers:
             self._is_signed = True
-        if self._is_signed or (column <= self.name_column and match_start(_NOTE, words[0])):
+
+        if self._is_signed or (first_column <= self.name_column and match_start(_NOTE, texts[0])):
             return "note"
-        if len(row) == 1 and self._is_lone_cell_a_remark(number, column, first.text):
+        if len(row) == 1 and self._is_lone_cell_a_remark(number, first_column, first_cell.text):
             return "note"
-        return "" if filled else "blank"
+        return "" if filled_fields else "blank"
 
     def _has_plausible_value(self, row: Row, filled: set[str]) -> bool:
         """Return whether a row has an award, or a name and a plausible value in another needed field."""

@@ -6,7 +6,7 @@ Sub-rows that are grades, such as “tốt” and “khá”, are alternatives a
 """
 
 import re
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
 from decimal import Decimal
 from io import BytesIO
@@ -14,7 +14,7 @@ from itertools import groupby
 from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder, format_cell_reference
-from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, WorksheetPage
+from suyton.adapters.spreadsheets.cells import Cell, DisplayedValue, FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.criteria_phrases import (
     are_alternative_grades,
     list_criterion_kinds_in_name,
@@ -88,25 +88,39 @@ def parse_pasted_criteria(text: str) -> TypedScoreTable:
     Without headings, two columns are name and maximum; three are code, name and maximum; and more
     are the fields of :class:`TypedCriterion`.
     """
-    pages = read_worksheets(BytesIO(f"sep=\t\n{text}".encode())) if text.strip() else ()
-    rows = [
-        dict(enumerate(row[1].text.split("|"), start=1))
-        if list(row) == [1]
-        else {column: cell.text for column, cell in row.items()}
-        for page in pages
-        for row in page.rows.values()
-    ]
-    width = max((column for row in rows for column in row if row[column].strip()), default=0)
-    if not width:
+    rows = _split_pasted_rows(text) if text.strip() else []
+    filled_columns: set[int] = set()
+    for row in rows:
+        filled_columns.update(column for column in row if row[column].strip())
+    if not filled_columns:
         return TypedScoreTable()
+
+    width = max(filled_columns)
     try:
         return _read_criteria_from_worksheets(_build_worksheet_from_rows(rows))
     except FileUnusable:
         if not 1 < width <= len(fields(TypedCriterion)):
             raise
-    code, _, name, maximum, *_ = every = [heading.words[0] for heading in HEADINGS]
-    usual = {2: [name, maximum], 3: [code, name, maximum]}.get(width, every)
-    return _read_criteria_from_worksheets(_build_worksheet_from_rows([dict(enumerate(usual, start=1)), *rows]))
+    return _read_criteria_from_worksheets(_build_worksheet_from_rows([_build_default_heading_row(width), *rows]))
+
+
+def _split_pasted_rows(text: str) -> list[dict[int, str]]:
+    """Split the text into rows of texts by column. A row with only a first cell is split at ``|``."""
+    rows = []
+    for page in read_worksheets(BytesIO(f"sep=\t\n{text}".encode())):
+        for row in page.rows.values():
+            if list(row) == [1]:
+                rows.append(dict(enumerate(row[1].text.split("|"), start=1)))
+            else:
+                rows.append({column: cell.text for column, cell in row.items()})
+    return rows
+
+
+def _build_default_heading_row(width: int) -> dict[int, str]:
+    all_headings = [heading.words[0] for heading in HEADINGS]
+    code, _, name, maximum, *_ = all_headings
+    headings_by_width = {2: [name, maximum], 3: [code, name, maximum]}
+    return dict(enumerate(headings_by_width.get(width, all_headings), start=1))
 
 
 def _build_worksheet_from_rows(rows: Sequence[dict[int, str]]) -> tuple[WorksheetPage, ...]:
@@ -143,11 +157,15 @@ class _Line:
 
     def to_criterion(self, default_kind: str = CriterionKind.POINTS.value) -> TypedCriterion:
         """Convert the row to a criterion. If the points' sign contradicts the stated kind, keep both as typed."""
-        stated = self.typed.kind if "kind" in self.filled else ""
-        if stated and self.signed_kind and list_criterion_kinds_in_name(stated, is_part=True) != [self.signed_kind]:
+        stated_kind = self.typed.kind if "kind" in self.filled else ""
+        if (
+            stated_kind
+            and self.signed_kind
+            and list_criterion_kinds_in_name(stated_kind, is_part=True) != [self.signed_kind]
+        ):
             sign = "-" if self.signed_kind == CriterionKind.DEDUCTION else ""
             return replace(self.typed, maximum=sign + self.typed.maximum)
-        return replace(self.typed, kind=self.signed_kind or stated or default_kind)
+        return replace(self.typed, kind=self.signed_kind or stated_kind or default_kind)
 
     def to_skipped_row(self, why: str) -> SkippedRow:
         sign = {CriterionKind.BONUS.value: "+", CriterionKind.DEDUCTION.value: "-"}.get(self.signed_kind, "")
@@ -156,24 +174,35 @@ class _Line:
 
 def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> TypedScoreTable:
     tables = find_tables(pages, HEADINGS)
-    read = [table for table in tables if table.should_be_imported and _has_needed_columns(table)]
-    if not read:
-        needed = ", ".join(f"“{heading.words[0]}”" for heading in HEADINGS if heading.is_needed)
-        raise FileUnusable("other_list", columns=needed)
-    merged = {
-        format_cell_reference(page.title, left, top): bottom for page in pages for top, left, bottom, _ in page.merged
-    }
-    lines = [_parse_criterion_row(table, row, merged) for table in read for row in table.rows if _is_criterion_row(row)]
-    lines, joined = _join_lines_that_share_points(lines)
-    has_groups = any(table.has_field("group") for table in read)
-    found = list(
+    score_tables = [table for table in tables if table.should_be_imported and _has_needed_columns(table)]
+    if not score_tables:
+        needed_headings = ", ".join(f"“{heading.words[0]}”" for heading in HEADINGS if heading.is_needed)
+        raise FileUnusable("other_list", columns=needed_headings)
+
+    lines, joined_rows = _join_lines_that_share_points(_parse_criterion_rows(score_tables, pages))
+    has_groups = any(table.has_field("group") for table in score_tables)
+    parsed_rows = list(
         _list_criteria_of_flat_table(lines) if has_groups else _flatten_nested_criteria(lines, TypedCriterion())
     )
-    found += joined
-    found += (skipped for table in tables for skipped in _list_skipped_rows_and_columns(table))
-    rows = tuple(item for item in found if isinstance(item, TypedCriterion))
-    passed = tuple(item for item in found if isinstance(item, SkippedRow))
-    return TypedScoreTable(rows, passed, _find_bonus_maximum(lines, rows))
+
+    criteria = tuple(row for row in parsed_rows if isinstance(row, TypedCriterion))
+    skipped_rows = [row for row in parsed_rows if isinstance(row, SkippedRow)]
+    skipped_rows.extend(joined_rows)
+    for table in tables:
+        skipped_rows.extend(_list_skipped_rows_and_columns(table))
+    return TypedScoreTable(criteria, tuple(skipped_rows), _find_bonus_maximum(lines, criteria))
+
+
+def _parse_criterion_rows(tables: Sequence[Table], pages: Sequence[WorksheetPage]) -> list[_Line]:
+    merge_ends = {}
+    for page in pages:
+        for top, left, bottom, _ in page.merged:
+            merge_ends[format_cell_reference(page.title, left, top)] = bottom
+
+    lines = []
+    for table in tables:
+        lines += [_parse_criterion_row(table, row, merge_ends) for row in table.rows if _is_criterion_row(row)]
+    return lines
 
 
 def _find_bonus_maximum(lines: Sequence[_Line], rows: Sequence[TypedCriterion]) -> Decimal:
@@ -189,8 +218,8 @@ def _find_bonus_maximum(lines: Sequence[_Line], rows: Sequence[TypedCriterion]) 
 
 
 def _has_needed_columns(table: Table) -> bool:
-    known = table.header.fields.values()
-    return all(heading.id in known for heading in HEADINGS if heading.is_needed)
+    field_ids = table.header.fields.values()
+    return all(heading.id in field_ids for heading in HEADINGS if heading.is_needed)
 
 
 _NUMBER_OF = re.compile(r"tong so (?!diem\b)[a-z]")
@@ -208,20 +237,22 @@ def _list_skipped_rows_and_columns(table: Table) -> Iterator[SkippedRow]:
     if not (table.should_be_imported and _has_needed_columns(table)):
         yield _build_skipped_row(table.rows[0], table.reason or "sheet")
         return
+
     if table.lacks_formatting:
         yield _build_skipped_row(table.rows[0], "formatting")
     for row in table.rows:
         if not _is_criterion_row(row) and row.reason not in {"title", "heading"}:
             yield _build_skipped_row(row, "note" if row.reason == "blank" else row.reason)
-    read = _map_fields_to_first_column(table).values()
-    unread = {
-        column: cell
-        for row in reversed(table.rows)
-        if _is_criterion_row(row)
-        for column, cell in row.cells.items()
-        if column not in {*read, _find_points_in_other_column(table, row)[0]}
-    }
-    for column, cell in sorted(unread.items()):
+
+    field_columns = _map_fields_to_first_column(table).values()
+    first_unread_cells: dict[int, Cell] = {}
+    for row in filter(_is_criterion_row, table.rows):
+        points_column, _ = _find_points_in_other_column(table, row)
+        for column, cell in row.cells.items():
+            if column not in field_columns and column != points_column:
+                first_unread_cells.setdefault(column, cell)
+
+    for column, cell in sorted(first_unread_cells.items()):
         yield SkippedRow(cell.place, " ".join(table.header.texts.get(column, [cell.text])), "column")
 
 
@@ -237,32 +268,44 @@ _NUMBERED = re.compile(r"([IVX]+|[A-Za-zĐđ]|\d+(?:\.\d+)*)[.)/] +(.+)")
 _BULLETS = tuple("-–+*•")
 
 
-def _parse_criterion_row(table: Table, row: SheetRow, merged: Mapping[str, int]) -> _Line:
-    """Parse a row. ``merged`` maps the first cell of each merged range to its last row."""
+def _parse_criterion_row(table: Table, row: SheetRow, merge_ends: Mapping[str, int]) -> _Line:
+    """Parse a row. ``merge_ends`` maps the first cell of each merged range to its last row."""
     columns = _map_fields_to_first_column(table)
-    cells = {name: row.cells[column] for name, column in columns.items() if column in row.cells}
+    cells = {field_id: row.cells[column] for field_id, column in columns.items() if column in row.cells}
     place = format_cell_reference(table.sheet, columns.get("name", 1), row.number)
-    has_merged_points = "maximum" in cells and row.number <= merged.get(cells["maximum"].place, 0)
-    typed = TypedCriterion(**{name: " ".join(normalize_typed_text(cell.text).split()) for name, cell in cells.items()})
-    if not (typed.code and typed.name) and (both := _NUMBERED.fullmatch(typed.code + typed.name)):
-        typed = replace(typed, code=both[1], name=both[2])
-    code = typed.code.replace(",", ".")  # a spreadsheet turns 1.1 into the number 1,1
-    code = code if "group" in columns else code.strip(".)-+*– ")
-    column, kind_of_column = _find_points_in_other_column(table, row)
-    typed = replace(typed, maximum=row.cells[column].text.strip()) if column else typed
-    signed = read_signed_points(typed.maximum)
-    points, signed_kind = signed or (Decimal(0), "")
-    maximum = f"{points.normalize():f}".replace(".", ",") if signed else typed.maximum
+    has_merged_points = "maximum" in cells and row.number <= merge_ends.get(cells["maximum"].place, 0)
+
+    criterion = _read_criterion_texts(cells)
+    code = criterion.code.replace(",", ".")  # a spreadsheet turns 1.1 into the number 1,1
+    if "group" not in columns:
+        code = code.strip(".)-+*– ")
+
+    points_column, kind_of_column = _find_points_in_other_column(table, row)
+    maximum = row.cells[points_column].text.strip() if points_column else criterion.maximum
+    signed_points = read_signed_points(maximum)
+    points, signed_kind = signed_points or (Decimal(0), "")
+    if signed_points:
+        maximum = f"{points.normalize():f}".replace(".", ",")
+
     return _Line(
-        typed=replace(typed, code=code, maximum=maximum),
+        typed=replace(criterion, code=code, maximum=maximum),
         place=place,
         filled=cells.keys(),
         level=next(level for level, pattern in enumerate(_LEVELS) if re.fullmatch(pattern, code)),
         points=points,
         signed_kind=signed_kind or kind_of_column,
         points_place=cells["maximum"].place if has_merged_points else place,
-        is_bulleted=typed.code.startswith(_BULLETS) or typed.name.startswith(_BULLETS),
+        is_bulleted=criterion.code.startswith(_BULLETS) or criterion.name.startswith(_BULLETS),
     )
+
+
+def _read_criterion_texts(cells: Mapping[str, Cell]) -> TypedCriterion:
+    """Read the cells as typed, but split a code and a name that share one cell."""
+    texts = {field_id: " ".join(normalize_typed_text(cell.text).split()) for field_id, cell in cells.items()}
+    criterion = TypedCriterion(**texts)
+    if not (criterion.code and criterion.name) and (match := _NUMBERED.fullmatch(criterion.code + criterion.name)):
+        return replace(criterion, code=match[1], name=match[2])
+    return criterion
 
 
 def _find_points_in_other_column(table: Table, row: SheetRow) -> tuple[int, str]:
@@ -280,25 +323,26 @@ def _join_lines_that_share_points(lines: Sequence[_Line]) -> tuple[list[_Line], 
 
     Bulleted rows below a row without a bullet are not joined, but kept as its scoring guidance.
     """
-    kept: list[_Line] = []
-    joined: list[SkippedRow] = []
-    for _, (first, *others) in groupby(lines, key=lambda line: line.points_place):
-        names = [first.typed.name]
-        evidence = first.typed.evidence
-        guidance = []
-        for line in others:
+    kept_lines: list[_Line] = []
+    joined_rows: list[SkippedRow] = []
+    for _, (first_line, *other_lines) in groupby(lines, key=lambda line: line.points_place):
+        names = [first_line.typed.name]
+        evidence = first_line.typed.evidence
+        guidance_lines = []
+        for line in other_lines:
             evidence = evidence or line.typed.evidence
-            if line.is_bulleted and not first.is_bulleted:
-                typed = TypedCriterion(name=line.typed.name)
-                guidance.append(
-                    replace(line, typed=typed, filled=(), level=len(_LEVELS), points=Decimal(0), signed_kind="")
+            if line.is_bulleted and not first_line.is_bulleted:
+                criterion = TypedCriterion(name=line.typed.name)
+                guidance_lines.append(
+                    replace(line, typed=criterion, filled=(), level=len(_LEVELS), points=Decimal(0), signed_kind="")
                 )
             elif line.typed.name not in {"", names[-1]}:  # a merged name repeats in each of its rows
                 names.append(line.typed.name)
-                joined.append(SkippedRow(line.place, line.typed.name, "shared_points"))
-        typed = replace(first.typed, name="; ".join(filter(None, names)), evidence=evidence)
-        kept += [replace(first, typed=typed), *guidance]
-    return kept, joined
+                joined_rows.append(SkippedRow(line.place, line.typed.name, "shared_points"))
+
+        criterion = replace(first_line.typed, name="; ".join(filter(None, names)), evidence=evidence)
+        kept_lines += [replace(first_line, typed=criterion), *guidance_lines]
+    return kept_lines, joined_rows
 
 
 def _list_criteria_of_flat_table(lines: Sequence[_Line]) -> Iterator[TypedCriterion | SkippedRow]:
@@ -314,45 +358,62 @@ def _flatten_nested_criteria(lines: Sequence[_Line], parent: TypedCriterion) -> 
         kinds = list_criterion_kinds_in_name(
             line.typed.name, is_part=is_part or any(child.points for child in children)
         )
-        typed = line.to_criterion(kinds[0] if len(kinds) == 1 else parent.kind)
-        own_code = typed.code.rpartition(".")[2] if parent.code else typed.code  # 3.1 under 3 is 1
-        typed = replace(
-            typed, code=".".join(filter(None, (parent.code, own_code or str(position)))), group=parent.group
+        criterion = line.to_criterion(kinds[0] if len(kinds) == 1 else parent.kind)
+
+        own_code = criterion.code.rpartition(".")[2] if parent.code else criterion.code  # 3.1 under 3 is 1
+        criterion = replace(
+            criterion, code=".".join(filter(None, (parent.code, own_code or str(position)))), group=parent.group
         )
+
         if len(kinds) > 1:
             yield line.to_skipped_row("both_kinds")
-        yield from _flatten_line(line, typed, children)
+        yield from _flatten_line(line, criterion, children)
 
 
 def _flatten_line(
-    line: _Line, typed: TypedCriterion, children: Sequence[_Line]
+    line: _Line, criterion: TypedCriterion, children: Sequence[_Line]
 ) -> Iterator[TypedCriterion | SkippedRow]:
     """Yield a row as one criterion with its scoring guidance, or else yield the criteria nested under the row."""
     # A bonus or a deduction under an ordinary line with points of its own is no share of those.
-    shares = [child for child in children if not line.points or child.signed_kind in {"", typed.kind}]
-    direct = [child for child, _ in _group_rows_under_top_level(children) if child in shares]
-    points = sum(child.points for child in direct)
-    adds_up = line.points in {0, points}
-    has_points = any(child.points or re.search(r"\d", child.typed.maximum) for child in shares)
-    if points and typed.kind != CriterionKind.DEDUCTION and _are_grades(direct):
-        best = max(direct, key=lambda child: child.points)
-        yield replace(typed, maximum=typed.maximum or best.typed.maximum)
-        yield from (child.to_skipped_row("grade") for child in children)
+    share_lines = [child for child in children if not line.points or child.signed_kind in {"", criterion.kind}]
+    direct_children = [child for child, _ in _group_rows_under_top_level(children) if child in share_lines]
+    child_points = sum(child.points for child in direct_children)
+    adds_up = line.points in {0, child_points}
+    has_points = any(child.points or re.search(r"\d", child.typed.maximum) for child in share_lines)
+
+    if child_points and criterion.kind != CriterionKind.DEDUCTION and _are_grades(direct_children):
+        # The children are alternative grades of one criterion.
+        best_grade = max(direct_children, key=lambda child: child.points)
+        yield replace(criterion, maximum=criterion.maximum or best_grade.typed.maximum)
+        yield from _skip_lines(children, "grade")
     elif line.level < _PART_LEVELS and has_points:
-        if points and not adds_up:
+        # The line heads a group of criteria.
+        if child_points and not adds_up:
             yield line.to_skipped_row("part_points")
-        yield from _flatten_nested_criteria(children, replace(typed, group=typed.name))
-    elif (points and adds_up) or (has_points and typed.kind != CriterionKind.POINTS and not line.signed_kind):
-        if _may_be_grades(direct) and typed.kind == CriterionKind.POINTS:
+        yield from _flatten_nested_criteria(children, replace(criterion, group=criterion.name))
+    elif (child_points and adds_up) or (has_points and criterion.kind != CriterionKind.POINTS and not line.signed_kind):
+        # The children divide the line's points among them.
+        if _may_be_grades(direct_children) and criterion.kind == CriterionKind.POINTS:
             yield line.to_skipped_row("divided")
-        yield from _flatten_nested_criteria(children, typed)
-    elif typed.maximum or "code" in line.filled:
-        bonuses = [child for child in children if child.signed_kind == CriterionKind.BONUS != typed.kind]
-        yield typed
-        yield from _flatten_nested_criteria(bonuses, typed)
-        yield from (child.to_skipped_row("detail") for child in children if child not in bonuses)
+        yield from _flatten_nested_criteria(children, criterion)
+    elif criterion.maximum or "code" in line.filled:
+        yield criterion
+        yield from _flatten_guidance(criterion, children)
     else:
-        yield from (detail.to_skipped_row("detail") for detail in (line, *children))
+        yield from _skip_lines((line, *children), "detail")
+
+
+def _flatten_guidance(criterion: TypedCriterion, lines: Sequence[_Line]) -> Iterator[TypedCriterion | SkippedRow]:
+    """Skip the lines under a criterion, except bonuses under a criterion that is not itself a bonus."""
+    bonus_lines = []
+    if criterion.kind != CriterionKind.BONUS:
+        bonus_lines = [line for line in lines if line.signed_kind == CriterionKind.BONUS]
+    yield from _flatten_nested_criteria(bonus_lines, criterion)
+    yield from _skip_lines((line for line in lines if line not in bonus_lines), "detail")
+
+
+def _skip_lines(lines: Iterable[_Line], reason: str) -> Iterator[SkippedRow]:
+    return (line.to_skipped_row(reason) for line in lines)
 
 
 def _may_be_grades(lines: Sequence[_Line]) -> bool:
@@ -363,9 +424,8 @@ def _may_be_grades(lines: Sequence[_Line]) -> bool:
 
 
 def _are_grades(lines: Sequence[_Line]) -> bool:
-    return len({line.points for line in lines}) == len(lines) and are_alternative_grades(
-        [one.typed.name for one in lines]
-    )
+    have_distinct_points = len({line.points for line in lines}) == len(lines)
+    return have_distinct_points and are_alternative_grades([line.typed.name for line in lines])
 
 
 def _group_rows_under_top_level(lines: Sequence[_Line]) -> list[tuple[_Line, list[_Line]]]:

@@ -15,8 +15,10 @@ class SheetToFill:
     lines: tuple[SheetLine, ...] = ()
 
 
-HEAD, FIRST = 3, 4
-"""The heading row and the first data row of both worksheets."""
+HEAD = 3
+"""The heading row of both worksheets."""
+FIRST = 4
+"""The first data row of both worksheets."""
 CODE, NAME, KIND, MAXIMUM, POINTS, REASON = range(1, 7)
 SHA256, SIZE, MEDIA_TYPE, FILE_NAME, PAPER_KIND = range(2, 7)
 """Columns of the evidence page, after the criterion's code."""

@@ -70,8 +70,8 @@ def parse_score_sheet_file(content: BinaryIO, sheet: SheetToFill) -> tuple[Sheet
     """Parse the score sheet's lines. Raises SheetFileFaulty with the file's errors."""
     reading = _collect_scores_and_errors(content, sheet)
     if reading.faults:
-        reported = [asdict(error) for error in reading.faults[:MAX_REPORTED_ERRORS]]
-        raise SheetFileFaulty(count=len(reading.faults), cells=json.dumps(reported, ensure_ascii=False))
+        reported_errors = [asdict(error) for error in reading.faults[:MAX_REPORTED_ERRORS]]
+        raise SheetFileFaulty(count=len(reading.faults), cells=json.dumps(reported_errors, ensure_ascii=False))
     return tuple(reading.lines)
 
 
@@ -80,22 +80,25 @@ def _collect_scores_and_errors(content: BinaryIO, sheet: SheetToFill) -> SheetRe
     reading = SheetReading(sheet)
     try:
         pages = read_worksheets(content, guess_encoding=False)  # our own template is in Unicode
-    except FileUnusable as unusable:
-        reading.add_error("", unusable.code, **unusable.facts)
+    except FileUnusable as error:
+        reading.add_error("", error.code, **error.facts)
         return reading
     if not pages:
         reading.add_error("", "no_workbook")
         return reading
-    criteria, *others = _skip_cover_worksheets(pages)
-    tag = criteria.rows.get(1, {}).get(2)
-    if tag is None or tag.text.strip() != format_score_sheet_identifier(sheet):
-        given, where = (tag.text, tag.place) if tag else ("", criteria.format_original_cell_reference(2, 1))
-        reading.add_error(where, "other_sheet", given=given, wanted=format_score_sheet_identifier(sheet))
+
+    criteria_page, *evidence_pages = _skip_cover_worksheets(pages)
+    identifier_cell = criteria_page.rows.get(1, {}).get(2)
+    if identifier_cell is None or identifier_cell.text.strip() != format_score_sheet_identifier(sheet):
+        identifier = identifier_cell.text if identifier_cell else ""
+        place = identifier_cell.place if identifier_cell else criteria_page.format_original_cell_reference(2, 1)
+        reading.add_error(place, "other_sheet", given=identifier, wanted=format_score_sheet_identifier(sheet))
         return reading
-    _collect_points_per_criterion(criteria, reading)
-    for page in others:
+
+    _collect_points_per_criterion(criteria_page, reading)
+    for page in evidence_pages:
         _attach_evidence_to_scores(page, reading)
-    _record_score_table_violations(criteria, reading)
+    _record_score_table_violations(criteria_page, reading)
     return reading
 
 
@@ -132,7 +135,7 @@ def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
         for left, cell in row.items():
             if top < FIRST + 10 and left > 1 and _TAG.fullmatch(cell.text.strip()):
                 rows = {
-                    number - top + 1: {at - left + 2: one for at, one in cells.items()}
+                    number - top + 1: {column - left + 2: moved_cell for column, moved_cell in cells.items()}
                     for number, cells in page.rows.items()
                 }
                 return SheetPage(page.title, rows, top - 1, left - 2)
@@ -140,30 +143,32 @@ def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
 
 
 def _collect_points_per_criterion(page: SheetPage, reading: SheetReading) -> None:
-    codes = {one.code for one in reading.sheet.table.criteria}
+    codes = {criterion.code for criterion in reading.sheet.table.criteria}
     for number, row in _list_data_rows(page, reading):
         code = _read_criterion_code(row.get(CODE))
-        cell = row.get(POINTS)
-        if is_total(row) or (cell is None and code not in codes):
+        points_cell = row.get(POINTS)
+        if is_total(row) or (points_cell is None and code not in codes):
             continue  # a group, a note, a signature
         if not code:
             reading.add_error(page.format_original_cell_reference(CODE, number), "code_missing")
             continue
-        where = page.format_original_cell_reference(POINTS, number)
-        reading.places.setdefault(code, where)
-        if cell is None:
+
+        place = page.format_original_cell_reference(POINTS, number)
+        reading.places.setdefault(code, place)
+        if points_cell is None:
             if REASON in row:
-                reading.add_error(where, "points_missing")
+                reading.add_error(place, "points_missing")
             continue
-        points = _parse_number(cell)
+
+        points = _parse_number(points_cell)
         if points is None:
-            reading.add_error(where, "no_number", given=cell.text)
+            reading.add_error(place, "no_number", given=points_cell.text)
             points = Decimal(0)
         reading.lines.append(SheetLine(code, points, _get_text(row.get(REASON))))
 
 
 def _attach_evidence_to_scores(page: SheetPage, reading: SheetReading) -> None:
-    papers: dict[str, list[DocumentReference]] = {}
+    papers_by_code: dict[str, list[DocumentReference]] = {}
     for number, row in _list_data_rows(page, reading):
         code = _read_criterion_code(row.get(CODE))
         sha256 = _get_text(row.get(SHA256))
@@ -182,8 +187,9 @@ def _attach_evidence_to_scores(page: SheetPage, reading: SheetReading) -> None:
                 name=_get_text(row.get(FILE_NAME)),
                 kind=_get_text(row.get(PAPER_KIND)) or "evidence",
             )
-            papers.setdefault(code, []).append(paper)
-    reading.lines = [replace(line, evidence=tuple(papers.get(line.code, ()))) for line in reading.lines]
+            papers_by_code.setdefault(code, []).append(paper)
+
+    reading.lines = [replace(line, evidence=tuple(papers_by_code.get(line.code, ()))) for line in reading.lines]
 
 
 def _list_data_rows(page: SheetPage, reading: SheetReading) -> Iterator[tuple[int, Row]]:
@@ -195,18 +201,18 @@ def _list_data_rows(page: SheetPage, reading: SheetReading) -> Iterator[tuple[in
         for cell in cells.values():
             if cell.fault:
                 reading.add_error(cell.place, cell.fault, given=cell.text)
-        if readable := {column: cell for column, cell in cells.items() if not cell.fault}:
-            yield number, readable
+        if readable_cells := {column: cell for column, cell in cells.items() if not cell.fault}:
+            yield number, readable_cells
 
 
 def _record_score_table_violations(page: SheetPage, reading: SheetReading) -> None:
     """Validate the lines against the score table, recording errors at the points cells."""
-    known = {fault.place for fault in reading.faults}
+    reported_places = {fault.place for fault in reading.faults}
     for refusal in score_table.find_sheet_errors(reading.sheet.table, reading.lines):
-        where = reading.places.get(refusal.facts["criterion"], page.title)
+        place = reading.places.get(refusal.facts["criterion"], page.title)
         # An unreadable cell has already been reported.
-        if where not in known:
-            reading.faults.append(CellError(where, f"error.{refusal.code}", refusal.facts))
+        if place not in reported_places:
+            reading.faults.append(CellError(place, f"error.{refusal.code}", refusal.facts))
 
 
 def _get_text(cell: Cell | None) -> str:

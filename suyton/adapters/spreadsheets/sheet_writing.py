@@ -39,21 +39,30 @@ def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> byt
     """
     workbook = Workbook()
     workbook.remove(workbook.worksheets[0])
-    lines = {line.code: line for line in sheet.lines}
-    criteria = _add_worksheet_with_headings(
+
+    lines_by_code = {line.code: line for line in sheet.lines}
+    criteria_page = _add_worksheet_with_headings(
         workbook, labels["sheet"], labels, SHEET_LABELS, format_score_sheet_identifier(sheet)
     )
     for number, criterion in enumerate(sheet.table.criteria, start=FIRST):
-        write_row_values(criteria, number, _list_criterion_values(criterion, lines.get(criterion.code), labels))
-    evidence = _add_worksheet_with_headings(
+        write_row_values(
+            criteria_page, number, _list_criterion_values(criterion, lines_by_code.get(criterion.code), labels)
+        )
+
+    evidence_page = _add_worksheet_with_headings(
         workbook, labels["evidence"], labels, EVIDENCE_LABELS, format_score_sheet_identifier(sheet)
     )
-    papers = [(line.code, paper) for line in sheet.lines for paper in line.evidence]
+    papers = []
+    for line in sheet.lines:
+        papers += [(line.code, paper) for paper in line.evidence]
     for number, (code, paper) in enumerate(papers, start=FIRST):
-        write_row_values(evidence, number, (code, paper.sha256, paper.size, paper.media_type, paper.name, paper.kind))
-    out = BytesIO()
-    workbook.save(out)
-    return out.getvalue()
+        write_row_values(
+            evidence_page, number, (code, paper.sha256, paper.size, paper.media_type, paper.name, paper.kind)
+        )
+
+    output = BytesIO()
+    workbook.save(output)
+    return output.getvalue()
 
 
 def _add_worksheet_with_headings(

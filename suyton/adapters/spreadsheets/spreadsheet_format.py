@@ -117,10 +117,13 @@ class Column:
             return Read(text)
         if code := self.find_choice(text):
             return Read(code)
-        plain = (
-            self._codes_without_accents.get(fold_for_search(canonicalize_award_name(text))) if text.isascii() else ""
-        )
-        return guess_or_not_understood(plain or (self.guess(text) if self.guess and UNCLEAR_MARK not in text else ""))
+
+        guessed_code = ""
+        if text.isascii():
+            guessed_code = self._codes_without_accents.get(fold_for_search(canonicalize_award_name(text)), "")
+        if not guessed_code and self.guess and UNCLEAR_MARK not in text:
+            guessed_code = self.guess(text)
+        return guess_or_not_understood(guessed_code)
 
 
 FindCode = Callable[[str, str], str]
@@ -287,17 +290,17 @@ class ParsedSpreadsheet:
 
     def collect_reusable_corrections(self) -> SavedMapping:
         """Collect the user's column and value corrections that also apply to later files."""
-        columns = {
-            key: table.columns.get(column, IGNORED)
-            for table in self.tables
-            for column, key in list_column_keys(table.header.texts).items()
-            if table.should_be_imported and table.columns.get(column) != table.guessed_columns.get(column)
-        }
-        remembered = {
+        columns = {}
+        for table in self.tables:
+            for number, key in list_column_keys(table.header.texts).items():
+                if table.should_be_imported and table.columns.get(number) != table.guessed_columns.get(number):
+                    columns[key] = table.columns.get(number, IGNORED)
+
+        remembered_fields = {
             column.id for column in self.spreadsheet_format.columns if column.choices and column.is_remembered
         }
         answers: dict[str, dict[str, str]] = {}
         for question in self.questions:
-            if question.field in remembered and question.text and not question.is_name and question.answer:
+            if question.field in remembered_fields and question.text and not question.is_name and question.answer:
                 answers.setdefault(question.field, {})[question.text] = question.answer
         return SavedMapping(columns, answers)

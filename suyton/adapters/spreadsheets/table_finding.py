@@ -119,38 +119,59 @@ def find_tables(
     By default, the tables with all required columns or with awards are selected for import. If there are none, the
     tables with names are selected, or else the longest table. Side-by-side tables are selected together.
     """
-    by_number = {mapping.table: mapping for mapping in mappings}
+    mappings_by_number = {mapping.table: mapping for mapping in mappings}
     tables: list[Table] = []
+    leftmost_numbers: dict[int, int] = {}  # maps a table's number to that of the first of its side-by-side tables
+    for sheet_finder in _build_table_finders(pages, headings, saved or {}):
+        for header, row_numbers in sheet_finder.split_sheet_into_tables():
+            parts = sheet_finder.split_side_by_side(header, row_numbers) if splits_side_by_side else []
+            parts = parts or [(sheet_finder, header, row_numbers)]
+            first_number = len(tables) + 1
+            for number, (finder, part_header, part_rows) in enumerate(parts, start=first_number):
+                mapping = mappings_by_number.get(number, TableMapping(number))
+                tables.append(finder.read_table(part_header, part_rows, mapping, guess_more_columns))
+                leftmost_numbers[number] = first_number
+
+    visible_tables = [table for table in tables if not table.reason]
+    chosen_numbers = {
+        leftmost_numbers[table.mapping.table] for table in _choose_default_tables(visible_tables, headings)
+    }
+    for table in visible_tables:
+        if leftmost_numbers[table.mapping.table] not in chosen_numbers:
+            table.reason = "sheet"
+    return tables
+
+
+def _build_table_finders(
+    pages: Iterable[WorksheetPage], headings: Sequence[Heading], saved_fields: Mapping[str, str]
+) -> Iterator["_TableFinder"]:
+    """Yield a finder per worksheet. Use each before taking the next, since a Word file's tables share their groups."""
     header_cells = count(1)
-    leftmost: dict[int, int] = {}
     groups = OpenGroups(headings)
     for page in pages:
-        if not _is_drop_down_options_sheet(page):
-            groups = groups if WORD_TABLE_TITLE.fullmatch(page.title) else OpenGroups(headings)
-            groups.start_page(page.title, extract_field_values_from_titles([page.title], headings))
-            reader = _TableFinder(
-                page=page, headings=headings, saved=saved or {}, header_cells=header_cells, groups=groups
-            )
-            for header, numbers in reader.split_sheet_into_tables():
-                parts = reader.split_side_by_side(header, numbers) if splits_side_by_side else []
-                first = len(tables) + 1
-                for position, (finder, own_header, own_rows) in enumerate(parts or [(reader, header, numbers)], first):
-                    mapping = by_number.get(position, TableMapping(position))
-                    tables.append(finder.read_table(own_header, own_rows, mapping, guess_more_columns))
-                    leftmost[position] = first
-    visible = [table for table in tables if not table.reason]
-    name = get_name_heading(headings).id
-    needed = [one.id for one in headings if one.is_needed]
-    named = [table for table in visible if name in table.header.fields.values()] or [
-        table for table in visible if name in table.guessed_columns.values()
-    ]
-    repeated = [one.id for one in headings if one.clues.split]
-    complete = [one for one in named if all(map(one.has_field, needed)) or any(map(one.has_field, repeated))]
-    longest = sorted(visible, key=lambda table: -len(table.rows))[:1]
-    chosen = {leftmost[table.mapping.table] for table in complete or named or longest}
-    for table in visible:
-        table.reason = "" if leftmost[table.mapping.table] in chosen else "sheet"
-    return tables
+        if _is_drop_down_options_sheet(page):
+            continue
+        if not WORD_TABLE_TITLE.fullmatch(page.title):
+            groups = OpenGroups(headings)
+        groups.start_page(page.title, extract_field_values_from_titles([page.title], headings))
+        yield _TableFinder(page=page, headings=headings, saved=saved_fields, header_cells=header_cells, groups=groups)
+
+
+def _choose_default_tables(tables: Sequence[Table], headings: Sequence[Heading]) -> list[Table]:
+    name_field = get_name_heading(headings).id
+    tables_with_names = [table for table in tables if name_field in table.header.fields.values()]
+    if not tables_with_names:
+        tables_with_names = [table for table in tables if name_field in table.guessed_columns.values()]
+
+    complete_tables = [table for table in tables_with_names if _is_complete(table, headings)]
+    tables_by_length = sorted(tables, key=lambda table: -len(table.rows))
+    return complete_tables or tables_with_names or tables_by_length[:1]
+
+
+def _is_complete(table: Table, headings: Sequence[Heading]) -> bool:
+    """Return whether a table has all required fields, or a field with several values per row, such as awards."""
+    has_required_fields = all(table.has_field(heading.id) for heading in headings if heading.is_needed)
+    return has_required_fields or any(table.has_field(heading.id) for heading in headings if heading.clues.split)
 
 
 def _is_drop_down_options_sheet(page: WorksheetPage) -> bool:
@@ -192,32 +213,33 @@ class _TableFinder:
     def split_sheet_into_tables(self) -> Iterator[tuple[Header, list[int]]]:
         """Yield each table's header and row numbers. Different headings begin a new table."""
         header = self._find_first_header()
-        found = 1
-        numbers: list[int] = []
+        table_count = 1
+        row_numbers: list[int] = []
         for number, row in self._page.rows.items():
             is_below = number > header.last_row and number not in self._repeated_headers
             if is_below and self._headers.may_be_header(row):
-                other = self._read_header_within_cell_limit(number)
-                if list_column_keys(other.texts) == list_column_keys(header.texts):
-                    self._repeated_headers.update(range(number, other.last_row + 1))
-                elif self._is_header(other, 2) and found < MAX_TABLES_PER_SHEET:
-                    yield header, numbers
-                    header = other
-                    numbers = []
-                    found = found + 1
-            numbers.append(number)
-        yield header, numbers
+                next_header = self._read_header_within_cell_limit(number)
+                if list_column_keys(next_header.texts) == list_column_keys(header.texts):
+                    self._repeated_headers.update(range(number, next_header.last_row + 1))
+                elif self._is_header(next_header, 2) and table_count < MAX_TABLES_PER_SHEET:
+                    yield header, row_numbers
+                    header = next_header
+                    row_numbers = []
+                    table_count += 1
+            row_numbers.append(number)
+        yield header, row_numbers
 
     def split_side_by_side(
         self, header: Header, numbers: Sequence[int]
     ) -> list[tuple["_TableFinder", Header, list[int]]]:
         """Split a table whose headings repeat to the right; return a finder, header and row numbers for each part."""
-        starts = find_side_by_side_starts(header, self._name.id)
-        if not 0 < len(starts) < MAX_TABLES_SIDE_BY_SIDE:
+        start_columns = find_side_by_side_starts(header, self._name.id)
+        if not 0 < len(start_columns) < MAX_TABLES_SIDE_BY_SIDE:
             return []
-        end = max(max(header.texts), *(max(self._page.rows[number]) for number in numbers)) + 1
+
+        end_column = max(max(header.texts), *(max(self._page.rows[number]) for number in numbers)) + 1
         parts: list[tuple[_TableFinder, Header, list[int]]] = []
-        for left, right in pairwise([1, *starts, end]):
+        for left, right in pairwise([1, *start_columns, end_column]):
             page = self._crop_page(header, numbers, range(left, right))
             groups = deepcopy(self._groups) if parts else self._groups
             finder = _TableFinder(
@@ -225,22 +247,21 @@ class _TableFinder:
             )
             finder._repeated_headers = self._repeated_headers
             texts = {column: texts for column, texts in header.texts.items() if left <= column < right}
-            parts.append(
-                (finder, finder._headers.build_header(header.first_row, header.last_row, texts), list(page.rows))
-            )
-        return [part for part in parts if part[2]]
+            part_header = finder._headers.build_header(header.first_row, header.last_row, texts)
+            parts.append((finder, part_header, list(page.rows)))
+        return [(finder, part_header, part_rows) for finder, part_header, part_rows in parts if part_rows]
 
-    def _crop_page(self, header: Header, numbers: Sequence[int], columns: range) -> WorksheetPage:
+    def _crop_page(self, header: Header, row_numbers: Sequence[int], columns: range) -> WorksheetPage:
         """Return the worksheet cut to these rows and columns, keeping titles and group rows outside the columns."""
         rows = {}
-        for number in numbers:
+        for number in row_numbers:
             row = self._page.rows[number]
-            if own := {column: cell for column, cell in row.items() if column in columns}:
-                rows[number] = own
+            if cropped_row := {column: cell for column, cell in row.items() if column in columns}:
+                rows[number] = cropped_row
             elif number < header.first_row or parse_group_title_row(row, self._headings, columns.start):
                 rows[number] = row
-        merged = tuple(area for area in self._page.merged if area[0] in rows and area[1] in columns)
-        return replace(self._page, rows=rows, merged=merged)
+        merged_ranges = tuple(area for area in self._page.merged if area[0] in rows and area[1] in columns)
+        return replace(self._page, rows=rows, merged=merged_ranges)
 
     def _read_header_within_cell_limit(self, number: int) -> Header:
         if max(next(self._header_cells) for _ in self._page.rows[number]) > MAX_HEADER_CELLS:
@@ -251,89 +272,129 @@ class _TableFinder:
         return self._name.id in header.fields.values() and header.recognized_heading_count >= least_known
 
     def _find_first_header(self) -> Header:
-        top: list[Header] = []
+        candidates: list[Header] = []
         for number in islice(self._page.rows, HEADINGS_WITHIN):
-            top.append(self._read_header_within_cell_limit(number))
-            if self._is_header(top[-1], 2):
-                return top[-1]
-        if found := next(
-            (one for one in top if self._is_header(one, 1) and not self._is_group_title_not_header(one)), None
-        ):
-            return found
-        if (best := max(top, key=lambda one: one.recognized_heading_count)).recognized_heading_count > 1:
-            return best  # the name's column is found by its cells
-        # No heading is known. The first wide row is the header, unless it looks like data.
-        widths = {one.first_row: len(self._page.rows[one.first_row]) for one in top}
-        wide = next(one for one in top if 3 * widths[one.first_row] >= 2 * max(widths.values()))
-        row = self._page.rows[wide.first_row]
-        is_data = not wide.recognized_heading_count and (
+            header = self._read_header_within_cell_limit(number)
+            if self._is_header(header, 2):
+                return header
+            candidates.append(header)
+
+        for header in candidates:
+            if self._is_header(header, 1) and not self._is_group_title_not_header(header):
+                return header
+
+        best_header = max(candidates, key=lambda header: header.recognized_heading_count)
+        if best_header.recognized_heading_count > 1:
+            return best_header  # the name's column is found by its cells
+        return self._guess_header_by_width(candidates)
+
+    def _guess_header_by_width(self, candidates: Sequence[Header]) -> Header:
+        """Take the first wide row for the header. Return an empty header if that row looks like data."""
+        rows = self._page.rows
+        max_width = max(len(rows[header.first_row]) for header in candidates)
+        wide_header = next(header for header in candidates if 3 * len(rows[header.first_row]) >= 2 * max_width)
+
+        row = rows[wide_header.first_row]
+        is_data = not wide_header.recognized_heading_count and (
             has_row_number(row) or any(self._name.is_typical_cell_text(trim_name(cell.text)) for cell in row.values())
         )
-        return Header(0, 0, {}, {}) if is_data or self._is_group_title_not_header(wide) else wide
+        if is_data or self._is_group_title_not_header(wide_header):
+            return Header(first_row=0, last_row=0, texts={}, fields={})
+        return wide_header
 
     def _is_group_title_not_header(self, header: Header) -> bool:
         """Return whether a row that looks like a header is a group title, such as “Cụm số 1: gồm 3 đơn vị”."""
-        text, *others = (cell.text for cell in self._page.rows[header.first_row].values())
+        text, *other_texts = (cell.text for cell in self._page.rows[header.first_row].values())
         is_name_heading = self._name.id in header.fields.values() and not re.search(r"\d", text)
-        return not (others or is_name_heading) and bool(extract_field_values_from_titles([text], self._headings))
+        return not (other_texts or is_name_heading) and bool(extract_field_values_from_titles([text], self._headings))
 
     def read_table(
         self, guessed: Header, numbers: Sequence[int], mapping: TableMapping, guess_more_columns: ColumnGuesser | None
     ) -> Table:
+        """Read the rows with these ``numbers`` as a table under the ``guessed`` header, with the user's corrections."""
         header = guessed
         if mapping.header_row not in {None, guessed.first_row}:
             header = self._headers.read_header_containing_row(mapping.header_row or 0)
-        body = [number for number in numbers if number > header.last_row]
-        samples = self._sample_columns(body)
-        remembered = find_remembered_fields(header.texts, self._saved).keys()
-        guesses = guess_field_of_each_column(header, samples, self._headings, remembered)
-        rows = [self._read_header_or_title_row(n, header) for n in numbers if n <= header.last_row]
-        if guess_more_columns:
-            more = guess_more_columns(header, samples, guesses, self._read_values_above_first_row(body, guesses))
-            guesses |= {c: name for c, name in more.items() if c not in remembered}
-            guesses = {c: name for c, name in guesses.items() if name != IGNORED}
-        used = {*header.texts, *(column for number in body for column in self._page.rows[number])}
-        ids = {heading.id for heading in self._headings if heading.words}
-        chosen = (
-            (column, mapping.get_field(column) or guesses.get(column, "")) for column in sorted({*used, *guesses})
-        )
-        columns = {column: name for column, name in chosen if name in ids}
-        rows += self._classify_and_fill_body_rows(body, header, columns)
-        spanning = {heading.id for heading in self._headings if heading.clues.spans_rows}
-        name_column = min((c for c in columns if columns[c] == self._name.id), default=1)
-        for column in (c for c in columns if c < name_column and columns[c] in spanning):
-            _carry_values_down(rows, column)
-        if labels := self._read_values_from_name_heading(header, columns):
-            rows = [replace(row, inherited={**labels, **row.inherited}) for row in rows]
+        body_numbers = [number for number in numbers if number > header.last_row]
+        # The titles are read first, since the guesses of columns use their values.
+        rows = [self._read_header_or_title_row(number, header) for number in numbers if number <= header.last_row]
+
+        remembered_columns = find_remembered_fields(header.texts, self._saved).keys()
+        guessed_fields = self._guess_fields(header, body_numbers, remembered_columns, guess_more_columns)
+        fields = self._correct_fields(guessed_fields, mapping, header, body_numbers)
+
+        rows += self._classify_and_fill_body_rows(body_numbers, header, fields)
+        self._fill_spanning_columns(rows, fields)
+        if heading_values := self._read_values_from_name_heading(header, fields):
+            rows = [replace(row, inherited={**heading_values, **row.inherited}) for row in rows]
+
         last_row = max((row.number for row in rows if not row.reason), default=header.last_row)
         if mapping.last_row is not None:
             _end_table_at_chosen_row(rows, last_row, mapping.last_row)
-        reason = "hidden_sheet" if self._page.is_hidden else ""
-        title = self._page.title
-        table = Table(
-            sheet=title,
+
+        return Table(
+            sheet=self._page.title,
             mapping=mapping,
             header=header,
             guessed_header_row=guessed.first_row,
-            guessed_columns=guesses,
-            columns=columns,
+            guessed_columns=guessed_fields,
+            columns=fields,
             rows=rows,
             guessed_last_row=last_row,
-        )
-        return replace(
-            table,
-            reason=reason,
+            reason="hidden_sheet" if self._page.is_hidden else "",
             lacks_formatting=self._page.lacks_formatting,
             hidden_columns=self._page.hidden_columns,
-            remembered_columns=remembered & guesses.keys(),
+            remembered_columns=remembered_columns & guessed_fields.keys(),
             comments=self._page.comments,
         )
 
-    def _read_values_above_first_row(self, body: Sequence[int], columns: Mapping[int, str]) -> dict[str, str]:
+    def _guess_fields(
+        self,
+        header: Header,
+        body_numbers: Sequence[int],
+        remembered_columns: Collection[int],
+        guess_more_columns: ColumnGuesser | None,
+    ) -> dict[int, str]:
+        """Guess the field id of each column."""
+        samples = self._sample_columns(body_numbers)
+        guesses = guess_field_of_each_column(header, samples, self._headings, remembered_columns)
+        if not guess_more_columns:
+            return guesses
+
+        title_values = self._read_values_above_first_row(body_numbers, guesses)
+        more_guesses = guess_more_columns(header, samples, guesses, title_values)
+        guesses |= {column: field_id for column, field_id in more_guesses.items() if column not in remembered_columns}
+        return {column: field_id for column, field_id in guesses.items() if field_id != IGNORED}
+
+    def _correct_fields(
+        self, guesses: Mapping[int, str], mapping: TableMapping, header: Header, body_numbers: Sequence[int]
+    ) -> dict[int, str]:
+        """Return the field id of each column: the user's choice, or else the guess."""
+        columns = {*header.texts, *guesses}
+        for number in body_numbers:
+            columns.update(self._page.rows[number])
+
+        known_field_ids = {heading.id for heading in self._headings if heading.words}
+        fields = {}
+        for column in sorted(columns):
+            field_id = mapping.get_field(column) or guesses.get(column, "")
+            if field_id in known_field_ids:
+                fields[column] = field_id
+        return fields
+
+    def _fill_spanning_columns(self, rows: Sequence[SheetRow], fields: Mapping[int, str]) -> None:
+        """Carry values down in the columns left of the name whose field may span several rows."""
+        spanning_fields = {heading.id for heading in self._headings if heading.clues.spans_rows}
+        name_column = min((column for column in fields if fields[column] == self._name.id), default=1)
+        for column, field_id in fields.items():
+            if column < name_column and field_id in spanning_fields:
+                _carry_values_down(rows, column)
+
+    def _read_values_above_first_row(self, body_numbers: Sequence[int], columns: Mapping[int, str]) -> dict[str, str]:
         """Return the values that the titles and the first group rows give to the first row of data."""
-        name_column = min((c for c in columns if columns[c] == self._name.id), default=1)
+        name_column = min((column for column in columns if columns[column] == self._name.id), default=1)
         values = dict(self._groups.values)
-        for row in (self._page.rows[number] for number in body):
+        for row in (self._page.rows[number] for number in body_numbers):
             if group := parse_group_title_row(row, self._headings, name_column):
                 values |= group.values
             elif not is_column_numbering(row):
@@ -343,25 +404,23 @@ class _TableFinder:
     def _read_values_from_name_heading(self, header: Header, columns: Mapping[int, str]) -> dict[str, str]:
         """Return the values that a heading such as “Tên tập thể” gives to the names below it."""
         texts = {header.texts.get(column, ()) for column in columns if columns[column] == self._name.id}
-        return (
-            extract_field_values_from_titles(
-                texts.pop(), [one for one in self._headings if one.is_needed or one.has_choices]
-            )
-            if len(texts) == 1
-            else {}
-        )
+        if len(texts) != 1:
+            return {}
+        main_headings = [heading for heading in self._headings if heading.is_needed or heading.has_choices]
+        return extract_field_values_from_titles(texts.pop(), main_headings)
 
-    def _sample_columns(self, numbers: Sequence[int]) -> dict[int, list[str]]:
+    def _sample_columns(self, row_numbers: Sequence[int]) -> dict[int, list[str]]:
         """Collect the texts of each column from the first rows, preferring numbered rows."""
-        width = max((len(self._page.rows[number]) for number in numbers), default=1)
-        rows = [self._page.rows[number] for number in numbers[: SAMPLED_CELLS // width]]
-        numbered = [
+        width = max((len(self._page.rows[number]) for number in row_numbers), default=1)
+        rows = [self._page.rows[number] for number in row_numbers[: SAMPLED_CELLS // width]]
+        numbered_rows = [
             row
             for position, row in enumerate(rows)
             if has_row_number(row) and (position or not is_column_numbering(row))
         ]
+
         samples: dict[int, list[str]] = {}
-        for row in numbered or rows:
+        for row in numbered_rows or rows:
             for column, cell in row.items():
                 if not (_DITTO.fullmatch(cell.text) or column in self._page.hidden_columns):
                     samples.setdefault(column, []).append(cell.text.strip())
@@ -372,6 +431,7 @@ class _TableFinder:
         row = self._page.rows[number]
         if number >= header.first_row and (header.fields or len(row) > 1):
             return SheetRow(number, row, "heading", self._groups.values)
+
         group = parse_group_title_row(row, self._headings, max(row) + 1)
         if group and group.level:
             self._groups.enter_row_group(group)
@@ -382,20 +442,24 @@ class _TableFinder:
         return SheetRow(number, row, "title", self._groups.values)
 
     def _classify_and_fill_body_rows(
-        self, numbers: Sequence[int], header: Header, columns: Mapping[int, str]
+        self, row_numbers: Sequence[int], header: Header, columns: Mapping[int, str]
     ) -> Iterator[SheetRow]:
-        past = (c for c, texts in header.texts.items() if find_all(PAST, normalize_heading_text(" ".join(texts))))
-        without_remarks = {*columns, *past, *self._page.hidden_columns}
+        """Yield each row with the reason why it is skipped, if any, and with merged cells and dittos filled in."""
+        past_year_columns = (
+            column for column, texts in header.texts.items() if find_all(PAST, normalize_heading_text(" ".join(texts)))
+        )
+        columns_without_remarks = {*columns, *past_year_columns, *self._page.hidden_columns}
         classifier = RowClassifier(self._page, self._headings, columns)
-        spread = self._list_merged_values(columns)
-        above: Row = {}
+        merged_cells_by_row = self._list_merged_values(columns)
+
+        cells_above: Row = {}
         reason = "heading"
         follows_note = False
-        for number in numbers:
-            own = self._page.rows[number]
+        for number in row_numbers:
+            own_cells = self._page.rows[number]
             cells = self._filled[number]
-            group = parse_group_title_row(own, self._headings, classifier.name_column)
-            if number in self._repeated_headers or (reason == "heading" and is_column_numbering(own)):
+            group = parse_group_title_row(own_cells, self._headings, classifier.name_column)
+            if number in self._repeated_headers or (reason == "heading" and is_column_numbering(own_cells)):
                 reason = "heading"
                 classifier.start_section()
             elif group:
@@ -403,11 +467,11 @@ class _TableFinder:
                 classifier.start_section()
                 self._groups.enter_row_group(group)
             elif not (reason := classifier.classify(number, cells)):
-                cells = _fill_dittos_from_above(cells | spread.get(number, {}), above)
-                above |= cells
-                reason = self._detect_hidden_or_struck_row(number, classifier.name_column, without_remarks)
+                cells = _fill_dittos_from_above(cells | merged_cells_by_row.get(number, {}), cells_above)
+                cells_above |= cells
+                reason = self._detect_hidden_or_struck_row(number, classifier.name_column, columns_without_remarks)
             elif reason == "note":
-                self._groups.add_note([cell.text for cell in own.values()], follows_note=follows_note)
+                self._groups.add_note([cell.text for cell in own_cells.values()], follows_note=follows_note)
             follows_note = reason == "note"
             yield SheetRow(number, cells, reason, self._groups.values, labels=self._groups.labels)
 
@@ -416,12 +480,17 @@ class _TableFinder:
 
         An example is one award that is merged across the columns of three years.
         """
-        repeated = {one.id for one in self._headings if one.clues.split or one.clues.repeats}
+        repeated_fields = {heading.id for heading in self._headings if heading.clues.split or heading.clues.repeats}
         rows: dict[int, Row] = {}
         for top, left, bottom, right in self._page.merged:
-            covered = [c for c in columns if left < c <= right and columns[c] == columns.get(left) in repeated]
-            for number in range(top, bottom + 1) if covered else ():
-                rows.setdefault(number, {}).update(dict.fromkeys(covered, self._page.rows[top][left]))
+            field_id = columns.get(left)
+            if field_id not in repeated_fields:
+                continue
+            if covered_columns := [
+                column for column in columns if left < column <= right and columns[column] == field_id
+            ]:
+                for number in range(top, bottom + 1):
+                    rows.setdefault(number, {}).update(dict.fromkeys(covered_columns, self._page.rows[top][left]))
         return rows
 
     def _detect_hidden_or_struck_row(self, number: int, name_column: int, without_remarks: Collection[int]) -> str:
@@ -438,17 +507,19 @@ class _TableFinder:
 def _fill_merged_cells(page: WorksheetPage) -> dict[int, Row]:
     """Copy each vertically merged cell into the non-empty rows that it spans."""
     rows = dict(page.rows)
-    numbers = list(page.rows)
+    row_numbers = list(page.rows)
     for top, left, bottom, _ in page.merged:
         if cell := page.rows.get(top, {}).get(left):
-            for number in numbers[bisect_right(numbers, top) : bisect_right(numbers, bottom)]:
+            for number in row_numbers[bisect_right(row_numbers, top) : bisect_right(row_numbers, bottom)]:
                 rows[number] = dict(sorted({left: cell, **rows[number]}.items()))
     return rows
 
 
-def _fill_dittos_from_above(row: Row, above: Row) -> Row:
-    copied = {column: above[column] for column in row.keys() & above.keys() if _DITTO.fullmatch(row[column].text)}
-    return dict(sorted((row | copied).items())) if copied else row
+def _fill_dittos_from_above(row: Row, cells_above: Row) -> Row:
+    copied_cells = {
+        column: cells_above[column] for column in row.keys() & cells_above.keys() if _DITTO.fullmatch(row[column].text)
+    }
+    return dict(sorted((row | copied_cells).items())) if copied_cells else row
 
 
 def _carry_values_down(rows: Iterable[SheetRow], column: int) -> None:
@@ -459,13 +530,16 @@ def _carry_values_down(rows: Iterable[SheetRow], column: int) -> None:
     """
     parts = groupby((row for row in rows if row.reason in {"part", *_ENTRY_REASONS}), lambda row: row.reason == "part")
     sections = [list(section) for is_group_row, section in parts if not is_group_row]
-    written = ([row.cells[column].text.strip() for row in section if column in row.cells] for section in sections)
-    if any(len(set(texts)) < len(texts) for texts in written):
+    texts_by_section = (
+        [row.cells[column].text.strip() for row in section if column in row.cells] for section in sections
+    )
+    if any(len(set(texts)) < len(texts) for texts in texts_by_section):
         return
+
     for section in sections:
-        for above, row in pairwise(section):
-            if column in above.cells and column not in row.cells:
-                row.cells = dict(sorted({**row.cells, column: above.cells[column]}.items()))
+        for row_above, row in pairwise(section):
+            if column in row_above.cells and column not in row.cells:
+                row.cells = dict(sorted({**row.cells, column: row_above.cells[column]}.items()))
                 row.carried = (*row.carried, column)
 
 

@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
+from itertools import chain
 
 from suyton.adapters.spreadsheets.headings import Clues
 from suyton.adapters.spreadsheets.mapping import IGNORED, Answers
@@ -18,23 +19,20 @@ class TitleReader:
 
     def __init__(self, columns: Iterable[Column], answers: Answers) -> None:
         self._readers = {column.id: column.clues.read_label for column in columns if column.clues.read_label}
-        # A note that gets a value becomes a group row, and a group row's text has no number.
-        self._answers = {
-            name: {
-                key: answer
-                for text, answer in answers.get(TITLE_PREFIX + name, {}).items()
-                for key in (strip_bullet(text), text)
-            }
-            for name in self._readers
-        }
+        self._answers: dict[str, dict[str, str]] = {field_id: {} for field_id in self._readers}
+        for field_id, answers_by_text in self._answers.items():
+            for text, answer in answers.get(TITLE_PREFIX + field_id, {}).items():
+                # A note that gets a value becomes a group row, and a group row's text has no number.
+                answers_by_text[strip_bullet(text)] = answer
+                answers_by_text[text] = answer
 
     def correct_clues(self, column: Column) -> Clues:
         """Return the column's clues, with the user's corrections in their reading of titles."""
         answers = self._answers.get(column.id)
         if not answers:
             return column.clues
-        read = self._readers[column.id]
-        return replace(column.clues, read_label=lambda text: answers.get(to_question_text(text)) or read(text))
+        read_label = self._readers[column.id]
+        return replace(column.clues, read_label=lambda text: answers.get(to_question_text(text)) or read_label(text))
 
     def list_titles(self, tables: Iterable[Table], asked: Collection[str]) -> Iterator[Title]:
         """Yield each distinct text that stands over a row.
@@ -42,22 +40,33 @@ class TitleReader:
         A sheet's name, a letterhead's motto and our template's instructions are left out, unless they give a value or
         are ``asked`` about.
         """
-        counts: Counter[str] = Counter()
-        frame: set[str] = set()
-        for table in tables:
-            rows = (row for row in table.rows if table.should_import_row(row) or row.reason == "blank")
-            for labels, count in Counter(row.labels for row in rows).items():
-                texts = dict.fromkeys((text for texts in labels for text in texts), count)
-                counts.update(texts)
-                frame.update(
-                    one for one in texts if table.header.is_template or one == table.sheet or is_frame_text(one)
-                )
+        row_counts, frame_texts = _count_rows_under_titles(tables)
         titles: dict[str, Title] = {}
-        for text, count in counts.items():
+        for text, row_count in row_counts.items():
             key = to_question_text(text)
-            guesses = {name: value for name, read in self._readers.items() if (value := read(text))}
-            answers = {name: own[key] for name, own in self._answers.items() if own.get(key)}
-            values = {name: value for name, value in (guesses | answers).items() if value != IGNORED}
-            if key and (guesses or answers or key in asked or text not in frame):
-                titles[key] = Title(key, count + (titles[key].rows if key in titles else 0), values, answers)
+            guesses = {field_id: value for field_id, read_label in self._readers.items() if (value := read_label(text))}
+            answers = {
+                field_id: answers_by_text[key]
+                for field_id, answers_by_text in self._answers.items()
+                if answers_by_text.get(key)
+            }
+            values = {field_id: value for field_id, value in (guesses | answers).items() if value != IGNORED}
+
+            if key and (guesses or answers or key in asked or text not in frame_texts):
+                earlier_row_count = titles[key].rows if key in titles else 0
+                titles[key] = Title(key, earlier_row_count + row_count, values, answers)
         yield from titles.values()
+
+
+def _count_rows_under_titles(tables: Iterable[Table]) -> tuple[Counter[str], set[str]]:
+    """Count the rows under each text. Also return the texts that only frame a list, such as the sheet's name."""
+    row_counts: Counter[str] = Counter()
+    frame_texts = set()
+    for table in tables:
+        rows = (row for row in table.rows if table.should_import_row(row) or row.reason == "blank")
+        for labels, row_count in Counter(row.labels for row in rows).items():
+            for text in dict.fromkeys(chain.from_iterable(labels)):
+                row_counts[text] += row_count
+                if table.header.is_template or text == table.sheet or is_frame_text(text):
+                    frame_texts.add(text)
+    return row_counts, frame_texts

@@ -24,14 +24,16 @@ def find_unused_words(column: Column, text: str, used: Collection[str], *, is_na
     """Return a cell's text from the first to the last word that is in none of the ``used`` texts."""
     if text in used or is_tick(column.clues, text) or NO_TICK.fullmatch(text):
         return ""
+
     chunks = _split_into_chunks(text, is_name)
-    missing = set[str]().union(*(words for _, words in chunks))
-    for one in used:
-        missing -= _collect_words(one)
-    if not missing or column.find_choice(text):
+    unused_words = set[str]().union(*(words for _, words in chunks))
+    for used_text in used:
+        unused_words -= _collect_words(used_text)
+    if not unused_words or column.find_choice(text):
         return ""
-    unused = [position for position, (_, words) in enumerate(chunks) if words & missing]
-    return trim(" ".join(chunk for chunk, _ in chunks[unused[0] : unused[-1] + 1]))
+
+    unused_positions = [position for position, (_, words) in enumerate(chunks) if words & unused_words]
+    return trim(" ".join(chunk for chunk, _ in chunks[unused_positions[0] : unused_positions[-1] + 1]))
 
 
 @lru_cache(CACHED_TEXTS)

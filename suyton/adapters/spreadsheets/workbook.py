@@ -51,9 +51,10 @@ def read_encoded_worksheets(content: BinaryIO, *, guess_encoding: bool = True, i
     data = content.read(limits.file_bytes + 1)
     if len(data) > limits.file_bytes:
         raise FileUnusable("too_large", most=f"{limits.file_bytes // MB} MB")
-    read = _read_long_spreadsheet_in_sandbox if is_long else _read_in_sandbox
+
+    read_in_sandbox = _read_long_spreadsheet_in_sandbox if is_long else _read_in_sandbox
     try:
-        return read(data, guess_encoding)
+        return read_in_sandbox(data, guess_encoding)
     except FileTooComplex:
         seconds = str(limits.cpu_seconds)
         memory = f"{limits.memory_mb} MB"

@@ -15,9 +15,9 @@ _ZIP = b"PK\x03\x04"
 
 def read_worksheets_of_any_format(data: bytes, limits: ReadLimits = LIMITS) -> tuple[WorksheetPage, ...]:
     """Read the file's non-empty worksheets. Raises FileUnusable or MemoryError."""
-    for read in (read_with_formatting, _read_values_only):
+    for read_file in (read_with_formatting, _read_values_only):
         try:
-            return read(data, limits)
+            return read_file(data, limits)
         except (FileUnusable, MemoryError, ImportError):
             raise
         except BaseException:  # noqa: S112 (a corrupt file can cause anything, even a Rust panic)

@@ -25,13 +25,14 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
     document = archive.parse_xml_part(archive.find_main_part())
     for element in document.iter():  # Strict OOXML has the same names in another namespace
         element.tag = element.tag.rpartition("}")[2]
+
     caption: deque[DisplayedValue] = deque(maxlen=CAPTION_PARAGRAPHS)
-    count = 0
+    table_count = 0
     is_below_table = False
     for block in _iter_outermost_elements(document, "p", "tbl"):
         if block.tag == "tbl":
-            count += 1
-            book.start_sheet(f"#{count}")
+            table_count += 1
+            book.start_sheet(f"#{table_count}")
             for number, line in enumerate(caption, start=1):
                 book.add_cell(number, 1, line)
             _read_table(block, book, first_row=len(caption) + 1)
@@ -39,34 +40,41 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
             is_below_table = True
         elif not (line := DisplayedValue(_read_paragraph(block))).is_blank:
             caption.append(line)
-            if is_below_table := is_below_table and not is_title(line.text):
+            is_below_table = is_below_table and not is_title(line.text)
+            if is_below_table:
                 book.add_comment(line.text)
-    if not count:
+
+    if not table_count:
         raise FileUnusable("no_table")
 
 
 def _read_table(table: Element, book: WorkbookBuilder, first_row: int) -> None:
-    merged: list[Merged] = []
-    above: dict[int, int] = {}  # maps a column to the index in `merged` of its latest cell
-    for number, row in enumerate(_iter_outermost_elements(table, "tr"), start=first_row):
+    areas: list[Merged] = []
+    last_area_by_column: dict[int, int] = {}  # the values are indexes into `areas`
+    for row_number, row in enumerate(_iter_outermost_elements(table, "tr"), start=first_row):
         column = 1 + int(_get_xml_attribute(row.find("trPr/gridBefore"), "0"))
         for cell in _iter_outermost_elements(row, "tc"):
             width = int(_get_xml_attribute(cell.find("tcPr/gridSpan"), "1"))
-            vertical = cell.find("tcPr/vMerge")
-            if vertical is not None and _get_xml_attribute(vertical, "") != "restart" and column in above:
-                top, left, _, right = merged[above[column]]
-                merged[above[column]] = (top, left, number, right)
+            vertical_merge = cell.find("tcPr/vMerge")
+            if (
+                vertical_merge is not None
+                and _get_xml_attribute(vertical_merge, "") != "restart"
+                and column in last_area_by_column
+            ):
+                top, left, _, right = areas[last_area_by_column[column]]
+                areas[last_area_by_column[column]] = (top, left, row_number, right)
             else:
                 text = "\n".join(map(_read_paragraph, _iter_outermost_elements(cell, "p")))
                 is_struck = _is_all_text_styled(cell, "strike", "dstrike")
-                book.add_cell(number, column, DisplayedValue(text), is_struck=is_struck)
-                above[column] = len(merged)
-                merged.append((number, column, number, column + width - 1))
+                book.add_cell(row_number, column, DisplayedValue(text), is_struck=is_struck)
+                last_area_by_column[column] = len(areas)
+                areas.append((row_number, column, row_number, column + width - 1))
             column += width
         if _is_all_text_styled(row, "vanish"):
-            book.hide_row(number)
-    for area in merged:
-        if area[:2] != area[2:]:
+            book.hide_row(row_number)
+
+    for area in areas:
+        if area[:2] != area[2:]:  # more than one cell
             book.add_merged_range(area)
 
 

@@ -27,11 +27,13 @@ def read_ods(archive: Archive, book: WorkbookBuilder) -> None:
     """Read each worksheet. Raises FileUnusable if the file is encrypted."""
     if archive.parse_xml_part("META-INF/manifest.xml").find(".//{*}encryption-data") is not None:
         raise FileUnusable("encrypted")
-    counts = archive.count_cells_per_row("content.xml", b"</table:table-row>", b"</text:p></table:table-cell>")
-    book.check_size_in_advance(counts)
+    cell_counts = archive.count_cells_per_row("content.xml", b"</table:table-row>", b"</text:p></table:table-cell>")
+    book.check_size_in_advance(cell_counts)
+
     reader = _ContentReader(book)
     for style in archive.parse_xml_part("styles.xml").iter(f"{_STYLE}style"):
         reader.add_style(style)
+
     for event, element in archive.stream_xml_events("content.xml", "start", "end"):
         if event == "start":
             if element.tag == f"{_TABLE}table":
@@ -71,18 +73,20 @@ class _ContentReader:
         self._column_styles += [style] * min(count, _LAST_COLUMN - len(self._column_styles))
 
     def read_row(self, row: Element) -> None:
-        first = self._next_row
+        first_row = self._next_row
         self._next_row += _get_repeat_count(row, f"{_TABLE}number-rows-repeated")
         cells = list(self._list_filled_cells(row))
-        # The million empty rows below a table are stored as one repeated row.
-        for number in range(first, self._next_row) if cells else ():
-            for columns, cell, displayed, is_struck in cells:
-                down = _get_repeat_count(cell, f"{_TABLE}number-rows-spanned")
-                across = _get_repeat_count(cell, f"{_TABLE}number-columns-spanned")
+        if not cells:
+            return  # the million empty rows below a table are stored as one repeated row
+
+        for number in range(first_row, self._next_row):
+            for columns, cell, value, is_struck in cells:
+                row_span = _get_repeat_count(cell, f"{_TABLE}number-rows-spanned")
+                column_span = _get_repeat_count(cell, f"{_TABLE}number-columns-spanned")
                 for column in columns:
-                    self._book.add_cell(number, column, displayed, is_struck=is_struck)
-                    if down * across > 1:
-                        self._book.add_merged_range((number, column, number + down - 1, column + across - 1))
+                    self._book.add_cell(number, column, value, is_struck=is_struck)
+                    if row_span * column_span > 1:
+                        self._book.add_merged_range((number, column, number + row_span - 1, column + column_span - 1))
             if row.get(f"{_TABLE}visibility", "visible") != "visible":
                 self._book.hide_row(number)
 
@@ -92,16 +96,17 @@ class _ContentReader:
         for cell in row:
             count = _get_repeat_count(cell, f"{_TABLE}number-columns-repeated")
             columns = range(columns.stop, columns.stop + count)
-            if cell.tag != f"{_TABLE}table-cell" or (displayed := _read_cell(cell)).is_blank:
+            if cell.tag != f"{_TABLE}table-cell" or (value := _read_cell(cell)).is_blank:
                 continue
+
             style = (
                 cell.get(f"{_TABLE}style-name")
                 or row.get(f"{_TABLE}default-cell-style-name")
                 or "".join(self._column_styles[columns.start - 1 : columns.start])
             )
             if font := self._get_inherited_style_property(style, f"{_STYLE}font-name"):
-                displayed = replace(displayed, text=decode_legacy_font(displayed.text, font))
-            yield columns, cell, displayed, self._is_struck(cell, style)
+                value = replace(value, text=decode_legacy_font(value.text, font))
+            yield columns, cell, value, self._is_struck(cell, style)
 
     def _is_struck(self, cell: Element, style: str) -> bool:
         struck_text = "".join(
@@ -137,6 +142,7 @@ def _read_cell(cell: Element) -> DisplayedValue:
         return DisplayedValue(text, fault="error")
     if formula and not kind and not len(cell):
         return DisplayedValue(formula, fault="formula")
+
     with suppress(ValueError):  # the stored value is missing or damaged, so the text counts
         match kind:
             case "float" | "currency" if not (text.isdecimal() and text.startswith("0")):

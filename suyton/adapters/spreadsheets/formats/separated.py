@@ -35,6 +35,7 @@ def read_delimited_text(data: bytes, book: WorkbookBuilder) -> None:
     if not text or _CONTROL_CHARACTER.search(text) or text.startswith("%PDF"):
         raise FileUnusable("no_workbook")
     _check_accents_not_lost(text)
+
     if hint := re.match(r'(?i)"?sep=([^"\r\n])"?[^\r\n]*\r?\n?', text):  # Excel's first line
         separator = hint[1]
         text = text[hint.end() :]
@@ -42,11 +43,13 @@ def read_delimited_text(data: bytes, book: WorkbookBuilder) -> None:
         separator = _guess_separator(text[:_SAMPLE_LENGTH])
     if separator == "\t":
         text = _DITTO.sub('""""', text)
+
     book.start_sheet("")
-    text = f"{text.rstrip()}\n{_END}"
+    text = f"{text.rstrip()}\n{_END}"  # an unclosed quote swallows this marker
     csv.field_size_limit(max(len(text), csv.field_size_limit()))  # the builder limits a cell
     rows = csv.reader(StringIO(text.removesuffix(_END), newline=""), delimiter=separator)
     book.check_size_in_advance(sum(map(bool, map(str.strip, row))) for row in rows)
+
     for number, row in enumerate(csv.reader(StringIO(text, newline=""), delimiter=separator), 1):
         if not any(row) or row == [_END]:
             continue

@@ -20,6 +20,7 @@ def read_xls(data: bytes, book: WorkbookBuilder) -> None:
     """Read each worksheet. Raises FileUnusable if the file is encrypted."""
     if "WordDocument".encode("utf-16-le") in data and "Workbook".encode("utf-16-le") not in data:
         raise FileUnusable("old_word_file")
+
     try:
         source = xlrd.open_workbook(
             file_contents=data,
@@ -33,19 +34,21 @@ def read_xls(data: bytes, book: WorkbookBuilder) -> None:
         if "encrypted" in str(error) or "EncryptedPackage".encode("utf-16-le") in data:
             raise FileUnusable("encrypted") from error
         raise
+
     for index in range(source.nsheets):
         _read_sheet(source, source.sheet_by_index(index), book)
 
 
 def _read_sheet(source: Book, sheet: Sheet, book: WorkbookBuilder) -> None:
     book.start_sheet(sheet.name, is_hidden=bool(sheet.visibility))
-    for row in range(sheet.nrows):
-        for column, cell in enumerate(sheet.row(row), start=1):
+    for row_index in range(sheet.nrows):
+        for column, cell in enumerate(sheet.row(row_index), start=1):
             if cell.value != "":
                 is_struck = bool(_get_font(source, cell).struck_out)
-                book.add_cell(row + 1, column, _read_cell(source, cell), is_struck=is_struck)
-        if (info := sheet.rowinfo_map.get(row)) and info.hidden:
-            book.hide_row(row + 1)
+                book.add_cell(row_index + 1, column, _read_cell(source, cell), is_struck=is_struck)
+        if (row_info := sheet.rowinfo_map.get(row_index)) and row_info.hidden:
+            book.hide_row(row_index + 1)
+
     for column, column_info in sheet.colinfo_map.items():
         if column_info.hidden or not column_info.width:
             book.hide_columns(range(column + 1, column + 2))
@@ -71,6 +74,7 @@ def _read_cell(source: Book, cell: Cell) -> DisplayedValue:
             pass
         case _:
             return DisplayedValue(decode_legacy_font(str(value), _get_font(source, cell).name))
+
     is_local = style.format_key in _LOCAL_DATE_FORMATS
     return format_as_displayed(value, LOCAL_DATE if is_local else source.format_map[style.format_key].format_str)
 

@@ -60,28 +60,30 @@ _DEFAULT_STYLE = _Style()
 
 def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
     """Read each worksheet, with the stored results of its formulas."""
-    main = archive.find_main_part()
-    workbook = archive.parse_xml_part(main)
-    related = list(archive.list_relationships(main))
-    parts = {kind: path for _, kind, path in related}
-    worksheets = {key: path for key, kind, path in related if kind == "worksheet"}
-    if not worksheets:
+    main_part = archive.find_main_part()
+    workbook = archive.parse_xml_part(main_part)
+    relationships = list(archive.list_relationships(main_part))
+    paths_by_kind = {kind: path for _, kind, path in relationships}
+    worksheet_paths = {relationship_id: path for relationship_id, kind, path in relationships if kind == "worksheet"}
+    if not worksheet_paths:
         raise ValueError("no worksheets")
-    counts = (archive.count_cells_per_row(part, b"</row>", b"</v>", b"</is>") for part in worksheets.values())
-    book.check_size_in_advance(chain.from_iterable(counts))
+
+    cell_counts = (archive.count_cells_per_row(part, b"</row>", b"</v>", b"</is>") for part in worksheet_paths.values())
+    book.check_size_in_advance(chain.from_iterable(cell_counts))
+
     reader = _SheetReader(
         archive=archive,
         book=book,
-        shared_texts=list(_list_shared_texts(archive, parts.get("sharedStrings", "xl/sharedStrings.xml"))),
-        styles=_read_styles(archive.parse_xml_part(parts.get("styles", "xl/styles.xml"))),
+        shared_texts=list(_list_shared_texts(archive, paths_by_kind.get("sharedStrings", "xl/sharedStrings.xml"))),
+        styles=_read_styles(archive.parse_xml_part(paths_by_kind.get("styles", "xl/styles.xml"))),
         counts_from_1904=any(element.get("date1904") in _TRUE for element in workbook),
     )
     for sheet in workbook.iterfind("{*}sheets/{*}sheet"):
-        key = next((value for name, value in sheet.items() if name.endswith("}id")), "")
-        if key in worksheets:  # otherwise a chart or a macro
+        relationship_id = next((value for name, value in sheet.items() if name.endswith("}id")), "")
+        if relationship_id in worksheet_paths:  # otherwise a chart or a macro
             is_hidden = sheet.get("state", "visible") != "visible"
             book.start_sheet(sheet.get("name", ""), is_hidden=is_hidden)
-            reader.read_sheet(worksheets[key])
+            reader.read_sheet(worksheet_paths[relationship_id])
 
 
 def _read_styles(root: Element) -> dict[str, _Style]:
@@ -94,12 +96,13 @@ def _read_styles(root: Element) -> dict[str, _Style]:
         str(index): (_get_font_property(font, "name", ""), _has_strike(font))
         for index, font in enumerate(_list_style_parts(root, "fonts"))
     }
-    return {
-        str(index): _Style(
-            *fonts.get(style.get("fontId", "0"), ("", False)), formats.get(style.get("numFmtId", "0"), GENERAL)
-        )
-        for index, style in enumerate(_list_style_parts(root, "cellXfs"))
-    }
+
+    styles = {}
+    for index, style in enumerate(_list_style_parts(root, "cellXfs")):
+        font_name, is_struck = fonts.get(style.get("fontId", "0"), ("", False))
+        number_format = formats.get(style.get("numFmtId", "0"), GENERAL)
+        styles[str(index)] = _Style(font_name, is_struck, number_format)
+    return styles
 
 
 def _list_style_parts(root: Element, name: str) -> Iterator[Element]:
@@ -127,17 +130,23 @@ def _list_shared_texts(archive: Archive, part: str) -> Iterator[_Text]:
                 element.clear()
 
 
-def _read_rich_text(item: Element, namespace: str) -> _Text:
+def _read_rich_text(text_element: Element, namespace: str) -> _Text:
     """Read a plain text, or one that consists of runs with their own fonts."""
-    text = item.findtext(f"{namespace}t", "")
-    struck = set()
-    for run in item.findall(f"{namespace}r"):
+    text = text_element.findtext(f"{namespace}t", "")
+    strike_states = set()
+    for run in text_element.findall(f"{namespace}r"):
         words = run.findtext(f"{namespace}t", "")
         font = run.find(f"{namespace}rPr")
         text += words
         if words.strip():
-            struck.add(None if font is None else _has_strike(font))
-    return _Text(_decode_escapes(text), False if False in struck else True if struck == {True} else None)
+            strike_states.add(None if font is None else _has_strike(font))
+
+    is_struck = None
+    if False in strike_states:
+        is_struck = False
+    elif strike_states == {True}:
+        is_struck = True
+    return _Text(_decode_escapes(text), is_struck)
 
 
 def _decode_escapes(text: str) -> str:
@@ -176,35 +185,45 @@ class _SheetReader:
     counts_from_1904: bool
 
     def read_sheet(self, part: str) -> None:
-        number = 0
+        row_number = 0
         for _, element in self.archive.stream_xml_events(part, "end"):
             if element.tag.endswith("}row"):
-                number = _find_row_number(element) or number + 1
-                self._read_row(element, number)
+                row_number = _find_row_number(element) or row_number + 1
+                self._read_row(element, row_number)
                 element.clear()
             elif element.tag.endswith("}col") and _is_hidden(element, "width"):
                 self.book.hide_columns(range(int(element.attrib["min"]), int(element.attrib["max"]) + 1))
             elif element.tag.endswith("}mergeCell") and ":" in element.get("ref", ""):
-                first, _, last = element.attrib["ref"].partition(":")
-                self.book.add_merged_range((*_parse_cell_reference(first), *_parse_cell_reference(last)))
+                first_cell, _, last_cell = element.attrib["ref"].partition(":")
+                self.book.add_merged_range((*_parse_cell_reference(first_cell), *_parse_cell_reference(last_cell)))
             elif element.tag.endswith(("}oddHeader", "}oddFooter")) and element.text:
                 self.book.add_comment(" ".join(_PRINT_CODE.sub(" ", element.text).split()))
-        for path in (path for _, kind, path in self.archive.list_relationships(part) if kind == "comments"):
-            for comment in self.archive.parse_xml_part(path).iterfind("{*}commentList/{*}comment"):
-                text = "".join(element.text or "" for element in comment.iterfind(".//{*}t"))
-                self.book.add_comment(text, _parse_cell_reference(comment.get("ref", "").partition(":")[0])[0])
+
+        for _, kind, path in self.archive.list_relationships(part):
+            if kind == "comments":
+                self._read_comments(path)
+
+    def _read_comments(self, part: str) -> None:
+        for comment in self.archive.parse_xml_part(part).iterfind("{*}commentList/{*}comment"):
+            text = "".join(element.text or "" for element in comment.iterfind(".//{*}t"))
+            row_number, _ = _parse_cell_reference(comment.get("ref", "").partition(":")[0])
+            self.book.add_comment(text, row_number)
 
     def _read_row(self, row: Element, number: int) -> None:
         namespace = row.tag.removesuffix("row")
         reference = ""
         offset = 0
         for cell in row.findall(f"{namespace}c"):
-            # A cell without a reference follows the previous one.
-            reference, offset = (cell.attrib["r"], 0) if cell.get("r") else (reference, offset + 1)
+            if cell.get("r"):
+                reference = cell.attrib["r"]
+                offset = 0
+            else:  # a cell without a reference follows the previous one
+                offset += 1
+
             if len(cell):
                 column = offset + (_parse_cell_reference(reference)[1] if reference else 0)
-                displayed, is_struck = self._read_cell(cell, namespace)
-                self.book.add_cell(number, column, displayed, is_struck=is_struck)
+                value, is_struck = self._read_cell(cell, namespace)
+                self.book.add_cell(number, column, value, is_struck=is_struck)
         if _is_hidden(row, "ht"):
             self.book.hide_row(number)
 
@@ -213,8 +232,8 @@ class _SheetReader:
         style = self.styles.get(cell.get("s", "0"), _DEFAULT_STYLE)
         kind = cell.get("t", "n")
         value = cell.findtext(f"{namespace}v")
-        if (inline := cell.find(f"{namespace}is")) is not None:
-            text = _read_rich_text(inline, namespace)
+        if (inline_text := cell.find(f"{namespace}is")) is not None:
+            text = _read_rich_text(inline_text, namespace)
         elif kind == "s" and value:
             text = self.shared_texts[int(value)]
         elif kind in ("str", "inlineStr") and value is not None:  # a formula's result may be ""
@@ -225,6 +244,7 @@ class _SheetReader:
             return DisplayedValue(f"={formula}", fault="formula"), style.is_struck
         else:
             text = _Text("")
+
         is_struck = style.is_struck if text.is_struck is None else text.is_struck
         return DisplayedValue(decode_legacy_font(text.text, style.font)), is_struck
 
