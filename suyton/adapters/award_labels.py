@@ -22,13 +22,16 @@ def collect_award_labels(rulebooks: Iterable[Rulebook]) -> dict[Language, dict[s
 def refresh_award_labels(wording: Wording, database: Database, rulebooks: Rulebooks) -> None:
     """Load the provinces' own award names into the translations. If two provinces disagree, keep the built-in name."""
     with _refreshing:  # or else an older reading could replace a newer one
-        common = _collect_names(rulebooks.packs())
-        own: _Names = {}
+        built_in_names = _collect_names(rulebooks.packs())
+        provincial_names: _Names = {}
         for province in database.case_queries.list_provinces():
             for key, names in _collect_names(rulebooks.in_force(province.id).packs()).items():
-                if names != common.get(key):
-                    own[key] = names if own.get(key, names) == names else common.get(key, names)
-        wording.update_terms(_split_by_language(common | own))
+                if names == built_in_names.get(key):
+                    continue
+                provinces_agree = provincial_names.get(key, names) == names
+                provincial_names[key] = names if provinces_agree else built_in_names.get(key, names)
+
+        wording.update_terms(_split_by_language(built_in_names | provincial_names))
 
 
 def add_former_award_labels(wording: Wording, database: Database, rulebooks: Rulebooks) -> None:
@@ -55,10 +58,12 @@ def _list_award_names(award: AwardRule) -> Iterator[tuple[str, tuple[str, str]]]
     yield f"award.{award.id}", (award.name_vi, award.name_en)
     if award.is_own:
         yield f"award_short.{award.id}", (award.name_vi, award.name_en)
+
     requirements = list(award.requirements)
     for ground in award.grounds:
         requirements.extend(ground.conditions)
         yield f"ground.{ground.id}", (ground.name_vi, ground.name_en)
+
     for requirement in requirements:
         if requirement.name_vi and requirement.any_of:
             yield (
@@ -68,4 +73,7 @@ def _list_award_names(award: AwardRule) -> Iterator[tuple[str, tuple[str, str]]]
 
 
 def _split_by_language(names: _Names) -> dict[Language, dict[str, str]]:
-    return {language: {key: both[nth] for key, both in names.items()} for nth, language in enumerate(LANGUAGES)}
+    terms_by_language = {}
+    for position, language in enumerate(LANGUAGES):
+        terms_by_language[language] = {key: translations[position] for key, translations in names.items()}
+    return terms_by_language

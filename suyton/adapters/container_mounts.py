@@ -13,13 +13,14 @@ OWN_MOUNTS = "CONTAINER_OWN_MOUNTS"
 
 def check_folder_outlives_container(folder: Path) -> None:
     """Raise CannotStart if files in ``folder`` would not reach the host. Outside our image, every folder passes."""
-    own = [Path(one) for one in os.environ.get(OWN_MOUNTS, "").split()]
-    if not own:
+    container_mounts = [Path(mount) for mount in os.environ.get(OWN_MOUNTS, "").split()]
+    if not container_mounts:
         return
+
     path = folder.resolve()
     file_systems = _read_file_systems()
-    mount_point = next(one for one in (path, *path.parents) if one in file_systems)
-    if mount_point in own or file_systems[mount_point] == "tmpfs":
+    mount_point = next(ancestor for ancestor in (path, *path.parents) if ancestor in file_systems)
+    if mount_point in container_mounts or file_systems[mount_point] == "tmpfs":
         raise CannotStart(cause="folder_in_container", folder=path)
 
 

@@ -59,30 +59,31 @@ FILE_CAUSES = {
 
 def describe_operator_error(error: BaseException, language: Language) -> str | None:
     """Describe the error's cause and remedy, or return None if it is a defect of the program."""
-    for one in _list_causes(error):
-        if isinstance(one, CannotStart):
-            return one.format_message(language)
-        if isinstance(one, SettingsFault | DataFileFault):
-            return str(one)
-        if isinstance(one, StoreUnavailable) and isinstance(one.__cause__, OSError):
+    for cause in _list_causes(error):
+        if isinstance(cause, CannotStart):
+            return cause.format_message(language)
+        if isinstance(cause, SettingsFault | DataFileFault):
+            return str(cause)
+        if isinstance(cause, StoreUnavailable) and isinstance(cause.__cause__, OSError):
             continue  # its cause names the folder
-        if isinstance(one, DomainError):
-            return Wording.load().format_message(language, f"error.{one.code}", **one.facts)
-        if cause := _classify_error(one):
-            fault = " ".join(str(one).partition("\n")[0].split()).rstrip(".") or type(one).__name__
-            return CannotStart(cause=cause, fault=fault).format_message(language)
+        if isinstance(cause, DomainError):
+            return Wording.load().format_message(language, f"error.{cause.code}", **cause.facts)
+        if message_key := _classify_error(cause):
+            first_line = str(cause).partition("\n")[0]
+            fault = " ".join(first_line.split()).rstrip(".") or type(cause).__name__
+            return CannotStart(cause=message_key, fault=fault).format_message(language)
     return None
 
 
 def describe_outage(error: BaseException, language: Language) -> str | None:
     """Describe the outage of the database or Temporal that caused the error, or return None if none did."""
-    outage = next((one for one in _list_causes(error) if _classify_error(one) in OUTAGES), None)
+    outage = next((cause for cause in _list_causes(error) if _classify_error(cause) in OUTAGES), None)
     return describe_operator_error(outage, language) if outage else None
 
 
 def is_database_damage(error: BaseException) -> bool:
     causes = _list_causes(error)
-    return any(isinstance(one, DatabaseDamaged) or _classify_error(one) == "database_damaged" for one in causes)
+    return any(isinstance(cause, DatabaseDamaged) or _classify_error(cause) == "database_damaged" for cause in causes)
 
 
 def _list_causes(error: BaseException | None) -> Iterator[BaseException]:
@@ -118,16 +119,17 @@ def _classify_error(error: BaseException) -> str | None:
 
 def _is_temporal_outage(error: BaseException) -> bool:
     if isinstance(error, RuntimeError):
-        return any(one in str(error) for one in TEMPORAL_SDK_MESSAGES)
+        return any(message in str(error) for message in TEMPORAL_SDK_MESSAGES)
     return isinstance(error, RPCError | TimeoutError)
 
 
 def _classify_postgres_error(error: "psycopg.Error") -> str | None:
-    state = error.sqlstate or ""
-    if cause := POSTGRES_CAUSES.get(state) or POSTGRES_CAUSES.get(state[:2]):
+    sqlstate = error.sqlstate or ""
+    if cause := POSTGRES_CAUSES.get(sqlstate) or POSTGRES_CAUSES.get(sqlstate[:2]):
         return cause
     if not isinstance(error, psycopg.OperationalError | psycopg.InterfaceError):
         return None
+
     # A failed connection has no SQLSTATE.
     if re.search(r'authentication failed|no password supplied|role ".*" does not exist', str(error)):
         return "database_sign_in"

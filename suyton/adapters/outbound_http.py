@@ -60,6 +60,7 @@ class PublicSender:
         """POST the body and return the outcome. Network errors are returned, not raised."""
         if not self._inside and not url.lower().startswith("https:"):
             return DeliveryResult("plain")
+
         backend = None if self._inside else _PublicOnlyBackend()
         try:
             async with (
@@ -91,8 +92,8 @@ class _PublicOnlyBackend(httpcore.AnyIOBackend):
         local_address: str | None = None,
         socket_options: Iterable[httpcore.SOCKET_OPTION] | None = None,
     ) -> httpcore.AsyncNetworkStream:
-        found = await anyio.getaddrinfo(host, port, proto=6)
-        addresses = [str(where[0]) for *_, where in found]
+        address_infos = await anyio.getaddrinfo(host, port, proto=6)
+        addresses = [str(socket_address[0]) for *_, socket_address in address_infos]
         if not addresses or not all(map(is_public_ip, addresses)):
             raise PrivateAddress(host)
         return await super().connect_tcp(addresses[0], port, timeout, local_address, socket_options)

@@ -25,7 +25,7 @@ class SandboxedProcess:
         self._queue_slots = threading.BoundedSemaphore(MAX_CONCURRENT + MAX_WAITING)
 
     def run_module(self, module: str, *arguments: str, given: bytes = b"") -> bytes:
-        """Run ``module`` on ``stdin`` and return its stdout.
+        """Run ``module`` with ``given`` as its stdin, and return its stdout.
 
         The module must call :func:`apply_resource_limits` first.
 
@@ -42,6 +42,7 @@ class SandboxedProcess:
     def _run_in_free_slot(self, module: str, *arguments: str, stdin: bytes) -> bytes:
         if not self._slots.acquire(timeout=self._seconds):
             raise CheckerBusy()
+
         limits = str(self._cpu_seconds), str(self._memory_mb)
         try:
             return subprocess.run(  # noqa: S603 (our own module; what it is told is ours too)
@@ -64,9 +65,9 @@ def apply_resource_limits() -> list[str]:
     import resource  # lazy: Windows lacks it, and the commands that verify a file run there too
 
     seconds, memory_mb, *arguments = sys.argv[1:]
-    memory = int(memory_mb) * 1024 * 1024
+    memory_bytes = int(memory_mb) * 1024 * 1024
     if sys.platform != "darwin":  # macOS refuses this limit
-        resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
+        resource.setrlimit(resource.RLIMIT_AS, (memory_bytes, memory_bytes))
     resource.setrlimit(resource.RLIMIT_CPU, (int(seconds), int(seconds)))
     resource.setrlimit(resource.RLIMIT_FSIZE, (0, 0))
     return arguments

@@ -56,13 +56,13 @@ class Section:
 
     def get_text(self, name: str, default: str | None = None) -> str:
         """Return a non-blank string. The key is optional if there is a default."""
-        allowed = "a text that is not blank"
+        expectation = "a text that is not blank"
         if default is not None and not self.has_key(name):
             self._read_keys[name] = None
             return default
-        value = self.get_raw_value(name, allowed)
+        value = self.get_raw_value(name, expectation)
         if not isinstance(value, str) or not value.strip():
-            self.raise_invalid_key(name, f"is {value!r}", allowed)
+            self.raise_invalid_key(name, f"is {value!r}", expectation)
         return value
 
     def get_bool(self, name: str) -> bool:
@@ -85,7 +85,7 @@ class Section:
 
     def get_tables(self, name: str) -> tuple["Section", ...]:
         value = self.get_raw_value(name, "one or more tables")
-        if not isinstance(value, list) or not value or not all(isinstance(v, dict) for v in value):
+        if not isinstance(value, list) or not value or not all(isinstance(table, dict) for table in value):
             self.raise_invalid_key(name, f"is {value!r}", "one or more tables")
         return tuple(
             Section(self.file, f"{self.format_key_path(name)}[{number}]", table)
@@ -99,31 +99,33 @@ class Section:
         """List the TOML tables at a key, without marking the key as read; empty if its value is not a table."""
         value = self._values[name]
         path = self.format_key_path(name)
-        items = (
-            {f"{path}[{number}]": one for number, one in enumerate(value, 1)}
+        values_by_path = (
+            {f"{path}[{number}]": member for number, member in enumerate(value, 1)}
             if isinstance(value, list)
             else {path: value}
         )
-        return tuple(Section(self.file, path, one) for path, one in items.items() if isinstance(one, dict))
+        return tuple(
+            Section(self.file, path, table) for path, table in values_by_path.items() if isinstance(table, dict)
+        )
 
     def get_texts(self, name: str) -> tuple[str, ...]:
         """Return a list of distinct, non-empty strings."""
-        allowed = "a list of texts, each once"
-        value = self.get_raw_value(name, allowed)
+        expectation = "a list of texts, each once"
+        value = self.get_raw_value(name, expectation)
         if not isinstance(value, list) or not all(isinstance(text, str) and text for text in value):
-            self.raise_invalid_key(name, f"is {value!r}", allowed)
+            self.raise_invalid_key(name, f"is {value!r}", expectation)
         if len(set(value)) != len(value):
-            self.raise_invalid_key(name, "names one twice", allowed)
+            self.raise_invalid_key(name, "names one twice", expectation)
         return tuple(value)
 
     def get_optional_texts(self, name: str) -> tuple[str, ...]:
         return self.get_texts(name) if self.has_key(name) else ()
 
     def get_positive_int(self, name: str) -> int:
-        allowed = "a whole number from 1"
-        value = self.get_raw_value(name, allowed)
+        expectation = "a whole number from 1"
+        value = self.get_raw_value(name, expectation)
         if not isinstance(value, int) or isinstance(value, bool) or value < 1:
-            self.raise_invalid_key(name, f"is {value!r}", allowed)
+            self.raise_invalid_key(name, f"is {value!r}", expectation)
         return value
 
     def check_all_keys_read(self, problem: str = "is not known here") -> None:

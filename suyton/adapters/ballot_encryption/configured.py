@@ -16,9 +16,11 @@ def build_ballot_key_store(settings: Settings) -> FolderKeys:
     folder = settings.ballot_keys_dir
     if folder is None:
         raise BallotKeysFault(MISSING_BALLOT_KEYS_MESSAGE)
+
     try:
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-        probe, link = (folder / f".{secrets.token_hex(8)}.{end}" for end in ("new", "link"))
+        probe = folder / f".{secrets.token_hex(8)}.new"
+        link = folder / f".{secrets.token_hex(8)}.link"
         probe.touch(mode=0o600, exist_ok=False)
         try:
             os.link(probe, link)

@@ -52,16 +52,17 @@ def parse_count_text(text: str) -> PublishedCount:
     """Parse a count strictly, but for whitespace and key order. Raises CountFileFault at the first error."""
     document = _parse_json_object(text)
     try:
-        published = _COUNT_ADAPTER.validate_python(document)
+        count = _COUNT_ADAPTER.validate_python(document)
     except ValidationError as error:
-        first = error.errors()[0]
-        raise CountFileFault(_format_json_path(first["loc"]), str(first["msg"])) from None
+        first_error = error.errors()[0]
+        raise CountFileFault(_format_json_path(first_error["loc"]), str(first_error["msg"])) from None
     except RecursionError:
         raise CountFileFault("(file)", "is nested too deep") from None
+
     # Pydantic accepts numbers written as strings and unknown keys; reject them here.
-    for path in _find_differing_json_paths(document, _COUNT_ADAPTER.dump_python(published, mode="json"), ()):
+    for path in _find_differing_json_paths(document, _COUNT_ADAPTER.dump_python(count, mode="json"), ()):
         raise CountFileFault(_format_json_path(path), "is not known here, or not written as it must be")
-    return published
+    return count
 
 
 def _parse_json_object(text: str) -> dict[str, Any]:
@@ -74,6 +75,7 @@ def _parse_json_object(text: str) -> dict[str, Any]:
         raise CountFileFault("(file)", f"is not JSON: {error}") from None
     except RecursionError:
         raise CountFileFault("(file)", "is nested too deep") from None
+
     if not isinstance(document, dict):
         raise CountFileFault("(file)", "is not a JSON object")
     if document.get("format") not in FORMATS:
@@ -83,30 +85,32 @@ def _parse_json_object(text: str) -> dict[str, Any]:
 
 def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     """Reject duplicate keys, which two parsers could resolve differently."""
-    found = dict(pairs)
-    if len(found) != len(pairs):
+    json_object = dict(pairs)
+    if len(json_object) != len(pairs):
         names = [name for name, _ in pairs]
         duplicate = next(name for name in names if names.count(name) > 1)
         raise CountFileFault(duplicate, "stands twice in one object")
-    return found
+    return json_object
 
 
 def _reject_nan_or_infinity(constant: str) -> NoReturn:
     raise CountFileFault(constant, "is not a number of JSON")
 
 
-def _find_differing_json_paths(given: Any, parsed: Any, path: tuple[str | int, ...]) -> Iterator[tuple[str | int, ...]]:
+def _find_differing_json_paths(
+    input_value: Any, parsed_value: Any, path: tuple[str | int, ...]
+) -> Iterator[tuple[str | int, ...]]:
     """Yield the paths at which the input differs from the parsed and re-serialized count."""
-    if isinstance(given, dict) and isinstance(parsed, dict):
-        for name, value in given.items():
-            if name not in parsed:
+    if isinstance(input_value, dict) and isinstance(parsed_value, dict):
+        for name, value in input_value.items():
+            if name not in parsed_value:
                 yield (*path, name)
             else:
-                yield from _find_differing_json_paths(value, parsed[name], (*path, name))
-    elif isinstance(given, list) and isinstance(parsed, list) and len(given) == len(parsed):
-        for index, (one, other) in enumerate(zip(given, parsed, strict=True)):
-            yield from _find_differing_json_paths(one, other, (*path, index))
-    elif type(given) is not type(parsed) or given != parsed:
+                yield from _find_differing_json_paths(value, parsed_value[name], (*path, name))
+    elif isinstance(input_value, list) and isinstance(parsed_value, list) and len(input_value) == len(parsed_value):
+        for index, (input_member, parsed_member) in enumerate(zip(input_value, parsed_value, strict=True)):
+            yield from _find_differing_json_paths(input_member, parsed_member, (*path, index))
+    elif type(input_value) is not type(parsed_value) or input_value != parsed_value:
         yield path
 
 

@@ -32,25 +32,26 @@ class FolderKeys:
 
     def unseal(self, ballot_id: str, sealed: Sequence[bytes]) -> list[bytes]:
         key = self._load_key_pair(ballot_id)
-        decrypted: list[bytes] = []
+        decrypted_papers: list[bytes] = []
         for paper in sealed:
             with suppress(ValueError):
-                decrypted.append(decrypt_ballot_paper(key, paper))
-        if len(decrypted) < len(sealed):
-            raise PaperUnreadable(ballot=ballot_id, papers=len(sealed) - len(decrypted))
-        return decrypted
+                decrypted_papers.append(decrypt_ballot_paper(key, paper))
+        if len(decrypted_papers) < len(sealed):
+            raise PaperUnreadable(ballot=ballot_id, papers=len(sealed) - len(decrypted_papers))
+        return decrypted_papers
 
     def destroy(self, ballot_id: str) -> None:
-        file = self.get_key_path(ballot_id)
+        key_path = self.get_key_path(ballot_id)
         try:
-            handle = os.open(file, os.O_WRONLY)
+            handle = os.open(key_path, os.O_WRONLY)
         except FileNotFoundError:
             return
-        with os.fdopen(handle, "wb") as key:
-            key.write(bytes(os.fstat(handle).st_size))
-            key.flush()
+
+        with os.fdopen(handle, "wb") as key_file:
+            key_file.write(bytes(os.fstat(handle).st_size))
+            key_file.flush()
             os.fsync(handle)
-        file.unlink(missing_ok=True)
+        key_path.unlink(missing_ok=True)
         self._fsync_folder()
 
     def get_key_path(self, ballot_id: str) -> Path:

@@ -66,13 +66,14 @@ def configure_logging(level: str, file: Path | None = None, log_format: Literal[
 def extract_log_data(record: logging.LogRecord) -> dict[str, object]:
     """Return a record's structured data: request, case, `extra` fields and exception."""
     # The Temporal SDK attaches the full workflow or activity info; a few fields are enough.
-    run = {**getattr(record, "temporal_workflow", {}), **getattr(record, "temporal_activity", {})}
-    data = {label: run[name] for name, label in _TEMPORAL_LOG_FIELDS.items() if name in run}
+    temporal_info = {**getattr(record, "temporal_workflow", {}), **getattr(record, "temporal_activity", {})}
+    data = {label: temporal_info[name] for name, label in _TEMPORAL_LOG_FIELDS.items() if name in temporal_info}
     data |= {
         name: value
         for name, value in record.__dict__.items()
         if name not in _STANDARD_RECORD_FIELDS and not name.lstrip("_").startswith("temporal")
     }
+
     if request := request_id.get():
         data["request"] = request
     if record.exc_info and record.exc_info[1]:
@@ -89,8 +90,8 @@ def _describe_exception(error: BaseException, *, with_call_path: bool) -> dict[s
         f"{frame.f_code.co_filename.removeprefix(f'{PROJECT_ROOT}/')}:{line}"
         for frame, line in traceback.walk_tb(error.__traceback__)
     ]
-    ours = [frame_name for frame_name in frames if frame_name.startswith(_OUR_FILES)] or frames or ["nowhere"]
-    return {"fault": type(error).__name__, "at": ">".join(ours if with_call_path else ours[-1:])}
+    project_frames = [frame_name for frame_name in frames if frame_name.startswith(_OUR_FILES)] or frames or ["nowhere"]
+    return {"fault": type(error).__name__, "at": ">".join(project_frames if with_call_path else project_frames[-1:])}
 
 
 _OUR_FILES = (*(f"{name}/" for name in OWN_PACKAGES), "worker.py")
@@ -119,18 +120,21 @@ class RepeatedWarningFilter(logging.Filter):
     def filter(self, record: logging.LogRecord) -> bool:
         if record.levelno < logging.WARNING or logging.root.isEnabledFor(logging.DEBUG):
             return True
+
         now = time.monotonic()
         error = record.exc_info and record.exc_info[1]
         location = _describe_exception(error, with_call_path=False).values() if error else ()
         # Ignore digits: “retried 7 times” repeats “retried 6 times”.
         key = (record.name, re.sub(r"\d+", "", record.getMessage()), *location)
-        logged_at, suppressed = self._last_logged.get(key, (float("-inf"), 0))
+
+        logged_at, suppressed_count = self._last_logged.get(key, (float("-inf"), 0))
         if now - logged_at < REPEAT_WARNING_AFTER_SECONDS:
-            self._last_logged[key] = logged_at, suppressed + 1
+            self._last_logged[key] = logged_at, suppressed_count + 1
             return False
+
         if len(self._last_logged) >= MAX_TRACKED_WARNINGS:
             self._last_logged.clear()
         self._last_logged[key] = now, 0
-        if suppressed:
-            record.also = suppressed
+        if suppressed_count:
+            record.also = suppressed_count
         return True

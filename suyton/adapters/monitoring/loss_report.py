@@ -8,31 +8,47 @@ from suyton.wording import Language, Wording
 
 
 def format_loss(language: Language, loss: Loss, keyless_ballots: Collection[str]) -> Iterator[str]:
-    say = partial(_format, language)
+    """Yield the lines of the report on lost acts and votes."""
+    translate = partial(_format, language)
     acts = loss.acts_on_cases
 
-    def say_act(key: str, act: LostAct, **facts: str) -> str:
-        return say(key, at=act.at, tag=act.tag, title=act.title, chain=act.chain, **facts)
-
     yield ""
-    yield say("summary", count=len(acts), cases=len({one.chain for one in acts})) if acts else say("only_votes")
-    if by_people := [one for one in acts if one.needs_author]:
-        yield say("by_people")
-        for one in by_people:
-            name = loss.names.get(one.account_id)
-            yield say_act("act", one, author=f"{name} ({one.account_id})" if name else one.account_id)
-    if automatic := [one for one in acts if not one.needs_author]:
-        yield say("automatic")
-        yield from (say_act("automatic_act", one) for one in automatic)
-    for one in acts:
-        if one.recipients:
-            yield say_act("recipients", one, recipients=one.recipients)
-        if one.number:
-            yield say("number_taken" if one.is_number_taken else "number", number=one.number)
-    yield from format_open_ballots(language, (one for one in loss.ballots if one.id not in keyless_ballots))
-    yield say("unlisted", since=loss.complete_until)
+    if acts:
+        yield translate("summary", count=len(acts), cases=len({act.chain for act in acts}))
+    else:
+        yield translate("only_votes")
+    yield from _format_lost_acts(language, loss)
+
+    for act in acts:
+        if act.recipients:
+            yield _format_act(language, "recipients", act, recipients=act.recipients)
+        if act.number:
+            yield translate("number_taken" if act.is_number_taken else "number", number=act.number)
+
+    yield from format_open_ballots(language, (ballot for ballot in loss.ballots if ballot.id not in keyless_ballots))
+    yield translate("unlisted", since=loss.complete_until)
     if loss.is_accepted:
-        yield say("accepted")
+        yield translate("accepted")
+
+
+def _format_lost_acts(language: Language, loss: Loss) -> Iterator[str]:
+    """List the acts of people, then the automatic ones, each group under its heading."""
+    acts_by_people = [act for act in loss.acts_on_cases if act.needs_author]
+    if acts_by_people:
+        yield _format(language, "by_people")
+    for act in acts_by_people:
+        name = loss.names.get(act.account_id)
+        yield _format_act(language, "act", act, author=f"{name} ({act.account_id})" if name else act.account_id)
+
+    automatic_acts = [act for act in loss.acts_on_cases if not act.needs_author]
+    if automatic_acts:
+        yield _format(language, "automatic")
+    for act in automatic_acts:
+        yield _format_act(language, "automatic_act", act)
+
+
+def _format_act(language: Language, key: str, act: LostAct, **facts: str) -> str:
+    return _format(language, key, at=act.at, tag=act.tag, title=act.title, chain=act.chain, **facts)
 
 
 def format_open_ballots(language: Language, ballots: Iterable[UncountedBallot]) -> Iterator[str]:

@@ -38,12 +38,14 @@ def serve_metrics(address: str, database: Database) -> Iterator[PrometheusConfig
     if not address:
         yield None
         return
+
     host, _, port = address.rpartition(":")
     check_port_free(host, int(port))
     sdk_address = f"127.0.0.1:{find_free_port()}"
     registry = CollectorRegistry()
-    for one in (REGISTRY, DatabaseMetrics(database), TemporalMetrics(sdk_address)):
-        registry.register(one)
+    for collector in (REGISTRY, DatabaseMetrics(database), TemporalMetrics(sdk_address)):
+        registry.register(collector)
+
     server, thread = serve(int(port), host, registry)
     try:
         # Use the names and units of Temporal's documentation.
@@ -81,17 +83,19 @@ class DatabaseMetrics:
         except SQLAlchemyError:
             yield _build_gauge("register_up", up_description, {(): 0})
             return
+
         yield _build_gauge("register_up", up_description, {(): 1})
         yield _build_gauge("cases", "Open cases.", metrics.cases, "noun", "stage")
         yield _build_gauge("overdue_cases", "Cases past their deadline.", metrics.overdue, "noun")
         yield _build_gauge("waiting_tasks", "Open tasks of users.", metrics.tasks, "role")
-        unsignalled = "Encrypted ballot papers not yet reported to Temporal."
-        yield _build_gauge("untold_papers", unsignalled, {(): metrics.unsignalled_votes})
-        undelivered = "Messages not yet delivered to other systems; e-mails rejected today."
-        yield _build_gauge("undelivered", undelivered, metrics.undelivered, "to")
-        last = metrics.backed_up_at
-        at: dict[tuple[str, ...], float] = {(): last.timestamp()} if last else {}
-        yield _build_gauge("last_backup_timestamp_seconds", "When `suyton backup` last completed.", at)
+        unsignalled_description = "Encrypted ballot papers not yet reported to Temporal."
+        yield _build_gauge("untold_papers", unsignalled_description, {(): metrics.unsignalled_votes})
+        undelivered_description = "Messages not yet delivered to other systems; e-mails rejected today."
+        yield _build_gauge("undelivered", undelivered_description, metrics.undelivered, "to")
+
+        backed_up_at = metrics.backed_up_at
+        backup_samples: dict[tuple[str, ...], float] = {(): backed_up_at.timestamp()} if backed_up_at else {}
+        yield _build_gauge("last_backup_timestamp_seconds", "When `suyton backup` last completed.", backup_samples)
 
 
 def _build_gauge(

@@ -41,7 +41,7 @@ class Monitor:
 def monitor_process(database: Database, metrics_address: str = "", traces_url: str = "") -> Iterator[Monitor]:
     """Run metrics and tracing, each only if configured; raise CannotStart if the metrics port is in use."""
     with ExitStack() as stack:
-        prometheus = stack.enter_context(metrics.serve_metrics(metrics_address, database))
+        prometheus_config = stack.enter_context(metrics.serve_metrics(metrics_address, database))
         traces = None
         if traces_url:
             from suyton.adapters.monitoring.traces import Traces
@@ -49,18 +49,18 @@ def monitor_process(database: Database, metrics_address: str = "", traces_url: s
             traces = Traces.from_collector_url(traces_url)
             stack.callback(traces.close)
             traces.trace_sql_statements(database.engine)
-        yield Monitor(Runtime(telemetry=TelemetryConfig(_build_sdk_logging_config(), prometheus)), traces)
+        yield Monitor(Runtime(telemetry=TelemetryConfig(_build_sdk_logging_config(), prometheus_config)), traces)
 
 
 def _build_sdk_logging_config() -> LoggingConfig:
     """Forward the SDK core's logs to Python logging, and keep context out of the messages."""
     activity.logger.activity_info_on_message = False
     workflow.logger.workflow_info_on_message = False
-    forwarding = LogForwardingConfig(
+    forwarding_config = LogForwardingConfig(
         logging.getLogger("temporalio.core"),
         append_target_to_name=False,
         prepend_target_on_message=False,
         # The fields may contain an exception's message.
         append_log_fields_to_message=False,
     )
-    return LoggingConfig(TelemetryFilter(core_level="WARN", other_level="ERROR"), forwarding)
+    return LoggingConfig(TelemetryFilter(core_level="WARN", other_level="ERROR"), forwarding_config)

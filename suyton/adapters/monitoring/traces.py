@@ -97,12 +97,12 @@ class RedactingExporter(SpanExporter):
         self._following = next_exporter
 
     def export(self, spans: Sequence[ReadableSpan]) -> SpanExportResult:
-        redacted = [
+        redacted_spans = [
             _redact_span(span)
             for span in spans
             if span.parent or not {"db.system", "db.system.name"} & set(span.attributes or {})
         ]
-        return self._following.export(redacted) if redacted else SpanExportResult.SUCCESS
+        return self._following.export(redacted_spans) if redacted_spans else SpanExportResult.SUCCESS
 
     def shutdown(self) -> None:
         self._following.shutdown()

@@ -36,6 +36,7 @@ class Cipher:
                 f"Data was encrypted with the key {key_id}, which is not in the key file; put it "
                 "back (see docs/operations.md)."
             )
+
         nonce = encrypted[:NONCE_BYTES]
         ciphertext = encrypted[NONCE_BYTES:]
         try:
@@ -53,17 +54,17 @@ class Secrets:
     def encrypt(self, secret: str) -> str:
         if self._cipher is None:
             return secret
-        encrypted = base64.b64encode(self._cipher.encrypt(secret.encode())).decode()
-        return f"{self._cipher.current} {encrypted}"
+        ciphertext = base64.b64encode(self._cipher.encrypt(secret.encode())).decode()
+        return f"{self._cipher.current} {ciphertext}"
 
     def decrypt(self, stored: str) -> str:
         """Decrypt a stored secret, or return a plain one as it is; raises PayloadUnreadable."""
-        key_id, _, encrypted = stored.partition(" ")
-        if not encrypted:
+        key_id, _, ciphertext = stored.partition(" ")
+        if not ciphertext:
             return stored
         if self._cipher is None:
             raise PayloadUnreadable("SUYTON_PAYLOAD_KEYS_FILE is not set; a secret needs its key.")
-        return self._cipher.decrypt(key_id, base64.b64decode(encrypted)).decode()
+        return self._cipher.decrypt(key_id, base64.b64decode(ciphertext)).decode()
 
     def uses_current_key(self, stored: str) -> bool:
         """Return whether the secret needs no re-encryption after a key rotation; True without keys."""

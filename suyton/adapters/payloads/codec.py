@@ -39,8 +39,8 @@ class AesGcmCodec(PayloadCodec):
 
     def _encrypt_payload(self, payload: Payload) -> Payload:
         key_id = self._cipher.current.encode("ascii")
-        encrypted = self._cipher.encrypt(payload.SerializeToString())
-        return Payload(metadata={"encoding": ENCODING, KEY_ID: key_id}, data=encrypted)
+        ciphertext = self._cipher.encrypt(payload.SerializeToString())
+        return Payload(metadata={"encoding": ENCODING, KEY_ID: key_id}, data=ciphertext)
 
     def _decrypt_payload(self, payload: Payload) -> Payload:
         if payload.metadata.get("encoding") != ENCODING:

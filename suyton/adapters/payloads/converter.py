@@ -37,8 +37,8 @@ class RulebookSharingConverter(PydanticJSONPlainPayloadConverter):
             message = super().from_payload(payload, type_hint)
         if RULES_HASH_KEY not in payload.metadata or isinstance(message, dict):
             return message
-        shared = self._held.setdefault(payload.metadata[RULES_HASH_KEY], message.rulebook)
-        return replace(message, rulebook=shared)
+        shared_rulebook = self._held.setdefault(payload.metadata[RULES_HASH_KEY], message.rulebook)
+        return replace(message, rulebook=shared_rulebook)
 
 
 _JSON = RulebookSharingConverter()

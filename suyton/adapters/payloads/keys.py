@@ -44,6 +44,7 @@ class PayloadKeys:
             lines = file.read_text(encoding="ascii", errors="replace").splitlines()
         except OSError as error:
             raise KeysFault(secret_file.describe_unreadable_key(file, error, f"payload-keys new {file}")) from error
+
         keys: dict[str, bytes] = {}
         for number, line in enumerate(lines, start=1):
             if line.strip() and not line.startswith("#"):
@@ -51,6 +52,7 @@ class PayloadKeys:
                 if key_id in keys:
                     raise KeysFault(f"{file}, line {number}: the key {key_id} is listed twice.")
                 keys[key_id] = key
+
         if not keys:
             raise KeysFault(f"The key file {file} holds no key. Make one with: suyton payload-keys new {file}")
         return cls(keys)
@@ -85,24 +87,26 @@ def append_new_key_to_file(file: Path) -> str:
 
 def list_unpromoted_key_ids(file: Path) -> list[str]:
     """List the ids of the keys that were added but never promoted; empty if the file does not record used keys."""
-    _current, *others = PayloadKeys.read(file).keys
+    _current, *other_ids = PayloadKeys.read(file).keys
     used = _read_used_key_ids(file)
-    return [key_id for key_id in others if key_id not in used] if used else []
+    return [key_id for key_id in other_ids if key_id not in used] if used else []
 
 
 def promote_newest_key(file: Path) -> str:
     """Move the last added key to the top and return its id; raise KeysFault if none awaits promotion."""
-    current, *others = PayloadKeys.read(file).keys
-    used = _read_used_key_ids(file)
-    added = [key_id for key_id in others if key_id not in used]
-    if not added:
+    current_id, *other_ids = PayloadKeys.read(file).keys
+    used_ids = _read_used_key_ids(file)
+    unused_ids = [key_id for key_id in other_ids if key_id not in used_ids]
+    if not unused_ids:
         raise KeysFault(
-            f"{file} has no key to promote; {current} stays in use. First run: suyton payload-keys add {file}"
+            f"{file} has no key to promote; {current_id} stays in use. First run: suyton payload-keys add {file}"
         )
-    lines = _read_key_lines(file)
-    newest = lines.pop(added[-1])
-    _rewrite_key_file(file, [newest, *lines.values()], [*(used or others), current, added[-1]])
-    return added[-1]
+
+    newest_id = unused_ids[-1]
+    lines_by_id = _read_key_lines(file)
+    newest_line = lines_by_id.pop(newest_id)
+    _rewrite_key_file(file, [newest_line, *lines_by_id.values()], [*(used_ids or other_ids), current_id, newest_id])
+    return newest_id
 
 
 def _read_key_lines(file: Path) -> dict[str, str]:
@@ -130,9 +134,9 @@ def _generate_key_line() -> tuple[str, str]:
 
 
 def _parse_key_line(file: Path, number: int, line: str) -> tuple[str, bytes]:
-    key_id, _, encoded = line.strip().partition(" ")
+    key_id, _, base64_key = line.strip().partition(" ")
     try:
-        key = base64.b64decode(encoded, validate=True)
+        key = base64.b64decode(base64_key, validate=True)
     except binascii.Error:
         key = b""
     if len(key) != KEY_BYTES:

@@ -70,10 +70,10 @@ def build_worker_identity(client: Client) -> str:
 
 
 def _parse_worker_identity(poller: Poller) -> WorkerStatus:
-    report = re.fullmatch(r"v(\S+) \[(.*)\] (.+)", poller.identity)
-    if report is None:
+    match = re.fullmatch(r"v(\S+) \[(.*)\] (.+)", poller.identity)
+    if match is None:
         return WorkerStatus(poller.identity, poller.polled_at, poller.gets_tasks)
-    version, key_ids, name = report.groups()
+    version, key_ids, name = match.groups()
     return WorkerStatus(
         name=name,
         polled_at=poller.polled_at,
@@ -85,13 +85,16 @@ def _parse_worker_identity(poller: Poller) -> WorkerStatus:
 
 async def list_worker_statuses(client: Client, *, within: timedelta = RPC_LIMIT) -> list[WorkerStatus]:
     """List the workers that poll or wait for a migration. Raises one of `TEMPORAL_UNAVAILABLE_ERRORS`."""
-    working = map(_parse_worker_identity, await list_pollers(client, TASK_QUEUE, within))
-    waiting = [
-        replace(_parse_worker_identity(one), gets_tasks=False, waits_for_migration=True)
-        for one in await list_pollers(client, MIGRATION_QUEUE, within)
+    active_workers = map(_parse_worker_identity, await list_pollers(client, TASK_QUEUE, within))
+    waiting_workers = [
+        replace(_parse_worker_identity(poller), gets_tasks=False, waits_for_migration=True)
+        for poller in await list_pollers(client, MIGRATION_QUEUE, within)
     ]
+
     # A name can recur: a worker stops waiting, or restarts in a container with the same process id.
-    return [*{one.name: one for one in sorted((*waiting, *working), key=lambda one: one.polled_at)}.values()]
+    workers = sorted((*waiting_workers, *active_workers), key=lambda worker: worker.polled_at)
+    workers_by_name = {worker.name: worker for worker in workers}
+    return list(workers_by_name.values())
 
 
 async def announce_waiting_for_migration(client: Client) -> None:
@@ -108,14 +111,14 @@ async def sample_keys_in_use(client: Client, started_before: datetime, *, within
     Comparing them with the key file reveals a wrong file even if all processes use that same file.
     """
     service = client.workflow_service
-    found = set[str]()
+    key_ids = set[str]()
     query = f'ExecutionStatus = "Running" AND StartTime < "{started_before.isoformat()}"'
     with suppress(*TEMPORAL_UNAVAILABLE_ERRORS):
         async with asyncio.timeout(within.total_seconds()):
-            newest = await service.list_workflow_executions(
+            newest_runs = await service.list_workflow_executions(
                 ListWorkflowExecutionsRequest(namespace=client.namespace, page_size=SAMPLED_WORKFLOWS, query=query)
             )
-            for run in newest.executions:
+            for run in newest_runs.executions:
                 first_page = await service.get_workflow_execution_history(
                     GetWorkflowExecutionHistoryRequest(
                         namespace=client.namespace, execution=run.execution, maximum_page_size=1
@@ -123,5 +126,5 @@ async def sample_keys_in_use(client: Client, started_before: datetime, *, within
                 )
                 for event in first_page.history.events[:1]:
                     inputs = event.workflow_execution_started_event_attributes.input.payloads
-                    found |= {one.metadata[KEY_ID].decode() for one in inputs if KEY_ID in one.metadata}
-    return found
+                    key_ids |= {payload.metadata[KEY_ID].decode() for payload in inputs if KEY_ID in payload.metadata}
+    return key_ids
