@@ -49,7 +49,7 @@ function fill(field, text) {
   const said = text.trim();
   if (field.type === "checkbox") field.checked = /^(x|có|yes|1|true)$/i.test(said);
   else if (field.matches("select")) {
-    const meant = [...field.options].find((one) => [one.text, one.value].some((own) => own.toLowerCase() === said.toLowerCase()));
+    const meant = [...field.options].find((option) => [option.text, option.value].some((own) => own.toLowerCase() === said.toLowerCase()));
     if (meant) field.value = meant.value;
   } else field.value = said;
 }
@@ -59,9 +59,9 @@ function grown(table) {
   const last = rows(table).at(-1);
   if (!last.matches("[data-grows]")) return null;
   const row = last.cloneNode(true);
-  for (const one of row.querySelectorAll(FIELDS)) {
-    one.name = one.name.replace(/\d+$/, (number) => Number(number) + 1);
-    fill(one, "");
+  for (const input of row.querySelectorAll(FIELDS)) {
+    input.name = input.name.replace(/\d+$/, (number) => Number(number) + 1);
+    fill(input, "");
   }
   last.after(row);
   return row;

@@ -11,28 +11,28 @@ function listen() {
   source?.close();
   // A hidden page needs no connection: it is told what it missed when it is looked at again.
   if (document.hidden || !document.querySelector("live-case, live-part")) return;
-  const asked = new URLSearchParams([...cases()].map((one) => ["case", one.getAttribute("case")]));
+  const asked = new URLSearchParams([...cases()].map((marker) => ["case", marker.getAttribute("case")]));
   source = new EventSource(`/events?${asked}`);
   source.addEventListener("case", (event) => grown(JSON.parse(event.data)));
   source.addEventListener("work", () => renew('live-part[on="work"]'));
 }
 
 function grown({ case: chain, length, said, by_person: byPerson }) {
-  for (const one of cases()) {
-    if (one.getAttribute("case").split("@")[0] !== chain) continue;
-    if (one.localName === "live-case" && said) tell(one, said, byPerson);
-    if (one.localName === "live-part") one.setAttribute("case", `${chain}@${length}`);
+  for (const marker of cases()) {
+    if (marker.getAttribute("case").split("@")[0] !== chain) continue;
+    if (marker.localName === "live-case" && said) tell(marker, said, byPerson);
+    if (marker.localName === "live-part") marker.setAttribute("case", `${chain}@${length}`);
   }
   renew(`live-part[case^="${CSS.escape(chain)}@"], live-part:not([case], [on])`);
 }
 
-function tell(one, said, byPerson) {
-  const note = one.querySelector("template").content.cloneNode(true);
+function tell(marker, said, byPerson) {
+  const note = marker.querySelector("template").content.cloneNode(true);
   note.querySelector(".note").classList.toggle("bad", byPerson);
   note.querySelector("strong").textContent = said;
   note.querySelector("a").addEventListener("click", keep);
-  one.querySelector(".told")?.remove();
-  one.append(note);
+  marker.querySelector(".told")?.remove();
+  marker.append(note);
 }
 
 // Many look at the same count: they ask a little apart, and not for each paper that is cast.
@@ -70,15 +70,15 @@ const isTick = (field) => field.matches('[type="checkbox"], [type="radio"]');
 const named = (field) => [field.form.id, field.name, isTick(field) ? field.value : ""].join("/");
 
 function keep() {
-  const said = [...typed()].map((one) => [named(one), isTick(one) ? one.checked : one.value]);
+  const said = [...typed()].map((field) => [named(field), isTick(field) ? field.checked : field.value]);
   sessionStorage.setItem(place, JSON.stringify(Object.fromEntries(said)));
 }
 
 function restore() {
   const said = JSON.parse(sessionStorage.getItem(place) ?? "{}");
   sessionStorage.removeItem(place);
-  for (const one of typed()) {
-    if (named(one) in said) one[isTick(one) ? "checked" : "value"] = said[named(one)];
+  for (const field of typed()) {
+    if (named(field) in said) field[isTick(field) ? "checked" : "value"] = said[named(field)];
   }
 }
 

@@ -13,9 +13,9 @@ for (const form of document.querySelectorAll("form.counts")) {
   const key = own + form.action;
   const inputs = [...form.querySelectorAll(".pick input")];
   const nameOf = (input) => `${input.name}=${input.value}`;
-  const save = () => sessionStorage.setItem(key, JSON.stringify(inputs.filter((one) => one.checked).map(nameOf)));
+  const save = () => sessionStorage.setItem(key, JSON.stringify(inputs.filter((input) => input.checked).map(nameOf)));
   const saved = JSON.parse(sessionStorage.getItem(key));
-  if (saved) for (const one of inputs) one.checked = saved.includes(nameOf(one));
+  if (saved) for (const input of inputs) input.checked = saved.includes(nameOf(input));
   else save(); // a paper that the server has refused comes back with its marks
   form.autocomplete = "off"; // or Back would show these marks to the next account
   form.addEventListener("change", save);

@@ -61,9 +61,9 @@ const isTyping = (at) =>
 
 function bind() {
   const byKey = new Map(
-    [...list.querySelectorAll("[data-does]")].map((one) => [
-      one.querySelector("kbd").textContent,
-      acts[one.dataset.does],
+    [...list.querySelectorAll("[data-does]")].map((shortcut) => [
+      shortcut.querySelector("kbd").textContent,
+      acts[shortcut.dataset.does],
     ]),
   );
   document.addEventListener("keydown", (event) => {
@@ -81,7 +81,7 @@ function bind() {
 }
 
 // What needs script waits in templates: buttons that only it can serve, and hints of the keys.
-for (const one of document.querySelectorAll("template[data-scripted]")) one.replaceWith(one.content);
+for (const template of document.querySelectorAll("template[data-scripted]")) template.replaceWith(template.content);
 document.addEventListener("click", (event) => {
   acts[event.target.closest("button[data-does]")?.dataset.does]?.();
 });

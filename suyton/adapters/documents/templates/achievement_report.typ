@@ -35,12 +35,12 @@
   keep-with-next(para("Xếp loại mức độ hoàn thành nhiệm vụ:"))
   listing(
     ((title: "Năm", width: 20, align: "center"), (title: "Mức xếp loại")),
-    facts.ratings.map(one => (one.year, raised(one.level))),
+    facts.ratings.map(rating => (rating.year, raised(rating.level))),
   )
 }
 #if facts.shares.len() > 0 {
   keep-with-next(para("Tỷ lệ:"))
-  items(facts.shares.map(one => "Năm " + one.year + ", " + one.what + ": " + one.value))
+  items(facts.shares.map(share => "Năm " + share.year + ", " + share.what + ": " + share.value))
 }
 #if facts.score != none {
   let score = facts.score
@@ -67,14 +67,14 @@
         (title: "Chấm chéo", width: 17, align: "center"),
         (title: "Thông qua", width: 16, align: "center"),
       ),
-      score.criteria.map(one => (one.code, one.name, one.kind, one.maximum, one.self, one.cross, one.final)),
+      score.criteria.map(criterion => (criterion.code, criterion.name, criterion.kind, criterion.maximum, criterion.self, criterion.cross, criterion.final)),
       size: 11pt,
     )
   }
 }
 #if facts.attestations.len() > 0 {
   keep-with-next(para("Được cơ quan có thẩm quyền xác nhận:"))
-  items(facts.attestations.map(one => "Năm " + one.year + ": " + one.what))
+  items(facts.attestations.map(attestation => "Năm " + attestation.year + ": " + attestation.what))
 }
 #if facts.initiatives.len() > 0 {
   keep-with-next(para("Sáng kiến, đề tài được công nhận:"))
@@ -85,14 +85,14 @@
       (title: "Phạm vi", width: 30),
       (title: "Quyết định, ngày", width: 45),
     ),
-    facts.initiatives.enumerate().map(((nth, one)) => (str(nth + 1), one.name, one.scope, one.decision)),
+    facts.initiatives.enumerate().map(((nth, initiative)) => (str(nth + 1), initiative.name, initiative.scope, initiative.decision)),
   )
 }
 #blank-line("Chấp hành chủ trương, chính sách, pháp luật")
 #if facts.disciplines.len() == 0 { para("Kỷ luật: không có trong hồ sơ theo dõi.") } else {
   keep-with-next(para("Kỷ luật:"))
-  items(facts.disciplines.map(one => (
-    one.level + ", từ ngày " + one.since + if one.to != "" { " đến ngày " + one.to } else { "" }
+  items(facts.disciplines.map(discipline => (
+    discipline.level + ", từ ngày " + discipline.since + if discipline.to != "" { " đến ngày " + discipline.to } else { "" }
   )))
 }
 
@@ -106,7 +106,7 @@
       (title: "Ngày", width: 24, align: "center"),
       (title: "Cơ quan ban hành", width: 34),
     ),
-    facts.honours.map(one => (one.year, one.award, one.number, one.dated, one.issuer)),
+    facts.honours.map(honour => (honour.year, honour.award, honour.number, honour.dated, honour.issuer)),
   )
 }
 #keep-with-next(para("Cam kết nội dung báo cáo này đúng sự thật./."))

@@ -38,10 +38,10 @@
     (title: "Người thực hiện hoặc kết quả bỏ phiếu", width: 36),
     (title: "Việc và lý do"),
   ),
-  facts.lines.map(one => (
-    one.place,
-    one.at,
-    one.who,
-    one.what + if one.reason == "" { "." } else { ": " + one.reason },
+  facts.lines.map(entry => (
+    entry.place,
+    entry.at,
+    entry.who,
+    entry.what + if entry.reason == "" { "." } else { ": " + entry.reason },
   )),
 )

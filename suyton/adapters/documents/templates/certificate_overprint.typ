@@ -37,18 +37,18 @@
 
 #let code = facts.at("verification", default: none)
 
-#for (nth, one) in facts.recipients.enumerate() {
+#for (nth, recipient) in facts.recipients.enumerate() {
   if nth > 0 { pagebreak() }
   if facts.at("ruled", default: false) { rulers }
-  put("recipient", strong(one.name))
-  put("details", details(one))
-  put("merit", merit(one), lines: 3)
+  put("recipient", strong(recipient.name))
+  put("details", details(recipient))
+  put("merit", merit(recipient), lines: 3)
   put("decision", lines: 3, emph(strong({
     "Quyết định số: " + facts.decision.number
     linebreak()
     upper(facts.decision.dated.first()) + facts.decision.dated.clusters().slice(1).join("")
     linebreak()
-    "Số sổ vàng: " + one.golden_number
+    "Số sổ vàng: " + recipient.golden_number
   })))
   if code != none and "code" in facts.spots {
     put("code", lines: 0, image(bytes(code.picture), format: "svg", width: 100%, alt: code.address))

@@ -10,8 +10,8 @@
   body
 }
 
-#let details(one) = if one.below_name == "" { "" } else { raised(one.below_name) }
+#let details(recipient) = if recipient.below_name == "" { "" } else { raised(recipient.below_name) }
 
-#let merit(one) = if one.merit != "" { one.merit } else {
+#let merit(recipient) = if recipient.merit != "" { recipient.merit } else {
   "Đã có thành tích xuất sắc trong phong trào thi đua"
 }

@@ -12,7 +12,7 @@
     (title: if facts.corrects == "tên" { "Tên đã ghi" } else { "Đã ghi" }),
     (title: "Sửa thành"),
   ),
-  facts.recipients.enumerate().map(((nth, one)) => (str(nth + 1), one.name + if one.unit != "" { "\n(" + one.unit + ")" }, one.corrected)),
+  facts.recipients.enumerate().map(((nth, recipient)) => (str(nth + 1), recipient.name + if recipient.unit != "" { "\n(" + recipient.unit + ")" }, recipient.corrected)),
 )
 #para("Lý do sửa đổi: " + stopped(facts.explanation))
 #article(2, "Các nội dung khác của " + referred + " không thay đổi. Hiện vật khen thưởng ghi " + facts.corrects + " chưa đúng được đổi theo " + facts.corrects + " đã sửa.")

@@ -14,7 +14,7 @@
 #para("1. Thời gian: " + facts.held + if facts.convened != "" { " (dự kiến họp lúc " + facts.convened + ")" } + ".")
 #if in-writing { para("2. Hình thức: lấy ý kiến bằng văn bản.") } else { told-or-blank("2. Địa điểm", facts.place) }
 #para("3. Chủ trì: " + named(there.chair))
-#if there.secretary.len() > 0 { para("Thư ký: " + there.secretary.map(one => one.name).join("; ") + ".") } else { blank-line("Thư ký") }
+#if there.secretary.len() > 0 { para("Thư ký: " + there.secretary.map(person => person.name).join("; ") + ".") } else { blank-line("Thư ký") }
 #para(
   "4. Thành phần: "
     + body-words.at(facts.body)
@@ -33,13 +33,13 @@
 }
 #if there.stand_ins.len() > 0 {
   keep-with-next(para("7. Người dự thay, có quyền bỏ phiếu thay thành viên vắng mặt:"))
-  items(there.stand_ins.map(one => (
-    one.name + ", dự thay " + one.member + " theo văn bản số " + one.number + ", " + one.dated
+  items(there.stand_ins.map(stand-in => (
+    stand-in.name + ", dự thay " + stand-in.member + " theo văn bản số " + stand-in.number + ", " + stand-in.dated
   )))
 }
-#for one in facts.presence_changes {
-  if one.came != "" { para("Có mặt sau khi khai mạc (ghi nhận lúc " + one.at + "): " + one.came + ".") }
-  if one.left != "" { para("Vắng mặt sau khi khai mạc (ghi nhận lúc " + one.at + "): " + one.left + ".") }
+#for change in facts.presence_changes {
+  if change.came != "" { para("Có mặt sau khi khai mạc (ghi nhận lúc " + change.at + "): " + change.came + ".") }
+  if change.left != "" { para("Vắng mặt sau khi khai mạc (ghi nhận lúc " + change.at + "): " + change.left + ".") }
 }
 #if there.without_vote.len() > 0 {
   para("Có mặt, không bỏ phiếu: " + named(there.without_vote))
@@ -47,13 +47,13 @@
 #if there.guests.len() > 0 and not in-writing {
   para(
     "Khách mời (không bỏ phiếu): "
-      + there.guests.map(one => if one.position == "" { one.name } else { one.name + ", " + one.position }).join("; ")
+      + there.guests.map(guest => if guest.position == "" { guest.name } else { guest.name + ", " + guest.position }).join("; ")
       + ".",
   )
 }
 
 #section-title("II. NỘI DUNG")
-#let unvoted = facts.agenda.filter(one => one.number not in facts.lines.map(line => line.number))
+#let unvoted = facts.agenda.filter(item => item.number not in facts.lines.map(line => line.number))
 #para(
   body-words.at(facts.body)
     + " xem xét hồ sơ của "
@@ -62,16 +62,16 @@
 )
 #if unvoted.len() > 0 {
   keep-with-next(para("Trường hợp có trong chương trình nhưng không có kết quả bỏ phiếu:"))
-  items(unvoted.map(one => one.name + ": " + one.award))
+  items(unvoted.map(item => item.name + ": " + item.award))
 }
 #if facts.added.len() > 0 {
   keep-with-next(para("Trường hợp bổ sung vào chương trình sau khi triệu tập:"))
-  items(facts.added.map(one => one.name + ": lúc " + one.at))
+  items(facts.added.map(item => item.name + ": lúc " + item.at))
 }
 #if facts.set_aside.len() > 0 {
   keep-with-next(para("Trường hợp đưa ra khỏi chương trình:"))
-  items(facts.set_aside.map(one => (
-    one.name + ": " + way-words.at(one.way, default: one.way) + ", lúc " + one.at + "; lý do: " + one.reason
+  items(facts.set_aside.map(item => (
+    item.name + ": " + way-words.at(item.way, default: item.way) + ", lúc " + item.at + "; lý do: " + item.reason
   )))
 }
 
@@ -85,19 +85,19 @@
     + if in-writing { "." } else if facts.vote_by == "item_by_item" { ". Bỏ phiếu từng trường hợp." } else { ". Bỏ phiếu một lần cho cả danh sách." },
 ) }
 #for note in facts.at("paper_notes", default: ()) { para(note) }
-#for (nth, one) in facts.ballots.enumerate(start: 1) {
-  if one.present == "00" {
-    para("Lần " + str(nth) + ": nhận được " + one.opinions + "/" + one.members + " ý kiến bằng văn bản.")
+#for (nth, ballot) in facts.ballots.enumerate(start: 1) {
+  if ballot.present == "00" {
+    para("Lần " + str(nth) + ": nhận được " + ballot.opinions + "/" + ballot.members + " ý kiến bằng văn bản.")
     continue
   }
   para(
     "Bỏ phiếu lần "
       + str(nth)
       + ": có mặt "
-      + one.present
+      + ballot.present
       + "/"
-      + one.members
-      + if one.returned != "" { "; số phiếu thu về: " + one.returned + "; ý kiến bằng văn bản: " + one.opinions }
+      + ballot.members
+      + if ballot.returned != "" { "; số phiếu thu về: " + ballot.returned + "; ý kiến bằng văn bản: " + ballot.opinions }
       + ".",
   )
 }
@@ -133,23 +133,23 @@
 }
 #if facts.opinions.len() > 0 {
   keep-with-next(para("Ý kiến bằng văn bản của thành viên vắng mặt:"))
-  for one in facts.opinions {
+  for opinion in facts.opinions {
     para(
       "- "
-        + one.name
-        + if several { " (lần " + one.ballot + ")" }
-        + if one.on_paper { " (gửi trên giấy)" } else { "" }
+        + opinion.name
+        + if several { " (lần " + opinion.ballot + ")" }
+        + if opinion.on_paper { " (gửi trên giấy)" } else { "" }
         + ": "
-        + lowered(one.said.map(said => raised(choice-words.at(said.choice)) + " với " + said.names.map(in-sentence).join("; ")).join(". ", default: "không bỏ phiếu"))
-        + if one.remark != "" { ". Ý kiến khác: " + stopped(one.remark) } else { "." },
+        + lowered(opinion.said.map(said => raised(choice-words.at(said.choice)) + " với " + said.names.map(in-sentence).join("; ")).join(". ", default: "không bỏ phiếu"))
+        + if opinion.remark != "" { ". Ý kiến khác: " + stopped(opinion.remark) } else { "." },
     )
   }
 }
 
 #section-title("IV. Ý KIẾN KHÁC")
 #if facts.differing.len() == 0 { para("Không.") } else {
-  for one in facts.differing {
-    para("- " + one.name + if one.on != "" { " (về " + in-sentence(one.on) + ")" } else { "" } + ": " + stopped(one.text))
+  for opinion in facts.differing {
+    para("- " + opinion.name + if opinion.on != "" { " (về " + in-sentence(opinion.on) + ")" } else { "" } + ": " + stopped(opinion.text))
   }
 }
 

@@ -10,8 +10,8 @@
 
 #let next = 2
 #if facts.money != none {
-  let each = facts.money.each.map(one => (
-    one.amount + " đồng đối với mỗi " + subject-words.at(one.subject)
+  let each = facts.money.each.map(prize => (
+    prize.amount + " đồng đối với mỗi " + subject-words.at(prize.subject)
   ))
   article(
     2,

@@ -17,7 +17,7 @@
 )
 
 #let shared-merit = {
-  let said = facts.recipients.map(one => one.merit).dedup()
+  let said = facts.recipients.map(recipient => recipient.merit).dedup()
   if said.len() == 1 { said.first() } else { "" }
 }
 
@@ -33,16 +33,16 @@
 }
 
 #let recipient-lines = if facts.listed and not alone {
-  let line(one) = {
-    recipient-name(one)
-    if shared-merit == "" and one.merit != "" { ", " + merit-clause(one.merit) }
+  let line(recipient) = {
+    recipient-name(recipient)
+    if shared-merit == "" and recipient.merit != "" { ", " + merit-clause(recipient.merit) }
   }
   let groups = grouped(facts.recipients)
   for (nth, (subject, those)) in groups.enumerate() {
     if groups.len() > 1 { par(str(nth + 1) + ". " + raised(subject-words.at(subject)) + ":") }
-    for (place, one) in those.enumerate() {
+    for (place, recipient) in those.enumerate() {
       let sign = if groups.len() > 1 { "- " } else { str(place + 1) + ". " }
-      par(sign + line(one) + end-of(place, those))
+      par(sign + line(recipient) + end-of(place, those))
     }
   }
 }
@@ -56,13 +56,13 @@
 
 // Each kind there is has a line of its own above it, where there are several.
 #let recipient-annex(title, paper) = if not facts.listed {
-  let told = shared-merit == "" and facts.recipients.any(one => one.merit != "")
+  let told = shared-merit == "" and facts.recipients.any(recipient => recipient.merit != "")
   let priced = facts.money != none
-  let row(place, one) = (
+  let row(place, recipient) = (
     str(place + 1),
-    recipient-name(one),
-    ..if told { (one.merit,) },
-    ..if priced { (one.prize,) },
+    recipient-name(recipient),
+    ..if told { (recipient.merit,) },
+    ..if priced { (recipient.prize,) },
   )
   let groups = grouped(facts.recipients)
   annex(title, upper(award-words(facts.award)), annex-note(paper), listing(
@@ -76,7 +76,7 @@
       .enumerate()
       .map(((nth, (subject, those))) => (
         ..if groups.len() > 1 { (numbering("I. ", nth + 1) + upper(subject-words.at(subject)),) },
-        ..those.enumerate().map(((place, one)) => row(place, one)),
+        ..those.enumerate().map(((place, recipient)) => row(place, recipient)),
       ))
       .sum(),
   ))
@@ -106,7 +106,7 @@
   number,
   facts.carried_out_by.join(", ")
     + if alone { " và " } else { " và các " }
-    + facts.counts.map(one => subject-words.at(one.subject)).join(", ")
+    + facts.counts.map(group => subject-words.at(group.subject)).join(", ")
     + " có tên tại "
     + if annexed { "danh sách kèm theo" } else { "Điều 1" }
     + " chịu trách nhiệm thi hành Quyết định này./.",

@@ -15,10 +15,10 @@
   facts
     .recipients
     .enumerate()
-    .map(((nth, one)) => (
+    .map(((nth, recipient)) => (
       str(nth + 1),
-      recipient-name(one),
-      upper(facts.committee + "\nTặng\n" + one.name) + "\n" + one.merit,
+      recipient-name(recipient),
+      upper(facts.committee + "\nTặng\n" + recipient.name) + "\n" + recipient.merit,
       "01",
     )),
 )

@@ -5,21 +5,21 @@
 #let least-carried = 18mm
 
 #let fit-letter(body) = context {
-  let set-as(one, body) = {
-    let apart = leading + one.wider * 0.07em
-    let spacing = apart + paragraph-gap + one.wider * 2pt
-    set text(size: one.size)
+  let set-as(setting, body) = {
+    let apart = leading + setting.wider * 0.07em
+    let spacing = apart + paragraph-gap + setting.wider * 2pt
+    set text(size: setting.size)
     set par(leading: apart, spacing: spacing)
     set block(spacing: spacing)
     body
   }
   let height(body) = measure(block(width: 210mm - margins.left - margins.right, body)).height
   let page-height = 297mm - margins.top - margins.bottom
-  let fits(one) = {
-    let text-height = height(set-as(one, { show <closing>: none; body }))
+  let fits(setting) = {
+    let text-height = height(set-as(setting, { show <closing>: none; body }))
     let full-pages = page-height * calc.floor(text-height / page-height)
     let is-enough = full-pages == 0mm or text-height - full-pages >= least-carried
-    is-enough and height(set-as(one, body)) - full-pages < page-height - 2mm
+    is-enough and height(set-as(setting, body)) - full-pages < page-height - 2mm
   }
   let fit = settings.find(fits)
   if fit == none { fill-pages(body) } else { set-as(fit, body) }

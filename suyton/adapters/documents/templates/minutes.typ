@@ -45,13 +45,13 @@
 #let team(tellers) = {
   let posts = ((tellers.head, "Tổ trưởng"), (tellers.secretary, "Thư ký"))
   let rest = tellers.members.map(name => (name, "thành viên"))
-  (posts + rest).filter(one => one.at(0) != "").map(one => one.join(", ")).join("; ", default: "")
+  (posts + rest).filter(pair => pair.at(0) != "").map(pair => pair.join(", ")).join("; ", default: "")
 }
 
 // Who chaired and counted a bloc's later ballot, and where.
 #let meeting-words(ballot) = {
   let parts = (("Chủ trì: đại diện ", ballot.leader), ("Địa điểm: ", ballot.place), ("Tổ kiểm phiếu: ", team(ballot.tellers)))
-  parts.filter(one => one.at(1) != "").map(one => one.join() + ".").join(" ", default: "")
+  parts.filter(part => part.at(1) != "").map(part => part.join() + ".").join(" ", default: "")
 }
 
 // Says that a ballot was held on paper, if it was.
@@ -72,7 +72,7 @@
 )
 
 // "Nguyễn Văn A, Chủ tịch Hội đồng; …"
-#let people(list) = list.map(one => one.name + ", " + post-words.at(one.post, default: one.post)).join("; ")
+#let people(list) = list.map(person => person.name + ", " + post-words.at(person.post, default: person.post)).join("; ")
 
 #let named(list) = if list.len() == 0 { "Không." } else { people(list) + "." }
 
@@ -85,7 +85,7 @@
 // Every figure of every candidate; a share is the votes in favour of N. Papers and written opinions
 // together make the votes.
 #let count-table(lines) = {
-  let written = lines.any(one => one.opinions != "00")
+  let written = lines.any(line => line.opinions != "00")
   let columns = (
     (title: "TT", width: 8, align: "center"),
     (title: "Tập thể, cá nhân, hộ gia đình và hình thức đề nghị"),
@@ -99,29 +99,29 @@
     (title: "Không có ý kiến", width: 14, align: "center"),
     (title: "Đồng ý trên tổng số", width: 19, align: "center"),
   )
-  let row(nth, one) = (
-    one.at("number", default: str(nth + 1)),
-    one.name + "\n" + one.award,
-    one.issued,
-    one.returned,
-    one.valid,
-    one.invalid,
-    ..if written { (one.opinions,) },
-    one.yes,
-    one.no,
-    one.abstain,
-    one.yes + "/" + one.of + "\n" + one.percent + "%\ncần " + one.needed,
+  let row(nth, line) = (
+    line.at("number", default: str(nth + 1)),
+    line.name + "\n" + line.award,
+    line.issued,
+    line.returned,
+    line.valid,
+    line.invalid,
+    ..if written { (line.opinions,) },
+    line.yes,
+    line.no,
+    line.abstain,
+    line.yes + "/" + line.of + "\n" + line.percent + "%\ncần " + line.needed,
   )
   keep-with-next(par(emph("Bảng số phiếu của từng trường hợp:")))
-  vote-listing(columns, lines.enumerate().map(((nth, one)) => row(nth, one)), size: 11pt)
+  vote-listing(columns, lines.enumerate().map(((nth, line)) => row(nth, line)), size: 11pt)
 }
 
 // What the table leaves out, where there is any of it.
 #let count-notes(lines) = {
-  for one in lines {
-    if one.silent != "00" {
+  for line in lines {
+    if line.silent != "00" {
       para(
-        one.name + ": " + one.silent + " phiếu không ghi về trường hợp này vì là đơn vị của người bỏ phiếu.",
+        line.name + ": " + line.silent + " phiếu không ghi về trường hợp này vì là đơn vị của người bỏ phiếu.",
       )
     }
   }
@@ -138,21 +138,21 @@
   ),
   lines
     .enumerate()
-    .map(((nth, one)) => (
-      one.at("number", default: str(nth + 1)),
-      one.name,
-      one.award,
-      one.needed + "/" + one.of,
-      one.yes + "/" + one.of,
-      result-words.at(one.result, default: one.result),
+    .map(((nth, line)) => (
+      line.at("number", default: str(nth + 1)),
+      line.name,
+      line.award,
+      line.needed + "/" + line.of,
+      line.yes + "/" + line.of,
+      result-words.at(line.result, default: line.result),
     )),
 )
 
 // "- Ban Dân tộc: Cờ thi đua … (09/10 phiếu, đạt 90%);", with the cause if it was not carried.
 #let voted-items(lines) = items(
-  lines.map(one => (
-    one.name + ": " + one.award + " (" + one.yes + "/" + one.of + " phiếu, đạt " + one.percent + "%)"
-      + if one.result != "carried" { ": " + lowered(result-words.at(one.result, default: one.result)) }
+  lines.map(line => (
+    line.name + ": " + line.award + " (" + line.yes + "/" + line.of + " phiếu, đạt " + line.percent + "%)"
+      + if line.result != "carried" { ": " + lowered(result-words.at(line.result, default: line.result)) }
   )),
 )
 

@@ -18,7 +18,7 @@
   facts
     .recipients
     .enumerate()
-    .map(((nth, one)) => (str(nth + 1), recipient-name(one), one.multiple, one.prize, "")),
+    .map(((nth, recipient)) => (str(nth + 1), recipient-name(recipient), recipient.multiple, recipient.prize, "")),
   total: ("", strong("Tổng cộng"), "", strong(facts.total), ""),
 )
 // The signatures must not stand on a page by themselves.

@@ -23,7 +23,7 @@
     + " trường hợp được "
     + body-words.at(facts.body)
     + " đề nghị, gồm: "
-    + facts.counts.map(one => one.count + " " + lower(one.kind)).join("; ")
+    + facts.counts.map(group => group.count + " " + lower(group.kind)).join("; ")
     + ".",
 )
 #listing(
@@ -36,7 +36,7 @@
   ),
   facts.lines
     .enumerate()
-    .map(((nth, one)) => (str(nth + 1), one.name, one.award, one.yes + "/" + one.of, one.percent + "%")),
+    .map(((nth, line)) => (str(nth + 1), line.name, line.award, line.yes + "/" + line.of, line.percent + "%")),
 )
 ]
 #if in-writing {
