@@ -30,18 +30,22 @@ Appointments = Mapping[str, Collection[Appointment]]
 
 def verify_two_person_rules(entries: Iterable[Entry]) -> Iterator[Violation]:
     """Check that nobody did both steps of a two-person rule through a substitute. Entries must be in log order."""
-    latest: dict[tuple[str, str], Author] = {}
+    last_authors: dict[tuple[str, str], Author] = {}
     for entry in entries:
-        latest[entry.chain, entry.tag] = second = entry.author
-        first = latest.get((entry.chain, FIRST_STEPS.get(entry.tag, "")))
-        if first and first.account_id != second.account_id and not first.is_independent_of(second):
-            is_count = entry.tag != ISSUED_ON_PAPER
-            did = (
-                f"entered and confirmed the count {entry.facts.get('ballot')}" if is_count else "drafted and issued it"
-            )
-            detail = f"the account {min(first.people & second.people)} both {did}, through a substitute"
-            remedy = remedies.REVIEW_COUNT if is_count else remedies.REVIEW
-            yield Violation(Invariant.TWO_ACCOUNTS, entry.chain, detail, remedy)
+        author = entry.author
+        last_authors[entry.chain, entry.tag] = author
+        first_author = last_authors.get((entry.chain, FIRST_STEPS.get(entry.tag, "")))
+        if not first_author or first_author.account_id == author.account_id or first_author.is_independent_of(author):
+            continue
+
+        if entry.tag == ISSUED_ON_PAPER:
+            steps_text = "drafted and issued it"
+            remedy = remedies.REVIEW
+        else:
+            steps_text = f"entered and confirmed the count {entry.facts.get('ballot')}"
+            remedy = remedies.REVIEW_COUNT
+        detail = f"the account {min(first_author.people & author.people)} both {steps_text}, through a substitute"
+        yield Violation(Invariant.TWO_ACCOUNTS, entry.chain, detail, remedy)
 
 
 @dataclass(frozen=True)
@@ -83,8 +87,8 @@ class ParentAct:
     @property
     def parent_id(self) -> str:
         """The id of the parent unit through which the author had the role, or else of the author's first own unit."""
-        held = self.author.held(Role.UNIT_OFFICER, self.act.unit_id, self.act.at)
-        return held.inherited_from if held else self.author.scopes(Role.UNIT_OFFICER, self.act.at)[0]
+        appointment = self.author.held(Role.UNIT_OFFICER, self.act.unit_id, self.act.at)
+        return appointment.inherited_from if appointment else self.author.scopes(Role.UNIT_OFFICER, self.act.at)[0]
 
 
 class UnitTimeline:
@@ -92,13 +96,16 @@ class UnitTimeline:
 
     def __init__(self, today: UnitHistories, changes: Collection[UnitChange]) -> None:
         self._today = today
-        self._pending = sorted(changes, key=lambda one: one.id, reverse=True)
-        self._last_parent_change = {one.unit_id: one.id for one in reversed(self._pending) if one.tag == PARENT_SET}
+        self._pending = sorted(changes, key=lambda change: change.id, reverse=True)
+        self._last_parent_change = {
+            change.unit_id: change.id for change in reversed(self._pending) if change.tag == PARENT_SET
+        }
+
         self._units = dict(today.by_id)
-        for one in changes:
-            unit = self._units[one.unit_id]
-            self._units[one.unit_id] = (
-                replace(unit, parent_id="") if one.tag == PARENT_SET else replace(unit, ending=None)
+        for change in changes:
+            unit = self._units[change.unit_id]
+            self._units[change.unit_id] = (
+                replace(unit, parent_id="") if change.tag == PARENT_SET else replace(unit, ending=None)
             )
 
     def advance_to(self, entry_id: int) -> UnitHistories:
@@ -113,14 +120,17 @@ class UnitTimeline:
 
     def build_changed_unit(self, change: UnitChange) -> UnitHistory:
         unit = self._units[change.unit_id]
-        today = self._today.get_history(change.unit_id)
+        current_unit = self._today.get_history(change.unit_id)
         if change.tag != PARENT_SET:
             return replace(unit, ending=change.ending)
         if change.id == self._last_parent_change[change.unit_id]:
-            return replace(unit, parent_id=today.parent_id)
+            return replace(unit, parent_id=current_unit.parent_id)
+
         # The entry has only the parent's name.
-        named = [one.unit_id for one in self._today.by_id.values() if change.parent_name in one.all_names]
-        return replace(unit, parent_id=named[0] if len(named) == 1 else "")
+        parent_ids = [
+            candidate.unit_id for candidate in self._today.by_id.values() if change.parent_name in candidate.all_names
+        ]
+        return replace(unit, parent_id=parent_ids[0] if len(parent_ids) == 1 else "")
 
 
 def verify_no_role_gained(
@@ -128,13 +138,19 @@ def verify_no_role_gained(
 ) -> Iterator[Violation]:
     """Check that no account gained a role by setting a unit's parent or recording its merger."""
     timeline = UnitTimeline(units, changes)
-    for change in sorted(changes, key=lambda one: one.id):
-        before = timeline.advance_to(change.id)
-        held = tuple(one for one in appointments.get(change.account_id, ()) if one.is_live(change.at))
-        actor = Actor(change.account_id, "", held)
-        if does_change_grant_role(actor, before, timeline.build_changed_unit(change), change.at):
-            how = {MERGED: "recording its merger", PARENT_SET: "setting its parent"}.get(change.tag, "undoing a merger")
-            detail = f"the account {change.account_id} gave itself a role by {how} at {change.at:%Y-%m-%d %H:%M:%S%z}"
+    for change in sorted(changes, key=lambda change: change.id):
+        units_before = timeline.advance_to(change.id)
+        live_appointments = tuple(
+            appointment for appointment in appointments.get(change.account_id, ()) if appointment.is_live(change.at)
+        )
+        actor = Actor(change.account_id, "", live_appointments)
+        if does_change_grant_role(actor, units_before, timeline.build_changed_unit(change), change.at):
+            act_text = {MERGED: "recording its merger", PARENT_SET: "setting its parent"}.get(
+                change.tag, "undoing a merger"
+            )
+            detail = (
+                f"the account {change.account_id} gave itself a role by {act_text} at {change.at:%Y-%m-%d %H:%M:%S%z}"
+            )
             chain = format_unit_chain_name(change.unit_id)
             yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW_UNIT)
 
@@ -145,11 +161,11 @@ def list_parent_acts(
     """Yield the acts that a parent unit's officer did for a unit under it. ``acts`` must be in log order."""
     timeline = UnitTimeline(units, changes)
     for act in acts:
-        appointed = Actor(act.account_id, "", tuple(appointments.get(act.account_id, ())))
-        own_unit_ids = appointed.scopes(Role.UNIT_OFFICER, act.at)
+        actor = Actor(act.account_id, "", tuple(appointments.get(act.account_id, ())))
+        own_unit_ids = actor.scopes(Role.UNIT_OFFICER, act.at)
         if own_unit_ids and act.unit_id not in own_unit_ids:  # the national portal acts without an appointment
-            held = derive_unit_roles(appointed.appointments, timeline.advance_to(act.id))
-            author = replace(appointed, appointments=held)
+            derived_appointments = derive_unit_roles(actor.appointments, timeline.advance_to(act.id))
+            author = replace(actor, appointments=derived_appointments)
             if not author.without_inherited_roles().holds(Role.UNIT_OFFICER, act.unit_id, act.at):
                 yield ParentAct(act, author)
 
@@ -158,10 +174,10 @@ def verify_parent_act_authorised(found: ParentAct, round_unit_ids: Collection[st
     """Check that the author's unit was above the unit it acted for at the time, and was not in the same round."""
     act = found.act
     author = found.author
-    did = f"the account {act.account_id} of {found.parent_id} acted for {act.unit_id} by entry {act.sequence}"
+    act_text = f"the account {act.account_id} of {found.parent_id} acted for {act.unit_id} by entry {act.sequence}"
     if not author.holds(Role.UNIT_OFFICER, act.unit_id, act.at):
-        detail = f"{did}, when that unit was no longer under it"
+        detail = f"{act_text}, when that unit was no longer under it"
         yield Violation(Invariant.VISIBILITY, act.chain, detail, remedies.REVIEW_PARENT_ACT)
     elif not author.among_units(round_unit_ids, act.at).holds(Role.UNIT_OFFICER, act.unit_id, act.at):
-        detail = f"{did}, in a round in which both take part"
+        detail = f"{act_text}, in a round in which both take part"
         yield Violation(Invariant.TWO_ACCOUNTS, act.chain, detail, remedies.REVIEW_PARENT_ACT)

@@ -59,8 +59,8 @@ def verify_decision_date(
     day = get_decision_date(decision)
     if day < log[0].day:
         detail = f"it is dated {day}, but was drafted on {log[0].day}"
-    elif day > (last := max(act.day for act in log)):
-        detail = f"it is dated {day}, but was entered on {last}"
+    elif day > (last_act_day := max(act.day for act in log)):
+        detail = f"it is dated {day}, but was entered on {last_act_day}"
     elif changed_grant is not None and day < get_decision_date(changed_grant):
         detail = f"it is dated {day}, but changes {changed_grant.number} of {get_decision_date(changed_grant)}"
     else:
@@ -77,16 +77,21 @@ def verify_paper_matches_print(
     """
     if not decision.is_on_paper:
         return
+
     if printed is None:
         day = get_decision_date(decision)
-        late = [act.day for act in log if act.tag in DRAFT_CHANGE_TAGS and act.day > day]
-        detail = f"it was signed on {day}, and its draft changed on {late[0]}" if late else ""
+        late_change_days = [act.day for act in log if act.tag in DRAFT_CHANGE_TAGS and act.day > day]
+        detail = f"it was signed on {day}, and its draft changed on {late_change_days[0]}" if late_change_days else ""
     else:
         # Another may sign in the named signer's place, and prizes follow a corrected day.
-        free = {ChangedPart.SIGNER, *([ChangedPart.PRIZE] if decision.numbers_before else [])}
-        changed = {one.what for one in list_changes_since_print(printed, extract_print_content(decision))} - free
-        parts = ", ".join(sorted(changed))
-        detail = f"it differs from print {decision.print_version}: {parts}" if changed else ""
+        ignored_parts = {ChangedPart.SIGNER}
+        if decision.numbers_before:
+            ignored_parts.add(ChangedPart.PRIZE)
+        changes = list_changes_since_print(printed, extract_print_content(decision))
+        changed_parts = {change.what for change in changes} - ignored_parts
+        parts_text = ", ".join(sorted(changed_parts))
+        detail = f"it differs from print {decision.print_version}: {parts_text}" if changed_parts else ""
+
     if detail:
         yield Violation(Invariant.PAPER_MATCHES_PRINT, decision.chain, detail, remedies.REVIEW)
 
@@ -113,8 +118,8 @@ def verify_prize_base_wage(
     ``wage_tables`` are all that were ever in force: a wage entered after signing changes no prize.
     """
     day = get_decision_date(decision)
-    wages = {wage.vnd for table in wage_tables if (wage := find_base_wage(table, day))}
-    if decision.wage_vnd and wages and decision.wage_vnd not in wages:
+    wages_vnd = {wage.vnd for table in wage_tables if (wage := find_base_wage(table, day))}
+    if decision.wage_vnd and wages_vnd and decision.wage_vnd not in wages_vnd:
         detail = f"its prizes follow a base wage of {decision.wage_vnd}, which is not that of {day}"
         # Where a sealed file or a cancellation states the wrong sum, only people can change it.
         is_stated = not decision.is_on_paper or bool(_map_cancellations_by_nomination(changes))
@@ -130,21 +135,27 @@ def verify_prize_deductions(
     An earlier grant of the same nomination does not count, since it was cancelled. ``nominees`` maps each
     nomination id to its person and year.
     """
-    paid: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
-    for title in title_decisions:
-        for one in title.standing if get_decision_date(title) == get_decision_date(decision) else ():
-            if nominee := nominees.get(one.nomination_id):
-                paid[nominee].append(one)
-    for one in decision.standing:
-        if nominee := nominees.get(one.nomination_id):
-            others = sum(other.prize_vnd for other in paid[nominee] if other.nomination_id != one.nomination_id)
-            if one.paid_before_vnd > others:
-                detail = (
-                    f"{one.paid_before_vnd} was deducted from the prize of {one.nomination_id}, "
-                    f"but other titles of that day paid {others}"
-                )
-                chain = decision.chain
-                yield Violation(Invariant.MONEY_FOLLOWS_DATE, chain, detail, remedies.REVIEW)
+    titles_by_nominee: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
+    for title_decision in title_decisions:
+        if get_decision_date(title_decision) != get_decision_date(decision):
+            continue
+        for recipient in title_decision.standing:
+            if nominee := nominees.get(recipient.nomination_id):
+                titles_by_nominee[nominee].append(recipient)
+
+    for recipient in decision.standing:
+        nominee = nominees.get(recipient.nomination_id)
+        if not nominee:
+            continue
+        other_prizes_vnd = sum(
+            title.prize_vnd for title in titles_by_nominee[nominee] if title.nomination_id != recipient.nomination_id
+        )
+        if recipient.paid_before_vnd > other_prizes_vnd:
+            detail = (
+                f"{recipient.paid_before_vnd} was deducted from the prize of {recipient.nomination_id}, "
+                f"but other titles of that day paid {other_prizes_vnd}"
+            )
+            yield Violation(Invariant.MONEY_FOLLOWS_DATE, decision.chain, detail, remedies.REVIEW)
 
 
 def verify_cases_match_decision(
@@ -157,12 +168,14 @@ def verify_cases_match_decision(
                 yield _build_mismatch_violation(case, detail, remedies.RESEND, decision.chain)
     elif decision.kind is DecisionKind.GRANT:
         cancellations = _map_cancellations_by_nomination(changes)
-        current = {one.nomination_id: one for one in apply_later_decisions(decision, changes).recipients}
+        recipients_by_case_id = {
+            recipient.nomination_id: recipient for recipient in apply_later_decisions(decision, changes).recipients
+        }
         for case in cases:
             if cancellation := cancellations.get(case.id):
                 yield from _verify_cancelled_case(case, decision, cancellation)
             else:
-                yield from _verify_awarded_case(case, decision, current[case.id])
+                yield from _verify_awarded_case(case, decision, recipients_by_case_id[case.id])
 
 
 def list_number_repair_acts(case: Nomination, decisions: Collection[Decision]) -> Iterator[ListAct]:
@@ -170,21 +183,26 @@ def list_number_repair_acts(case: Nomination, decisions: Collection[Decision]) -
 
     ``decisions`` are the case's decision and those that change it.
     """
-    wrong = [one for one in decisions if one.id == case.decision_id and _has_wrong_number_or_date(case, one)]
+    misquoted_decisions = [
+        decision
+        for decision in decisions
+        if decision.id == case.decision_id and _has_wrong_number_or_date(case, decision)
+    ]
     cancellation = _map_cancellations_by_nomination(decisions).get(case.id)
     if cancellation and case.recovery and case.recovery.cancelled_by != cancellation.number:
-        wrong.append(replace(cancellation, numbers_before=(case.recovery.cancelled_by,)))
-    for decision in wrong:
-        yield from (act for named, act in list_acts_on_renumbering(decision) if named == case.id)
+        misquoted_decisions.append(replace(cancellation, numbers_before=(case.recovery.cancelled_by,)))
+
+    for decision in misquoted_decisions:
+        yield from (act for case_id, act in list_acts_on_renumbering(decision) if case_id == case.id)
 
 
 def _map_cancellations_by_nomination(changes: Iterable[Decision]) -> dict[str, Decision]:
-    return {
-        one.nomination_id: change
-        for change in changes
-        if change.kind is DecisionKind.CANCEL and change.stage is DecisionStage.ISSUED
-        for one in change.standing
-    }
+    cancellations = {}
+    for change in changes:
+        if change.kind is DecisionKind.CANCEL and change.stage is DecisionStage.ISSUED:
+            for recipient in change.standing:
+                cancellations[recipient.nomination_id] = change
+    return cancellations
 
 
 def _verify_awarded_case(case: Nomination, grant: Decision, recipient: Recipient) -> Iterator[Violation]:
@@ -206,6 +224,7 @@ def _verify_cancelled_case(case: Nomination, grant: Decision, cancellation: Deci
         detail = f"it is {case.stage}, but {cancellation.number} cancels it"
         yield _build_mismatch_violation(case, detail, remedies.RESEND, cancellation.chain)
         return
+
     yield from _verify_grant_number_and_date(case, grant)
     if case.recovery and case.recovery.cancelled_by != cancellation.number:
         detail = f"it names {case.recovery.cancelled_by}, but {cancellation.number} cancels it"
@@ -241,17 +260,18 @@ class DuplicateNumberFinder:
     def add_and_find_duplicates(self, decision: Decision) -> Iterator[Violation]:
         year = get_decision_date(decision).year
         chain = decision.chain
-        holders = self._holders[decision.province_id, year]
-        golden = (one.golden_number for one in decision.standing if one.golden_number)
-        numbers: list[str | int] = [decision.number, *golden]
+        chains_by_number = self._holders[decision.province_id, year]
+        golden_numbers = (recipient.golden_number for recipient in decision.standing if recipient.golden_number)
+        numbers: list[str | int] = [decision.number, *golden_numbers]
+
         for number in numbers:
-            if number not in holders:
-                holders[number] = chain
+            if number not in chains_by_number:
+                chains_by_number[number] = chain
             elif number == decision.number:
-                detail = f"{holders[number]} has the number {number} of {year} too"
+                detail = f"{chains_by_number[number]} has the number {number} of {year} too"
                 yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, _choose_paper_fix_or_review(decision))
             else:
-                detail = f"{holders[number]} has the golden-book number {number} of {year} too"
+                detail = f"{chains_by_number[number]} has the golden-book number {number} of {year} too"
                 yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, remedies.REVIEW)
 
 

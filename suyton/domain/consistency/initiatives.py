@@ -19,10 +19,12 @@ def verify_initiatives_suffice(
     """Allocate a person's initiatives, in order, to their cases that passed appraisal; report each with too few."""
     for case, ground_id, rulebook in passed:
         facts = ClaimFacts(record, build_eligibility_check_input(case, None, case.stage_since), rulebook)
-        free = choose_initiatives(facts, ground_id)
-        facts.spent = frozenset()
-        if len(free) < len(choose_initiatives(facts, ground_id)):
+        free_initiative_ids = choose_initiatives(facts, ground_id)
+        facts.spent = frozenset()  # choose again, as if no other award had used any
+        needed_initiative_ids = choose_initiatives(facts, ground_id)
+        if len(free_initiative_ids) < len(needed_initiative_ids):
             detail = "it passed on an initiative that counts for another award too"
             yield Violation(Invariant.ONCE_ONLY, case.chain, detail, remedies.REVIEW)
-        uses = (InitiativeUse(one, case.id, case.award_id) for one in free)
+
+        uses = (InitiativeUse(initiative_id, case.id, case.award_id) for initiative_id in free_initiative_ids)
         record = replace(record, initiative_uses=(*(record.initiative_uses or ()), *uses))

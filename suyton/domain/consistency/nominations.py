@@ -65,9 +65,11 @@ def verify_nomination_tasks(case: Nomination, stored: Collection[Task]) -> Itera
     """Check that the stored tasks match those derived from the case, and that each can be done."""
     tasks = list_open_tasks(case)
     yield from verify_stored_tasks(case.chain, tasks, stored)
+
     if not (case.is_closed or tasks or find_awaited_chain_id(case)):
         detail = f"it is {case.stage} and awaits nobody"
         yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
+
     for task in tasks:
         if not _can_task_be_done(case, task):
             detail = f"{task.role} cannot do the task {task.act} while it is {case.stage}"
@@ -80,10 +82,10 @@ def report_lost_deadline(case: Nomination) -> Violation:
 
 
 def verify_stored_tasks(chain: str, expected_tasks: Collection[Task], stored: Collection[Task]) -> Iterator[Violation]:
-    expected = set(map(identify_task, expected_tasks))
-    found = set(map(identify_task, stored))
-    if differing := sorted({act for act, *_ in expected ^ found}):
-        detail = f"its task list is wrong about {', '.join(differing)}"
+    expected_keys = set(map(identify_task, expected_tasks))
+    stored_keys = set(map(identify_task, stored))
+    if differing_acts := sorted({act for act, *_ in expected_keys ^ stored_keys}):
+        detail = f"its task list is wrong about {', '.join(differing_acts)}"
         yield Violation(Invariant.NO_DEAD_END, chain, detail, remedies.REPAIR_DATA)
 
 
@@ -99,10 +101,11 @@ def verify_outcome_notified(case: Nomination, notices: Collection[SentNotice]) -
     """Check that the unit was notified of the outcome, and of its decision's current number."""
     if not case.is_closed or case.destroyed_at:  # its notices are destroyed with a dossier
         return
-    since = [notice for notice in notices if notice.at >= case.stage_since]
-    if not any(notice.code == f"nomination_{case.stage}" for notice in since):
+
+    recent_notices = [notice for notice in notices if notice.at >= case.stage_since]
+    if not any(notice.code == f"nomination_{case.stage}" for notice in recent_notices):
         detail = f"its unit was not notified that it is {case.stage}"
-    elif not any(notice.number == case.decision_number for notice in since):
+    elif not any(notice.number == case.decision_number for notice in recent_notices):
         detail = f"its unit was not notified of the number {case.decision_number}"
     else:
         return
@@ -115,13 +118,14 @@ def verify_award_not_dated_too_early(case: Nomination) -> Iterator[Violation]:
     A decision whose date was entered by hand must also not be dated before the case's year.
     """
     day = find_decision_date(case)
-    is_typed = case.stage is not NominationStage.FORWARDED and (case.is_decided_above or not case.decision_id)
-    if day is None or not (is_typed or case.stage is NominationStage.AWARDED):
+    is_entered_by_hand = case.stage is not NominationStage.FORWARDED and (case.is_decided_above or not case.decision_id)
+    if day is None or not (is_entered_by_hand or case.stage is NominationStage.AWARDED):
         return
-    first = max(date(case.year, 1, 1) if is_typed else date.min, case.achieved_from or date.min)
-    if day < first:
-        detail = f"its decision is dated {day}, before the achievement began on {first}"
-        remedy = remedies.REENTER_DECISION if is_typed else remedies.REVIEW
+
+    earliest_day = max(date(case.year, 1, 1) if is_entered_by_hand else date.min, case.achieved_from or date.min)
+    if day < earliest_day:
+        detail = f"its decision is dated {day}, before the achievement began on {earliest_day}"
+        remedy = remedies.REENTER_DECISION if is_entered_by_hand else remedies.REVIEW
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedy)
 
 
@@ -153,12 +157,17 @@ def verify_year_follows_achievement(case: Nomination) -> Iterator[Violation]:
 
 def verify_movement_identified(case: Nomination, movements: Collection[Movement]) -> Iterator[Violation]:
     """Check that the case does not bypass an existing movement's allowances by using another name or kind for it."""
-    is_for_movement = case.kind is CommendationKind.MOVEMENT
-    ids = {one.id for one in movements}
-    for one in movements:
-        is_other_kind = is_named_by(one, case.achievement_id) and limits_award(one, case.award_id)
-        if is_misnamed_in_case(one, case, ids) if is_for_movement else is_other_kind:
-            detail = f"it seems to be for {one.chain} under another name or kind, and does not count in its allowances"
+    movement_ids = {movement.id for movement in movements}
+    for movement in movements:
+        if case.kind is CommendationKind.MOVEMENT:
+            is_bypassed = is_misnamed_in_case(movement, case, movement_ids)
+        else:
+            is_bypassed = is_named_by(movement, case.achievement_id) and limits_award(movement, case.award_id)
+
+        if is_bypassed:
+            detail = (
+                f"it seems to be for {movement.chain} under another name or kind, and does not count in its allowances"
+            )
             yield Violation(
                 Invariant.WITHIN_ALLOWANCE, case.chain, detail, _choose_remedy(case, remedies.PROPOSE_AGAIN)
             )
@@ -173,25 +182,27 @@ def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterato
     entry = receipt.find_last_receipt_entry(entries)
     if entry is None or receipt.LIMIT_FROM_FACT in entry.facts:
         return
+
     beginning = receipt.read_original_rules_and_arrival(case, entries)
-    limit_from = to_local_date(receipt.get_appraisal_period_start(case, beginning))
+    period_start_day = to_local_date(receipt.get_appraisal_period_start(case, beginning))
     if extract_own_suffix(case.pack_id) != extract_own_suffix(beginning.pack_id):
         detail = f"its day of receipt moved it from {beginning.pack_id} to {case.pack_id}, whose own rules may differ"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, _choose_remedy(case, remedies.REENTER_RECEIPT))
-    elif case.stage is NominationStage.IN_APPRAISAL and limit_from != to_local_date(case.stage_since):
-        detail = f"its deadline is not counted from its receipt on {limit_from}"
+    elif case.stage is NominationStage.IN_APPRAISAL and period_start_day != to_local_date(case.stage_since):
+        detail = f"its deadline is not counted from its receipt on {period_start_day}"
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedies.REENTER_RECEIPT)
 
 
 def verify_council_voted_last(case: Nomination, entries: Sequence[Entry]) -> Iterator[Violation]:
     """Check that the council's paper vote on the case is not dated before the steps that must precede it."""
-    result = next((one for one in reversed(entries) if one.tag in _RECOMMENDATION_TAGS), None)
-    if result is None or case.paper_vote is not Station.COUNCIL or case.stage not in _STAGES_AFTER_COUNCIL:
+    vote_entry = next((entry for entry in reversed(entries) if entry.tag in _RECOMMENDATION_TAGS), None)
+    if vote_entry is None or case.paper_vote is not Station.COUNCIL or case.stage not in _STAGES_AFTER_COUNCIL:
         return
-    day = vote_order.get_day_of_vote(result)
-    earliest = vote_order.find_earliest_council_day(case, entries)
-    if day < earliest.day:
-        detail = f"the council's vote is dated {day}, before the {earliest.cause.replace('_', ' ')} of {earliest.day}"
+
+    vote_day = vote_order.get_day_of_vote(vote_entry)
+    lower_bound = vote_order.find_earliest_council_day(case, entries)
+    if vote_day < lower_bound.day:
+        detail = f"the council's vote is dated {vote_day}, before the {lower_bound.cause.replace('_', ' ')} of {lower_bound.day}"
         may_annul = case.stage in STAGES_AFTER_VOTE[Station.COUNCIL]
         remedy = remedies.ANNUL_PAPER_VOTE if may_annul else remedies.REVIEW
         yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedy)
@@ -202,10 +213,12 @@ def find_scans_used_for_two_answers(answers: Iterable[Entry]) -> Iterator[Violat
 
     ``answers`` are audit entries, oldest first.
     """
-    uses: defaultdict[str, list[ScanUse]] = defaultdict(list)
-    for entry, scan in ((one, file) for one in answers for file in one.attachments):
-        use = ScanUse.from_entry(entry)
-        if any(use.is_of_another_body(one) or use.is_opposite_of(one) for one in uses[scan.sha256]):
-            detail = f"the file {scan.sha256[:12]} stands for the answers of two bodies, or for opposite answers"
-            yield Violation(Invariant.ONE_SOURCE, entry.chain, detail, remedies.REVIEW)
-        uses[scan.sha256].append(use)
+    uses_by_sha256: defaultdict[str, list[ScanUse]] = defaultdict(list)
+    for entry in answers:
+        for scan in entry.attachments:
+            use = ScanUse.from_entry(entry)
+            earlier_uses = uses_by_sha256[scan.sha256]
+            if any(use.is_of_another_body(other_use) or use.is_opposite_of(other_use) for other_use in earlier_uses):
+                detail = f"the file {scan.sha256[:12]} stands for the answers of two bodies, or for opposite answers"
+                yield Violation(Invariant.ONE_SOURCE, entry.chain, detail, remedies.REVIEW)
+            earlier_uses.append(use)

@@ -24,44 +24,60 @@ _OF_CLOSING = {"ballot_opened", "opinion_asked", "ballot_moved"}
 
 
 def verify_newest_notices(case: Announced, sent: Sequence[Notice], now: datetime) -> Iterator[Violation]:
-    if codes := sorted({one.code for one in list_corrections(case, sent, now)}):
+    if codes := sorted({correction.code for correction in list_corrections(case, sent, now)}):
         detail = f"somebody's newest notice is false, for want of {' and '.join(codes)}"
         yield Violation(Invariant.NOTICES_TRUE, case.chain, detail, remedies.REPAIR_DATA)
 
 
 def list_corrections(case: Announced, sent: Sequence[Notice], now: datetime) -> Iterator[Notice]:
     """Yield a correction for each notice that has become false. ``sent`` are the case's notices, oldest first."""
-    for false, code, facts in _list_false_notices(case, sent, now):
-        key = f"{case.chain}:{case.revision}:repair:{false.role}:{false.account_id or false.scope_id}"
-        yield replace(false, key=key, code=code, at=now, facts={**false.facts, **facts, "reason": ""})
+    for false_notice, code, facts in _list_false_notices(case, sent, now):
+        key = f"{case.chain}:{case.revision}:repair:{false_notice.role}:{false_notice.account_id or false_notice.scope_id}"
+        yield replace(false_notice, key=key, code=code, at=now, facts={**false_notice.facts, **facts, "reason": ""})
 
 
 def _list_false_notices(
-    case: Announced, sent: Sequence[Notice], now: datetime
+    case: Announced, notices: Sequence[Notice], now: datetime
 ) -> Iterator[tuple[Notice, str, dict[str, str]]]:
+    """Yield each reader's newest notice that is no longer true, with the code and facts of its correction."""
     if isinstance(case, Decision):
-        newest = _list_newest(sent, {*_TO_SIGN, "no_longer_to_sign"}) if case.stage is DecisionStage.IN_SIGNING else ()
-        false = (one for one in newest if one.code in _TO_SIGN and one.account_id != case.signer_id)
-        yield from ((one, "no_longer_to_sign", {}) for one in false)
+        for notice in _list_notices_to_former_signers(case, notices):
+            yield notice, "no_longer_to_sign", {}
         return
+
     facts = build_sitting_notice_facts(case) if isinstance(case, Sitting) else build_round_notice_facts(case)
-    readers = case.invitee_ids if isinstance(case, Sitting) else [line.unit_id for line in case.voters]
+    reader_ids = case.invitee_ids if isinstance(case, Sitting) else [line.unit_id for line in case.voters]
     if case.stage is SittingStage.CONVENED:
         codes = _OF_MEETING
-        fact = "meets_at"
-        correction = "sitting_postponed"
+        time_fact = "meets_at"
+        correction_code = "sitting_postponed"
     elif case.stage is SittingStage.VOTING or case.stage is RoundStage.BALLOTING:
         codes = _OF_CLOSING
-        fact = "until"
-        correction = "ballot_moved"
-        sent = [one for one in sent if one.at >= case.stage_since]
+        time_fact = "until"
+        correction_code = "ballot_moved"
+        notices = [notice for notice in notices if notice.at >= case.stage_since]
     else:
         return
-    time = datetime.fromisoformat(facts[fact])
-    for one in _list_newest(sent, codes) if time > now else ():
-        if (one.account_id or one.scope_id) in readers and datetime.fromisoformat(one.facts[fact]) != time:
-            yield one, correction, facts
+
+    true_time = datetime.fromisoformat(facts[time_fact])
+    if true_time <= now:
+        return
+    for notice in _list_newest(notices, codes):
+        reader_id = notice.account_id or notice.scope_id
+        if reader_id in reader_ids and datetime.fromisoformat(notice.facts[time_fact]) != true_time:
+            yield notice, correction_code, facts
 
 
-def _list_newest(sent: Sequence[Notice], codes: Collection[str]) -> Collection[Notice]:
-    return {(one.role, one.scope_id, one.account_id): one for one in sent if one.code in codes}.values()
+def _list_notices_to_former_signers(decision: Decision, notices: Sequence[Notice]) -> Iterator[Notice]:
+    if decision.stage is not DecisionStage.IN_SIGNING:
+        return
+    for notice in _list_newest(notices, {*_TO_SIGN, "no_longer_to_sign"}):
+        if notice.code in _TO_SIGN and notice.account_id != decision.signer_id:
+            yield notice
+
+
+def _list_newest(notices: Sequence[Notice], codes: Collection[str]) -> Collection[Notice]:
+    newest_by_reader = {
+        (notice.role, notice.scope_id, notice.account_id): notice for notice in notices if notice.code in codes
+    }
+    return newest_by_reader.values()

@@ -37,14 +37,14 @@ def verify_awarded_once(
     case: Nomination, repeats: Iterable[Repeat], awarded_at: Mapping[str, datetime]
 ) -> Iterator[Violation]:
     """Check that an awarded case does not duplicate another award of its nominee; of two cases, report the later."""
-    reported = set()
+    reported_awards = set()
     for repeat in repeats:
         other_id = repeat.nomination_id
         is_later = other_id not in awarded_at or (awarded_at[other_id], other_id) < (case.stage_since, case.id)
-        other = other_id or f"an imported or declared award (decision {repeat.decision_number or 'unknown'})"
-        if is_later and other not in reported:
-            reported.add(other)
-            detail = _DETAILS[repeat.what].format(other=other)
+        other_award = other_id or f"an imported or declared award (decision {repeat.decision_number or 'unknown'})"
+        if is_later and other_award not in reported_awards:
+            reported_awards.add(other_award)
+            detail = _DETAILS[repeat.what].format(other=other_award)
             yield Violation(Invariant.ONCE_ONLY, case.chain, detail, remedies.REVIEW)
 
 
@@ -52,16 +52,22 @@ def verify_doubts_recorded(check: FinalCheck, award: Entry) -> Iterator[Violatio
     """Check that an award's audit entry records each kind of warning that applied when it was granted."""
     case = check.case
     evidence = check.evidence
-    found = {one.rule_id for one in list_holds_and_measures(case, evidence.facts, evidence.other_cases, award.at)}
+    warning_rule_ids = {
+        finding.rule_id for finding in list_holds_and_measures(case, evidence.facts, evidence.other_cases, award.at)
+    }
     for namesake in evidence.namesakes:
         # Of two cases, the later one is reported.
-        later = (one.content for one in namesake.facts if (one.declared_at or award.at) > award.at)
-        later_ids = {one.nomination_id for one in later if isinstance(one, Honour)} - {""}
+        later_facts = (fact.content for fact in namesake.facts if (fact.declared_at or award.at) > award.at)
+        later_case_ids = {fact.nomination_id for fact in later_facts if isinstance(fact, Honour)} - {""}
         repeats = list_namesake_repeats(case, namesake, check.rulebook)
-        if any(one.progress is Progress.GRANTED and one.nomination_id not in later_ids for one in repeats):
-            found.add(NAMESAKE)
-    recorded = {one["code"].partition(".")[0] for one in json.loads(award.facts.get(UNMET_CONDITIONS_FACT, "[]"))}
-    for rule_id in sorted(found - recorded):
+        if any(
+            repeat.progress is Progress.GRANTED and repeat.nomination_id not in later_case_ids for repeat in repeats
+        ):
+            warning_rule_ids.add(NAMESAKE)
+
+    recorded_findings = json.loads(award.facts.get(UNMET_CONDITIONS_FACT, "[]"))
+    recorded_rule_ids = {finding["code"].partition(".")[0] for finding in recorded_findings}
+    for rule_id in sorted(warning_rule_ids - recorded_rule_ids):
         detail = f"it was awarded without a warning that {_DOUBTS[rule_id]}"
         yield Violation(Invariant.NOTHING_UNSEEN, case.chain, detail, remedies.REVIEW)
 
@@ -76,15 +82,15 @@ def verify_only_highest_prize_paid(titles: Iterable[Decision], nominees: Mapping
 
     ``titles`` are that day's decisions, oldest first. ``nominees`` maps each nomination id to its person and year.
     """
-    earlier: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
+    titles_by_nominee: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
     for decision in titles:
-        for one in decision.standing:
-            own = earlier[nominees.get(one.nomination_id, one.nomination_id)]
-            prizes = SameDayPrizes.add_up(one, own)
-            own.append(one)
+        for recipient in decision.standing:
+            earlier_titles = titles_by_nominee[nominees.get(recipient.nomination_id, recipient.nomination_id)]
+            prizes = SameDayPrizes.add_up(recipient, earlier_titles)
+            earlier_titles.append(recipient)
             if prizes.is_overpaid:
                 detail = (
-                    f"the titles of that day pay the nominee of {one.nomination_id} {prizes.paid_vnd}, "
+                    f"the titles of that day pay the nominee of {recipient.nomination_id} {prizes.paid_vnd}, "
                     f"but only the highest prize of {prizes.highest_vnd} is due"
                 )
                 yield Violation(Invariant.MONEY_FOLLOWS_DATE, decision.chain, detail, remedies.REVIEW)

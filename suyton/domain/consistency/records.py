@@ -7,7 +7,7 @@ from datetime import datetime
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import find_decision_date
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.appraisal import build_honour_from_nomination, build_honour_id
@@ -29,12 +29,19 @@ def derive_expected_honour(case: Nomination, fact: RecordedFact | None, *, was_c
     if fact is None or not isinstance(fact.content, Honour):
         if case.stage is not NominationStage.AWARDED:
             return fact
-        new = build_honour_id(case), case.honoured_id, build_honour_from_nomination(case)
-        return RecordedFact(*new, FactStanding.DECIDED, SYSTEM_ACTOR.account_id)
+        return RecordedFact(
+            id=build_honour_id(case),
+            subject_id=case.honoured_id,
+            content=build_honour_from_nomination(case),
+            standing=FactStanding.DECIDED,
+            declared_by=SYSTEM_ACTOR.account_id,
+        )
+
     honour = fact.content
     if case.stage is NominationStage.AWARDED or case.stage in CANCELLED_STAGES:
         day = find_decision_date(case) or honour.decided_on
         honour = replace(honour, decision_number=case.decision_number, decided_on=day)
+
     if case.stage is NominationStage.AWARDED:
         standing = FactStanding.DECIDED
     elif case.stage in CANCELLED_STAGES or was_cancelled:
@@ -65,25 +72,39 @@ def derive_expected_subject_name(
 
     ``decisions`` are the decisions that granted the nominations, and their corrections and cancellations.
     """
-    ids = {case.id for case in cases}
-    issued = (one for one in decisions if one.stage is DecisionStage.ISSUED)
-    named = [
-        (decision.stage_since, recipient)
-        for decision in sorted(issued, key=lambda one: one.stage_since)
-        for recipient in decision.standing
-        if recipient.nomination_id in ids
-    ]
-    for at, recipient in reversed(named):
+    dated_recipients = _list_issued_recipients(cases, decisions)
+    for issued_at, recipient in reversed(dated_recipients):
         if recipient.corrected_name not in {"", recipient.name}:
-            is_renamed_since = any(
-                case.subject_name == subject.name != "" and _may_have_renamed_record(case, at) for case in cases
+            is_renamed_since = subject.name != "" and any(
+                case.subject_name == subject.name and _may_have_renamed_record(case, issued_at) for case in cases
             )
             return subject.name if is_renamed_since else recipient.corrected_name
-    newest_last = sorted(cases, key=lambda case: case.proposed_at or case.stage_since)
-    names = [case.subject_name for case in newest_last if case.subject_name]
-    if subject.name and (subject.name in names or len(names) < len(cases)):
+
+    sorted_cases = sorted(cases, key=lambda case: case.proposed_at or case.stage_since)
+    case_names = [case.subject_name for case in sorted_cases if case.subject_name]
+    if subject.name and (subject.name in case_names or len(case_names) < len(cases)):
         return subject.name  # a destroyed dossier may have had it
-    return [subject.name, *(recipient.name for _, recipient in named), *names][-1]
+    if case_names:
+        return case_names[-1]
+    if dated_recipients:
+        _, last_recipient = dated_recipients[-1]
+        return last_recipient.name
+    return subject.name
+
+
+def _list_issued_recipients(
+    cases: Collection[Nomination], decisions: Collection[Decision]
+) -> list[tuple[datetime, Recipient]]:
+    """List the cases' recipients in issued decisions, each with the time of issue, oldest first."""
+    case_ids = {case.id for case in cases}
+    issued_decisions = (decision for decision in decisions if decision.stage is DecisionStage.ISSUED)
+
+    dated_recipients = []
+    for decision in sorted(issued_decisions, key=lambda decision: decision.stage_since):
+        dated_recipients += [
+            (decision.stage_since, recipient) for recipient in decision.standing if recipient.nomination_id in case_ids
+        ]
+    return dated_recipients
 
 
 def _may_have_renamed_record(case: Nomination, since: datetime) -> bool:
@@ -126,12 +147,12 @@ def verify_collective_is_not_its_unit(
     case: Nomination, units: UnitHistories, province_name: str
 ) -> Iterator[Violation]:
     """Check that a nominated collective is not its unit itself, or a unit merged into it in or after the award year."""
-    merged = (
-        one
-        for one in units.list_units_merged_into(case.record_unit_id)
-        if one.ending and one.ending.ended_on.year >= case.year
+    merged_units = (
+        unit
+        for unit in units.list_units_merged_into(case.record_unit_id)
+        if unit.ending and unit.ending.ended_on.year >= case.year
     )
-    names = [name for unit in (units.get_history(case.record_unit_id), *merged) for name in unit.all_names]
+    names = [name for unit in (units.get_history(case.record_unit_id), *merged_units) for name in unit.all_names]
     if is_name_of_unit(case.subject_name, names, province_name):
         detail = "its nominee is recorded as a collective within a unit, but is that unit itself, or one merged into it"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
@@ -141,20 +162,22 @@ def verify_grants_use_new_name(
     subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]
 ) -> Iterator[Violation]:
     """Check that no award was signed under the name that the record's last correction replaced."""
-    ids = {case.id for case in cases}
     corrections = [
-        (decision.stage_since, one.name, one.corrected_name)
-        for decision in decisions
-        for one in decision.standing
-        if decision.stage is DecisionStage.ISSUED and one.nomination_id in ids
-        if one.corrected_name not in {"", one.name}
+        (issued_at, recipient.name, recipient.corrected_name)
+        for issued_at, recipient in _list_issued_recipients(cases, decisions)
+        if recipient.corrected_name not in {"", recipient.name}
     ]
     if not corrections:
         return
-    at, replaced, name = max(corrections)
-    later = {one.id for one in decisions if one.signed_at and one.signed_at > at}
-    for case in cases if name == subject.name else ():
-        is_later = case.stage is NominationStage.AWARDED and case.decision_id in later
-        if is_later and case.subject_name == replaced:
+    corrected_at, old_name, new_name = max(corrections)
+    if new_name != subject.name:
+        return
+
+    later_decision_ids = {
+        decision.id for decision in decisions if decision.signed_at and decision.signed_at > corrected_at
+    }
+    for case in cases:
+        is_awarded_later = case.stage is NominationStage.AWARDED and case.decision_id in later_decision_ids
+        if is_awarded_later and case.subject_name == old_name:
             detail = "it was awarded under a name that had been corrected before"
             yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)

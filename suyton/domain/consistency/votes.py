@@ -45,9 +45,9 @@ def verify_leaders_awarded(round_: BlocRound, awarded: Iterable[Nomination], rul
 
 def verify_paper_counts_confirmed(chain: str, tally: Tally | None, counts: PaperCounts) -> Iterator[Violation]:
     """Check that a result from paper was confirmed by an account other than the one that entered it."""
-    counted = {line.ballot_id or tally.ballot_id for line in tally.lines} if tally else set()
+    counted_ballot_ids = {line.ballot_id or tally.ballot_id for line in tally.lines} if tally else set()
     for count in counts:
-        if count.ballot_id in counted and count.confirmed_by in {"", count.entered_by}:
+        if count.ballot_id in counted_ballot_ids and count.confirmed_by in {"", count.entered_by}:
             detail = f"no second account confirmed the count {count.ballot_id}, which was entered from paper"
             yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW)
 
@@ -58,13 +58,17 @@ def verify_no_double_votes(sitting: Sitting, voters: Mapping[str, Collection[str
     A double vote can change a result even if the total does not exceed the number of voting members. ``voters`` is
     keyed by ballot id.
     """
-    seats = {one.account_id: one.member_id for one in sitting.standing_in}
+    member_ids_by_stand_in = {stand_in.account_id: stand_in.member_id for stand_in in sitting.standing_in}
     opinions = sitting.first_opinions if sitting.second else sitting.opinions
     for vote in sitting.item_votes:
-        voted = {seats.get(voter, voter) for voter in voters.get(vote.ballot_id, ())}
-        twice = voted & {one.account_id for one in opinions if vote.nomination_id in one.choices}
-        if twice:
-            detail = f"{len(twice)} voted on {vote.nomination_id} both by paper and in writing"
+        paper_voter_ids = {
+            member_ids_by_stand_in.get(voter_id, voter_id) for voter_id in voters.get(vote.ballot_id, ())
+        }
+        double_voter_ids = paper_voter_ids & {
+            opinion.account_id for opinion in opinions if vote.nomination_id in opinion.choices
+        }
+        if double_voter_ids:
+            detail = f"{len(double_voter_ids)} voted on {vote.nomination_id} both by paper and in writing"
             yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, remedies.REVIEW)
 
 
@@ -74,26 +78,34 @@ def verify_voters_were_members(
     """Check that nobody attended or answered in writing after leaving the council, if the sitting endorsed anybody."""
     if sitting.tally is None or not any(line.result is LineResult.CARRIED for line in sitting.tally.lines):
         return
-    on_paper = list_confirmed_counts(sitting.paper_counts)
-    took_part = [(one.account_id, one.at) for one in (*sitting.first_opinions, *sitting.opinions)]
-    took_part += [(one, count.held_at) for count in on_paper for one in count.present]
-    took_part += [(one, opened_at) for one in sitting.present if opened_at and not on_paper]
-    former = {account_id for account_id, at in took_part if _had_left_council(appointments.get(account_id, ()), at)}
-    former -= {one.account_id for one in sitting.stand_ins}
-    if former:
-        detail = f"{len(former)} of those who attended or answered in writing had left the council"
+
+    paper_counts = list_confirmed_counts(sitting.paper_counts)
+    participations = [(opinion.account_id, opinion.at) for opinion in (*sitting.first_opinions, *sitting.opinions)]
+    for count in paper_counts:
+        participations += [(account_id, count.held_at) for account_id in count.present]
+    if opened_at and not paper_counts:
+        participations += [(account_id, opened_at) for account_id in sitting.present]
+
+    former_member_ids = {
+        account_id for account_id, at in participations if _had_left_council(appointments.get(account_id, ()), at)
+    }
+    former_member_ids -= {stand_in.account_id for stand_in in sitting.stand_ins}
+    if former_member_ids:
+        detail = f"{len(former_member_ids)} of those who attended or answered in writing had left the council"
         yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, remedies.REVIEW)
 
 
 def _had_left_council(appointments: Collection[Appointment], at: datetime) -> bool:
-    return bool(appointments) and all(one.valid_to is not None and one.valid_to <= at for one in appointments)
+    return bool(appointments) and all(
+        appointment.valid_to is not None and appointment.valid_to <= at for appointment in appointments
+    )
 
 
 def verify_cancellation_notified(
     sitting: Sitting, notices: Collection[SentNotice], now: datetime
 ) -> Iterator[Violation]:
     """Check that the members of a cancelled sitting were notified, if its planned time is still in the future."""
-    is_notified = any(one.code in _CANCELLATION_NOTICES and one.at >= sitting.stage_since for one in notices)
+    is_notified = any(notice.code in _CANCELLATION_NOTICES and notice.at >= sitting.stage_since for notice in notices)
     if sitting.stage is SittingStage.CANCELLED and sitting.meets_at > now and not is_notified:
         detail = "its members were not notified that it is cancelled"
         yield Violation(Invariant.OUTCOME_ANNOUNCED, sitting.chain, detail, remedies.REPAIR_DATA)
