@@ -12,12 +12,12 @@ WITHDRAWN = "unit:consent:withdrawn"
 
 def list_withdrawn_consents(entries: Iterable[Entry]) -> tuple[str, ...]:
     """List the people who withdrew their consent and have not given it again."""
-    last = {
-        canonicalize_name(one.facts["person"]): one
-        for one in entries
-        if one.tag in {RECORDED, WITHDRAWN} and "person" in one.facts
+    last_entry_by_person = {
+        canonicalize_name(entry.facts["person"]): entry
+        for entry in entries
+        if entry.tag in {RECORDED, WITHDRAWN} and "person" in entry.facts
     }
-    return tuple(one.facts["person"] for one in last.values() if one.tag == WITHDRAWN)
+    return tuple(entry.facts["person"] for entry in last_entry_by_person.values() if entry.tag == WITHDRAWN)
 
 
 def check_consent_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None:
@@ -26,13 +26,13 @@ def check_consent_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None
     The withdrawal may be by this person, or by anyone for whom the same form was entered before.
     """
     name = consent.facts["person"]
-    given = {paper.sha256 for paper in consent.attachments}
-    entered_for: list[str] = []
-    for one in earlier:
-        person = one.facts.get("person", "")
-        if one.tag == RECORDED and given & {paper.sha256 for paper in one.attachments}:
-            entered_for.append(person)
-        elif (
-            one.tag == WITHDRAWN and entered_for and any(is_same_name(person, known) for known in (name, *entered_for))
-        ):
-            raise ConsentPaperWithdrawn(name=person)
+    form_hashes = {paper.sha256 for paper in consent.attachments}
+    names_with_same_form: list[str] = []
+    for entry in earlier:
+        entry_name = entry.facts.get("person", "")
+        if entry.tag == RECORDED and form_hashes & {paper.sha256 for paper in entry.attachments}:
+            names_with_same_form.append(entry_name)
+        elif entry.tag == WITHDRAWN and names_with_same_form:
+            signer_names = (name, *names_with_same_form)
+            if any(is_same_name(entry_name, signer_name) for signer_name in signer_names):
+                raise ConsentPaperWithdrawn(name=entry_name)

@@ -46,9 +46,18 @@ def build_exemplar_award(case: Nomination, decision: Decision | None, round_: Bl
 
 
 def build_new_exemplar(case: Nomination, award: ExemplarAward, at: datetime) -> Exemplar:
-    owner_ids = case.province_id, case.standing_body_id, case.id, case.unit_id
     method = Method(tuple(extract_before_after_figures(case.summary)))
-    return Exemplar(build_exemplar_id(case.id), *owner_ids, award, ExemplarStage.NEW, at, method=method)
+    return Exemplar(
+        id=build_exemplar_id(case.id),
+        province_id=case.province_id,
+        standing_body_id=case.standing_body_id,
+        nomination_id=case.id,
+        unit_id=case.unit_id,
+        award=award,
+        stage=ExemplarStage.NEW,
+        stage_since=at,
+        method=method,
+    )
 
 
 def check_nomination_awarded(case: Nomination) -> None:
@@ -66,7 +75,7 @@ _GAIN_PATTERN = re.compile(
 def extract_before_after_figures(summary: str) -> Iterator[Gain]:
     """Extract before and after figures from text like “Giảm giờ chờ từ 45 xuống 12 phút”."""
     for description, *figures, measure in _GAIN_PATTERN.findall(summary):
-        before, after = (Decimal(one.replace(".", "").replace(",", ".")) for one in figures)
+        before, after = (Decimal(figure.replace(".", "").replace(",", ".")) for figure in figures)
         yield Gain(description.strip(), before, after, measure)
 
 
@@ -82,16 +91,20 @@ def sync_exemplar_with_case(
         return build_system_step_on_exemplar(exemplar, ExemplarAct.LOSE_AWARD, act)
     if award == exemplar.award:
         return None
-    was = exemplar.award.honoured_name
-    now = award.honoured_name
+
+    old_name = exemplar.award.honoured_name
+    new_name = award.honoured_name
     # A consent is for the name that was signed: a corrected name may be another person's.
     people = tuple(
-        ShownPerson(now, one.consents and is_same_name(was, now)) if is_same_name(one.name, was) else one
-        for one in exemplar.people
+        ShownPerson(new_name, person.consents and is_same_name(old_name, new_name))
+        if is_same_name(person.name, old_name)
+        else person
+        for person in exemplar.people
     )
+
     after = replace(exemplar, award=award, people=people)
-    hidden = ExemplarStage.TO_WRITE if after.is_public and after.names_without_consent else None
-    return build_system_step_on_exemplar(after, ExemplarAct.FOLLOW_AWARD, act, hidden)
+    new_stage = ExemplarStage.TO_WRITE if after.is_public and after.names_without_consent else None
+    return build_system_step_on_exemplar(after, ExemplarAct.FOLLOW_AWARD, act, new_stage)
 
 
 def build_system_step_on_exemplar(
@@ -104,12 +117,16 @@ def build_system_step_on_exemplar(
 def erase_exemplar_content(exemplar: Exemplar) -> Exemplar:
     """Erase all but an allowlist of fields for the yearly report, so that new fields are erased by default."""
     is_counted = exemplar.stage is not ExemplarStage.AWARD_LOST
-    uptakes = {unit: replace(one, remark="", proof=None) for unit, one in exemplar.uptakes.items()}
+    uptakes = {unit_id: replace(uptake, remark="", proof=None) for unit_id, uptake in exemplar.uptakes.items()}
     return Exemplar(
-        *(exemplar.id, exemplar.province_id, exemplar.standing_body_id, exemplar.nomination_id, exemplar.unit_id),
-        replace(exemplar.award, honoured_name=""),
-        exemplar.stage,
-        exemplar.stage_since,
+        id=exemplar.id,
+        province_id=exemplar.province_id,
+        standing_body_id=exemplar.standing_body_id,
+        nomination_id=exemplar.nomination_id,
+        unit_id=exemplar.unit_id,
+        award=replace(exemplar.award, honoured_name=""),
+        stage=exemplar.stage,
+        stage_since=exemplar.stage_since,
         sector=exemplar.sector,
         published_on=exemplar.published_on if is_counted else None,
         uptakes=uptakes if is_counted else {},

@@ -198,10 +198,10 @@ class Method:
 
     @property
     def pictures(self) -> tuple[DocumentReference, ...]:
-        return tuple(one for one in self.papers if one.media_type.startswith("image/"))
+        return tuple(paper for paper in self.papers if paper.media_type.startswith("image/"))
 
     def list_step_end_dates(self, start: date) -> tuple[date, ...]:
-        return tuple(start + timedelta(days) for days in accumulate(one.days for one in self.steps))
+        return tuple(start + timedelta(days) for days in accumulate(step.days for step in self.steps))
 
 
 @dataclass(frozen=True)
@@ -270,7 +270,7 @@ class Exemplar:
 
     @property
     def names_without_consent(self) -> tuple[str, ...]:
-        return tuple(one.name for one in self.people if not one.consents)
+        return tuple(person.name for person in self.people if not person.consents)
 
     def get_unit_uptake(self, unit_id: str) -> Uptake:
         if unit_id not in self.uptakes:
@@ -282,7 +282,7 @@ class Exemplar:
         return self.list_units_with_status(UptakeStanding.REPORTED)
 
     def list_units_with_status(self, status: UptakeStanding) -> tuple[str, ...]:
-        return tuple(unit for unit, one in self.uptakes.items() if one.standing is status)
+        return tuple(unit_id for unit_id, uptake in self.uptakes.items() if uptake.standing is status)
 
 
 def build_exemplar_id(nomination_id: str) -> str:
@@ -291,25 +291,34 @@ def build_exemplar_id(nomination_id: str) -> str:
 
 
 def list_open_tasks(case: Exemplar, at: datetime) -> Iterator[Task]:
-    unit = (Role.UNIT_OFFICER, case.unit_id)
-    body = (Role.STANDING_OFFICER, case.standing_body_id)
+    unit_officer = (Role.UNIT_OFFICER, case.unit_id)
+    standing_officer = (Role.STANDING_OFFICER, case.standing_body_id)
 
     def make_task(act: ExemplarAct, assignee: tuple[Role, str], until: date | None = None) -> Task:
-        return Task(case.chain, act.value, *assignee, at, end_of_day(until) if until else None, title=case.title)
+        role, scope_id = assignee
+        return Task(
+            subject=case.chain,
+            act=act.value,
+            role=role,
+            scope_id=scope_id,
+            since=at,
+            until=end_of_day(until) if until else None,
+            title=case.title,
+        )
 
     if case.stage is ExemplarStage.TO_WRITE:
-        yield make_task(ExemplarAct.WRITE, unit)
+        yield make_task(ExemplarAct.WRITE, unit_officer)
     elif case.stage is ExemplarStage.TO_PUBLISH:
         yield (
-            make_task(ExemplarAct.RECORD_CONSENT, unit)
+            make_task(ExemplarAct.RECORD_CONSENT, unit_officer)
             if case.names_without_consent
-            else make_task(ExemplarAct.PUBLISH, body)
+            else make_task(ExemplarAct.PUBLISH, standing_officer)
         )
     elif case.is_public:
         for unit_id in case.list_units_with_status(UptakeStanding.APPLYING):
             yield make_task(ExemplarAct.REPORT_UPTAKE, (Role.UNIT_OFFICER, unit_id), case.uptakes[unit_id].until)
         if case.list_units_with_status(UptakeStanding.REPORTED):
-            yield make_task(ExemplarAct.CONFIRM_UPTAKE, body)
+            yield make_task(ExemplarAct.CONFIRM_UPTAKE, standing_officer)
 
 
 @dataclass(frozen=True)
@@ -324,15 +333,15 @@ class ExemplarCounts:
 
 def count_exemplars_in_year(exemplars: Iterable[Exemplar], year: int, on: date | None = None) -> ExemplarCounts:
     """Count a year's exemplars and uptakes up to the day ``on``, except those whose award was cancelled."""
-    models = [one for one in exemplars if one.stage is not ExemplarStage.AWARD_LOST]
-    uptakes = [uptake for one in models for uptake in one.uptakes.values()]
+    valid_exemplars = [exemplar for exemplar in exemplars if exemplar.stage is not ExemplarStage.AWARD_LOST]
+    uptakes = [uptake for exemplar in valid_exemplars for uptake in exemplar.uptakes.values()]
 
     def count_dates_in_year(days: Iterable[date | None]) -> int:
         return sum(day.year == year and day <= (on or day) for day in days if day)
 
     return ExemplarCounts(
-        year,
-        count_dates_in_year(one.published_on for one in models),
-        count_dates_in_year(one.begun_on for one in uptakes),
-        count_dates_in_year(one.confirmed_on for one in uptakes),
+        year=year,
+        found=count_dates_in_year(exemplar.published_on for exemplar in valid_exemplars),
+        taken_up=count_dates_in_year(uptake.begun_on for uptake in uptakes),
+        carried_through=count_dates_in_year(uptake.confirmed_on for uptake in uptakes),
     )

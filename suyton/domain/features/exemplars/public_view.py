@@ -37,15 +37,25 @@ class ShownExemplar:
 def build_public_exemplar(exemplar: Exemplar, get_unit_name: Callable[[str], str]) -> ShownExemplar:
     uptakes = (
         ShownUptake(
-            *(unit_id, get_unit_name(unit_id), one.begun_on, one.until),
-            *((one.before, one.reached) if one.confirmed_on else (None, None)),
+            unit_id=unit_id,
+            unit_name=get_unit_name(unit_id),
+            begun_on=uptake.begun_on,
+            until=uptake.until,
+            before=uptake.before if uptake.confirmed_on else None,
+            reached=uptake.reached if uptake.confirmed_on else None,
         )
-        for unit_id, one in exemplar.uptakes.items()
+        for unit_id, uptake in exemplar.uptakes.items()
     )
     return ShownExemplar(
-        *(exemplar.id, exemplar.province_id, exemplar.unit_id, get_unit_name(exemplar.unit_id)),
-        *(exemplar.title, exemplar.sector, exemplar.award, exemplar.method),
-        tuple(sorted(uptakes, key=lambda one: (one.begun_on, one.unit_id))),
+        id=exemplar.id,
+        province_id=exemplar.province_id,
+        unit_id=exemplar.unit_id,
+        unit_name=get_unit_name(exemplar.unit_id),
+        title=exemplar.title,
+        sector=exemplar.sector,
+        award=exemplar.award,
+        method=exemplar.method,
+        uptakes=tuple(sorted(uptakes, key=lambda uptake: (uptake.begun_on, uptake.unit_id))),
     )
 
 
@@ -61,11 +71,11 @@ class ExemplarFilter:
 
     def filter_and_sort(self, exemplars: Iterable[ShownExemplar]) -> list[ShownExemplar]:
         """Return the matching exemplars, sorted by most uptakes, then by latest year."""
-        matching = filter(self._matches, exemplars)
-        return sorted(matching, key=lambda one: (-len(one.uptakes), -one.award.year, one.id))
+        matches = filter(self._matches, exemplars)
+        return sorted(matches, key=lambda exemplar: (-len(exemplar.uptakes), -exemplar.award.year, exemplar.id))
 
     def _matches(self, exemplar: ShownExemplar) -> bool:
-        descriptions = [part.what for part in exemplar.method.gains] + [part.what for part in exemplar.method.steps]
+        descriptions = [gain.what for gain in exemplar.method.gains] + [step.what for step in exemplar.method.steps]
         text = fold_for_search(
             " ".join((exemplar.title, exemplar.unit_name, exemplar.award.honoured_name, *descriptions))
         )

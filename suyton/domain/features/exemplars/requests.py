@@ -79,8 +79,9 @@ class WriteExemplar(OnExemplar):
     refusals = [errors.MethodIncomplete, errors.ConsentPaperShown]
 
     def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        if not (self.gains and self.steps) or sum(one.days for one in self.steps) > MAX_METHOD_DAYS:
+        if not (self.gains and self.steps) or sum(step.days for step in self.steps) > MAX_METHOD_DAYS:
             raise errors.MethodIncomplete(days=MAX_METHOD_DAYS)
+
         after = replace(
             case,
             title=self.title,
@@ -96,10 +97,10 @@ class WriteExemplar(OnExemplar):
 
 def _list_people_shown_in_exemplar(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
     """List the named people and, if the award went to a person, that person. Existing consents are kept."""
-    honoured = [case.award.honoured_name] if case.award.names_a_person else []
-    consenting = {canonicalize_name(one.name) for one in case.people if one.consents}
-    each = {canonicalize_name(name): name for name in (*honoured, *names)}
-    return tuple(ShownPerson(name, canonical in consenting) for canonical, name in each.items())
+    honoured_names = [case.award.honoured_name] if case.award.names_a_person else []
+    consenting_keys = {canonicalize_name(person.name) for person in case.people if person.consents}
+    names_by_key = {canonicalize_name(name): name for name in (*honoured_names, *names)}
+    return tuple(ShownPerson(name, key in consenting_keys) for key, name in names_by_key.items())
 
 
 class CorrectExemplar(WriteExemplar):
@@ -155,8 +156,8 @@ class OnUptake(OnExemplar):
 
     def replace_unit_uptake(self, case: Exemplar, uptake: Uptake | None, **facts: str) -> Change[Exemplar]:
         """Return the change that sets this unit's uptake, or removes it if None."""
-        merged = {**case.uptakes, self.unit_id: uptake}
-        uptakes = {unit: one for unit, one in merged.items() if one}
+        merged_uptakes = {**case.uptakes, self.unit_id: uptake}
+        uptakes = {unit_id: unit_uptake for unit_id, unit_uptake in merged_uptakes.items() if unit_uptake}
         return Change(replace(case, uptakes=uptakes), {"unit": self.unit_id, **facts})
 
 
@@ -174,14 +175,16 @@ class ConfirmUptake(OnUptake):
         uptake = case.get_unit_uptake(self.unit_id)
         if uptake.reached is None:
             raise errors.UptakeUnreported()
+
         if self.is_confirmed:
             day = uptake.confirmed_on or to_local_date(act.at)
-            after = replace(uptake, standing=UptakeStanding.CONFIRMED, confirmed_on=day)
-            return self.replace_unit_uptake(case, after, reached=str(uptake.reached))
+            new_uptake = replace(uptake, standing=UptakeStanding.CONFIRMED, confirmed_on=day)
+            return self.replace_unit_uptake(case, new_uptake, reached=str(uptake.reached))
+
         if not self.reason.strip():
             raise errors.ReasonMissing(act=self.act.value)
-        after = replace(uptake, standing=UptakeStanding.APPLYING, confirmed_on=None)
-        return self.replace_unit_uptake(case, replace(after, remark=self.reason))
+        new_uptake = replace(uptake, standing=UptakeStanding.APPLYING, confirmed_on=None)
+        return self.replace_unit_uptake(case, replace(new_uptake, remark=self.reason))
 
 
 class RecordConsent(OnExemplar):
@@ -211,14 +214,17 @@ class WithdrawConsent(OnExemplar):
 
 
 def _set_consent_to_publication(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
-    known = (*(one.name for one in case.people), *case.withdrawn)
-    matched_name = next((one for one in known if is_same_name(one, name)), None)
+    known_names = (*(person.name for person in case.people), *case.withdrawn)
+    matched_name = next((known_name for known_name in known_names if is_same_name(known_name, name)), None)
     if matched_name is None:
         raise errors.Unknown(noun="shown_person", id=name)
-    people = (replace(one, consents=consents) if one.name == matched_name else one for one in case.people)
-    others = tuple(one for one in case.withdrawn if not is_same_name(one, matched_name))
-    withdrawn = others if consents else (*others, matched_name)
-    return Change(replace(case, people=tuple(people), withdrawn=withdrawn), {"person": matched_name})
+
+    people = (replace(person, consents=consents) if person.name == matched_name else person for person in case.people)
+    other_names = tuple(
+        withdrawn_name for withdrawn_name in case.withdrawn if not is_same_name(withdrawn_name, matched_name)
+    )
+    withdrawn_names = other_names if consents else (*other_names, matched_name)
+    return Change(replace(case, people=tuple(people), withdrawn=withdrawn_names), {"person": matched_name})
 
 
 class ReturnExemplar(OnExemplar):
@@ -266,8 +272,8 @@ class ReportUptake(OnUptake):
         self.check_uptake_unconfirmed(case)
         if not (proof := self.proof or uptake.proof):
             raise errors.DossierIncomplete(missing="uptake_proof")
-        reported = replace(uptake, reached=self.reached, remark=self.remark, proof=proof)
-        return self.replace_unit_uptake(case, reported, reached=str(self.reached))
+        reported_uptake = replace(uptake, reached=self.reached, remark=self.remark, proof=proof)
+        return self.replace_unit_uptake(case, reported_uptake, reached=str(self.reached))
 
 
 class TakeUpExemplar(OnUptake):
@@ -286,8 +292,9 @@ class TakeUpExemplar(OnUptake):
         self.check_uptake_unconfirmed(case)
         if self.until < to_local_date(act.at):
             raise errors.DayPassed(day=self.until.isoformat())
-        earlier = case.uptakes.get(self.unit_id)
-        begun_on = earlier.begun_on if earlier else to_local_date(act.at)
+
+        earlier_uptake = case.uptakes.get(self.unit_id)
+        begun_on = earlier_uptake.begun_on if earlier_uptake else to_local_date(act.at)
         remind_at = compute_reminder_time(end_of_day(self.until), rulebook) or act.at
         uptake = Uptake(begun_on=begun_on, until=self.until, before=self.before, aim=self.aim, remind_at=remind_at)
         return self.replace_unit_uptake(case, uptake, ends_on=self.until.isoformat())

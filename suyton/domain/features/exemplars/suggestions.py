@@ -1,5 +1,6 @@
 """Suggest which honoured cases could become exemplars, and why."""
 
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from decimal import Decimal
 from statistics import mean
@@ -33,25 +34,30 @@ def suggest_exemplar(
 ) -> ExemplarSuggestion | None:
     """Suggest a case that leads its bloc by score, or that several bodies endorsed."""
     award = build_exemplar_award(case, None, round_)
-    ahead = None
+    points_ahead = None
     if round_ and award.place == 1 and award.score:
-        scores = (one.final_score for one in round_.scores if one.final_score is not None)
-        ahead = round(award.score - mean(scores), 1) or None
-    counts = {"bloc": round_.tally if round_ else None, "council": council_tally}
-    unanimous = tuple(
-        body
-        for body, tally in counts.items()
-        for line in (tally.lines if tally else ())
-        if line.nomination_id == case.id and line.yes and not (line.no or line.abstain)
+        scores = (line.final_score for line in round_.scores if line.final_score is not None)
+        points_ahead = round(award.score - mean(scores), 1) or None
+
+    tallies_by_body = {"bloc": round_.tally if round_ else None, "council": council_tally}
+    agreeing_agency_names = (
+        consultation.agency_name for consultation in case.consultations if consultation.answer is AgencyAnswer.POSITIVE
     )
-    agreeing = (one for one in case.consultations if one.answer is AgencyAnswer.POSITIVE)
-    agencies = tuple(dict.fromkeys(one.agency_name for one in agreeing))
-    found = ExemplarSuggestion(
+    suggestion = ExemplarSuggestion(
         nomination_id=case.id,
         title=case.title,
         award_id=case.named_award,
-        points_ahead=ahead,
-        unanimous=unanimous,
-        agencies=agencies,
+        points_ahead=points_ahead,
+        unanimous=tuple(_list_unanimous_bodies(case, tallies_by_body)),
+        agencies=tuple(dict.fromkeys(agreeing_agency_names)),
     )
-    return found if ahead or found.endorsement_count > 1 else None
+    return suggestion if points_ahead or suggestion.endorsement_count > 1 else None
+
+
+def _list_unanimous_bodies(case: Nomination, tallies_by_body: Mapping[str, Tally | None]) -> Iterator[str]:
+    for body, tally in tallies_by_body.items():
+        if not tally:
+            continue
+        for line in tally.lines:
+            if line.nomination_id == case.id and line.yes and not (line.no or line.abstain):
+                yield body

@@ -42,36 +42,43 @@ def read_years(text: str, today: date) -> Reading:
     If the text is a decision's date, its year is only a guess; a date early in the year is not understood. A period
     of more than two years is ambiguous: it may mean one award, or one award in each year.
     """
-    if day := convert_to_day(get_value(read_day(text, date(FIRST_YEAR, 1, 1), today))):
-        is_early = day.month <= _MONTHS_OF_LATE_DECISIONS
-        return NotUnderstood((str(day.year - 1), str(day.year))) if is_early else Guessed(str(day.year))
-    words = _YEAR_WORDS.sub("", fold_for_search(text.removesuffix(ONE_DECISION)[:200])).strip(" .;,:")
-    periods = [
-        _parse_period(part.strip(), today.year)
-        for part in re.split(r"[;\n&+]|,(?!0+\b)| va |(?<=\d{4}) (?=\d{4})", words)
-        if part.strip()
-    ]
+    day = convert_to_day(get_value(read_day(text, date(FIRST_YEAR, 1, 1), today)))
+    if day:
+        if day.month <= _MONTHS_OF_LATE_DECISIONS:
+            return NotUnderstood((str(day.year - 1), str(day.year)))
+        return Guessed(str(day.year))
+
+    folded_text = fold_for_search(text.removesuffix(ONE_DECISION)[:200])
+    years_text = _YEAR_WORDS.sub("", folded_text).strip(" .;,:")
+    parts = re.split(r"[;\n&+]|,(?!0+\b)| va |(?<=\d{4}) (?=\d{4})", years_text)
+    periods = [_parse_period(part.strip(), today.year) for part in parts if part.strip()]
     if not periods or not all(periods):
         return NotUnderstood()
+
     last_years = _join_years([period[-1] for period in periods])
     if any(len(period) > 2 for period in periods):
         if text.endswith(ONE_DECISION) and len(periods) == 1:
             return Guessed(last_years)
-        return NotUnderstood((last_years, _join_years([year for period in periods for year in period])))
-    return Guessed(last_years) if re.fullmatch(r"\d\d", words) else Read(last_years)
+        all_years = _join_years([year for period in periods for year in period])
+        return NotUnderstood((last_years, all_years))
+    return Guessed(last_years) if re.fullmatch(r"\d\d", years_text) else Read(last_years)
 
 
 def _parse_period(text: str, this_year: int) -> range:
     """Return the years of “2023”, “2022-2023” or “22-23”; none if the text is no such period of the past."""
-    if not (found := _PERIOD.fullmatch(text)):
+    if not (match := _PERIOD.fullmatch(text)):
         return range(0)
-    start = found[1]
-    end = found[2] or found[1]
-    first = int(start) if len(start) > 2 else expand_year(int(start), this_year)
-    last = int(end) if len(end) > 2 else first + (int(end) - first) % 100
-    is_month = len(end) == 2 and last - first > 1 and int(end) <= 12 < first % 100  # “2021/05”
-    is_past = first >= FIRST_YEAR and last <= this_year and last - first <= _LONGEST_PERIOD
-    return range(first, last + 1) if is_past and not is_month else range(0)
+
+    first_digits = match[1]
+    last_digits = match[2] or match[1]
+    first_year = int(first_digits) if len(first_digits) > 2 else expand_year(int(first_digits), this_year)
+    last_year = int(last_digits) if len(last_digits) > 2 else first_year + (int(last_digits) - first_year) % 100
+
+    is_month = (
+        len(last_digits) == 2 and last_year - first_year > 1 and int(last_digits) <= 12 < first_year % 100
+    )  # “2021/05”
+    is_past = first_year >= FIRST_YEAR and last_year <= this_year and last_year - first_year <= _LONGEST_PERIOD
+    return range(first_year, last_year + 1) if is_past and not is_month else range(0)
 
 
 def _join_years(years: list[int]) -> str:
@@ -153,26 +160,37 @@ def split_decision_cell(text: str, *, has_number: bool) -> tuple[str, str, str]:
     """
     decision = split_decision(text)
     number = decision.number
-    before = trim(decision.before)
-    if has_number and not number and (plain := _PLAIN_NUMBER.match(before[:MAX_PHRASE_LENGTH])):
-        number = trim(plain[0])
-        before = before[plain.end() :]
-    is_remark = count_awards(before) or match_start("không|chưa", normalize_phrase(before))
-    return number, decision.day, decision.body or ("" if is_remark else _read_body(before))
+    text_before = trim(decision.before)
+    if has_number and not number and (plain_number := _PLAIN_NUMBER.match(text_before[:MAX_PHRASE_LENGTH])):
+        number = trim(plain_number[0])
+        text_before = text_before[plain_number.end() :]
+
+    is_remark = count_awards(text_before) or match_start("không|chưa", normalize_phrase(text_before))
+    return number, decision.day, decision.body or ("" if is_remark else _read_body(text_before))
 
 
 @lru_cache(CACHED_TEXTS)
 def split_decision(text: str) -> WrittenDecision:
-    number = _NUMBER.search(text)
-    day = _DAY.search(text if not number else text[: number.start()] + " " * len(number[0]) + text[number.end() :])
-    found = sorted(filter(None, (number, day)), key=lambda match: match.start())
-    if not found:
+    """Split a text into a decision's number, its day, and the words before and after them."""
+    number_match = _NUMBER.search(text)
+    number = ""
+    text_without_number = text
+    if number_match:
+        number = re.sub(r" ?([-–/]) ?", r"\1", number_match["full"] or number_match["bare"])
+        text_without_number = text[: number_match.start()] + " " * len(number_match[0]) + text[number_match.end() :]
+
+    day_match = _DAY.search(text_without_number)
+    matches = sorted(filter(None, (number_match, day_match)), key=lambda match: match.start())
+    if not matches:
         return WrittenDecision(text)
-    between = text[found[0].end() : found[-1].start()]
-    after = f"{trim(between)} {text[found[-1].end() :]}"
-    written = re.sub(r" ?([-–/]) ?", r"\1", number["full"] or number["bare"]) if number else ""
+
+    text_between = text[matches[0].end() : matches[-1].start()]
+    text_after = f"{trim(text_between)} {text[matches[-1].end() :]}"
     return WrittenDecision(
-        text[: found[0].start()], written, day[1] if day else "", re.sub(r"(?i)^(của|cua|do) ", "", trim(after))
+        before=text[: matches[0].start()],
+        number=number,
+        day=day_match[1] if day_match else "",
+        after=re.sub(r"(?i)^(của|cua|do) ", "", trim(text_after)),
     )
 
 
@@ -182,29 +200,36 @@ def split_into_decisions(text: str) -> list[str]:
     A remark that names the decision which revoked or corrected one of them is left out.
     """
     text = _LATER_DECISION.sub("", text)
-    marks = list(_NUMBER.finditer(text)) or list(_DAY.finditer(text))
-    if len(marks) < 2:
-        return [text] if marks else re.split(r"\n|; ?", text) if re.fullmatch(r"[\d\s;]+", text) else [text]
+    matches = list(_NUMBER.finditer(text)) or list(_DAY.finditer(text))
     lines = re.split(r"\n|; ?", text)
-    if len(lines) == len(marks) and all(_NUMBER.search(line) or _DAY.search(line) for line in lines):
+    if not matches and re.fullmatch(r"[\d\s;]+", text):  # a list of plain numbers
         return lines
-    starts = [0, *(mark.start() for mark in marks[1:]), len(text)]
+    if len(matches) < 2:
+        return [text]
+    if len(lines) == len(matches) and all(_NUMBER.search(line) or _DAY.search(line) for line in lines):
+        return lines
+
+    starts = [0, *(match.start() for match in matches[1:]), len(text)]
     return [re.sub(r"[\s,;]+(và )?$", "", text[start:end]) for start, end in pairwise(starts)]
 
 
 def find_stated_year(text: str, decided_on: str) -> str:
     """Return the last year that a text names outside its dates, or "" if a decision of that day is hardly for it."""
-    rest = re.sub(r"(?i)ng[àa]y\b.{0,20}?n[ăa]m \d{4}", " ", _DAY.sub(" ", _NUMBER.sub(" ", text)))
-    years = re.sub(r"(\d\d)\d\d[-–/](\d\d)\b", r"\1\2", split_off_years(rest)[0])
-    year = max(re.findall(r"\d{4}", years), default="")
-    decided = re.search(r"\b\d{4}\b", decided_on)
-    return "" if year and decided and not 0 <= int(decided[0]) - int(year) <= _YEARS_UNTIL_DECISION else year
+    undated_text = re.sub(r"(?i)ng[àa]y\b.{0,20}?n[ăa]m \d{4}", " ", _DAY.sub(" ", _NUMBER.sub(" ", text)))
+    years_text = re.sub(r"(\d\d)\d\d[-–/](\d\d)\b", r"\1\2", split_off_years(undated_text)[0])
+    year = max(re.findall(r"\d{4}", years_text), default="")
+    decision_year_match = re.search(r"\b\d{4}\b", decided_on)
+    return (
+        ""
+        if year and decision_year_match and not 0 <= int(decision_year_match[0]) - int(year) <= _YEARS_UNTIL_DECISION
+        else year
+    )
 
 
 def read_decision_symbol(number: str) -> str:
     """Return the part of a decision's number that names who issued it: `BYT` of “512/QĐ-BYT”."""
-    found = re.search(r"(?i)q[đd][ .–/-]*(?:kt[-–/])?([^\W\d].*)", number)
-    return found[1] if found and found[1].upper() not in {"KT", "TĐKT", "BK"} else ""
+    match = re.search(r"(?i)q[đd][ .–/-]*(?:kt[-–/])?([^\W\d].*)", number)
+    return match[1] if match and match[1].upper() not in {"KT", "TĐKT", "BK"} else ""
 
 
 # --- ratings, initiatives and remarks ---

@@ -127,11 +127,14 @@ def match_rows_to_records(
     rows: Sequence[HistoryRow], candidates: Candidates, standing_body_id: str
 ) -> list[MatchedRecord]:
     """Find or build each row's record. A possible namesake gets a record of its own."""
-    people = dict.fromkeys(row.identity for row in rows if not row.is_unit)
-    contested = _find_contested_record_ids(people, candidates)
+    identities = dict.fromkeys(row.identity for row in rows if not row.is_unit)
+    contested_ids = _find_contested_record_ids(identities, candidates)
     # The most detailed first, so that the result does not depend on the order of the rows.
-    ordered = sorted(people, key=lambda identity: (not identity.staff_number, -len(identity.birth)))
-    matches = {one: _match_or_build_record(one, candidates, contested, standing_body_id) for one in ordered}
+    sorted_identities = sorted(identities, key=lambda identity: (not identity.staff_number, -len(identity.birth)))
+    matches = {
+        identity: _match_or_build_record(identity, candidates, contested_ids, standing_body_id)
+        for identity in sorted_identities
+    }
 
     def build_unit_record(unit: SubjectIdentity) -> MatchedRecord:
         return MatchedRecord(
@@ -149,34 +152,37 @@ def match_rows_to_records(
 
 def _find_contested_record_ids(identities: Iterable[SubjectIdentity], candidates: Candidates) -> set[str]:
     """Find the records that match rows of several people, who differ in date of birth or staff number."""
-    claims: defaultdict[str, list[SubjectIdentity]] = defaultdict(list)
+    claimants_by_record_id: defaultdict[str, list[SubjectIdentity]] = defaultdict(list)
     for identity in identities:
         match = match_identity(identity, candidates.list_for(identity))
         if match.outcome is MatchOutcome.SAME:
-            claims[match.records[0].id].append(identity)
+            claimants_by_record_id[match.records[0].id].append(identity)
 
     def are_several_people(claimants: Sequence[SubjectIdentity]) -> bool:
-        longest = max((one.birth for one in claimants), key=len)
-        numbers = {one.staff_number.casefold() for one in claimants} - {""}
-        return len(numbers) > 1 or not all(longest.startswith(one.birth) for one in claimants)
+        fullest_birth = max((claimant.birth for claimant in claimants), key=len)
+        staff_numbers = {claimant.staff_number.casefold() for claimant in claimants} - {""}
+        return len(staff_numbers) > 1 or not all(fullest_birth.startswith(claimant.birth) for claimant in claimants)
 
-    return {record_id for record_id, claimants in claims.items() if are_several_people(claimants)}
+    return {record_id for record_id, claimants in claimants_by_record_id.items() if are_several_people(claimants)}
 
 
 def _match_or_build_record(
-    identity: SubjectIdentity, candidates: Candidates, contested: Collection[str], standing_body_id: str
+    identity: SubjectIdentity, candidates: Candidates, contested_ids: Collection[str], standing_body_id: str
 ) -> MatchedRecord:
     records = candidates.list_for(identity)
     match = match_identity(identity, records)
-    if match.outcome is MatchOutcome.SAME and match.records[0].id not in contested:
+    if match.outcome is MatchOutcome.SAME and match.records[0].id not in contested_ids:
         return MatchedRecord(match.records[0], named=find_named_record(identity, match.records[0], records))
+
     # An earlier import may have kept this very row apart, and must not be repeated.
-    alike = [record for record in records if _has_exactly_these_details(record, identity)]
-    if kept := next((one for one in alike if len(alike) == 1 or one.id.startswith(_KEPT_APART)), None):
-        return MatchedRecord(follow_joins(kept, records), named=kept)
-    record = build_new_record(identity, standing_body_id, candidates.by_id, _KEPT_APART if alike else "")
-    candidates.add(record)
-    return MatchedRecord(record, is_new=True, namesake_ids=tuple(one.id for one in match.records))
+    exact_records = [record for record in records if _has_exactly_these_details(record, identity)]
+    for record in exact_records:
+        if len(exact_records) == 1 or record.id.startswith(_KEPT_APART):
+            return MatchedRecord(follow_joins(record, records), named=record)
+
+    new_record = build_new_record(identity, standing_body_id, candidates.by_id, _KEPT_APART if exact_records else "")
+    candidates.add(new_record)
+    return MatchedRecord(new_record, is_new=True, namesake_ids=tuple(namesake.id for namesake in match.records))
 
 
 _KEPT_APART = "listed-"
@@ -214,21 +220,26 @@ class KnownFacts:
             self._levels[content.year] = content.level
 
     def includes(self, content: ListedFact) -> bool:
-        alike = self._known.get(_build_key(content), ())
+        similar_facts = self._known.get(_build_key(content), ())
         if isinstance(content, Honour):
-            return any(isinstance(one, Honour) and is_same_award(content, one) for one in alike)
-        return bool(alike)
+            return any(isinstance(fact, Honour) and is_same_award(content, fact) for fact in similar_facts)
+        return bool(similar_facts)
 
     def contradicts(self, content: ListedFact) -> bool:
         return isinstance(content, Rating) and self._levels.get(content.year, content.level) != content.level
 
     def link_known_initiatives(self, row: tuple[ListedFact, ...]) -> tuple[ListedFact, ...]:
         """Add to the row's awards the ids under which the person's record already has the row's initiatives."""
-        known = (one for fact in row if isinstance(fact, Initiative) for one in self._known.get(_build_key(fact), ()))
-        if not (ids := {one.id for one in known if isinstance(one, Initiative)}):
+        known_ids: set[str] = set()
+        for fact in row:
+            if isinstance(fact, Initiative):
+                known_facts = self._known.get(_build_key(fact), ())
+                known_ids.update(known_fact.id for known_fact in known_facts if isinstance(known_fact, Initiative))
+        if not known_ids:
             return row
+
         return tuple(
-            replace(fact, initiatives=tuple(sorted(ids.union(fact.initiatives))))
+            replace(fact, initiatives=tuple(sorted(known_ids.union(fact.initiatives))))
             if isinstance(fact, Honour) and fact.initiatives
             else fact
             for fact in row
@@ -246,13 +257,12 @@ def list_copies(
     listed: Iterable[ListedFact], record_id: str, of_person: Sequence[RecordedFact]
 ) -> tuple[Honour | Rating, ...]:
     """List the honours and ratings that the person already has, but that no import has added to this record yet."""
-    counting = KnownFacts(fact for fact in of_person if fact.standing in JUDGED_FACT_STATUSES)
-    imported = KnownFacts(
+    judged_facts = KnownFacts(fact for fact in of_person if fact.standing in JUDGED_FACT_STATUSES)
+    imported_facts = KnownFacts(
         fact for fact in of_person if fact.subject_id == record_id and get_import_file_hash(fact.content)
     )
-    return tuple(
-        one for one in imported.take_new_facts(filter(counting.includes, listed)) if not isinstance(one, Initiative)
-    )
+    copies = imported_facts.take_new_facts(filter(judged_facts.includes, listed))
+    return tuple(fact for fact in copies if not isinstance(fact, Initiative))
 
 
 def _build_key(content: Fact) -> Hashable:
@@ -275,49 +285,98 @@ def plan_history_import(
     ``recorded`` maps each record's id to the facts on all records of that person. ``person_ids`` maps the records
     of one person, such as those before and after a move, to one id.
     """
-    plan = HistoryPlan()
-    added_by_person: defaultdict[str, KnownFacts] = defaultdict(lambda: KnownFacts(()))
-    positions: defaultdict[str, list[int]] = defaultdict(list)
+    positions_by_subject_id: defaultdict[str, list[int]] = defaultdict(list)
     for position, match in enumerate(matches):
-        positions[match.subject.id].append(position)
-    for subject_id, own in positions.items():
-        match = max((matches[position] for position in own), key=lambda one: one.is_new)
+        positions_by_subject_id[match.subject.id].append(position)
+
+    plan = HistoryPlan()
+    added_facts_by_person_id: defaultdict[str, KnownFacts] = defaultdict(lambda: KnownFacts(()))
+    for subject_id, positions in positions_by_subject_id.items():
+        match = max((matches[position] for position in positions), key=lambda row_match: row_match.is_new)
+        recorded_facts = recorded.get(subject_id, ())
         # An award of this service is on record already, whichever of the namesakes it went to.
-        granted = (
-            fact for id_ in match.namesake_ids for fact in recorded.get(id_, ()) if _is_granted_in_this_service(fact)
-        )
-        known = KnownFacts((*recorded.get(subject_id, ()), *granted))
-        added = added_by_person[person_ids.get(subject_id, subject_id)]
-        new_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
-        imported = KnownFacts(fact for fact in recorded.get(subject_id, ()) if _is_imported_and_confirmed(fact))
-        listed: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
-        for position in own:
-            facts = added.link_known_initiatives(known.link_known_initiatives(rows[position].facts))
+        known_facts = KnownFacts((*recorded_facts, *_list_awards_of_namesakes(match, recorded)))
+        added_facts = added_facts_by_person_id[person_ids.get(subject_id, subject_id)]
+
+        listed_facts_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
+        new_facts_by_record: defaultdict[Subject, list[ListedFact]] = defaultdict(list)
+        for position in positions:
+            row_facts = added_facts.link_known_initiatives(known_facts.link_known_initiatives(rows[position].facts))
             record = matches[position].named or match.subject
-            listed[record] += facts
-            if any((known.contradicts(fact) or added.contradicts(fact)) and not known.includes(fact) for fact in facts):
-                plan.conflicts.append(position)
-            new = list(known.take_new_facts(facts))
-            for fact in new:
-                added.add(fact)
-            new_by_record[record] += new
-            plan.known_fact_count += len(facts) - len(new)
-            if not new:
-                plan.known.append(position)
-            elif match.namesake_ids:
-                plan.kept_apart.append(position)
-        for record, new in new_by_record.items():
-            years = tuple(year for year in complete_years if year not in closed.get(record.id, ()))
-            closed_before = tuple(year for year in complete_years if year not in years)
-            repeated = tuple(filter(imported.includes, listed[record]))
-            overlap = Overlap(repeated, closed_before) if repeated or closed_before else None
-            copies = list_copies(listed[record], record.id, recorded.get(subject_id, ()))
-            if new or overlap or copies or (years and not match.is_new):
-                plan.new_record_count += match.is_new
-                named = replace(match, subject=record)
-                change = _build_record_change(named, sorted(new, key=get_fact_year), years)
-                plan.changes.append(replace(change, overlap=overlap, copies=copies))
+            listed_facts_by_record[record] += row_facts
+            new_facts_by_record[record] += _plan_row(plan, position, row_facts, match, known_facts, added_facts)
+
+        for record, new_facts in new_facts_by_record.items():
+            change = _plan_record_change(
+                replace(match, subject=record),
+                listed_facts=listed_facts_by_record[record],
+                new_facts=new_facts,
+                recorded_facts=recorded_facts,
+                closed_years=closed.get(record.id, ()),
+                complete_years=complete_years,
+            )
+            if change is not None:
+                plan.changes.append(change)
+                if match.is_new:
+                    plan.new_record_count += 1
     return plan
+
+
+def _list_awards_of_namesakes(
+    match: MatchedRecord, facts_by_record_id: Mapping[str, Sequence[RecordedFact]]
+) -> Iterator[RecordedFact]:
+    for namesake_id in match.namesake_ids:
+        yield from filter(_is_granted_in_this_service, facts_by_record_id.get(namesake_id, ()))
+
+
+def _plan_row(
+    plan: HistoryPlan,
+    position: int,
+    row_facts: Sequence[ListedFact],
+    match: MatchedRecord,
+    known_facts: KnownFacts,
+    added_facts: KnownFacts,
+) -> list[ListedFact]:
+    """Count a row in the plan and return its new facts, which join both ``known_facts`` and ``added_facts``."""
+    if any(
+        (known_facts.contradicts(fact) or added_facts.contradicts(fact)) and not known_facts.includes(fact)
+        for fact in row_facts
+    ):
+        plan.conflicts.append(position)
+
+    new_facts = list(known_facts.take_new_facts(row_facts))
+    for fact in new_facts:
+        added_facts.add(fact)
+
+    plan.known_fact_count += len(row_facts) - len(new_facts)
+    if not new_facts:
+        plan.known.append(position)
+    elif match.namesake_ids:
+        plan.kept_apart.append(position)
+    return new_facts
+
+
+def _plan_record_change(
+    match: MatchedRecord,
+    *,
+    listed_facts: Sequence[ListedFact],
+    new_facts: Sequence[ListedFact],
+    recorded_facts: Sequence[RecordedFact],
+    closed_years: Collection[int],
+    complete_years: range,
+) -> RecordChange | None:
+    """Plan what the import changes in one record; return None if it changes nothing."""
+    years_to_close = tuple(year for year in complete_years if year not in closed_years)
+    years_closed_before = tuple(year for year in complete_years if year in closed_years)
+    imported_facts = KnownFacts(filter(_is_imported_and_confirmed, recorded_facts))
+    repeated_facts = tuple(filter(imported_facts.includes, listed_facts))
+    overlap = Overlap(repeated_facts, years_closed_before) if repeated_facts or years_closed_before else None
+    copies = list_copies(listed_facts, match.subject.id, recorded_facts)
+    if not (new_facts or overlap or copies or (years_to_close and not match.is_new)):
+        return None
+
+    change = _build_record_change(match, sorted(new_facts, key=get_fact_year), years_to_close)
+    return replace(change, overlap=overlap, copies=copies)
 
 
 def _is_imported_and_confirmed(fact: RecordedFact) -> bool:
@@ -341,22 +400,24 @@ def _build_record_change(match: MatchedRecord, facts: Sequence[ListedFact], year
 
 def find_complete_years(changes: Iterable[RecordChange]) -> range:
     """Return the range of years that an import declares complete. The changes of any one batch are enough."""
-    years = {
-        year for one in changes for year in (*one.closed_years, *(one.overlap.closed_years if one.overlap else ()))
-    }
+    years: set[int] = set()
+    for change in changes:
+        years.update(change.closed_years)
+        if change.overlap:
+            years.update(change.overlap.closed_years)
     return range(min(years), max(years) + 1) if years else range(0)
 
 
 def split_into_batches(changes: Iterable[RecordChange]) -> Iterator[list[RecordChange]]:
     """Split the changes into batches of about `ROWS_PER_BATCH` database rows. A record is never split."""
     batch = list[RecordChange]()
-    size = 0
+    row_count = 0
     for change in changes:
         batch.append(change)
-        size += _ROWS_PER_RECORD + len(change.facts) + len(change.copies) + len(change.closed_years)
-        if size >= ROWS_PER_BATCH:
+        row_count += _ROWS_PER_RECORD + len(change.facts) + len(change.copies) + len(change.closed_years)
+        if row_count >= ROWS_PER_BATCH:
             yield batch
             batch = []
-            size = 0
+            row_count = 0
     if batch:
         yield batch

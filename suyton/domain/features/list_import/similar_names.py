@@ -26,7 +26,9 @@ class SimilarUnitNames:
         words = self._split_words_and_initials(name)
         candidates = self._by_initials.get(_join_initials(words), [])[:_MAX_COMPARED]
         return list(
-            dict.fromkeys(code for code, known in candidates if all(map(_is_same_word_or_initial, words, known)))
+            dict.fromkeys(
+                code for code, known_words in candidates if all(map(_is_same_word_or_initial, words, known_words))
+            )
         )
 
     def _split_words_and_initials(self, name: str) -> list[str]:
@@ -36,8 +38,11 @@ class SimilarUnitNames:
         words: list[str] = []
         for word in re.findall(r"\w+", self._optional.sub(" ", text)):
             is_abbreviation = word.isupper() and len(word) > 1 and not (is_in_capitals and is_vietnamese_syllable(word))
-            folded = fold_for_search(word)
-            words += folded.upper() if is_abbreviation else filter(None, [folded])
+            folded_word = fold_for_search(word)
+            if is_abbreviation:
+                words.extend(folded_word.upper())  # letter by letter
+            elif folded_word:
+                words.append(folded_word)
         return words
 
 
