@@ -53,8 +53,13 @@ class SameDayPrizes:
     @classmethod
     def add_up(cls, own: Recipient, others: Iterable[Recipient]) -> "SameDayPrizes":
         titles = (own, *others)
-        full = [one.prize_vnd + one.paid_before_vnd for one in titles]
-        return cls(sum(one.prize_vnd for one in titles), max(full), own.prize_vnd, full[0])
+        full_prizes_vnd = [title.prize_vnd + title.paid_before_vnd for title in titles]
+        return cls(
+            paid_vnd=sum(title.prize_vnd for title in titles),
+            highest_vnd=max(full_prizes_vnd),
+            own_vnd=own.prize_vnd,
+            own_full_vnd=full_prizes_vnd[0],
+        )
 
     @property
     def deduction_vnd(self) -> int:
@@ -107,13 +112,13 @@ class FinalCheck:
     @property
     def nominee(self) -> Subject:
         """Return the current version of the nominee's record."""
-        stored = (one for one in self.evidence.records.records if one.id == self.case.honoured_id)
-        return next(stored, appraisal.build_nomination_subject(self.case))
+        stored_records = (record for record in self.evidence.records.records if record.id == self.case.honoured_id)
+        return next(stored_records, appraisal.build_nomination_subject(self.case))
 
     def list_repeats(self) -> list[Repeat]:
-        held = list_repeated_honours(self.case, self.evidence.record, self.rulebook)
-        prize = [Repeat(Repeated.PRIZE, Progress.GRANTED)] if self.evidence.prizes.is_overpaid else []
-        return [*held, *self.evidence.rivals, *prize]
+        honour_repeats = list_repeated_honours(self.case, self.evidence.record, self.rulebook)
+        prize_repeats = [Repeat(Repeated.PRIZE, Progress.GRANTED)] if self.evidence.prizes.is_overpaid else []
+        return [*honour_repeats, *self.evidence.rivals, *prize_repeats]
 
     def check_may_reach(self, step: Progress) -> None:
         """Raise if a repeated award, a wrong prize deduction or an allowance bars the case from reaching ``step``.
@@ -130,10 +135,12 @@ class FinalCheck:
         """
         if self.evidence.lacks_required_lead and step >= Progress.DRAFTED:
             raise errors.NotLeading(name=self.case.honoured_name, award=self.case.award_id, nomination=self.case.id)
-        blocking = Progress.GRANTED if step is Progress.PROPOSED else step
+
+        blocking_progress = Progress.GRANTED if step is Progress.PROPOSED else step
         for repeat in self.list_repeats():
-            if repeat.progress >= blocking or repeat.is_on_same_decision:
+            if repeat.progress >= blocking_progress or repeat.is_on_same_decision:
                 raise self._build_refusal(repeat, step)
+
         if step is Progress.GRANTED and self.evidence.prizes.is_underpaid:
             raise errors.OtherTitleNotIssued(name=self.case.honoured_name)
         check_movement_not_escaped(self.case, self.evidence.movements)
@@ -174,6 +181,7 @@ class FinalCheck:
             return errors.AwardAlreadyHeld(
                 name=case.honoured_name, award=case.award_id, nomination=case.id, variant=step.name.lower()
             )
+
         findings = appraisal.findings_to_json([self.describe(repeat)])
         advice = {"variant": "same_decision" if repeat.what is Repeated.DECISION else step.name.lower()}
         if (repeat.what, step) == (Repeated.ACHIEVEMENT, Progress.PROPOSED):
@@ -185,34 +193,42 @@ class FinalCheck:
         case = self.case
         evidence = self.evidence
         record = self.evidence.record
+
         yield from list_holds_and_measures(case, evidence.facts, evidence.other_cases, at)
         yield from list_related_awards(case, record, evidence.other_cases, self.rulebook)
         for namesake in evidence.namesakes:
             yield from judge_namesake(case, namesake, self.rulebook, at)
-        yield from (build_doubt("repeat.prize_printed", award=one) for one in evidence.printed_title_ids)
+        yield from (build_doubt("repeat.prize_printed", award=award_id) for award_id in evidence.printed_title_ids)
+
         if has_merit_year_just_begun(case.kind, case.achieved_to or date(case.year, 12, 31), to_local_date(at)):
             yield build_doubt("year.just_begun", year=str(case.year))
         if self.evidence.prizes.is_underpaid:
             yield build_doubt("repeat.prize_unpaid")
-        is_disciplined = any(not one.of_member and is_discipline_in_year(one, case.year) for one in record.disciplines)
+
+        is_disciplined = any(
+            not discipline.of_member and is_discipline_in_year(discipline, case.year)
+            for discipline in record.disciplines
+        )
         if is_disciplined and self.rulebook and not self.rulebook.general_rule(GeneralRuleId.DISCIPLINE_PERIOD):
             yield build_doubt("discipline_period.not_judged", year=str(case.year))
 
     def _list_unmet_conditions(self, at: datetime) -> Iterator[Finding]:
         """Yield each condition that fails now, or that was proven at the appraisal and no longer is."""
         evidence = self.evidence
-        passed = self.evidence.appraisal_facts
+        appraisal_facts = self.evidence.appraisal_facts
         if self.rulebook is None:
             return
-        known = Evidence(evidence.record, evidence.leads_bloc)
-        verdict = appraisal.judge_nomination_eligibility(self.case, known, self.rulebook, at).verdict
-        grounds = {"", passed.get("verdict_ground") or verdict.ground_id}
-        was_open = set(passed.get("open_questions", "").split(", "))
+
+        current_evidence = Evidence(evidence.record, evidence.leads_bloc)
+        verdict = appraisal.judge_nomination_eligibility(self.case, current_evidence, self.rulebook, at).verdict
+        ground_ids = {"", appraisal_facts.get("verdict_ground") or verdict.ground_id}
+        open_questions = set(appraisal_facts.get("open_questions", "").split(", "))
+
         for finding in verdict.findings:
-            if finding.ground_id not in grounds or _is_about_repeat(finding):
+            if finding.ground_id not in ground_ids or _is_about_repeat(finding):
                 continue
-            was_proven = passed.get("verdict") == Answer.ELIGIBLE or (
-                "verdict" in passed and not was_open.issuperset(finding.would_change)
+            was_proven = appraisal_facts.get("verdict") == Answer.ELIGIBLE or (
+                "verdict" in appraisal_facts and not open_questions.issuperset(finding.would_change)
             )
             if finding.answer is Answer.NOT_ELIGIBLE or (finding.answer is Answer.CANNOT_TELL and was_proven):
                 yield finding
@@ -220,8 +236,10 @@ class FinalCheck:
 
 def list_objections(case: Nomination) -> list[Finding]:
     """List the agencies that objected to the award, for its audit entry. The signer sees what they wrote."""
-    objecting = (one.agency_name for one in case.consultations if one.answer is AgencyAnswer.NEGATIVE)
-    return [build_doubt("opinion.negative", agency=name) for name in objecting]
+    agency_names = (
+        consultation.agency_name for consultation in case.consultations if consultation.answer is AgencyAnswer.NEGATIVE
+    )
+    return [build_doubt("opinion.negative", agency=name) for name in agency_names]
 
 
 def _is_about_repeat(finding: Finding) -> bool:

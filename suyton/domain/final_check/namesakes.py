@@ -51,7 +51,9 @@ def should_check_namesake_awards(case: Nomination, resemblance: Resemblance) -> 
 def list_namesake_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> list[Repeat]:
     """List the namesake's awards and open cases for the same achievement or once-only award."""
     return [
-        one for one in _list_repeats(case, namesake, rulebook) if one.what in {Repeated.ACHIEVEMENT, Repeated.AWARD}
+        repeat
+        for repeat in _list_repeats(case, namesake, rulebook)
+        if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD}
     ]
 
 
@@ -63,26 +65,29 @@ def judge_namesake(
     Many people in a province share a name. So an award for the same year's merit causes a warning only if the
     namesake's personal details match too.
     """
-    unit = namesake.unit_name or "–"
+    unit_name = namesake.unit_name or "–"
     for repeat in _list_repeats(case, namesake, rulebook):
         if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} or namesake.resemblance is Resemblance.DETAILS:
             yield _describe_repeat(case, namesake, repeat)
     if namesake.resemblance is Resemblance.SPELLING:
         return
+
     is_likely = namesake.resemblance is Resemblance.DETAILS
-    near = [
-        one
-        for one in namesake.cases
-        if is_likely or _are_dates_near(case, one) or one.achievement_id == case.achievement_id
+    related_cases = [
+        other_case
+        for other_case in namesake.cases
+        if is_likely or _are_dates_near(case, other_case) or other_case.achievement_id == case.achievement_id
     ]
-    for name in dict.fromkeys(list_similar_deeds(case, namesake.record, near)):
-        yield build_doubt(f"{NAMESAKE}.similar", unit=unit, achievement=name)
-    for other in list_similar_cancelled_cases(case, near) if case.achievement_id else ():
-        yield build_doubt(f"{NAMESAKE}.cancelled", unit=unit, outcome=other.outcome)
-    for one in list_unnamed_awards(case, namesake.record, rulebook) if case.kind is CommendationKind.SUDDEN else ():
-        yield build_doubt(f"{NAMESAKE}.unnamed", unit=unit, award=one.award_id, year=str(one.year))
+    for name in dict.fromkeys(list_similar_deeds(case, namesake.record, related_cases)):
+        yield build_doubt(f"{NAMESAKE}.similar", unit=unit_name, achievement=name)
+    if case.achievement_id:
+        for cancelled_case in list_similar_cancelled_cases(case, related_cases):
+            yield build_doubt(f"{NAMESAKE}.cancelled", unit=unit_name, outcome=cancelled_case.outcome)
+    if case.kind is CommendationKind.SUDDEN:
+        for honour in list_unnamed_awards(case, namesake.record, rulebook):
+            yield build_doubt(f"{NAMESAKE}.unnamed", unit=unit_name, award=honour.award_id, year=str(honour.year))
     if _has_hold_or_measure(case, namesake, rulebook, at):
-        yield build_doubt(f"{NAMESAKE}.disciplined", unit=unit)
+        yield build_doubt(f"{NAMESAKE}.disciplined", unit=unit_name)
 
 
 def list_renaming_doubts(
@@ -92,23 +97,29 @@ def list_renaming_doubts(
     if is_name_taken:
         yield build_doubt(f"{NAMESAKE}.corrected_name")
     for namesake in namesakes:
-        yield from (_describe_repeat(case, namesake, one) for one in list_namesake_repeats(case, namesake, rulebook))
+        yield from (
+            _describe_repeat(case, namesake, repeat) for repeat in list_namesake_repeats(case, namesake, rulebook)
+        )
 
 
 def _list_repeats(case: Nomination, namesake: NamesakeEvidence, rulebook: Rulebook | None) -> Iterator[Repeat]:
     yield from list_repeated_honours(case, namesake.record, rulebook)
-    pending = [one for one in namesake.cases if one.stage not in {*RELEASING_STAGES, NominationStage.AWARDED}]
-    yield from list_competing_cases(case, pending)
-    for other in pending:
-        is_annual = case.kind is other.kind is CommendationKind.MERIT and not case.is_once_only
-        if is_annual and (other.award_id, other.year) == (case.award_id, case.year):
-            yield Repeat(Repeated.ANNUAL, Progress.PROPOSED, other.id)
+    pending_cases = [
+        other_case
+        for other_case in namesake.cases
+        if other_case.stage not in {*RELEASING_STAGES, NominationStage.AWARDED}
+    ]
+    yield from list_competing_cases(case, pending_cases)
+    for other_case in pending_cases:
+        is_annual = case.kind is other_case.kind is CommendationKind.MERIT and not case.is_once_only
+        if is_annual and (other_case.award_id, other_case.year) == (case.award_id, case.year):
+            yield Repeat(Repeated.ANNUAL, Progress.PROPOSED, other_case.id)
 
 
 def _describe_repeat(case: Nomination, namesake: NamesakeEvidence, repeat: Repeat) -> Finding:
-    what = repeat.what if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} else Repeated.YEAR
+    repeat_kind = repeat.what if repeat.what in {Repeated.ACHIEVEMENT, Repeated.AWARD} else Repeated.YEAR
     return build_doubt(
-        f"{NAMESAKE}.{what}_{'granted' if repeat.progress is Progress.GRANTED else 'pending'}",
+        f"{NAMESAKE}.{repeat_kind}_{'granted' if repeat.progress is Progress.GRANTED else 'pending'}",
         unit=namesake.unit_name or "–",
         achievement=case.achievement_name or case.achievement_id,
         award=case.award_id,
@@ -130,5 +141,5 @@ def _has_hold_or_measure(case: Nomination, namesake: NamesakeEvidence, rulebook:
     if not (rulebook and namesake.record.disciplines and namesake.resemblance > Resemblance.NAME):
         return False
     verdict = appraisal.judge_nomination_eligibility(case, appraisal.Evidence(namesake.record), rulebook, at).verdict
-    failed = (one for one in verdict.findings if one.answer is Answer.NOT_ELIGIBLE)
-    return any(map(reveals_discipline, failed))
+    failures = (finding for finding in verdict.findings if finding.answer is Answer.NOT_ELIGIBLE)
+    return any(map(reveals_discipline, failures))

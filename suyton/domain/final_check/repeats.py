@@ -57,14 +57,18 @@ class Repeat:
 
 
 def map_reservations(case: Nomination) -> dict[Repeated, Reservation]:
-    return {Repeated(one.what): one for one in list_reserved_achievements(case) if one.what in RESERVED}
+    return {
+        Repeated(reservation.what): reservation
+        for reservation in list_reserved_achievements(case)
+        if reservation.what in RESERVED
+    }
 
 
 def list_claim_keys(case: Nomination, record_ids: Iterable[str]) -> Iterator[tuple[Repeated, str]]:
     """Yield the kind and key of each of the case's reservations, rebuilt for each of these records."""
     for record_id in record_ids:
-        for what, reservation in map_reservations(case).items():
-            yield what, record_id + reservation.key.removeprefix(case.honoured_id)
+        for kind, reservation in map_reservations(case).items():
+            yield kind, record_id + reservation.key.removeprefix(case.honoured_id)
 
 
 def may_repeat_an_award(case: Nomination) -> bool:
@@ -74,12 +78,14 @@ def may_repeat_an_award(case: Nomination) -> bool:
 
 def list_competing_cases(case: Nomination, nominee_cases: Iterable[Nomination]) -> Iterator[Repeat]:
     """Yield the nominee's other cases that claim the same achievement, year or award, even if not yet reserved."""
-    own = set(list_claim_keys(case, [""]))
-    for other in nominee_cases:
-        if other.id != case.id:
-            shared = own.intersection(list_claim_keys(other, [""]))
-            rivalries = (what for what, _ in sorted(shared) if conflicts_with_reservation(case, what, other.period))
-            yield from (Repeat(what, Progress.PROPOSED, other.id, period=other.period) for what in rivalries)
+    own_claims = set(list_claim_keys(case, [""]))
+    for other_case in nominee_cases:
+        if other_case.id == case.id:
+            continue
+        shared_claims = own_claims.intersection(list_claim_keys(other_case, [""]))
+        for kind, _ in sorted(shared_claims):
+            if conflicts_with_reservation(case, kind, other_case.period):
+                yield Repeat(kind, Progress.PROPOSED, other_case.id, period=other_case.period)
 
 
 def conflicts_with_reservation(case: Nomination, what: Repeated, period: AchievementPeriod) -> bool:
@@ -91,42 +97,53 @@ def advise_on_repeated_achievement(
     case: Nomination, repeats: Collection[Repeat], movements: Iterable[Movement]
 ) -> dict[str, str]:
     """Return the message variant and facts that advise a proposer whose achievement was refused as a repeat."""
-    if any(one.what is not Repeated.ACHIEVEMENT and one.progress is Progress.GRANTED for one in repeats):
+    if any(repeat.what is not Repeated.ACHIEVEMENT and repeat.progress is Progress.GRANTED for repeat in repeats):
         return {"variant": "proposed"}  # another achievement would be refused too
     if case.kind is not CommendationKind.MOVEMENT:
         return {"variant": "proposed_deed"}
-    periods = (one.period for one in repeats if one.what is Repeated.ACHIEVEMENT and one.period)
-    last = max((one.days[1] for one in periods), default=date.max)
-    ends_on = next((one.ends_on for one in movements if one.id == case.achievement_id), date.max)
-    return {"variant": "proposed_period", "last": last.isoformat()} if last < ends_on else {"variant": "proposed"}
+
+    periods = (repeat.period for repeat in repeats if repeat.what is Repeated.ACHIEVEMENT and repeat.period)
+    last_rewarded_day = max((period.days[1] for period in periods), default=date.max)
+    ends_on = next((movement.ends_on for movement in movements if movement.id == case.achievement_id), date.max)
+    return (
+        {"variant": "proposed_period", "last": last_rewarded_day.isoformat()}
+        if last_rewarded_day < ends_on
+        else {"variant": "proposed"}
+    )
 
 
 def list_repeated_honours(case: Nomination, record: SubjectRecord, rulebook: Rulebook | None) -> Iterator[Repeat]:
     """Yield the nominee's awards that this case would repeat, whether granted here, imported or declared."""
     honours = resolve_imported_award_ids(record, rulebook.awards if rulebook else ()).honours
-    own = next((one for one in honours if one.nomination_id == case.id and not one.cancelled), None)
+    own_honour = next((honour for honour in honours if honour.nomination_id == case.id and not honour.cancelled), None)
     for honour in honours:
         if not honour.cancelled and honour.nomination_id != case.id:
-            is_same = record.has_rewarded(honour, case.achievement_id, case.period)
+            kinds = [Repeated.ACHIEVEMENT] if record.has_rewarded(honour, case.achievement_id, case.period) else []
+            kinds += _list_repeat_kinds(case, own_honour, honour, rulebook)
             period = record.get_period(honour)
-            for what in (
-                *([Repeated.ACHIEVEMENT] if is_same else ()),
-                *_list_repeat_kinds(case, own, honour, rulebook),
-            ):
-                yield Repeat(what, Progress.GRANTED, honour.nomination_id, honour.decision_number, period=period)
+            for kind in kinds:
+                yield Repeat(kind, Progress.GRANTED, honour.nomination_id, honour.decision_number, period=period)
 
 
 def _list_repeat_kinds(
-    case: Nomination, own: Honour | None, other: Honour, rulebook: Rulebook | None
+    case: Nomination, own_honour: Honour | None, other_honour: Honour, rulebook: Rulebook | None
 ) -> Iterator[Repeated]:
-    if case.rewards_year and other.year == case.year and rulebook and rulebook.rewards_year(other.award_id, other.kind):
+    if (
+        case.rewards_year
+        and other_honour.year == case.year
+        and rulebook
+        and rulebook.rewards_year(other_honour.award_id, other_honour.kind)
+    ):
         yield Repeated.YEAR
-    elif not case.is_once_only and _is_same_annual_award(case, other, rulebook):
+    elif not case.is_once_only and _is_same_annual_award(case, other_honour, rulebook):
         yield Repeated.ANNUAL
-    if case.is_once_only and other.award_id == case.award_id:
+    if case.is_once_only and other_honour.award_id == case.award_id:
         yield Repeated.AWARD
-    decisions = {(one.award_id, one.decision_number, one.decided_on) for one in (own, other) if one}
-    if own and own.decision_number and len(decisions) == 1:
+
+    decisions = {
+        (honour.award_id, honour.decision_number, honour.decided_on) for honour in (own_honour, other_honour) if honour
+    }
+    if own_honour and own_honour.decision_number and len(decisions) == 1:
         yield Repeated.DECISION
 
 
