@@ -25,16 +25,22 @@ def check_movement_identified(candidature: Candidature, movements: Collection[Mo
         PeriodOutsideMovement: its dates are not within those of the movement that it names.
         MovementNotEntered: it names none of them, although it may mean one.
     """
-    first = candidature.achieved_from
-    last = candidature.achieved_to
     if candidature.kind is not CommendationKind.MOVEMENT:
-        if named := next((one for one in movements if is_named_by(one, candidature.achievement_id)), None):
-            raise MovementKindNeeded(movement=named.name)
-    elif named := next((one for one in movements if one.id == candidature.achievement_id), None):
-        if not all(named.begins_on <= day <= named.ends_on for day in (first, last) if day):
-            raise PeriodOutsideMovement(first=named.begins_on.isoformat(), last=named.ends_on.isoformat())
-    elif possible := [one.name for one in movements if _may_be_for_movement(one, candidature)]:
-        raise MovementNotEntered(known=ListFact(possible, "; "))
+        for movement in movements:
+            if is_named_by(movement, candidature.achievement_id):
+                raise MovementKindNeeded(movement=movement.name)
+        return
+
+    for movement in movements:
+        if movement.id == candidature.achievement_id:
+            days = (candidature.achieved_from, candidature.achieved_to)
+            if not all(movement.begins_on <= day <= movement.ends_on for day in days if day):
+                raise PeriodOutsideMovement(first=movement.begins_on.isoformat(), last=movement.ends_on.isoformat())
+            return
+
+    possible_names = [movement.name for movement in movements if _may_be_for_movement(movement, candidature)]
+    if possible_names:
+        raise MovementNotEntered(known=ListFact(possible_names, "; "))
 
 
 def _may_be_for_movement(movement: Movement, candidature: Candidature) -> bool:
@@ -61,24 +67,33 @@ def check_movement_not_escaped(case: Nomination, movements: Collection[Movement]
 
     This happens if the movement was entered after the proposal.
     """
-    ids = {one.id for one in movements}
-    if escaped := [
-        one.name for one in movements if limits_award(one, case.award_id) and is_misnamed_in_case(one, case, ids)
-    ]:
-        raise MovementNotEntered(known=ListFact(escaped, "; "), name=case.honoured_name, variant="proposed_before")
+    movement_ids = {movement.id for movement in movements}
+    bypassed_names = [
+        movement.name
+        for movement in movements
+        if limits_award(movement, case.award_id) and is_misnamed_in_case(movement, case, movement_ids)
+    ]
+    if bypassed_names:
+        raise MovementNotEntered(
+            known=ListFact(bypassed_names, "; "), name=case.honoured_name, variant="proposed_before"
+        )
 
 
 def with_current_movement_name(case: Nomination, movements: Collection[Movement]) -> Nomination:
     """Return the case with its movement's name, which may have been corrected since the proposal."""
-    own = [one for one in movements if case.kind is CommendationKind.MOVEMENT and one.id == case.achievement_id]
-    return replace(case, achievement_name=own[0].name) if own else case
+    named_movements = [
+        movement
+        for movement in movements
+        if case.kind is CommendationKind.MOVEMENT and movement.id == case.achievement_id
+    ]
+    return replace(case, achievement_name=named_movements[0].name) if named_movements else case
 
 
 def is_named_by(movement: Movement, achievement_id: str) -> bool:
     """Return whether the names are the same, apart from numbers and words such as “movement”."""
-    given = _extract_distinctive_words(achievement_id)
+    achievement_words = _extract_distinctive_words(achievement_id)
     return achievement_id == movement.id or (
-        bool(given) and given == _extract_distinctive_words(slugify_name(movement.name))
+        bool(achievement_words) and achievement_words == _extract_distinctive_words(slugify_name(movement.name))
     )
 
 
@@ -88,9 +103,11 @@ def overlaps_movement(movement: Movement, first: date | None, last: date | None)
 
 def has_similar_name(movement: Movement, achievement_id: str) -> bool:
     """Return whether one name has all the words of the other, apart from numbers and words such as “movement”."""
-    own = _extract_distinctive_words(slugify_name(movement.name))
-    given = _extract_distinctive_words(achievement_id)
-    return bool(own and given) and (own <= given or given <= own)
+    movement_words = _extract_distinctive_words(slugify_name(movement.name))
+    achievement_words = _extract_distinctive_words(achievement_id)
+    return bool(movement_words and achievement_words) and (
+        movement_words <= achievement_words or achievement_words <= movement_words
+    )
 
 
 def _extract_distinctive_words(slug: str) -> set[str]:
@@ -100,4 +117,4 @@ def _extract_distinctive_words(slug: str) -> set[str]:
 
 
 def limits_award(movement: Movement, award_id: str) -> bool:
-    return any(one.award_id == award_id and one.is_binding for one in movement.allowances)
+    return any(allowance.award_id == award_id and allowance.is_binding for allowance in movement.allowances)

@@ -147,14 +147,14 @@ class Movement:
             raise errors.NotInMovement(unit=unit_id)
 
     def find_unit_award_id(self, unit_id: str) -> str:
-        return next((one.award_id for one in self.honours if one.unit_id == unit_id), "")
+        return next((honour.award_id for honour in self.honours if honour.unit_id == unit_id), "")
 
     def group_units_by_result(self) -> dict[str, list[str]]:
         """Group the units into ``met``, ``missed`` and ``unreported``, the best result first."""
-        reported = sorted(self.results, key=lambda unit: (-self.results[unit].percent, unit))
+        ranked_unit_ids = sorted(self.results, key=lambda unit_id: (-self.results[unit_id].percent, unit_id))
         return {
-            "met": [unit for unit in reported if self.results[unit].percent >= 100],
-            "missed": [unit for unit in reported if self.results[unit].percent < 100],
+            "met": [unit_id for unit_id in ranked_unit_ids if self.results[unit_id].percent >= 100],
+            "missed": [unit_id for unit_id in ranked_unit_ids if self.results[unit_id].percent < 100],
             "unreported": sorted(self.registrations.keys() - self.results.keys()),
         }
 
@@ -225,19 +225,22 @@ class CorrectMovement(OnMovement):
 
 
 def _set_name_and_period(case: Movement, name: str, begins_on: date, ends_on: date) -> Change[Movement]:
-    first = begins_on.isoformat()
-    last = ends_on.isoformat()
-    if last < first:
-        raise errors.PeriodReversed(first=first, last=last)
-    allowances = tuple(replace(one, source=name) for one in case.allowances)
+    first_day = begins_on.isoformat()
+    last_day = ends_on.isoformat()
+    if last_day < first_day:
+        raise errors.PeriodReversed(first=first_day, last=last_day)
+    allowances = tuple(replace(allowance, source=name) for allowance in case.allowances)
     after = replace(case, name=name, begins_on=begins_on, ends_on=ends_on, allowances=allowances)
-    return Change(after, {"title": name, "begins_on": first, "ends_on": last})
+    return Change(after, {"title": name, "begins_on": first_day, "ends_on": last_day})
 
 
 def check_movement_name_free(movement: Movement, known: Iterable[Movement]) -> None:
     """Raise NameTaken if another movement has or had this name, since proposals find a movement by its name."""
     slug = slugify_name(movement.name)
-    if any(one.id != movement.id and slug in {one.id, slugify_name(one.name)} for one in known):
+    if any(
+        other_movement.id != movement.id and slug in {other_movement.id, slugify_name(other_movement.name)}
+        for other_movement in known
+    ):
         raise errors.NameTaken(name=movement.name)
 
 
@@ -280,13 +283,18 @@ class JoinMovement(OnMovement):
         return {Role.UNIT_OFFICER: self.unit_id}
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
-        awards = tuple(rulebook.award(one).id for one in dict.fromkeys(self.award_ids))
-        registered = {self.unit_id: Registration(awards, self.targets, act.at)}
-        after = replace(case, registrations={**case.registrations, **registered})
-        facts = {"unit": self.unit_id, "aims": ", ".join(awards)}
+        award_ids = tuple(rulebook.award(award_id).id for award_id in dict.fromkeys(self.award_ids))
+        new_registrations = {self.unit_id: Registration(award_ids, self.targets, act.at)}
+        after = replace(case, registrations={**case.registrations, **new_registrations})
+        facts = {"unit": self.unit_id, "aims": ", ".join(award_ids)}
+
         if self.headcount is None:
-            staying = {unit: n for unit, n in case.headcounts.items() if not (self.erase and unit == self.unit_id)}
-            return Change(replace(after, headcounts=staying), facts)
+            remaining_headcounts = {
+                unit_id: headcount
+                for unit_id, headcount in case.headcounts.items()
+                if not (self.erase and unit_id == self.unit_id)
+            }
+            return Change(replace(after, headcounts=remaining_headcounts), facts)
         headcounts = {**case.headcounts, self.unit_id: self.headcount}
         return Change(replace(after, headcounts=headcounts), facts | {"headcount": str(self.headcount)})
 
@@ -345,15 +353,16 @@ class ReviewMovement(OnMovement):
     refusals = [errors.NotInMovement, errors.AwardUnknown, errors.ExemplarUnhonoured]
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
-        named = {one.unit_id: one for one in self.honours}
-        for one in named.values():
-            case.check_unit_joined(one.unit_id)
-            rulebook.only(list_movement_awards(rulebook)).award(one.award_id)
-        if not named.keys() >= {*self.exemplary}:
+        honours_by_unit_id = {honour.unit_id: honour for honour in self.honours}
+        for honour in honours_by_unit_id.values():
+            case.check_unit_joined(honour.unit_id)
+            rulebook.only(list_movement_awards(rulebook)).award(honour.award_id)
+        if not honours_by_unit_id.keys() >= {*self.exemplary}:
             raise errors.ExemplarUnhonoured()
-        honours = tuple(named.values())
+
+        honours = tuple(honours_by_unit_id.values())
         after = replace(case, review=self.findings, honours=honours, exemplary=self.exemplary)
-        facts = {"honours": ", ".join(named), "exemplary": ", ".join(self.exemplary)}
+        facts = {"honours": ", ".join(honours_by_unit_id), "exemplary": ", ".join(self.exemplary)}
         return Change(after, drop_empty_values(facts))
 
 
@@ -378,14 +387,16 @@ class SetMovementAllowance(AllowanceTerms, OnMovement):
         award = rulebook.award(self.award_id)
         if self.of_award:
             rulebook.award(self.of_award)
-        if self.except_ground not in {"", *(one.id for one in award.grounds)}:
+        if self.except_ground not in {"", *(ground.id for ground in award.grounds)}:
             raise errors.AllowanceInvalid(term="except_ground")
+
         terms = self.get_terms() | {"commendation": CommendationKind.MOVEMENT}
-        new = Allowance(id=slugify_name(self.name), award_id=award.id, source=case.name, **terms)
-        check_allowance(new)
-        allowances = {one.id: one for one in (*case.allowances, new)}
-        facts = {"allowance": new.id, "award": award.id, "own_value": ", ".join(self.list_term_texts())}
-        return Change(replace(case, allowances=tuple(allowances.values())), facts)
+        new_allowance = Allowance(id=slugify_name(self.name), award_id=award.id, source=case.name, **terms)
+        check_allowance(new_allowance)
+
+        allowances_by_id = {allowance.id: allowance for allowance in (*case.allowances, new_allowance)}
+        facts = {"allowance": new_allowance.id, "award": award.id, "own_value": ", ".join(self.list_term_texts())}
+        return Change(replace(case, allowances=tuple(allowances_by_id.values())), facts)
 
 
 class RemoveMovementAllowance(OnMovement):
@@ -400,10 +411,10 @@ class RemoveMovementAllowance(OnMovement):
 
     def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         allowance_id = slugify_name(self.name)
-        remaining = tuple(one for one in case.allowances if one.id != allowance_id)
-        if remaining == case.allowances:
+        remaining_allowances = tuple(allowance for allowance in case.allowances if allowance.id != allowance_id)
+        if remaining_allowances == case.allowances:
             raise errors.Unknown(noun="allowance", id=self.name)
-        return Change(replace(case, allowances=remaining), {"allowance": allowance_id})
+        return Change(replace(case, allowances=remaining_allowances), {"allowance": allowance_id})
 
 
 REQUESTS: tuple[type[OnMovement], ...] = (
@@ -432,13 +443,16 @@ def list_open_tasks(movement: Movement, nominated: Container[str]) -> Iterator[T
     Units report, and the standing body reviews, by the last day. Then each unit named for an award
     sends a dossier, unless it is already ``nominated``.
     """
-    task = partial(Task, movement.chain, since=movement.stage_since, title=movement.name)
+    make_task = partial(Task, movement.chain, since=movement.stage_since, title=movement.name)
     if movement.stage is MovementStage.LAUNCHED:
         until = datetime.combine(movement.ends_on, CLOSE_OF_BUSINESS, HANOI)
-        yield task(MovementAct.REVIEW.value, Role.STANDING_OFFICER, movement.standing_body_id, until=until)
+        yield make_task(MovementAct.REVIEW.value, Role.STANDING_OFFICER, movement.standing_body_id, until=until)
         for unit_id in movement.group_units_by_result()["unreported"]:
-            yield task(MovementAct.REPORT.value, Role.UNIT_OFFICER, unit_id, until=until)
-    due = datetime.combine(movement.dossiers_due_on, CLOSE_OF_BUSINESS, HANOI) if movement.dossiers_due_on else None
-    for one in movement.honours:
-        if one.unit_id not in nominated:
-            yield task(NOMINATE_TASK, Role.UNIT_OFFICER, one.unit_id, until=due)
+            yield make_task(MovementAct.REPORT.value, Role.UNIT_OFFICER, unit_id, until=until)
+
+    dossiers_due_at = (
+        datetime.combine(movement.dossiers_due_on, CLOSE_OF_BUSINESS, HANOI) if movement.dossiers_due_on else None
+    )
+    for honour in movement.honours:
+        if honour.unit_id not in nominated:
+            yield make_task(NOMINATE_TASK, Role.UNIT_OFFICER, honour.unit_id, until=dossiers_due_at)
