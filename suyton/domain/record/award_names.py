@@ -25,9 +25,9 @@ def index_awards_by_name(awards: Iterable[AwardRule | OwnAward]) -> AwardIdsByNa
 
 def index_former_names(editions: Sequence[OwnRules]) -> AwardIdsByName:
     """Map the former names of the province's own awards to their ids. ``editions`` must be oldest first."""
-    current = index_awards_by_name(editions[-1].awards if editions else ())
-    every = index_awards_by_name(award for edition in editions for award in edition.awards)
-    return {name: id_ for name, id_ in every.items() if name not in current}
+    current_ids_by_name = index_awards_by_name(editions[-1].awards if editions else ())
+    all_ids_by_name = index_awards_by_name(award for edition in editions for award in edition.awards)
+    return {name: award_id for name, award_id in all_ids_by_name.items() if name not in current_ids_by_name}
 
 
 def find_award_id(id_or_name: str, awards: AwardIdsByName) -> str:

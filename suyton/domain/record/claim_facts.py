@@ -1,6 +1,6 @@
 """The facts of a record that are relevant to one claim, and the result of checking a rule against them."""
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from datetime import date
 from itertools import groupby
 from typing import NamedTuple, Protocol, TypeVar
@@ -53,35 +53,36 @@ class ClaimFacts:
 
     def __init__(self, record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> None:
         self.rulebook = rulebook
-        in_force = [rule.id for rule in rulebook.general]
+        rule_ids = [rule.id for rule in rulebook.general]
         self.record = record
         self.claim = claim
         self.on = claim.on or date(claim.year, 12, 31)
         self.known_years = record.known_years
+
         self.standing = [honour for honour in record.honours if not honour.cancelled]
-        builds_on_merit = claim.kind is CommendationKind.MERIT and GeneralRuleId.NO_SUDDEN_TOWARD_MERIT in in_force
+        builds_on_merit = claim.kind is CommendationKind.MERIT and GeneralRuleId.NO_SUDDEN_TOWARD_MERIT in rule_ids
         excluded_kinds = KINDS_NOT_TOWARD_MERIT if builds_on_merit else ()
-        self.left_out = [one for one in self.standing if one.kind in excluded_kinds]
+        self.left_out = [honour for honour in self.standing if honour.kind in excluded_kinds]
+
         self.ratings = _group_by_year(record.ratings)
-        self.honours = _group_by_year(one for one in self.standing if one.kind not in excluded_kinds)
+        self.honours = _group_by_year(honour for honour in self.standing if honour.kind not in excluded_kinds)
         self.attestations = _group_by_year(record.attestations)
         self.shares = _group_by_year(record.shares)
         self.member_honours = _group_by_year(record.member_honours)
-        self.spent = self._find_used_initiative_ids(in_force)
-        discipline = rulebook.general_rule(GeneralRuleId.DISCIPLINE_PERIOD)
-        self._months_left = discipline.months_left if discipline else 0
-        self._periods = (
-            [one for one in record.disciplines if not one.of_member]
-            if GeneralRuleId.DISCIPLINE_PERIOD in in_force
-            else []
-        )
+        self.spent = self._find_used_initiative_ids(rule_ids)
+
+        discipline_rule = rulebook.general_rule(GeneralRuleId.DISCIPLINE_PERIOD)
+        self._months_left = discipline_rule.months_left if discipline_rule else 0
+        self._periods: list[Discipline] = []
+        if GeneralRuleId.DISCIPLINE_PERIOD in rule_ids:
+            self._periods = [discipline for discipline in record.disciplines if not discipline.of_member]
 
     def list_years_up_to_award_year(self, count: int) -> range:
         return range(self.claim.year - count + 1, self.claim.year + 1)
 
     def list_disciplines_in_year(self, year: int) -> list[Discipline]:
         """List the subject's own disciplinary periods that overlap a year."""
-        return [one for one in self._periods if is_discipline_in_year(one, year)]
+        return [discipline for discipline in self._periods if is_discipline_in_year(discipline, year)]
 
     def judge_year_under_discipline(self, year: int) -> Answer:
         """Judge whether a year counts despite the subject's disciplinary periods.
@@ -92,8 +93,11 @@ class ClaimFacts:
         disciplines = self.list_disciplines_in_year(year)
         if not disciplines:
             return Answer.ELIGIBLE
-        ends = [one.to for one in disciplines if one.to is not None and one.to.year == year]
-        is_rest_long = len(ends) == len(disciplines) and 12 - max(ends).month >= self._months_left
+
+        end_days = [
+            discipline.to for discipline in disciplines if discipline.to is not None and discipline.to.year == year
+        ]
+        is_rest_long = len(end_days) == len(disciplines) and 12 - max(end_days).month >= self._months_left
         if not self._months_left or not is_rest_long:
             return Answer.NOT_ELIGIBLE
         return self.judge_by_attestations(AFTER_DISCIPLINE, year)
@@ -101,38 +105,50 @@ class ClaimFacts:
     def _is_clear_of_discipline(self, day: date) -> bool:
         """Return whether an achievement on this day counts despite the subject's disciplinary periods in that year."""
         disciplines = self.list_disciplines_in_year(day.year)
-        after_all = all(one.to is not None and one.to < day for one in disciplines)
-        return not disciplines or (after_all and self._months_left > 0)
+        have_all_ended = all(discipline.to is not None and discipline.to < day for discipline in disciplines)
+        return not disciplines or (have_all_ended and self._months_left > 0)
 
     def judge_by_attestations(self, attested_fact: str, year: int) -> Answer:
         """Judge by a year's attestations: CANNOT_TELL if there are none or they conflict."""
-        answers = {one.holds for one in self.attestations.get(year, ()) if one.what == attested_fact}
+        answers = {
+            attestation.holds for attestation in self.attestations.get(year, ()) if attestation.what == attested_fact
+        }
         if len(answers) != 1:
             return Answer.CANNOT_TELL
         return Answer.ELIGIBLE if answers == {True} else Answer.NOT_ELIGIBLE
 
     def list_proof_of_past_awards(self, requirement: Holding) -> tuple[str, ...]:
         """Describe the recorded honours and ratings that meet a requirement on past awards; empty if it is not met."""
-        last = self.claim.year - requirement.before
-        first = self.claim.year - requirement.within + 1 if requirement.within else 0
-        years = sorted(year for year in {*self.honours, *self.ratings} if first <= year <= last)
-        honours = {
-            # An award that was entered by hand as well counts once.
-            (one.award_id, year, one.kind, one.achievement_id): one
-            for year in years
-            for one in self.honours.get(year, ())
-            if self.is_other_nomination(one.nomination_id)
-        }.values()
-        ratings = [one for year in years for one in self.ratings.get(year, ())]
-        run = _find_longest_honour_streak(
-            (one for one in honours if one.award_id == requirement.award_id), requirement.apart
-        )
-        used = list(map(describe_honour, run)) if len(run) >= requirement.times else []
+        last_year = self.claim.year - requirement.before
+        first_year = self.claim.year - requirement.within + 1 if requirement.within else 0
+        years = sorted(year for year in {*self.honours, *self.ratings} if first_year <= year <= last_year)
+        honours = self._list_distinct_honours(years)
+
+        required_honours = (honour for honour in honours if honour.award_id == requirement.award_id)
+        streak = _find_longest_honour_streak(required_honours, requirement.apart)
+        if not streak or len(streak) < requirement.times:
+            return ()
+
+        proof = list(map(describe_honour, streak))
         for code in requirement.besides:
-            found = [describe_honour(one) for one in honours if one.award_id == code]
-            found += [describe_rating(one) for one in ratings if one.level == code]
-            used = [*used, *found] if used and found else []
-        return tuple(used)
+            further_proof = [describe_honour(honour) for honour in honours if honour.award_id == code]
+            for year in years:
+                further_proof += [
+                    describe_rating(rating) for rating in self.ratings.get(year, ()) if rating.level == code
+                ]
+            if not further_proof:
+                return ()
+            proof += further_proof
+        return tuple(proof)
+
+    def _list_distinct_honours(self, years: Iterable[int]) -> list[Honour]:
+        """List these years' honours from other nominations. An award that was entered by hand as well counts once."""
+        honours_by_key = {}
+        for year in years:
+            for honour in self.honours.get(year, ()):
+                if self.is_other_nomination(honour.nomination_id):
+                    honours_by_key[honour.award_id, year, honour.kind, honour.achievement_id] = honour
+        return list(honours_by_key.values())
 
     def judge_missing_fact(self, year: int) -> Answer:
         """Return NOT_ELIGIBLE if the year's record is complete, else CANNOT_TELL."""
@@ -144,14 +160,18 @@ class ClaimFacts:
 
     def list_usable_initiatives(self) -> list[Initiative]:
         """List claimed initiatives (all, if none is named) that are recognised, unused and clear of discipline."""
-        named = {build_initiative_key(one) for one in self.record.initiatives if one.id in self.claim.initiatives}
+        claimed_keys = {
+            build_initiative_key(initiative)
+            for initiative in self.record.initiatives
+            if initiative.id in self.claim.initiatives
+        }
         return [
-            one
-            for one in self.record.initiatives
-            if (not self.claim.initiatives or build_initiative_key(one) in named)
-            and one.id not in self.spent
-            and one.recognised_on <= self.on
-            and self._is_clear_of_discipline(one.recognised_on)
+            initiative
+            for initiative in self.record.initiatives
+            if (not self.claim.initiatives or build_initiative_key(initiative) in claimed_keys)
+            and initiative.id not in self.spent
+            and initiative.recognised_on <= self.on
+            and self._is_clear_of_discipline(initiative.recognised_on)
         ]
 
     def is_other_nomination(self, nomination_id: str) -> bool:
@@ -160,65 +180,71 @@ class ClaimFacts:
 
     def list_other_valid_honours(self) -> list[Honour]:
         """List the uncancelled honours, except those from the claiming nomination itself."""
-        return [one for one in self.standing if self.is_other_nomination(one.nomination_id)]
+        return [honour for honour in self.standing if self.is_other_nomination(honour.nomination_id)]
 
     def list_honours_for_achievement(self) -> list[Honour]:
         claim = self.claim
         period = claim.period or AchievementPeriod(claim.kind, claim.year)
-        others = self.list_other_valid_honours()
-        return [one for one in others if self.record.has_rewarded(one, claim.achievement_id, period)]
+        other_honours = self.list_other_valid_honours()
+        return [honour for honour in other_honours if self.record.has_rewarded(honour, claim.achievement_id, period)]
 
-    def _find_used_initiative_ids(self, in_force: list[GeneralRuleId]) -> frozenset[str]:
-        if GeneralRuleId.INITIATIVE_ONCE not in in_force:
+    def _find_used_initiative_ids(self, rule_ids: list[GeneralRuleId]) -> frozenset[str]:
+        """Find the initiatives that other awards have used or reserved, and their duplicates in the record."""
+        if GeneralRuleId.INITIATIVE_ONCE not in rule_ids:
             return frozenset()
-        shared = self.rulebook.shares_initiatives(self.claim.award_id)
-        free = {one.nomination_id for one in self.standing if one.award_id in shared}
-        reserved = {
-            one.id
-            for one in self.record.initiatives
-            if one.used_for and self.is_other_nomination(one.used_for) and one.used_for not in free.union(shared)
-        }
-        reserved |= {
-            one.initiative_id
-            for one in self.record.initiative_uses or ()
-            if self.is_other_nomination(one.nomination_id) and one.award_id not in shared
-        }
-        honoured = {
-            initiative
-            for honour in self.standing
-            if self.is_other_nomination(honour.nomination_id) and honour.award_id not in shared
-            for initiative in honour.initiatives
-        }
-        keys = {one.id: build_initiative_key(one) for one in self.record.initiatives}
-        spent_keys = {keys[id_] for id_ in (reserved | honoured) & keys.keys()}
-        return frozenset(honoured.union(id_ for id_, key in keys.items() if key in spent_keys))
+
+        sharing_award_ids = self.rulebook.shares_initiatives(self.claim.award_id)
+        rewarded_ids: set[str] = set()
+        for honour in self.list_other_valid_honours():
+            if honour.award_id not in sharing_award_ids:
+                rewarded_ids.update(honour.initiatives)
+        used_ids = rewarded_ids | self._find_reserved_initiative_ids(sharing_award_ids)
+
+        keys_by_id = {initiative.id: build_initiative_key(initiative) for initiative in self.record.initiatives}
+        used_keys = {key for initiative_id, key in keys_by_id.items() if initiative_id in used_ids}
+        ids_with_used_key = {initiative_id for initiative_id, key in keys_by_id.items() if key in used_keys}
+        return frozenset(rewarded_ids | ids_with_used_key)
+
+    def _find_reserved_initiative_ids(self, sharing_award_ids: Collection[str]) -> set[str]:
+        """Find the initiatives that other nominations have reserved, except for awards that may share them."""
+        sharing_case_ids = {honour.nomination_id for honour in self.standing if honour.award_id in sharing_award_ids}
+        reserved_ids = set()
+        for initiative in self.record.initiatives:
+            is_shared = initiative.used_for in sharing_case_ids or initiative.used_for in sharing_award_ids
+            if initiative.used_for and self.is_other_nomination(initiative.used_for) and not is_shared:
+                reserved_ids.add(initiative.id)
+
+        for use in self.record.initiative_uses or ():
+            if self.is_other_nomination(use.nomination_id) and use.award_id not in sharing_award_ids:
+                reserved_ids.add(use.initiative_id)
+        return reserved_ids
 
 
 def is_discipline_in_year(discipline: Discipline, year: int) -> bool:
-    ended = discipline.to is not None and discipline.to.year < year
-    return discipline.since.year <= year and not ended
+    has_ended = discipline.to is not None and discipline.to.year < year
+    return discipline.since.year <= year and not has_ended
 
 
 def combine_answers_with_and(answers: Iterable[Answer]) -> Answer:
     """Combine answers with Kleene's three-valued AND; return ELIGIBLE if there are none."""
-    answer = Answer.ELIGIBLE
-    for one in answers:
-        if one is Answer.NOT_ELIGIBLE:
-            return one
-        if one is Answer.CANNOT_TELL:
-            answer = one
-    return answer
+    combined_answer = Answer.ELIGIBLE
+    for answer in answers:
+        if answer is Answer.NOT_ELIGIBLE:
+            return answer
+        if answer is Answer.CANNOT_TELL:
+            combined_answer = answer
+    return combined_answer
 
 
 def combine_answers_with_or(answers: Iterable[Answer]) -> Answer:
     """Combine answers with Kleene's three-valued OR; return NOT_ELIGIBLE if there are none."""
-    answer = Answer.NOT_ELIGIBLE
-    for one in answers:
-        if one is Answer.ELIGIBLE:
-            return one
-        if one is Answer.CANNOT_TELL:
-            answer = one
-    return answer
+    combined_answer = Answer.NOT_ELIGIBLE
+    for answer in answers:
+        if answer is Answer.ELIGIBLE:
+            return answer
+        if answer is Answer.CANNOT_TELL:
+            combined_answer = answer
+    return combined_answer
 
 
 def describe_honour(honour: Honour) -> str:
@@ -236,11 +262,11 @@ _IMPORT_MARK = " [imported #"
 
 def mark_each_import_once(used: Iterable[str]) -> list[str]:
     """Shorten fact descriptions: of consecutive facts from one import, only the last names the import."""
-    shortened = []
+    descriptions = []
     for _, group in groupby(used, lambda fact: fact.partition(_IMPORT_MARK)[2]):
-        *others, last = group
-        shortened += [*(fact.partition(_IMPORT_MARK)[0] for fact in others), last]
-    return shortened
+        *earlier_facts, last_fact = group
+        descriptions += [*(fact.partition(_IMPORT_MARK)[0] for fact in earlier_facts), last_fact]
+    return descriptions
 
 
 def describe_import(fact: Honour | Rating | Initiative) -> str:
@@ -254,18 +280,18 @@ def describe_discipline(discipline: Discipline) -> str:
 def _find_longest_honour_streak(honours: Iterable[Honour], max_gap_years: int) -> list[Honour]:
     """Find the longest series of honours at most ``max_gap_years`` apart; 0 allows any gap."""
     streaks: list[list[Honour]] = [[]]
-    for one in honours:
-        if streaks[-1] and max_gap_years and one.year - streaks[-1][-1].year > max_gap_years:
+    for honour in honours:
+        if streaks[-1] and max_gap_years and honour.year - streaks[-1][-1].year > max_gap_years:
             streaks.append([])
-        streaks[-1].append(one)
+        streaks[-1].append(honour)
     return max(streaks, key=len)
 
 
 def _group_by_year(facts: Iterable[F]) -> dict[int, list[F]]:
-    found: dict[int, list[F]] = {}
+    facts_by_year: dict[int, list[F]] = {}
     for fact in facts:
-        found.setdefault(fact.year, []).append(fact)
-    return found
+        facts_by_year.setdefault(fact.year, []).append(fact)
+    return facts_by_year
 
 
 def build_boolean_result(is_met: bool, facts: tuple[tuple[str, str], ...]) -> RuleResult:
@@ -280,11 +306,11 @@ def list_discipline_remedies(answer: Answer, year: int) -> tuple[str, ...]:
 
 
 def reject_as_already_rewarded(rewards: list[Honour], rewarded_fact: tuple[str, str], *remedies: str) -> RuleResult:
-    awards = sorted({one.award_id for one in rewards})
-    cancelling = sorted({f"cancellation:{one.award_id}:{one.year}" for one in rewards})
-    used = tuple(sorted(describe_honour(one) for one in rewards))
-    facts = (rewarded_fact, ("awards", ", ".join(awards)))
-    return RuleResult(Answer.NOT_ELIGIBLE, used, (*remedies, *cancelling), facts)
+    award_ids = sorted({honour.award_id for honour in rewards})
+    cancellations = sorted({f"cancellation:{honour.award_id}:{honour.year}" for honour in rewards})
+    proof = tuple(sorted(describe_honour(honour) for honour in rewards))
+    facts = (rewarded_fact, ("awards", ", ".join(award_ids)))
+    return RuleResult(Answer.NOT_ELIGIBLE, proof, (*remedies, *cancellations), facts)
 
 
 def join_years(years: Iterable[int]) -> str:

@@ -17,18 +17,18 @@ def list_declarable_facts(verdict: Verdict) -> list[str]:
 
     Initiatives of all scopes share the code ``initiative``.
     """
-    codes = (
-        FactKind.INITIATIVE.value if code.startswith(f"{FactKind.INITIATIVE}:") else code
-        for finding in verdict.findings
-        if finding.answer is Answer.CANNOT_TELL and finding.ground_id in {"", verdict.ground_id}
-        for code in finding.would_change
-    )
+    codes = []
+    for finding in verdict.findings:
+        if finding.answer is Answer.CANNOT_TELL and finding.ground_id in {"", verdict.ground_id}:
+            for code in finding.would_change:
+                is_initiative = code.startswith(f"{FactKind.INITIATIVE}:")
+                codes.append(FactKind.INITIATIVE.value if is_initiative else code)
     return [code for code in dict.fromkeys(codes) if parse_needed_fact_code(code)[0] in SUPPORTING_FACT_KINDS]
 
 
 def list_unconfirmed_facts(facts: Iterable[RecordedFact]) -> list[RecordedFact]:
     """List the supporting facts that await the standing body's confirmation."""
-    return [one for one in facts if one.standing is FactStanding.DECLARED and one.kind in SUPPORTING_FACT_KINDS]
+    return [fact for fact in facts if fact.standing is FactStanding.DECLARED and fact.kind in SUPPORTING_FACT_KINDS]
 
 
 def is_disputed(fact: RecordedFact, record_facts: Sequence[RecordedFact]) -> bool:
@@ -49,4 +49,4 @@ def has_unconfirmed_obstacle(facts: Iterable[RecordedFact]) -> bool:
 
 
 def build_record_as_if_confirmed(subject: Subject, facts: Iterable[RecordedFact]) -> SubjectRecord:
-    return build_subject_record(subject, (replace(one, standing=FactStanding.CONFIRMED) for one in facts), (), {})
+    return build_subject_record(subject, (replace(fact, standing=FactStanding.CONFIRMED) for fact in facts), (), {})

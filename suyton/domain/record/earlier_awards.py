@@ -73,9 +73,11 @@ def find_body(text: str) -> str:
     text = re.sub(r"(?i)^(c[ủu]a|do) ", "", trim(text))
     if not (purpose := _PURPOSE_AFTER_BODY.search(text)):
         return text
-    later = (text[one.end() :] for one in re.finditer(r"(?i)\b(của|do) |[,;] | [-–] ", text[:MAX_PHRASE_LENGTH]))
-    named = next((one for one in later if one[:1].isupper() or is_body_name(one)), "")
-    return trim(text[: purpose.start()]) or (named and find_body(named))
+    tails = (
+        text[separator.end() :] for separator in re.finditer(r"(?i)\b(của|do) |[,;] | [-–] ", text[:MAX_PHRASE_LENGTH])
+    )
+    body_tail = next((tail for tail in tails if tail[:1].isupper() or is_body_name(tail)), "")
+    return trim(text[: purpose.start()]) or (body_tail and find_body(body_tail))
 
 
 @lru_cache(4096)
@@ -99,11 +101,15 @@ def find_award_name(text: str) -> str:
     text = " ".join(text[:MAX_PHRASE_LENGTH].split())
     if not find_all(ANY_AWARD, normalize_award_phrase(text)):
         return ""
-    starts = (word.start() for word in re.finditer(r"\w+", text))
-    start = next((at for at in starts if match_start(ANY_AWARD, normalize_award_phrase(text[at:]))), 0)
-    name, *rest = re.split(r"[”\"]", text[start:], maxsplit=1) if text[:start].endswith(("“", '"')) else [text[start:]]
-    if rest and (match_start("của|do|cấp", normalize_award_phrase(rest[0])) or _is_body_or_unit(trim(rest[0]))):
-        name += rest[0] if depends_on_body(name) else ""
+
+    word_starts = (word.start() for word in re.finditer(r"\w+", text))
+    start = next(
+        (position for position in word_starts if match_start(ANY_AWARD, normalize_award_phrase(text[position:]))), 0
+    )
+    name = text[start:]
+    if text[:start].endswith(("“", '"')):
+        name = _cut_at_closing_quote(name)
+
     body = _find_body_before_award(text[:start])
     return trim(name) + (BODY_MARK + body if body and depends_on_body(name) else "")
 
@@ -112,21 +118,29 @@ def _is_body_or_unit(text: str) -> bool:
     return is_body_name(text) or is_unit_name(text)
 
 
+def _cut_at_closing_quote(text: str) -> str:
+    """Cut an award's name at its closing quote, unless a body follows on which the award depends."""
+    parts = re.split(r"[”\"]", text, maxsplit=1)
+    if len(parts) == 1:
+        return text
+    name, tail = parts
+    names_a_body = match_start("của|do|cấp", normalize_award_phrase(tail)) or _is_body_or_unit(trim(tail))
+    return name + tail if names_a_body and depends_on_body(name) else name
+
+
 def _find_body_before_award(text: str) -> str:
-    awarding_body = re.search(r"(?i)(?:.*\b(được|do) |^)(.+?) (?:xét |trao )?(?:tặng|công nhận)\b", text)
-    if awarding_body and awarding_body[1] and awarding_body[2][0].isupper():
-        is_verb = match_start(
-            "đề nghị|xét|truy|trao|khen|phong|tặng|công nhận", normalize_award_phrase(awarding_body[2])
-        )
-        if not is_verb:
-            return awarding_body[2]
-    return (
-        awarding_body[2]
-        if awarding_body and is_body_name(awarding_body[2])
-        else trim(text)
-        if is_body_name(text)
-        else ""
-    )
+    """Extract the awarding body from words such as “được Bộ Y tế tặng”; return "" for none."""
+    match = re.search(r"(?i)(?:.*\b(được|do) |^)(.+?) (?:xét |trao )?(?:tặng|công nhận)\b", text)
+    if match:
+        passive_word = match[1]
+        body = match[2]
+        if passive_word and body[0].isupper():
+            is_verb = match_start("đề nghị|xét|truy|trao|khen|phong|tặng|công nhận", normalize_award_phrase(body))
+            if not is_verb:
+                return body
+        if is_body_name(body):
+            return body
+    return trim(text) if is_body_name(text) else ""
 
 
 def strip_lead_in(text: str) -> str:
@@ -144,23 +158,23 @@ def count_awards(text: str) -> int:
 def _find_body_words(words: str) -> str:
     """Extract the awarding body from a normalized phrase, such as “Bộ Y tế” from “đột xuất của Bộ Y tế”."""
     words = strip_start(_BEFORE_BODY, words)
-    if not (ends := find_all(_AFTER_BODY, words)):
+    if not (end_matches := find_all(_AFTER_BODY, words)):
         return words
-    if ends[0].start():
-        return words[: ends[0].start()].strip()
-    if later := find_all("của|do|cấp (?=bộ|huyện|trung ương)", words):
-        return _find_body_words(words[later[-1].end() :].strip())
-    rest = strip_start("đột xuất|chuyên đề|công trạng", words)
-    return _find_body_words(rest) if rest != words and _is_body_or_unit(rest) else ""
+    if end_matches[0].start():
+        return words[: end_matches[0].start()].strip()
+    if prepositions := find_all("của|do|cấp (?=bộ|huyện|trung ương)", words):
+        return _find_body_words(words[prepositions[-1].end() :].strip())
+    remaining_words = strip_start("đột xuất|chuyên đề|công trạng", words)
+    return _find_body_words(remaining_words) if remaining_words != words and _is_body_or_unit(remaining_words) else ""
 
 
 class AwardReader:
     """Parses award names in a province's spreadsheets. ``names`` include those of the provinces merged into it."""
 
     def __init__(self, names: Iterable[str], award_ids: Collection[str]) -> None:
-        own = "|".join(map(normalize_award_phrase, names))
-        is_city = bool(find_all("thành phố", own))
-        self._own = rf"(ủy ban nhân dân )?(cấp )?(tỉnh|{'thành phố|' if is_city else ''}{own})( cũ)?"
+        names_pattern = "|".join(map(normalize_award_phrase, names))
+        is_city = bool(find_all("thành phố", names_pattern))
+        self._own = rf"(ủy ban nhân dân )?(cấp )?(tỉnh|{'thành phố|' if is_city else ''}{names_pattern})( cũ)?"
         self._award_ids = award_ids
 
     def classify_body(self, body: str) -> AwardingBody:
@@ -187,6 +201,7 @@ class AwardReader:
         if count_awards(text) != 1 or not match_start(ANY_AWARD, words):
             is_title = not count_awards(text) and find_all(_PRAISE, words) and len(words.split()) > 2
             return Guessed(text) if is_title else NotUnderstood()
+
         if family := find_key_by_start(_FAMILIES, words):
             bodies.insert(0, strip_start(_FAMILIES[family], words))
             reading = self._read_by_body(family, bodies)
@@ -200,28 +215,31 @@ class AwardReader:
             # The name of a State order or of a district's award says more than an id would.
             if award_id not in self._award_ids or award_id == "state_order" or find_all(_OF_A_DISTRICT, words):
                 return Guessed(text)
-            has_more = strip_start(ANY_AWARD, words) and award_id != "letter_of_praise"
-            reading = Guessed(award_id) if has_more else Read(award_id)
+            has_more_words = strip_start(ANY_AWARD, words) and award_id != "letter_of_praise"
+            reading = Guessed(award_id) if has_more_words else Read(award_id)
+
         if isinstance(reading, Read | Guessed) and reading.value not in self._award_ids:
             return NotUnderstood()
         lacks_accents = name.isascii() and not name.isupper()
         return Guessed(reading.value) if lacks_accents and isinstance(reading, Read) else reading
 
     def _is_clearly_from_other_body(self, bodies: list[str]) -> bool:
-        is_known = any(match_start(_PLAINLY_OTHER, _find_body_words(normalize_award_phrase(one))) for one in bodies)
+        is_known = any(match_start(_PLAINLY_OTHER, _find_body_words(normalize_award_phrase(body))) for body in bodies)
         return is_known and set(map(self.classify_body, bodies)) <= {AwardingBody.OTHER, AwardingBody.UNNAMED}
 
     def _read_by_body(self, family: str, bodies: list[str]) -> Reading:
-        named = [
+        """Choose the award of a family, such as the medals, by the body that gave it."""
+        named_bodies = [
             awarding_body
             for awarding_body in map(self.classify_body, bodies)
             if awarding_body is not AwardingBody.UNNAMED
         ]
         if family == "fighter" and self.classify_body(bodies[0]) in {AwardingBody.GRASSROOTS, AwardingBody.GOVERNMENT}:
-            named = named[:1]  # these titles are the same whoever gives them
-        if not named:
+            named_bodies = named_bodies[:1]  # these titles are the same whoever gives them
+
+        if not named_bodies:
             return (
                 NotUnderstood() if family == "fighter" else Guessed(_AWARDS_BY_BODY[family, AwardingBody.THIS_PROVINCE])
             )
-        award_id = _AWARDS_BY_BODY.get((family, named[0])) if len(set(named)) == 1 else None
+        award_id = _AWARDS_BY_BODY.get((family, named_bodies[0])) if len(set(named_bodies)) == 1 else None
         return Read(award_id) if award_id else NotUnderstood()

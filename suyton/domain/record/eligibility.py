@@ -40,24 +40,28 @@ def judge_eligibility(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -
     award = rulebook.award(claim.award_id)
     record = resolve_imported_award_ids(record, rulebook.awards)
     claim_facts = ClaimFacts(record, claim, rulebook)
+
     findings = [_judge_subject_kind(record, award), *_judge_general_rules(claim_facts)]
     findings += [
-        _judge_condition(claim_facts, one) for one in award.requirements if not one.kinds or claim.kind in one.kinds
+        _judge_condition(claim_facts, requirement)
+        for requirement in award.requirements
+        if not requirement.kinds or claim.kind in requirement.kinds
     ]
-    answer = combine_answers_with_and([finding.answer for finding in findings])
+    general_answer = combine_answers_with_and([finding.answer for finding in findings])
     if not award.grounds:
-        return Verdict(answer, tuple(findings))
-    by_ground = _judge_award_grounds(claim_facts, award)
-    answers = {
-        ground_id: combine_answers_with_and([finding.answer for finding in found])
-        for ground_id, found in by_ground.items()
-    }
-    for found in by_ground.values():
-        findings += found
+        return Verdict(general_answer, tuple(findings))
+
+    findings_by_ground = _judge_award_grounds(claim_facts, award)
+    answers_by_ground = {}
+    for ground_id, ground_findings in findings_by_ground.items():
+        answers_by_ground[ground_id] = combine_answers_with_and([finding.answer for finding in ground_findings])
+        findings += ground_findings
+
+    best_ground_answer = combine_answers_with_or(answers_by_ground.values())
     return Verdict(
-        combine_answers_with_and((answer, combine_answers_with_or(answers.values()))),
+        combine_answers_with_and((general_answer, best_ground_answer)),
         tuple(findings),
-        _choose_closest_ground(by_ground, answers),
+        _choose_closest_ground(findings_by_ground, answers_by_ground),
     )
 
 
@@ -76,11 +80,11 @@ def _judge_general_rules(claim_facts: ClaimFacts) -> Iterator[Finding]:
 
 
 def _judge_condition(claim_facts: ClaimFacts, condition: Condition, ground_id: str = "") -> Finding:
-    judged = MEASURE_JUDGES[condition.measure](claim_facts, condition)
-    if judged.answer is not Answer.ELIGIBLE and condition.evidence:
+    result = MEASURE_JUDGES[condition.measure](claim_facts, condition)
+    if result.answer is not Answer.ELIGIBLE and condition.evidence:
         papers = tuple(f"paper:{kind}" for kind in condition.evidence)
-        judged = judged._replace(would_change=judged.would_change + papers)
-    return _build_finding(condition.id, condition.measure, judged, condition.citation, ground_id)
+        result = result._replace(would_change=result.would_change + papers)
+    return _build_finding(condition.id, condition.measure, result, condition.citation, ground_id)
 
 
 def _judge_award_grounds(claim_facts: ClaimFacts, award: AwardRule) -> dict[str, list[Finding]]:
@@ -88,34 +92,36 @@ def _judge_award_grounds(claim_facts: ClaimFacts, award: AwardRule) -> dict[str,
     claim = claim_facts.claim
     record = claim_facts.record
     if claim.ground_id:
-        claimed = [ground for ground in award.grounds if ground.id == claim.ground_id]
-        if not claimed:
+        claimed_grounds = [ground for ground in award.grounds if ground.id == claim.ground_id]
+        if not claimed_grounds:
             return {"": [_build_no_ground_finding("ground_unknown", award, ("ground", claim.ground_id))]}
-        return {claim.ground_id: _judge_ground(claim_facts, claimed[0])}
-    fitting = {
+        return {claim.ground_id: _judge_ground(claim_facts, claimed_grounds[0])}
+
+    findings_by_ground = {
         ground.id: _judge_ground(claim_facts, ground)
         for ground in award.grounds
         if claim.kind in ground.kinds and record.kind in ground.subjects
     }
-    return fitting or {"": [_build_no_ground_finding("ground_none", award, ("subject", record.kind.value))]}
+    return findings_by_ground or {"": [_build_no_ground_finding("ground_none", award, ("subject", record.kind.value))]}
 
 
 def _judge_ground(claim_facts: ClaimFacts, ground: Ground) -> list[Finding]:
     kind = claim_facts.claim.kind
-    subject = claim_facts.record.kind
-    found = []
+    subject_kind = claim_facts.record.kind
+    findings = []
     if kind not in ground.kinds:
-        kinds = ("kinds", ", ".join(one.value for one in ground.kinds))
-        judged = build_boolean_result(False, (("kind", kind.value), kinds))
-        found.append(_build_finding(ground.id, "ground_kind", judged, ground.citation, ground.id))
-    if subject not in ground.subjects:
-        subjects = ("subjects", ", ".join(one.value for one in ground.subjects))
-        judged = build_boolean_result(False, (("subject", subject.value), subjects))
-        found.append(_build_finding(ground.id, "ground_subject", judged, ground.citation, ground.id))
-    found += [_judge_condition(claim_facts, one, ground.id) for one in ground.conditions]
-    found += _judge_years_used_for_same_award(claim_facts, ground)
+        kinds_fact = ("kinds", ", ".join(allowed_kind.value for allowed_kind in ground.kinds))
+        result = build_boolean_result(False, (("kind", kind.value), kinds_fact))
+        findings.append(_build_finding(ground.id, "ground_kind", result, ground.citation, ground.id))
+    if subject_kind not in ground.subjects:
+        subjects_fact = ("subjects", ", ".join(allowed_kind.value for allowed_kind in ground.subjects))
+        result = build_boolean_result(False, (("subject", subject_kind.value), subjects_fact))
+        findings.append(_build_finding(ground.id, "ground_subject", result, ground.citation, ground.id))
+
+    findings += [_judge_condition(claim_facts, condition, ground.id) for condition in ground.conditions]
+    findings += _judge_years_used_for_same_award(claim_facts, ground)
     # A ground without conditions still gets a finding, to show that it was checked.
-    return found or [_build_finding(ground.id, "ground", build_boolean_result(True, ()), ground.citation, ground.id)]
+    return findings or [_build_finding(ground.id, "ground", build_boolean_result(True, ()), ground.citation, ground.id)]
 
 
 def _judge_years_used_for_same_award(claim_facts: ClaimFacts, ground: Ground) -> Iterator[Finding]:
@@ -124,34 +130,37 @@ def _judge_years_used_for_same_award(claim_facts: ClaimFacts, ground: Ground) ->
     rule = claim_facts.rulebook.general_rule(GeneralRuleId.YEARS_ONCE)
     if rule is None or claim.award_id not in rule.awards:
         return
-    years = claim_facts.list_years_up_to_award_year(max([one.years for one in ground.conditions], default=1))
-    before = [
-        one
-        for one in claim_facts.list_other_valid_honours()
-        if one.award_id == claim.award_id and one.kind is CommendationKind.MERIT and one.year in years[:-1]
+
+    years = claim_facts.list_years_up_to_award_year(
+        max([condition.years for condition in ground.conditions], default=1)
+    )
+    earlier_honours = [
+        honour
+        for honour in claim_facts.list_other_valid_honours()
+        if honour.award_id == claim.award_id and honour.kind is CommendationKind.MERIT and honour.year in years[:-1]
     ]
-    if before:
-        judged = RuleResult(
-            claim_facts.judge_by_attestations(ANOTHER_ACHIEVEMENT, claim.year),
-            tuple(sorted(map(describe_honour, before))),
-            (f"attestation:{ANOTHER_ACHIEVEMENT}:{claim.year}",),
-            (("years", join_years(sorted({one.year for one in before}))),),
+    if earlier_honours:
+        result = RuleResult(
+            answer=claim_facts.judge_by_attestations(ANOTHER_ACHIEVEMENT, claim.year),
+            used=tuple(sorted(map(describe_honour, earlier_honours))),
+            would_change=(f"attestation:{ANOTHER_ACHIEVEMENT}:{claim.year}",),
+            facts=(("years", join_years(sorted({honour.year for honour in earlier_honours}))),),
         )
-        yield _build_finding(rule.id, rule.id, judged, rule.citation, ground.id)
+        yield _build_finding(rule.id, rule.id, result, rule.citation, ground.id)
 
 
 def _build_no_ground_finding(code: str, award: AwardRule, fact: tuple[str, str]) -> Finding:
     return _build_finding("ground", code, build_boolean_result(False, (fact,)), award.citation)
 
 
-def _choose_closest_ground(by_ground: dict[str, list[Finding]], answers: dict[str, Answer]) -> str:
+def _choose_closest_ground(findings_by_ground: dict[str, list[Finding]], answers: dict[str, Answer]) -> str:
     """Return the standard that is met or is closest to being met; among equals, the first in the rule pack."""
 
     def rank_ground_by_failures(ground_id: str) -> tuple[int, int]:
-        missed = sum(one.answer is not Answer.ELIGIBLE for one in by_ground[ground_id])
-        return _ANSWER_RANKS[answers[ground_id]], missed
+        failure_count = sum(finding.answer is not Answer.ELIGIBLE for finding in findings_by_ground[ground_id])
+        return _ANSWER_RANKS[answers[ground_id]], failure_count
 
-    return min(by_ground, key=rank_ground_by_failures)
+    return min(findings_by_ground, key=rank_ground_by_failures)
 
 
 def _build_finding(rule_id: str, code: str, result: RuleResult, citation: Citation, ground_id: str = "") -> Finding:
@@ -180,89 +189,105 @@ def _judge_open_holds(claim_facts: ClaimFacts) -> RuleResult:
     day = claim_facts.on
     # On the day a hold is closed it no longer stands in the way.
     open_holds = sorted(
-        (one.since, one.cause)
-        for one in claim_facts.record.holds
-        if one.since <= day and (one.to is None or day < one.to)
+        (hold.since, hold.cause)
+        for hold in claim_facts.record.holds
+        if hold.since <= day and (hold.to is None or day < hold.to)
     )
     causes = tuple(dict.fromkeys(cause for _, cause in open_holds))
     facts = (("day", day.isoformat()), ("causes", ", ".join(causes)))
     if not open_holds:
         return RuleResult(Answer.ELIGIBLE, facts=facts)
-    used = tuple(f"hold {cause} since {since}" for since, cause in open_holds)
+
+    proof = tuple(f"hold {cause} since {since}" for since, cause in open_holds)
     remedies = tuple(f"hold_closed:{cause}" for cause in causes)
-    return RuleResult(Answer.NOT_ELIGIBLE, used, remedies, facts)
+    return RuleResult(Answer.NOT_ELIGIBLE, proof, remedies, facts)
 
 
 def _judge_discipline_period(claim_facts: ClaimFacts) -> RuleResult:
     year = claim_facts.claim.year
     answer = claim_facts.judge_year_under_discipline(year)
     facts = (("year", str(year)),)
-    used = tuple(sorted(describe_discipline(one) for one in claim_facts.list_disciplines_in_year(year)))
-    return RuleResult(answer, used, list_discipline_remedies(answer, year), facts)
+    proof = tuple(sorted(describe_discipline(discipline) for discipline in claim_facts.list_disciplines_in_year(year)))
+    return RuleResult(answer, proof, list_discipline_remedies(answer, year), facts)
 
 
 def _judge_achievement_rewarded_once(claim_facts: ClaimFacts) -> RuleResult:
     claim = claim_facts.claim
     if not claim.achievement_id:
         return RuleResult(Answer.ELIGIBLE, code="one_reward.unnamed")
-    named = [one for one in claim_facts.list_other_valid_honours() if one.achievement_id]
-    facts = ("achievement", claim.achievement_name or claim.achievement_id)
-    if found := claim_facts.list_honours_for_achievement():
-        return reject_as_already_rewarded(found, facts, "achievement")
+
+    named_honours = [honour for honour in claim_facts.list_other_valid_honours() if honour.achievement_id]
+    achievement_fact = ("achievement", claim.achievement_name or claim.achievement_id)
+    if rewards := claim_facts.list_honours_for_achievement():
+        return reject_as_already_rewarded(rewards, achievement_fact, "achievement")
     if claim.is_namesake_rewarded:
         return RuleResult(
-            answer=Answer.CANNOT_TELL, used=(), would_change=(NAMESAKE,), facts=(facts,), code="one_reward.namesake"
+            answer=Answer.CANNOT_TELL,
+            used=(),
+            would_change=(NAMESAKE,),
+            facts=(achievement_fact,),
+            code="one_reward.namesake",
         )
+
     # The same achievement may have two names; list the others for the appraiser to check.
-    of_year = {one.achievement_name or one.achievement_id for one in named if one.year == claim.year}
-    others = ("others", "; ".join(sorted(of_year)))
-    code = "one_reward.others" if of_year else ""
-    return RuleResult(Answer.ELIGIBLE, facts=(facts, others), code=code)
+    other_achievements = {
+        honour.achievement_name or honour.achievement_id for honour in named_honours if honour.year == claim.year
+    }
+    others_fact = ("others", "; ".join(sorted(other_achievements)))
+    code = "one_reward.others" if other_achievements else ""
+    return RuleResult(Answer.ELIGIBLE, facts=(achievement_fact, others_fact), code=code)
 
 
 def _judge_one_award_per_year(claim_facts: ClaimFacts) -> RuleResult:
     """Judge the rule that a year's merit earns only one of the awards that the rule pack lists."""
     claim = claim_facts.claim
     rewards_year = claim_facts.rulebook.rewards_year
-    found = [
-        one
-        for one in claim_facts.list_other_valid_honours()
-        if one.year == claim.year and rewards_year(one.award_id, one.kind)
+    rewards = [
+        honour
+        for honour in claim_facts.list_other_valid_honours()
+        if honour.year == claim.year and rewards_year(honour.award_id, honour.kind)
     ]
-    facts = ("year", str(claim.year))
-    if found and rewards_year(claim.award_id, claim.kind):
-        return reject_as_already_rewarded(found, facts)
+    year_fact = ("year", str(claim.year))
+    if rewards and rewards_year(claim.award_id, claim.kind):
+        return reject_as_already_rewarded(rewards, year_fact)
+
     other_award_ids = {
-        one.award_id
-        for one in claim_facts.list_other_valid_honours()
-        if one.year == claim.year and one.kind is claim.kind is CommendationKind.MERIT
+        honour.award_id
+        for honour in claim_facts.list_other_valid_honours()
+        if honour.year == claim.year and honour.kind is claim.kind is CommendationKind.MERIT
     }
-    others = ("awards", ", ".join(sorted(other_award_ids)))
+    awards_fact = ("awards", ", ".join(sorted(other_award_ids)))
     code = "one_reward_a_year.others" if other_award_ids else ""
-    return RuleResult(Answer.ELIGIBLE, facts=(facts, others), code=code)
+    return RuleResult(Answer.ELIGIBLE, facts=(year_fact, awards_fact), code=code)
 
 
 def _report_excluded_honours(claim_facts: ClaimFacts) -> RuleResult:
     """Report the honours that do not count toward a merit claim. This rule itself never fails the claim."""
-    left_out = tuple(sorted(describe_honour(one) for one in claim_facts.left_out))
-    if not left_out:
+    descriptions = tuple(sorted(describe_honour(honour) for honour in claim_facts.left_out))
+    if not descriptions:
         return RuleResult(Answer.ELIGIBLE)
-    facts = (("awards", ", ".join(sorted({one.award_id for one in claim_facts.left_out}))),)
+    facts = (("awards", ", ".join(sorted({honour.award_id for honour in claim_facts.left_out}))),)
     return RuleResult(
-        answer=Answer.ELIGIBLE, used=left_out, would_change=(), facts=facts, code="no_sudden_toward_merit.left_out"
+        answer=Answer.ELIGIBLE, used=descriptions, would_change=(), facts=facts, code="no_sudden_toward_merit.left_out"
     )
 
 
 def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
     """Report the initiatives that were already used. This rule itself never fails the claim."""
-    named = claim_facts.claim.initiatives
-    put_forward = {one.id for one in claim_facts.record.initiatives if not named or one.id in named}
-    spent = sorted(put_forward & claim_facts.spent)
-    if not spent:
+    claimed_ids = claim_facts.claim.initiatives
+    offered_ids = {
+        initiative.id
+        for initiative in claim_facts.record.initiatives
+        if not claimed_ids or initiative.id in claimed_ids
+    }
+    spent_ids = sorted(offered_ids & claim_facts.spent)
+    if not spent_ids:
         return RuleResult(Answer.ELIGIBLE)
-    used = tuple(f"initiative {one}: used before" for one in spent)
-    facts = (("initiatives", ", ".join(spent)),)
-    return RuleResult(answer=Answer.ELIGIBLE, used=used, would_change=(), facts=facts, code="initiative_once.left_out")
+    descriptions = tuple(f"initiative {initiative_id}: used before" for initiative_id in spent_ids)
+    facts = (("initiatives", ", ".join(spent_ids)),)
+    return RuleResult(
+        answer=Answer.ELIGIBLE, used=descriptions, would_change=(), facts=facts, code="initiative_once.left_out"
+    )
 
 
 GENERAL_RULE_JUDGES: dict[GeneralRuleId, Callable[[ClaimFacts], RuleResult]] = {

@@ -220,6 +220,7 @@ def declare_fact(
     """
     permission = _require_permission(subject, FactAct.DECLARE, FactStanding.NEW, act)
     check_fact_content(content, to_local_date(act.at))
+
     papers = (evidence,) if evidence else ()
     fact = RecordedFact(
         id=fact_id,
@@ -347,7 +348,8 @@ def _build_fact_step(
     act: Act,
 ) -> Step[RecordedFact]:
     facts = {"fact": fact.id, "fact_kind": fact.kind.value, "year": str(fact.year)}
-    facts |= {"source": fact.source} if fact.source else {}
+    if fact.source:
+        facts["source"] = fact.source
     entry = build_audit_entry(permission, act, subject.chain, status_before, fact.standing, facts)
     return Step(fact, entry)
 
@@ -371,14 +373,15 @@ def build_subject_record(
     nomination_by_initiative: Mapping[str, str],
 ) -> SubjectRecord:
     """Build a subject's record from its confirmed facts and decided or annulled honours."""
-    found: dict[str, tuple[Fact, ...]] = dict.fromkeys(_RECORD_FIELD_BY_FACT_TYPE.values(), ())
+    facts_by_field: dict[str, tuple[Fact, ...]] = dict.fromkeys(_RECORD_FIELD_BY_FACT_TYPE.values(), ())
     for fact in facts:
         if fact.standing in JUDGED_FACT_STATUSES:
             content = _with_evidence_or_usage(fact, nomination_by_initiative)
             field_name = _RECORD_FIELD_BY_FACT_TYPE[type(content)]
-            found[field_name] = (*found[field_name], content)
-    empty = SubjectRecord(subject.id, subject.kind, subject.name, subject.unit_id, workplace=subject.workplace)
-    return replace(empty, known_years=frozenset(known_years), **found)  # type: ignore[arg-type]
+            facts_by_field[field_name] = (*facts_by_field[field_name], content)
+
+    empty_record = SubjectRecord(subject.id, subject.kind, subject.name, subject.unit_id, workplace=subject.workplace)
+    return replace(empty_record, known_years=frozenset(known_years), **facts_by_field)  # type: ignore[arg-type]
 
 
 def _with_evidence_or_usage(fact: RecordedFact, nomination_by_initiative: Mapping[str, str]) -> Fact:

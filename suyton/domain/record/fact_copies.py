@@ -27,15 +27,17 @@ def map_copies(facts: Iterable[RecordedFact]) -> dict[str, str]:
     An award granted in this service is kept instead of its imported copy, even if the award was cancelled.
     Unconfirmed facts are ignored.
     """
-    kept: defaultdict[Hashable, list[RecordedFact]] = defaultdict(list)
-    copies = {}
-    for fact in sorted((one for one in facts if one.standing in JUDGED_FACT_STATUSES), key=_rank_by_reliability):
-        alike = kept[build_fact_key(fact.content)]
-        if original := next((one for one in alike if _is_copy_of(fact, one)), None):
-            copies[fact.id] = original.id
+    judged_facts = (fact for fact in facts if fact.standing in JUDGED_FACT_STATUSES)
+    originals_by_key: defaultdict[Hashable, list[RecordedFact]] = defaultdict(list)
+    original_ids_by_copy_id = {}
+    for fact in sorted(judged_facts, key=_rank_by_reliability):
+        originals = originals_by_key[build_fact_key(fact.content)]
+        original = next((candidate for candidate in originals if _is_copy_of(fact, candidate)), None)
+        if original:
+            original_ids_by_copy_id[fact.id] = original.id
         else:
-            alike.append(fact)
-    return copies
+            originals.append(fact)
+    return original_ids_by_copy_id
 
 
 def _rank_by_reliability(fact: RecordedFact) -> tuple[bool, bool, bool, str]:
@@ -88,33 +90,41 @@ def is_same_award(one: Honour, other: Honour) -> bool:
         and not _have_same_decision_number(one, other)
     ):
         return False
+
     has_same_name = _build_award_key(one.award_id) == _build_award_key(other.award_id)
     if _split_number(one.decision_number)[0] and _split_number(other.decision_number)[0]:
         # Two orders of one decision differ by name, unless one has only the id that all orders share.
         is_named_alike = has_same_name or build_fact_key(one) in {one.award_id, other.award_id}
         return is_named_alike and _have_same_decision_number(one, other) and _share_year(one, other)
-    deeds = {one.achievement_id, other.achievement_id} - {""}
-    is_listed = bool(one.imported_from or other.imported_from)  # a list seldom says for what an award was given
-    return has_same_name and one.year == other.year and len(deeds) < 2 and (one.kind is other.kind or is_listed)
+
+    achievement_ids = {one.achievement_id, other.achievement_id} - {""}
+    is_imported = bool(one.imported_from or other.imported_from)  # a list seldom says for what an award was given
+    return (
+        has_same_name
+        and one.year == other.year
+        and len(achievement_ids) < 2
+        and (one.kind is other.kind or is_imported)
+    )
 
 
-def _have_same_decision_number(one: Honour, other: Honour) -> bool:
-    (digits, symbol), (other_digits, other_symbol) = map(_split_number, (one.decision_number, other.decision_number))
+def _have_same_decision_number(honour: Honour, other: Honour) -> bool:
+    digits, symbol = _split_number(honour.decision_number)
+    other_digits, other_symbol = _split_number(other.decision_number)
     return digits == other_digits != "" and (symbol.startswith(other_symbol) or other_symbol.startswith(symbol))
 
 
-def _share_year(one: Honour, other: Honour) -> bool:
+def _share_year(honour: Honour, other: Honour) -> bool:
     """Return whether two honours' years agree, allowing that a spreadsheet may give the year of the decision."""
-    if one.year == other.year:
+    if honour.year == other.year:
         return True
-    if one.imported_from == other.imported_from and not (one.nomination_id or other.nomination_id):
+    if honour.imported_from == other.imported_from and not (honour.nomination_id or other.nomination_id):
         return False  # one list keeps to one kind of year
-    days = [honour.decided_on for honour in (one, other) if honour.decided_on]
-    return bool(days) and all(day.year == max(one.year, other.year) for day in days)
+    days = [day for day in (honour.decided_on, other.decided_on) if day]
+    return bool(days) and all(day.year == max(honour.year, other.year) for day in days)
 
 
 @lru_cache(4096)
 def _split_number(number: str) -> tuple[str, str]:
     """Split “Số 0123/QĐ-UBND”, which lists write in many ways, into ``123`` and ``ubnd``."""
-    found = re.search(r"([1-9]\d*)(?:.*?\bqd\W*([a-z]+))?", fold_for_search(number))
-    return (found[1], found[2] or "") if found else ("", "")
+    match = re.search(r"([1-9]\d*)(?:.*?\bqd\W*([a-z]+))?", fold_for_search(number))
+    return (match[1], match[2] or "") if match else ("", "")

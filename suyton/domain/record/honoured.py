@@ -24,26 +24,28 @@ def move_honours_to_successors(
     records: Sequence[SubjectRecord], units: UnitHistories, today: date
 ) -> Iterator[SubjectRecord]:
     """Move awards decided after a merger to the successor unit, and drop ended units left without awards."""
-    listed = {one.subject_id for one in records}
-    honours: defaultdict[str, list[Honour]] = defaultdict(list)
+    subject_ids = {record.subject_id for record in records}
+    honours_by_subject_id: defaultdict[str, list[Honour]] = defaultdict(list)
     for record in records:
-        for one in record.honours:
-            holder = units.resolve_active_unit_id(record.subject_id, one.decided_on or date.min)
-            honours[holder if holder in listed else record.subject_id].append(one)
+        for honour in record.honours:
+            holder_id = units.resolve_active_unit_id(record.subject_id, honour.decided_on or date.min)
+            honours_by_subject_id[holder_id if holder_id in subject_ids else record.subject_id].append(honour)
+
     for record in records:
-        own = tuple(honours[record.subject_id])
+        own_honours = tuple(honours_by_subject_id[record.subject_id])
         has_ended = units.resolve_active_unit_id(record.subject_id, today) != record.subject_id
-        if not has_ended or any(not one.cancelled for one in own):
-            yield replace(record, honours=own)
+        if not has_ended or any(not honour.cancelled for honour in own_honours):
+            yield replace(record, honours=own_honours)
 
 
 def group_awards_by_year(record: SubjectRecord, award_id: str) -> YearsHonoured:
-    awards: dict[int, tuple[str, ...]] = {}
-    imported: dict[int, dict[str, str]] = {}
-    for one in record.honours:
-        if not one.cancelled:
-            awards[one.year] = (*awards.get(one.year, ()), one.award_id)
-            if one.imported_from:
-                imported.setdefault(one.year, {})[one.award_id] = one.imported_from
-    matching_years = (year for year, ids in awards.items() if award_id in ("", *ids))
-    return YearsHonoured(record, awards, max(matching_years, default=0), imported)
+    award_ids_by_year: dict[int, tuple[str, ...]] = {}
+    import_sources_by_year: dict[int, dict[str, str]] = {}
+    for honour in record.honours:
+        if not honour.cancelled:
+            award_ids_by_year[honour.year] = (*award_ids_by_year.get(honour.year, ()), honour.award_id)
+            if honour.imported_from:
+                import_sources_by_year.setdefault(honour.year, {})[honour.award_id] = honour.imported_from
+
+    matching_years = (year for year, award_ids in award_ids_by_year.items() if award_id in ("", *award_ids))
+    return YearsHonoured(record, award_ids_by_year, max(matching_years, default=0), import_sources_by_year)

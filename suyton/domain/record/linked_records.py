@@ -34,8 +34,8 @@ class LinkedRecords:
     @property
     def is_forked(self) -> bool:
         """Whether two records link to the same earlier record, or the links form a cycle."""
-        continued = [record.earlier_id for record in self.records if record.earlier_id in self.ids]
-        return len(set(continued)) < len(continued) or len(continued) == len(self.records)
+        earlier_ids = [record.earlier_id for record in self.records if record.earlier_id in self.ids]
+        return len(set(earlier_ids)) < len(earlier_ids) or len(earlier_ids) == len(self.records)
 
     def allows_birth(self, record_id: str, birth: str) -> bool:
         """Return whether one record may get this date of birth, given those on the others."""
@@ -48,10 +48,13 @@ class LinkedRecords:
         """
         if unit_ids is None:
             return self
-        by_id = {record.id: record for record in self.records}
-        own = (record for record in self.records if record.unit_id in unit_ids)
-        ids = {id_ for record in own for id_ in _list_own_and_earlier_ids(record, by_id)}
-        return LinkedRecords(tuple(record for record in self.records if record.id in ids))
+
+        records_by_id = {record.id: record for record in self.records}
+        readable_ids: set[str] = set()
+        for record in self.records:
+            if record.unit_id in unit_ids:
+                readable_ids.update(_list_own_and_earlier_ids(record, records_by_id))
+        return LinkedRecords(tuple(record for record in self.records if record.id in readable_ids))
 
 
 @dataclass(frozen=True)
@@ -74,14 +77,18 @@ class SubjectFile:
 
 def group_linked_records(records: Iterable[Subject]) -> dict[str, LinkedRecords]:
     """Map each record's id to all records of its person. A link to a record that is not given is ignored."""
-    by_id = {record.id: record for record in records}
-    paths = {id_: _list_own_and_earlier_ids(record, by_id) for id_, record in by_id.items()}
-    groups: defaultdict[str, list[Subject]] = defaultdict(list)
-    for id_ in sorted(paths, key=lambda id_: (-len(paths[id_]), id_)):
+    records_by_id = {record.id: record for record in records}
+    paths_by_id = {record.id: _list_own_and_earlier_ids(record, records_by_id) for record in records_by_id.values()}
+
+    records_by_root_id: defaultdict[str, list[Subject]] = defaultdict(list)
+    for record_id in sorted(paths_by_id, key=lambda record_id: (-len(paths_by_id[record_id]), record_id)):
         # From the last record of a path, only the oldest record or the records of a cycle can be reached.
-        groups[min(paths[paths[id_][-1]])].append(by_id[id_])
-    people = (LinkedRecords(tuple(group)) for group in groups.values())
-    return {record.id: linked for linked in people for record in linked.records}
+        last_id = paths_by_id[record_id][-1]
+        root_id = min(paths_by_id[last_id])
+        records_by_root_id[root_id].append(records_by_id[record_id])
+
+    people = (LinkedRecords(tuple(group)) for group in records_by_root_id.values())
+    return {record.id: person for person in people for record in person.records}
 
 
 def _list_own_and_earlier_ids(record: Subject, by_id: Mapping[str, Subject]) -> list[str]:

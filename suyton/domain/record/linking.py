@@ -43,10 +43,12 @@ class RecordAct(StrEnum):
 
 
 _STANDING = (Role.STANDING_OFFICER,)
+
+# The audit tags of the acts.
 CARRIED = "standing:record:carried"
 PARTED = "standing:record:parted"
-JOINED, CORRECTED = "standing:record:joined", "unit:record:corrected"
-"""The audit tags of the acts."""
+JOINED = "standing:record:joined"
+CORRECTED = "unit:record:corrected"
 
 PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
     "record",
@@ -111,10 +113,10 @@ def move_to_unit(person: SubjectFile, target: SubjectFile, act: Act) -> Step[Sub
         RecordNotMovable: it is the record of a unit, or the person is already at that unit.
         BirthsDiffer, RatingsDiffer: the records cannot be one person's.
     """
-    newest = person.linked.newest
+    newest_record = person.linked.newest
     require_move_permission(person.subject, act)
-    if newest.id == newest.unit_id or newest.unit_id == target.subject.unit_id:
-        raise RecordNotMovable(name=newest.name)
+    if newest_record.id == newest_record.unit_id or newest_record.unit_id == target.subject.unit_id:
+        raise RecordNotMovable(name=newest_record.name)
     return _link_people(target, person, RecordAct.CARRY, act)
 
 
@@ -158,9 +160,9 @@ def check_rating_fits(fact: RecordedFact, others: Iterable[RecordedFact]) -> Non
 
 def list_years_rated_differently(facts: Iterable[RecordedFact]) -> list[int]:
     """List the years with two different confirmed ratings. A person gets one rating a year."""
-    confirmed = (fact.content for fact in facts if fact.standing is FactStanding.CONFIRMED)
-    levels = {(rating.year, rating.level) for rating in confirmed if isinstance(rating, Rating)}
-    return sorted(year for year, count in Counter(year for year, _ in levels).items() if count > 1)
+    confirmed_facts = (fact.content for fact in facts if fact.standing is FactStanding.CONFIRMED)
+    year_levels = {(rating.year, rating.level) for rating in confirmed_facts if isinstance(rating, Rating)}
+    return sorted(year for year, count in Counter(year for year, _ in year_levels).items() if count > 1)
 
 
 def list_differing_births(linked: LinkedRecords) -> list[str]:
@@ -180,14 +182,16 @@ def correct_record_details(file: SubjectFile, details: RecordDetails, act: Act) 
     record = file.subject
     status = get_record_link_status(file.subject)
     permission = PROCEDURE.permit(RecordAct.CORRECT, status, act.actor, build_role_scopes(record), act.at)
+
     if details.workplace and record.id == record.unit_id:
         raise ParticularUnfit(particular="address")
     check_personal_details(record.kind, details.birth, details.staff_number, to_local_date(act.at))
     if details.birth != record.birth and not file.linked.allows_birth(record.id, details.birth):
         # The other date is left out, because a unit may not read every linked record.
         raise BirthsDiffer(birth=format_birth(details.birth), other="", variant="correcting")
-    corrected = replace(record, **vars(details))
-    return Step(corrected, build_audit_entry(permission, act, record.chain, status, status, {}))
+
+    corrected_record = replace(record, **vars(details))
+    return Step(corrected_record, build_audit_entry(permission, act, record.chain, status, status, {}))
 
 
 def unlink_earlier_record(subject: Subject, act: Act) -> Step[Subject]:

@@ -35,49 +35,50 @@ RATING_LEVELS = frozenset(level.value for level in RatingLevel)
 
 
 def _judge_rating_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
-    rated = claim_facts.ratings.get(year, [])
-    used = tuple(map(describe_rating, rated))
-    accepted = {rating.level in condition.any_of for rating in rated}
-    if accepted == {True}:
-        return RuleResult(Answer.ELIGIBLE, used)
-    if True in accepted:  # two ratings contradict each other until one is struck
-        return RuleResult(Answer.CANNOT_TELL, used, (f"rating:{year}",))
+    ratings = claim_facts.ratings.get(year, [])
+    proof = tuple(map(describe_rating, ratings))
+    accepted_ratings = [rating for rating in ratings if rating.level in condition.any_of]
+    if accepted_ratings and len(accepted_ratings) == len(ratings):
+        return RuleResult(Answer.ELIGIBLE, proof)
+    if accepted_ratings:  # two ratings contradict each other until one is struck
+        return RuleResult(Answer.CANNOT_TELL, proof, (f"rating:{year}",))
+
     # There is one official rating a year, so a rating once given is final.
-    answer = Answer.NOT_ELIGIBLE if rated else claim_facts.judge_missing_fact(year)
-    return RuleResult(answer, used, (f"rating:{year}",))
+    answer = Answer.NOT_ELIGIBLE if ratings else claim_facts.judge_missing_fact(year)
+    return RuleResult(answer, proof, (f"rating:{year}",))
 
 
 def _judge_honour_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
-    held = [one for one in claim_facts.honours.get(year, ()) if one.award_id in condition.any_of]
-    if held:
-        return RuleResult(Answer.ELIGIBLE, tuple(describe_honour(one) for one in held))
+    honours = [honour for honour in claim_facts.honours.get(year, ()) if honour.award_id in condition.any_of]
+    if honours:
+        return RuleResult(Answer.ELIGIBLE, tuple(describe_honour(honour) for honour in honours))
     remedies = tuple(f"honour:{code}:{year}" for code in condition.any_of if code not in RATING_LEVELS)
     return RuleResult(claim_facts.judge_missing_fact(year), (), remedies)
 
 
 def _judge_rating_or_honour(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
-    rating = _judge_rating_condition(claim_facts, condition, year)
-    honour = _judge_honour_condition(claim_facts, condition, year)
-    answer = combine_answers_with_or((rating.answer, honour.answer))
-    used = rating.used + honour.used
+    rating_result = _judge_rating_condition(claim_facts, condition, year)
+    honour_result = _judge_honour_condition(claim_facts, condition, year)
+    answer = combine_answers_with_or((rating_result.answer, honour_result.answer))
+    proof = rating_result.used + honour_result.used
     facts = (
         ("levels", ", ".join([code for code in condition.any_of if code in RATING_LEVELS])),
         ("awards", ", ".join([code for code in condition.any_of if code not in RATING_LEVELS])),
     )
     if answer is Answer.ELIGIBLE:
-        return RuleResult(answer, used, (), facts)
-    return RuleResult(answer, used, rating.would_change + honour.would_change, facts)
+        return RuleResult(answer, proof, (), facts)
+    return RuleResult(answer, proof, rating_result.would_change + honour_result.would_change, facts)
 
 
 def _judge_minimum_ratio_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     name = condition.any_of[0]
-    counted = [one.value for one in claim_facts.shares.get(year, ()) if one.what == name]
-    used = tuple(f"share {year}: {name} {value}" for value in counted)
+    ratios = [share.value for share in claim_facts.shares.get(year, ()) if share.what == name]
+    proof = tuple(f"share {year}: {name} {ratio}" for ratio in ratios)
     facts = (("at_least", str(condition.at_least or "")),)
-    if any(_is_ratio_at_least(value, condition.at_least) for value in counted):
-        return RuleResult(Answer.ELIGIBLE, used, (), facts)
-    answer = Answer.NOT_ELIGIBLE if counted else claim_facts.judge_missing_declaration(year)
-    return RuleResult(answer, used, (f"share:{name}:{year}",), facts)
+    if any(_is_ratio_at_least(ratio, condition.at_least) for ratio in ratios):
+        return RuleResult(Answer.ELIGIBLE, proof, (), facts)
+    answer = Answer.NOT_ELIGIBLE if ratios else claim_facts.judge_missing_declaration(year)
+    return RuleResult(answer, proof, (f"share:{name}:{year}",), facts)
 
 
 def _is_ratio_at_least(value: Ratio, minimum: Ratio | None) -> bool:
@@ -85,28 +86,34 @@ def _is_ratio_at_least(value: Ratio, minimum: Ratio | None) -> bool:
 
 
 def _judge_member_honours(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
-    counts: dict[str, int] = {}
-    for one in claim_facts.member_honours.get(year, ()):
-        if one.award_id in condition.any_of:
-            counts[one.award_id] = max(one.count, counts.get(one.award_id, 0))
-    used = tuple(f"member_honours {year}: {award} {count}" for award, count in counts.items())
+    counts_by_award_id: dict[str, int] = {}
+    for member_honours in claim_facts.member_honours.get(year, ()):
+        if member_honours.award_id in condition.any_of:
+            counts_by_award_id[member_honours.award_id] = max(
+                member_honours.count, counts_by_award_id.get(member_honours.award_id, 0)
+            )
+
+    proof = tuple(f"member_honours {year}: {award_id} {count}" for award_id, count in counts_by_award_id.items())
     facts = (("count", str(condition.count)),)
-    if max(counts.values(), default=0) >= condition.count:
-        return RuleResult(Answer.ELIGIBLE, used, (), facts)
+    if max(counts_by_award_id.values(), default=0) >= condition.count:
+        return RuleResult(Answer.ELIGIBLE, proof, (), facts)
+
     # One member may hold several awards, so the total is only an upper bound.
-    possible = sum(counts.values()) >= condition.count
-    remedies = tuple(f"member_honours:{award}:{year}" for award in condition.any_of)
-    answer = Answer.CANNOT_TELL if possible else claim_facts.judge_missing_fact(year)
-    return RuleResult(answer, used, remedies, facts)
+    is_possible = sum(counts_by_award_id.values()) >= condition.count
+    remedies = tuple(f"member_honours:{award_id}:{year}" for award_id in condition.any_of)
+    answer = Answer.CANNOT_TELL if is_possible else claim_facts.judge_missing_fact(year)
+    return RuleResult(answer, proof, remedies, facts)
 
 
 def _judge_no_discipline(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     disciplines = [
-        one for one in claim_facts.record.disciplines if one.since.year == year and one.level in condition.any_of
+        discipline
+        for discipline in claim_facts.record.disciplines
+        if discipline.since.year == year and discipline.level in condition.any_of
     ]
     if disciplines:
-        used = tuple(describe_discipline(one) for one in disciplines)
-        return RuleResult(Answer.NOT_ELIGIBLE, used, (f"discipline:{year}",))
+        proof = tuple(describe_discipline(discipline) for discipline in disciplines)
+        return RuleResult(Answer.NOT_ELIGIBLE, proof, (f"discipline:{year}",))
     if year in claim_facts.known_years:
         return RuleResult(Answer.ELIGIBLE)
     return RuleResult(Answer.CANNOT_TELL, (), (f"known_year:{year}",))
@@ -114,62 +121,78 @@ def _judge_no_discipline(claim_facts: ClaimFacts, condition: Condition, year: in
 
 def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     attested_fact = condition.any_of[0]
-    if proof := next(filter(None, map(claim_facts.list_proof_of_past_awards, condition.held)), None):
-        return RuleResult(Answer.ELIGIBLE, proof, code="attested.held")
+    if past_awards := next(filter(None, map(claim_facts.list_proof_of_past_awards, condition.held)), None):
+        return RuleResult(Answer.ELIGIBLE, past_awards, code="attested.held")
+
     # A former name may ask for more than today's, so its denial says nothing.
-    of_year = claim_facts.attestations.get(year, ())
+    year_attestations = claim_facts.attestations.get(year, ())
     attestations = [
-        one for one in of_year if one.what == attested_fact or (one.what in condition.formerly and one.holds)
+        attestation
+        for attestation in year_attestations
+        if attestation.what == attested_fact or (attestation.what in condition.formerly and attestation.holds)
     ]
-    used = tuple(f"attestation {year}: {one.what} {'so' if one.holds else 'not so'}" for one in attestations)
+    proof = tuple(
+        f"attestation {year}: {attestation.what} {'so' if attestation.holds else 'not so'}"
+        for attestation in attestations
+    )
     remedies = (f"attestation:{attested_fact}:{year}",)
-    proven = any(one.holds and one.evidence for one in attestations)
-    denied = any(not one.holds for one in attestations)
-    if proven and denied:
-        return RuleResult(Answer.CANNOT_TELL, used, remedies)
-    if proven:
-        return RuleResult(Answer.ELIGIBLE, used)
-    return RuleResult(Answer.NOT_ELIGIBLE if denied else claim_facts.judge_missing_declaration(year), used, remedies)
+
+    is_proven = any(attestation.holds and attestation.evidence for attestation in attestations)
+    is_denied = any(not attestation.holds for attestation in attestations)
+    if is_proven and is_denied:
+        return RuleResult(Answer.CANNOT_TELL, proof, remedies)
+    if is_proven:
+        return RuleResult(Answer.ELIGIBLE, proof)
+    return RuleResult(
+        Answer.NOT_ELIGIBLE if is_denied else claim_facts.judge_missing_declaration(year), proof, remedies
+    )
 
 
 def _judge_each_year(rule: YearRule, claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
     """Apply a rule to every year of the condition's period. A year under discipline fails."""
     years = claim_facts.list_years_up_to_award_year(condition.years)
-    judged = [_judge_year_rule_and_discipline(rule, claim_facts, condition, year) for year in years]
-    answer = combine_answers_with_and([one.answer for one in judged])
-    facts = (("years", join_years(years)), ("accepted", ", ".join(condition.any_of)), *judged[-1].facts)
-    used = tuple(sorted([used for one in judged for used in one.used]))
+    results = [_judge_year_rule_and_discipline(rule, claim_facts, condition, year) for year in years]
+    answer = combine_answers_with_and([result.answer for result in results])
+    facts = (("years", join_years(years)), ("accepted", ", ".join(condition.any_of)), *results[-1].facts)
+    proof = tuple(sorted([description for result in results for description in result.used]))
     if answer is Answer.ELIGIBLE:
-        return RuleResult(answer=answer, used=used, would_change=(), facts=facts, code=judged[-1].code)
+        return RuleResult(answer=answer, used=proof, would_change=(), facts=facts, code=results[-1].code)
+
     facts += (
-        ("failing", _join_years_with_answer(Answer.NOT_ELIGIBLE, years, judged)),
-        ("unknown", _join_years_with_answer(Answer.CANNOT_TELL, years, judged)),
+        ("failing", _join_years_with_answer(Answer.NOT_ELIGIBLE, years, results)),
+        ("unknown", _join_years_with_answer(Answer.CANNOT_TELL, years, results)),
     )
-    remedies = tuple(code for one in judged for code in one.would_change)
-    return RuleResult(answer, used, remedies, facts)
+    remedies = tuple(code for result in results for code in result.would_change)
+    return RuleResult(answer, proof, remedies, facts)
 
 
 def _judge_year_rule_and_discipline(
     rule: YearRule, claim_facts: ClaimFacts, condition: Condition, year: int
 ) -> RuleResult:
-    judged = rule(claim_facts, condition, year)
+    result = rule(claim_facts, condition, year)
     discipline_answer = claim_facts.judge_year_under_discipline(year)
     if discipline_answer is Answer.ELIGIBLE or rule is _judge_no_discipline:
-        return judged
-    used = judged.used + tuple(describe_discipline(one) for one in claim_facts.list_disciplines_in_year(year))
-    remedies = (*list_discipline_remedies(discipline_answer, year), *judged.would_change)
-    return RuleResult(combine_answers_with_and((judged.answer, discipline_answer)), used, remedies, judged.facts)
+        return result
+    proof = result.used + tuple(
+        describe_discipline(discipline) for discipline in claim_facts.list_disciplines_in_year(year)
+    )
+    remedies = (*list_discipline_remedies(discipline_answer, year), *result.would_change)
+    return RuleResult(combine_answers_with_and((result.answer, discipline_answer)), proof, remedies, result.facts)
 
 
 def _list_fitting_initiatives(claim_facts: ClaimFacts, condition: Condition) -> list[Initiative]:
     years = claim_facts.list_years_up_to_award_year(condition.years)
+    initiatives = sorted(
+        claim_facts.list_usable_initiatives(),
+        key=lambda initiative: (initiative.id, initiative.scope, initiative.recognised_on),
+    )
     # What is recognised after the year, but before the day of judging, still belongs to it.
-    found = {
-        build_initiative_key(one): one
-        for one in sorted(claim_facts.list_usable_initiatives(), key=lambda one: (one.id, one.scope, one.recognised_on))
-        if one.scope in condition.any_of and one.recognised_on.year >= years.start
+    initiatives_by_key = {
+        build_initiative_key(initiative): initiative
+        for initiative in initiatives
+        if initiative.scope in condition.any_of and initiative.recognised_on.year >= years.start
     }
-    return [*found.values()]
+    return [*initiatives_by_key.values()]
 
 
 def choose_initiatives(claim_facts: ClaimFacts, ground_id: str) -> tuple[str, ...]:
@@ -182,35 +205,48 @@ def choose_initiatives(claim_facts: ClaimFacts, ground_id: str) -> tuple[str, ..
     rulebook = claim_facts.rulebook
     if not rulebook.general_rule(GeneralRuleId.INITIATIVE_ONCE):
         return ()
-    uses = claim_facts.record.initiative_uses or ()
-    shared = {one.initiative_id for one in uses if claim_facts.is_other_nomination(one.nomination_id)}
-    chosen: list[str] = []
 
-    def rank(one: Initiative) -> tuple[object, ...]:
-        return one.id not in chosen, one.id not in shared, INITIATIVE_SCOPES.index(one.scope), one.recognised_on, one.id
+    uses = claim_facts.record.initiative_uses or ()
+    shared_ids = {use.initiative_id for use in uses if claim_facts.is_other_nomination(use.nomination_id)}
+    chosen_ids: list[str] = []
+
+    def rank(initiative: Initiative) -> tuple[object, ...]:
+        return (
+            initiative.id not in chosen_ids,
+            initiative.id not in shared_ids,
+            INITIATIVE_SCOPES.index(initiative.scope),
+            initiative.recognised_on,
+            initiative.id,
+        )
 
     for condition in rulebook.award(claim.award_id).list_conditions(claim.kind, ground_id):
         if condition.measure is Measure.INITIATIVE:
-            needed = sorted(_list_fitting_initiatives(claim_facts, condition), key=rank)[: condition.count]
-            chosen += [one.id for one in needed]
-    return tuple(sorted(set(chosen)))
+            best_initiatives = sorted(_list_fitting_initiatives(claim_facts, condition), key=rank)[: condition.count]
+            chosen_ids += [initiative.id for initiative in best_initiatives]
+    return tuple(sorted(set(chosen_ids)))
 
 
 def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
     years = claim_facts.list_years_up_to_award_year(condition.years)
-    found = _list_fitting_initiatives(claim_facts, condition)
-    used = tuple(sorted(f"initiative {one.id}: {one.scope} {one.recognised_on}{describe_import(one)}" for one in found))
+    initiatives = _list_fitting_initiatives(claim_facts, condition)
+    proof = tuple(
+        sorted(
+            f"initiative {initiative.id}: {initiative.scope} {initiative.recognised_on}{describe_import(initiative)}"
+            for initiative in initiatives
+        )
+    )
     facts = (
         ("years", join_years(years)),
         ("accepted", ", ".join(condition.any_of)),
-        ("found", str(len(found))),
+        ("found", str(len(initiatives))),
         ("count", str(condition.count)),
     )
-    if len(found) >= condition.count:
-        return RuleResult(Answer.ELIGIBLE, used, (), facts)
-    complete = all(year in claim_facts.known_years for year in years)
-    answer = Answer.NOT_ELIGIBLE if complete else Answer.CANNOT_TELL
-    return RuleResult(answer, used, tuple(f"initiative:{one}" for one in condition.any_of), facts)
+    if len(initiatives) >= condition.count:
+        return RuleResult(Answer.ELIGIBLE, proof, (), facts)
+
+    are_years_complete = all(year in claim_facts.known_years for year in years)
+    answer = Answer.NOT_ELIGIBLE if are_years_complete else Answer.CANNOT_TELL
+    return RuleResult(answer, proof, tuple(f"initiative:{scope}" for scope in condition.any_of), facts)
 
 
 def _judge_leads_bloc(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
@@ -226,20 +262,20 @@ def _judge_leads_bloc(claim_facts: ClaimFacts, condition: Condition) -> RuleResu
 
 
 def _judge_movement_duration(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
-    lasted = claim_facts.claim.movement_years
-    facts = (("count", str(condition.count)), ("lasted", "" if lasted is None else str(lasted)))
-    if lasted is None:
+    duration_years = claim_facts.claim.movement_years
+    facts = (("count", str(condition.count)), ("lasted", "" if duration_years is None else str(duration_years)))
+    if duration_years is None:
         return RuleResult(Answer.CANNOT_TELL, (), ("movement_years",), facts)
-    used = (f"movement: {lasted} years",)
-    if lasted >= condition.count:
-        return RuleResult(Answer.ELIGIBLE, used, (), facts)
-    return RuleResult(Answer.NOT_ELIGIBLE, used, ("movement_years",), facts)
+    proof = (f"movement: {duration_years} years",)
+    if duration_years >= condition.count:
+        return RuleResult(Answer.ELIGIBLE, proof, (), facts)
+    return RuleResult(Answer.NOT_ELIGIBLE, proof, ("movement_years",), facts)
 
 
 def _judge_never_held(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
     claim = claim_facts.claim
-    if held := [one for one in claim_facts.list_other_valid_honours() if one.award_id == claim.award_id]:
-        return reject_as_already_rewarded(held, ("held_in", join_years(sorted({one.year for one in held}))))
+    if honours := [honour for honour in claim_facts.list_other_valid_honours() if honour.award_id == claim.award_id]:
+        return reject_as_already_rewarded(honours, ("held_in", join_years(sorted({honour.year for honour in honours}))))
     if claim.passed_cases:
         return RuleResult(Answer.NOT_ELIGIBLE, code="never_held.passed")
     if claim.is_held_by_namesake:
@@ -257,15 +293,15 @@ def _judge_foreigner(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
 
 
 def _judge_never_disciplined(claim_facts: ClaimFacts, _: Condition) -> RuleResult:
-    if own := [one for one in claim_facts.record.disciplines if not one.of_member]:
-        return RuleResult(Answer.NOT_ELIGIBLE, tuple(sorted(map(describe_discipline, own))))
+    if own_disciplines := [discipline for discipline in claim_facts.record.disciplines if not discipline.of_member]:
+        return RuleResult(Answer.NOT_ELIGIBLE, tuple(sorted(map(describe_discipline, own_disciplines))))
     year = claim_facts.claim.year
     answer = claim_facts.judge_by_attestations(NEVER_DISCIPLINED, year)
     return RuleResult(answer, (), () if answer is Answer.ELIGIBLE else (f"attestation:{NEVER_DISCIPLINED}:{year}",))
 
 
 def _join_years_with_answer(answer: Answer, years: range, results: list[RuleResult]) -> str:
-    return join_years(year for year, one in zip(years, results, strict=True) if one.answer is answer)
+    return join_years(year for year, result in zip(years, results, strict=True) if result.answer is answer)
 
 
 MEASURE_JUDGES: dict[Measure, MeasureRule] = {

@@ -7,6 +7,7 @@ award year, such as its rating or the bloc's scores, are named as still to come.
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
+from itertools import chain
 
 from suyton.domain.record.award_names import index_awards_by_name, resolve_award_ids_by_index
 from suyton.domain.record.eligibility import judge_eligibility
@@ -58,49 +59,63 @@ class ProspectFinder:
         self._rulebook = rulebook
         self._on = on
         self._award_ids_by_name = index_awards_by_name(rulebook.awards)
-        awards = [one for one in rulebook.awards if award_id in {"", one.id} and not one.is_retired]
-        self._candidates = {
-            kind: [one for award in awards if kind in award.subjects for one in _list_candidates(award, kind)]
-            for kind in SubjectKind
-        }
+
+        awards = [award for award in rulebook.awards if award_id in {"", award.id} and not award.is_retired]
+        self._candidates: dict[SubjectKind, list[_Candidate]] = {kind: [] for kind in SubjectKind}
+        for kind, candidates in self._candidates.items():
+            for award in awards:
+                if kind in award.subjects:
+                    candidates.extend(_list_candidates(award, kind))
 
     @property
     def award_ids(self) -> tuple[str, ...]:
         """The awards that can be suggested to anyone."""
-        return tuple(dict.fromkeys(one.award_id for some in self._candidates.values() for one in some))
+        return tuple(
+            dict.fromkeys(candidate.award_id for candidates in self._candidates.values() for candidate in candidates)
+        )
 
     @property
     def needs_member_counts(self) -> bool:
-        conditions = (one for some in self._candidates.values() for it in some for one in it.conditions.values())
-        return any(one.measure is Measure.MEMBER_HONOUR for one in conditions)
+        candidates = chain.from_iterable(self._candidates.values())
+        conditions = chain.from_iterable(candidate.conditions.values() for candidate in candidates)
+        return any(condition.measure is Measure.MEMBER_HONOUR for condition in conditions)
 
     def list_prospects(self, record: SubjectRecord) -> tuple[Prospect, ...]:
         """List the awards the subject lacks for the year but qualifies for so far, with at most one fact missing."""
         record = resolve_award_ids_by_index(record, self._award_ids_by_name)
-        held = {(one.year, one.award_id) for one in record.honours if not one.cancelled}
-        held |= {(one.year, one.level.value) for one in record.ratings}
-        nearest: dict[str, Prospect] = {}
-        for candidate in self._candidates[record.kind]:
-            if (self._year, candidate.award_id) in held or not self._is_worth_judging(candidate, record, held):
-                continue
-            found = self._judge(candidate, record)
-            if found and (found.award_id not in nearest or not found.lacking):
-                nearest[found.award_id] = found
-        return tuple(nearest.values())
+        year_codes = {(honour.year, honour.award_id) for honour in record.honours if not honour.cancelled}
+        year_codes |= {(rating.year, rating.level.value) for rating in record.ratings}
 
-    def _is_worth_judging(self, candidate: _Candidate, record: SubjectRecord, held: set[tuple[int, str]]) -> bool:
-        """Return False if a quick check rules the award out. ``held`` has the record's awards and ratings by year."""
+        prospects_by_award_id: dict[str, Prospect] = {}
+        for candidate in self._candidates[record.kind]:
+            if (self._year, candidate.award_id) in year_codes or not self._is_worth_judging(
+                candidate, record, year_codes
+            ):
+                continue
+            prospect = self._judge(candidate, record)
+            if prospect and (prospect.award_id not in prospects_by_award_id or not prospect.lacking):
+                prospects_by_award_id[prospect.award_id] = prospect
+        return tuple(prospects_by_award_id.values())
+
+    def _is_worth_judging(self, candidate: _Candidate, record: SubjectRecord, year_codes: set[tuple[int, str]]) -> bool:
+        """Return False if a quick check rules the award out. ``year_codes`` has the awards and ratings on record."""
         has_support = False
         for condition in candidate.conditions.values():
             if condition.held and not record.attestations:
-                if not any(self._may_have_required_awards(one, record, held) for one in condition.held):
+                if not any(
+                    self._may_have_required_awards(requirement, record, year_codes) for requirement in condition.held
+                ):
                     return False
             elif condition.years > 1 and condition.measure in _BY_RATINGS_OR_HONOURS:
                 years = range(self._year - condition.years + 1, self._year + 1)
-                missing = [year for year in years if not any((year, code) in held for code in condition.any_of)]
-                if sum(year < self._year for year in missing) > 1 or record.known_years.intersection(missing):
+                missing_years = [
+                    year for year in years if not any((year, code) in year_codes for code in condition.any_of)
+                ]
+                if sum(year < self._year for year in missing_years) > 1 or record.known_years.intersection(
+                    missing_years
+                ):
                     return False
-                has_support |= len(missing) < len(years)
+                has_support |= len(missing_years) < len(years)
             elif condition.years > 1:
                 has_support |= condition.measure is not Measure.INITIATIVE or bool(record.initiatives)
         return has_support
@@ -117,50 +132,65 @@ class ProspectFinder:
         verdict = judge_eligibility(record, claim, self._rulebook)
         if verdict.answer is Answer.NOT_ELIGIBLE:
             return None
-        used = list[str]()
-        lacking = list[Gap]()
-        to_come = list[Gap]()
+
+        proof: list[str] = []
+        past_gaps: list[Gap] = []
+        gaps_to_come: list[Gap] = []
         for finding in verdict.findings:
             condition = candidate.conditions.get(finding.rule_id)
-            is_about_past = (
-                condition.years > 1 or bool(condition.held)
-                if condition
-                else finding.rule_id == GeneralRuleId.YEARS_ONCE
-            )
-            used += finding.used if is_about_past and condition else ()
+            if condition:
+                is_about_past = condition.years > 1 or bool(condition.held)
+            else:
+                is_about_past = finding.rule_id == GeneralRuleId.YEARS_ONCE
+
+            if is_about_past and condition:
+                proof += finding.used
             for year, gap in _list_gaps(finding, condition):
-                (lacking if is_about_past and year != self._year else to_come).append(gap)
-        if not used or len(lacking) > 1:
+                if is_about_past and year != self._year:
+                    past_gaps.append(gap)
+                else:
+                    gaps_to_come.append(gap)
+
+        if not proof or len(past_gaps) > 1:
             return None
-        once = dict.fromkeys
         return Prospect(
             award_id=claim.award_id,
             ground_id=claim.ground_id,
-            used=(*once(used),),
-            lacking=next(iter(lacking), ()),
-            to_come=(*once(to_come),),
+            used=tuple(dict.fromkeys(proof)),
+            lacking=past_gaps[0] if past_gaps else (),
+            to_come=tuple(dict.fromkeys(gaps_to_come)),
         )
 
 
 def _list_candidates(award: AwardRule, subject: SubjectKind) -> Iterator[_Candidate]:
     """Yield the award's standards that span several years. An award without standards gets one with an empty id."""
     merit = CommendationKind.MERIT
-    required = tuple(one for one in award.requirements if not one.kinds or merit in one.kinds)
-    fitting = {one.id: one.conditions for one in award.grounds if subject in one.subjects and merit in one.kinds}
-    for ground_id, own in fitting.items() if award.grounds else [("", ())]:
-        if any(one.years > 1 for one in (*required, *own)):
-            yield _Candidate(award.id, ground_id, {one.id: one for one in (*required, *own)})
+    requirements = [
+        requirement for requirement in award.requirements if not requirement.kinds or merit in requirement.kinds
+    ]
+    conditions_by_ground_id = {
+        ground.id: ground.conditions for ground in award.grounds if subject in ground.subjects and merit in ground.kinds
+    }
+    if not award.grounds:
+        conditions_by_ground_id[""] = ()
+
+    for ground_id, ground_conditions in conditions_by_ground_id.items():
+        conditions = (*requirements, *ground_conditions)
+        if any(condition.years > 1 for condition in conditions):
+            yield _Candidate(award.id, ground_id, {condition.id: condition for condition in conditions})
 
 
 def _list_gaps(finding: Finding, condition: Condition | None) -> list[tuple[int | None, Gap]]:
     """List the facts missing for a finding, each with its year if the condition needs one per year, else with None."""
-    remedies = tuple(one for one in finding.would_change if not one.startswith("paper:"))
+    remedies = tuple(code for code in finding.would_change if not code.startswith("paper:"))
     if finding.answer is Answer.ELIGIBLE or not remedies:
         return []
+
     facts = dict(finding.facts)
     if "found" in facts:
-        return [(None, remedies)] * (int(facts["count"]) - int(facts["found"]))
+        missing_count = int(facts["count"]) - int(facts["found"])
+        return [(None, remedies)] * missing_count
     if condition and condition.years > 1 and "unknown" in facts:
         years = facts["unknown"].split(", ")
-        return [(int(year), tuple(one for one in remedies if one.endswith(f":{year}"))) for year in years]
+        return [(int(year), tuple(code for code in remedies if code.endswith(f":{year}"))) for year in years]
     return [(None, remedies)]

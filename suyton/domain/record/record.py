@@ -342,8 +342,8 @@ def check_fact_content(content: Fact, today: date) -> None:
             field is set that only a decision may set.
     """
     check_year_in_range(get_fact_year(content), today)
-    for field, given, allowed in _find_fact_errors(content, today):
-        raise FactInvalid(field=field, given=given, allowed=allowed)
+    for field, given_value, allowed_values in _find_fact_errors(content, today):
+        raise FactInvalid(field=field, given=given_value, allowed=allowed_values)
 
 
 _FieldError = tuple[str, str, str]

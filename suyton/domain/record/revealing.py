@@ -22,7 +22,8 @@ def codes_reveal_discipline(codes: Iterable[str]) -> bool:
 
 def findings_reveal_discipline(findings_json: str) -> bool:
     return any(
-        codes_reveal_discipline((one["code"], *one.get("would_change", ()))) for one in json.loads(findings_json)
+        codes_reveal_discipline((finding["code"], *finding.get("would_change", ())))
+        for finding in json.loads(findings_json)
     )
 
 
