@@ -131,12 +131,12 @@ class AllowanceTerms:
     """Only for each of these blocs. For them it replaces the award's other allowances per bloc."""
 
     def get_terms(self) -> dict[str, Any]:
-        return {one.name: getattr(self, one.name) for one in fields(AllowanceTerms)}
+        return {term.name: getattr(self, term.name) for term in fields(AllowanceTerms)}
 
     def format_terms(self) -> dict[str, str]:
         """Return the terms that are set, as text."""
-        given = {name: value for name, value in self.get_terms().items() if value or (name, value) == ("number", 0)}
-        return {name: ", ".join(value) if isinstance(value, tuple) else str(value) for name, value in given.items()}
+        terms = {name: value for name, value in self.get_terms().items() if value or (name, value) == ("number", 0)}
+        return {name: ", ".join(value) if isinstance(value, tuple) else str(value) for name, value in terms.items()}
 
     def list_term_texts(self) -> tuple[str, ...]:
         return tuple(f"{name}={value}" for name, value in self.format_terms().items())
@@ -186,14 +186,17 @@ class Allowance(AllowanceTerms):
 
         Return it unchanged if the later terms apply to a different set of cases.
         """
-        own = self.format_terms()
-        if any(own.get(name) != later.get(name) for name in {*own, *later} - _TERMS_OF_A_RAISE):
+        own_terms = self.format_terms()
+        if any(own_terms.get(name) != later.get(name) for name in {*own_terms, *later} - _TERMS_OF_A_RAISE):
             return self
+
         consequences = self.if_exceeded, IfExceeded(later.get("if_exceeded", self.if_exceeded))
-        milder = replace(self, if_exceeded=max(consequences, key=[*IfExceeded].index))
+        milder_allowance = replace(self, if_exceeded=max(consequences, key=[*IfExceeded].index))
         if self.number is not None:
-            return replace(milder, number=max(self.number, int(later["number"])))
-        return replace(milder, share=max(self.share, later["share"], key=lambda one: parse_share(one) or 0))
+            return replace(milder_allowance, number=max(self.number, int(later["number"])))
+        return replace(
+            milder_allowance, share=max(self.share, later["share"], key=lambda share: parse_share(share) or 0)
+        )
 
     def compute_size(self, base: int) -> int:
         """Return the number of awards allowed; ``base`` is the total that a share refers to."""
@@ -207,7 +210,7 @@ class Allowance(AllowanceTerms):
 
 def parse_joined_terms(text: str) -> dict[str, str]:
     """Parse the texts of `AllowanceTerms.list_term_texts`, joined by commas as in the audit log."""
-    return dict(one.partition("=")[::2] for one in re.split(r", (?=\w+=)", text) if one)
+    return dict(term_text.partition("=")[::2] for term_text in re.split(r", (?=\w+=)", text) if term_text)
 
 
 def parse_share(text: str) -> Fraction | None:
@@ -231,30 +234,31 @@ _SCOPE_BY_BASE = {
 def check_allowance(allowance: Allowance) -> None:
     """Raise AllowanceInvalid, naming the first term that is missing or contradicts another."""
     base = allowance.share_of
-    per = allowance.per
-    unit_filters = sum(map(bool, (allowance.unit_ids, allowance.unit_kind, allowance.other_units)))
-    is_valid = {
+    scope = allowance.per
+    unit_filter_count = sum(map(bool, (allowance.unit_ids, allowance.unit_kind, allowance.other_units)))
+    validity_by_term = {
         "name": re.fullmatch(r"[a-z0-9][a-z0-9_-]{0,79}", allowance.id) is not None,
         "number": (allowance.number is None) == bool(allowance.share) and (allowance.number or 0) >= 0,
         "share": not allowance.share or parse_share(allowance.share) is not None,
-        "share_of": bool(base) == bool(allowance.share) and (base is None or _SCOPE_BY_BASE.get(base, per) is per),
+        "share_of": bool(base) == bool(allowance.share) and (base is None or _SCOPE_BY_BASE.get(base, scope) is scope),
         "of_award": (base is ShareBase.AWARD_NOMINEES) == (allowance.of_award not in {"", allowance.award_id}),
-        "unit_ids": unit_filters <= (per is AllowanceScope.UNIT),
-        "bloc_ids": not allowance.bloc_ids or per is AllowanceScope.BLOC,
-        "counted_from": per is not AllowanceScope.SITTING or allowance.milestone is Milestone.RECOMMENDATION,
+        "unit_ids": unit_filter_count <= (1 if scope is AllowanceScope.UNIT else 0),
+        "bloc_ids": not allowance.bloc_ids or scope is AllowanceScope.BLOC,
+        "counted_from": scope is not AllowanceScope.SITTING or allowance.milestone is Milestone.RECOMMENDATION,
     }
-    for term, holds in is_valid.items():
-        if not holds:
+    for term, is_valid in validity_by_term.items():
+        if not is_valid:
             raise AllowanceInvalid(term=term)
 
 
 def select_allowances_for_bloc(allowances: Collection[Allowance], bloc_id: str) -> tuple[Allowance, ...]:
     """Drop the allowances for other blocs, and the general ones per bloc if this bloc has its own."""
-    is_named = any(bloc_id in one.bloc_ids for one in allowances)
+    is_named = any(bloc_id in allowance.bloc_ids for allowance in allowances)
     return tuple(
-        one
-        for one in allowances
-        if one.per is not AllowanceScope.BLOC or (bloc_id in one.bloc_ids if is_named else not one.bloc_ids)
+        allowance
+        for allowance in allowances
+        if allowance.per is not AllowanceScope.BLOC
+        or (bloc_id in allowance.bloc_ids if is_named else not allowance.bloc_ids)
     )
 
 
@@ -265,7 +269,15 @@ def select_allowances_for_unit(
 
     An allowance for the unit's id comes first, then one for its kind, then one for “other units”.
     """
-    by_id = [one for one in allowances if unit_id in one.unit_ids]
-    by_kind = [one for one in allowances if one.unit_kind and one.unit_kind is unit_kind]
-    closest = by_id or by_kind or [one for one in allowances if one.other_units]
-    return tuple(one for one in allowances if one in closest or not (one.unit_ids or one.unit_kind or one.other_units))
+    unit_allowances = [allowance for allowance in allowances if unit_id in allowance.unit_ids]
+    kind_allowances = [
+        allowance for allowance in allowances if allowance.unit_kind and allowance.unit_kind is unit_kind
+    ]
+    closest_allowances = (
+        unit_allowances or kind_allowances or [allowance for allowance in allowances if allowance.other_units]
+    )
+    return tuple(
+        allowance
+        for allowance in allowances
+        if allowance in closest_allowances or not (allowance.unit_ids or allowance.unit_kind or allowance.other_units)
+    )

@@ -125,32 +125,39 @@ class Edition:
 
     @property
     def provisions_for_all_awards(self) -> tuple[Stated, ...]:
-        return tuple(one for one in self.provisions if not one.path.startswith("award."))
+        return tuple(provision for provision in self.provisions if not provision.path.startswith("award."))
 
     def list_award_provisions(self, award_id: str) -> tuple[Stated, ...]:
         """List all provisions on an award, its defaults included. Raise Unknown if there is no such award."""
         if award_id not in self.award_ids:
             raise Unknown(noun="award", id=award_id)
         prefix = f"award.{award_id}."
-        its_own = [one for one in self.provisions if one.path.startswith(prefix)]
-        overridden = {one.path_without_prefix for one in its_own}
-        defaults = (one for one in self.provisions if one.path.startswith("default."))
-        return (*its_own, *(one for one in defaults if one.path_without_prefix not in overridden))
+        own_provisions = [provision for provision in self.provisions if provision.path.startswith(prefix)]
+        overridden_paths = {provision.path_without_prefix for provision in own_provisions}
+        defaults = (provision for provision in self.provisions if provision.path.startswith("default."))
+        return (
+            *own_provisions,
+            *(provision for provision in defaults if provision.path_without_prefix not in overridden_paths),
+        )
 
     def find_leading_condition(self, award_id: str) -> Stated | None:
         """Return the condition that a nominee for this award leads its bloc, if there is one."""
-        found = (one for one in self.provisions if (one.award_id, one.code) == (award_id, "condition.leads_bloc"))
-        return next(found, None)
+        conditions = (
+            provision
+            for provision in self.provisions
+            if (provision.award_id, provision.code) == (award_id, "condition.leads_bloc")
+        )
+        return next(conditions, None)
 
     @property
     def unconfirmed(self) -> int:
         """The number of provisions that nobody has checked against the legal text."""
-        return sum(1 for one in self.provisions if not one.confirmed)
+        return sum(1 for provision in self.provisions if not provision.confirmed)
 
     @property
     def checked_before_amendment(self) -> int:
         """The number of provisions that were checked only against a text that has been amended since."""
-        return sum(one.is_text_amended for one in self.provisions)
+        return sum(provision.is_text_amended for provision in self.provisions)
 
     # The released names.
     holds = is_in_force_on
@@ -180,17 +187,19 @@ def get_edition(editions: tuple[Edition, ...], edition_id: str) -> Edition:
 
 def find_edition_in_force(editions: tuple[Edition, ...], day: date) -> Edition:
     """Return the edition in force on a day, or the first one if none is."""
-    return next((one for one in editions if one.is_in_force_on(day)), editions[0])
+    return next((edition for edition in editions if edition.is_in_force_on(day)), editions[0])
 
 
 def list_edition_differences(before: Edition, after: Edition) -> tuple[Difference, ...]:
     """List the provisions whose value, papers or source differ between two editions."""
-    old = {one.path: one for one in before.provisions}
-    new = {one.path: one for one in after.provisions}
+    old_by_path = {provision.path: provision for provision in before.provisions}
+    new_by_path = {provision.path: provision for provision in after.provisions}
     return tuple(
-        Difference(path, old.get(path), new.get(path))
-        for path in old | new
-        if path not in old or path not in new or _comparable_content(old[path]) != _comparable_content(new[path])
+        Difference(path, old_by_path.get(path), new_by_path.get(path))
+        for path in old_by_path | new_by_path
+        if path not in old_by_path
+        or path not in new_by_path
+        or _comparable_content(old_by_path[path]) != _comparable_content(new_by_path[path])
     )
 
 

@@ -45,18 +45,21 @@ class Leniency:
 
 def list_leniencies(rulebooks: Iterable[Rulebook], laws: LegalProcedures) -> list[Leniency]:
     """List each leniency once, with the clause of the last rulebook that has it."""
-    found = (one for rulebook in rulebooks for one in _find_leniencies(rulebook, laws))
-    return [*{(one.kind, one.award_id, one.route): one for one in found}.values()]
+    leniencies_by_key = {}
+    for rulebook in rulebooks:
+        for leniency in _find_leniencies(rulebook, laws):
+            leniencies_by_key[leniency.kind, leniency.award_id, leniency.route] = leniency
+    return list(leniencies_by_key.values())
 
 
 def _find_leniencies(rulebook: Rulebook, laws: LegalProcedures) -> Iterator[Leniency]:
-    rank = _DECIDERS_LOWEST_FIRST.index
+    get_rank = _DECIDERS_LOWEST_FIRST.index
     for award in rulebook.awards:
         law = laws.get((extract_pack_name(rulebook.pack_id), award.id))
-        if law and law.decider_source and rank(award.decided_by) < rank(law.decided_by):
+        if law and law.decider_source and get_rank(award.decided_by) < get_rank(law.decided_by):
             yield Leniency(LeniencyKind.LOWER_DECIDER, award.id, law.decider_source)
         if law and law.council_source:
-            routes = (stations for one in award.routes for stations in award.ways(one.kind).values())
+            routes = (stations for route in award.routes for stations in award.ways(route.kind).values())
             for stations in routes:
                 if Station.COUNCIL not in stations:
                     yield Leniency(LeniencyKind.NO_COUNCIL, award.id, law.council_source, stations)

@@ -124,14 +124,18 @@ class OwnRules:
         return replace(self, edition=self.edition + 1, rules=_add_or_replace_override(self.rules, override))
 
     def without_override(self, override: OwnRule | OwnDay) -> "OwnRules":
-        rules = tuple(own for own in self.rules if own != override)
-        days = tuple(own for own in self.days if own != override)
+        rules = tuple(rule for rule in self.rules if rule != override)
+        days = tuple(day for day in self.days if day != override)
         return replace(self, edition=self.edition + 1, rules=rules, days=days)
 
     def with_award(self, award: OwnAward) -> "OwnRules":
         """Return the next edition with this award, dropping the award's own rules that override its new values."""
         awards = _add_or_replace_override(self.awards, award)
-        rules = (one for one in self.rules if one.award_id != award.id or not one.rule.startswith(_SET_BY_AWARD_FORM))
+        rules = (
+            own_rule
+            for own_rule in self.rules
+            if own_rule.award_id != award.id or not own_rule.rule.startswith(_SET_BY_AWARD_FORM)
+        )
         return replace(self, edition=self.edition + 1, rules=tuple(rules), awards=awards)
 
     def get_award(self, award_id: str) -> OwnAward:
@@ -139,9 +143,9 @@ class OwnRules:
 
     def choose_new_award_id(self, name: str) -> str:
         """Derive an unused award id from the name, adding the next edition's number if another award has that id."""
-        taken = {one.id for one in self.awards}
-        first = derive_own_code(name)
-        return f"{first}_{self.edition + 1}" if first in taken else first
+        taken_ids = {award.id for award in self.awards}
+        award_id = derive_own_code(name)
+        return f"{award_id}_{self.edition + 1}" if award_id in taken_ids else award_id
 
     def get_rule(self, rule: str, award_id: str) -> OwnRule:
         return _get_override(self.rules, f"{rule}@{award_id}", "own_rule")
@@ -163,12 +167,12 @@ class OwnRules:
 def _add_or_replace_override(overrides: tuple[OverrideT, ...], override: OverrideT) -> tuple[OverrideT, ...]:
     if override in overrides:
         raise RuleAlreadySet()
-    by_key = {own.key: own for own in overrides} | {override.key: override}
-    return tuple(by_key.values())
+    overrides_by_key = {old_override.key: old_override for old_override in overrides} | {override.key: override}
+    return tuple(overrides_by_key.values())
 
 
 def _get_override(overrides: Iterable[OverrideT], key: str, entity_type: str) -> OverrideT:
-    for one in overrides:
-        if one.key == key:
-            return one
+    for override in overrides:
+        if override.key == key:
+            return override
     raise Unknown(noun=entity_type, id=key)

@@ -88,13 +88,13 @@ class BallotRule:
         """Return whether the limit on marks per ballot paper lets this many candidates all reach the threshold."""
         if self.marks is None:
             return True
-        needed = candidates * self.threshold.numerator
-        given = self.marks * self.threshold.denominator
-        return needed < given if self.threshold.more_than else needed <= given
+        needed_marks = candidates * self.threshold.numerator
+        available_marks = self.marks * self.threshold.denominator
+        return needed_marks < available_marks if self.threshold.more_than else needed_marks <= available_marks
 
     def limit_quota(self, places: int | None) -> "BallotRule":
         """Return the rule with its quota capped at ``places``; None leaves the quota unchanged."""
-        return replace(self, quota=min((one for one in (self.quota, places) if one is not None), default=None))
+        return replace(self, quota=min((limit for limit in (self.quota, places) if limit is not None), default=None))
 
 
 class CandidateRule(StrEnum):
@@ -163,44 +163,55 @@ class AwardRule:
 
     def list_conditions(self, kind: CommendationKind, ground_id: str) -> list[Condition]:
         """List the requirements for this kind of commendation, and the conditions of one ground."""
-        required = (one for one in self.requirements if not one.kinds or kind in one.kinds)
-        return [*required, *(one for ground in self.grounds if ground.id == ground_id for one in ground.conditions)]
+        conditions = [
+            requirement for requirement in self.requirements if not requirement.kinds or kind in requirement.kinds
+        ]
+        for ground in self.grounds:
+            if ground.id == ground_id:
+                conditions += ground.conditions
+        return conditions
 
     def list_allowances(self) -> tuple[Allowance, ...]:
         """List the award's allowances, and its ballots' quotas as allowances that only warn."""
-        ballots = {AllowanceScope.BLOC: self.bloc_ballot, AllowanceScope.SITTING: self.council_ballot}
+        ballot_rules_by_scope = {AllowanceScope.BLOC: self.bloc_ballot, AllowanceScope.SITTING: self.council_ballot}
         quotas = (
             Allowance(
-                id=f"{per}_quota",
+                id=f"{scope}_quota",
                 award_id=self.id,
                 source=rule.citation.source,
-                per=per,
+                per=scope,
                 number=rule.quota,
                 if_exceeded=IfExceeded.WARN,
             )
-            for per, rule in ballots.items()
+            for scope, rule in ballot_rules_by_scope.items()
             if rule.quota is not None
         )
         return (*self.allowances, *quotas)
 
     def build_bloc_ballot_rule(self, bloc_id: str, members: int) -> BallotRule:
         """Return a bloc's ballot rule, with its quota lowered to the smallest allowance that it may not exceed."""
-        limits = (one for one in self._list_bloc_allowances(bloc_id) if one.is_quota_at(Milestone.ENDORSEMENT))
-        return self.bloc_ballot.limit_quota(min((one.compute_size(members) for one in limits), default=None))
+        limits = (
+            allowance
+            for allowance in self._list_bloc_allowances(bloc_id)
+            if allowance.is_quota_at(Milestone.ENDORSEMENT)
+        )
+        return self.bloc_ballot.limit_quota(
+            min((allowance.compute_size(members) for allowance in limits), default=None)
+        )
 
     def count_leading_places(self, bloc_id: str, members: int) -> int:
         """Return how many top ranks count as leading the bloc: as many as it may have awards, or 1 if unlimited."""
-        sizes = [one.compute_size(members) for one in self._list_bloc_allowances(bloc_id)]
+        sizes = [allowance.compute_size(members) for allowance in self._list_bloc_allowances(bloc_id)]
         return self.bloc_ballot.limit_quota(min(sizes, default=None)).quota or 1
 
     def _list_bloc_allowances(self, bloc_id: str) -> list[Allowance]:
         """List the allowances that limit all of a bloc's candidates, and whose size follows from the bloc alone."""
         return [
-            one
-            for one in select_allowances_for_bloc(self.allowances, bloc_id)
-            if one.per is AllowanceScope.BLOC
-            and one.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, one.except_ground)
-            and not one.of_award
+            allowance
+            for allowance in select_allowances_for_bloc(self.allowances, bloc_id)
+            if allowance.per is AllowanceScope.BLOC
+            and allowance.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, allowance.except_ground)
+            and not allowance.of_award
         ]
 
     def route(self, kind: CommendationKind, *, within: bool = False) -> tuple[Station, ...]:
@@ -217,12 +228,13 @@ class AwardRule:
             raise AwardRetired(award=self.id)
         routes = self.ways(kind)
         if not routes:
-            given = ListFact(one.value for one in CommendationKind if self.ways(one))
-            raise RouteUnknown(award=self.id, kind=kind.value, given=given)
-        found = routes.get(within, routes[False])
-        if within and found[0] is Station.BLOC:
+            offered_kinds = ListFact(other_kind.value for other_kind in CommendationKind if self.ways(other_kind))
+            raise RouteUnknown(award=self.id, kind=kind.value, given=offered_kinds)
+
+        stations = routes.get(within, routes[False])
+        if within and stations[0] is Station.BLOC:
             raise AwardOnlyForBlocUnits(award=self.id)
-        return found
+        return stations
 
     def ways(self, kind: CommendationKind) -> dict[bool, tuple[Station, ...]]:
         """Return the routes for a commendation type, keyed by True for nominees within a unit, False for a unit."""
@@ -230,7 +242,7 @@ class AwardRule:
             return {}
         if not self.routes and kind is CommendationKind.MERIT:
             return {False: self._add_opinions_station(MERIT_ROUTE)}
-        return {one.within: self._add_opinions_station(one.stations) for one in self.routes if one.kind is kind}
+        return {route.within: self._add_opinions_station(route.stations) for route in self.routes if route.kind is kind}
 
     def _add_opinions_station(self, stations: tuple[Station, ...]) -> tuple[Station, ...]:
         if Station.APPRAISAL in stations and (self.opinions or self.publication_after_council):
@@ -239,21 +251,25 @@ class AwardRule:
 
     def subjects_for(self, kind: CommendationKind) -> tuple[SubjectKind, ...]:
         """List the kinds of subject that have a standard for this type of commendation, or all kinds if none has."""
-        served = {one for ground in self.grounds if kind in ground.kinds for one in ground.subjects}
-        return tuple(one for one in self.subjects if one in served) or self.subjects
+        served_subjects = {subject for ground in self.grounds if kind in ground.kinds for subject in ground.subjects}
+        return tuple(subject for subject in self.subjects if subject in served_subjects) or self.subjects
 
     def cut_off_for(self, kind: CommendationKind, unit_kind: UnitKind | None = None) -> CutOff | None:
         """Return the submission deadline for a kind of commendation and of unit, or None."""
-        found = next((one for one in self.unit_cut_offs if one.unit_kind is unit_kind), self.cut_off)
-        return found if found and kind in found.kinds else None
+        cut_off = next(
+            (unit_cut_off for unit_cut_off in self.unit_cut_offs if unit_cut_off.unit_kind is unit_kind), self.cut_off
+        )
+        return cut_off if cut_off and kind in cut_off.kinds else None
 
     def find_unconfirmed_last_day(self, kind: CommendationKind, unit_kind: UnitKind | None, year: int) -> date | None:
         """Return the unconfirmed deadline for a kind of unit, if it is earlier than the one that makes a dossier late."""
-        binding = self.cut_off_for(kind, unit_kind)
+        binding_cut_off = self.cut_off_for(kind, unit_kind)
         days = (
-            one.day_of(year) for one in self.unconfirmed_cut_offs if one.unit_kind is unit_kind and kind in one.kinds
+            cut_off.day_of(year)
+            for cut_off in self.unconfirmed_cut_offs
+            if cut_off.unit_kind is unit_kind and kind in cut_off.kinds
         )
-        return next((day for day in days if binding is None or day < binding.day_of(year)), None)
+        return next((day for day in days if binding_cut_off is None or day < binding_cut_off.day_of(year)), None)
 
     @property
     def decided_by_source(self) -> Citation:
@@ -268,10 +284,12 @@ class AwardRule:
     @property
     def must_lead_bloc(self) -> bool:
         """Whether a nominee from a bloc must lead it: to stand for the award, or on each of its grounds."""
-        grounds = [one.conditions for one in self.grounds if CommendationKind.MERIT in one.kinds] or [()]
+        condition_sets = [ground.conditions for ground in self.grounds if CommendationKind.MERIT in ground.kinds] or [
+            ()
+        ]
         is_condition = all(
-            any(one.measure is Measure.LEADS_BLOC for one in (*self.requirements, *conditions))
-            for conditions in grounds
+            any(condition.measure is Measure.LEADS_BLOC for condition in (*self.requirements, *conditions))
+            for conditions in condition_sets
         )
         return self.begins_in_bloc and (is_condition or self.candidates is CandidateRule.TOP_SCORER)
 
@@ -282,12 +300,12 @@ class AwardRule:
 
     def papers(self, kind: CommendationKind, ground_id: str = "") -> tuple[str, ...]:
         """List the kinds of paper that the dossier and the claimed ground require."""
-        needed = next((one.dossier for one in self.routes if one.kind is kind), ()) or self.dossier
-        return tuple(dict.fromkeys((*needed, *self.evidence(ground_id))))
+        dossier_papers = next((route.dossier for route in self.routes if route.kind is kind), ()) or self.dossier
+        return tuple(dict.fromkeys((*dossier_papers, *self.evidence(ground_id))))
 
     def requires(self, measure: Measure) -> bool:
         """Return whether the award always requires a condition with this measure, whatever the standard and type."""
-        return any(one.measure is measure and not one.kinds for one in self.requirements)
+        return any(requirement.measure is measure and not requirement.kinds for requirement in self.requirements)
 
     def asks_for_initiatives(self, kind: CommendationKind) -> bool:
         """Return whether any condition for this kind of commendation counts initiatives."""
@@ -391,7 +409,7 @@ class Rulebook:
 
         A ballot has one electorate, so one award that needs all members keeps them in for the others too.
         """
-        needs_all = any(one.counts_all_members for one in self.only(award_ids).awards)
+        needs_all = any(award.counts_all_members for award in self.only(award_ids).awards)
         return self.unreturned_opinions is Unreturned.LEFT_OUT and not needs_all
 
     def limit(self, name: str) -> Limit | None:
@@ -416,5 +434,5 @@ class Rulebook:
         for rule in self.awards:
             if rule.id == award_id:
                 return rule
-        known = ", ".join(rule.id for rule in self.awards)
-        raise AwardUnknown(pack=self.pack_id, award=award_id, known=known)
+        known_ids = ", ".join(rule.id for rule in self.awards)
+        raise AwardUnknown(pack=self.pack_id, award=award_id, known=known_ids)

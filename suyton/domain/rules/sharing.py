@@ -31,32 +31,36 @@ class CaseRules:
 
     @classmethod
     def for_awards(cls, rulebook: Rulebook, award_ids: Iterable[str]) -> list[Self]:
-        return [cls(rulebook, one) for one in dict.fromkeys(award_ids)]
+        return [cls(rulebook, award_id) for award_id in dict.fromkeys(award_ids)]
 
     def map_sitting_rules(self) -> AppliedRules:
-        written = self.award.council_ballot
-        ballot = replace(
-            written, threshold=written.threshold.to_lowest_terms(), quorum=written.quorum.to_lowest_terms()
+        written_rule = self.award.council_ballot
+        ballot_rule = replace(
+            written_rule,
+            threshold=written_rule.threshold.to_lowest_terms(),
+            quorum=written_rule.quorum.to_lowest_terms(),
         )
-        names = (one.name for one in fields(ballot) if one.name != "citation")
+        field_names = (rule_field.name for rule_field in fields(ballot_rule) if rule_field.name != "citation")
         policies = ("voting_form", "stand_ins", "unreturned_opinions")
         # An award that needs all members must not change the count of an older case, which leaves silent ones out.
         needs_all = self.award.counts_all_members
         return {
             **{(name, "", ""): getattr(self.rulebook, name) for name in policies},
             **({} if needs_all is False else {("counts_all_members", "", ""): needs_all}),
-            **{(name, self.award_id, ""): getattr(ballot, name) for name in names},
+            **{(name, self.award_id, ""): getattr(ballot_rule, name) for name in field_names},
         }
 
     def map_decision_rules(self) -> AppliedRules:
         award = self.award
-        prize = [(one.multiple, one.by_class, one.vnd) for one in award.prizes if one.subject is self.subject_kind]
+        prize_terms = [
+            (prize.multiple, prize.by_class, prize.vnd) for prize in award.prizes if prize.subject is self.subject_kind
+        ]
         return {
             ("fund", "", ""): self.rulebook.fund,
             ("award_name", award.id, ""): (award.name_vi, award.category),
             ("decided_by", award.id, ""): award.decided_by,
             ("signed_for_by", award.id, ""): set(award.signed_for_by),
-            ("prize", award.id, self.subject_kind): prize,
+            ("prize", award.id, self.subject_kind): prize_terms,
         }
 
 
@@ -69,10 +73,10 @@ class SharedRules:
     def add(self, rules: AppliedRules, edition_id: str) -> MixedRules | None:
         """Add a case's rules and return None; or add nothing and return MixedRules if they conflict with others."""
         for key, value in rules.items():
-            fixed, fixed_by = self._fixed.get(key, (value, edition_id))
-            if fixed != value:
+            fixed_value, fixing_edition_id = self._fixed.get(key, (value, edition_id))
+            if fixed_value != value:
                 rule, award_id, _ = key
-                packs = ", ".join(sorted({fixed_by, edition_id}))
+                packs = ", ".join(sorted({fixing_edition_id, edition_id}))
                 return MixedRules(rule=rule, packs=packs, award=award_id, variant="of_award" if award_id else "general")
         self._fixed = {key: (value, edition_id) for key, value in rules.items()} | self._fixed
         return None
@@ -80,14 +84,14 @@ class SharedRules:
 
 def list_sitting_refusals(cases: Iterable[CaseRules]) -> list[MixedRules | None]:
     """Return for each case the MixedRules error that bars it from one sitting with the cases before it, or None."""
-    shared = SharedRules()
-    return [shared.add(one.map_sitting_rules(), one.rulebook.pack_id) for one in cases]
+    shared_rules = SharedRules()
+    return [shared_rules.add(case.map_sitting_rules(), case.rulebook.pack_id) for case in cases]
 
 
 def list_decision_refusals(cases: Iterable[CaseRules]) -> list[MixedRules | None]:
     """Return for each case the MixedRules error that bars it from one decision with the cases before it, or None."""
-    shared = SharedRules()
-    return [shared.add(one.map_decision_rules(), one.rulebook.pack_id) for one in cases]
+    shared_rules = SharedRules()
+    return [shared_rules.add(case.map_decision_rules(), case.rulebook.pack_id) for case in cases]
 
 
 def check_can_share_sitting(cases: Iterable[CaseRules]) -> None:
@@ -102,7 +106,7 @@ def check_can_share_decision(cases: Iterable[CaseRules]) -> None:
 
 def build_sitting_rulebook(cases: Sequence[CaseRules]) -> Rulebook:
     """Return the first case's rulebook, with each award's rules from the first case for that award."""
-    return cases[0].rulebook.with_awards(one.award for one in reversed(cases)).to_vote_on()
+    return cases[0].rulebook.with_awards(case.award for case in reversed(cases)).to_vote_on()
 
 
 def build_decision_rulebook(cases: Sequence[CaseRules]) -> Rulebook:
@@ -110,8 +114,9 @@ def build_decision_rulebook(cases: Sequence[CaseRules]) -> Rulebook:
 
     The prize for each kind of nominee comes from the first case of that kind.
     """
-    first = cases[0]
-    by_kind = {one.subject_kind: one for one in reversed(cases)}
-    prizes = [one for one in first.award.prizes if one.subject not in by_kind]
-    prizes += [one for kind, case in by_kind.items() for one in case.award.prizes if one.subject is kind]
-    return replace(first.rulebook, awards=(replace(first.award, prizes=tuple(prizes)),))
+    first_case = cases[0]
+    first_cases_by_kind = {case.subject_kind: case for case in reversed(cases)}
+    prizes = [prize for prize in first_case.award.prizes if prize.subject not in first_cases_by_kind]
+    for kind, case in first_cases_by_kind.items():
+        prizes += [prize for prize in case.award.prizes if prize.subject is kind]
+    return replace(first_case.rulebook, awards=(replace(first_case.award, prizes=tuple(prizes)),))

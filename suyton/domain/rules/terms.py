@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
 from enum import StrEnum
+from itertools import pairwise
 from math import gcd
 
 
@@ -293,8 +294,8 @@ class CutOff:
 
     def years_open(self, on: date) -> tuple[int, ...]:
         """List the past years whose deadline has not passed, then the current year."""
-        ended = range(on.year - self.years_later, on.year)
-        return (*(year for year in ended if on <= self.day_of(year)), on.year)
+        past_years = range(on.year - self.years_later, on.year)
+        return (*(year for year in past_years if on <= self.day_of(year)), on.year)
 
 
 class GeneralRuleId(StrEnum):
@@ -457,15 +458,14 @@ LAST_STATION_BY_AUTHORITY = {
 
 def find_route_error(stations: Sequence[Station], decided_by: str) -> str:
     """Return an error message for the pack's author if the route is invalid, else ""."""
-    end = LAST_STATION_BY_AUTHORITY[decided_by]
-    if not stations or stations[-1] is not end:
-        return f"does not end at {end.value}, where an award decided by {decided_by} ends"
+    last_station = LAST_STATION_BY_AUTHORITY[decided_by]
+    if not stations or stations[-1] is not last_station:
+        return f"does not end at {last_station.value}, where an award decided by {decided_by} ends"
     if Station.OPINIONS in stations:
         return f"names {Station.OPINIONS.value}, which the award's own table `opinions` adds to its routes"
-    positions = [_STATION_ORDER[station] for station in stations]
-    for before, station in enumerate(stations[1:]):
-        if positions[before + 1] <= positions[before]:
-            return f"cannot reach {station.value} after {stations[before].value}"
-    if end is not Station.UNIT_DECISION and Station.APPRAISAL not in stations:
-        return f"cannot reach {end.value} without {Station.APPRAISAL.value}"
+    for previous_station, station in pairwise(stations):
+        if _STATION_ORDER[station] <= _STATION_ORDER[previous_station]:
+            return f"cannot reach {station.value} after {previous_station.value}"
+    if last_station is not Station.UNIT_DECISION and Station.APPRAISAL not in stations:
+        return f"cannot reach {last_station.value} without {Station.APPRAISAL.value}"
     return ""

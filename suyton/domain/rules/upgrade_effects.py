@@ -25,44 +25,50 @@ class CaseEffect:
 def compare_case_rules(old: CaseRules, newest: Rulebook) -> CaseEffect:
     if not newest.only([old.award_id]).awards:
         return CaseEffect(("award",))
-    new = CaseRules(newest, old.award_id, old.subject_kind)
-    changed = (
-        *_list_changed_fields(old.award, new.award),
+
+    new_rules = CaseRules(newest, old.award_id, old.subject_kind)
+    changed_fields = (
+        *_list_changed_fields(old.award, new_rules.award),
         *_list_changed_fields(old.rulebook.with_dated_rules_of(newest), newest),
     )
-    _, sitting = list_sitting_refusals([old, new])
-    _, decision = list_decision_refusals([old, new])
-    return CaseEffect(changed, sitting.facts["rule"] if sitting else "", decision.facts["rule"] if decision else "")
+    _, sitting_refusal = list_sitting_refusals([old, new_rules])
+    _, decision_refusal = list_decision_refusals([old, new_rules])
+    return CaseEffect(
+        changed_fields,
+        sitting_refusal.facts["rule"] if sitting_refusal else "",
+        decision_refusal.facts["rule"] if decision_refusal else "",
+    )
 
 
 def _list_changed_fields(old: AwardRule | Rulebook, new: AwardRule | Rulebook) -> list[str]:
-    names = (one.name for one in fields(old) if one.name not in _NOT_RULES)
+    names = (rule_field.name for rule_field in fields(old) if rule_field.name not in _NOT_RULES)
     return [name for name in names if getattr(old, name) != getattr(new, name)]
 
 
 def map_several_leading_places(round_: BlocRound, rulebook: Rulebook) -> dict[str, int]:
     """Map each award id to the number of top ranks that lead the bloc, where above 1. Before 1.2.0 it was always 1."""
     awards = (
-        one
-        for one in rulebook.awards
-        if one.candidates is CandidateRule.TOP_SCORER
-        or any(condition.measure is Measure.LEADS_BLOC for condition in _list_conditions(one))
+        award
+        for award in rulebook.awards
+        if award.candidates is CandidateRule.TOP_SCORER
+        or any(condition.measure is Measure.LEADS_BLOC for condition in _list_conditions(award))
     )
-    return {one.id: places for one in awards if (places := count_leading_places(round_, one)) > 1}
+    return {award.id: places for award in awards if (places := count_leading_places(round_, award)) > 1}
 
 
 def _list_conditions(award: AwardRule) -> list[Condition]:
-    return [*award.requirements, *(one for ground in award.grounds for one in ground.conditions)]
+    return [*award.requirements, *(condition for ground in award.grounds for condition in ground.conditions)]
 
 
 def map_counted_attestations(rulebooks: Iterable[Rulebook]) -> dict[str, str]:
     """Map the current and former names of each attestation that the rules require to its current name."""
-    conditions: list[Condition] = [
-        condition
-        for rulebook in rulebooks
-        for award in rulebook.awards
-        for condition in _list_conditions(award)
-        if condition.measure is Measure.ATTESTED and condition.any_of
-    ]
-    former = {name: one.any_of[0] for one in conditions for name in one.formerly}
-    return former | {one.any_of[0]: one.any_of[0] for one in conditions}
+    awards = (award for rulebook in rulebooks for award in rulebook.awards)
+    former_names: dict[str, str] = {}
+    current_names: dict[str, str] = {}
+    for award in awards:
+        for condition in _list_conditions(award):
+            if condition.measure is Measure.ATTESTED and condition.any_of:
+                name = condition.any_of[0]
+                former_names |= dict.fromkeys(condition.formerly, name)
+                current_names[name] = name
+    return former_names | current_names
