@@ -19,10 +19,10 @@ _TONE_RANKS = {"\u0300": "1", "\u0309": "2", "\u0303": "3", "\u0301": "4", "\u03
 @lru_cache(maxsize=10_000)
 def vietnamese_sort_key(name: str, *, is_person: bool = False) -> str:
     """Return a name's sort key. People sort by given name, which is the last word."""
-    normalized = unicodedata.normalize("NFC", name).casefold()
+    normalized_name = unicodedata.normalize("NFC", name).casefold()
     if is_person:
-        normalized = strip_honorific(strip_namesake_suffix(normalized))
-    words = re.findall(r"[^\W_]+", normalized)
+        normalized_name = strip_honorific(strip_namesake_suffix(normalized_name))
+    words = re.findall(r"[^\W_]+", normalized_name)
     if is_person:
         words = words[-1:] + words[:-1]
     return "".join(map(_word_sort_key, words))

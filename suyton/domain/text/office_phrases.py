@@ -128,8 +128,12 @@ def read_title_years(title: str) -> list[int]:
     """Read the years that a title such as “Danh sách đề nghị năm học 2023-2024” is for, leaving out dates."""
     words = normalize_award_phrase(title)
     title_with_years = r"(?:danh sách|ds|đề nghị|khen thưởng|thi đua)\b.*?(?<!tháng \d )(?<!tháng \d\d )\bnăm(?: học)?"
-    found = find_all(rf"{title_with_years}((?: 20\d\d\b)+)", words)
-    return [int(year) for year in found[0][1].split()] if found and not match_start("căn cứ|(kèm )?theo", words) else []
+    matches = find_all(rf"{title_with_years}((?: 20\d\d\b)+)", words)
+    return (
+        [int(year) for year in matches[0][1].split()]
+        if matches and not match_start("căn cứ|(kèm )?theo", words)
+        else []
+    )
 
 
 def split_awards(text: str) -> list[str]:
@@ -197,8 +201,8 @@ def guess_occupation(post: str) -> str:
     “Giám đốc” (director) alone is ambiguous: a director may head a department or a company.
     """
     words = normalize_phrase(post, _POST_ABBREVIATIONS)
-    if found := find_key_by_start(_OCCUPATIONS, words):
-        return found
+    if occupation := find_key_by_start(_OCCUPATIONS, words):
+        return occupation
     is_worker = match_start(_WORKER, words) and not match_start(_DIRECTOR, words)
     return Occupation.WORKER.value if is_worker else ""
 
@@ -249,11 +253,12 @@ class PersonCell:
 def split_person_cell(text: str) -> PersonCell:
     """Separate a person's name from the form of address, the titles and the post or workplace around it."""
     text = strip_leading_titles(text)
-    courtesy = _COURTESY.match(text)
-    honorific = _HONORIFICS.get(fold_for_search(courtesy[1]), "") if courtesy else ""
-    text = strip_leading_titles(text[courtesy.end() if courtesy else 0 :])
-    name, rest = split_at_first_separator(text)
-    post = re.sub(r"(?i)^\W*chức vụ:? ", "", rest)
+    courtesy_match = _COURTESY.match(text)
+    honorific = _HONORIFICS.get(fold_for_search(courtesy_match[1]), "") if courtesy_match else ""
+    text = strip_leading_titles(text[courtesy_match.end() if courtesy_match else 0 :])
+
+    name, text_after_name = split_at_first_separator(text)
+    post = re.sub(r"(?i)^\W*chức vụ:? ", "", text_after_name)
     is_workplace = post and is_unit_name(split_at_first_separator(post)[0])
     if (is_job_title(post) or is_workplace) and " " in name and not names_another_person(post):
         return PersonCell(strip_trailing_titles(name), honorific, post)
@@ -263,12 +268,15 @@ def split_person_cell(text: str) -> PersonCell:
 def names_another_person(beside: str) -> bool:
     """Return whether the text beside a name has a second person, such as “Bác sĩ; DS. Hà Thị Tư”."""
     parts = (
-        strip_leading_titles(strip_honorific(strip_leading_titles(one.strip(" .-–"))))
-        for one in re.split(r"[,;\n]| và | [-–] ", beside)
+        strip_leading_titles(strip_honorific(strip_leading_titles(part.strip(" .-–"))))
+        for part in re.split(r"[,;\n]| và | [-–] ", beside)
     )
     return any(
-        is_single_person_name(one) and has_common_family_name(one) and len(one.split()) > 2 and not is_unit_name(one)
-        for one in parts
+        is_single_person_name(part)
+        and has_common_family_name(part)
+        and len(part.split()) > 2
+        and not is_unit_name(part)
+        for part in parts
     )
 
 
@@ -280,15 +288,19 @@ def is_person_name(text: str) -> bool:
 
 def split_stage_names(name: str) -> tuple[str, str]:
     """Split “Lê Thị Na (Thu Na, Hồng Na)” into the name and the other names. A workplace in brackets stays."""
-    bare = strip_namesake_suffix(name)
-    suffix = name.removeprefix(bare).strip(" ()")
-    names, is_labelled = re.subn(r"(?i)^(nghệ danh|bút danh|bí danh|tên gọi khác|tức)( là)?:? ", "", suffix)
+    bare_name = strip_namesake_suffix(name)
+    suffix = name.removeprefix(bare_name).strip(" ()")
+    other_names, is_labelled = re.subn(r"(?i)^(nghệ danh|bút danh|bí danh|tên gọi khác|tức)( là)?:? ", "", suffix)
 
-    def is_stage_name(one: str) -> bool:
-        is_unit = is_unit_name(one) and not re.fullmatch(r"(?i)(trường|đoàn) \w+", one)  # “Trường Giang”
-        return bool(re.fullmatch(r"[^\W\d]+( [^\W\d]+){0,3}", one)) and one.istitle() and not is_unit
+    def is_stage_name(text: str) -> bool:
+        is_unit = is_unit_name(text) and not re.fullmatch(r"(?i)(trường|đoàn) \w+", text)  # “Trường Giang”
+        return bool(re.fullmatch(r"[^\W\d]+( [^\W\d]+){0,3}", text)) and text.istitle() and not is_unit
 
-    return (bare, suffix) if is_labelled or all(map(is_stage_name, re.split("[,;] ?| [-–] ", names))) else (name, "")
+    return (
+        (bare_name, suffix)
+        if is_labelled or all(map(is_stage_name, re.split("[,;] ?| [-–] ", other_names)))
+        else (name, "")
+    )
 
 
 def has_several_names_or_remark(name: str, *, is_person: bool) -> bool:
@@ -296,12 +308,12 @@ def has_several_names_or_remark(name: str, *, is_person: bool) -> bool:
 
     A birth year or workplace in brackets, which distinguishes namesakes, is not a remark.
     """
-    bare = strip_namesake_suffix(name)
-    suffix = name.removeprefix(bare).strip(" ()")
+    bare_name = strip_namesake_suffix(name)
+    suffix = name.removeprefix(bare_name).strip(" ()")
     if not is_person:
         return suffix[:1].islower()
     is_distinction = re.fullmatch(r"(?i)(sn|sinh|sinh năm)? ?(19|20)\d\d", suffix) or is_unit_name(suffix)
-    return not is_single_person_name(bare if is_distinction and not split_stage_names(name)[1] else name)
+    return not is_single_person_name(bare_name if is_distinction and not split_stage_names(name)[1] else name)
 
 
 _SUBJECTS: Mapping[str, str] = {
@@ -326,8 +338,9 @@ def guess_subject_kind(name: str) -> str:
         return ""  # a person whose family name is also a noun, such as Ban or Đoàn
     if words.isascii() and is_single_person_name(name) and has_common_family_name(name):
         return ""  # Hồ or Hộ, Trương or Trường
-    if found := find_key_by_start(_SUBJECTS, words):
-        return found
+
+    if subject_kind := find_key_by_start(_SUBJECTS, words):
+        return subject_kind
     is_person = words.startswith("đoàn ") and is_person_name(name)
     is_unit = guess_unit_kind(name) or match_start(_UNITS_WITHOUT_ACCENTS, words)
     return SubjectKind.COLLECTIVE.value if is_unit and not is_person else ""
@@ -359,15 +372,16 @@ def read_subject_kind_label(label: str) -> str:
 
 def read_subject_kind(name: str, stated: str = "") -> Reading:
     """Read whether a name is a person's, a household's or a collective's; ``stated`` is what the spreadsheet says."""
-    person = split_person_cell(name)
-    by_name = "" if person.honorific else guess_subject_kind(name)
-    is_person = not by_name and bool(person.honorific or has_common_family_name(person.name))
+    person_cell = split_person_cell(name)
+    kind_by_name = "" if person_cell.honorific else guess_subject_kind(name)
+    is_person = not kind_by_name and bool(person_cell.honorific or has_common_family_name(person_cell.name))
+
     if stated:
-        is_plainly_person = is_person and len(person.name.split()) > 2 and is_person_name(name)
-        is_contradicted = by_name if stated == SubjectKind.INDIVIDUAL else is_plainly_person
+        is_plainly_person = is_person and len(person_cell.name.split()) > 2 and is_person_name(name)
+        is_contradicted = kind_by_name if stated == SubjectKind.INDIVIDUAL else is_plainly_person
         return NotUnderstood() if is_contradicted and stated != SubjectKind.HOUSEHOLD else Read(stated)
-    if by_name or is_person:
-        return Read(by_name or SubjectKind.INDIVIDUAL.value)
+    if kind_by_name or is_person:
+        return Read(kind_by_name or SubjectKind.INDIVIDUAL.value)
     return Guessed(SubjectKind.INDIVIDUAL.value) if is_person_name(name) else NotUnderstood()
 
 

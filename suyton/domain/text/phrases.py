@@ -37,10 +37,10 @@ def normalize_phrase(text: str, abbreviations: Mapping[str, str] | None = None) 
 
 @cache
 def compile_phrase(pattern: str, *, without_accents: bool = False) -> re.Pattern[str]:
-    unified = _unify_spelling(pattern)
+    unified_pattern = _unify_spelling(pattern)
     if without_accents:  # not `fold_for_search`, which would turn \W into \w
-        unified = re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFD", unified.replace("đ", "d")))
-    return re.compile(unified)
+        unified_pattern = re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFD", unified_pattern.replace("đ", "d")))
+    return re.compile(unified_pattern)
 
 
 def _compile_with_or_without_accents(pattern: str, words: str) -> re.Pattern[str]:
@@ -74,8 +74,8 @@ def find_all(pattern: str, words: str) -> list[re.Match[str]]:
 
 
 def strip_start(pattern: str, words: str) -> str:
-    found = match_start(pattern, words)
-    return words[found.end() :].lstrip() if found else words
+    match = match_start(pattern, words)
+    return words[match.end() :].lstrip() if match else words
 
 
 def find_key_by_start(patterns: Mapping[str, str], words: str) -> str:
@@ -107,8 +107,8 @@ def strip_bullet(text: str) -> str:
 def trim_name(text: str) -> str:
     """Remove numbering and punctuation around a name: “1. Trường Hoa Sen;” gives “Trường Hoa Sen”."""
     name = strip_bullet(text).removesuffix("(*)").strip(" \n;,.:…/*-–—")
-    quoted = _QUOTED.fullmatch(name)
-    return trim_name(quoted[1]) if quoted else name
+    quoted_match = _QUOTED.fullmatch(name)
+    return trim_name(quoted_match[1]) if quoted_match else name
 
 
 @lru_cache(CACHED_TEXTS)

@@ -53,7 +53,7 @@ _FINAL_Y_PATTERN = re.compile("(?<=[bcdđghklmnpqrstvx])y(?=[\u0300\u0309\u0303\
 def canonicalize_award_name(name: str) -> str:
     """Return the canonical form of an award's or office's name, for comparison only."""
     words = _QUOTES_AND_PREFIXES.sub("", name.strip().casefold()).replace("&", " và ").split()
-    return _FINAL_Y_PATTERN.sub("i", canonicalize_name(" ".join(ABBREVIATIONS.get(one, one) for one in words)))
+    return _FINAL_Y_PATTERN.sub("i", canonicalize_name(" ".join(ABBREVIATIONS.get(word, word) for word in words)))
 
 
 def index_name_variants(known: Mapping[str, str]) -> dict[str, str]:

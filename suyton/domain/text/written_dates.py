@@ -43,8 +43,8 @@ def _split_numbers(text: str) -> tuple[list[str], int]:
 
 def split_day_and_month(text: str) -> tuple[int, int] | None:
     """Return the first two numbers of a date that has no words and ends with its year."""
-    found = re.match(r"(\d\d?) ?[/.-] ?(\d\d?) ?[/.-] ?\d\d", text)
-    return (int(found[1]), int(found[2])) if found else None
+    match = re.match(r"(\d\d?) ?[/.-] ?(\d\d?) ?[/.-] ?\d\d", text)
+    return (int(match[1]), int(match[2])) if match else None
 
 
 def decide_day_order(texts: Iterable[str]) -> DayOrder | None:
@@ -76,7 +76,7 @@ def append_day_order(text: str, order: DayOrder) -> str:
 
 def split_day_order(text: str) -> tuple[str, DayOrder]:
     """Split a text into the date and the order that `append_day_order` appended."""
-    order = next((one for one in DayOrder if one and text.endswith(one)), DayOrder.DAY_FIRST)
+    order = next((candidate for candidate in DayOrder if candidate and text.endswith(candidate)), DayOrder.DAY_FIRST)
     return text.removesuffix(order).strip(), order
 
 
@@ -85,32 +85,37 @@ def read_day(text: str, earliest: date, latest: date) -> Reading:
     text, order = split_day_order(text)
     if _NO_DATE.fullmatch(fold_for_search(text)):
         return Empty()
-    usual, swapped = (
+
+    day_first_text, month_first_text = (
         _format_day(day) if day and earliest <= day <= latest else ""
         for day in _parse_day_first_and_month_first(text, latest.year)
     )
     if order is DayOrder.MIXED:
-        return NotUnderstood(tuple(filter(None, (usual, swapped))))
-    pair = split_day_and_month(text)
-    if order is DayOrder.MONTH_FIRST or (pair and pair[1] > len(_MONTHS)):
-        return Guessed(swapped) if swapped else NotUnderstood()
-    return Read(usual) if usual else NotUnderstood()
+        return NotUnderstood(tuple(filter(None, (day_first_text, month_first_text))))
+    day_and_month = split_day_and_month(text)
+    if order is DayOrder.MONTH_FIRST or (day_and_month and day_and_month[1] > len(_MONTHS)):
+        return Guessed(month_first_text) if month_first_text else NotUnderstood()
+    return Read(day_first_text) if day_first_text else NotUnderstood()
 
 
 def _parse_day_first_and_month_first(text: str, last_year: int) -> tuple[date | None, date | None]:
     """Parse a text as a date in two ways, day first and month first; each is None if it is not a valid date."""
-    if serial := _SERIAL.fullmatch(text):
-        return _SERIAL_EPOCH + timedelta(int(serial[1])), None
-    numbers, month = _split_numbers(text)
-    if month:
-        numbers.insert(1, str(month))
+    if serial_match := _SERIAL.fullmatch(text):
+        return _SERIAL_EPOCH + timedelta(int(serial_match[1])), None
+
+    numbers, named_month = _split_numbers(text)
+    if named_month:
+        numbers.insert(1, str(named_month))
     elif len(numbers) == 1 and (digits := re.fullmatch(r"(\d\d)([01]\d)(\d{4})|(\d{4})(\d\d)(\d\d)", numbers[0])):
         numbers = list(filter(None, digits.groups()))
     if len(numbers) != 3:
         return None, None
-    first, second, year = reversed(numbers) if len(numbers[0]) == 4 else numbers
+
+    first_number, second_number, year = reversed(numbers) if len(numbers[0]) == 4 else numbers
     full_year = {2: expand_year(int(year), last_year), 4: int(year)}.get(len(year), 0)
-    return _build_day(full_year, int(second), int(first)), _build_day(full_year, int(first), int(second))
+    return _build_day(full_year, int(second_number), int(first_number)), _build_day(
+        full_year, int(first_number), int(second_number)
+    )
 
 
 def _build_day(year: int, month: int, day: int) -> date | None:

@@ -12,11 +12,11 @@ _STORED_SCORE = re.compile(r"\d+\.\d+(?= → )|(?<=→ )\d+\.\d+|(?<=: )\d+\.\d+
 
 def parse_points(text: str) -> Decimal | None:
     """Parse `96,5`, `96.5` or `1.000`; return None for any other text."""
-    written = text.replace(" ", "")
-    if thousands := _THOUSANDS.fullmatch(written):
-        written = "".join(thousands.groups(""))
-    written = written.replace(",", ".")
-    return Decimal(written) if _NUMBER.fullmatch(written) else None
+    number_text = text.replace(" ", "")
+    if thousands := _THOUSANDS.fullmatch(number_text):
+        number_text = "".join(thousands.groups(""))
+    number_text = number_text.replace(",", ".")
+    return Decimal(number_text) if _NUMBER.fullmatch(number_text) else None
 
 
 def format_stored_scores(text: str, format_number: Callable[[Decimal], str]) -> str:
