@@ -31,8 +31,9 @@ class BlocAct(StrEnum):
     ROTATE = "rotate_bloc"
 
 
-FOUNDED, ROTATED = "standing:bloc:founded", "standing:bloc:rotated"
-"""The audit tags of the acts."""
+# The audit tags of the acts.
+FOUNDED = "standing:bloc:founded"
+ROTATED = "standing:bloc:rotated"
 
 PROCEDURE: Procedure[BlocAct, BlocYearStage] = Procedure(
     "bloc",
@@ -64,8 +65,9 @@ def create_bloc(bloc: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: A
     """Create a bloc, whose members are set with its first year. Raise NotAuthorised or NameTaken."""
     role_scopes = build_role_scopes(standing_body_id, bloc.province_id)
     permission = PROCEDURE.permit(BlocAct.FOUND, BlocYearStage.NEW, act.actor, role_scopes, act.at)
-    if any(bloc.id == one.id or is_same_name(bloc.name, one.name) for one in blocs):
+    if any(bloc.id == other_bloc.id or is_same_name(bloc.name, other_bloc.name) for other_bloc in blocs):
         raise NameTaken(name=bloc.name)
+
     facts = {"new_name": bloc.name}
     entry = build_audit_entry(
         permission, act, format_bloc_chain_name(bloc.id), BlocYearStage.NEW, BlocYearStage.PLANNED, facts
@@ -81,15 +83,19 @@ def get_or_derive_bloc_year(
     A derived year keeps the members that still exist. It suggests the earlier deputy as leader if that unit is
     still a member.
     """
-    stored = next((one for one in years if one.year == year), None)
-    if stored is not None:
-        return stored
-    earlier = max((one for one in years if one.year < year), key=lambda one: one.year, default=None)
-    if earlier is None:
+    stored_year = next((bloc_year for bloc_year in years if bloc_year.year == year), None)
+    if stored_year is not None:
+        return stored_year
+
+    latest_year = max(
+        (bloc_year for bloc_year in years if bloc_year.year < year), key=lambda bloc_year: bloc_year.year, default=None
+    )
+    if latest_year is None:
         return BlocYear(bloc_id=bloc_id, year=year, leader_unit_id="", deputy_unit_id="", member_unit_ids=())
-    members = list_active_members(earlier, units, day)
-    leader = earlier.deputy_unit_id if earlier.deputy_unit_id in members else ""
-    return BlocYear(bloc_id=bloc_id, year=year, leader_unit_id=leader, deputy_unit_id="", member_unit_ids=members)
+
+    member_ids = list_active_members(latest_year, units, day)
+    leader_id = latest_year.deputy_unit_id if latest_year.deputy_unit_id in member_ids else ""
+    return BlocYear(bloc_id=bloc_id, year=year, leader_unit_id=leader_id, deputy_unit_id="", member_unit_ids=member_ids)
 
 
 def list_members_leader_first(bloc_year: BlocYear) -> tuple[str, ...]:
@@ -138,6 +144,7 @@ def check_bloc_year(plan: BlocYear, units: UnitHistories, act: Act, other_bloc_m
     deputy_unit_id = plan.deputy_unit_id
     if leader_unit_id == deputy_unit_id:
         raise LeaderIsAlsoDeputy()
+
     day = to_local_date(act.at)
     for unit_id in (leader_unit_id, deputy_unit_id):
         units.check_active(unit_id, day)

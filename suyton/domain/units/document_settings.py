@@ -58,7 +58,7 @@ class OwnOffice:
     bases: tuple[OwnBasis, ...] = ()
 
     def find_changed_fields(self, before: "OwnOffice") -> Mapping[str, Any]:
-        values = {one.name: getattr(self, one.name) for one in fields(OwnOffice)}
+        values = {office_field.name: getattr(self, office_field.name) for office_field in fields(OwnOffice)}
         return {name: value for name, value in values.items() if value != getattr(before, name)}
 
     def extract_overrides(self, defaults: "OwnOffice", displayed: "OwnOffice", stored: "OwnOffice") -> "OwnOffice":
@@ -66,9 +66,11 @@ class OwnOffice:
 
         A field unchanged from ``displayed`` keeps its ``stored`` value. A field changed to its default is left empty.
         """
-        typed = self.find_changed_fields(displayed)
-        is_default = {name: value == getattr(defaults, name) for name, value in typed.items()}
-        return replace(stored, **{name: type(value)() if is_default[name] else value for name, value in typed.items()})
+        overrides = {}
+        for name, value in self.find_changed_fields(displayed).items():
+            is_default = value == getattr(defaults, name)
+            overrides[name] = type(value)() if is_default else value
+        return replace(stored, **overrides)
 
 
 def signature_picture_path(holder: str) -> str:

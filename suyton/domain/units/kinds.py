@@ -34,14 +34,15 @@ _NAME_PREFIXES: Mapping[UnitKind, tuple[str, ...]] = {
 
 def guess_unit_kind(name: str) -> UnitKind | None:
     """Guess a unit's kind from the longest known prefix of its name."""
-    canonical = f"{canonicalize_name(name)} "
-    matches = (
-        (len(prefix), kind)
-        for kind, prefixes in _NAME_PREFIXES.items()
-        for prefix in map(canonicalize_name, prefixes)
-        if canonical.startswith(f"{prefix} ")
-    )
-    return max(matches, default=(0, None), key=lambda one: one[0])[1]
+    canonical_name = f"{canonicalize_name(name)} "
+    best_kind = None
+    longest_prefix = ""
+    for kind, prefixes in _NAME_PREFIXES.items():
+        for prefix in map(canonicalize_name, prefixes):
+            if canonical_name.startswith(f"{prefix} ") and len(prefix) > len(longest_prefix):
+                best_kind = kind
+                longest_prefix = prefix
+    return best_kind
 
 
 def is_award_open_to_unit_kind(rule: AwardRule, kind: UnitKind | None) -> bool:

@@ -86,19 +86,21 @@ class Council:
     def with_posts(
         self, founding_decision: str, chair: str, vice_chairs: Collection[str], committee: Collection[str]
     ) -> "Council":
-        posts = dict.fromkeys(vice_chairs, "vice_chair") | {chair: "chair"}
-        seated = (
-            replace(one, post=posts.get(one.account_id, "member"), on_committee=one.account_id in committee)
-            for one in self.seats
+        posts_by_account_id = dict.fromkeys(vice_chairs, "vice_chair") | {chair: "chair"}
+        unsorted_seats = (
+            replace(
+                seat, post=posts_by_account_id.get(seat.account_id, "member"), on_committee=seat.account_id in committee
+            )
+            for seat in self.seats
         )
-        seats = tuple(sorted(seated, key=lambda seat: POSTS.index(seat.post)))
+        seats = tuple(sorted(unsorted_seats, key=lambda seat: POSTS.index(seat.post)))
         return replace(self, founding_decision=founding_decision, seats=seats)
 
     def with_stand_ins(self, account_ids: Collection[str]) -> "Council":
         """Return the council with these plain members marked as stand-ins, who have no seat of their own."""
         seats = (
-            replace(one, post=_STAND_IN) if one.account_id in account_ids and one.post == "member" else one
-            for one in self.seats
+            replace(seat, post=_STAND_IN) if seat.account_id in account_ids and seat.post == "member" else seat
+            for seat in self.seats
         )
         return replace(self, seats=tuple(seats))
 
@@ -177,14 +179,14 @@ class UnitHistory:
 
     @property
     def all_names(self) -> tuple[str, ...]:
-        later = (name for one in self.names for name in (one.name, one.short_name))
-        return (self.founding_name, self.founding_short_name, *later)
+        later_names = (name for renaming in self.names for name in (renaming.name, renaming.short_name))
+        return (self.founding_name, self.founding_short_name, *later_names)
 
     def is_active_on(self, day: date) -> bool:
         return self.ending is None or day < self.ending.ended_on
 
     def find_renaming_on(self, day: date) -> UnitName | None:
-        return next((one for one in reversed(self.names) if one.valid_from <= day), None)
+        return next((renaming for renaming in reversed(self.names) if renaming.valid_from <= day), None)
 
 
 @dataclass(frozen=True)
@@ -200,7 +202,7 @@ class UnitHistories:
 
     def map_endings(self, unit_ids: Iterable[str], day: date) -> dict[str, date]:
         """Map each of these units that was merged or dissolved by ``day`` to the day on which that took effect."""
-        endings = ((one, self.by_id[one].ending) for one in unit_ids if one in self.by_id)
+        endings = ((unit_id, self.by_id[unit_id].ending) for unit_id in unit_ids if unit_id in self.by_id)
         return {unit_id: ending.ended_on for unit_id, ending in endings if ending and ending.ended_on <= day}
 
     def find_kind(self, unit_id: str) -> UnitKind | None:
@@ -220,13 +222,18 @@ class UnitHistories:
     @property
     def successions(self) -> list[tuple[str, date, str]]:
         """A (unit, day, successor) triple for each day on which a merged unit gets a successor."""
-        return sorted(
-            (unit_id, day, successor)
-            for unit_id, unit in self.by_id.items()
-            if unit.ending
-            for day in {one.ending.ended_on for one in self._iter_unit_and_successors(unit_id) if one.ending}
-            if (successor := self.resolve_active_unit_id(unit_id, day)) not in {"", unit_id}
-        )
+        successions = []
+        for unit_id, unit in self.by_id.items():
+            if not unit.ending:
+                continue
+            end_days = {
+                history.ending.ended_on for history in self._iter_unit_and_successors(unit_id) if history.ending
+            }
+            for day in end_days:
+                successor_id = self.resolve_active_unit_id(unit_id, day)
+                if successor_id not in {"", unit_id}:
+                    successions.append((unit_id, day, successor_id))
+        return sorted(successions)
 
     def list_units_merged_into(self, unit_id: str) -> tuple[UnitHistory, ...]:
         """List the units merged directly into this one, whatever the effective date."""
@@ -236,11 +243,12 @@ class UnitHistories:
 
     def list_search_names(self) -> Mapping[str, tuple[str, ...]]:
         """List the search names of each renamed or ended unit: its own and its successors'."""
-        return {
-            unit_id: tuple(name for one in self._iter_unit_and_successors(unit_id) for name in one.all_names)
-            for unit_id, unit in self.by_id.items()
-            if unit.names or unit.ending
-        }
+        names_by_unit_id = {}
+        for unit_id, unit in self.by_id.items():
+            if unit.names or unit.ending:
+                histories = self._iter_unit_and_successors(unit_id)
+                names_by_unit_id[unit_id] = tuple(name for history in histories for name in history.all_names)
+        return names_by_unit_id
 
     def _iter_unit_and_successors(self, unit_id: str) -> Iterator[UnitHistory]:
         while (unit := self.by_id.get(unit_id)) is not None:
@@ -257,12 +265,13 @@ class UnitHistories:
         unit = self.get_history(unit_id)
         if unit.ending is None or unit.is_active_on(day):
             return
+
         name = unit.name_on(day)
         ended_on = unit.ending.ended_on.isoformat()
-        successor = self.resolve_active_unit_id(unit_id, day)
-        if not successor:
+        successor_id = self.resolve_active_unit_id(unit_id, day)
+        if not successor_id:
             raise UnitDissolved(unit=name, day=ended_on)
-        raise UnitMerged(unit=name, day=ended_on, successor=self.get_history(successor).name_on(day))
+        raise UnitMerged(unit=name, day=ended_on, successor=self.get_history(successor_id).name_on(day))
 
 
 UNIT_LEVEL_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
@@ -271,30 +280,34 @@ UNIT_LEVEL_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
 
 def derive_merged_unit_roles(appointments: Iterable[Appointment], units: UnitHistories) -> tuple[Appointment, ...]:
     """Derive, from each appointment at a unit, the same appointment at every unit that was merged into it."""
-    return tuple(
-        replace(one, scope_id=unit_id, valid_from=max(one.valid_from, since))
-        for one in appointments
-        if one.role in UNIT_LEVEL_ROLES
-        for unit_id, since in _iter_merged_units(units, one.scope_id)
-    )
+    derived_appointments = []
+    for appointment in appointments:
+        if appointment.role in UNIT_LEVEL_ROLES:
+            for unit_id, merged_at in _iter_merged_units(units, appointment.scope_id):
+                valid_from = max(appointment.valid_from, merged_at)
+                derived_appointments.append(replace(appointment, scope_id=unit_id, valid_from=valid_from))
+    return tuple(derived_appointments)
 
 
 def derive_merged_province_roles(
     appointments: Iterable[Appointment], provinces: Mapping[str, Province]
 ) -> tuple[Appointment, ...]:
     """Derive, from each appointment at a province, the same appointment at every province that was merged into it."""
-    return tuple(
-        replace(one, scope_id=merged_scope, valid_from=max(one.valid_from, local_midnight_in_utc(merged.merged_on)))
-        for merged in provinces.values()
-        if merged.merged_on
-        for merged_scope, successor_scope in zip(
-            merged.province_level_scope_ids,
-            get_responsible_province(provinces, merged.id).province_level_scope_ids,
-            strict=True,
-        )
-        for one in appointments
-        if one.scope_id == successor_scope
-    )
+    derived_appointments = []
+    for province in provinces.values():
+        if not province.merged_on:
+            continue
+
+        merged_at = local_midnight_in_utc(province.merged_on)
+        successor = get_responsible_province(provinces, province.id)
+        scope_pairs = zip(province.province_level_scope_ids, successor.province_level_scope_ids, strict=True)
+        for merged_scope_id, successor_scope_id in scope_pairs:
+            derived_appointments += [
+                replace(appointment, scope_id=merged_scope_id, valid_from=max(appointment.valid_from, merged_at))
+                for appointment in appointments
+                if appointment.scope_id == successor_scope_id
+            ]
+    return tuple(derived_appointments)
 
 
 def derive_bloc_roles(
@@ -305,27 +318,29 @@ def derive_bloc_roles(
     An appointment ends when its unit is dissolved, or merged into a unit outside the bloc. If the leader leaves in
     this way, the deputy leads until the standing body names another leader.
     """
-    officer = [one for one in appointments if one.role is Role.UNIT_OFFICER]
-    derived = []
-    for year in years:
-        leader = year.leader_unit_id
-        deputy = year.deputy_unit_id
-        posts = [(Role.BLOC_LEADER, leader, _EVER), (Role.BLOC_DEPUTY, deputy, _EVER)]
-        if vacant_from := _find_time_of_leaving(units, year, leader):
-            posts.append((Role.BLOC_LEADER, deputy, vacant_from))
-        derived += [
-            replace(
-                one,
-                role=role,
-                scope_id=build_bloc_year_scope(year.bloc_id, year.year),
-                valid_from=max(one.valid_from, since),
-                valid_to=min(filter(None, (one.valid_to, _find_time_of_leaving(units, year, unit_id))), default=None),
-            )
-            for role, unit_id, since in posts
-            for one in officer
-            if one.scope_id == unit_id
-        ]
-    return tuple(derived)
+    officer_appointments = [appointment for appointment in appointments if appointment.role is Role.UNIT_OFFICER]
+    bloc_appointments = []
+    for bloc_year in years:
+        leader_id = bloc_year.leader_unit_id
+        deputy_id = bloc_year.deputy_unit_id
+        posts = [(Role.BLOC_LEADER, leader_id, _EVER), (Role.BLOC_DEPUTY, deputy_id, _EVER)]
+        if vacant_from := _find_time_of_leaving(units, bloc_year, leader_id):
+            posts.append((Role.BLOC_LEADER, deputy_id, vacant_from))
+
+        for role, unit_id, held_from in posts:
+            for appointment in officer_appointments:
+                if appointment.scope_id != unit_id:
+                    continue
+                leaves_at = _find_time_of_leaving(units, bloc_year, unit_id)
+                bloc_appointment = replace(
+                    appointment,
+                    role=role,
+                    scope_id=build_bloc_year_scope(bloc_year.bloc_id, bloc_year.year),
+                    valid_from=max(appointment.valid_from, held_from),
+                    valid_to=min(filter(None, (appointment.valid_to, leaves_at)), default=None),
+                )
+                bloc_appointments.append(bloc_appointment)
+    return tuple(bloc_appointments)
 
 
 _EVER = datetime.min.replace(tzinfo=UTC)
@@ -346,9 +361,9 @@ def _iter_merged_units(
         if unit.ending is None:
             continue
         merged_at = local_midnight_in_utc(unit.ending.ended_on)
-        from_then = merged_at if since is None else max(since, merged_at)
-        yield unit.unit_id, from_then
-        yield from _iter_merged_units(units, unit.unit_id, from_then)
+        effective_at = merged_at if since is None else max(since, merged_at)
+        yield unit.unit_id, effective_at
+        yield from _iter_merged_units(units, unit.unit_id, effective_at)
 
 
 def local_midnight_in_utc(day: date) -> datetime:

@@ -120,7 +120,7 @@ class SetAllowance(AllowanceTerms, OnOwnRules):
         check_allowance(
             Allowance(id=slugify_name(self.name), award_id=self.award_id, source=self.source, **self.get_terms())
         )
-        as_rule = SetRule(
+        rule_request = SetRule(
             actor=self.actor,
             rule=self.rule,
             value=self.list_term_texts(),
@@ -128,7 +128,7 @@ class SetAllowance(AllowanceTerms, OnOwnRules):
             is_checked=self.is_checked,
             award_id=self.award_id,
         )
-        return as_rule.apply_to_own_rules(own_rules)
+        return rule_request.apply_to_own_rules(own_rules)
 
 
 class TakeBackRule(OnOwnRules):
