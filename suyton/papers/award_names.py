@@ -22,20 +22,24 @@ def format_award_name(award: AwardRule, recipients: Honoured = ()) -> str:
     kinds of places keeps only the recipients' kinds: ``Xã, phường, đặc khu tiêu biểu`` becomes ``Xã
     tiêu biểu`` for a commune.
     """
-    orders = {one.particulars.state_order for one in recipients}
+    orders = {recipient.particulars.state_order for recipient in recipients}
     if len(orders) == 1 and (order := orders.pop()):
         return order
-    several = _PLACE_TITLE_PATTERN.fullmatch(award.name_vi)
-    if several is None:
+
+    title_match = _PLACE_TITLE_PATTERN.fullmatch(award.name_vi)
+    if title_match is None:
         return award.name_vi
-    kinds = several[1].lower().split(", ")
-    own = {_find_place_kind(one.honoured_name, kinds) for one in recipients}
-    named = ", ".join(one for one in kinds if one in own) if own and "" not in own else several[1]
-    return f"{named.capitalize()} {several[2]}"
+
+    places_text = title_match[1]
+    place_kinds = places_text.lower().split(", ")
+    recipient_kinds = {_find_place_kind(recipient.honoured_name, place_kinds) for recipient in recipients}
+    if recipient_kinds and "" not in recipient_kinds:
+        places_text = ", ".join(kind for kind in place_kinds if kind in recipient_kinds)
+    return f"{places_text.capitalize()} {title_match[2]}"
 
 
 def _find_place_kind(name: str, kinds: Collection[str]) -> str:
-    return next((one for one in kinds if f" {one} " in f" {name.lower()}"), "")
+    return next((kind for kind in kinds if f" {kind} " in f" {name.lower()}"), "")
 
 
 def format_full_award_name(award: AwardRule, nomination: Nomination) -> str:
@@ -60,13 +64,17 @@ def format_award_in_sentence(award: AwardRule, recipients: Honoured = ()) -> str
 
 def format_granting_verb(recipients: Honoured) -> str:
     """Return ``tặng``, ``truy tặng`` (posthumously), or both (Law 06/2022/QH15 Art. 12.1, 74.1)."""
-    words = {False: "tặng", True: "truy tặng"}
-    return ", ".join(words[one] for one in sorted({one.particulars.is_posthumous for one in recipients}))
+    posthumous_flags = sorted({recipient.particulars.is_posthumous for recipient in recipients})
+    return ", ".join("truy tặng" if is_posthumous else "tặng" for is_posthumous in posthumous_flags)
 
 
 def describe_award_difference(recipient: Recipient, recipients: Honoured) -> str:
     """Name the recipient's State order or posthumous grant, where the others' differ."""
     particulars = recipient.particulars
-    is_apart = particulars.is_posthumous and not all(each.particulars.is_posthumous for each in recipients)
-    is_alike = {each.particulars.state_order for each in recipients} == {particulars.state_order}
-    return " ".join(filter(None, ("truy tặng" * is_apart, "" if is_alike else particulars.state_order)))
+    differences = []
+    if particulars.is_posthumous and not all(peer.particulars.is_posthumous for peer in recipients):
+        differences.append("truy tặng")
+    state_orders = {peer.particulars.state_order for peer in recipients}
+    if particulars.state_order and state_orders != {particulars.state_order}:
+        differences.append(particulars.state_order)
+    return " ".join(differences)

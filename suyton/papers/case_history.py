@@ -16,7 +16,8 @@ def build_case_history_paper(
     term: Callable[[str, str], str],
 ) -> Content:
     """Build a case's history paper, dated by its last audit entry so that an unchanged case gives the same paper."""
-    last_at = entries[-1][2].at.astimezone(HANOI)
+    _, _, last_entry = entries[-1]
+    last_at = last_entry.at.astimezone(HANOI)
     return {
         "title": title,
         "summary": [list(line) for line in summary],
@@ -26,10 +27,10 @@ def build_case_history_paper(
             {
                 "place": str(position),
                 "at": f"{entry.at.astimezone(HANOI):%H:%M %d/%m/%Y}",
-                "who": who,
+                "who": author,
                 "what": term("tag", entry.tag),
                 "reason": entry.reason,
             }
-            for position, who, entry in entries
+            for position, author, entry in entries
         ],
     }

@@ -38,13 +38,13 @@ def build_certificate_pages(
         "signer": decision.signer_name,
         "recipients": [
             {
-                **build_recipient_fields(one),
-                **_build_name_fields(one, office),
-                "granting": format_granting_verb([one]),
-                "award": format_award_name(award, [one]),
-                "golden_number": f"{one.golden_number or place:02}",
+                **build_recipient_fields(recipient),
+                **_build_name_fields(recipient, office),
+                "granting": format_granting_verb([recipient]),
+                "award": format_award_name(award, [recipient]),
+                "golden_number": f"{recipient.golden_number or position:02}",
             }
-            for place, one in enumerate(decision.standing, 1)
+            for position, recipient in enumerate(decision.standing, 1)
         ],
         "spots": {name: asdict(spot) for name, spot in office.overprint.items()},
         "stock": asdict(office.get_certificate_stock(decision.award_id)),

@@ -47,30 +47,30 @@ DOCUMENT_KINDS = {
 
 
 def format_grant_title(award: AwardRule, occasion: str, recipients: Honoured = ()) -> str:
-    granted = f"{format_granting_verb(recipients) or 'tặng'} {format_award_in_sentence(award, recipients)}"
-    return f"{granted[0].upper()}{granted[1:]} {occasion}"
+    grant_text = f"{format_granting_verb(recipients) or 'tặng'} {format_award_in_sentence(award, recipients)}"
+    return f"{grant_text[0].upper()}{grant_text[1:]} {occasion}"
 
 
 def format_correction_title(
     issued: Decision, names: Mapping[str, str], corrections: Mapping[str, CorrectedDetails]
 ) -> str:
-    corrected = {"tên"} if names else set()
-    for one in corrections.values():
-        changes = {
-            "chức vụ": one.changes_post,
-            "nơi công tác": one.changes_workplace,
-            "đơn vị": one.unit,
-            "thành tích": one.merit,
+    corrected_labels = {"tên"} if names else set()
+    for correction in corrections.values():
+        changes_by_label = {
+            "chức vụ": correction.changes_post,
+            "nơi công tác": correction.changes_workplace,
+            "đơn vị": correction.unit,
+            "thành tích": correction.merit,
         }
-        corrected |= {what for what, new in changes.items() if new}
-    return (
-        f"Sửa đổi {corrected.pop() if len(corrected) == 1 else 'thông tin'} trong {_format_decision_citation(issued)}"
-    )
+        corrected_labels |= {label for label, change in changes_by_label.items() if change}
+
+    subject = corrected_labels.pop() if len(corrected_labels) == 1 else "thông tin"
+    return f"Sửa đổi {subject} trong {_format_decision_citation(issued)}"
 
 
 def format_cancellation_title(issued: Decision, award: AwardRule) -> str:
-    granted = f"{format_granting_verb(issued.standing) or 'tặng'} {format_award_in_sentence(award, issued.standing)}"
-    return f"Hủy bỏ việc {granted} tại {_format_decision_citation(issued)}"
+    grant_text = f"{format_granting_verb(issued.standing) or 'tặng'} {format_award_in_sentence(award, issued.standing)}"
+    return f"Hủy bỏ việc {grant_text} tại {_format_decision_citation(issued)}"
 
 
 def _format_decision_citation(issued: Decision) -> str:
@@ -90,9 +90,8 @@ def build_decision_content(
 
     ``refers_on`` is the date of the decision that this one corrects or cancels.
     """
-    content = _build_header_and_closing_fields(decision, office, on) | _build_award_and_recipients(
-        decision, office, rulebook
-    )
+    content = _build_header_and_closing_fields(decision, office, on)
+    content |= _build_award_and_recipients(decision, office, rulebook)
     content["refers_to"] = {
         "number": decision.refers_to_number,
         "dated": format_official_date(refers_on) if refers_on else "",
@@ -108,10 +107,10 @@ def _build_verification_footer(decision: Decision, verification_url: str) -> Con
 
 
 def _build_header_and_closing_fields(decision: Decision, office: IssuingOffice, on: date) -> Content:
-    head = office.build_letterhead(office.committee, "", symbol=decision.symbol, open=True)
+    letterhead = office.build_letterhead(office.committee, "", symbol=decision.symbol, open=True)
     return {
         "title": decision.title,
-        "letterhead": head,
+        "letterhead": letterhead,
         "authority": office.authority,
         "committee": office.committee.name,
         "bases": office.list_legal_basis_texts(on),
@@ -127,7 +126,7 @@ def list_usual_copy_recipients(kind: DecisionKind, office: IssuingOffice) -> tup
     """List the default recipients of copies. A submission to a higher level is not public, so it has fewer."""
     if kind is not DecisionKind.FORWARD:
         return office.copies_to
-    return (office.standing.name, *(one for one in office.copies_to if one.startswith("Lưu")))
+    return (office.standing.name, *(addressee for addressee in office.copies_to if addressee.startswith("Lưu")))
 
 
 def put_filing_note_last(copies_to: Sequence[str]) -> tuple[str, ...]:
@@ -137,20 +136,21 @@ def put_filing_note_last(copies_to: Sequence[str]) -> tuple[str, ...]:
 
 def _build_award_and_recipients(decision: Decision, office: IssuingOffice, rulebook: Rulebook) -> Content:
     award = rulebook.award(decision.award_id)
-    standing = decision.standing
+    recipients = decision.standing
     return {
         "subject": _SUBJECT_PREFIX_PATTERN.sub("", normalize("NFC", decision.title)),
-        "award": build_award_fields(award, standing),
-        "granting": format_granting_verb(standing),
-        "counts": count_recipients_by_kind(standing),
-        "counted": format_recipient_counts(standing),
-        "kinds": format_recipient_kinds(standing),
+        "award": build_award_fields(award, recipients),
+        "granting": format_granting_verb(recipients),
+        "counts": count_recipients_by_kind(recipients),
+        "counted": format_recipient_counts(recipients),
+        "kinds": format_recipient_kinds(recipients),
         "recipients": [
-            build_recipient_fields(one, describe_award_difference(one, standing)) | build_correction_fields(one)
-            for one in standing
+            build_recipient_fields(recipient, describe_award_difference(recipient, recipients))
+            | build_correction_fields(recipient)
+            for recipient in recipients
         ],
-        **({"corrects": _describe_what_is_corrected(standing)} if decision.kind is DecisionKind.CORRECT else {}),
-        "listed": len(standing) <= office.listed_up_to,
+        **({"corrects": _describe_what_is_corrected(recipients)} if decision.kind is DecisionKind.CORRECT else {}),
+        "listed": len(recipients) <= office.listed_up_to,
         "money": _format_prize_money(decision),
         "ground": decision.ground.value if decision.ground else "",
         "explanation": decision.explanation,
@@ -164,11 +164,18 @@ def _describe_what_is_corrected(recipients: Sequence[Recipient]) -> str:
 def _format_prize_money(decision: Decision) -> dict[str, object] | None:
     if not decision.total_vnd:
         return None
-    prizes = ((one.subject_kind.value, one.prize_vnd + one.paid_before_vnd) for one in decision.standing)
-    each = dict.fromkeys(one for one in prizes if one[1])
+
+    distinct_prizes = dict.fromkeys(
+        (recipient.subject_kind.value, recipient.prize_vnd + recipient.paid_before_vnd)
+        for recipient in decision.standing
+    )
     return {
-        "each": [{"subject": kind, "amount": format_vnd_digits(prize)} for kind, prize in each],
-        "pays_highest": any(one.paid_before_vnd for one in decision.standing),
+        "each": [
+            {"subject": kind, "amount": format_vnd_digits(prize_vnd)}
+            for kind, prize_vnd in distinct_prizes
+            if prize_vnd
+        ],
+        "pays_highest": any(recipient.paid_before_vnd for recipient in decision.standing),
         "total": format_vnd_digits(decision.total_vnd),
         "in_words": spell_vnd_amount(decision.total_vnd),
         "fund": decision.fund,

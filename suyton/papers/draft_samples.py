@@ -61,8 +61,8 @@ def build_alignment_test_page(office: IssuingOffice, rulebook: Rulebook, award_i
 
 
 def _pick_sample_award(rulebook: Rulebook) -> AwardRule:
-    both = {SubjectKind.INDIVIDUAL, SubjectKind.COLLECTIVE}
-    return next(one for one in rulebook.awards if both <= set(one.subjects))
+    needed_kinds = {SubjectKind.INDIVIDUAL, SubjectKind.COLLECTIVE}
+    return next(award for award in rulebook.awards if needed_kinds <= set(award.subjects))
 
 
 def build_sample_nomination(rulebook: Rulebook) -> Nomination:
@@ -101,9 +101,9 @@ def build_sample_decision(rulebook: Rulebook) -> Decision:
         standing_body_id="",
         recipients=(
             Recipient(
-                "mau-1",
-                SAMPLE_UNIT.id,
-                SAMPLE_UNIT.name,
+                nomination_id="mau-1",
+                unit_id=SAMPLE_UNIT.id,
+                unit_name=SAMPLE_UNIT.name,
                 name="Ông Nguyễn Văn Mẫu",
                 subject_kind=SubjectKind.INDIVIDUAL,
                 name_at_achievement="Sở Mẫu cũ",

@@ -10,15 +10,15 @@ from suyton.papers.phrases import Content, build_decision_reference, build_recip
 
 
 def build_flag_order_sheet(decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date) -> Content:
-    standing = decision.standing
+    recipients = decision.standing
     return {
         "title": f"Phiếu đặt thêu cờ theo {decision.title}",
         "letterhead": office.build_letterhead(office.standing, ""),
-        "award": build_award_fields(rulebook.award(decision.award_id), standing),
+        "award": build_award_fields(rulebook.award(decision.award_id), recipients),
         "decision": build_decision_reference(decision, on),
         "committee": office.committee.name,
         "province": office.province,
-        "recipients": [build_recipient_fields(one) for one in standing],
-        "total": f"{len(standing):02}",
+        "recipients": [build_recipient_fields(recipient) for recipient in recipients],
+        "total": f"{len(recipients):02}",
         "signer": {"post": office.standing.head, "name": office.standing.head_name},
     }

@@ -23,9 +23,10 @@ def build_prize_money_table(
 ) -> Content:
     """Build the prize table with the base wage stored at signing or, for older decisions, the wage on ``priced_on``."""
     rule = rulebook.award(decision.award_id)
-    known = find_base_wage(rulebook.base_wages, priced_on)
-    wage = decision.wage_vnd or (known.vnd if known else 0)
-    has_only_fixed_sums = bool(rule.prizes) and all(one.vnd for one in rule.prizes)
+    base_wage = find_base_wage(rulebook.base_wages, priced_on)
+    wage_vnd = decision.wage_vnd or (base_wage.vnd if base_wage else 0)
+    has_only_fixed_sums = bool(rule.prizes) and all(prize.vnd for prize in rule.prizes)
+    is_rounded = rulebook.prize_rounding > 1 and not has_only_fixed_sums
 
     def build_recipient_row(recipient: Recipient) -> Content:
         return {**build_recipient_fields(recipient), "multiple": _format_wage_multiple(rule, recipient.subject_kind)}
@@ -36,12 +37,10 @@ def build_prize_money_table(
         "award": build_award_fields(rule, decision.standing),
         "decision": build_decision_reference(decision, decision_date),
         "committee": office.committee.name,
-        "wage": format_vnd_digits(wage) if wage and not has_only_fixed_sums else "",
-        "recipients": [build_recipient_row(one) for one in decision.standing],
-        "rounded_to": format_vnd_digits(rulebook.prize_rounding)
-        if rulebook.prize_rounding > 1 and not has_only_fixed_sums
-        else "",
-        "pays_highest": any(one.paid_before_vnd for one in decision.standing),
+        "wage": format_vnd_digits(wage_vnd) if wage_vnd and not has_only_fixed_sums else "",
+        "recipients": [build_recipient_row(recipient) for recipient in decision.standing],
+        "rounded_to": format_vnd_digits(rulebook.prize_rounding) if is_rounded else "",
+        "pays_highest": any(recipient.paid_before_vnd for recipient in decision.standing),
         "total": format_vnd_digits(decision.total_vnd),
         "in_words": spell_vnd_amount(decision.total_vnd),
         "fund": decision.fund,
@@ -50,4 +49,6 @@ def build_prize_money_table(
 
 
 def _format_wage_multiple(rule: AwardRule, subject: SubjectKind) -> str:
-    return next((format_decimal(one.multiple) for one in rule.prizes if one.subject is subject and not one.vnd), "")
+    return next(
+        (format_decimal(prize.multiple) for prize in rule.prizes if prize.subject is subject and not prize.vnd), ""
+    )

@@ -78,8 +78,8 @@ class IssuingBody:
     @property
     def full_head_title(self) -> str:
         """The head's title with the body, such as ``Giám đốc Sở Y tế`` or ``Chánh Thanh tra tỉnh``."""
-        repeated = next((kind for kind in HEAD_TITLES if self.head.endswith(f" {kind}")), "")
-        return f"{self.head.removesuffix(repeated).strip()} {self.name}"
+        repeated_kind = next((kind for kind in HEAD_TITLES if self.head.endswith(f" {kind}")), "")
+        return f"{self.head.removesuffix(repeated_kind).strip()} {self.name}"
 
     def copy_with_name(self, name: str) -> "IssuingBody":
         """Return a renamed copy, with letterhead lines, symbol and head's title derived from the new name."""
@@ -184,16 +184,17 @@ class IssuingOffice:
                 error = SymbolFaulty(symbol=body.symbol)
                 error.concerns = (f"{name}_symbol",)
                 raise error
-        for one in self.bases:
-            if one.valid_to and one.valid_to <= one.valid_from:
-                raise PeriodReversed(first=f"{one.valid_from}", last=f"{one.valid_to}")
+
+        for basis in self.bases:
+            if basis.valid_to and basis.valid_to <= basis.valid_from:
+                raise PeriodReversed(first=f"{basis.valid_from}", last=f"{basis.valid_to}")
         if not self.list_legal_bases_in_force(on):
             raise BasesMissing()
 
     @property
     def number_series_symbols(self) -> tuple[str, ...]:
-        kinds = dict.fromkeys(one.abbreviation for one in DecisionKind)
-        return (*(f"{one}-{self.committee.symbol}" for one in kinds), GOLDEN_BOOK_SERIES)
+        abbreviations = dict.fromkeys(kind.abbreviation for kind in DecisionKind)
+        return (*(f"{abbreviation}-{self.committee.symbol}" for abbreviation in abbreviations), GOLDEN_BOOK_SERIES)
 
     @property
     def overridable_details(self) -> OwnOffice:
@@ -218,9 +219,9 @@ class IssuingOffice:
 
     def apply_province_overrides(self, own: OwnOffice) -> "IssuingOffice":
         """Return a copy with the province's settings, renaming the standing body in texts that mention it."""
-        before = self.standing
-        standing = _apply_nonempty_overrides(
-            before.copy_with_name(own.standing_name) if own.standing_name else before,
+        old_standing_body = self.standing
+        standing_body = _apply_nonempty_overrides(
+            old_standing_body.copy_with_name(own.standing_name) if own.standing_name else old_standing_body,
             lines=own.standing_lines,
             parent=own.standing_parent,
             symbol=own.standing_symbol,
@@ -228,18 +229,23 @@ class IssuingOffice:
             head_name=own.standing_head_name,
             division=own.standing_division,
         )
-        new_names = {f"{before.head} {before.name}": f"{standing.head} {standing.name}", before.name: standing.name}
-        (address,) = _replace_body_names((before.address,), new_names)
+        new_names = {
+            f"{old_standing_body.head} {old_standing_body.name}": f"{standing_body.head} {standing_body.name}",
+            old_standing_body.name: standing_body.name,
+        }
+        (address,) = _replace_body_names((old_standing_body.address,), new_names)
+
         committee = _apply_nonempty_overrides(
             self.committee, name=own.committee_name, lines=own.committee_lines, symbol=own.committee_symbol
         )
-        bases = [one for one in self.bases if one.text not in own.left_out]
+        bases = [basis for basis in self.bases if basis.text not in own.left_out]
         bases += map(_normalize_own_legal_basis, own.bases)
+
         return replace(
             self,
             place=own.place_name or self.place,
             committee=committee,
-            standing=replace(standing, address=own.standing_address or address),
+            standing=replace(standing_body, address=own.standing_address or address),
             council=_apply_nonempty_overrides(self.council, lines=own.council_lines, symbol=own.council_symbol),
             authority=f"CHỦ TỊCH {committee.name.upper()}" if own.committee_name else self.authority,
             carried_out_by=own.carried_out_by or _replace_body_names(self.carried_out_by, new_names),
@@ -272,47 +278,51 @@ def derive_head_title(body_name: str) -> str:
 
 def build_default_issuing_office(province: Province, model: IssuingOffice) -> IssuingOffice:
     """Build the office of a province that has no office file: standard names, the rest from ``model``."""
-    written = next((one for one in PARTY_COMMITTEE_BY_KIND if province.name.lower().startswith(one)), "")
-    kind = written or "tỉnh"
-    place = province.name[len(written) :].strip()
-    name = f"{kind} {place}"
-    above = (f"UBND {name.upper()}",)
-    body = province.standing_body_name.partition(" (")[0]  # drop the description in brackets
-    standing = replace(
-        model.standing.copy_with_name(body),
-        parent=above,
+    kind_prefix = next((prefix for prefix in PARTY_COMMITTEE_BY_KIND if province.name.lower().startswith(prefix)), "")
+    kind = kind_prefix or "tỉnh"
+    place = province.name[len(kind_prefix) :].strip()
+    province_name = f"{kind} {place}"
+
+    parent_lines = (f"UBND {province_name.upper()}",)
+    body_name = province.standing_body_name.partition(" (")[0]  # drop the description in brackets
+    standing_body = replace(
+        model.standing.copy_with_name(body_name),
+        parent=parent_lines,
         division="",
-        address=f"{body} {name} (cơ quan thường trực Hội đồng Thi đua - Khen thưởng {kind})",
+        address=f"{body_name} {province_name} (cơ quan thường trực Hội đồng Thi đua - Khen thưởng {kind})",
     )
-    names = {
-        f"{model.standing.head} {model.standing.name}": f"{standing.head} {body}",
-        model.standing.name: body,
+    new_names = {
+        f"{model.standing.head} {model.standing.name}": f"{standing_body.head} {body_name}",
+        model.standing.name: body_name,
         "Tỉnh ủy": PARTY_COMMITTEE_BY_KIND[kind],
         " tỉnh": f" {kind}",
     }
-    committee = f"Ủy ban nhân dân {name}"
+
+    committee_name = f"Ủy ban nhân dân {province_name}"
     return replace(
         model,
         province_id=province.id,
-        province=name,
+        province=province_name,
         place=place,
-        committee=replace(model.committee, name=committee, lines=(model.committee.lines[0], name.upper())),
-        standing=standing,
-        council=replace(model.council, name=f"Hội đồng Thi đua - Khen thưởng {name}", parent=above),
-        authority=f"CHỦ TỊCH {committee.upper()}",
-        carried_out_by=_replace_body_names(model.carried_out_by, names),
-        copies_to=_replace_body_names(model.copies_to, names),
+        committee=replace(
+            model.committee, name=committee_name, lines=(model.committee.lines[0], province_name.upper())
+        ),
+        standing=standing_body,
+        council=replace(model.council, name=f"Hội đồng Thi đua - Khen thưởng {province_name}", parent=parent_lines),
+        authority=f"CHỦ TỊCH {committee_name.upper()}",
+        carried_out_by=_replace_body_names(model.carried_out_by, new_names),
+        copies_to=_replace_body_names(model.copies_to, new_names),
     )
 
 
 def _apply_nonempty_overrides(body: IssuingBody, **overrides: object) -> IssuingBody:
-    return replace(body, **{name: one for name, one in overrides.items() if one})  # type: ignore[arg-type]
+    return replace(body, **{name: value for name, value in overrides.items() if value})  # type: ignore[arg-type]
 
 
 def _replace_body_names(lines: tuple[str, ...], names: Mapping[str, str]) -> tuple[str, ...]:
     """Replace the bodies' names in each line, except those of central (“Trung ương”) bodies."""
-    known = re.compile(f"({'|'.join(map(re.escape, names))})(?! Trung ương)")
-    return tuple(known.sub(lambda found: names[found[1]], one) for one in lines)
+    name_pattern = re.compile(f"({'|'.join(map(re.escape, names))})(?! Trung ương)")
+    return tuple(name_pattern.sub(lambda match: names[match[1]], line) for line in lines)
 
 
 def _normalize_own_legal_basis(own: OwnBasis) -> LegalBasis:

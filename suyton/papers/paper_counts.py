@@ -7,20 +7,24 @@ from suyton.papers.phrases import format_official_time, format_two_digits
 
 def describe_paper_count(count: PaperCount) -> str:
     """Say how the vote was held, with how many papers, and who entered and confirmed it."""
-    held = format_official_time(count.held_at)
-    opinions = format_two_digits(count.written_opinions)
+    vote_time = format_official_time(count.held_at)
+    opinion_count = format_two_digits(count.written_opinions)
     if count.written_opinions and not count.present:
-        vote = f"Không tổ chức họp; lấy ý kiến bằng văn bản, tổng hợp lúc {held}: nhận được {opinions} ý kiến"
+        vote_text = (
+            f"Không tổ chức họp; lấy ý kiến bằng văn bản, tổng hợp lúc {vote_time}: nhận được {opinion_count} ý kiến"
+        )
     else:
-        vote = f"Bỏ phiếu trên giấy lúc {held}: {format_two_digits(count.ballot_papers)} phiếu hợp lệ"
+        vote_text = f"Bỏ phiếu trên giấy lúc {vote_time}: {format_two_digits(count.ballot_papers)} phiếu hợp lệ"
         if count.spoilt_papers:
-            vote += f"; {format_two_digits(count.spoilt_papers)} phiếu không hợp lệ, chỉ tính vào số người bỏ phiếu"
+            vote_text += (
+                f"; {format_two_digits(count.spoilt_papers)} phiếu không hợp lệ, chỉ tính vào số người bỏ phiếu"
+            )
         if count.written_opinions:
-            vote += f"; {opinions} ý kiến bằng văn bản của thành viên vắng mặt"
+            vote_text += f"; {opinion_count} ý kiến bằng văn bản của thành viên vắng mặt"
 
-    entered = format_official_date(to_local_date(count.entered_at))
+    entry_date = format_official_date(to_local_date(count.entered_at))
     return (
-        f"{vote}. Số liệu được nhập sau theo biên bản giấy, vào {entered} "
+        f"{vote_text}. Số liệu được nhập sau theo biên bản giấy, vào {entry_date} "
         f"(người nhập: {count.entered_by_name}; người xác nhận: {count.confirmed_by_name}). "
         "Bản in này không thay thế biên bản giấy đã ký."
     )

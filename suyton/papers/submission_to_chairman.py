@@ -45,15 +45,15 @@ def build_submission_to_chairman(
             cases.append(case)
             lines.append(replace(line, name=f"{name}{remark}"))
 
-    recommended = format_winning_rows(lines, awards)
-    on = to_local_date(sitting.stage_since)
+    recommended_rows = format_winning_rows(lines, awards)
+    day = to_local_date(sitting.stage_since)
     subject = f"Về việc đề nghị khen thưởng theo kết quả {name_proceedings(sitting)}"
     return {
-        "title": f"Tờ trình {subject[0].lower()}{subject[1:]}, {format_official_date(on)}",
+        "title": f"Tờ trình {subject[0].lower()}{subject[1:]}, {format_official_date(day)}",
         "letterhead": office.build_letterhead(office.standing, "TTr"),
         "heading": {"kind": "TỜ TRÌNH", "subject": subject},
         "addressees": [f"Chủ tịch {office.committee.name}"],
-        "bases": office.list_legal_basis_texts(on),
+        "bases": office.list_legal_basis_texts(day),
         "standing": office.standing.name,
         "council": sitting.body_name,
         "body": sitting.body.value,
@@ -63,9 +63,9 @@ def build_submission_to_chairman(
             for kind in SubjectKind
             if (count := sum(case.subject_kind is kind for case in cases))
         ],
-        "total": format_two_digits(len(recommended)),
+        "total": format_two_digits(len(recommended_rows)),
         "decided_above": format_two_digits(sum(case.is_decided_above for case in cases)),
-        "lines": recommended,
+        "lines": recommended_rows,
         "is_in_writing": sitting.was_asked_in_writing,
         "is_from_paper": bool(list_confirmed_counts(sitting.paper_counts)),
         "recipients": ["Như trên", "Thành viên Hội đồng", office.standing.filing_note],

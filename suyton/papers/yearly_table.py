@@ -16,20 +16,20 @@ MOVEMENTS = {
 def build_yearly_table_paper(
     table: YearlyTable, counted: CategoryCounts, year: int, office: IssuingOffice, counted_on: date
 ) -> Content:
-    first, last = get_reporting_period(year)
+    first_day, last_day = get_reporting_period(year)
     return {
         "title": f"{table.name_vi}, năm {year}",
         "letterhead": office.build_letterhead(office.standing, "BC", on=counted_on),
         "number": f"{table.code}.N/BNV-TĐKT",
         "source": table.citation.source,
-        "period": f"{first:%d/%m/%Y} đến {last:%d/%m/%Y}",
+        "period": f"{first_day:%d/%m/%Y} đến {last_day:%d/%m/%Y}",
         **(MOVEMENTS if table.is_about_movements else HONOURS),
-        "columns": [one.name_vi for one in table.columns],
+        "columns": [column.name_vi for column in table.columns],
         "rows": [
             {
                 "name": row.name_vi,
                 "number": row.number,
-                "figures": [str(one or "") for one in table.count_row_by_column(counted, row)],
+                "figures": [str(count or "") for count in table.count_row_by_column(counted, row)],
             }
             for row in table.list_shown_rows(counted)
         ],

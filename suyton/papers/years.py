@@ -23,5 +23,9 @@ def format_award_year(case: Nomination | BlocRound, years_before: int = 0) -> st
 
 def format_shared_award_year(nominations: Sequence[Nomination]) -> str:
     """Format the first nomination's year, as a school year only if all are for school years."""
-    first = nominations[0]
-    return format_award_year(first) if all(one.is_school_year for one in nominations) else str(first.year)
+    first_nomination = nominations[0]
+    return (
+        format_award_year(first_nomination)
+        if all(nomination.is_school_year for nomination in nominations)
+        else str(first_nomination.year)
+    )
