@@ -35,14 +35,14 @@ ADDED_METHODS = {"find_signer_name": attrgetter("signer_name")}
 def with_released_methods(cls: Class) -> Class:
     """Give a port or adapter its released method names. A subclass may then override a method under either name."""
     base: Any = cls
-    pairs = [pair for pair in RELEASED_NAMES.items() if pair[0] in vars(cls)]
+    name_pairs = [pair for pair in RELEASED_NAMES.items() if pair[0] in vars(cls)]
 
     def add_missing_names(target: type) -> None:
-        for pair in pairs:
-            nearest = next(vars(one) for one in target.__mro__ if vars(one).keys() & pair)
-            for name, other in (pair, pair[::-1]):
-                if name not in nearest:
-                    setattr(target, name, nearest[other])
+        for name_pair in name_pairs:
+            nearest_namespace = next(vars(ancestor) for ancestor in target.__mro__ if vars(ancestor).keys() & name_pair)
+            for name, other_name in (name_pair, name_pair[::-1]):
+                if name not in nearest_namespace:
+                    setattr(target, name, nearest_namespace[other_name])
 
     def init_subclass(subclass: Any, /, **options: object) -> None:
         super(base, subclass).__init_subclass__(**options)
@@ -59,8 +59,12 @@ def with_released_keywords(**current_by_released: str) -> Callable[[Method], Met
     def decorate(method: Method) -> Method:
         @wraps(method)
         def call(*args: object, **keywords: object) -> object:
-            renamed = {new: keywords.pop(old) for old, new in current_by_released.items() if old in keywords}
-            return method(*args, **keywords, **renamed)
+            renamed_keywords = {
+                current_name: keywords.pop(released_name)
+                for released_name, current_name in current_by_released.items()
+                if released_name in keywords
+            }
+            return method(*args, **keywords, **renamed_keywords)
 
         vars(call)["released_keywords"] = current_by_released
         return cast(Method, call)
@@ -80,9 +84,9 @@ class _CurrentNamesProxy:
     def __getattr__(self, name: str) -> Any:
         if not hasattr(self._adapter, name) and hasattr(self._adapter, RELEASED_NAMES.get(name, name)):
             name = RELEASED_NAMES[name]
-        found = (
+        attribute = (
             getattr(self._adapter, name, ADDED_METHODS[name]) if name in ADDED_METHODS else getattr(self._adapter, name)
         )
         if name in {"in_force", "proposed"}:  # these return another port, `RulesInForce`
-            return lambda *args, **keywords: with_current_names(found(*args, **keywords))
-        return found
+            return lambda *args, **keywords: with_current_names(attribute(*args, **keywords))
+        return attribute
