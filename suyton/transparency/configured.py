@@ -13,8 +13,8 @@ def load_log_key_and_witnesses(settings: Settings) -> LogKeys | None:
     if settings.log_key_file is None:
         return None
     try:
-        own = read_log_signing_key(settings.log_key_file)
-        return LogKeys(own, tuple(map(Witness.parse_key_and_url, settings.log_witnesses)))
+        signing_key = read_log_signing_key(settings.log_key_file)
+        return LogKeys(signing_key, tuple(map(Witness.parse_key_and_url, settings.log_witnesses)))
     except ProofFault as error:
         raise SettingsFault(f"SUYTON_LOG_WITNESSES: {error}.") from error
 

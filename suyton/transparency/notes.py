@@ -19,11 +19,12 @@ from cryptography.hazmat.primitives.asymmetric.mldsa import MLDSA44PublicKey
 
 from suyton.transparency.tree import MerkleTree, ProofFault
 
-LOG, WITNESS, NEWER_WITNESS = 1, 4, 6
-"""Key types. A log signs the text (Ed25519).
-
-A witness signs the text with a timestamp (Ed25519, or ML-DSA-44, which is only verified here).
-"""
+LOG = 1
+"""The key type of a log, which signs the text with Ed25519."""
+WITNESS = 4
+"""The key type of a witness, which signs the text and a timestamp with Ed25519."""
+NEWER_WITNESS = 6
+"""The key type of a witness that signs with ML-DSA-44, which is only verified here."""
 
 _KEY_BYTES = {LOG: 32, WITNESS: 32, NEWER_WITNESS: 1312}
 
@@ -44,15 +45,15 @@ class Verifier:
 
     @classmethod
     def parse_public_key(cls, text: str) -> Self:
-        name, _, rest = text.strip().partition("+")
-        key_id, _, encoded = rest.partition("+")
-        body = decode_base64_or_empty(encoded)
-        found = cls(name, body[0] if body else 0, body[1:])
-        if not _NAME.fullmatch(name) or _KEY_BYTES.get(found.kind) != len(found.key):
+        name, _, id_and_key = text.strip().partition("+")
+        key_id, _, base64_key = id_and_key.partition("+")
+        body = decode_base64_or_empty(base64_key)
+        verifier = cls(name, body[0] if body else 0, body[1:])
+        if not _NAME.fullmatch(name) or _KEY_BYTES.get(verifier.kind) != len(verifier.key):
             raise ProofFault(f"“{text[:100]}” is no key in the form name+id+key")
-        if found.id.hex() != key_id:
+        if verifier.id.hex() != key_id:
             raise ProofFault(f"the key of {name} has another id than it says")
-        return found
+        return verifier
 
     def __str__(self) -> str:
         return f"{self.name}+{self.id.hex()}+{encode_base64(bytes([self.kind]) + self.key)}"
@@ -60,8 +61,8 @@ class Verifier:
     @property
     def id(self) -> bytes:
         """The four-byte key id that signatures refer to."""
-        named = self.name.encode() + b"\n" + bytes([self.kind]) + self.key
-        return hashlib.sha256(named).digest()[:4]
+        name_and_key = self.name.encode() + b"\n" + bytes([self.kind]) + self.key
+        return hashlib.sha256(name_and_key).digest()[:4]
 
     # The released name.
     @classmethod
@@ -85,15 +86,16 @@ class SigningKey:
 
     @classmethod
     def parse_private_key(cls, text: str) -> Self:
-        name, _, rest = text.strip().removeprefix(_PRIVATE_KEY_PREFIX).partition("+")
-        key_id, _, encoded = rest.partition("+")
-        body = decode_base64_or_empty(encoded)
+        name, _, id_and_key = text.strip().removeprefix(_PRIVATE_KEY_PREFIX).partition("+")
+        key_id, _, base64_key = id_and_key.partition("+")
+        body = decode_base64_or_empty(base64_key)
         if not text.startswith(_PRIVATE_KEY_PREFIX) or len(body) != 33 or body[0] not in (LOG, WITNESS):
             raise ProofFault("this is no private key for notes")
-        found = cls(name, body[0], body[1:])
-        if found.public_key.id.hex() != key_id:
+
+        signing_key = cls(name, body[0], body[1:])
+        if signing_key.public_key.id.hex() != key_id:
             raise ProofFault(f"the private key of {name} was changed")
-        return found
+        return signing_key
 
     def serialize_private_key(self) -> str:
         body = encode_base64(bytes([self.kind]) + self.seed)
@@ -132,9 +134,9 @@ class NoteSignature:
 
     @classmethod
     def parse_line(cls, line: str) -> Self:
-        mark, _, rest = line.partition(" ")
-        name, _, encoded = rest.partition(" ")
-        body = decode_base64_or_empty(encoded)
+        mark, _, name_and_signature = line.partition(" ")
+        name, _, base64_signature = name_and_signature.partition(" ")
+        body = decode_base64_or_empty(base64_signature)
         if mark != "—" or not _NAME.fullmatch(name) or len(body) < 5:
             raise ProofFault("a signature of the note is not written as one")
         return cls(name, body[:4], body[4:])
@@ -176,9 +178,9 @@ class Note:
         A log's signature has no time and gives the Unix epoch. An invalid signature under the key's
         name is a forgery, and raises ProofFault.
         """
-        for one in self.signatures:
-            if one.has_name_and_id_of(key):
-                return _verify_note_signature(self.text, one, key)
+        for signature in self.signatures:
+            if signature.has_name_and_id_of(key):
+                return _verify_note_signature(self.text, signature, key)
         return None
 
     # The released names.
@@ -190,16 +192,17 @@ class Note:
 
 
 def _verify_note_signature(text: str, signature: NoteSignature, key: Verifier) -> datetime:
-    split = 0 if key.kind == LOG else 8
-    seconds = int.from_bytes(signature.body[:split])
-    raw_signature = signature.body[split:]
+    timestamp_length = 0 if key.kind == LOG else 8
+    seconds = int.from_bytes(signature.body[:timestamp_length])
+    raw_signature = signature.body[timestamp_length:]
+
     try:
         if key.kind == NEWER_WITNESS:
-            newer = MLDSA44PublicKey.from_public_bytes(key.key)
-            newer.verify(raw_signature, _build_mldsa_cosigned_bytes(key.name, text, seconds))
+            mldsa_key = MLDSA44PublicKey.from_public_bytes(key.key)
+            mldsa_key.verify(raw_signature, _build_mldsa_cosigned_bytes(key.name, text, seconds))
         else:
-            known = Ed25519PublicKey.from_public_bytes(key.key)
-            known.verify(raw_signature, _build_note_bytes_to_sign(key.kind, text, seconds))
+            ed25519_key = Ed25519PublicKey.from_public_bytes(key.key)
+            ed25519_key.verify(raw_signature, _build_note_bytes_to_sign(key.kind, text, seconds))
         return datetime.fromtimestamp(seconds, UTC)
     except (InvalidSignature, ValueError, OverflowError) as error:
         raise ProofFault(f"the signature of {key.name} is not good") from error
@@ -216,9 +219,9 @@ def _build_mldsa_cosigned_bytes(witness: str, text: str, seconds: int) -> bytes:
     Raises ValueError or ProofFault if the text is not a checkpoint.
     """
     origin, size, root, *_ = text.split("\n")
-    names = [len(one.encode()).to_bytes(1) + one.encode() for one in (witness, origin)]
-    whole = bytes(8) + parse_unsigned_int(size).to_bytes(8) + decode_base64_or_empty(root)
-    return b"subtree/v1\n\0" + names[0] + seconds.to_bytes(8) + names[1] + whole
+    length_prefixed_names = [len(name.encode()).to_bytes(1) + name.encode() for name in (witness, origin)]
+    subtree_bytes = bytes(8) + parse_unsigned_int(size).to_bytes(8) + decode_base64_or_empty(root)
+    return b"subtree/v1\n\0" + length_prefixed_names[0] + seconds.to_bytes(8) + length_prefixed_names[1] + subtree_bytes
 
 
 @dataclass(frozen=True)
@@ -267,12 +270,12 @@ def parse_unsigned_int(text: str) -> int:
 
 
 def encode_hash_lines(hashes: Iterable[bytes]) -> str:
-    return "".join(f"{encode_base64(one)}\n" for one in hashes)
+    return "".join(f"{encode_base64(node_hash)}\n" for node_hash in hashes)
 
 
 def decode_hash_lines(lines: Iterable[str]) -> list[bytes]:
     hashes = [decode_base64_or_empty(line) for line in lines]
-    if len(hashes) > 63 or any(len(one) != 32 for one in hashes):
+    if len(hashes) > 63 or any(len(node_hash) != 32 for node_hash in hashes):
         raise ProofFault("the hashes of the proof are not written as such")
     return hashes
 

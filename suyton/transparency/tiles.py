@@ -20,12 +20,14 @@ def format_tile_path(level: int, index: int, width: int) -> str:
 
 def parse_tile_path(path: str) -> tuple[int, int, int]:
     """Return level, index and width; raise ProofFault for an invalid path."""
-    found = _PATH.fullmatch(path)
-    level, index, width = found.groups() if found else ("0", "0", "0")
-    tile = int(level), int(re.sub("[x/]", "", index)), int(width or HASHES_PER_TILE)
-    if format_tile_path(*tile) != path or not 0 < tile[2] <= HASHES_PER_TILE:
+    match = _PATH.fullmatch(path)
+    level_text, index_text, width_text = match.groups() if match else ("0", "0", "0")
+    level = int(level_text)
+    index = int(re.sub("[x/]", "", index_text))
+    width = int(width_text or HASHES_PER_TILE)
+    if format_tile_path(level, index, width) != path or not 0 < width <= HASHES_PER_TILE:
         raise ProofFault(f"no tile has the path {path[:100]}")
-    return tile
+    return level, index, width
 
 
 def fetch_url(url: str) -> bytes:

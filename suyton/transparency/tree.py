@@ -34,7 +34,7 @@ def hash_node(left: bytes, right: bytes) -> bytes:
 def compute_subtree_root(hashes: Hashes) -> bytes:
     """Compute the root of a full subtree; the number of hashes must be a power of two."""
     while len(hashes) > 1:
-        hashes = [hash_node(*hashes[one : one + 2]) for one in range(0, len(hashes), 2)]
+        hashes = [hash_node(*hashes[position : position + 2]) for position in range(0, len(hashes), 2)]
     return hashes[0]
 
 
@@ -72,6 +72,7 @@ class MerkleTree:
         """Build the proof that this tree extends its first ``old_size`` leaves (RFC 6962, 2.1.2)."""
         if old_size in (0, self.size):
             return []
+
         start = 0
         end = self.size
         path = []
@@ -170,13 +171,16 @@ def _compute_old_and_new_roots(old_size: int, size: int, path: Hashes, old_root:
         return old_root, old_root
     if old_size == size or not path:
         raise ProofFault("the proof has another length than the trees")
-    split = _compute_left_subtree_size(size)
+
+    left_size = _compute_left_subtree_size(size)
     sibling = path[-1]
-    if old_size <= split:
-        before, after = _compute_old_and_new_roots(old_size, split, path[:-1], old_root)
-        return before, hash_node(after, sibling)
-    before, after = _compute_old_and_new_roots(old_size - split, size - split, path[:-1], None)
-    return hash_node(sibling, before), hash_node(sibling, after)
+    if old_size <= left_size:
+        old_subtree_root, new_subtree_root = _compute_old_and_new_roots(old_size, left_size, path[:-1], old_root)
+        return old_subtree_root, hash_node(new_subtree_root, sibling)
+    old_subtree_root, new_subtree_root = _compute_old_and_new_roots(
+        old_size - left_size, size - left_size, path[:-1], None
+    )
+    return hash_node(sibling, old_subtree_root), hash_node(sibling, new_subtree_root)
 
 
 def _compute_left_subtree_size(size: int) -> int:

@@ -24,8 +24,8 @@ def send_http_request(
 ) -> tuple[int, bytes]:
     """Return the status and the body; raise OSError on failure."""
     parts = urlsplit(url)
-    kind = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection
-    connection = kind(str(parts.hostname), parts.port, timeout=timeout)
+    connection_class = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection
+    connection = connection_class(str(parts.hostname), parts.port, timeout=timeout)
     try:
         connection.request(method, parts.path, body.encode())
         response = connection.getresponse()

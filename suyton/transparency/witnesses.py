@@ -37,11 +37,11 @@ class Witness:
     @classmethod
     def parse_key_and_url(cls, text: str) -> Self:
         """Parse ``name+id+key=https://…``; raise ProofFault if it is invalid."""
-        end = text.find("=http")  # a base64 key may also end with "="
-        found = cls(Verifier.parse_public_key(text[:end]), check_http_url(text[end + 1 :]))
-        if found.key.kind == LOG:
-            raise ProofFault(f"the key of {found.key.name} is no witness's")
-        return found
+        key_end = text.find("=http")  # a base64 key may also end with "="
+        witness = cls(Verifier.parse_public_key(text[:key_end]), check_http_url(text[key_end + 1 :]))
+        if witness.key.kind == LOG:
+            raise ProofFault(f"the key of {witness.key.name} is no witness's")
+        return witness
 
     def request_cosignature(
         self, checkpoint: Checkpoint, tree: MerkleTree, last_seen_size: int
@@ -54,10 +54,11 @@ class Witness:
                 status, body = self._post_checkpoint(checkpoint, tree, parse_unsigned_int(body.strip()))
             if status != 200:
                 raise ProofFault(f"it answers with {status}: {body[:200].strip()}")
-            answer = Note.parse_unverified(f"{checkpoint.note.text}\n{body}")
-            if answer.verify_and_get_signing_time(self.key) is None:
+
+            cosigned_note = Note.parse_unverified(f"{checkpoint.note.text}\n{body}")
+            if cosigned_note.verify_and_get_signing_time(self.key) is None:
                 raise ProofFault("it signs with another key")
-            return next(one for one in answer.signatures if one.has_name_and_id_of(self.key))
+            return next(signature for signature in cosigned_note.signatures if signature.has_name_and_id_of(self.key))
         except ProofFault as error:
             log.error("witness.refuses", extra=log_fields | {"fault": str(error)})
         except (OSError, ValueError) as error:
@@ -96,7 +97,9 @@ def collect_cosignatures(
         return checkpoint
 
     def fetch_cosignature(witness: Witness) -> NoteSignature | None:
-        has_seen = previous is not None and any(one.has_name_and_id_of(witness.key) for one in previous.note.signatures)
+        has_seen = previous is not None and any(
+            signature.has_name_and_id_of(witness.key) for signature in previous.note.signatures
+        )
         return witness.request_cosignature(checkpoint, tree, previous.size if previous and has_seen else 0)
 
     with ThreadPoolExecutor(len(witnesses), "witness") as pool:

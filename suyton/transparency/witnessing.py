@@ -47,27 +47,29 @@ class WitnessState:
 
     @classmethod
     def load_or_create(cls, file: Path, name: str = "", log_keys_to_add: Iterable[str] = ()) -> Self:
-        stored: dict[str, Any] = {"logs": [], "seen": []}
+        stored_state: dict[str, Any] = {"logs": [], "seen": []}
         if file.exists():
-            stored = json.loads(file.read_text("utf-8"))
-            witness = cls(file, SigningKey.parse_private_key(stored["key"]))
+            stored_state = json.loads(file.read_text("utf-8"))
+            witness = cls(file, SigningKey.parse_private_key(stored_state["key"]))
         else:
             witness = cls(file, SigningKey.generate_key(name, WITNESS))
-        witness._logs = {Verifier.parse_public_key(one) for one in (*stored["logs"], *log_keys_to_add)}
-        if wrong := next((one for one in witness._logs if one.kind != LOG), None):
-            raise ProofFault(f"the key of {wrong.name} is no log's")
-        seen = map(Checkpoint.parse_unverified, stored["seen"])
-        witness._seen = {checkpoint.origin: checkpoint for checkpoint in seen}
+
+        witness._logs = {Verifier.parse_public_key(key_text) for key_text in (*stored_state["logs"], *log_keys_to_add)}
+        if wrong_key := next((key for key in witness._logs if key.kind != LOG), None):
+            raise ProofFault(f"the key of {wrong_key.name} is no log's")
+
+        checkpoints = map(Checkpoint.parse_unverified, stored_state["seen"])
+        witness._seen = {checkpoint.origin: checkpoint for checkpoint in checkpoints}
         witness._save_to_file()
         return witness
 
     def _save_to_file(self) -> None:
-        stored = {
+        state = {
             "key": self._key.serialize_private_key(),
             "logs": sorted(map(str, self._logs)),
             "seen": list(map(str, self._seen.values())),
         }
-        secret_file.replace_file_atomically(self._file, json.dumps(stored, ensure_ascii=False, indent=1))
+        secret_file.replace_file_atomically(self._file, json.dumps(state, ensure_ascii=False, indent=1))
 
     @property
     def public_key(self) -> Verifier:
@@ -85,50 +87,59 @@ class WitnessState:
     def handle_cosign_request(self, request_body: str) -> WitnessResponse:
         """Handle ``add-checkpoint``: cosign a checkpoint that extends the last one seen."""
         head, _, note = request_body.partition("\n\n")
-        old, *path = head.split("\n")
+        size_line, *hash_lines = head.split("\n")
         try:
-            since, hashes = parse_unsigned_int(old.removeprefix("old ")), decode_hash_lines(path)
+            old_size = parse_unsigned_int(size_line.removeprefix("old "))
+            hashes = decode_hash_lines(hash_lines)
             checkpoint = Checkpoint.parse_unverified(note)
         except ProofFault as error:
             return WitnessResponse(400, f"{error}\n")
+
         with self._lock:
-            return self._verify_and_cosign(checkpoint, since, hashes)
+            return self._verify_and_cosign(checkpoint, old_size, hashes)
 
     def _verify_and_cosign(self, checkpoint: Checkpoint, old_size: int, path: Hashes) -> WitnessResponse:
-        logs = [log for log in self._logs if log.name == checkpoint.origin]
-        if not logs:
+        log_keys = [key for key in self._logs if key.name == checkpoint.origin]
+        if not log_keys:
             return WitnessResponse(404, f"this witness does not follow {checkpoint.origin}\n")
         try:
-            signed = [checkpoint.note.verify_and_get_signing_time(log) for log in logs]  # also rejects a forged one
-            if not any(signed):
+            signing_times = [
+                checkpoint.note.verify_and_get_signing_time(key) for key in log_keys
+            ]  # also rejects a forged one
+            if not any(signing_times):
                 return WitnessResponse(403, "this log has not signed it\n")
         except ProofFault as error:
             return WitnessResponse(403, f"{error}\n")
+
         if old_size > checkpoint.size:
             return WitnessResponse(400, "the old size is above the new one\n")
-        last = self.find_last_checkpoint(checkpoint.origin)
-        size, root = (last.size, last.root) if last else (0, EMPTY_ROOT)
-        if old_size != size:
-            return WitnessResponse(409, f"{size}\n", "text/x.tlog.size")
+        last_checkpoint = self.find_last_checkpoint(checkpoint.origin)
+        last_size, last_root = (last_checkpoint.size, last_checkpoint.root) if last_checkpoint else (0, EMPTY_ROOT)
+        if old_size != last_size:
+            return WitnessResponse(409, f"{last_size}\n", "text/x.tlog.size")
         try:
-            check_consistency_proof(size, root, checkpoint.size, checkpoint.root, path)
+            check_consistency_proof(last_size, last_root, checkpoint.size, checkpoint.root, path)
         except ProofFault as error:
             return WitnessResponse(422, f"{error}\n")
+
         cosignature = self._key.sign_note(checkpoint.note.text, datetime.now(UTC))
-        by_log = (one for one in checkpoint.note.signatures if any(map(one.has_name_and_id_of, logs)))
-        self._seen[checkpoint.origin] = checkpoint.replace_signatures((*by_log, cosignature))
+        log_signatures = (
+            signature for signature in checkpoint.note.signatures if any(map(signature.has_name_and_id_of, log_keys))
+        )
+        self._seen[checkpoint.origin] = checkpoint.replace_signatures((*log_signatures, cosignature))
         self._save_to_file()
         return WitnessResponse(200, str(cosignature))
 
     def fetch_and_cosign_checkpoint(self, log_url: str) -> Checkpoint:
         """Cosign a log's checkpoint. Raise ProofFault if the log is unknown or rewritten, OSError if down."""
         checkpoint = Checkpoint.parse_unverified(fetch_url(f"{log_url}/checkpoint").decode())
-        last = self.find_last_checkpoint(checkpoint.origin)
-        since = last.size if last else 0
-        if since > checkpoint.size:
-            raise ProofFault(f"it has {checkpoint.size} entries, and had {since}")
-        path = MerkleTree(checkpoint.size, make_tile_fetcher(log_url)).build_consistency_proof(since)
-        answer = self.handle_cosign_request(f"old {since}\n{encode_hash_lines(path)}\n{checkpoint}")
-        if answer.status != 200:
-            raise ProofFault(answer.body.strip())
+        last_checkpoint = self.find_last_checkpoint(checkpoint.origin)
+        old_size = last_checkpoint.size if last_checkpoint else 0
+        if old_size > checkpoint.size:
+            raise ProofFault(f"it has {checkpoint.size} entries, and had {old_size}")
+
+        path = MerkleTree(checkpoint.size, make_tile_fetcher(log_url)).build_consistency_proof(old_size)
+        response = self.handle_cosign_request(f"old {old_size}\n{encode_hash_lines(path)}\n{checkpoint}")
+        if response.status != 200:
+            raise ProofFault(response.body.strip())
         return self._seen[checkpoint.origin]
