@@ -19,22 +19,24 @@ def format_vote_arithmetic(wording: Wording, language: Language, ballot: Ballot,
     }
     if not line.recused:
         return wording.format_message(language, "count.arithmetic", **_get_vote_totals_and_result(line), **facts)
-    (candidate,) = (one for one in ballot.slate if one.nomination_id == line.nomination_id)
+
+    (candidate,) = (candidate for candidate in ballot.slate if candidate.nomination_id == line.nomination_id)
     facts |= {"recused": line.recused, "base": ballot.base(candidate)}
     return wording.format_message(language, "count.arithmetic_recused", **_get_vote_totals_and_result(line), **facts)
 
 
 def format_candidate_recount(wording: Wording, language: Language, ballot: Ballot, line: RecountedLine) -> str:
     """Format a candidate's count, with the published and recounted totals side by side if they differ."""
-    named = {"name": line.counted.unit_name, "award": line.counted.award_id}
+    candidate_facts = {"name": line.counted.unit_name, "award": line.counted.award_id}
     if line.holds:
         arithmetic = format_vote_arithmetic(wording, language, ballot, line.counted)
-        return wording.format_message(language, "count.line", **named, arithmetic=arithmetic)
+        return wording.format_message(language, "count.line", **candidate_facts, arithmetic=arithmetic)
+
     totals = {
-        whose: wording.format_message(language, "count.figures", **_get_vote_totals_and_result(one))
-        for whose, one in (("published", line.published), ("counted", line.counted))
+        source: wording.format_message(language, "count.figures", **_get_vote_totals_and_result(tally_line))
+        for source, tally_line in (("published", line.published), ("counted", line.counted))
     }
-    return wording.format_message(language, "count.line_differs", **named, **totals)
+    return wording.format_message(language, "count.line_differs", **candidate_facts, **totals)
 
 
 def _get_vote_totals_and_result(line: TallyLine) -> dict[str, object]:

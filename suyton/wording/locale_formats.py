@@ -31,11 +31,11 @@ def format_local_time(at: datetime, language: Language = "vi") -> str:
 @_cached_format
 def format_time_with_weekday(at: datetime, language: Language = "vi") -> str:
     weekday = format_datetime(at, "EEEE", tzinfo=HANOI, locale=_LOCALES[language])
-    there = at.astimezone(HANOI)
-    day = format_local_date(there.date(), language)
+    local_time = at.astimezone(HANOI)
+    day = format_local_date(local_time.date(), language)
     if language == "en":
-        return f"{weekday} {day}, {there:%H:%M}"
-    return f"{there:%H:%M} {weekday.replace('Thứ', 'thứ')} {day}"
+        return f"{weekday} {day}, {local_time:%H:%M}"
+    return f"{local_time:%H:%M} {weekday.replace('Thứ', 'thứ')} {day}"
 
 
 @_cached_format

@@ -22,5 +22,9 @@ def format_provision(wording: Wording, language: Language, provision: Stated) ->
     words = format_provision_value(wording, language, provision.code, dict(provision.facts))
     papers = ", ".join(wording.get_label(language, "paper", kind) for kind in provision.papers)
     name = provision.name_vi if language == "vi" else provision.name_en
-    named = f"{name} ({words})" if name else words
-    return f"{named}; {wording.format_message(language, 'provision.papers', papers=papers)}" if papers else named
+    description = f"{name} ({words})" if name else words
+    return (
+        f"{description}; {wording.format_message(language, 'provision.papers', papers=papers)}"
+        if papers
+        else description
+    )

@@ -119,63 +119,76 @@ class _MessageFormatter(string.Formatter):
         return facts.get(name, _MissingFact("{" + name + "}")), name
 
     def format_field(self, value: Any, vocabulary: str) -> str:
+        """Format a fact as its placeholder asks: in a special format, or as terms of the named vocabulary."""
         if vocabulary == "" or isinstance(value, _MissingFact):
             return str(value)
         if "|" in vocabulary:
-            one, many = vocabulary.split("|")
-            count = format_local_number(value, self._language) if isinstance(value, int) else value
-            return f"{count} {one if str(value) == '1' else many}"
+            return self._format_count_with_noun(value, vocabulary)
         if vocabulary == "inside":
-            small = _LOWERCASE_PREFIXES.sub(lambda found: found[0].lower(), str(value))
-            return small if self._language == "vi" else str(value)
+            return self._lowercase_inside_sentence(str(value))
         if vocabulary == "retold":
             return self._translate_stored_reason(str(value))
         if vocabulary == "scores":
             return format_stored_scores(str(value), lambda score: format_local_number(score, self._language))
         if vocabulary == "cited":
-            return self._citation_phrase_pattern.sub(
-                lambda found: self._terms[f"{_CITATION_KEY_PREFIX}{found[0]}"], str(value)
-            )
+            return self._translate_citation(str(value))
         if vocabulary in _NUMBER_AND_DATE_FORMATS:
             return self._format_number_or_date(value, vocabulary)
         if vocabulary == "share":
             bound = "more_than" if str(value).startswith(">") else "at_least"
             return f"{self._terms[f'share.{bound}']} {str(value).removeprefix('>')}"
+
         if vocabulary == "pack_title":
             value = str(value).partition(".")[0]  # whatever its edition
         codes = (code.strip() for code in str(value).split(","))
         return ", ".join(self._terms.get(f"{vocabulary}.{code}", code) for code in codes)
 
+    def _format_count_with_noun(self, value: Any, noun_forms: str) -> str:
+        singular, plural = noun_forms.split("|")
+        count = format_local_number(value, self._language) if isinstance(value, int) else value
+        return f"{count} {singular if str(value) == '1' else plural}"
+
+    def _lowercase_inside_sentence(self, text: str) -> str:
+        if self._language != "vi":
+            return text
+        return _LOWERCASE_PREFIXES.sub(lambda match: match[0].lower(), text)
+
+    def _translate_citation(self, text: str) -> str:
+        return self._citation_phrase_pattern.sub(lambda match: self._terms[f"{_CITATION_KEY_PREFIX}{match[0]}"], text)
+
     @cached_property
     def _citation_phrase_pattern(self) -> re.Pattern[str]:
-        known = [key.removeprefix(_CITATION_KEY_PREFIX) for key in self._terms if key.startswith(_CITATION_KEY_PREFIX)]
-        longest_first = sorted(map(re.escape, known), key=len, reverse=True)
-        return re.compile(rf"\b(?:{'|'.join(longest_first)})\b")
+        phrases = [
+            key.removeprefix(_CITATION_KEY_PREFIX) for key in self._terms if key.startswith(_CITATION_KEY_PREFIX)
+        ]
+        patterns_longest_first = sorted(map(re.escape, phrases), key=len, reverse=True)
+        return re.compile(rf"\b(?:{'|'.join(patterns_longest_first)})\b")
 
     def _translate_stored_reason(self, text: str) -> str:
-        found = parse_system_written_reason(text)
-        if not found:
+        code_and_facts = parse_system_written_reason(text)
+        if not code_and_facts:
             return text
-        code, facts = found
+        code, facts = code_and_facts
         if "papers" in facts:
             facts = {**facts, "papers": self._replace_paper_names_with_kinds(facts["papers"])}
         return self.vformat(self._terms[f"retold.{code}"], (), facts)
 
     def _replace_paper_names_with_kinds(self, names: str) -> str:
         """Turn a stored list of Vietnamese names into kinds of paper; a name that a person typed stays."""
-        kinds = {
+        kinds_by_name = {
             name: key.removeprefix("paper.") for key, name in self._stored_terms.items() if key.startswith("paper.")
         }
-        listed = f", {names}, "
-        for name in sorted(kinds, key=len, reverse=True):  # a name may contain a comma
-            listed = listed.replace(f", {name}, ", f", {kinds[name]}, ")
-        return listed[2:-2]
+        padded_text = f", {names}, "
+        for name in sorted(kinds_by_name, key=len, reverse=True):  # a name may contain a comma
+            padded_text = padded_text.replace(f", {name}, ", f", {kinds_by_name[name]}, ")
+        return padded_text[2:-2]
 
     def _format_number_or_date(self, value: Any, format_name: str) -> str:
         if format_name in {"number", "amount"}:
             if isinstance(value, str) and not _NUMBER_PATTERN.fullmatch(value):
                 return value.replace("None", "–")
             return format_local_number(Decimal(str(value)).normalize(), self._language)
+
         try:
             if format_name == "full_day":
                 return format_date_with_weekday(date.fromisoformat(str(value)), self._language)
@@ -184,8 +197,9 @@ class _MessageFormatter(string.Formatter):
             at = value if isinstance(value, datetime) else datetime.fromisoformat(str(value))
         except ValueError:
             return str(value)
-        write = format_time_with_weekday if format_name == "clock" else format_local_time
-        return write(at, self._language)
+
+        format_time = format_time_with_weekday if format_name == "clock" else format_local_time
+        return format_time(at, self._language)
 
 
 _NUMBER_AND_DATE_FORMATS = frozenset({"time", "clock", "day", "full_day", "number", "amount"})
