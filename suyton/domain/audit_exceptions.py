@@ -35,7 +35,12 @@ class ExceptionSource(StrEnum):
 
 
 DECLARED_DEPARTURES: tuple[tuple[str, Departure], ...] = (
-    *((row.tag, departure) for one in PROCEDURES for row in one.transitions for departure in row.departures),
+    *(
+        (transition.tag, departure)
+        for procedure in PROCEDURES
+        for transition in procedure.transitions
+        for departure in transition.departures
+    ),
     *((tag, CORRECTION) for tag in EVENT_TYPES["repair"]),
 )
 """Each audit tag with a departure that its act declares. Repairs have no procedure, and are all corrections."""

@@ -98,22 +98,32 @@ class Actor:
 
         The actor's own appointment is preferred, then one as a substitute, then one inherited as a parent unit.
         """
-        found = (one for one in self.appointments if one.covers(role, scope_id) and one.is_live(at))
-        return min(found, key=lambda one: (one.inherited_from != "", one.in_place_of != ""), default=None)
+        live_appointments = (
+            appointment
+            for appointment in self.appointments
+            if appointment.covers(role, scope_id) and appointment.is_live(at)
+        )
+        return min(
+            live_appointments,
+            key=lambda appointment: (appointment.inherited_from != "", appointment.in_place_of != ""),
+            default=None,
+        )
 
     def holds_during(self, role: Role, scope_id: str, since: datetime, until: datetime | None) -> bool:
         """Return whether the actor holds the role at any time in [``since``, ``until``)."""
-        starts = ((one, max(one.valid_from, since)) for one in self.appointments)
-        return any(
-            one.covers(role, scope_id) and one.is_live(start) and (until is None or start < until)
-            for one, start in starts
-        )
+        for appointment in self.appointments:
+            start = max(appointment.valid_from, since)
+            if appointment.covers(role, scope_id) and appointment.is_live(start) and (until is None or start < until):
+                return True
+        return False
 
     def without_inherited_roles(self) -> "Actor":
-        return replace(self, appointments=tuple(held for held in self.appointments if not held.inherited_from))
+        return replace(
+            self, appointments=tuple(appointment for appointment in self.appointments if not appointment.inherited_from)
+        )
 
     def with_own_roles_only(self) -> "Actor":
-        return replace(self, appointments=tuple(held for held in self.appointments if held.is_own))
+        return replace(self, appointments=tuple(appointment for appointment in self.appointments if appointment.is_own))
 
     def among_units(self, unit_ids: Iterable[str], at: datetime) -> "Actor":
         """Drop the roles inherited as a parent unit if the actor is directly an officer of one of these units."""
@@ -122,7 +132,7 @@ class Actor:
 
     @property
     def has_inherited_roles(self) -> bool:
-        return any(held.inherited_from for held in self.appointments)
+        return any(appointment.inherited_from for appointment in self.appointments)
 
     def scopes(self, role: Role, at: datetime) -> tuple[str, ...]:
         """List the scopes at which the actor holds ``role`` at the given time."""
@@ -130,7 +140,7 @@ class Actor:
 
     def list_sittings_as_stand_in(self, at: datetime) -> tuple[str, ...]:
         """List the sittings (``sitting:id``) at which a letter gives the actor a member's role."""
-        return tuple(one for one in self.scopes(Role.COUNCIL_MEMBER, at) if one.startswith("sitting:"))
+        return tuple(scope_id for scope_id in self.scopes(Role.COUNCIL_MEMBER, at) if scope_id.startswith("sitting:"))
 
     def is_on_council(self, at: datetime) -> bool:
         """Return whether the actor holds a council member's role that is not limited to one sitting."""

@@ -38,23 +38,22 @@ class BulkAct:
 
     @property
     def done_case_ids(self) -> tuple[str, ...]:
-        return tuple(one for one, result in self.results.items() if not result.error)
+        return tuple(case_id for case_id, result in self.results.items() if not result.error)
 
     @property
     def refused_case_ids(self) -> tuple[str, ...]:
-        return tuple(one for one, result in self.results.items() if result.error)
+        return tuple(case_id for case_id, result in self.results.items() if result.error)
 
     @property
     def pending_case_ids(self) -> tuple[str, ...]:
-        return tuple(one for one in self.case_ids if one not in self.results)
+        return tuple(case_id for case_id in self.case_ids if case_id not in self.results)
 
     def is_running(self, at: datetime) -> bool:
         return self.ended_at is None and at - self.beat_at <= BULK_HEARTBEAT_TIMEOUT
 
     def is_same_request_as(self, other: "BulkAct") -> bool:
         # If the act creates its cases, the ids may differ on resubmission, so compare the files.
-        first, second = ((one.act, one.papers or one.case_ids) for one in (self, other))
-        return first == second
+        return self.act == other.act and (self.papers or self.case_ids) == (other.papers or other.case_ids)
 
     def with_case_result(self, case_id: str, refusal: DomainError | None, at: datetime) -> "BulkAct":
         result = BulkActResult(refusal.code, refusal.facts) if refusal else BulkActResult()
@@ -66,9 +65,15 @@ class BulkAct:
             return self
         return replace(
             self,
-            case_ids=tuple(one for one in self.case_ids if one != case_id or one in self.done_case_ids),
-            results={one: result for one, result in self.results.items() if one != case_id or not result.error},
-            names={one: name for one, name in self.names.items() if one != case_id},
+            case_ids=tuple(
+                listed_id for listed_id in self.case_ids if listed_id != case_id or listed_id in self.done_case_ids
+            ),
+            results={
+                listed_id: result
+                for listed_id, result in self.results.items()
+                if listed_id != case_id or not result.error
+            },
+            names={listed_id: name for listed_id, name in self.names.items() if listed_id != case_id},
         )
 
     def mark_ended(self, at: datetime) -> "BulkAct":

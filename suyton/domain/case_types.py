@@ -63,9 +63,9 @@ CASE_TYPES = {
 }
 """By the first part of a chain's id. `STATE_ROWS` in the persistence layer names their tables."""
 
-PROCEDURES = tuple(one for case_type in CASE_TYPES.values() for one in case_type.procedures)
+PROCEDURES = tuple(procedure for case_type in CASE_TYPES.values() for procedure in case_type.procedures)
 """All procedures, in the order in which their events are documented."""
 
 
 def get_case_type_name(procedure: Procedure[Any, Any]) -> str:
-    return next(name for name, one in CASE_TYPES.items() if procedure in one.procedures)
+    return next(name for name, case_type in CASE_TYPES.items() if procedure in case_type.procedures)

@@ -122,8 +122,10 @@ _TYPES_BY_PAPER_KIND = {
 
 def list_usable_file_types(paper_kind: str, allowed: tuple[str, ...]) -> tuple[str, ...]:
     """List those of the ``allowed`` types that can serve as this kind of paper."""
-    usable = _TABLE_TYPES if is_importable_table_kind(paper_kind) else _TYPES_BY_PAPER_KIND.get(paper_kind, allowed)
-    return tuple(one for one in usable if one in allowed) or allowed
+    usable_types = (
+        _TABLE_TYPES if is_importable_table_kind(paper_kind) else _TYPES_BY_PAPER_KIND.get(paper_kind, allowed)
+    )
+    return tuple(file_type for file_type in usable_types if file_type in allowed) or allowed
 
 
 def get_file_extension(name: str) -> str:
@@ -157,11 +159,11 @@ def sanitize_file_name(name: str) -> str:
     letters decomposed.
     """
     base_name = _strip_folders(unicodedata.normalize("NFC", name))
-    cleaned = "".join(char for char in base_name if unicodedata.category(char)[0] != "C").strip()
-    stem, dot, ending = cleaned.rpartition(".")
-    if len(cleaned) <= MAX_ORIGINAL_NAME_LENGTH or not dot or len(ending) > 10:
-        return cleaned[:MAX_ORIGINAL_NAME_LENGTH]
-    return f"{stem[: MAX_ORIGINAL_NAME_LENGTH - len(ending) - 1]}.{ending}"
+    clean_name = "".join(char for char in base_name if unicodedata.category(char)[0] != "C").strip()
+    stem, dot, extension = clean_name.rpartition(".")
+    if len(clean_name) <= MAX_ORIGINAL_NAME_LENGTH or not dot or len(extension) > 10:
+        return clean_name[:MAX_ORIGINAL_NAME_LENGTH]
+    return f"{stem[: MAX_ORIGINAL_NAME_LENGTH - len(extension) - 1]}.{extension}"
 
 
 def make_safe_download_name(name: str) -> str:
@@ -170,10 +172,14 @@ def make_safe_download_name(name: str) -> str:
     Names come from references and URLs, which anyone can forge: text uploaded as ``a.txt`` must not
     reach a colleague as ``a.bat``. ``.txt`` is appended to any extension that is not allowed.
     """
-    cleaned = sanitize_file_name(name)
-    _, dot, ending = cleaned.rpartition(".")
-    ending = ending.lower()
-    return cleaned if not dot or _EXTENSION_ALIASES.get(ending, ending) in ALLOWED_FILE_TYPES else f"{cleaned}.txt"
+    clean_name = sanitize_file_name(name)
+    _, dot, extension = clean_name.rpartition(".")
+    extension = extension.lower()
+    return (
+        clean_name
+        if not dot or _EXTENSION_ALIASES.get(extension, extension) in ALLOWED_FILE_TYPES
+        else f"{clean_name}.txt"
+    )
 
 
 def _strip_folders(name: str) -> str:
@@ -181,6 +187,6 @@ def _strip_folders(name: str) -> str:
 
 
 def _slugify(text: str) -> str:
-    decomposed = unicodedata.normalize("NFKD", text.replace("đ", "d").replace("Đ", "D"))
-    without_marks = "".join(char for char in decomposed if not unicodedata.combining(char))
-    return "-".join(re.findall("[A-Za-z0-9]+", without_marks))
+    decomposed_text = unicodedata.normalize("NFKD", text.replace("đ", "d").replace("Đ", "D"))
+    unmarked_text = "".join(char for char in decomposed_text if not unicodedata.combining(char))
+    return "-".join(re.findall("[A-Za-z0-9]+", unmarked_text))

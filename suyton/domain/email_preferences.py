@@ -44,4 +44,4 @@ class EmailPreferences:
     news: EmailFrequency = EmailFrequency.MORNING
 
     def list_topics_sent_at(self, frequency: EmailFrequency) -> frozenset[EmailTopic]:
-        return frozenset(one for one in EmailTopic if getattr(self, one.value) is frequency)
+        return frozenset(topic for topic in EmailTopic if getattr(self, topic.value) is frequency)

@@ -102,5 +102,5 @@ class Violation:
         return hash_text(f"{self.invariant} {self.subject} {self.detail}")[:10]
 
     def __str__(self) -> str:
-        found = f"{self.subject}: {self.invariant}: {self.detail}"
-        return f"{found}. Repair: {self.repair}" if self.repair else found
+        description = f"{self.subject}: {self.invariant}: {self.detail}"
+        return f"{description}. Repair: {self.repair}" if self.repair else description

@@ -32,7 +32,7 @@ class PlannedLeaving:
         office = Office(appointment.role, appointment.scope_id)
         if appointment.in_place_of or appointment.valid_to != self.closes_at or office in self.filled:
             return appointment
-        entries = (one for one in self.entries if one.facts.get("office") == str(office))
+        entries = (entry for entry in self.entries if entry.facts.get("office") == str(office))
         return replace(appointment, valid_to=_find_original_role_end(entries, self.closes_at))
 
     def list_successor_requests(
@@ -40,24 +40,30 @@ class PlannedLeaving:
     ) -> Iterator[tuple[str, OnPerson]]:
         """Yield the requests that end the successors' roles and, if the last day was moved, assign the roles again."""
         last_day = to_local_date(self.closes_at) - _DAY
-        for one in self.successors:
-            yield one.account_id, Relieve(request.actor, one.office, request.reason, last_day)
+        for successor in self.successors:
+            yield successor.account_id, Relieve(request.actor, successor.office, request.reason, last_day)
+
         if isinstance(request, DismissPerson):
-            reassigned_offices = {one.office for one in request.successors}
-            unchanged = (one for one in self.successors if one.office not in reassigned_offices)
-            yield from replace(request, successors=(*unchanged, *request.successors)).list_follow_up_requests(
-                person, at
+            reassigned_offices = {successor.office for successor in request.successors}
+            unchanged_successors = (
+                successor for successor in self.successors if successor.office not in reassigned_offices
             )
+            full_request = replace(request, successors=(*unchanged_successors, *request.successors))
+            yield from full_request.list_follow_up_requests(person, at)
 
 
 def _find_original_role_end(entries: Iterable[Entry], closes_at: datetime) -> datetime | None:
     """Find when a role was to end, from the entries that assigned and shortened it."""
-    ends: list[str] = []
+    end_days: list[str] = []
     for entry in entries:
         if begins_on := entry.facts.get("begins_on"):
             if start_of_day(date.fromisoformat(begins_on)) >= closes_at:
                 continue
-            ends = []
+            end_days = []
         if ends_on := entry.facts.get("ends_on"):
-            ends.append(ends_on)
-    return max(start_of_day(date.fromisoformat(min(ends)) + _DAY), closes_at) if ends else None
+            end_days.append(ends_on)
+
+    if not end_days:
+        return None
+    last_day = date.fromisoformat(min(end_days))
+    return max(start_of_day(last_day + _DAY), closes_at)

@@ -9,8 +9,8 @@ from suyton.domain.names import canonicalize_name
 def group_namesakes(names: Mapping[str, str]) -> list[list[str]]:
     """Group the ids of people who share a name. Ids with a unique name are left out."""
     groups: dict[str, list[str]] = {}
-    for id_, name in names.items():
-        groups.setdefault(canonicalize_name(name), []).append(id_)
+    for person_id, name in names.items():
+        groups.setdefault(canonicalize_name(name), []).append(person_id)
     return [ids for ids in groups.values() if len(ids) > 1]
 
 
@@ -21,10 +21,12 @@ def tell_namesakes_apart(names: Mapping[str, str], details: Mapping[str, Sequenc
     without a unique detail gets all of their details.
     """
     labels = dict(names)
-    for ids in group_namesakes(names):
-        bearers = Counter(detail for id_ in ids for detail in set(details[id_]))
-        for id_ in ids:
-            known = [detail for detail in details[id_] if detail]
-            if text := next((detail for detail in known if bearers[detail] == 1), ", ".join(known)):
-                labels[id_] = f"{names[id_]} ({text})"
+    for namesake_ids in group_namesakes(names):
+        counts_by_detail = Counter(detail for person_id in namesake_ids for detail in set(details[person_id]))
+        for person_id in namesake_ids:
+            known_details = [detail for detail in details[person_id] if detail]
+            if text := next(
+                (detail for detail in known_details if counts_by_detail[detail] == 1), ", ".join(known_details)
+            ):
+                labels[person_id] = f"{names[person_id]} ({text})"
     return labels

@@ -177,27 +177,30 @@ class Person:
         return account_chain_id(self.id)
 
     def list_unexpired_appointments(self, at: datetime) -> tuple[Appointment, ...]:
-        return tuple(one for one in self.offices if not _has_appointment_ended(one, at))
+        return tuple(appointment for appointment in self.offices if not _has_appointment_ended(appointment, at))
 
     def list_stand_in_duties(self, at: datetime) -> tuple[Appointment, ...]:
         """List the roles that this person holds, or will hold, in the place of somebody absent."""
-        return tuple(one for one in self.list_unexpired_appointments(at) if one.in_place_of)
+        return tuple(appointment for appointment in self.list_unexpired_appointments(at) if appointment.in_place_of)
 
     def may_stand_in_for(self, absent: "Person", at: datetime) -> bool:
         """Return whether this person may substitute for ``absent``. Auditors and administrators may not."""
         return (
             (self.id != absent.id and self.province_id == absent.province_id)
             and self.stage is PersonStage.AT_WORK
-            and not any(one.role in {Role.AUDITOR, Role.ADMINISTRATOR} for one in self.list_unexpired_appointments(at))
+            and not any(
+                appointment.role in {Role.AUDITOR, Role.ADMINISTRATOR}
+                for appointment in self.list_unexpired_appointments(at)
+            )
         )
 
     def is_absent_during(self, begins: datetime, ends: datetime) -> bool:
         """Return whether the person is absent, or has left, at any time in this period."""
         has_left = self.closes_at is not None and self.closes_at < ends
-        return has_left or any(_overlaps_period(one.held, begins, ends) for one in self.stand_ins)
+        return has_left or any(_overlaps_period(stand_in.held, begins, ends) for stand_in in self.stand_ins)
 
     def list_unexpired_substitutes(self, at: datetime) -> tuple[Substitute, ...]:
-        return tuple(one for one in self.stand_ins if not _has_appointment_ended(one.held, at))
+        return tuple(stand_in for stand_in in self.stand_ins if not _has_appointment_ended(stand_in.held, at))
 
 
 def account_chain_id(account_id: str) -> str:
@@ -213,9 +216,9 @@ class OnPerson(Request[Person]):
     """Whether users may also do this to their own account."""
 
     def get_role_scopes(self, case: Person) -> Scopes:
-        own = self.by_oneself and self.actor.account_id == case.id
-        held = {one.role: one.scope_id for one in case.offices if own}
-        return {**held, Role.ADMINISTRATOR: case.province_id}
+        is_for_oneself = self.by_oneself and self.actor.account_id == case.id
+        own_scopes = {appointment.role: appointment.scope_id for appointment in case.offices if is_for_oneself}
+        return {**own_scopes, Role.ADMINISTRATOR: case.province_id}
 
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, "OnPerson"]]:
         """Yield the follow-up acts on other accounts, which are recorded together with this one."""
@@ -226,8 +229,9 @@ class OnPerson(Request[Person]):
 
     def require_permission(self, case: Person, at: datetime) -> Permit[Any, Any]:
         # One's own absence is entered in a role that one holds now, and as a substitute only for lack of another.
-        current = sorted((one for one in case.offices if one.is_live(at)), key=lambda one: one.is_own)
-        permission = super().require_permission(replace(case, offices=tuple(current)), at)
+        live_appointments = [appointment for appointment in case.offices if appointment.is_live(at)]
+        live_appointments.sort(key=lambda appointment: appointment.is_own)
+        permission = super().require_permission(replace(case, offices=tuple(live_appointments)), at)
         if self.actor.account_id == case.id and not self.by_oneself:
             raise errors.OwnAccount()
         return permission
@@ -318,10 +322,10 @@ class Relieve(OnPerson):
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         office = parse_role_and_scope(self.office)
-        if not any(office.matches_appointment(one) for one in case.list_unexpired_appointments(act.at)):
+        if not any(office.matches_appointment(appointment) for appointment in case.list_unexpired_appointments(act.at)):
             raise errors.RoleNotHeld(name=case.name)
-        ends, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
-        return Change(_end_roles_and_stand_ins(case, ends, office), {"office": self.office, **end_facts})
+        ends_at, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
+        return Change(_end_roles_and_stand_ins(case, ends_at, office), {"office": self.office, **end_facts})
 
 
 class EnterAbsence(OnPerson):
@@ -355,27 +359,32 @@ class EnterAbsence(OnPerson):
         if self.substitute == act.actor.account_id != case.id:
             raise errors.OwnSubstitute()
         if self.ends_on < self.begins_on:
-            first = self.begins_on.isoformat()
-            last = self.ends_on.isoformat()
-            raise errors.PeriodReversed(first=first, last=last)
-        begins, ends = self.compute_period(act.at)
-        check_deadline_in_future(ends, begins)
-        passed = tuple(
-            Substitute(self.substitute, replace(one, valid_from=first, valid_to=last, in_place_of=case.id))
-            for one in case.list_unexpired_appointments(begins)
-            if one.role in STAND_IN_ROLES and not one.in_place_of
-            for first, last in [(max(one.valid_from, begins), min(one.valid_to or ends, ends))]
-            if first < last
-        )
-        if not passed:
+            raise errors.PeriodReversed(first=self.begins_on.isoformat(), last=self.ends_on.isoformat())
+        begins_at, ends_at = self.compute_period(act.at)
+        check_deadline_in_future(ends_at, begins_at)
+
+        new_stand_ins = tuple(self._pass_on_roles(case, begins_at, ends_at))
+        if not new_stand_ins:
             raise errors.NothingToPassOn(name=case.name)
-        before = _trim_overlapping_absences(case.stand_ins, begins, ends, act.at)
+
+        earlier_stand_ins = _trim_overlapping_absences(case.stand_ins, begins_at, ends_at, act.at)
         facts = {
             "substitute": self.substitute,
             "begins_on": self.begins_on.isoformat(),
             "ends_on": self.ends_on.isoformat(),
         }
-        return Change(replace(case, stand_ins=(*before, *passed)), facts)
+        return Change(replace(case, stand_ins=(*earlier_stand_ins, *new_stand_ins)), facts)
+
+    def _pass_on_roles(self, case: Person, begins_at: datetime, ends_at: datetime) -> Iterator[Substitute]:
+        """Give the substitute each role that may be passed on, for as long as the person holds it in this period."""
+        for appointment in case.list_unexpired_appointments(begins_at):
+            if appointment.role not in STAND_IN_ROLES or appointment.in_place_of:
+                continue
+            valid_from = max(appointment.valid_from, begins_at)
+            valid_to = min(appointment.valid_to or ends_at, ends_at)
+            if valid_from < valid_to:
+                duty = replace(appointment, valid_from=valid_from, valid_to=valid_to, in_place_of=case.id)
+                yield Substitute(self.substitute, duty)
 
 
 class EndAbsence(OnPerson):
@@ -387,9 +396,9 @@ class EndAbsence(OnPerson):
     example = {"remark": "Trở lại sớm"}
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        is_away = any(one.held.is_live(act.at) for one in case.stand_ins)
-        later = (one for one in case.stand_ins if is_away and one.held.valid_from > act.at)
-        return Change(replace(case, stand_ins=(*_end_stand_ins(case.stand_ins, act.at), *later)))
+        is_away = any(stand_in.held.is_live(act.at) for stand_in in case.stand_ins)
+        later_stand_ins = (stand_in for stand_in in case.stand_ins if is_away and stand_in.held.valid_from > act.at)
+        return Change(replace(case, stand_ins=(*_end_stand_ins(case.stand_ins, act.at), *later_stand_ins)))
 
 
 class RenewAccess(OnPerson):
@@ -434,17 +443,20 @@ class DismissPerson(OnPerson):
     refusals = [errors.OwnAccount, errors.RoleNotHeld, errors.RoleAlreadyHeld, errors.AccountIsSubstitute]
 
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        held = {str(Office(one.role, one.scope_id)) for one in case.list_unexpired_appointments(act.at)}
-        if any(one.office not in held for one in self.successors):
+        held_offices = {
+            str(Office(appointment.role, appointment.scope_id))
+            for appointment in case.list_unexpired_appointments(act.at)
+        }
+        if any(successor.office not in held_offices for successor in self.successors):
             raise errors.RoleNotHeld(name=case.name)
-        ends, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
-        after = replace(_end_roles_and_stand_ins(case, ends), closes_at=ends if ends > act.at else None)
+        ends_at, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
+        after = replace(_end_roles_and_stand_ins(case, ends_at), closes_at=ends_at if ends_at > act.at else None)
         return Change(after, end_facts)
 
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
-        for one in self.successors:
-            first = self.last_day + _DAY if self.last_day else to_local_date(at)
-            yield one.account_id, Appoint(self.actor, one.office, first, remark=f"← {case.name}")
+        for successor in self.successors:
+            first_day = self.last_day + _DAY if self.last_day else to_local_date(at)
+            yield successor.account_id, Appoint(self.actor, successor.office, first_day, remark=f"← {case.name}")
 
     def invalidates_password(self, before: Person, after: Person) -> bool:
         return after.closes_at is None
@@ -496,12 +508,12 @@ def is_absence_in_audit_log(stand_in: Substitute, entries: Iterable[Entry]) -> b
     """Return whether the audit log has an absence that names this substitute and covers their whole period."""
     appointment = stand_in.held
     return any(
-        one.tag == ABSENCE_TAG
-        and one.facts.get("substitute") == stand_in.account_id
-        and start_of_day(date.fromisoformat(one.facts["begins_on"])) <= appointment.valid_from
+        entry.tag == ABSENCE_TAG
+        and entry.facts.get("substitute") == stand_in.account_id
+        and start_of_day(date.fromisoformat(entry.facts["begins_on"])) <= appointment.valid_from
         and appointment.valid_to is not None
-        and appointment.valid_to <= start_of_day(date.fromisoformat(one.facts["ends_on"]) + _DAY)
-        for one in entries
+        and appointment.valid_to <= start_of_day(date.fromisoformat(entry.facts["ends_on"]) + _DAY)
+        for entry in entries
     )
 
 
@@ -510,20 +522,27 @@ def _add_appointment(
 ) -> Change[Person]:
     if last_day is not None and last_day < first_day:
         raise errors.PeriodReversed(first=first_day.isoformat(), last=last_day.isoformat())
+
     # Never backdate an office: that would contradict the audit log.
     office = parse_role_and_scope(role_and_scope)
-    begins = max(start_of_day(first_day), at)
-    ends = None if last_day is None else start_of_day(last_day + _DAY)
-    if ends is not None:
-        check_deadline_in_future(ends, begins)
-    if any(office.matches_appointment(one) and _overlaps_period(one, begins, ends) for one in case.offices):
+    begins_at = max(start_of_day(first_day), at)
+    ends_at = None if last_day is None else start_of_day(last_day + _DAY)
+    if ends_at is not None:
+        check_deadline_in_future(ends_at, begins_at)
+
+    if any(
+        office.matches_appointment(appointment) and _overlaps_period(appointment, begins_at, ends_at)
+        for appointment in case.offices
+    ):
         raise errors.RoleAlreadyHeld(name=case.name)
     if office.role is Role.ADMINISTRATOR and case.list_stand_in_duties(at):
         raise errors.AccountIsSubstitute(name=case.name)
-    appointment = Appointment(office.role, office.scope_id, begins, ends)
+
+    new_appointment = Appointment(office.role, office.scope_id, begins_at, ends_at)
     facts = {"office": role_and_scope, "begins_on": first_day.isoformat()}
-    facts |= {} if last_day is None else {"ends_on": last_day.isoformat()}
-    return Change(replace(case, offices=(*case.offices, appointment)), facts)
+    if last_day is not None:
+        facts["ends_on"] = last_day.isoformat()
+    return Change(replace(case, offices=(*case.offices, new_appointment)), facts)
 
 
 def _relieve_previous_holder(request: AdmitPerson | Appoint, case: Person) -> Iterator[tuple[str, OnPerson]]:
@@ -541,36 +560,42 @@ def _compute_end_time_and_facts(last_day: date | None, at: datetime) -> tuple[da
 
 def _end_roles_and_stand_ins(case: Person, at: datetime, office: Office | None = None) -> Person:
     """End ``office`` (or all) and its substitutes at ``at``; remove appointments that have not begun by then."""
-    remaining = (
-        _end_appointment_at(one, at) if office is None or office.matches_appointment(one) else one
-        for one in case.offices
+    remaining_appointments = (
+        _end_appointment_at(appointment, at)
+        if office is None or office.matches_appointment(appointment)
+        else appointment
+        for appointment in case.offices
     )
-    return replace(case, offices=tuple(filter(None, remaining)), stand_ins=_end_stand_ins(case.stand_ins, at, office))
+    return replace(
+        case, offices=tuple(filter(None, remaining_appointments)), stand_ins=_end_stand_ins(case.stand_ins, at, office)
+    )
 
 
 def _end_stand_ins(
     stand_ins: Iterable[Substitute], at: datetime, office: Office | None = None
 ) -> tuple[Substitute, ...]:
-    cut = (
-        (one, _end_appointment_at(one.held, at) if office is None or office.matches_appointment(one.held) else one.held)
-        for one in stand_ins
-    )
-    return tuple(replace(one, held=held) for one, held in cut if held)
+    remaining_stand_ins = []
+    for stand_in in stand_ins:
+        is_affected = office is None or office.matches_appointment(stand_in.held)
+        appointment = _end_appointment_at(stand_in.held, at) if is_affected else stand_in.held
+        if appointment:
+            remaining_stand_ins.append(replace(stand_in, held=appointment))
+    return tuple(remaining_stand_ins)
 
 
 def _trim_overlapping_absences(
-    stand_ins: Iterable[Substitute], begins: datetime, ends: datetime, at: datetime
+    stand_ins: Iterable[Substitute], begins_at: datetime, ends_at: datetime, at: datetime
 ) -> Iterator[Substitute]:
     """Yield the substitutes that remain when a new absence is added.
 
     An overlapping one runs until the new absence begins, or is dropped if it has not begun at
     ``at``.
     """
-    for one in stand_ins:
-        if not _overlaps_period(one.held, begins, ends):
-            yield one
-        elif one.held.valid_from < at:
-            yield replace(one, held=replace(one.held, valid_to=begins))
+    for stand_in in stand_ins:
+        if not _overlaps_period(stand_in.held, begins_at, ends_at):
+            yield stand_in
+        elif stand_in.held.valid_from < at:
+            yield replace(stand_in, held=replace(stand_in.held, valid_to=begins_at))
 
 
 def _end_appointment_at(appointment: Appointment, at: datetime) -> Appointment | None:

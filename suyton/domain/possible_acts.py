@@ -35,7 +35,9 @@ from suyton.domain.sitting.state import Sitting
 AnyCase = Nomination | BlocRound | Sitting | Decision
 
 REQUESTS_BY_CASE: Mapping[type, tuple[type[Request[Any]], ...]] = {
-    Nomination: tuple(one for one in of_nomination.REQUESTS if one is not of_nomination.Propose),
+    Nomination: tuple(
+        request_type for request_type in of_nomination.REQUESTS if request_type is not of_nomination.Propose
+    ),
     BlocRound: (*of_round.REQUESTS, *sheets.SHEET_REQUESTS),
     Sitting: of_sitting.REQUESTS,
     Decision: of_decision.REQUESTS,
@@ -93,8 +95,8 @@ class Trial:
         """Yield the names of the reasons and files without which this case refuses the request."""
         for name, marker in map_field_markers(type(request)).items():
             if marker in _EMPTY_BY_MARKER:
-                emptied: Any = {name: _EMPTY_BY_MARKER[marker]}
-                if self._is_refused(replace(request, **emptied), _REFUSALS_OF_EMPTY_FIELD):
+                empty_field: Any = {name: _EMPTY_BY_MARKER[marker]}
+                if self._is_refused(replace(request, **empty_field), _REFUSALS_OF_EMPTY_FIELD):
                     yield name
 
     def _numbers_first(self, kind: type[Request[Any]]) -> bool:
@@ -123,13 +125,15 @@ class Trial:
         return False
 
     def _build_requests(self, kind: type[Request[Any]]) -> Iterator[Request[Any]]:
+        """Yield a request for each combination of the values to try in its fields."""
         markers = map_field_markers(kind)
         hints = map_input_field_types(kind)
-        known = {name: value for name, value in self.looked_up.items() if markers.get(name) == LookedUp}
-        choices = {name: self._list_choices(kind, name, hints[name]) for name in _list_fields_to_fill(kind)}
+        looked_up_inputs = {name: value for name, value in self.looked_up.items() if markers.get(name) == LookedUp}
+        choices_by_field = {name: self._list_choices(kind, name, hints[name]) for name in _list_fields_to_fill(kind)}
         actor = replace(self.actor, is_unproved=False)  # a passkey is asked for when the act is sent
-        for values in product(*choices.values()):
-            inputs: dict[str, Any] = known | dict(zip(choices, values, strict=True))
+
+        for values in product(*choices_by_field.values()):
+            inputs: dict[str, Any] = looked_up_inputs | dict(zip(choices_by_field, values, strict=True))
             request = kind(actor, **inputs)
             yield request
             if isinstance(request, of_round.EnterPaperCount) and isinstance(self.case, BlocRound):
@@ -150,27 +154,32 @@ class Trial:
             return [*kind.list_path_values(case)]
         if isinstance(case, BlocRound) and (choices := self._list_round_choices(case, kind, name)) is not None:
             return choices
+
         match case, name:
             case Sitting() as sitting, "member_id":
                 return [seat.account_id for seat in sitting.voting]
             case Sitting() as sitting, "present":
                 council: Any = self.looked_up.get("council")
-                members = tuple(seat.account_id for seat in sitting.with_seats_of(council).voting)
-                return [sitting.present if kind is of_sitting.CorrectPresence else members]
+                member_ids = tuple(seat.account_id for seat in sitting.with_seats_of(council).voting)
+                return [sitting.present if kind is of_sitting.CorrectPresence else member_ids]
             case Decision() as decision, "nomination_id":
-                return [one.nomination_id for one in decision.standing[:1]]
+                return [recipient.nomination_id for recipient in decision.standing[:1]]
             case _, "held_at":
                 return [self.at]
         return [self._build_placeholder(hint)]
 
     def _list_round_choices(self, round_: BlocRound, kind: type[Request[Any]], name: str) -> list[Any] | None:
-        units = [line.unit_id for line in round_.scores]
+        unit_ids = [line.unit_id for line in round_.scores]
         match name:
             case "unit_id":
-                return units
+                return unit_ids
             case "by_unit_id":
-                own = {*self.actor.scopes(Role.UNIT_OFFICER, self.at), round_.leader_unit_id, round_.deputy_unit_id}
-                return [one for one in units if one in own]
+                acting_unit_ids = {
+                    *self.actor.scopes(Role.UNIT_OFFICER, self.at),
+                    round_.leader_unit_id,
+                    round_.deputy_unit_id,
+                }
+                return [unit_id for unit_id in unit_ids if unit_id in acting_unit_ids]
             case "leader_unit_id":
                 return [round_.deputy_unit_id]
             case "deputy_unit_id":
@@ -178,9 +187,9 @@ class Trial:
             case "table_version":
                 return [round_.table.version if round_.table else 0]
             case "finals" if kind is sheets.AdoptSheets:
-                return [tuple(FinalSheet(one, (), _TEXT) for one in units)]
+                return [tuple(FinalSheet(unit_id, (), _TEXT) for unit_id in unit_ids)]
             case "finals":
-                return [tuple(FinalScore(one, Decimal(0), _TEXT) for one in units)]
+                return [tuple(FinalScore(unit_id, Decimal(0), _TEXT) for unit_id in unit_ids)]
         return None
 
     def _build_placeholder(self, hint: Any) -> Any:
@@ -204,5 +213,9 @@ def _list_fields_to_fill(kind: type[Request[Any]]) -> tuple[str, ...]:
     """List a request's required fields, and its reasons and files, which some cases require."""
     markers = map_field_markers(kind)
     inputs = map_input_field_types(kind)
-    required = {one.name for one in fields(kind) if one.default is MISSING and one.default_factory is MISSING}
-    return tuple(name for name in inputs if name in required or markers.get(name) in _EMPTY_BY_MARKER)
+    required_names = {
+        request_field.name
+        for request_field in fields(kind)
+        if request_field.default is MISSING and request_field.default_factory is MISSING
+    }
+    return tuple(name for name in inputs if name in required_names or markers.get(name) in _EMPTY_BY_MARKER)

@@ -199,21 +199,25 @@ class Procedure(Generic[ActT, StageT]):
             WrongStage: the act belongs to another stage.
             ReasonMissing: the act needs a reason and has none.
         """
-        rows = [row for row in self.transitions if row.act is act]
-        authorised = [
-            (row, capacity) for row in rows if (capacity := self._find_acting_role(row, actor, scopes, at)) is not None
-        ]
-        if not authorised:
-            roles = sorted({role.value for row in rows for role in row.roles})
+        transitions = [transition for transition in self.transitions if transition.act is act]
+        permits = []
+        for transition in transitions:
+            capacity = self._find_acting_role(transition, actor, scopes, at)
+            if capacity is not None:
+                permits.append(Permit(transition, capacity))
+        if not permits:
+            roles = sorted({role.value for transition in transitions for role in transition.roles})
             raise errors.NotAuthorised(act=act.value, roles=", ".join(roles))
         self.check_proved(actor)
-        for row, capacity in authorised:
-            if stage in row.at:
-                if row.needs_reason and not reason.strip():
+
+        for permit in permits:
+            if stage in permit.transition.at:
+                if permit.transition.needs_reason and not reason.strip():
                     raise errors.ReasonMissing(act=act.value)
-                return Permit(row, capacity)
-        allowed = sorted({stage_at.value for row, _ in authorised for stage_at in row.at})
-        raise errors.WrongStage(stage=stage.value, act=act.value, allowed=", ".join(allowed))
+                return permit
+
+        allowed_stages = sorted({allowed_stage.value for permit in permits for allowed_stage in permit.transition.at})
+        raise errors.WrongStage(stage=stage.value, act=act.value, allowed=", ".join(allowed_stages))
 
     def get_act_of_tag(self, tag: str) -> ActT:
         return {row.tag: row.act for row in self.transitions}[tag]
@@ -225,17 +229,21 @@ class Procedure(Generic[ActT, StageT]):
 
     def open_acts(self, stage: StageT, actor: Actor, scopes: Scopes, at: datetime) -> tuple[ActT, ...]:
         """List the acts that the actor may do at this stage, in table order."""
-        found = (
-            row.act
-            for row in self.transitions
-            if stage in row.at and self._find_acting_role(row, actor, scopes, at) is not None
+        acts = (
+            transition.act
+            for transition in self.transitions
+            if stage in transition.at and self._find_acting_role(transition, actor, scopes, at) is not None
         )
-        return tuple(dict.fromkeys(found))
+        return tuple(dict.fromkeys(acts))
 
     def list_stage_bound_acts(self, stages: Iterable[StageT]) -> list[str]:
         """List the acts that are impossible at one of these stages or more."""
-        everywhere = [{row.act for row in self.transitions if stage in row.at} for stage in stages]
-        return sorted({row.act.value for row in self.transitions if any(row.act not in one for one in everywhere)})
+        all_acts = {transition.act for transition in self.transitions}
+        bound_acts: set[ActT] = set()
+        for stage in stages:
+            possible_acts = {transition.act for transition in self.transitions if stage in transition.at}
+            bound_acts |= all_acts - possible_acts
+        return sorted(act.value for act in bound_acts)
 
     @staticmethod
     def _find_acting_role(
@@ -276,7 +284,7 @@ def build_audit_entry(
     An act is done on behalf of the unit, bloc or body where the role is held, unless
     ``on_behalf_of`` names another (the Chairman, for whom a vice-chairman signs).
     """
-    noted = {
+    common_facts = {
         INPUT_HASH_FACT: act.asked,
         IN_PLACE_OF_FACT: permit.capacity.in_place_of,
         INHERITED_FROM_FACT: permit.capacity.inherited_from,
@@ -295,7 +303,7 @@ def build_audit_entry(
         reason=act.reason,
         on_behalf_of=on_behalf_of or permit.capacity.scope_id,
         attachments=act.attachments,
-        facts=(facts or {}) | drop_empty_values(noted),
+        facts=(facts or {}) | drop_empty_values(common_facts),
     )
 
 
@@ -315,10 +323,10 @@ def build_case_step(
     """
     stage = to or permission.transition.to or before.stage
     entry = build_audit_entry(permission, act, before.chain, before.stage, stage, facts, on_behalf_of=on_behalf_of)
-    since = after.stage_since if stage is before.stage else act.at
+    stage_since = after.stage_since if stage is before.stage else act.at
     if "last_act" in after.__dataclass_fields__:
         after = replace(after, last_act=build_undoable_last_act(permission))
-    return Step(replace(after, stage=stage, stage_since=since, revision=before.revision + 1), entry)
+    return Step(replace(after, stage=stage, stage_since=stage_since, revision=before.revision + 1), entry)
 
 
 def may_undo_last_act(case: Undoable, actor: Actor, at: datetime) -> bool:
@@ -341,6 +349,7 @@ def undo_last_act(
         raise errors.ActedOnSince()
     if before is not None and before.revision != case.revision - 1:
         raise errors.ActedOnSince()
+
     before = before or case
     facts = {"taken_back": case.last_act.act}
     entry = build_audit_entry(permission, act, case.chain, case.stage, before.stage, facts)

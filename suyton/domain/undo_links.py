@@ -80,36 +80,39 @@ class UndoLinks:
     def __init__(self, entries: Iterable[SealedEntry]) -> None:
         self._undoes: dict[tuple[str, int], LinkedAct] = {}
         self._undone_by: dict[tuple[str, int], LinkedAct] = {}
-        chains: defaultdict[str, list[SealedEntry]] = defaultdict(list)
-        for one in entries:
-            if rule := UNDO_RULES.get(one.entry.tag):
-                self._apply_undo(one, rule, chains[one.entry.chain])
-            chains[one.entry.chain].append(one)
+        entries_by_chain: defaultdict[str, list[SealedEntry]] = defaultdict(list)
+        for sealed_entry in entries:
+            if rule := UNDO_RULES.get(sealed_entry.entry.tag):
+                self._apply_undo(sealed_entry, rule, entries_by_chain[sealed_entry.entry.chain])
+            entries_by_chain[sealed_entry.entry.chain].append(sealed_entry)
 
     def get_link(self, entry: SealedEntry) -> UndoLink:
         return UndoLink(self._undoes.get(_get_key(entry)), self._undone_by.get(_get_key(entry)))
 
-    def _apply_undo(self, undo: SealedEntry, rule: UndoRule, earlier: Sequence[SealedEntry]) -> None:
-        undone = []
-        shared = undo.entry.facts.get(rule.same_fact)
-        for one in reversed(earlier):
-            if _get_key(one) in self._undone_by:
+    def _apply_undo(self, undo: SealedEntry, rule: UndoRule, earlier_entries: Sequence[SealedEntry]) -> None:
+        """Link an undo to the latest act that fits its rule and still stands, and to the amendments since."""
+        amendments = []
+        shared_fact = undo.entry.facts.get(rule.same_fact)
+        for candidate in reversed(earlier_entries):
+            if _get_key(candidate) in self._undone_by:
                 continue
-            if one.entry.tag in rule.amendments:
-                undone.append(one)
-            elif one.entry.tag in rule.tags and one.entry.facts.get(rule.same_fact) == shared:
-                self._undoes[_get_key(undo)] = _build_linked_act(one)
-                self._undone_by |= dict.fromkeys(map(_get_key, (one, *undone)), _build_linked_act(undo))
+            if candidate.entry.tag in rule.amendments:
+                amendments.append(candidate)
+            elif candidate.entry.tag in rule.tags and candidate.entry.facts.get(rule.same_fact) == shared_fact:
+                self._undoes[_get_key(undo)] = _build_linked_act(candidate)
+                self._undone_by |= dict.fromkeys(map(_get_key, (candidate, *amendments)), _build_linked_act(undo))
                 # What an undone undo had reversed stands again.
-                if restored := self._undoes.get(_get_key(one)):
-                    self._undone_by.pop((one.entry.chain, restored.sequence), None)
+                if restored_act := self._undoes.get(_get_key(candidate)):
+                    self._undone_by.pop((candidate.entry.chain, restored_act.sequence), None)
                 return
 
 
-def _get_key(one: SealedEntry) -> tuple[str, int]:
-    return one.entry.chain, one.sequence
+def _get_key(sealed_entry: SealedEntry) -> tuple[str, int]:
+    return sealed_entry.entry.chain, sealed_entry.sequence
 
 
-def _build_linked_act(one: SealedEntry) -> LinkedAct:
-    entry = one.entry
-    return LinkedAct(one.sequence, entry.tag, entry.at, "" if entry.role == Role.PROCESS else entry.account_name)
+def _build_linked_act(sealed_entry: SealedEntry) -> LinkedAct:
+    entry = sealed_entry.entry
+    return LinkedAct(
+        sealed_entry.sequence, entry.tag, entry.at, "" if entry.role == Role.PROCESS else entry.account_name
+    )

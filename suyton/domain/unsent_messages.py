@@ -35,31 +35,49 @@ def list_unsent_acts_of_round(
     """
     is_voting = round_.stage is RoundStage.BALLOTING
     tally = round_.tally
-    candidates = {line.nomination_id for line in tally.lines} if tally and tally.quorum_met else set()
-    results = dict(round_outcomes.list_acts_on_count(round_, tally)) if tally and not is_voting else {}
+    candidate_ids = _find_candidate_ids(round_)
+    result_acts_by_id = dict(round_outcomes.list_acts_on_count(round_, tally)) if tally and not is_voting else {}
     if is_voting:
-        candidates |= {one.nomination_id for one in list_unwithdrawn_candidates(round_)}
         # Whoever has acted since the ballot opened had heard of it.
         nominations = [
-            one for one in nominations if one.id not in changed_ids or one.stage is NominationStage.IN_BALLOT
+            case for case in nominations if case.id not in changed_ids or case.stage is NominationStage.IN_BALLOT
         ]
-    for one in nominations:
-        placing = _find_act_adding_to_ballot(round_, one) if one.id in candidates else None
-        result = results.get(one.id)
-        if placing:
-            yield one.id, placing
-        if result and (placing or one.stage is NominationStage.IN_BALLOT):
-            if not result.outcome or result.outcome != one.outcome:  # or it has noted its tie already
-                yield one.id, result
-        elif one.stage is NominationStage.IN_BALLOT and one.id not in candidates:
-            yield one.id, round_outcomes.build_called_off_act(round_)
-        elif is_voting and rulebook and round_.second is None and one.id not in candidates:
-            is_excluded = find_ballot_exclusion_reason(round_, one, rulebook) is SlateExclusion.NOT_TOP_SCORER
-            excluding = replace(round_, slate=(), excluded=(one.id,) if is_excluded else ())
-            yield from round_outcomes.list_acts_on_ballot_opening(excluding, [one])
+
+    for case in nominations:
+        is_candidate = case.id in candidate_ids
+        placing_act = _find_act_adding_to_ballot(round_, case) if is_candidate else None
+        if placing_act:
+            yield case.id, placing_act
+
+        result_act = result_acts_by_id.get(case.id)
+        if result_act and (placing_act or case.stage is NominationStage.IN_BALLOT):
+            if not result_act.outcome or result_act.outcome != case.outcome:  # or it has noted its tie already
+                yield case.id, result_act
+        elif case.stage is NominationStage.IN_BALLOT and not is_candidate:
+            yield case.id, round_outcomes.build_called_off_act(round_)
+        elif is_voting and rulebook and round_.second is None and not is_candidate:
+            yield from _list_acts_for_non_candidate(round_, case, rulebook)
+
     if round_.is_closed:
-        waiting = [one for one in nominations if (one.returned_from or one.stage) in _BLOC_STAGES]
-        yield from round_outcomes.list_acts_on_report(round_, waiting)
+        waiting_cases = [case for case in nominations if (case.returned_from or case.stage) in _BLOC_STAGES]
+        yield from round_outcomes.list_acts_on_report(round_, waiting_cases)
+
+
+def _find_candidate_ids(round_: BlocRound) -> set[str]:
+    """Find the nominations that are in a count with a quorum, or on the open ballot."""
+    candidate_ids: set[str] = set()
+    if round_.tally and round_.tally.quorum_met:
+        candidate_ids.update(line.nomination_id for line in round_.tally.lines)
+    if round_.stage is RoundStage.BALLOTING:
+        candidate_ids.update(candidate.nomination_id for candidate in list_unwithdrawn_candidates(round_))
+    return candidate_ids
+
+
+def _list_acts_for_non_candidate(round_: BlocRound, case: Nomination, rulebook: Rulebook) -> Iterator[AddressedAct]:
+    """Yield the acts that the ballot's opening sends to a nomination that is not on it."""
+    is_excluded = find_ballot_exclusion_reason(round_, case, rulebook) is SlateExclusion.NOT_TOP_SCORER
+    round_without_slate = replace(round_, slate=(), excluded=(case.id,) if is_excluded else ())
+    yield from round_outcomes.list_acts_on_ballot_opening(round_without_slate, [case])
 
 
 def _find_act_adding_to_ballot(round_: BlocRound, candidate: Nomination) -> ListAct | None:
@@ -75,39 +93,50 @@ def _find_act_adding_to_ballot(round_: BlocRound, candidate: Nomination) -> List
 
 def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
     """Yield the acts that a sitting has not delivered to the nominations that it reserved or that still wait for it."""
-    ids = [one.id for one in reserved]
-    listed = {one.nomination_id for one in sitting.all_items}
-    waiting = (one.id for one in reserved if one.stage is NominationStage.AWAITING_COUNCIL)
-    acts = [*sitting_outcomes.list_acts_on_listing(sitting, waiting)]
-    acts += sitting_outcomes.list_acts_on_undone_listing(sitting, (one for one in ids if one not in listed))
+    reserved_ids = [case.id for case in reserved]
+    listed_ids = {item.nomination_id for item in sitting.all_items}
+    waiting_ids = (case.id for case in reserved if case.stage is NominationStage.AWAITING_COUNCIL)
+    acts = [*sitting_outcomes.list_acts_on_listing(sitting, waiting_ids)]
+    acts += sitting_outcomes.list_acts_on_undone_listing(
+        sitting, (case_id for case_id in reserved_ids if case_id not in listed_ids)
+    )
+
     # Release 1.0.0 let the office mark an item as withdrawn that its unit had not withdrawn.
-    aside = (replace(one, way=Aside.PUT_OFF) if one.way is Aside.WITHDRAWN else one for one in sitting.set_aside)
-    acts += sitting_outcomes.list_acts_on_set_aside(sitting, aside)
+    set_aside_items = (
+        replace(aside_item, way=Aside.PUT_OFF) if aside_item.way is Aside.WITHDRAWN else aside_item
+        for aside_item in sitting.set_aside
+    )
+    acts += sitting_outcomes.list_acts_on_set_aside(sitting, set_aside_items)
+
     if sitting.stage is SittingStage.CANCELLED:
         acts += sitting_outcomes.list_acts_on_cancellation(sitting, sitting.reason)
     elif sitting.tally and sitting.stage in {SittingStage.TIED, SittingStage.CONCLUDED}:
         acts += sitting_outcomes.list_acts_on_count(sitting, sitting.tally)
     elif sitting.postponed_in_revision == sitting.revision:
         acts += sitting_outcomes.list_acts_on_postponement(sitting, sitting.reason)
-    return (act for act in acts if act[0] in ids)
+    return (act for act in acts if act[0] in reserved_ids)
 
 
 def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
     """Yield the acts that a decision may not have delivered. Idempotency keys identify any that were delivered."""
-    ids = {one.id for one in reserved}
-    standing = {one.nomination_id for one in decision.standing}
+    reserved_ids = {case.id for case in reserved}
+    recipient_ids = {recipient.nomination_id for recipient in decision.standing}
     yield from decision_outcomes.list_acts_on_annulment(decision)
-    as_drafted = replace(decision, recipients=tuple(replace(one, struck="") for one in decision.recipients))
-    acts = [*decision_outcomes.list_acts_on_drafting(as_drafted), *decision_outcomes.list_acts_on_strike(decision)]
-    struck_by_signer = {one.nomination_id for one in decision.recipients if one.struck_by_signer}
-    release = decision_outcomes.build_release_act(decision, f"{decision.chain}:released")
-    acts += ((one, release) for one in sorted(ids - standing - struck_by_signer))
+
+    first_draft = replace(
+        decision, recipients=tuple(replace(recipient, struck="") for recipient in decision.recipients)
+    )
+    acts = [*decision_outcomes.list_acts_on_drafting(first_draft), *decision_outcomes.list_acts_on_strike(decision)]
+    ids_struck_by_signer = {recipient.nomination_id for recipient in decision.recipients if recipient.struck_by_signer}
+    release_act = decision_outcomes.build_release_act(decision, f"{decision.chain}:released")
+    acts += ((case_id, release_act) for case_id in sorted(reserved_ids - recipient_ids - ids_struck_by_signer))
     if decision.stage is DecisionStage.SENT_BACK:
         acts += decision_outcomes.list_acts_on_send_back(decision)
-    yield from (act for act in acts if act[0] in ids)
+    yield from (act for act in acts if act[0] in reserved_ids)
+
     if decision.stage is DecisionStage.ISSUED:
         for batch in decision_outcomes.derive_signals(ListChange(DecisionAct.ISSUE, decision, decision)):
-            yield from (act for act in batch.acts if batch.reopens or act[0] in ids)
+            yield from (act for act in batch.acts if batch.reopens or act[0] in reserved_ids)
 
 
 def list_unsent_withdrawals(
@@ -116,16 +145,27 @@ def list_unsent_withdrawals(
     """Yield the nominations that an open list still includes, although they have left it or could not join it."""
     match case:
         case BlocRound(stage=RoundStage.BALLOTING | RoundStage.TIED):
-            listed = {one.nomination_id for one in case.slate} - {*case.withdrawn_ids}
-            is_first = case.stage is RoundStage.BALLOTING and case.second is None
-            refused = (
-                one for one in nominations if one.id in changed_ids and one.stage is not NominationStage.IN_BALLOT
+            listed_ids = {candidate.nomination_id for candidate in case.slate} - {*case.withdrawn_ids}
+            is_first_ballot = case.stage is RoundStage.BALLOTING and case.second is None
+            refused_nominations = (
+                nomination
+                for nomination in nominations
+                if nomination.id in changed_ids and nomination.stage is not NominationStage.IN_BALLOT
             )
-            yield from (one for one in refused if is_first and one.id in listed and not one.is_closed)
+            yield from (
+                nomination
+                for nomination in refused_nominations
+                if is_first_ballot and nomination.id in listed_ids and not nomination.is_closed
+            )
         case Sitting(is_closed=False):
-            listed = {one.nomination_id for one in case.agenda} - {*case.withdrawn_ids}
+            listed_ids = {item.nomination_id for item in case.agenda} - {*case.withdrawn_ids}
         case Decision(stage=DecisionStage.IN_SIGNING) if case.kind.takes_from_lists:
-            listed = {one.nomination_id for one in case.standing}
+            listed_ids = {recipient.nomination_id for recipient in case.standing}
         case _:
             return
-    yield from (one for one in nominations if one.id in listed and one.stage is NominationStage.WITHDRAWN)
+
+    yield from (
+        nomination
+        for nomination in nominations
+        if nomination.id in listed_ids and nomination.stage is NominationStage.WITHDRAWN
+    )

@@ -56,10 +56,11 @@ def classify_movement(movement: Movement | BlocRound) -> MovementCategory:
 
 def classify_movement_length(first_day: date, last_day: date) -> Length:
     """Classify a movement by its length, counting both its first and its last day."""
-    day = timedelta(days=1)
-    after = min(last_day, date.max - day) + day
-    months = 12 * (after.year - first_day.year) + after.month - first_day.month
-    years = (months + (after.day - first_day.day) / 31) / 12
+    one_day = timedelta(days=1)
+    day_after_end = min(last_day, date.max - one_day) + one_day
+    months = 12 * (day_after_end.year - first_day.year) + day_after_end.month - first_day.month
+    years = (months + (day_after_end.day - first_day.day) / 31) / 12
+
     if years <= 1:
         return Length.ONE if years == 1 else Length.UNDER_ONE
     if years < 3:
