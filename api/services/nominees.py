@@ -40,15 +40,15 @@ class TypedNominee:
     """Whether an empty address means the unit itself, rather than that nobody said."""
 
     def to_identity(self) -> SubjectIdentity:
-        typed = self.candidature
-        workplace = typed.workplace or ("" if self.states_workplace or typed.home_unit_id else None)
+        candidature = self.candidature
+        is_workplace_known = candidature.workplace or self.states_workplace or candidature.home_unit_id
         return SubjectIdentity(
-            unit_id=typed.record_unit_id,
-            kind=typed.subject_kind,
-            name=typed.subject_name,
-            workplace=workplace,
-            birth=typed.birth,
-            staff_number=typed.staff_number,
+            unit_id=candidature.record_unit_id,
+            kind=candidature.subject_kind,
+            name=candidature.subject_name,
+            workplace=candidature.workplace if is_workplace_known else None,
+            birth=candidature.birth,
+            staff_number=candidature.staff_number,
         )
 
 
@@ -68,17 +68,17 @@ class NomineeMatch:
         return self.use_record(self.matches[0]) if self.matches and not self.is_in_doubt else self.as_new
 
     def use_record(self, record: Subject) -> Candidature:
-        chosen = replace(self.as_new, subject_id=record.id, subject_name=record.name)
-        if record.kind in NON_UNIT_SUBJECT_KINDS or chosen.home_unit_id:
-            return chosen
+        candidature = replace(self.as_new, subject_id=record.id, subject_name=record.name)
+        if record.kind in NON_UNIT_SUBJECT_KINDS or candidature.home_unit_id:
+            return candidature
         # Papers print a collective's workplace from its record; older records have it in their name.
-        particulars = replace(chosen.particulars, address=record.workplace)
-        return replace(chosen, workplace=record.workplace, particulars=particulars)
+        particulars = replace(candidature.particulars, address=record.workplace)
+        return replace(candidature, workplace=record.workplace, particulars=particulars)
 
     def apply_answer(self, subject_id: str) -> Candidature | None:
         """Return the candidature for the record that the user chose; None if a choice is needed and none was made."""
-        if chosen := next((record for record in self.namesakes if record.id == subject_id), None):
-            return self.use_record(chosen)
+        if chosen_record := next((record for record in self.namesakes if record.id == subject_id), None):
+            return self.use_record(chosen_record)
         if subject_id == self.as_new.subject_id:
             return self.as_new
         return None if self.is_in_doubt else self.candidature
@@ -122,29 +122,39 @@ class NomineeFinder:
 
     def load_records(self, nominees: Iterable[TypedNominee]) -> None:
         """Load at once the records that `find` needs for these nominees."""
-        named = (nominee for nominee in nominees if nominee.candidature.subject_name)
-        identities = {placed.to_identity() for nominee in named for placed in (nominee, self._place(nominee))}
+        identities = set()
+        for nominee in nominees:
+            if nominee.candidature.subject_name:
+                identities.add(nominee.to_identity())
+                identities.add(self._place(nominee).to_identity())
         self._candidates = self._database.subject_records.load_candidates(identities)
 
     def remember(self, candidature: Candidature) -> None:
         """Add a spreadsheet row's details to the cached record, so that later rows are compared with them."""
-        typed = build_new_record(TypedNominee(candidature, states_workplace=True).to_identity(), "", ())
-        known = self._candidates.by_id.get(candidature.subject_id) or replace(typed, id=candidature.subject_id)
-        birth = max(known.birth, typed.birth, key=len)
-        number = known.staff_number or typed.staff_number
-        self._candidates.add(replace(known, birth=birth, staff_number=number))
+        typed_record = build_new_record(TypedNominee(candidature, states_workplace=True).to_identity(), "", ())
+        subject_id = candidature.subject_id
+        cached_record = self._candidates.by_id.get(subject_id) or replace(typed_record, id=subject_id)
+        birth = max(cached_record.birth, typed_record.birth, key=len)
+        staff_number = cached_record.staff_number or typed_record.staff_number
+        self._candidates.add(replace(cached_record, birth=birth, staff_number=staff_number))
 
     def find(self, nominee: TypedNominee) -> NomineeMatch:
-        typed = nominee.candidature
-        if not typed.home_unit_id and (not typed.subject_name or self.is_name_of_proposer(typed.subject_name)):
-            return NomineeMatch(_as_proposer_itself(typed))
-        placed = self._place(nominee)
-        if placed.candidature.is_other_unit_itself:
-            return NomineeMatch(placed.candidature)
-        at_proposer = self._match(nominee) if not typed.home_unit_id else None
-        if at_proposer and (placed == nominee or (at_proposer.matches and not at_proposer.is_in_doubt)):
-            return at_proposer
-        return self._match(placed)
+        """Match a nominee against the records of the proposing unit, or else of the nominee's home unit."""
+        candidature = nominee.candidature
+        name = candidature.subject_name
+        if not candidature.home_unit_id and (not name or self.is_name_of_proposer(name)):
+            return NomineeMatch(_as_proposer_itself(candidature))
+
+        placed_nominee = self._place(nominee)
+        if placed_nominee.candidature.is_other_unit_itself:
+            return NomineeMatch(placed_nominee.candidature)
+
+        if not candidature.home_unit_id:
+            proposer_match = self._match(nominee)
+            is_certain = proposer_match.matches and not proposer_match.is_in_doubt
+            if placed_nominee == nominee or is_certain:
+                return proposer_match
+        return self._match(placed_nominee)
 
     def fill_from_record(self, candidature: Candidature) -> Candidature:
         """Complete a candidature that names its record by id; raise SubjectElsewhere if the actor may not read it."""
@@ -154,9 +164,11 @@ class NomineeFinder:
             return candidature
         if candidature.record_unit_id not in self._readable_unit_ids:
             raise SubjectElsewhere(subject=candidature.subject_id)
+
         record = self._find_record(candidature.subject_id)
-        is_kept = record is not None and self._record_belongs_to_unit(record, candidature.record_unit_id)
-        name = candidature.subject_name or (record.name if record and is_kept else "")
+        is_record_in_unit = record is not None and self._record_belongs_to_unit(record, candidature.record_unit_id)
+        name = candidature.subject_name or (record.name if record and is_record_in_unit else "")
+
         is_other_record = candidature.subject_id != self.unit_id and not candidature.home_unit_id
         if (
             is_other_record
@@ -164,13 +176,14 @@ class NomineeFinder:
             and self.is_name_of_proposer(name)
         ):
             return _as_proposer_itself(replace(candidature, subject_id=""))
-        named = replace(candidature, subject_id="", subject_name=name)
-        if is_other_record and home_unit.find_unit_that_is_nominee(named, self._unit_names):
-            return self._place(TypedNominee(named, states_workplace=True)).candidature
-        if record is None or not is_kept:
+        candidature_without_id = replace(candidature, subject_id="", subject_name=name)
+        if is_other_record and home_unit.find_unit_that_is_nominee(candidature_without_id, self._unit_names):
+            return self._place(TypedNominee(candidature_without_id, states_workplace=True)).candidature
+
+        if record is None or not is_record_in_unit:
             return candidature
-        completed = candidature if candidature.workplace else NomineeMatch(candidature).use_record(record)
-        return replace(completed, subject_name=candidature.subject_name or record.name)
+        full_candidature = candidature if candidature.workplace else NomineeMatch(candidature).use_record(record)
+        return replace(full_candidature, subject_name=candidature.subject_name or record.name)
 
     def _record_belongs_to_unit(self, record: Subject, unit_id: str) -> bool:
         is_inherited = self._units.resolve_active_unit_id(record.unit_id, self._today) == unit_id
@@ -190,20 +203,24 @@ class NomineeFinder:
         Use the unit that was given. Otherwise use a unit named in the nominee's name or workplace, if the award
         allows that or the nominee is that unit itself.
         """
-        typed = nominee.candidature
-        unit_id, workplace = home_unit.find_named_unit(typed, self._unit_names)
-        is_itself = bool(home_unit.find_unit_that_is_nominee(typed, self._unit_names))
-        if typed.home_unit_id and (unit_id != typed.home_unit_id or typed.subject_id):
-            workplace = workplace if unit_id == typed.home_unit_id else typed.particulars.address
-            unit_id = typed.home_unit_id
-            is_itself = typed.subject_id == unit_id or not (typed.subject_id or typed.subject_name)
+        candidature = nominee.candidature
+        unit_id, workplace = home_unit.find_named_unit(candidature, self._unit_names)
+        is_unit_itself = bool(home_unit.find_unit_that_is_nominee(candidature, self._unit_names))
+        if candidature.home_unit_id and (unit_id != candidature.home_unit_id or candidature.subject_id):
+            workplace = workplace if unit_id == candidature.home_unit_id else candidature.particulars.address
+            unit_id = candidature.home_unit_id
+            names_subject = candidature.subject_id or candidature.subject_name
+            is_unit_itself = candidature.subject_id == unit_id or not names_subject
         if unit_id in {"", self.unit_id}:
             return nominee
-        name = self._units.get_history(unit_id).name_on(self._today)
-        placed = home_unit.with_home_unit(typed, unit_id, name, workplace, is_unit_itself=is_itself)
+
+        unit_name = self._units.get_history(unit_id).name_on(self._today)
+        placed_candidature = home_unit.with_home_unit(
+            candidature, unit_id, unit_name, workplace, is_unit_itself=is_unit_itself
+        )
         # Another unit is never a collective within this one, so proposing it is refused if it must propose itself.
-        is_placed = typed.home_unit_id or is_itself or self._is_allowed(placed)
-        return replace(nominee, candidature=placed) if is_placed else nominee
+        is_placed = candidature.home_unit_id or is_unit_itself or self._is_allowed(placed_candidature)
+        return replace(nominee, candidature=placed_candidature) if is_placed else nominee
 
     def _is_allowed(self, placed: Candidature) -> bool:
         """Return whether the proposing unit may propose this award for a nominee of the candidature's home unit."""
@@ -220,16 +237,22 @@ class NomineeFinder:
         match = match_identity(identity, candidates)
         if identity.unit_id not in self._readable_unit_ids:
             return NomineeMatch(replace(nominee.candidature, subject_id=self._choose_record_without_asking(identity)))
-        as_new = replace(nominee.candidature, subject_id=build_new_record_id(identity, self._candidates.by_id))
+
+        new_candidature = replace(nominee.candidature, subject_id=build_new_record_id(identity, self._candidates.by_id))
         if match.outcome is MatchOutcome.NEW:
             for record in candidates:
                 is_alike = is_same_name(record.name, identity.name) and _has_workplace(record, identity)
                 if is_alike and not can_subject_be_both_kinds(record.kind, identity.kind):
-                    return NomineeMatch(as_new, (record,))  # most likely a slip in the kind, which proposing refuses
-        people = (follow_joins(record, candidates) for record in candidates if record.kind is identity.kind)
+                    # Most likely a slip in the kind, which proposing refuses.
+                    return NomineeMatch(new_candidature, (record,))
+
         is_in_doubt = match.outcome is MatchOutcome.POSSIBLE_NAMESAKE
-        namesakes = people if identity.kind in NON_UNIT_SUBJECT_KINDS else match.records if is_in_doubt else ()
-        return NomineeMatch(as_new, match.records, is_in_doubt, tuple(dict.fromkeys(namesakes)))
+        namesakes: Iterable[Subject] = ()
+        if identity.kind in NON_UNIT_SUBJECT_KINDS:
+            namesakes = [follow_joins(record, candidates) for record in candidates if record.kind is identity.kind]
+        elif is_in_doubt:
+            namesakes = match.records
+        return NomineeMatch(new_candidature, match.records, is_in_doubt, tuple(dict.fromkeys(namesakes)))
 
     def _choose_record_without_asking(self, identity: SubjectIdentity) -> str:
         """Choose the record of a nominee in a unit whose records the user may not read.
@@ -242,8 +265,11 @@ class NomineeFinder:
             is_repeat = has_same_details and _has_workplace(record, identity)
             if (match.outcome is MatchOutcome.SAME or is_repeat) and is_same_name(record.name, identity.name):
                 return record.id
-        while record_of_other := self._find_record(new_id := build_new_record_id(identity, self._candidates.by_id)):
+
+        new_id = build_new_record_id(identity, self._candidates.by_id)
+        while record_of_other := self._find_record(new_id):
             self._candidates.add(record_of_other)  # renamed since its id was derived
+            new_id = build_new_record_id(identity, self._candidates.by_id)
         return new_id
 
 
@@ -256,11 +282,12 @@ def may_be_on_record_at(database: Database, candidature: Candidature, unit_id: s
     """Return whether a person or household without a record in their own unit may have one in ``unit_id``."""
     if candidature.subject_kind not in NON_UNIT_SUBJECT_KINDS:
         return False
-    here = TypedNominee(candidature, states_workplace=True).to_identity()
-    there = replace(here, unit_id=unit_id)
-    candidates = database.subject_records.load_candidates({here, there})
-    is_new = candidature.subject_id not in candidates.by_id
-    return is_new and match_identity(there, candidates.list_for(there)).outcome is not MatchOutcome.NEW
+    own_identity = TypedNominee(candidature, states_workplace=True).to_identity()
+    identity_in_unit = replace(own_identity, unit_id=unit_id)
+    candidates = database.subject_records.load_candidates({own_identity, identity_in_unit})
+    if candidature.subject_id in candidates.by_id:
+        return False
+    return match_identity(identity_in_unit, candidates.list_for(identity_in_unit)).outcome is not MatchOutcome.NEW
 
 
 def _has_workplace(record: Subject, identity: SubjectIdentity) -> bool:

@@ -57,16 +57,16 @@ class RateLimit:
     def count_failed_attempt(self, caller: str, failure_type: type[Exception]) -> Iterator[None]:
         """Take a token up front, to limit concurrent attempts; refund it unless ``failure_type`` is raised."""
         self.consume_token(caller)
-        is_wrong = False
+        has_failed = False
         try:
             yield
         except failure_type:
-            is_wrong = True
+            has_failed = True
             raise
         finally:
             with self._lock:
                 bucket = self._buckets.get(get_rate_limit_key(caller))
-                if bucket and not is_wrong:
+                if bucket and not has_failed:
                     bucket.tokens += 1
 
     def get_attempt_lock(self, caller: str) -> asyncio.Lock:
@@ -80,11 +80,12 @@ class RateLimit:
         with self._lock:
             now = self._clock()
             bucket = self._buckets.pop(caller, None) or _Bucket(self._burst, now)
-            gained = (now - bucket.filled_at) / self._seconds_each
-            bucket = _Bucket(min(self._burst, bucket.tokens + gained), now)
+            new_tokens = (now - bucket.filled_at) / self._seconds_each
+            bucket = _Bucket(min(self._burst, bucket.tokens + new_tokens), now)
             self._buckets[caller] = bucket
             while len(self._buckets) > MAX_TRACKED_CALLERS:
                 self._buckets.popitem(last=False)
+
             if bucket.tokens < 1:
                 # A refused request costs no token, so a retry after the stated delay succeeds.
                 return max(1, math.ceil((1 - bucket.tokens) * self._seconds_each))
@@ -95,14 +96,14 @@ class RateLimit:
 def get_rate_limit_key(address: str) -> str:
     """Return the IP address itself, or its /64 network for IPv6."""
     try:
-        found = ipaddress.ip_address(address.partition("%")[0])
+        ip_address = ipaddress.ip_address(address.partition("%")[0])
     except ValueError:
         return address
-    if isinstance(found, ipaddress.IPv6Address):
-        if found.ipv4_mapped is not None:
-            return str(found.ipv4_mapped)
-        return str(ipaddress.ip_network((found, _IPV6_PREFIX_BITS), strict=False))
-    return str(found)
+    if isinstance(ip_address, ipaddress.IPv6Address):
+        if ip_address.ipv4_mapped is not None:
+            return str(ip_address.ipv4_mapped)
+        return str(ipaddress.ip_network((ip_address, _IPV6_PREFIX_BITS), strict=False))
+    return str(ip_address)
 
 
 MAX_CONCURRENT_EXPORTS = 2
@@ -172,9 +173,9 @@ class SignInLimits:
         login = login[:MAX_LOGIN_LENGTH]
         caller_key = f"{login} {device or get_rate_limit_key(ip_address)}"
         async with self.here.get_attempt_lock(caller_key):
-            with ExitStack() as counted:
-                counted.enter_context(self.here.count_failed_attempt(caller_key, SignInRefused))
+            with ExitStack() as attempt_counters:
+                attempt_counters.enter_context(self.here.count_failed_attempt(caller_key, SignInRefused))
                 if not device:
-                    counted.enter_context(self.place.count_failed_attempt(ip_address, SignInRefused))
-                    counted.enter_context(self.account.count_failed_attempt(login, SignInRefused))
+                    attempt_counters.enter_context(self.place.count_failed_attempt(ip_address, SignInRefused))
+                    attempt_counters.enter_context(self.account.count_failed_attempt(login, SignInRefused))
                 yield

@@ -1,6 +1,7 @@
 """Load the rules that a sitting or a decision follows, from the rulebooks of its cases."""
 
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import chain
 
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.decision.decision import Decision
@@ -13,7 +14,7 @@ from suyton.ports import Rulebooks
 
 
 def list_case_rules(rulebooks: Rulebooks, cases: Iterable[Nomination]) -> list[CaseRules]:
-    return [CaseRules(rulebooks.of(one), one.award_id, one.subject_kind) for one in cases]
+    return [CaseRules(rulebooks.of(case), case.award_id, case.subject_kind) for case in cases]
 
 
 def list_agenda_rules(queries: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> list[CaseRules]:
@@ -25,12 +26,16 @@ def list_rules_of_agendas(
     queries: CaseQueries, rulebooks: Rulebooks, sittings: Iterable[Sitting]
 ) -> list[list[CaseRules]]:
     """List the agenda rules of each sitting, with one query."""
-    agendas = [
-        _list_first_id_of_each_group((one.award_id, one.nomination_id) for one in sitting.all_items)
-        for sitting in sittings
-    ]
-    cases = queries.find_nominations_by_id([one for ids in agendas for one in ids])
-    return [list_case_rules(rulebooks, (cases[one] for one in ids)) for ids in agendas]
+    ids_per_sitting = []
+    for sitting in sittings:
+        award_and_case_ids = ((item.award_id, item.nomination_id) for item in sitting.all_items)
+        ids_per_sitting.append(_list_first_id_of_each_group(award_and_case_ids))
+    cases_by_id = queries.find_nominations_by_id(chain.from_iterable(ids_per_sitting))
+
+    rules_per_sitting = []
+    for case_ids in ids_per_sitting:
+        rules_per_sitting.append(list_case_rules(rulebooks, (cases_by_id[case_id] for case_id in case_ids)))
+    return rules_per_sitting
 
 
 def load_sitting_rulebook(queries: CaseQueries, rulebooks: Rulebooks, sitting: Sitting) -> Rulebook:
@@ -45,13 +50,16 @@ def load_decision_rulebooks(
     queries: CaseQueries, rulebooks: Rulebooks, decisions: Sequence[Decision]
 ) -> Mapping[str, Rulebook]:
     """Map each decision's id to its rulebook, with one query. A draft whose nominations are not stored is left out."""
-    ids = {one.id: _list_first_recipient_of_each_kind(one) for one in decisions}
-    cases = queries.find_nominations_by_id(id_ for some in ids.values() for id_ in some)
-    return {
-        one.id: _build_decision_rulebook(rulebooks, one, (cases[id_] for id_ in ids[one.id]))
-        for one in decisions
-        if all(id_ in cases for id_ in ids[one.id])
-    }
+    case_ids_by_decision_id = {decision.id: _list_first_recipient_of_each_kind(decision) for decision in decisions}
+    cases_by_id = queries.find_nominations_by_id(chain.from_iterable(case_ids_by_decision_id.values()))
+
+    rulebooks_by_decision_id = {}
+    for decision in decisions:
+        case_ids = case_ids_by_decision_id[decision.id]
+        if all(case_id in cases_by_id for case_id in case_ids):
+            cases = [cases_by_id[case_id] for case_id in case_ids]
+            rulebooks_by_decision_id[decision.id] = _build_decision_rulebook(rulebooks, decision, cases)
+    return rulebooks_by_decision_id
 
 
 def load_decision_rulebook(queries: CaseQueries, rulebooks: Rulebooks, decision: Decision) -> Rulebook:
@@ -60,18 +68,18 @@ def load_decision_rulebook(queries: CaseQueries, rulebooks: Rulebooks, decision:
 
 
 def _build_decision_rulebook(rulebooks: Rulebooks, decision: Decision, cases: Iterable[Nomination]) -> Rulebook:
-    rules = [CaseRules(rulebooks.of(one), decision.award_id, one.subject_kind) for one in cases]
+    rules = [CaseRules(rulebooks.of(case), decision.award_id, case.subject_kind) for case in cases]
     return sharing.build_decision_rulebook(rules)
 
 
 def _list_first_recipient_of_each_kind(decision: Decision) -> list[str]:
     # A case that was struck out may have been proposed again since, under other rules.
     recipients = decision.standing or decision.recipients
-    return _list_first_id_of_each_group((one.subject_kind, one.nomination_id) for one in recipients)
+    return _list_first_id_of_each_group((recipient.subject_kind, recipient.nomination_id) for recipient in recipients)
 
 
 def _list_first_id_of_each_group(groups_and_ids: Iterable[tuple[str, str]]) -> list[str]:
     first_ids: dict[str, str] = {}
-    for group, id_ in groups_and_ids:
-        first_ids.setdefault(group, id_)
+    for group, nomination_id in groups_and_ids:
+        first_ids.setdefault(group, nomination_id)
     return list(first_ids.values())

@@ -17,10 +17,11 @@ class Translator(Protocol):
 
 def describe_skipped_rows(ctx: Translator, passed: Sequence[SkippedRow]) -> Iterator[tuple[str, str]]:
     """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
-    for why in dict.fromkeys(one.why for one in passed):
-        alike = (one for one in passed if one.why == why)
-        rows = [f"{format_cell_place(ctx, one.place)} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
-        yield ctx.say(f"passed_as.{why}", count=len(rows)), join_first_names_and_count_rest(ctx, rows, MAX_NAMES_SHOWN)
+    for reason in dict.fromkeys(row.why for row in passed):
+        rows = (row for row in passed if row.why == reason)
+        row_texts = [f"{format_cell_place(ctx, row.place)} “{row.text[:MAX_ROW_CHARS_SHOWN]}”" for row in rows]
+        label = ctx.say(f"passed_as.{reason}", count=len(row_texts))
+        yield label, join_first_names_and_count_rest(ctx, row_texts, MAX_NAMES_SHOWN)
 
 
 MAX_ROW_CHARS_SHOWN = 60
@@ -34,6 +35,6 @@ def format_cell_place(ctx: Translator, place: str) -> str:
 
 
 def join_first_names_and_count_rest(ctx: Translator, names: Sequence[str], limit: int) -> str:
-    shown = "; ".join(names[:limit])
-    more = len(names) - limit
-    return ctx.say("page.entry_list.more", names=shown, count=more) if more > 0 else shown
+    shown_names = "; ".join(names[:limit])
+    hidden_count = len(names) - limit
+    return ctx.say("page.entry_list.more", names=shown_names, count=hidden_count) if hidden_count > 0 else shown_names

@@ -25,11 +25,11 @@ def load_and_store_rulebooks(
     try:
         rulebooks = archive_rulebooks(packs, database.rulebooks)
         for province in database.case_queries.list_provinces():
-            in_force = rulebooks.in_force(province.id)
+            province_rules = rulebooks.in_force(province.id)
             today = datetime.now(HANOI).date()
-            for rule, why in in_force.list_rejected_rules(today).items():
-                log.warning("rules.left_out %s %s: %s", province.id, rule.key.removesuffix("@"), why)
-            for conflict in in_force.list_conflicts(today):
+            for rule, reason in province_rules.list_rejected_rules(today).items():
+                log.warning("rules.left_out %s %s: %s", province.id, rule.key.removesuffix("@"), reason)
+            for conflict in province_rules.list_conflicts(today):
                 log.warning("rules.conflict %s: %s", province.id, conflict)
         return rulebooks
     except SQLAlchemyError as error:

@@ -32,7 +32,8 @@ def fill_candidature_from_form(database: Database, base: Candidature, fields: Ma
     subject_kind = _find_enum_member(SubjectKind, fields.get("subject_kind")) or base.subject_kind
     subject_name = " ".join(fields.get("subject_name", "").split())
     particulars = _read_nominee_details(fields, subject_kind, subject_name)
-    personal = fields if subject_kind is SubjectKind.INDIVIDUAL else {}
+    personal_fields = fields if subject_kind is SubjectKind.INDIVIDUAL else {}
+
     candidature = replace(
         base,
         kind=kind,
@@ -41,8 +42,8 @@ def fill_candidature_from_form(database: Database, base: Candidature, fields: Ma
         occupation=_find_enum_member(Occupation, fields.get("occupation")),
         particulars=particulars,
         workplace=particulars.address,
-        birth=read_typed_birth(personal.get("birth", "")),
-        staff_number=personal.get("staff_number", ""),
+        birth=read_typed_birth(personal_fields.get("birth", "")),
+        staff_number=personal_fields.get("staff_number", ""),
         ground_id=fields.get("ground_id", ""),
         achievement_id="",
         achievement_name=fields.get("achievement", ""),
@@ -64,14 +65,15 @@ def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
 
     Skip each number whose stored case was cancelled for the office's error or covers another period.
     """
-    as_released = replace(candidature, keeps_long_id=True)
-    id_ = candidature.nomination_id
-    long_id = as_released.nomination_id
-    found = database.case_queries.find_nominations_by_id([id_, long_id])
-    stored = found.get(id_) or found.get(long_id)
-    if stored and (is_ready_for_new_attempt(stored) or candidature.is_for_other_period(stored)):
+    candidature_with_long_id = replace(candidature, keeps_long_id=True)
+    nomination_id = candidature.nomination_id
+    long_id = candidature_with_long_id.nomination_id
+    cases_by_id = database.case_queries.find_nominations_by_id([nomination_id, long_id])
+    stored_case = cases_by_id.get(nomination_id) or cases_by_id.get(long_id)
+
+    if stored_case and (is_ready_for_new_attempt(stored_case) or candidature.is_for_other_period(stored_case)):
         return choose_attempt(database, replace(candidature, attempt=candidature.attempt + 1, keeps_long_id=False))
-    return as_released if stored and stored.id != id_ else candidature
+    return candidature_with_long_id if stored_case and stored_case.id != nomination_id else candidature
 
 
 def check_movement_and_year(database: Database, candidature: Candidature, rule: AwardRule, today: date) -> None:
@@ -80,12 +82,12 @@ def check_movement_and_year(database: Database, candidature: Candidature, rule: 
     if is_for_movement or (candidature.achievement_id and rule.ways(CommendationKind.MOVEMENT)):
         queries = database.case_queries
         movements = database.movements.list_movements()
-        own_ids = {
-            id_
-            for id_ in {one.province_id for one in movements}
-            if queries.get_province(id_).id == queries.get_province_of_unit(candidature.unit_id).id
-        }
-        check_movement_identified(candidature, [one for one in movements if one.province_id in own_ids])
+        own_province_ids = set()
+        for province_id in {movement.province_id for movement in movements}:
+            if queries.get_province(province_id).id == queries.get_province_of_unit(candidature.unit_id).id:
+                own_province_ids.add(province_id)
+        own_movements = [movement for movement in movements if movement.province_id in own_province_ids]
+        check_movement_identified(candidature, own_movements)
     check_year_follows_achievement(candidature, rule, today)
 
 
@@ -95,10 +97,10 @@ def _find_enum_member(members: Iterable[EnumT], text: str | None) -> EnumT | Non
 
 def _read_nominee_details(fields: Mapping[str, str], kind: SubjectKind, name: str) -> Particulars:
     """Read the particulars (address, honorific, post…) that apply to this kind of subject."""
-    order = fields.get("state_order", "")
+    state_order = fields.get("state_order", "")
     if not name:
-        return Particulars(state_order=order)
-    particulars = Particulars(address=fields.get("address", ""), state_order=order)
+        return Particulars(state_order=state_order)
+    particulars = Particulars(address=fields.get("address", ""), state_order=state_order)
     if kind is not SubjectKind.INDIVIDUAL:
         return particulars
     return replace(
@@ -112,11 +114,11 @@ def _read_nominee_details(fields: Mapping[str, str], kind: SubjectKind, name: st
 
 def suggest_fix_for_all_caps_name(candidature: Candidature, typed_name: str) -> str:
     """Return the usual spelling of a name typed in capitals; "" if it needs no fix or a record supplies the name."""
-    typed = " ".join(typed_name.split())
-    if strip_namesake_suffix(candidature.subject_name) != strip_namesake_suffix(typed):
+    name = " ".join(typed_name.split())
+    if strip_namesake_suffix(candidature.subject_name) != strip_namesake_suffix(name):
         return ""
-    better = fix_all_caps(typed, is_person=candidature.subject_kind in NON_UNIT_SUBJECT_KINDS)
-    return "" if better == typed else better
+    fixed_name = fix_all_caps(name, is_person=candidature.subject_kind in NON_UNIT_SUBJECT_KINDS)
+    return "" if fixed_name == name else fixed_name
 
 
 def lacks_occupation(candidature: Candidature) -> bool:

@@ -39,34 +39,47 @@ class AssignmentActs:
                 return get_staff_province_id(self.database.case_queries.list_provinces(), request.actor, at)
         return next(iter(request.actor.scopes(Role.CHAIRMAN, at)), "")
 
+    def _find_recorded_start(self, province_id: str, assignment_id: str) -> datetime | None:
+        for assignment in self.database.accounts.list_signing_assignments(province_id):
+            if assignment.id == assignment_id:
+                return assignment.valid_from
+        return None
+
     def _record_assignment(self, actor: Actor, key: str, request: Assign) -> Receipt:
         _, act_id, now = get_actor_key_and_time(actor, key)
         province_id = self._find_province_id(request, now) if request.province_id is None else request.province_id
-        signer_id = request.signer_id
-        given = request.paper
-        paper = PaperAssignment(given.number, given.decided_on, given.scan) if given else None
-        roles = (Role.RECORDS_CLERK, Role.STANDING_OFFICER) if paper else (Role.CHAIRMAN,)
+        paper = None
+        if request.paper:
+            paper = PaperAssignment(request.paper.number, request.paper.decided_on, request.paper.scan)
+
+        allowed_roles = (Role.RECORDS_CLERK, Role.STANDING_OFFICER) if paper else (Role.CHAIRMAN,)
         # Look up the account only for an authorised actor, so that others learn nothing.
-        if any(actor.scopes(role, now) for role in roles):
-            load_colleague_as_actor(self.database, actor, signer_id, now)
-            if given and paper and (pages := [one for one in (paper.scan, *given.photos) if one]):
-                paper = replace(paper, scan=self.file_access.combine_uploads_into_scan(actor, pages).document)
-        id_ = derive_id_from_key(act_id, "a")
-        start = request.valid_from or (start_of_day(paper.decided_on) if paper else None)
-        if start is None:
+        if any(actor.scopes(role, now) for role in allowed_roles):
+            load_colleague_as_actor(self.database, actor, request.signer_id, now)
+            if request.paper and paper:
+                uploads = [upload for upload in (paper.scan, *request.paper.photos) if upload]
+                if uploads:
+                    paper = replace(paper, scan=self.file_access.combine_uploads_into_scan(actor, uploads).document)
+
+        assignment_id = derive_id_from_key(act_id, "a")
+        if request.valid_from:
+            valid_from = request.valid_from
+        elif paper:
+            valid_from = start_of_day(paper.decided_on)
+        else:
             # A repeated request keeps the start that it was given at first.
-            existing = self.database.accounts.list_signing_assignments(province_id)
-            start = next((one.valid_from for one in existing if one.id == id_), now)
+            valid_from = self._find_recorded_start(province_id, assignment_id) or now
+
         assignment = Assignment(
-            id=id_,
+            id=assignment_id,
             province_id=province_id,
             chairman_id=actor.account_id,
-            signer_id=signer_id,
-            valid_from=start,
+            signer_id=request.signer_id,
+            valid_from=valid_from,
             valid_to=request.valid_to,
         )
         if paper:
             chairmen = self.database.accounts.list_role_holders({Role.CHAIRMAN}, province_id, now)
-            chairman_id = next((one.id for one, _ in chairmen), "")
+            chairman_id = next((account.id for account, _ in chairmen), "")
             assignment = replace(assignment, chairman_id=chairman_id, paper=paper)
         return self.database.accounts.record_signing_assignment(assignment, actor, act_id, now)

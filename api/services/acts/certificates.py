@@ -55,15 +55,15 @@ class CertificateActs:
 
     def remember_revocations(self, uploaded: Sequence[AuthorityPart]) -> None:
         """Store permanently the entries of the CRLs in use and of the uploaded ones, even if those are outdated."""
-        trusted = self._load_trust()
+        trust = self._load_trust()
         for part in uploaded:
             with self.store.open(part.file.sha256) as content:
                 (der,) = split_der_objects(content.read())
             if part.place.startswith(f"{CRLS}/"):
-                trusted = replace(trusted, crls=(*trusted.crls, parse_crl_cached(der)))
+                trust = replace(trust, crls=(*trust.crls, parse_crl_cached(der)))
             else:
-                trusted = replace(trusted, intermediates=(*trusted.intermediates, parse_certificate(der)))
-        remember_revocations(trusted, self.database.revocations, self.database.certificates.list_files())
+                trust = replace(trust, intermediates=(*trust.intermediates, parse_certificate(der)))
+        remember_revocations(trust, self.database.revocations, self.database.certificates.list_files())
 
     def _load_trust(self) -> TrustSnapshot:
         try:
@@ -74,28 +74,29 @@ class CertificateActs:
     def _store_authority_file(self, actor: Actor, content: bytes, name: str, now: datetime) -> EnterAuthority:
         def store(content: bytes, name: str) -> DocumentReference:
             name = sanitize_file_name(name)
-            stored = self.store.put(BytesIO(content), "application/octet-stream", name, "authority")
-            self.database.uploads.record_upload(stored, actor.account_id, name, now)
-            return stored
+            reference = self.store.put(BytesIO(content), "application/octet-stream", name, "authority")
+            self.database.uploads.record_upload(reference, actor.account_id, name, now)
+            return reference
 
         signers = list_possible_crl_signers(self._load_trust(), self.database.certificates.list_files())
-        found = split_authority_file(content, name, signers)
-        whole = store(content, name)
+        pieces = split_authority_file(content, name, signers)
+        whole_file = store(content, name)
+
         parts = []
-        for one in found:
-            file = store(one.content, name if len(found) == 1 else f"{one.issuer} - {name}")
-            parts.append(AuthorityPart(file, one.place, one.issuer, one.valid_to.isoformat() if one.valid_to else ""))
-        return EnterAuthority(actor, whole, tuple(parts), dict(self._iter_old_and_new_crl_paths(signers)))
+        for piece in pieces:
+            file = store(piece.content, name if len(pieces) == 1 else f"{piece.issuer} - {name}")
+            valid_to = piece.valid_to.isoformat() if piece.valid_to else ""
+            parts.append(AuthorityPart(file, piece.place, piece.issuer, valid_to))
+        return EnterAuthority(actor, whole_file, tuple(parts), dict(self._iter_old_and_new_crl_paths(signers)))
 
     def _iter_old_and_new_crl_paths(self, signers: Sequence[x509.Certificate]) -> Iterator[tuple[str, str]]:
         for place, file in self.database.province_settings.list_uploaded_files().items():
             if place.startswith(f"{CRLS}/"):
                 # An unreadable file, or one with several lists that a release stored whole, keeps its place.
                 with suppress(AuthorityUnreadable, ValueError), self.store.open(file.sha256) as content:
-                    (listed,) = split_authority_file(content.read(), file.name, signers)
-                    yield place, listed.place
+                    (crl_file,) = split_authority_file(content.read(), file.name, signers)
+                    yield place, crl_file.place
 
     def unbind_certificate(self, fingerprint: str, key: str, request: Unbind) -> Receipt:
-        return self.database.certificates.unbind(
-            fingerprint, *get_actor_key_and_time(request.actor, key), request.reason
-        )
+        actor, act_id, now = get_actor_key_and_time(request.actor, key)
+        return self.database.certificates.unbind(fingerprint, actor, act_id, now, request.reason)

@@ -95,9 +95,9 @@ class RequestEnricher:
             case RecordStandIn() | RecordPresence() | EnterPaperCount() | ConfirmPaperCount() as request:
                 return await run_in_threadpool(self._enrich_sitting_request, act, request)
             case AddItems() as request:
-                with_rules = await run_in_threadpool(self._add_rules_of_items, act, request)
+                request_with_rules = await run_in_threadpool(self._add_rules_of_items, act, request)
                 await self.sender.wait_for_pending_updates(act, request.nomination_ids)
-                return with_rules
+                return request_with_rules
             case OnDecision() as request:
                 return await run_in_threadpool(self._enrich_decision_request, act, request)
         return act.request
@@ -109,10 +109,11 @@ class RequestEnricher:
         if isinstance(case, BlocRound):
             request = await run_in_threadpool(add_round_facts, self.database, self.rulebooks, case, act.request)
             act = replace(act, request=request)
+
         members = CurrentMembers(self.database, datetime.now(UTC))
-        add = members.add_to_sitting_act if isinstance(case, Sitting) else members.add_to_round_act
+        add_members = members.add_to_sitting_act if isinstance(case, Sitting) else members.add_to_round_act
         try:
-            return await run_in_threadpool(add, case, act.request)
+            return await run_in_threadpool(add_members, case, act.request)
         except DomainError:
             if await self.sender.find_receipt_async(act) is None:
                 raise
@@ -162,13 +163,15 @@ class RequestEnricher:
         now = datetime.now(UTC)
         request.require_permission(case, now)  # before revealing anything
         day_of_receipt.check_day_of_receipt(case, request.received_on, now)
+
         entries = self.database.case_queries.map_entries_by_chain([case.chain], day_of_receipt.RECEIPT_HISTORY_TAGS)
         beginning = day_of_receipt.read_original_rules_and_arrival(case, entries.get(case.chain, ()))
         if case.round_id:
             return replace(request, beginning=beginning)
+
         sha256 = beginning.pack_sha256 or self.rulebooks.read(case.province_id, beginning.pack_id)[0].sha256
-        begun = replace(case, pack_id=beginning.pack_id, pack_sha256=sha256)
-        rules = self.rulebooks.select_for_day_of_receipt(begun, request.received_on)
+        case_with_original_rules = replace(case, pack_id=beginning.pack_id, pack_sha256=sha256)
+        rules = self.rulebooks.select_for_day_of_receipt(case_with_original_rules, request.received_on)
         return replace(request, beginning=beginning, rules=rules.only([case.award_id]))
 
     def _enrich_answer(self, act: SentAct, request: AnswerConsultation | AnswerComplaint) -> Request[Any]:
@@ -195,14 +198,16 @@ class RequestEnricher:
         now = datetime.now(UTC)
         units = self.database.case_queries.list_units()
         id_or_name = request.agency_id
-        found = next((one for one in units if one.id == id_or_name or is_same_name(one.name, id_or_name)), None)
-        agency = found.id if found else id_or_name
-        name = self.database.case_queries.get_unit(agency).name if found else id_or_name
-        staffed = self.database.accounts.list_staffed_scopes(Role.AGENCY_OFFICER, [agency], now)
-        if receipt is None and not (staffed or request.letter):
+        matching_units = (unit for unit in units if unit.id == id_or_name or is_same_name(unit.name, id_or_name))
+        agency = next(matching_units, None)
+        agency_id = agency.id if agency else id_or_name
+        agency_name = self.database.case_queries.get_unit(agency_id).name if agency else id_or_name
+
+        has_officer = bool(self.database.accounts.list_staffed_scopes(Role.AGENCY_OFFICER, [agency_id], now))
+        if receipt is None and not (has_officer or request.letter):
             request.require_permission(self.sender.load_case(act), now)  # before revealing anything
-            raise AgencyHasNoAccount(agency=name)
-        return replace(request, agency_id=agency, agency_name=name)
+            raise AgencyHasNoAccount(agency=agency_name)
+        return replace(request, agency_id=agency_id, agency_name=agency_name)
 
     def _check_awards_open_to_unit(self, act: SentAct, request: Register) -> None:
         """Raise AwardForOthers if the unit registers for an award not open to its kind."""
@@ -234,16 +239,20 @@ class RequestEnricher:
         """Add the nominations' rules; raise Unknown unless all belong to the sitting's province, or MixedRules."""
         sitting = self.sender.load_case(act)
         request.require_permission(sitting, datetime.now(UTC))  # before revealing anything
-        added = self.opener.get_nominations_in_order(request.nomination_ids, sitting.province_id)
-        rules = list_case_rules(self.rulebooks, added)
+        nominations = self.opener.get_nominations_in_order(request.nomination_ids, sitting.province_id)
+        rules = list_case_rules(self.rulebooks, nominations)
         sharing.check_can_share_sitting(rules)
-        return replace(request, rulebook=sharing.build_sitting_rulebook(rules).only(one.award_id for one in added))
+        return replace(
+            request,
+            rulebook=sharing.build_sitting_rulebook(rules).only(nomination.award_id for nomination in nominations),
+        )
 
     def _check_and_add_new_signer(self, decision: Decision, request: Reassign, receipt: Receipt | None) -> Reassign:
         now = datetime.now(UTC)
         if receipt is not None:
             # Already in the audit log, but the workflow may not know: send it again.
             return replace(request, signer_name=decision.signer_name, signer_role=decision.signer_role)
+
         request.require_permission(decision, now)
         account = load_colleague_as_actor(self.database, request.actor, request.signer_id, now)
         signer = drafting.get_current_signer(account, decision.province_id, now)
@@ -253,8 +262,8 @@ class RequestEnricher:
 
     def preview_paper_entry(self, decision: Decision, request: IssueOnPaper | CorrectEntry) -> Decision:
         """Return the decision as it would be after this paper entry; raise any error that the act would raise."""
-        completed = self._add_signer_wages_and_scan(decision, request)
-        step = dry_run_paper_issue_or_correction(self.papers, decision, completed, datetime.now(UTC))
+        full_request = self._add_signer_wages_and_scan(decision, request)
+        step = dry_run_paper_issue_or_correction(self.papers, decision, full_request, datetime.now(UTC))
         return self.database.paper_entries.dry_run_paper_decision_step(step)
 
     def _add_signer_wages_and_scan(
@@ -263,11 +272,13 @@ class RequestEnricher:
         """Add who signed the paper, their signing authority on that day, the base wages and the scan."""
         now = datetime.now(UTC)
         request.require_permission(decision, now)  # before revealing anything
+
         account = load_colleague_as_actor(self.database, request.actor, request.signer_id or decision.signer_id, now)
         day = min(request.signed_on, to_local_date(now))
         signer = drafting.get_signer_on_date(account, decision.province_id, day)
-        signed = replace(decision, signer_id=signer.account_id)
-        assignment = self.database.cases.assignment_on(signed, request.signed_on)
+        decision_with_signer = replace(decision, signer_id=signer.account_id)
+        assignment = self.database.cases.assignment_on(decision_with_signer, request.signed_on)
+
         wages = list_base_wages(self.rulebooks, decision)
         request = replace(request, signer=signer, assignment=assignment, base_wages=wages)
         prints = self.database.paper_entries.list_prints(decision.id)

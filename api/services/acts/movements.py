@@ -24,8 +24,9 @@ class MovementActs:
     async def launch_movement(self, actor: Actor, key: str, request: LaunchMovement) -> Receipt:
         now = datetime.now(UTC)
         await run_in_threadpool(self.file_access.check_may_attach, actor, request.attached_files)
-        owners = await run_in_threadpool(find_managed_province, self.database, actor, now)
-        return await run_in_threadpool(self._record_act, request.build_new_movement(*owners, now), key, request)
+        province_id, standing_body_id = await run_in_threadpool(find_managed_province, self.database, actor, now)
+        movement = request.build_new_movement(province_id, standing_body_id, now)
+        return await run_in_threadpool(self._record_act, movement, key, request)
 
     async def perform_movement_act(self, movement_id: str, key: str, request: OnMovement) -> Receipt:
         movement = await run_in_threadpool(self.database.movements.get_movement, movement_id)

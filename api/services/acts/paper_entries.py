@@ -29,14 +29,16 @@ def attach_scan_and_print_version(
     """
     if not request.attached_files:
         return request
+
     scan = files.combine_uploads_into_scan(request.actor, request.attached_files)
-    on_scan = read_print_version_from_qr(decision, scan.qr_codes)
+    version_on_scan = read_print_version_from_qr(decision, scan.qr_codes)
     check_scan_is_not_draft(decision, scan.text, has_image=scan.has_image)
+
     if isinstance(request, IssueOnPaper):
-        version = choose_print_version(request.print_version, on_scan, prints)
+        version = choose_print_version(request.print_version, version_on_scan, prints)
         request = replace(request, print_version=version)
     else:
-        choose_print_version(decision.print_version, on_scan, prints)
+        choose_print_version(decision.print_version, version_on_scan, prints)
     return replace(request, scan=scan.document, photos=())
 
 

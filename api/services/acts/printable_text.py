@@ -12,8 +12,8 @@ FORM_FIELD_BY_ATTRIBUTE = {"achievement_name": "achievement"}
 
 def check_printable(check: Callable[[str], None], *values: object) -> None:
     """Check every string in the given objects; raise CharacterUnprintable naming the field."""
-    for one in values:
-        for name, text in _iter_nested_strings(one):
+    for value in values:
+        for name, text in _iter_nested_strings(value):
             _check_field_printable(check, name, text)
 
 

@@ -42,27 +42,29 @@ def fill_proposal_defaults(
     """
     now = datetime.now(UTC)
     today = to_local_date(now)
-    units = actor.scopes(Role.UNIT_OFFICER, now)
+    allowed_unit_ids = actor.scopes(Role.UNIT_OFFICER, now)
     if not candidature.unit_id:
-        own_units = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
-        if len(own_units) != 1:
-            raise UnitNeeded(units=", ".join(own_units))
-        candidature = replace(candidature, unit_id=own_units[0])
-    if candidature.unit_id not in units:
+        own_unit_ids = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
+        if len(own_unit_ids) != 1:
+            raise UnitNeeded(units=", ".join(own_unit_ids))
+        candidature = replace(candidature, unit_id=own_unit_ids[0])
+    if candidature.unit_id not in allowed_unit_ids:
         return fill_in_year(candidature, today, today.year)  # reveal nothing to an unauthorised user
+
     queries = database.case_queries
     candidature = match_achievement(database, candidature)
     if not candidature.round_id:
         rules = rulebooks.in_force(queries.get_province_of_unit(candidature.unit_id).id)
-        this_year = get_year_under_review(rules, today)
-        year = fill_in_year(candidature, today, this_year).year
+        year_under_review = get_year_under_review(rules, today)
+        year = fill_in_year(candidature, today, year_under_review).year
         rule = rules.select_rulebook_for_case(candidature.kind, year, today).award(candidature.award_id)
     elif candidature.subject_name:
         round_ = queries.get_round(candidature.round_id)
-        year = this_year = round_.year
+        year = year_under_review = round_.year
         rule = rulebooks.of(round_).award(candidature.award_id)
     else:
         return fill_in_year(candidature, today, today.year)  # the round's year will replace it
+
     histories = queries.get_unit_histories()
     unit_name = histories.get_history(candidature.unit_id).name_on(today)
     finder = NomineeFinder(
@@ -73,14 +75,15 @@ def fill_proposal_defaults(
     )
     if candidature.round_id or candidature.home_unit_id or not route_begins_in_bloc(candidature, rule):
         # The kind, which is known only now, says which day is the last and whether an earlier year needs one.
-        return fill_in_year(
-            candidature, today, today.year if needs_date_for_earlier_year(candidature, rule) else this_year
-        )
+        default_year = today.year if needs_date_for_earlier_year(candidature, rule) else year_under_review
+        return fill_in_year(candidature, today, default_year)
+
     chosen_year = year if candidature.stated_last_day else candidature.year
-    rounds = queries.list_open_rounds(queries.list_round_ids_of_units_or_blocs([candidature.unit_id]))
-    for one in sorted(rounds, key=lambda one: one.year > year):
-        if chosen_year in {0, one.year} and can_unit_still_propose(one, candidature.unit_id, candidature.award_id):
-            return replace(candidature, round_id=one.id, year=one.year)
+    open_rounds = queries.list_open_rounds(queries.list_round_ids_of_units_or_blocs([candidature.unit_id]))
+    for open_round in sorted(open_rounds, key=lambda round_: round_.year > year):  # later years come last
+        has_right_year = chosen_year in {0, open_round.year}
+        if has_right_year and can_unit_still_propose(open_round, candidature.unit_id, candidature.award_id):
+            return replace(candidature, round_id=open_round.id, year=open_round.year)
     raise BlocNotAcceptingNominations(
         unit=unit_name, award=candidature.award_id, **_build_round_error_facts(database, candidature.unit_id, year)
     )
@@ -91,13 +94,14 @@ def _build_round_error_facts(database: Database, unit_id: str, year: int) -> dic
 
     If the unit has never been in a bloc, return the message variant ``no_bloc`` instead.
     """
-    years = (one for one in database.units.list_bloc_years() if one.year <= year and unit_id in one.member_unit_ids)
-    latest = next(years, None)
-    return {"round": build_round_id(latest.bloc_id, year)} if latest else {"variant": "no_bloc"}
+    for bloc_year in database.units.list_bloc_years():
+        if bloc_year.year <= year and unit_id in bloc_year.member_unit_ids:
+            return {"round": build_round_id(bloc_year.bloc_id, year)}
+    return {"variant": "no_bloc"}
 
 
 def _fill_nominee(
-    finder: NomineeFinder, candidature: Candidature, omitted: Collection[str], doubt_new_details: bool
+    finder: NomineeFinder, candidature: Candidature, omitted_fields: Collection[str], doubt_new_details: bool
 ) -> Candidature:
     """Link the candidature to its nominee's record; raise PossibleNamesake if the match is uncertain.
 
@@ -108,6 +112,7 @@ def _fill_nominee(
         candidature = replace(candidature, home_unit_id="")
     if candidature.subject_id:
         return finder.fill_from_record(candidature)
+
     name = " ".join(candidature.subject_name.split())
     match = finder.find_one(TypedNominee(replace(candidature, subject_name=name), states_workplace=False))
     has_new_details = any(
@@ -116,13 +121,15 @@ def _fill_nominee(
     )
     if not (match.is_in_doubt or (doubt_new_details and has_new_details)):
         return match.candidature
+
     details = (candidature.birth, candidature.staff_number, candidature.home_unit_id)
-    if "ask_about_namesakes" in omitted and not any(details):
-        bearers = [record for record in match.matches if is_same_name(record.name, name)]
+    if "ask_about_namesakes" in omitted_fields and not any(details):
+        namesakes = [record for record in match.matches if is_same_name(record.name, name)]
         if candidature.workplace:
-            bearers = [record for record in bearers if is_same_name(record.workplace, match.as_new.workplace)]
-        if len(bearers) <= 1:
-            return match.use_record(bearers[0]) if bearers else match.as_new
-    records = "; ".join(f"{record.id} ({describe_record(record)})" for record in match.matches)
+            namesakes = [record for record in namesakes if is_same_name(record.workplace, match.as_new.workplace)]
+        if len(namesakes) <= 1:
+            return match.use_record(namesakes[0]) if namesakes else match.as_new
+
+    records_text = "; ".join(f"{record.id} ({describe_record(record)})" for record in match.matches)
     subject_ids = ListFact(record.id for record in match.matches)
-    raise PossibleNamesake(name=name, records=records, subject_ids=subject_ids, new_id=match.as_new.subject_id)
+    raise PossibleNamesake(name=name, records=records_text, subject_ids=subject_ids, new_id=match.as_new.subject_id)

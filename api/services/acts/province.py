@@ -76,20 +76,24 @@ class ProvinceActs:
         return self._compare_editions(self._load_province(province_id), request)
 
     def _compare_editions(self, case: ProvinceSettings, request: OnOwnRules) -> tuple[Edition, Edition]:
+        """Validate a change of the province's own rules, and return today's edition before and after it."""
         province_id = case.province.id
         now = datetime.now(UTC)
         request.require_permission(case, now)
         today = to_local_date(now)
         check_printable(self.papers.renderer.check_printable, request)
+
         for bloc_id in _list_named_blocs(request):
             if bloc_id not in self.database.case_queries.list_administered_blocs(province_id):
                 raise Unknown(noun="bloc", id=bloc_id)
-        for unit_id in request.unit_ids if isinstance(request, SetAllowance) else ():
-            self.database.case_queries.get_unit(unit_id)
+        if isinstance(request, SetAllowance):
+            for unit_id in request.unit_ids:
+                self.database.case_queries.get_unit(unit_id)  # raises Unknown
+
         own_rules = request.apply_to_own_rules(case.rules).state
-        before = self.rulebooks.in_force(province_id).list_editions()
-        after = self.rulebooks.proposed(province_id, own_rules, today).list_editions()
-        return find_edition_in_force(before, today), find_edition_in_force(after, today)
+        editions_before = self.rulebooks.in_force(province_id).list_editions()
+        editions_after = self.rulebooks.proposed(province_id, own_rules, today).list_editions()
+        return find_edition_in_force(editions_before, today), find_edition_in_force(editions_after, today)
 
     def _change_setting(self, province_id: str, key: str, request: OnProvinceSettings) -> Receipt:
         requires_passkeys = isinstance(request, DemandKeys) and request.keyed_roles
@@ -98,6 +102,7 @@ class ProvinceActs:
         case = self._load_province(province_id)
         now = datetime.now(UTC)
         request.require_permission(case, now)  # render and reveal nothing for an unauthorised user
+
         match request:
             case OnOwnRules():
                 return self._change_own_rules(case, key, request)
@@ -111,6 +116,7 @@ class ProvinceActs:
                 self.remember_revocations(())
             case _:
                 self._validate_document_setting(province_id, request, now)
+
         receipt = self._record_act(case, key, request)
         if isinstance(request, ChooseSigningMode):
             self.database.unsigned_drafts.refresh_draft_tasks(datetime.now(UTC))
@@ -121,10 +127,11 @@ class ProvinceActs:
         province_id = case.province.id
         if receipt := self.sender.find_receipt(SentAct(province_id, request, key)):
             return receipt
+
         # Judge by the rules as loaded before the receipt was sought, or a concurrent retry could cause a refusal.
-        before, after = self._compare_editions(case, request)
+        edition_before, edition_after = self._compare_editions(case, request)
         try:
-            receipt = self._record_act(case, key, replace(request, editions=(before.id, after.id)))
+            receipt = self._record_act(case, key, replace(request, editions=(edition_before.id, edition_after.id)))
         except StaleRevision:
             # Another rule was set concurrently; retry, as the two may be compatible.
             return self._change_setting(province_id, key, request)

@@ -9,22 +9,24 @@ from suyton.domain.record.linking import RecordDetails
 
 
 def perform_record_act(records: SqlSubjectRecords, subject_id: str, key: str, request: requests.OnRecord) -> Receipt:
-    stamp = _, act_id, _ = get_actor_key_and_time(request.actor, key)
+    actor, act_id, now = get_actor_key_and_time(request.actor, key)
     match request:
         case requests.DeclareFact(_, content, evidence, source):
-            return records.declare(subject_id, derive_id_from_key(act_id, "f"), content, evidence, *stamp, source)
+            fact_id = derive_id_from_key(act_id, "f")
+            return records.declare(subject_id, fact_id, content, evidence, actor, act_id, now, source)
         case requests.ConfirmFact():
-            return records.confirm(subject_id, request.fact_id, *stamp)
+            return records.confirm(subject_id, request.fact_id, actor, act_id, now)
         case requests.StrikeFact():
-            return records.strike(subject_id, request.fact_id, request.reason, *stamp)
+            return records.strike(subject_id, request.fact_id, request.reason, actor, act_id, now)
         case requests.CarryRecord():
-            return records.carry(subject_id, request.unit_id, *stamp)
+            return records.carry(subject_id, request.unit_id, actor, act_id, now)
         case requests.JoinRecords():
-            return records.join(subject_id, request.earlier_id, request.reason, *stamp)
+            return records.join(subject_id, request.earlier_id, request.reason, actor, act_id, now)
         case requests.CorrectRecordDetails(_, workplace, birth, staff_number):
-            return records.correct_details(subject_id, RecordDetails(workplace, birth, staff_number), *stamp)
+            details = RecordDetails(workplace, birth, staff_number)
+            return records.correct_details(subject_id, details, actor, act_id, now)
         case requests.PartRecords():
-            return records.part(subject_id, request.reason, *stamp)
+            return records.part(subject_id, request.reason, actor, act_id, now)
         case requests.CloseYear():
-            return records.close_year(subject_id, request.year, *stamp)
+            return records.close_year(subject_id, request.year, actor, act_id, now)
     raise TypeError(type(request))

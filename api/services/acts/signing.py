@@ -88,16 +88,17 @@ class SigningActs:
         decision = self._sender.load_case(sent_act)
         if receipt := self._sender.find_receipt(sent_act):
             return self._sender.load_case(sent_act), receipt
+
         request = sent_act.request
         now = datetime.now(UTC)
         try:
             # Numbering and sealing are open in any province, so that a signed decision can still be issued.
             if isinstance(request, Prepare | Sign | IssueOnPaper) and decision.stage is DecisionStage.IN_SIGNING:
                 methods = self._get_signing_methods(decision, now)
-                check_method = (
-                    methods.check_paper_allowed if isinstance(request, IssueOnPaper) else methods.check_digital_allowed
-                )
-                check_method()
+                if isinstance(request, IssueOnPaper):
+                    methods.check_paper_allowed()
+                else:
+                    methods.check_digital_allowed()
                 is_signed_file = isinstance(request, Sign) and request.document is not None
                 if is_signed_file and decision.signer_name != self._find_signer_name(decision):
                     raise errors.DocumentNotPrepared(title=decision.title)
@@ -124,8 +125,9 @@ class SigningActs:
             except errors.WrongSecret:
                 log.info("key.refused", extra={"account": account_id, "key": holder})
                 raise
-        bound = await run_in_threadpool(self._certificates.bound_to, holder, at)
-        if certificate.fingerprint not in {one.certificate.fingerprint for one in bound}:
+
+        bindings = await run_in_threadpool(self._certificates.bound_to, holder, at)
+        if certificate.fingerprint not in {binding.certificate.fingerprint for binding in bindings}:
             raise errors.WrongCertificate(subject=certificate.subject)
 
     async def sign_decision(self, actor: Actor, key: str, decision_id: str, secret: str) -> Receipt:
@@ -139,21 +141,23 @@ class SigningActs:
         draft, receipt = await run_in_threadpool(self.load_and_check, sent_act)
         if receipt:  # the workflow may not know the act, so send the same file again
             return await self._sender.send_act(replace(sent_act, request=Sign(actor, draft.signed_paper)))
+
         sent_act.request.require_permission(draft, now)
         check_actor_is_signer(draft, actor)
         await self.check_signing_key_usable(actor.account_id, actor.account_id, secret, now)
+
         wages = await run_in_threadpool(self._wages_of, draft)
         await self._sender.send_act(SentAct(decision_id, Prepare(actor, base_wages=wages), f"{key}:prepare"))
-        signed = await run_in_threadpool(self._sign_prepared_pdf, sent_act, secret)
-        return await self._sender.send_act(replace(sent_act, request=Sign(actor, signed, base_wages=wages)))
+        signed_pdf = await run_in_threadpool(self._sign_prepared_pdf, sent_act, secret)
+        return await self._sender.send_act(replace(sent_act, request=Sign(actor, signed_pdf, base_wages=wages)))
 
     def _sign_prepared_pdf(self, sent_act: SentAct, secret: str) -> DocumentReference:
-        prepared: Decision = self._sender.load_case(sent_act)
+        decision: Decision = self._sender.load_case(sent_act)
         signer_id = sent_act.request.actor.account_id
-        for reading in self._read_papers.find_read_status(signer_id, [prepared.id]).values():
-            reading.check_same_file_as_read(prepared)
+        for read_status in self._read_papers.find_read_status(signer_id, [decision.id]).values():
+            read_status.check_same_file_as_read(decision)
         spec = SignatureSpec(signer_id, SIGNATURE, datetime.now(UTC))
-        return self._sign_and_store_pdf(prepared.paper, prepared, spec, secret)
+        return self._sign_and_store_pdf(decision.paper, decision, spec, secret)
 
     async def submit_signed_pdf(self, actor: Actor, key: str, decision_id: str, document: DocumentReference) -> Receipt:
         await run_in_threadpool(self._check_document_stored, document)
@@ -174,15 +178,18 @@ class SigningActs:
         state, receipt = await run_in_threadpool(self.load_and_check, sent_act)
         if receipt:
             return await self._sender.send_act(replace(sent_act, request=Issue(actor, state.issued_paper, publish)))
+
         _choose_first_step(sent_act.request, state).require_permission(state, now)
         holder = seal_holder_id(state.province_id)
         await self.check_signing_key_usable(actor.account_id, holder, secret, now)
+
         if state.numbered_paper is None:
             await run_in_threadpool(self.check_signature_still_valid, actor, state)
             state = await self._assign_decision_number(actor, key, state)
+
         spec = SignatureSpec(holder, SEAL, datetime.now(UTC))
-        sealed = await run_in_threadpool(self._sign_and_store_pdf, state.numbered_paper, state, spec, secret)
-        return await self._sender.send_act(replace(sent_act, request=Issue(actor, sealed, publish)))
+        sealed_pdf = await run_in_threadpool(self._sign_and_store_pdf, state.numbered_paper, state, spec, secret)
+        return await self._sender.send_act(replace(sent_act, request=Issue(actor, sealed_pdf, publish)))
 
     def check_signature_still_valid(self, actor: Actor, state: Decision) -> None:
         """Raise EarlierSignatureInvalid if the decision's signature is no longer valid.
@@ -192,11 +199,12 @@ class SigningActs:
         if state.stage is not DecisionStage.SIGNED or state.signed_paper is None:
             return
         Number(actor).require_permission(state, datetime.now(UTC))
+
         with self._paperwork.store.open(state.signed_paper.sha256) as content:
-            found = self._paperwork.checker.examine(content.read())
-        if not found.readable:  # it was readable when it was accepted, so the check broke off
+            examination = self._paperwork.checker.examine(content.read())
+        if not examination.readable:  # it was readable when it was accepted, so the check broke off
             raise errors.CheckerBusy(variant="signatures_unchecked")
-        found.check_signatures()
+        examination.check_signatures()
 
     async def _assign_decision_number(self, actor: Actor, key: str, state: Decision) -> Decision:
         """Assign a number and fill it into the PDF, resuming an interrupted attempt.
@@ -210,14 +218,15 @@ class SigningActs:
             # Numbered under another key; this request has made the workflow finish the PDF.
             if state.stage is DecisionStage.SIGNED:
                 raise
-        numbered: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
-        if numbered.numbered_paper is None:
+
+        decision: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
+        if decision.numbered_paper is None:
             # Temporal repeats its result for the same update id, so retry under a new one.
             await self._sender.send_act(sent_act.with_fresh_update_id())
-            numbered = await run_in_threadpool(self._sender.load_case, sent_act)
-        if numbered.numbered_paper is None:
+            decision = await run_in_threadpool(self._sender.load_case, sent_act)
+        if decision.numbered_paper is None:
             raise errors.Unsettled()
-        return numbered
+        return decision
 
     async def submit_sealed_pdf(
         self, actor: Actor, key: str, decision_id: str, document: DocumentReference, publish: bool
@@ -233,8 +242,8 @@ class SigningActs:
         await self.check_signing_key_usable(actor.account_id, bound.holder, secret, datetime.now(UTC))
         spec = SignatureSpec(bound.holder, _get_signature_field_name(bound), datetime.now(UTC))
         page = await run_in_threadpool(self._paperwork.papers.render_signing_test_page, bound)
-        signed = await run_in_threadpool(self._paperwork.signer.sign, page, spec, secret)
-        return await self.verify_test_page(actor, key, bound, signed)
+        signed_page = await run_in_threadpool(self._paperwork.signer.sign, page, spec, secret)
+        return await self.verify_test_page(actor, key, bound, signed_page)
 
     async def verify_test_page(self, actor: Actor, key: str, bound: BoundCertificate, signed: bytes) -> Receipt:
         """Verify a signed test page like a decision, and record the test but not the page."""

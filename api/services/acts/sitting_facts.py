@@ -23,8 +23,8 @@ def add_sitting_facts(database: Database, sitting: Sitting, request: SittingVote
 
     if isinstance(request, EnterPaperCount | ConfirmPaperCount) and nominations:
         entries = queries.map_entries_by_chain([case.chain for case in nominations], VOTE_ORDER_TAGS)
-        earliest = max(find_earliest_council_day(case, entries.get(case.chain, ())) for case in nominations)
-        request = replace(request, earliest=start_of_day(earliest.day), earliest_cause=earliest.cause)
+        earliest_day = max(find_earliest_council_day(case, entries.get(case.chain, ())) for case in nominations)
+        request = replace(request, earliest=start_of_day(earliest_day.day), earliest_cause=earliest_day.cause)
 
     if isinstance(request, EnterPaperCount):
         withdrawn_items = list_items_withdrawn_after(sitting, cases_by_id.values(), request.held_at)

@@ -42,14 +42,15 @@ class WorkflowActs:
 
     async def _send_act(self, act: SentAct) -> Receipt:
         act = replace(act, request=await self.enricher.enrich_request(act))
-        stored, is_new = await run_in_threadpool(self._check_input_and_load_case, act)
+        stored_case, is_new = await run_in_threadpool(self._check_input_and_load_case, act)
         if is_new and act.request.actor.has_inherited_roles:
-            act = await run_in_threadpool(self._limit_inherited_roles, act, stored)
-        if stored and stored.is_closed:  # a long list may be about to reopen it
+            act = await run_in_threadpool(self._limit_inherited_roles, act, stored_case)
+
+        if stored_case and stored_case.is_closed:  # a long list may be about to reopen it
             await self.sender.wait_for_pending_updates(act)
-            stored = await run_in_threadpool(self.sender.load_case, act)
-        if stored and stored.is_closed:
-            return await self._restart_and_send(act, stored)
+            stored_case = await run_in_threadpool(self.sender.load_case, act)
+        if stored_case and stored_case.is_closed:
+            return await self._restart_and_send(act, stored_case)
         return await self.sender.send_act(act, is_new=is_new)
 
     def _check_input_and_load_case(self, act: SentAct) -> tuple[Nomination | BlocRound | Decision | None, bool]:
@@ -63,6 +64,7 @@ class WorkflowActs:
         is_new = self.database.case_queries.find_act_receipt(act.chain, act.id) is None
         if is_new:
             check_printable(self.check_text, request)
+
         may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(request, REQUESTS_AFTER_ISSUE)
         return (self.sender.load_case(act) if may_restart else None), is_new
 
@@ -71,14 +73,15 @@ class WorkflowActs:
             act, request=limit_request_to_case(self.database.case_queries, act.request, stored, datetime.now(UTC))
         )
 
-    async def _restart_and_send(self, act: SentAct, stored: Nomination | BlocRound | Decision) -> Receipt:
+    async def _restart_and_send(self, act: SentAct, stored_case: Nomination | BlocRound | Decision) -> Receipt:
         if receipt := await self.sender.find_receipt_async(act):
             return receipt
-        act.request.require_permission(stored, datetime.now(UTC))
-        case = await run_in_threadpool(
-            build_workflow_input, stored, self.database.case_queries, self.rulebooks, reopens=True
+
+        act.request.require_permission(stored_case, datetime.now(UTC))
+        workflow_input = await run_in_threadpool(
+            build_workflow_input, stored_case, self.database.case_queries, self.rulebooks, reopens=True
         )
         try:
-            return await self.sender.send_opening_act(act, case)
+            return await self.sender.send_opening_act(act, workflow_input)
         except Unsettled:  # Temporal may have repeated what a reopened run has answered to this key
-            return await self.sender.send_opening_act(act.with_fresh_update_id(), case)
+            return await self.sender.send_opening_act(act.with_fresh_update_id(), workflow_input)

@@ -42,17 +42,17 @@ class RevocationRefresher(PeriodicTask):
             files = self._database.certificates.list_files()
             remember_revocations(self._trust.load_snapshot(), self._database.revocations, files)
 
-    def _load_unexpired_certificates(self, provinces: tuple[str, ...]) -> list[bytes]:
+    def _load_unexpired_certificates(self, province_ids: tuple[str, ...]) -> list[bytes]:
         """Load unexpired certificates, including unlinked ones.
 
         A lost token's certificate may be revoked with a date before the signatures that it made.
         """
         certificates = self._database.certificates
         now = datetime.now(UTC)
-        files = (
-            certificates.file(bound.certificate.fingerprint)
-            for province_id in provinces
-            for bound in certificates.all_bound(province_id)
-            if bound.certificate.valid_to > now
-        )
-        return [one for one in files if one]
+
+        files = []
+        for province_id in province_ids:
+            for binding in certificates.all_bound(province_id):
+                if binding.certificate.valid_to > now and (file := certificates.file(binding.certificate.fingerprint)):
+                    files.append(file)
+        return files

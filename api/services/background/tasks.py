@@ -99,12 +99,12 @@ class DepartedVoterSignaller(PeriodicTask):
         await self.signal_departed_voters(datetime.now(UTC))
 
     async def signal_departed_voters(self, now: datetime) -> None:
-        found = await run_in_threadpool(self._queries.list_ex_members_with_vote_tasks, now)
-        for sitting in {*found, *self._signalled}:
-            departed = found.get(sitting, ())
-            if departed != self._signalled.get(sitting, ()):
-                await send_signal(self._client, sitting, SittingWorkflow.voters_left, VotersLeft(departed))
-                self._signalled[sitting] = departed
+        ex_member_ids_by_chain = await run_in_threadpool(self._queries.list_ex_members_with_vote_tasks, now)
+        for chain in {*ex_member_ids_by_chain, *self._signalled}:
+            ex_member_ids = ex_member_ids_by_chain.get(chain, ())
+            if ex_member_ids != self._signalled.get(chain, ()):
+                await send_signal(self._client, chain, SittingWorkflow.voters_left, VotersLeft(ex_member_ids))
+                self._signalled[chain] = ex_member_ids
 
 
 class MemberWatch(PeriodicTask):
@@ -218,8 +218,9 @@ class BatchSigner:
             batch = signing_batch.mark_decision_failed_in_batch(batch, decision_id, refusal, datetime.now(UTC))
         else:
             batch = signing_batch.mark_decision_done_in_batch(batch, decision_id, datetime.now(UTC))
-        item = next(one for one in batch.items if one.decision_id == decision_id)
-        await run_in_threadpool(self._batches.record_item_result, batch.id, item, batch.beat_at)
+
+        batch_item = next(batch_item for batch_item in batch.items if batch_item.decision_id == decision_id)
+        await run_in_threadpool(self._batches.record_item_result, batch.id, batch_item, batch.beat_at)
         return batch
 
     def _redact_refusal(self, batch: SigningBatch, decision_id: str, error: DomainError) -> DomainError:
@@ -300,27 +301,24 @@ class BulkActRunner:
         """Give running bulk acts time to finish."""
         await self._running_tasks.finish_or_cancel_all()
 
-    async def _run_bulk_act(self, many: BulkAct, action: CaseAction, concurrency: int) -> None:
+    async def _run_bulk_act(self, bulk_act: BulkAct, action: CaseAction, concurrency: int) -> None:
         slots = asyncio.Semaphore(concurrency)
-        writing = asyncio.Lock()
+        write_lock = asyncio.Lock()
 
         async def act_on_case_and_save_result(case_id: str) -> None:
-            nonlocal many
+            nonlocal bulk_act
             async with slots:
-                refusal = await run_act_catching_refusal(partial(action, case_id, f"{many.id}:{case_id}"))
-            async with writing:
-                many = many.with_case_result(case_id, refusal, datetime.now(UTC))
-                await run_in_threadpool(self._store.save_bulk_act_progress, many)
+                refusal = await run_act_catching_refusal(partial(action, case_id, f"{bulk_act.id}:{case_id}"))
+            async with write_lock:
+                bulk_act = bulk_act.with_case_result(case_id, refusal, datetime.now(UTC))
+                await run_in_threadpool(self._store.save_bulk_act_progress, bulk_act)
 
-        results = await asyncio.gather(*map(act_on_case_and_save_result, many.case_ids), return_exceptions=True)
-        for error in (
-            act_on_case_and_save_result
-            for act_on_case_and_save_result in results
-            if act_on_case_and_save_result is not None
-        ):
-            # The page lists this case as untried, so that the user can select it again.
-            batches_log.error("bulk_action.failed %s %s", many.id, type(error).__name__)
-        await run_in_threadpool(self._store.save_bulk_act_progress, many.mark_ended(datetime.now(UTC)))
+        exceptions = await asyncio.gather(*map(act_on_case_and_save_result, bulk_act.case_ids), return_exceptions=True)
+        for exception in exceptions:
+            if exception is not None:
+                # The page lists this case as untried, so that the user can select it again.
+                batches_log.error("bulk_action.failed %s %s", bulk_act.id, type(exception).__name__)
+        await run_in_threadpool(self._store.save_bulk_act_progress, bulk_act.mark_ended(datetime.now(UTC)))
 
 
 async def run_act_catching_refusal(act: Callable[[], Awaitable[object]]) -> DomainError | None:

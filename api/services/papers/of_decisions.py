@@ -113,12 +113,13 @@ def list_renderable_decision_papers(sources: PaperSources, decision: Decision) -
         return ()
     if not apply_later_amendments(sources, decision).standing:
         return ()
-    flag = decision.award_id in sources.office_of(decision.province_id).flags
-    left_out = {*DRAFT_PAPERS}
-    left_out |= _CERTIFICATES if flag else {DecisionPaper.FLAG_ORDER_SHEET}
+
+    is_flag = decision.award_id in sources.office_of(decision.province_id).flags
+    excluded_papers = {*DRAFT_PAPERS}
+    excluded_papers |= _CERTIFICATES if is_flag else {DecisionPaper.FLAG_ORDER_SHEET}
     if not decision.total_vnd or decision.kind is DecisionKind.CORRECT:
-        left_out.add(DecisionPaper.MONEY_TABLE)
-    return tuple(one for one in DecisionPaper if one not in left_out)
+        excluded_papers.add(DecisionPaper.MONEY_TABLE)
+    return tuple(paper for paper in DecisionPaper if paper not in excluded_papers)
 
 
 def apply_later_amendments(sources: PaperSources, decision: Decision) -> Decision:
@@ -127,13 +128,15 @@ def apply_later_amendments(sources: PaperSources, decision: Decision) -> Decisio
     If the decision is itself a correction, return the decision that it corrects, with only the corrected
     recipients.
     """
-    corrects = decision.kind is DecisionKind.CORRECT
-    granted = sources.case_queries.get_decision(decision.refers_to) if corrects else decision
-    after = apply_later_decisions(granted, sources.case_queries.list_decision_changes(granted.id))
-    if not corrects:
-        return after
-    named = {one.nomination_id for one in decision.standing}
-    return replace(after, recipients=tuple(one for one in after.recipients if one.nomination_id in named))
+    is_correction = decision.kind is DecisionKind.CORRECT
+    grant = sources.case_queries.get_decision(decision.refers_to) if is_correction else decision
+    amended_grant = apply_later_decisions(grant, sources.case_queries.list_decision_changes(grant.id))
+    if not is_correction:
+        return amended_grant
+
+    corrected_ids = {recipient.nomination_id for recipient in decision.standing}
+    recipients = tuple(recipient for recipient in amended_grant.recipients if recipient.nomination_id in corrected_ids)
+    return replace(amended_grant, recipients=recipients)
 
 
 def list_papers_for_reader(sources: PaperSources, decision: Decision, reader: Reader) -> tuple[DecisionPaper, ...]:
@@ -143,7 +146,7 @@ def list_papers_for_reader(sources: PaperSources, decision: Decision, reader: Re
         return (DecisionPaper.DRAFT,)
     if may_print_certificates(decision, reader.actor, reader.at):
         return papers
-    return tuple(one for one in papers if one not in _CERTIFICATES)
+    return tuple(paper for paper in papers if paper not in _CERTIFICATES)
 
 
 def _get_allowed_signing_methods(sources: PaperSources, draft: Decision) -> AllowedSigningMethods:
@@ -169,22 +172,24 @@ def render_decision_pdf(
         _get_allowed_signing_methods(sources, decision).check_paper_allowed()
     if paper in _CERTIFICATES:
         check_may_print_certificates(decision, reader.actor, reader.at)
+
     if paper in DRAFT_PAPERS:
         is_printed = paper is DecisionPaper.PRINTED_DRAFT
         return _render_draft_pdf(sources, decision, is_printed=is_printed, is_download=is_download)
+
     office = sources.office_of(decision.province_id)
     rulebook = get_decision_rulebook(sources, decision)
-    granted = apply_later_amendments(sources, decision)
-    on = get_decision_date(granted)
+    grant = apply_later_amendments(sources, decision)
+    decided_on = get_decision_date(grant)
     if paper is DecisionPaper.FLAG_ORDER_SHEET:
-        content = build_flag_order_sheet(granted, office, rulebook, on)
+        content = build_flag_order_sheet(grant, office, rulebook, decided_on)
     elif paper is DecisionPaper.MONEY_TABLE:
-        content = build_prize_money_table(granted, office, rulebook, get_signing_date(granted), on)
+        content = build_prize_money_table(grant, office, rulebook, get_signing_date(grant), decided_on)
     else:
         content = build_certificate_pages(
-            granted, office, rulebook, on, verification_url=sources.get_verification_url(granted)
+            grant, office, rulebook, decided_on, verification_url=sources.get_verification_url(grant)
         )
-    content = {**content, **_cite_later_decisions(sources, granted.id)}
+    content = {**content, **_cite_later_decisions(sources, grant.id)}
     return sources.render_pdf(DocumentKind(paper.value), content, decision.stage_since, decision_id)
 
 
@@ -213,25 +218,27 @@ def _render_draft_pdf(
     The printed variant has blanks for the number and date, and its version in the footer.
     """
     rulebook = get_decision_rulebook(sources, decision)
-    referred = sources.case_queries.get_decision(decision.refers_to) if decision.refers_to else None
+    referred_decision = sources.case_queries.get_decision(decision.refers_to) if decision.refers_to else None
     was_sent_back = decision.stage is DecisionStage.SENT_BACK
     at = decision.stage_since if was_sent_back else datetime.now(UTC)
     draft = fill_in_names_and_prizes(sources, decision, rulebook, at)
+
     if is_printed:
         draft = replace(draft, print_version=sources.record_draft_download(draft, shows_version=True))
     elif is_download and not was_sent_back:
         sources.record_draft_download(draft)
-    refers_on = get_decision_date(referred) if referred else None
-    pdf = sources.papers.prepare(draft, rulebook, refers_on, decision.stage_since)
+
+    referred_date = get_decision_date(referred_decision) if referred_decision else None
+    pdf = sources.papers.prepare(draft, rulebook, referred_date, decision.stage_since)
     if is_printed:
         pdf = sources.papers.fill(draft, pdf)
     return RenderedFile(pdf, PDF, f"{FILE_NAMES[DOCUMENT_KINDS[decision.kind]]}-{decision.id}.pdf")
 
 
 def fill_in_names_and_prizes(sources: PaperSources, decision: Decision, rulebook: Rulebook, at: datetime) -> Decision:
-    priced = with_calculated_prizes(sync_draft_with_amended_award(sources.case_queries, decision), rulebook, at)
-    named = with_recipients(priced, sources.names_on(priced, at))
-    return replace(named, signer_name=sources.find_signer_name(decision))
+    priced_draft = with_calculated_prizes(sync_draft_with_amended_award(sources.case_queries, decision), rulebook, at)
+    named_draft = with_recipients(priced_draft, sources.names_on(priced_draft, at))
+    return replace(named_draft, signer_name=sources.find_signer_name(decision))
 
 
 def sync_draft_with_amended_award(queries: CaseQueries, decision: Decision) -> Decision:
@@ -260,18 +267,22 @@ def render_result_notice(
 
 def _build_award_notice(sources: PaperSources, nomination: Nomination) -> Content:
     decision = apply_later_amendments(sources, sources.case_queries.get_decision(nomination.decision_id))
-    found = [one for one in decision.standing if one.nomination_id == nomination.id]
-    if not found:
+    recipients = [recipient for recipient in decision.standing if recipient.nomination_id == nomination.id]
+    if not recipients:
         raise DocumentUnavailable(paper=NoticePaper.NOTICE_OF_AWARD.value)
+
     office = sources.office_of(decision.province_id)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
     if nomination.is_decided_above and nomination.decided_at:
         # Our decision is only the forwarding letter: cite the higher authority's number and date.
-        granting = replace(decision, number=nomination.decision_number)
+        higher_decision = replace(decision, number=nomination.decision_number)
         day = to_local_date(nomination.decided_at)
-        return build_award_notice(granting, found[0], office, award, day)
+        return build_award_notice(higher_decision, recipients[0], office, award, day)
+
     url = sources.get_verification_url(decision)
-    notice = build_award_notice(decision, found[0], office, award, get_decision_date(decision), verification_url=url)
+    notice = build_award_notice(
+        decision, recipients[0], office, award, get_decision_date(decision), verification_url=url
+    )
     return {**notice, **_cite_later_decisions(sources, decision.id, nomination.id)}
 
 
@@ -294,27 +305,34 @@ def _find_rejecting_vote_count(sources: PaperSources, nomination: Nomination) ->
         round_ = sources.case_queries.get_round(nomination.round_id)
         minutes = build_round_minutes(round_, find_rulebook(sources.rulebooks, round_))
         lines = minutes.lines if minutes else ()
-    return next((one for one in lines if one.nomination_id == nomination.id), None)
+    return next((line for line in lines if line.nomination_id == nomination.id), None)
 
 
 def add_expected_prizes(sources: PaperSources, decisions: Iterable[Decision], at: datetime) -> tuple[Decision, ...]:
     """Give each draft its prize money as of `at`, dropping a prepared PDF that shows other amounts."""
-    current = tuple(sync_draft_with_amended_award(sources.case_queries, one) for one in decisions)
-    drafts = [one for one in current if one.stage is DecisionStage.IN_SIGNING]
+    synced_decisions = tuple(sync_draft_with_amended_award(sources.case_queries, decision) for decision in decisions)
+    drafts = [decision for decision in synced_decisions if decision.stage is DecisionStage.IN_SIGNING]
     rulebooks = load_decision_rulebooks(sources.case_queries, sources.rulebooks, drafts)
 
     def add_prize_money(decision: Decision) -> Decision:
         if decision.id in rulebooks:
             with suppress(PrizeUncertain):  # the signer gets this error when preparing it
-                priced = with_calculated_prizes(decision, rulebooks[decision.id], at)
-                return priced if has_same_prizes(decision, priced) else replace(priced, paper=None)
+                priced_draft = with_calculated_prizes(decision, rulebooks[decision.id], at)
+                return priced_draft if has_same_prizes(decision, priced_draft) else replace(priced_draft, paper=None)
         return decision
 
-    priced = tuple(map(add_prize_money, current))
-    titles = {one.id: one for one in priced if one.is_title and one.stage is DecisionStage.IN_SIGNING}
-    paid = sources.case_queries.map_prize_deductions(titles.values(), at)
+    priced_decisions = tuple(map(add_prize_money, synced_decisions))
+    title_drafts = {
+        decision.id: decision
+        for decision in priced_decisions
+        if decision.is_title and decision.stage is DecisionStage.IN_SIGNING
+    }
+    deductions = sources.case_queries.map_prize_deductions(title_drafts.values(), at)
 
-    return tuple(deduct_other_title_prizes(one, paid) if one.id in titles else one for one in priced)
+    return tuple(
+        deduct_other_title_prizes(decision, deductions) if decision.id in title_drafts else decision
+        for decision in priced_decisions
+    )
 
 
 def get_decision_rulebook(sources: PaperSources, decision: Decision) -> Rulebook:

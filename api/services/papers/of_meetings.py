@@ -45,8 +45,11 @@ def list_round_paper_kinds(round_: BlocRound) -> tuple[RoundPaper, ...]:
 
     A vote on paper has its own signed count record, so the service prints none unless the bloc has also voted here.
     """
-    on_paper = {one.ballot_id for one in list_confirmed_counts(round_.paper_counts)}
-    is_all_on_paper = on_paper and all(one.tally.ballot_id in on_paper for one in list_deciding_ballots(round_))
+    paper_ballot_ids = {count.ballot_id for count in list_confirmed_counts(round_.paper_counts)}
+    is_all_on_paper = paper_ballot_ids and all(
+        ballot.tally.ballot_id in paper_ballot_ids for ballot in list_deciding_ballots(round_)
+    )
+
     if round_.tally is None or round_.stage is RoundStage.BALLOTING:
         return ()
     if is_all_on_paper:
@@ -61,12 +64,14 @@ def list_sitting_paper_kinds(sitting: Sitting) -> tuple[SittingPaper, ...]:
     """List the papers that a sitting has so far; none during the vote, to hide partial results."""
     if sitting.stage is SittingStage.VOTING:
         return ()
+
     lines = sitting.tally.lines if sitting.tally else ()
     papers = [SittingPaper.VOTE_COUNT_RECORD] if sitting.tally else []
     if sitting.stage is SittingStage.CONCLUDED:
         papers.insert(0, SittingPaper.COUNCIL_MINUTES)
         if any(line.result is LineResult.CARRIED for line in lines):
             papers.append(SittingPaper.SUBMISSION_TO_CHAIRMAN)
+
     if not _has_printed_minutes(sitting):
         return tuple(paper for paper in papers if paper is SittingPaper.SUBMISSION_TO_CHAIRMAN)
     if list_confirmed_counts(sitting.paper_counts):  # a vote on paper has its own signed count record
@@ -83,24 +88,28 @@ def _has_printed_minutes(case: BlocRound | Sitting) -> bool:
 def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, visibility: Visibility) -> RenderedFile:
     round_ = get_visible_round(sources.case_queries, visibility, round_id)
     check_paper_available(paper, list_round_paper_kinds(round_))
-    cases = sources.case_queries.find_nominations_by_id(one.nomination_id for one in round_.slate)
+
+    cases = sources.case_queries.find_nominations_by_id(candidate.nomination_id for candidate in round_.slate)
     office = sources.get_issuing_office(round_)
-    awards = sources.get_award_names_by_case(cases.values())
+    award_names = sources.get_award_names_by_case(cases.values())
     counted_at = _get_ballot_count_time(sources, round_)
     rulebook = find_rulebook(sources.rulebooks, round_)
     for candidate in round_.slate:
-        if candidate.nomination_id not in awards:  # a row of the minutes whose dossier has not come
-            awards[candidate.nomination_id] = format_award_name(sources.rulebooks.of(round_).award(candidate.award_id))
+        if candidate.nomination_id not in award_names:  # a row of the minutes whose dossier has not come
+            award_names[candidate.nomination_id] = format_award_name(
+                sources.rulebooks.of(round_).award(candidate.award_id)
+            )
 
     if paper is RoundPaper.VOTE_COUNT_RECORD:
-        content = build_round_vote_record(round_, counted_at, office, awards, rulebook)
+        content = build_round_vote_record(round_, counted_at, office, award_names, rulebook)
     else:
-        views = sources.case_queries.list_ballot_views(round_.chain)
-        non_voters = {one.ballot.id: [voter.name for voter in one.turnout.awaited] for one in views}
-        entries = [one.entry for one in sources.case_queries.list_chain_entries(round_.chain)]
+        non_voters = {}
+        for view in sources.case_queries.list_ballot_views(round_.chain):
+            non_voters[view.ballot.id] = [voter.name for voter in view.turnout.awaited]
+        entries = [sealed_entry.entry for sealed_entry in sources.case_queries.list_chain_entries(round_.chain)]
         units = sources.case_queries.get_unit_histories()
         content = build_bloc_minutes(
-            round_, counted_at, non_voters, office, awards, rulebook, entries, units, [*cases.values()]
+            round_, counted_at, non_voters, office, award_names, rulebook, entries, units, [*cases.values()]
         )
     return sources.render_pdf(DocumentKind(paper.value), content, round_.stage_since, round_id)
 
@@ -110,33 +119,38 @@ def render_sitting_pdf(
 ) -> RenderedFile:
     sitting = get_visible_sitting(sources.case_queries, visibility, sitting_id)
     check_paper_available(paper, list_sitting_paper_kinds(sitting))
-    items = [*sitting.agenda, *(one.item for one in sitting.set_aside)]
-    cases = sources.case_queries.find_nominations_by_id(one.nomination_id for one in items)
+
+    items = [*sitting.agenda, *(set_aside_item.item for set_aside_item in sitting.set_aside)]
+    cases = sources.case_queries.find_nominations_by_id(item.nomination_id for item in items)
     office = sources.office_of(sitting.province_id)
     award_names = sources.get_award_names_by_case(cases.values())
-    awards = {case.id: f"{award_names[case.id]} {format_occasion(case)}" for case in cases.values()}
-    course = load_sitting_timeline(sources.case_queries, sitting)
+    award_labels = {case.id: f"{award_names[case.id]} {format_occasion(case)}" for case in cases.values()}
+    timeline = load_sitting_timeline(sources.case_queries, sitting)
+
     if paper is SittingPaper.COUNCIL_MINUTES:
-        at = course.opened_at or sitting.stage_since
-        holders = sources.accounts.list_role_holders({Role.COUNCIL_SECRETARY}, sitting.council_id, at)
+        opened_at = timeline.opened_at or sitting.stage_since
+        holders = sources.accounts.list_role_holders({Role.COUNCIL_SECRETARY}, sitting.council_id, opened_at)
         secretaries = {account.id: account.name for account, _ in holders}
-        counted_at = course.ballots[-1].counted_at if course.ballots and course.opened_at else at
-        at_start, at_end = (
-            {one.account_id for one in sources.accounts.get_council(sitting.council_id, time).seats}
-            for time in (at, counted_at)
-        )
-        content = build_council_minutes(sitting, office, awards, course, secretaries, at_start - at_end)
+        counted_at = timeline.ballots[-1].counted_at if timeline.ballots and timeline.opened_at else opened_at
+        departed_ids = _load_member_ids(sources, sitting, opened_at) - _load_member_ids(sources, sitting, counted_at)
+        content = build_council_minutes(sitting, office, award_labels, timeline, secretaries, departed_ids)
     elif paper is SittingPaper.VOTE_COUNT_RECORD:
-        content = build_sitting_vote_record(sitting, _get_ballot_count_time(sources, sitting), office, awards, course)
+        content = build_sitting_vote_record(
+            sitting, _get_ballot_count_time(sources, sitting), office, award_labels, timeline
+        )
     else:
-        content = build_submission_to_chairman(sitting, cases, office, awards, sources.get_vietnamese_label)
+        content = build_submission_to_chairman(sitting, cases, office, award_labels, sources.get_vietnamese_label)
     return sources.render_pdf(DocumentKind(paper.value), content, sitting.stage_since, sitting_id)
 
 
+def _load_member_ids(sources: PaperSources, sitting: Sitting, at: datetime) -> set[str]:
+    return {seat.account_id for seat in sources.accounts.get_council(sitting.council_id, at).seats}
+
+
 def _get_ballot_count_time(sources: PaperSources, case: BlocRound | Sitting) -> datetime:
-    if case.tally and (on_paper := find_paper_count(case.paper_counts, case.tally.ballot_id)):
-        return on_paper.held_at
+    if case.tally and (paper_count := find_paper_count(case.paper_counts, case.tally.ballot_id)):
+        return paper_count.held_at
     entries = sources.case_queries.list_chain_entries(f"ballot:{case.tally.ballot_id}") if case.tally else ()
-    ended = {BallotStage.COUNTED, BallotStage.VOID}
-    counts = (one.entry.at for one in entries if one.entry.stage_to in ended)
-    return next(counts, case.stage_since)
+    final_stages = {BallotStage.COUNTED, BallotStage.VOID}
+    count_times = (sealed_entry.entry.at for sealed_entry in entries if sealed_entry.entry.stage_to in final_stages)
+    return next(count_times, case.stage_since)

@@ -61,6 +61,7 @@ def _build_nomination_content(
     nomination = replace(nomination, merit=_load_citation(sources, nomination, reader))
     if paper is NominationPaper.ACHIEVEMENT_REPORT:
         return _build_achievement_report_data(sources, nomination, reader)
+
     unit, parent_name = _load_unit_and_parent_name(sources, nomination, nomination.unit_id)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
     office = sources.get_issuing_office(nomination, get_proposal_time(nomination))
@@ -78,23 +79,24 @@ def _load_citation(sources: PaperSources, nomination: Nomination, reader: Reader
             return summary.merit
 
     bloc_name = map_bloc_names(queries, [nomination])[nomination.id]
-    reads_record = may_read_unit_data(reader.visibility, nomination.record_unit_id)
+    may_read_record = may_read_unit_data(reader.visibility, nomination.record_unit_id)
     rulebook = sources.rulebooks.of(nomination)
     is_ground_open = not nomination.ground_id and rulebook.award(nomination.award_id).grounds
-    if not (is_ground_open and reads_record and sources.judge_eligibility):
+    if not (is_ground_open and may_read_record and sources.judge_eligibility):
         return format_merit_citation(nomination, bloc_name=bloc_name)
     judgement = sources.judge_eligibility(nomination, rulebook, reader.at, reader.visibility)
     return format_expected_citation(nomination, judgement.verdict, bloc_name=bloc_name)
 
 
 def _build_achievement_report_data(sources: PaperSources, nomination: Nomination, reader: Reader) -> Content:
-    at = get_proposal_time(nomination)
+    proposed_at = get_proposal_time(nomination)
     # A unit revising a returned report needs the facts recorded since it proposed.
-    until = None if nomination.stage is NominationStage.RETURNED else at
-    record = read_nominee_record(sources.subject_records, nomination, reader.visibility, until)
+    facts_until = None if nomination.stage is NominationStage.RETURNED else proposed_at
+    record = read_nominee_record(sources.subject_records, nomination, reader.visibility, facts_until)
     if record.disciplines and sources.readers:
         sources.readers.log_discipline_read(record.subject_id, record.unit_id, reader.actor, reader.at)
-    granted = sources.case_queries.find_nominations_by_id(one.nomination_id for one in record.honours)
+
+    awarded_cases = sources.case_queries.find_nominations_by_id(honour.nomination_id for honour in record.honours)
     unit, parent_name = _load_unit_and_parent_name(sources, nomination, nomination.home_unit_id or nomination.unit_id)
     return build_achievement_report(
         nomination,
@@ -102,9 +104,9 @@ def _build_achievement_report_data(sources: PaperSources, nomination: Nomination
         record,
         _find_unit_score(sources, nomination),
         sources.get_all_award_rules(nomination),
-        sources.get_issuing_office(nomination, at),
+        sources.get_issuing_office(nomination, proposed_at),
         sources.get_vietnamese_label,
-        sources.get_award_names_by_case(granted.values()),
+        sources.get_award_names_by_case(awarded_cases.values()),
         parent_name=parent_name,
     )
 

@@ -21,7 +21,7 @@ class PdfPreview:
     @property
     def left_out_pages(self) -> range:
         """The numbers of the pages in the middle of a long upload, which are not shown."""
-        gaps = (range(one.number + 1, other.number) for one, other in pairwise(self.pages))
+        gaps = (range(page.number + 1, next_page.number) for page, next_page in pairwise(self.pages))
         return next(filter(None, gaps), range(0))
 
 
@@ -32,5 +32,6 @@ def build_paper_preview(pdf: bytes, url: str) -> PdfPreview:
 def build_inline_preview(pdf: bytes, max_pictures: int | None = None) -> PdfPreview:
     """Build a preview with inline page images, for a PDF that has no URL. Pages beyond the limit are only text."""
     preview = build_paper_preview(pdf, "")
-    pages = (render_page_png(pdf, page) or b"" for page in range(1, len(preview.pages[:max_pictures]) + 1))
-    return replace(preview, pictures=tuple(f"data:image/png;base64,{b64encode(one).decode()}" for one in pages))
+    picture_count = len(preview.pages[:max_pictures])
+    pngs = (render_page_png(pdf, page_number) or b"" for page_number in range(1, picture_count + 1))
+    return replace(preview, pictures=tuple(f"data:image/png;base64,{b64encode(png).decode()}" for png in pngs))

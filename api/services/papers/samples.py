@@ -40,8 +40,10 @@ class BasisShown:
 def get_word_template(sources: PaperSources, draft: DraftPaper, province_id: str = "") -> RenderedFile:
     """Return the province's own Word template if there is one, else the built-in one."""
     kind = DocumentKind(draft.value)
-    own = sources.read_province_template(kind, province_id) if province_id else b""
-    return RenderedFile(own or sources.drafts.read_default_template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx")
+    own_template = sources.read_province_template(kind, province_id) if province_id else b""
+    return RenderedFile(
+        own_template or sources.drafts.read_default_template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx"
+    )
 
 
 def list_word_template_placeholders(
@@ -52,9 +54,12 @@ def list_word_template_placeholders(
     sample = _build_sample_paper_content(sources, DocumentKind(draft.value), office, SAMPLE_TIME)
     return tuple(
         FieldShown(
-            one.path, sources.wording.format_message(language, f"draft_field.{one.path}"), one.written, one.example
+            field.path,
+            sources.wording.format_message(language, f"draft_field.{field.path}"),
+            field.written,
+            field.example,
         )
-        for one in list_template_fields(sample)
+        for field in list_template_fields(sample)
     )
 
 
@@ -63,14 +68,14 @@ def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
     return tuple(
         BasisShown(
             province=office.province,
-            text=one.text,
-            valid_from=one.valid_from,
-            valid_to=one.valid_to,
-            source=one.source,
-            confirmed=one.confirmed,
+            text=basis.text,
+            valid_from=basis.valid_from,
+            valid_to=basis.valid_to,
+            source=basis.source,
+            confirmed=basis.confirmed,
         )
         for office in offices
-        for one in office.bases
+        for basis in office.bases
     )
 
 

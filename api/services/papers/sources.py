@@ -124,17 +124,20 @@ class PaperSources:
         return self.wording.get_label("vi", vocabulary, code)
 
     def get_award_names_by_case(self, cases: Iterable[Nomination]) -> dict[str, str]:
-        return {one.id: format_full_award_name(self.rulebooks.of(one).award(one.award_id), one) for one in cases}
+        return {case.id: format_full_award_name(self.rulebooks.of(case).award(case.award_id), case) for case in cases}
 
     def get_all_award_rules(self, case: Nomination) -> dict[str, AwardRule]:
         """Return the awards of all rule packs by id; the case's own pack takes precedence."""
-        rules = {one.id: one for pack in self.rulebooks.in_force(case.province_id).packs() for one in pack.awards}
-        return rules | {one.id: one for one in self.rulebooks.of(case).awards}
+        rules_by_award_id = {}
+        for pack in self.rulebooks.in_force(case.province_id).packs():
+            for award in pack.awards:
+                rules_by_award_id[award.id] = award
+        return rules_by_award_id | {award.id: award for award in self.rulebooks.of(case).awards}
 
     def render_pdf(self, kind: DocumentKind, content: Content, at: datetime, subject: str) -> RenderedFile:
         """Render a PDF dated `at`, which must be the time of the case's state, not of the request."""
-        rendered = self.renderer.render(kind, content, at)
-        return RenderedFile(rendered.pdf, PDF, f"{FILE_NAMES[kind]}-{subject}.pdf")
+        rendering = self.renderer.render(kind, content, at)
+        return RenderedFile(rendering.pdf, PDF, f"{FILE_NAMES[kind]}-{subject}.pdf")
 
     def render_docx(self, kind: DocumentKind, content: Content, province_id: str, subject: str) -> RenderedFile:
         """Render a Word draft, from the province's own template if it has one."""
@@ -143,8 +146,8 @@ class PaperSources:
 
     def read_province_template(self, kind: DocumentKind, province_id: str) -> bytes:
         """Return the province's own Word template, or empty bytes if it has uploaded none."""
-        own = self.office_of.get_document_settings(province_id).templates.get(kind)
-        return self.read_uploaded_template(own) if own else b""
+        own_template = self.office_of.get_document_settings(province_id).templates.get(kind)
+        return self.read_uploaded_template(own_template) if own_template else b""
 
     def read_uploaded_template(self, template: DocumentReference) -> bytes:
         with self.store.open(template.sha256) as content:

@@ -30,17 +30,18 @@ class ActorFormatter:
     def format_name_and_capacity(self, sealed: SealedEntry) -> str:
         """Format who did an act, whom they substituted for, and on behalf of which unit or body."""
         entry = sealed.entry
-        by = sealed.caused_by or sealed.entry
-        absent = by.in_place_of if isinstance(by, Cause) else entry.author.in_place_of
-        besides = []
+        origin = sealed.caused_by or sealed.entry
+        absent_account_id = origin.in_place_of if isinstance(origin, Cause) else entry.author.in_place_of
+
+        remarks = []
         if parent_id := entry.author.inherited_from:
-            besides.append(self._say("page.of_parent", parent=self.names.get_unit_name(parent_id)))
-        if absent:
-            besides.append(self._say("page.in_place_of", name=self.names.names_by_account_id[absent]))
-        is_entered = sealed.signature is not None and bool(sealed.signature.entered_by)
-        if not is_entered and (party := self.format_represented_party(sealed)):
-            besides.append(self._say("page.on_behalf_of", scope=party))
-        return self.format_name(sealed, *besides)
+            remarks.append(self._say("page.of_parent", parent=self.names.get_unit_name(parent_id)))
+        if absent_account_id:
+            remarks.append(self._say("page.in_place_of", name=self.names.names_by_account_id[absent_account_id]))
+        is_entered_for_signer = sealed.signature is not None and bool(sealed.signature.entered_by)
+        if not is_entered_for_signer and (party := self.format_represented_party(sealed)):
+            remarks.append(self._say("page.on_behalf_of", scope=party))
+        return self.format_name(sealed, *remarks)
 
     def format_represented_party(self, sealed: SealedEntry) -> str:
         """Name on whose behalf an act was done or, for a signature, on whose behalf the signer signed."""

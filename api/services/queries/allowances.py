@@ -76,24 +76,28 @@ def list_case_allowances(database: Database, visibility: Visibility, case: Nomin
 
 def list_uses_if_proposed(database: Database, drafts: Sequence[Nomination]) -> dict[str, list[AllowanceUse]]:
     """Map each draft's id to how much of its allowances would be used if all drafts were proposed in this order."""
-    proposed = [replace(one, stage=NominationStage.IN_BLOC) for one in drafts]
-    return database.allowances.list_uses(proposed, are_pending=True)
+    proposed_cases = [replace(draft, stage=NominationStage.IN_BLOC) for draft in drafts]
+    return database.allowances.list_uses(proposed_cases, are_pending=True)
 
 
 def list_draft_allowances(database: Database, draft: Nomination) -> list[AllowanceStatus]:
     """List the allowances of an unsent nomination, which is not counted as used."""
-    found = (AllowanceStatus.from_use(use, draft) for use in list_uses_if_proposed(database, [draft])[draft.id])
-    return [replace(one, used=one.used - one.holds_place, holds_place=False) for one in found]
+    statuses = []
+    for use in list_uses_if_proposed(database, [draft])[draft.id]:
+        status = AllowanceStatus.from_use(use, draft)
+        used_count = status.used - 1 if status.holds_place else status.used
+        statuses.append(replace(status, used=used_count, holds_place=False))
+    return statuses
 
 
 def list_cases_over_allowance(database: Database, visibility: Visibility, year: int) -> list[CaseOverAllowance]:
     """List a year's cases that are over an allowance, with their reasons, for the units that the reader may read."""
-    found = []
+    rows = []
     for excess in database.excesses.list_cases_over_allowance(year):
         if may_read_unit_data(visibility, excess.case.unit_id):
             case = redact_nomination(visibility, excess.case)
             status = AllowanceStatus.from_use(excess.use, case)
-            found.append(
+            rows.append(
                 CaseOverAllowance(
                     nomination_id=case.id,
                     title=case.title,
@@ -103,4 +107,4 @@ def list_cases_over_allowance(database: Database, visibility: Visibility, year: 
                     reason=case.allowance_reason,
                 )
             )
-    return sorted(found, key=lambda one: (one.unit_id, one.status.allowance.award_id, one.title))
+    return sorted(rows, key=lambda row: (row.unit_id, row.status.allowance.award_id, row.title))

@@ -36,20 +36,26 @@ def list_award_suggestions(
     today: date,
 ) -> list[AwardSuggestion]:
     """Suggest the awards that are open to a nominee, except those for which the nominee is already proposed."""
-    options = {
-        rule.id: (replace(nominee, award_id=rule.id, round_id=opening.round.id if opening.round else ""), rule, opening)
-        for opening in openings
-        if (opening.unit_id, opening.year, opening.kind) == (nominee.unit_id, nominee.year, nominee.kind)
-        for rule in opening.awards
-        if _is_route_open(nominee, rule, opening)
-        and suits_nominee(rule, unit_kind, is_within_unit=nominee.is_within_unit)
-    }
-    existing = queries.find_nominations_by_id([candidature.nomination_id for candidature, _, _ in options.values()])
-    taken = {
+    options = {}
+    for opening in openings:
+        if (opening.unit_id, opening.year, opening.kind) != (nominee.unit_id, nominee.year, nominee.kind):
+            continue
+        round_id = opening.round.id if opening.round else ""
+        for rule in opening.awards:
+            is_route_open = _is_route_open(nominee, rule, opening)
+            if is_route_open and suits_nominee(rule, unit_kind, is_within_unit=nominee.is_within_unit):
+                candidature = replace(nominee, award_id=rule.id, round_id=round_id)
+                options[rule.id] = (candidature, rule, opening)
+
+    existing_cases = queries.find_nominations_by_id(
+        [candidature.nomination_id for candidature, _, _ in options.values()]
+    )
+    proposed_award_ids = {
         case.award_id
-        for case in existing.values()
+        for case in existing_cases.values()
         if case.stage is not NominationStage.WITHDRAWN and case.kind is nominee.kind
     }
+
     province = queries.get_province_of_unit(nominee.unit_id)
     claims = (
         (
@@ -57,9 +63,10 @@ def list_award_suggestions(
             choose_nomination_rulebook(rulebooks, candidature, opening.round or province, today),
         )
         for award_id, (candidature, _, opening) in options.items()
-        if award_id not in taken
+        if award_id not in proposed_award_ids
     )
     bloc_award_ids = {award_id for award_id, (_, _, opening) in options.items() if opening.round}
+
     suggestions = []
     for fit in suggest_awards(record, claims, bloc_award_ids):
         candidature, rule, opening = options[fit.claim.award_id]

@@ -1,12 +1,15 @@
 """Loads the signer's briefing on draft decisions. Cases, rounds and entries are read in bulk."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 
 from api.services.papers.sources import Reader
 from api.services.queries.case_summaries import load_case_summaries
 from api.services.queries.findings import load_findings
+from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
+from suyton.domain.audit import Entry
+from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.briefing import (
     BRIEFING_TAGS,
@@ -17,6 +20,7 @@ from suyton.domain.decision.briefing import (
 )
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.precedents import PRECEDENT_TAGS, list_earlier_acts, list_nominee_facts, list_source_chains
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.procedure import TIE_BROKEN
 from suyton.ports import Rulebooks
 
@@ -27,25 +31,26 @@ def load_briefings(
     """Map each decision's id to its briefing, if the reader belongs to its province's central offices."""
     queries = database.case_queries
     visibility = reader.visibility
-    decisions = [one for one in decisions if visibility.can_read_whole_province(one.province_id)]
-    # A correction or cancellation follows no vote.
-    cases = queries.find_nominations_by_id(
-        one.nomination_id for decision in decisions if decision.kind.takes_from_lists for one in decision.standing
-    )
-    entries = queries.map_entries_by_chain([one.chain for one in cases.values()], BRIEFING_TAGS)
-    chains = {chain for one in cases.values() for chain in list_source_chains(one, entries.get(one.chain, ()))}
-    sources = queries.map_entries_by_chain([*chains], PRECEDENT_TAGS)
+    decisions = [decision for decision in decisions if visibility.can_read_whole_province(decision.province_id)]
+
+    cases = _load_listed_cases(queries, decisions)
+    entries_by_chain = queries.map_entries_by_chain([case.chain for case in cases.values()], BRIEFING_TAGS)
+    source_entries = _map_source_entries(queries, cases.values(), entries_by_chain)
     units = queries.get_unit_histories()
     summaries = load_case_summaries(queries, rulebooks, visibility, cases.values())
-    uses = database.allowances.list_uses(list(cases.values()))
-    unmet = load_findings(database, reader, cases.values(), decisions)
+    allowance_uses = database.allowances.list_uses(list(cases.values()))
+    findings = load_findings(database, reader, cases.values(), decisions)
     violations = database.consistency.map_case_violations(cases.values())
-    listed = (one for decision in decisions for one in decision.standing)
-    names = {one.nomination_id: one.corrected_name for one in listed if one.corrected_name not in {"", one.name}}
-    renamings = database.final_checks.map_renaming_doubts(names)
-    labels = queries.label_nominees(
-        {recipient.nomination_id: str(recipient.line) for decision in decisions for recipient in decision.standing}
-    )
+
+    corrected_names = {}
+    printed_lines = {}
+    for decision in decisions:
+        for recipient in decision.standing:
+            printed_lines[recipient.nomination_id] = str(recipient.line)
+            if recipient.corrected_name not in {"", recipient.name}:
+                corrected_names[recipient.nomination_id] = recipient.corrected_name
+    renaming_doubts = database.final_checks.map_renaming_doubts(corrected_names)
+    labels = queries.label_nominees(printed_lines)
 
     get_sitting = cache(queries.get_sitting)
     get_round = cache(queries.get_round)
@@ -54,36 +59,68 @@ def load_briefings(
         label = labels[recipient.nomination_id]
         case = cases.get(recipient.nomination_id)
         if case is None:
-            doubts = renamings.get(recipient.nomination_id, ())
+            doubts = renaming_doubts.get(recipient.nomination_id, ())
             return RecipientBriefing(recipient, label, unusual=tuple(list_finding_facts(doubts)))
-        is_over = any(case.id in use.excess_ids for use in uses[case.id])
+
+        is_over_allowance = any(case.id in use.excess_ids for use in allowance_uses[case.id])
         sitting = get_sitting(case.sitting_id) if case.sitting_id else None
-        own = entries.get(case.chain, ())
-        had_bloc_tie = any(entry.tag == TIE_BROKEN for entry in sources.get(f"round:{case.round_id}", ()))
-        slate = get_round(case.round_id).slate if had_bloc_tie else ()
-        agenda = sitting.agenda if sitting else ()
-        unusual = list_unusual_facts(
+        case_entries = entries_by_chain.get(case.chain, ())
+        candidates: list[Candidate] = []
+        if _has_broken_tie(source_entries.get(f"round:{case.round_id}", ())):
+            candidates.extend(get_round(case.round_id).slate)
+        if sitting:
+            candidates.extend(sitting.agenda)
+
+        unusual_facts = list_unusual_facts(
             case,
-            own,
+            case_entries,
             summaries[case.id],
-            is_over_allowance=is_over,
+            is_over_allowance=is_over_allowance,
             differing=sitting.differing if sitting else (),
-            unmet=unmet.get(case.id, ()),
+            unmet=findings.get(case.id, ()),
             violations=violations[case.id],
             is_prize_reduced=recipient.paid_before_vnd > 0,
             others=(
-                *list_earlier_acts(case, own, sources, candidates=(*slate, *agenda)),
+                *list_earlier_acts(case, case_entries, source_entries, candidates=tuple(candidates)),
                 *list_nominee_facts(case, decision.signer_name, sitting, units, to_local_date(reader.at)),
             ),
         )
+
         summary = summaries[case.id]
         return RecipientBriefing(
             recipient=recipient,
             label=label,
             votes=summary.votes,
-            unusual=unusual,
+            unusual=unusual_facts,
             needs_vote=summary.needs_vote,
             results=summary.results,
         )
 
-    return {one.id: Briefing(tuple(brief_on_recipient(one, name) for name in one.standing)) for one in decisions}
+    briefings = {}
+    for decision in decisions:
+        briefings[decision.id] = Briefing(
+            tuple(brief_on_recipient(decision, recipient) for recipient in decision.standing)
+        )
+    return briefings
+
+
+def _load_listed_cases(queries: CaseQueries, decisions: Iterable[Decision]) -> Mapping[str, Nomination]:
+    nomination_ids: list[str] = []
+    for decision in decisions:
+        if decision.kind.takes_from_lists:  # a correction or cancellation follows no vote
+            nomination_ids.extend(recipient.nomination_id for recipient in decision.standing)
+    return queries.find_nominations_by_id(nomination_ids)
+
+
+def _map_source_entries(
+    queries: CaseQueries, cases: Iterable[Nomination], entries_by_chain: Mapping[str, Sequence[Entry]]
+) -> Mapping[str, Sequence[Entry]]:
+    """Map the chains of the cases' rounds, sittings and earlier drafts to their audit entries."""
+    source_chains: set[str] = set()
+    for case in cases:
+        source_chains.update(list_source_chains(case, entries_by_chain.get(case.chain, ())))
+    return queries.map_entries_by_chain([*source_chains], PRECEDENT_TAGS)
+
+
+def _has_broken_tie(round_entries: Iterable[Entry]) -> bool:
+    return any(entry.tag == TIE_BROKEN for entry in round_entries)

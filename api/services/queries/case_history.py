@@ -51,14 +51,22 @@ def load_case_history(
     """Merge the case's own entries with its confirmations, its officers, and its decisions' signatures and seals."""
     queries = database.case_queries
     facts, confirmations = _load_confirmations(database, visibility, case, rulebook)
-    decisions = [one for one in _list_decision_steps(queries, visibility, case) if one]
-    signed_chains = {one[0].entry.chain for one in decisions}
-    own = [_drop_shown_signer(one, signed_chains) for one in queries.list_chain_entries(case.chain, visibility)]
+    decision_histories = [entries for entries in _list_decision_steps(queries, visibility, case) if entries]
+    signed_chains = {entries[0].entry.chain for entries in decision_histories}
+    case_entries = [
+        _drop_shown_signer(sealed_entry, signed_chains)
+        for sealed_entry in queries.list_chain_entries(case.chain, visibility)
+    ]
     is_central = visibility.can_read_whole_province(case.province_id)
-    casework = queries.list_chain_entries(build_casework_chain(case.id), visibility) if is_central else ()
+    casework_entries = queries.list_chain_entries(build_casework_chain(case.id), visibility) if is_central else ()
+
     # Of entries with the same time, a decision's comes before the nomination's that follows from it.
-    merged = merge(*decisions, own, confirmations, casework, key=lambda one: one.entry.at)
-    return CaseHistory(tuple(one for one in merged if until is None or one.entry.at <= until), facts)
+    histories = [*decision_histories, case_entries, confirmations, casework_entries]
+    all_entries = merge(*histories, key=lambda sealed_entry: sealed_entry.entry.at)
+    shown_entries = tuple(
+        sealed_entry for sealed_entry in all_entries if until is None or sealed_entry.entry.at <= until
+    )
+    return CaseHistory(shown_entries, facts)
 
 
 def _load_confirmations(
@@ -72,26 +80,29 @@ def _load_confirmations(
     if case.destroyed_at:
         return {}, []
     try:
-        on_record = get_visible_subject_facts(database.subject_records, case.honoured_id, visibility).facts
+        recorded_facts = get_visible_subject_facts(database.subject_records, case.honoured_id, visibility).facts
     except Unknown:
         return {}, []
+
     claim = build_eligibility_check_input(case, None, case.stage_since)
-    needed = list_facts_needed_for_award(claim, case.subject_kind, rulebook)
-    papers = {one.sha256 for one in case.dossier}
+    needed_codes = list_facts_needed_for_award(claim, case.subject_kind, rulebook)
+    dossier_hashes = {paper.sha256 for paper in case.dossier}
     facts = {
-        one.id: one
-        for one in on_record
-        if one.kind in SUPPORTING_FACT_KINDS and (build_fact_code(one.content) in needed or one.evidence in papers)
+        fact.id: fact
+        for fact in recorded_facts
+        if fact.kind in SUPPORTING_FACT_KINDS
+        and (build_fact_code(fact.content) in needed_codes or fact.evidence in dossier_hashes)
     }
-    entries = [
-        one
-        for subject_id in sorted({fact.subject_id for fact in facts.values()})
-        for one in database.case_queries.list_chain_entries(f"subject:{subject_id}", visibility.unlogged)
-        if one.entry.tag in _CONFIRMATION_TAGS
-        and one.entry.facts.get("fact") in facts
-        and not (case.is_closed and one.entry.at > case.stage_since)
-    ]
-    return {id_: one.content for id_, one in facts.items()}, sorted(entries, key=lambda one: one.entry.at)
+
+    confirmations = []
+    for subject_id in sorted({fact.subject_id for fact in facts.values()}):
+        for sealed_entry in database.case_queries.list_chain_entries(f"subject:{subject_id}", visibility.unlogged):
+            entry = sealed_entry.entry
+            is_after_closing = case.is_closed and entry.at > case.stage_since
+            if entry.tag in _CONFIRMATION_TAGS and entry.facts.get("fact") in facts and not is_after_closing:
+                confirmations.append(sealed_entry)
+    confirmations.sort(key=lambda sealed_entry: sealed_entry.entry.at)
+    return {fact_id: fact.content for fact_id, fact in facts.items()}, confirmations
 
 
 def _list_decision_steps(
@@ -102,9 +113,11 @@ def _list_decision_steps(
         return
     grants = queries.find_decisions_by_id([case.decision_id]).values()
     for decision in (*grants, *queries.list_issued_changes([case.decision_id])):
-        if may_read_decision(visibility, decision) and any(one.nomination_id == case.id for one in decision.standing):
+        if may_read_decision(visibility, decision) and any(
+            recipient.nomination_id == case.id for recipient in decision.standing
+        ):
             entries = queries.list_chain_entries(decision.chain, visibility)
-            yield [one for one in entries if one.entry.tag in _SIGNING_AND_ISSUE_TAGS]
+            yield [sealed_entry for sealed_entry in entries if sealed_entry.entry.tag in _SIGNING_AND_ISSUE_TAGS]
 
 
 def _drop_shown_signer(sealed: SealedEntry, signed_chains: set[str]) -> SealedEntry:

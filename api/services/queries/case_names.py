@@ -21,49 +21,52 @@ def replace_ids_with_names(
     database: Database, wording: Wording, language: Language, facts: Mapping[str, str], reader: Actor, at: datetime
 ) -> dict[str, str]:
     """Replace the ids in a refusal's facts with names, but only those that the reader may see."""
-    named = dict(facts)
+    named_facts = dict(facts)
     if not ID_FACT_KEYS & facts.keys():
-        return named
+        return named_facts
+
     queries = database.case_queries
     visibility = compute_visibility(queries, reader, at)
     if "nomination" in facts:
         chain = f"nomination:{facts['nomination']}"
         name = _format_nomination_name(database, wording, language, chain, visibility)
         if name and "initiative" in facts:
-            named["initiative"] = _get_initiative_name(database, facts, visibility)
-        other = wording.format_message(language, "named.other") if REUSE_FACT_KEYS & facts.keys() else ""
-        named["nomination"] = name or other or facts["nomination"]
+            named_facts["initiative"] = _get_initiative_name(database, facts, visibility)
+        fallback_name = wording.format_message(language, "named.other") if REUSE_FACT_KEYS & facts.keys() else ""
+        named_facts["nomination"] = name or fallback_name or facts["nomination"]
+
     if facts.get("subject", "").startswith("nomination:"):
         name = _format_nomination_name(database, wording, language, facts["subject"], visibility)
-        named["subject"] = name or wording.get_label(language, "noun", "nomination")
+        named_facts["subject"] = name or wording.get_label(language, "noun", "nomination")
+
     with suppress(Unknown):
         if "round" in facts:
             round_ = queries.get_round(facts["round"])
-            named["round"] = wording.format_message(
+            named_facts["round"] = wording.format_message(
                 language, "page.round.title", bloc=round_.bloc_name, year=round_.year
             )
         if "holder" in facts:
             person = database.people.get_person(facts["holder"])
             check_may_view_person(queries.list_provinces(), reader, person, at)
-            named["holder"] = person.name
-    return named
+            named_facts["holder"] = person.name
+    return named_facts
 
 
 def _format_nomination_name(
     database: Database, wording: Wording, language: Language, chain: str, visibility: Visibility
 ) -> str:
     """Return a nomination's display name, or "" if the reader may not see it."""
-    found = database.case_queries.find_case_titles_and_facts([chain], visibility).get(chain)
-    if found is None:
+    search_result = database.case_queries.find_case_titles_and_facts([chain], visibility).get(chain)
+    if search_result is None:
         return ""
-    return wording.format_message(language, "named.nomination", name=found.title, **found.facts)
+    return wording.format_message(language, "named.nomination", name=search_result.title, **search_result.facts)
 
 
 def _get_initiative_name(database: Database, facts: Mapping[str, str], visibility: Visibility) -> str:
     """Return the initiative's name, or its id if the reader may not see the nominee's record."""
-    code = facts["initiative"]
+    initiative_id = facts["initiative"]
     nomination = database.case_queries.get_nomination(facts["nomination"])
     if not may_read_unit_data(visibility, nomination.record_unit_id):
-        return code
+        return initiative_id
     record = database.subject_records.record(nomination.honoured_id, None, visibility.record_unit_ids)
-    return next((one.name for one in record.initiatives if one.id == code), code)
+    return next((initiative.name for initiative in record.initiatives if initiative.id == initiative_id), initiative_id)

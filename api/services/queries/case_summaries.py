@@ -4,7 +4,6 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
-from functools import reduce
 
 from api.services.annulled_votes import mark_annulled_results
 from api.services.papers.sources import Reader
@@ -62,37 +61,40 @@ def load_case_summaries(
     """Map each case's id to its summary. The caller has checked that the reader may open these cases."""
     if not cases:
         return {}
-    rounds = [mark_annulled_results(queries, one) for one in _list_readable_rounds(queries, visibility, cases)]
-    sittings = [mark_annulled_results(queries, one) for one in _list_counted_sittings(queries, visibility, cases)]
-    voters: list[BlocRound | Sitting] = [*rounds, *sittings]
-    boxes = {f"ballot:{id_}": id_ for one in voters for id_ in map_ballot_ids(one).values()}
-    entries = queries.map_entries_by_chain([*boxes, *(one.chain for one in cases)], {COUNTED_TAG, *CITATION_TAGS})
-    times: dict[str, datetime] = {id_: entries[chain][0].at for chain, id_ in boxes.items() if chain in entries}
-    votes = {one.chain: map_vote_results(one, _list_minutes_lines(rulebooks, one), times) for one in voters}
-    decisions = _map_readable_decisions(queries, visibility, cases)
-    changes = queries.list_issued_changes([id_ for id_, one in decisions.items() if one.stage is DecisionStage.ISSUED])
-    recipients = {(one.id, to.nomination_id): to for one in (*decisions.values(), *changes) for to in one.standing}
-    undrafted = {one.id: entries.get(one.chain, ()) for one in cases if not (one.decision_id or one.is_closed)}
-    worded = {
-        id_: merit
-        for id_, (merit, draft) in map_worded_citations(queries, undrafted).items()
-        if may_read_decision(visibility, draft)
-    }
 
+    rounds = [mark_annulled_results(queries, round_) for round_ in _list_readable_rounds(queries, visibility, cases)]
+    sittings = [
+        mark_annulled_results(queries, sitting) for sitting in _list_counted_sittings(queries, visibility, cases)
+    ]
+    meetings: list[BlocRound | Sitting] = [*rounds, *sittings]
+    ballot_ids_by_chain = _map_ballot_ids_by_chain(meetings)
+    case_chains = [case.chain for case in cases]
+    entries_by_chain = queries.map_entries_by_chain([*ballot_ids_by_chain, *case_chains], {COUNTED_TAG, *CITATION_TAGS})
+    votes = _map_votes_by_meeting(rulebooks, meetings, ballot_ids_by_chain, entries_by_chain)
+
+    decisions = _map_readable_decisions(queries, visibility, cases)
+    issued_ids = [decision.id for decision in decisions.values() if decision.stage is DecisionStage.ISSUED]
+    changes = queries.list_issued_changes(issued_ids)
+    recipients = _map_recipients([*decisions.values(), *changes])
+    citations = _map_readable_citations(queries, visibility, cases, entries_by_chain)
     bloc_names = {round_.id: round_.bloc_name for round_ in rounds}
 
-    def summarise(case: Nomination) -> CaseSummary:
-        reads_record = may_read_unit_data(visibility, case.record_unit_id)
-        passed = find_valid_appraisal_entry(case, entries.get(case.chain, ())) if reads_record else None
-        queries.log_entries_shown(visibility, [passed] if passed else ())
+    summaries = {}
+    for case in cases:
+        appraisal_entry = _read_appraisal_entry(queries, visibility, case, entries_by_chain.get(case.chain, ()))
         recipient = recipients.get((case.decision_id, case.id))
-        later = [(one, recipients[one.id, case.id]) for one in changes if (one.id, case.id) in recipients]
+        case_changes = [
+            (change, recipients[change.id, case.id]) for change in changes if (change.id, case.id) in recipients
+        ]
         if recipient:
-            recipient = reduce(correct_recipient, (changed for _, changed in later), recipient)
+            for _, changed_recipient in case_changes:
+                recipient = correct_recipient(recipient, changed_recipient)
             merit = recipient.merit
         else:
-            merit = worded.get(case.id) or _find_proposed_merit(case, passed, bloc_names.get(case.round_id, ""))
-        return CaseSummary(
+            bloc_name = bloc_names.get(case.round_id, "")
+            merit = citations.get(case.id) or _find_proposed_merit(case, appraisal_entry, bloc_name)
+
+        summaries[case.id] = CaseSummary(
             nomination_id=case.id,
             name=case.honoured_name,
             award_id=case.named_award,
@@ -101,14 +103,13 @@ def load_case_summaries(
             merit=merit,
             results=case.summary,
             votes=tuple(_list_votes(case, votes)),
-            unclear=find_pass_with_unproven_conditions(passed),
-            grant=_find_grant(case, decisions.get(case.decision_id), recipient, later),
+            unclear=find_pass_with_unproven_conditions(appraisal_entry),
+            grant=_find_grant(case, decisions.get(case.decision_id), recipient, case_changes),
             stage=case.stage,
             needs_vote=Station.BLOC in case.route or case.review_body is not None,
-            appraisal=PassedAppraisal(passed.account_name, passed.at) if passed else None,
+            appraisal=PassedAppraisal(appraisal_entry.account_name, appraisal_entry.at) if appraisal_entry else None,
         )
-
-    return {one.id: summarise(one) for one in cases}
+    return summaries
 
 
 def load_summaries_for_today(
@@ -116,8 +117,8 @@ def load_summaries_for_today(
 ) -> dict[str, CaseSummary]:
     """Load the summaries, and for the central offices check the appraised cases against today's records."""
     summaries = load_case_summaries(database.case_queries, rulebooks, reader.visibility, cases)
-    unmet = load_findings(database, reader, (one for one in cases if one.stage in _APPRAISED_STAGES))
-    return {id_: replace(one, unmet=unmet.get(id_, ())) for id_, one in summaries.items()}
+    findings = load_findings(database, reader, (case for case in cases if case.stage in _APPRAISED_STAGES))
+    return {case_id: replace(summary, unmet=findings.get(case_id, ())) for case_id, summary in summaries.items()}
 
 
 def find_readable_round(queries: CaseQueries, visibility: Visibility, case: Nomination) -> BlocRound | None:
@@ -131,33 +132,97 @@ def find_readable_round(queries: CaseQueries, visibility: Visibility, case: Nomi
 def _list_readable_rounds(
     queries: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> list[BlocRound]:
-    ids = {one.round_id for one in cases} - {""}
-    return [one for one in queries.find_rounds_by_id(ids).values() if may_read_round(visibility, one)] if ids else []
+    round_ids = {case.round_id for case in cases} - {""}
+    if not round_ids:
+        return []
+    return [round_ for round_ in queries.find_rounds_by_id(round_ids).values() if may_read_round(visibility, round_)]
 
 
 def _list_counted_sittings(
     queries: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> list[Sitting]:
-    ids = {one.sitting_id for one in cases if visibility.can_read_whole_province(one.province_id)} - {""}
-    found = []
-    for sitting_id in sorted(ids):
+    sitting_ids = {case.sitting_id for case in cases if visibility.can_read_whole_province(case.province_id)} - {""}
+    sittings = []
+    for sitting_id in sorted(sitting_ids):
         with suppress(Unknown):  # on a past day, a sitting from before the daily snapshots has none
-            found.append(queries.get_sitting(sitting_id))
-    return [one for one in found if one.stage in COUNTED_STAGES]
+            sittings.append(queries.get_sitting(sitting_id))
+    return [sitting for sitting in sittings if sitting.stage in COUNTED_STAGES]
+
+
+def _map_ballot_ids_by_chain(meetings: Sequence[BlocRound | Sitting]) -> dict[str, str]:
+    ballot_ids_by_chain = {}
+    for meeting in meetings:
+        for ballot_id in map_ballot_ids(meeting).values():
+            ballot_ids_by_chain[f"ballot:{ballot_id}"] = ballot_id
+    return ballot_ids_by_chain
+
+
+def _map_votes_by_meeting(
+    rulebooks: Rulebooks,
+    meetings: Sequence[BlocRound | Sitting],
+    ballot_ids_by_chain: Mapping[str, str],
+    entries_by_chain: Mapping[str, Sequence[Entry]],
+) -> dict[str, dict[str, VoteResult]]:
+    """Map the chain of each round or sitting to its results by nomination id."""
+    count_times: dict[str, datetime] = {}
+    for chain, ballot_id in ballot_ids_by_chain.items():
+        if chain in entries_by_chain:
+            count_times[ballot_id] = entries_by_chain[chain][0].at
+    return {
+        meeting.chain: map_vote_results(meeting, _list_minutes_lines(rulebooks, meeting), count_times)
+        for meeting in meetings
+    }
+
+
+def _map_recipients(decisions: Sequence[Decision]) -> dict[tuple[str, str], Recipient]:
+    recipients = {}
+    for decision in decisions:
+        for recipient in decision.standing:
+            recipients[decision.id, recipient.nomination_id] = recipient
+    return recipients
+
+
+def _map_readable_citations(
+    queries: CaseQueries,
+    visibility: Visibility,
+    cases: Collection[Nomination],
+    entries_by_chain: Mapping[str, Sequence[Entry]],
+) -> dict[str, str]:
+    """Map each open case outside a decision to its citation in an earlier draft, if the reader may read that draft."""
+    undrafted_cases = [case for case in cases if not case.decision_id and not case.is_closed]
+    entries_by_case_id = {case.id: entries_by_chain.get(case.chain, ()) for case in undrafted_cases}
+
+    citations_by_case_id = {}
+    for case_id, (citation, draft) in map_worded_citations(queries, entries_by_case_id).items():
+        if may_read_decision(visibility, draft):
+            citations_by_case_id[case_id] = citation
+    return citations_by_case_id
+
+
+def _read_appraisal_entry(
+    queries: CaseQueries, visibility: Visibility, case: Nomination, entries: Sequence[Entry]
+) -> Entry | None:
+    """Return the entry of the passed appraisal if the reader may read the nominee's record, and log the read."""
+    may_read_record = may_read_unit_data(visibility, case.record_unit_id)
+    entry = find_valid_appraisal_entry(case, entries) if may_read_record else None
+    queries.log_entries_shown(visibility, [entry] if entry else ())
+    return entry
 
 
 def _map_readable_decisions(
     queries: CaseQueries, visibility: Visibility, cases: Collection[Nomination]
 ) -> dict[str, Decision]:
-    ids = {one.decision_id for one in cases} - {""}
-    found = queries.find_decisions_by_id(ids) if ids else {}
-    return {id_: one for id_, one in found.items() if may_read_decision(visibility, one)}
+    decision_ids = {case.decision_id for case in cases} - {""}
+    decisions = queries.find_decisions_by_id(decision_ids) if decision_ids else {}
+    return {
+        decision_id: decision for decision_id, decision in decisions.items() if may_read_decision(visibility, decision)
+    }
 
 
-def _list_minutes_lines(rulebooks: Rulebooks, voters: BlocRound | Sitting) -> Sequence[LineMinutes]:
-    if isinstance(voters, Sitting):
-        return build_sitting_minutes(voters).lines
-    minutes = build_round_minutes(voters, find_rulebook(rulebooks, voters))
+def _list_minutes_lines(rulebooks: Rulebooks, meeting: BlocRound | Sitting) -> Sequence[LineMinutes]:
+    if isinstance(meeting, Sitting):
+        return build_sitting_minutes(meeting).lines
+    minutes = build_round_minutes(meeting, find_rulebook(rulebooks, meeting))
     return minutes.lines if minutes else ()
 
 
@@ -167,12 +232,14 @@ def _list_votes(case: Nomination, votes: Mapping[str, Mapping[str, VoteResult]])
             yield replace(vote, is_superseded=is_vote_superseded(case, vote))
 
 
-def _find_proposed_merit(case: Nomination, passed: Entry | None, bloc_name: str) -> str:
+def _find_proposed_merit(case: Nomination, appraisal_entry: Entry | None, bloc_name: str) -> str:
     """Return the citation that a draft would start with, or "" if it is not known to this reader."""
     if case.decision_id or case.is_closed or Station.UNIT_DECISION in case.route:
         return ""
     return (
-        format_appraised_citation(case, passed, bloc_name=bloc_name) if case.merit or case.ground_id or passed else ""
+        format_appraised_citation(case, appraisal_entry, bloc_name=bloc_name)
+        if case.merit or case.ground_id or appraisal_entry
+        else ""
     )
 
 
@@ -180,7 +247,7 @@ def _find_grant(
     case: Nomination,
     decision: Decision | None,
     recipient: Recipient | None,
-    later: Sequence[tuple[Decision, Recipient]],
+    case_changes: Sequence[tuple[Decision, Recipient]],
 ) -> AwardGrant | None:
     was_awarded = case.stage in {NominationStage.AWARDED, *CANCELLED_STAGES}
     if decision is None or recipient is None or case.is_decided_above:
@@ -194,13 +261,15 @@ def _find_grant(
         is_signed_for_chairman=decision.capacity == "for_the_chairman",
         prize_vnd=recipient.prize_vnd,
         is_issued=decision.stage is DecisionStage.ISSUED,
-        changes=tuple(_summarise_change(change, changed.prize_vnd) for change, changed in later),
+        changes=tuple(
+            _summarise_change(change, changed_recipient.prize_vnd) for change, changed_recipient in case_changes
+        ),
         signed_at=None if decision.is_on_paper else decision.signed_at,
     )
 
 
 def _summarise_change(change: Decision, recovered_vnd: int, *, is_partial: bool = False) -> LaterDecision:
-    names = "; ".join(one.honoured_name for one in change.standing) if is_partial else ""
+    names = "; ".join(recipient.honoured_name for recipient in change.standing) if is_partial else ""
     return LaterDecision(
         kind=change.kind,
         number=change.number,
@@ -221,7 +290,7 @@ def summarise_decision(queries: CaseQueries, decision: Decision) -> AwardGrant:
         prize_vnd=decision.total_vnd if decision.kind is DecisionKind.GRANT else None,
         is_issued=decision.stage is DecisionStage.ISSUED,
         changes=tuple(
-            _summarise_change(one, one.total_vnd, is_partial=one.names < decision.names)
-            for one in queries.list_issued_changes([decision.id])
+            _summarise_change(change, change.total_vnd, is_partial=change.names < decision.names)
+            for change in queries.list_issued_changes([decision.id])
         ),
     )

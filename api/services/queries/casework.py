@@ -48,4 +48,4 @@ def list_copy_hints(
     if not actor.holds(Role.STANDING_OFFICER, case.standing_body_id, at):
         raise NotAuthorised(act=NominationAct.PASS_APPRAISAL, roles=Role.STANDING_OFFICER)
     copies = database.duplicate_dossiers.list_possible_copies(case, visibility)
-    return [CopyHint(one.case.id, one.has_same_report, one.has_same_summary) for one in copies]
+    return [CopyHint(copy.case.id, copy.has_same_report, copy.has_same_summary) for copy in copies]

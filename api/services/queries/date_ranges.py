@@ -69,8 +69,8 @@ _KINDS_WITH_YEAR = {"half", "month", "quarter"}
 
 
 def _parse_date_range_token(text: str, today: date, year: int) -> DateRange:
-    first, last = (date.fromisoformat(one) for one in text[1:].split("d"))
-    return first, last
+    first_day, last_day = (date.fromisoformat(iso_date) for iso_date in text[1:].split("d"))
+    return first_day, last_day
 
 
 def _parse_relative_day(text: str, today: date, year: int) -> DateRange:

@@ -31,8 +31,8 @@ class DisplayNames:
     @cached_property
     def unit_names_by_id(self) -> dict[str, str]:
         """Map unit ids to current names; a merged or dissolved unit keeps its last name."""
-        every = self.unit_histories.by_id.values()
-        return {unit.unit_id: unit.name_on(self._today) for unit in every}
+        units = self.unit_histories.by_id.values()
+        return {unit.unit_id: unit.name_on(self._today) for unit in units}
 
     @cached_property
     def blocs_by_id(self) -> dict[str, Bloc]:
@@ -98,10 +98,10 @@ class DisplayNames:
 
     @cached_property
     def _body_names_by_id(self) -> dict[str, str]:
-        found: dict[str, str] = {}
+        names_by_id: dict[str, str] = {}
         for province in self.provinces_by_id.values():
-            found[province.id] = province.name
-            found[province.standing_body_id] = province.standing_body_name
+            names_by_id[province.id] = province.name
+            names_by_id[province.standing_body_id] = province.standing_body_name
             if province.council_id:
-                found[province.council_id] = self._queries.get_council(province.council_id).name
-        return found
+                names_by_id[province.council_id] = self._queries.get_council(province.council_id).name
+        return names_by_id

@@ -14,23 +14,25 @@ _VOCABULARY_BY_FIELD = {"scope": "initiative_scope", "level": "discipline_level"
 
 def format_refusal_facts(wording: Wording, language: Language, facts: Mapping[str, str]) -> dict[str, str]:
     """Translate the structured values in a refusal for its message. Of several findings, keep only the first."""
-    formatted = dict(facts)
+    formatted_facts = dict(facts)
     if vocabulary := _VOCABULARY_BY_FIELD.get(facts.get("field", "")):
         codes = facts["allowed"].split(", ")
-        formatted["allowed"] = ", ".join(wording.get_label(language, vocabulary, one) for one in codes)
+        formatted_facts["allowed"] = ", ".join(wording.get_label(language, vocabulary, code) for code in codes)
     if "issuer" in facts and "cause" not in facts:
         # An earlier version's certificate_untrusted names no cause.
-        formatted |= {"cause": "unspecified", "authority": facts["issuer"]}
+        formatted_facts |= {"cause": "unspecified", "authority": facts["issuer"]}
     if "findings" in facts:
-        formatted["findings"] = "".join(format_findings(wording, language, facts["findings"])[:1])
+        formatted_facts["findings"] = "".join(format_findings(wording, language, facts["findings"])[:1])
     if "cells" in facts:
-        formatted["cells"] = "; ".join(format_cell_errors(wording, language, facts["cells"]))
+        formatted_facts["cells"] = "; ".join(format_cell_errors(wording, language, facts["cells"]))
     if "changes" in facts:
-        formatted["changes"] = _format_changes_since_print(wording, language, facts["changes"], int(facts["count"]))
+        formatted_facts["changes"] = _format_changes_since_print(
+            wording, language, facts["changes"], int(facts["count"])
+        )
     if "provision" in facts:
-        one = json.loads(facts["provision"])
-        formatted["provision"] = format_provision_value(wording, language, one["code"], one["facts"])
-    return formatted
+        provision = json.loads(facts["provision"])
+        formatted_facts["provision"] = format_provision_value(wording, language, provision["code"], provision["facts"])
+    return formatted_facts
 
 
 def _format_changes_since_print(wording: Wording, language: Language, changes_json: str, count: int) -> str:
@@ -44,16 +46,17 @@ def _format_changes_since_print(wording: Wording, language: Language, changes_js
 
 
 def format_cell_errors(wording: Wording, language: Language, errors_json: str) -> list[str]:
-    return [
-        ": ".join(
-            part for part in (one["place"], wording.format_message(language, one["sentence"], **one["facts"])) if part
-        )
-        for one in json.loads(errors_json)
-    ]
+    lines = []
+    for error in json.loads(errors_json):
+        message = wording.format_message(language, error["sentence"], **error["facts"])
+        lines.append(": ".join(filter(None, (error["place"], message))))
+    return lines
 
 
 def format_findings(wording: Wording, language: Language, findings_json: str) -> list[str]:
-    return [format_finding(wording, language, one["code"], one["facts"]) for one in json.loads(findings_json)]
+    return [
+        format_finding(wording, language, finding["code"], finding["facts"]) for finding in json.loads(findings_json)
+    ]
 
 
 def format_finding(wording: Wording, language: Language, code: str, facts: Mapping[str, str]) -> str:
@@ -94,9 +97,10 @@ def format_signer_and_entered_by(
     if signature.status is not SignatureStatus.CURRENT:
         key = f"signature.{signature.status}"
         return wording.format_message(language, key, name=signature.name, entered_by=entered_by)
+
     key = "cause.signed_for" if signature.capacity == "for_the_chairman" else "cause.signed"
-    signed = ", ".join(filter(None, (wording.format_message(language, key, name=signature.name), decision_number)))
-    return wording.format_message(language, "signature.current", signed=signed, entered_by=entered_by)
+    signer_text = ", ".join(filter(None, (wording.format_message(language, key, name=signature.name), decision_number)))
+    return wording.format_message(language, "signature.current", signed=signer_text, entered_by=entered_by)
 
 
 def format_entry_cause(wording: Wording, language: Language, cause: Cause, *details: str) -> str:
@@ -104,12 +108,16 @@ def format_entry_cause(wording: Wording, language: Language, cause: Cause, *deta
 
     ``details`` follow the person's name, unless the cause has a message of its own in the wording.
     """
-    signed_for = cause.capacity == "for_the_chairman"
-    key = f"cause.{'signed_for' if signed_for else cause.tag.rpartition(':')[2]}"
-    votes = "" if cause.of is None else wording.format_message(language, "cause.votes", **vars(cause))
-    has_own = cause.name and wording.has_message(language, key)
-    by = (wording.format_message(language, key, name=cause.name),) if has_own else (cause.name, *details)
-    return ". ".join(filter(None, (votes, ", ".join(filter(None, (*by, cause.number))))))
+    votes_text = "" if cause.of is None else wording.format_message(language, "cause.votes", **vars(cause))
+
+    event = "signed_for" if cause.capacity == "for_the_chairman" else cause.tag.rpartition(":")[2]
+    key = f"cause.{event}"
+    if cause.name and wording.has_message(language, key):
+        author_parts = [wording.format_message(language, key, name=cause.name)]
+    else:
+        author_parts = [cause.name, *details]
+    author_text = ", ".join(filter(None, (*author_parts, cause.number)))
+    return ". ".join(filter(None, (votes_text, author_text)))
 
 
 _PHRASES = {

@@ -14,9 +14,9 @@ def load_findings(
     database: Database, reader: Reader, cases: Iterable[Nomination], decisions: Collection[Decision] = ()
 ) -> dict[str, tuple[Finding, ...]]:
     """Map the id of each case in the reader's province to its findings. Only the central offices get any."""
-    readable = [one for one in cases if reader.visibility.can_read_whole_province(one.province_id)]
-    findings = database.final_checks.map_findings(readable, reader.at, decisions) if readable else {}
-    for case in readable:
+    readable_cases = [case for case in cases if reader.visibility.can_read_whole_province(case.province_id)]
+    findings = database.final_checks.map_findings(readable_cases, reader.at, decisions) if readable_cases else {}
+    for case in readable_cases:
         _log_read_if_disciplinary(database, reader, case, findings[case.id])
     return findings
 

@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date, timedelta
 from itertools import groupby
+from operator import attrgetter
 from typing import NamedTuple
 
 from api.services.queries.date_ranges import Period, encode_date_range_token, find_periods, get_month_range
@@ -33,12 +34,12 @@ class ParsedSearch:
 
     def list_phrases(self, fields: Collection[str] = (UNKNOWN,)) -> tuple[str, ...]:
         """List the runs of words that belong to these fields."""
-        runs = groupby(self.words, key=lambda one: one[1] in fields)
+        runs = groupby(self.words, key=lambda word_and_field: word_and_field[1] in fields)
         return tuple(" ".join(word for word, _ in run) for is_wanted, run in runs if is_wanted)
 
     def list_fields_after(self, field: str) -> list[str]:
         """List the field of each word from the first word of ``field`` on."""
-        fields = [one for _, one in self.words]
+        fields = [word_field for _, word_field in self.words]
         return fields[fields.index(field) :] if field in fields else []
 
 
@@ -76,28 +77,34 @@ def parse_search(
     """
     number, rest = split_off_decision_number(text)
     rest, typed_by_token = _replace_dates_with_tokens(rest)
-    typed = [typed_by_token.get(one, one) for one in _WORD.findall(unicodedata.normalize("NFC", rest))]
+    typed_words = [typed_by_token.get(token, token) for token in _WORD.findall(unicodedata.normalize("NFC", rest))]
     words = split_into_words(rest)
-    values, fields = _read_time(words, today)
+    values_by_field, fields_by_position = _read_time(words, today)
+
     matches = sorted(set(_find_name_matches(words, names_by_field, partial_fields)), reverse=True)
-    chosen: list[NameMatch] = []
-    for _, alike in groupby(matches, key=lambda one: one[:4]):
-        found, *others = alike
-        if fields.keys().isdisjoint(found.positions):
-            fields.update(dict.fromkeys(found.positions, UNKNOWN))
-            chosen += [] if others else [found]
-    for found in sorted(chosen, key=lambda one: (-one.length, one.start)):
-        if values.setdefault(found.field, found.value) == found.value:
-            fields.update(dict.fromkeys(found.positions, found.field))
+    unambiguous_matches: list[NameMatch] = []
+    for _, tied_matches in groupby(matches, key=attrgetter("length", "is_whole", "start", "field")):
+        match, *rival_matches = tied_matches
+        if fields_by_position.keys().isdisjoint(match.positions):
+            fields_by_position.update(dict.fromkeys(match.positions, UNKNOWN))
+            if not rival_matches:
+                unambiguous_matches.append(match)
+
+    for match in sorted(unambiguous_matches, key=lambda match: (-match.length, match.start)):
+        if values_by_field.setdefault(match.field, match.value) == match.value:
+            fields_by_position.update(dict.fromkeys(match.positions, match.field))
+
     # In “ai ký 3217”, the number ends the search and follows the action. Elsewhere it may be a day or a count.
-    last = len(words) - 1
-    if not number and fields.get(last - 1) == "act" and last not in fields and typed[last].isdecimal():
-        number = typed.pop()
-    labelled = [(word, fields.get(at, UNKNOWN)) for at, word in enumerate(typed)]
+    last_position = len(words) - 1
+    follows_act = fields_by_position.get(last_position - 1) == "act" and last_position not in fields_by_position
+    if not number and follows_act and typed_words[last_position].isdecimal():
+        number = typed_words.pop()
+
+    words_with_fields = [(word, fields_by_position.get(position, UNKNOWN)) for position, word in enumerate(typed_words)]
     if number:
-        values["number"] = number
-        labelled.append((number, "number"))
-    return ParsedSearch({field: value for field, value in values.items() if value}, tuple(labelled))
+        values_by_field["number"] = number
+        words_with_fields.append((number, "number"))
+    return ParsedSearch({field: value for field, value in values_by_field.items() if value}, tuple(words_with_fields))
 
 
 _WORD = re.compile(r"[^\W_]+")
@@ -110,9 +117,10 @@ def split_into_words(text: str) -> tuple[QuestionWord, ...]:
 def matches_search_query(text: str, query: str) -> bool:
     """Return whether each query word is a prefix of a word of the text; True for an empty query."""
     text_words = split_into_words(text)
-    return all(
-        any(one.letters == known.letters[: len(one.letters)] for known in text_words) for one in split_into_words(query)
-    )
+    for query_word in split_into_words(query):
+        if not any(text_word.letters.startswith(query_word.letters) for text_word in text_words):
+            return False
+    return True
 
 
 STEM_LENGTH = 5
@@ -123,12 +131,18 @@ def count_shared_words(label: str, phrases: Iterable[str]) -> int:
     """Count the phrases' words that the label has too; 0 unless these are a whole phrase or several words."""
 
     def list_stems(text: str) -> list[QuestionWord]:
-        return [one._replace(letters=one.letters.removesuffix("s")[:STEM_LENGTH]) for one in split_into_words(text)]
+        return [word._replace(letters=word.letters.removesuffix("s")[:STEM_LENGTH]) for word in split_into_words(text)]
 
-    known = list_stems(label)
-    found = [[any(word.matches_word(one) for one in known) for word in list_stems(phrase)] for phrase in phrases]
-    count = sum(map(sum, found))
-    return count if any(all(one) or sum(one) > 1 for one in found) else 0
+    label_stems = list_stems(label)
+    shared_count = 0
+    is_significant = False
+    for phrase in phrases:
+        stems = list_stems(phrase)
+        shared_stems = [stem for stem in stems if any(map(stem.matches_word, label_stems))]
+        shared_count += len(shared_stems)
+        if len(shared_stems) == len(stems) or len(shared_stems) > 1:
+            is_significant = True
+    return shared_count if is_significant else 0
 
 
 def _normalise_word(text: str) -> QuestionWord:
@@ -139,15 +153,15 @@ def _normalise_word(text: str) -> QuestionWord:
 
 
 def _find_name_matches(
-    words: tuple[QuestionWord, ...], known: Mapping[str, Names], partial_fields: Collection[str]
+    words: tuple[QuestionWord, ...], names_by_field: Mapping[str, Names], partial_fields: Collection[str]
 ) -> Iterator[NameMatch]:
-    for field, names in known.items():
+    for field, names in names_by_field.items():
         for value, name in names:
             name_words = split_into_words(name)
             # Users often omit the first word: “Giáo dục” means the Sở Giáo dục và Đào tạo.
-            for left_out in (0, 1) if field in partial_fields else (0,):
+            for omitted_count in (0, 1) if field in partial_fields else (0,):
                 for start in range(len(words)):
-                    length = _count_matching_leading_words(words[start:], name_words[left_out:])
+                    length = _count_matching_leading_words(words[start:], name_words[omitted_count:])
                     is_whole = length == len(name_words)
                     if length and (is_whole or (field in partial_fields and length >= MIN_PARTIAL_NAME_WORDS)):
                         yield NameMatch(length, is_whole, start, field, value)
@@ -158,10 +172,10 @@ MIN_PARTIAL_NAME_WORDS = 2
 
 
 def _count_matching_leading_words(words: tuple[QuestionWord, ...], name_words: tuple[QuestionWord, ...]) -> int:
-    pairs = zip(words, name_words, strict=False)
-    return next(
-        (at for at, (one, other) in enumerate(pairs) if not one.matches_word(other)), min(len(words), len(name_words))
-    )
+    for position, (word, name_word) in enumerate(zip(words, name_words, strict=False)):
+        if not word.matches_word(name_word):
+            return position
+    return min(len(words), len(name_words))
 
 
 _DAY = re.compile(r"\b(?:(\d{1,2})[/.-])?(\d{1,2})[/.-]((?:19|20)\d\d)\b")
@@ -182,8 +196,9 @@ def _replace_dates_with_tokens(text: str) -> tuple[str, dict[str, str]]:
     def replace_date(match: re.Match[str]) -> str:
         day, month, year = match.groups()
         try:
-            first = date(int(year), int(month), int(day or 1))
-            token = encode_date_range_token(first, first if day else get_month_range(first.year, first.month)[1])
+            first_day = date(int(year), int(month), int(day or 1))
+            last_day = first_day if day else get_month_range(first_day.year, first_day.month)[1]
+            token = encode_date_range_token(first_day, last_day)
         except ValueError:
             token = f"invalid{match.start()}"
         typed_by_token[token] = match[0]
@@ -197,34 +212,46 @@ def _read_time(words: tuple[QuestionWord, ...], today: date) -> tuple[dict[str, 
 
     Time that is not understood whole, such as “before 2023”, is unknown as a whole.
     """
-    years = [at for at, one in enumerate(words) if _YEAR.fullmatch(one.letters)]
-    periods = _find_periods_with_word_indexes(words, today, int(words[years[0]].letters) if years else 0)
-    values = {}
-    fields = {at: UNKNOWN for _, place in periods for at in _include_relation(words, place)}
-    if found := _read_date_range(words, periods):
-        first, last, taken = found
-        values["period"] = f"{first or ''}/{last or ''}"
-        fields.update(dict.fromkeys(taken, "period"))
-    years = [at for at in years if at not in fields]
-    for at in years:
-        place = _include_time_noun(words, range(at, at + 1))
-        whole = _include_relation(words, place)
-        # Beside a month without a year, a separate year may be the month's or the award's.
-        is_clear = len(years) == 1 and whole == place and not any(one.lacks_year for one, _ in periods)
-        fields.update(dict.fromkeys(whole, "year" if is_clear else UNKNOWN))
-        if is_clear:
-            values["year"] = words[at].letters
-    return values, fields
+    year_positions = [position for position, word in enumerate(words) if _YEAR.fullmatch(word.letters)]
+    first_year = int(words[year_positions[0]].letters) if year_positions else 0
+    periods = _find_periods_with_word_indexes(words, today, first_year)
+
+    values_by_field = {}
+    fields_by_position: dict[int, str] = {}
+    for _, period_positions in periods:
+        fields_by_position.update(dict.fromkeys(_include_relation(words, period_positions), UNKNOWN))
+
+    date_range = _read_date_range(words, periods)
+    if date_range:
+        first_day, last_day, range_positions = date_range
+        values_by_field["period"] = f"{first_day or ''}/{last_day or ''}"
+        fields_by_position.update(dict.fromkeys(range_positions, "period"))
+
+    separate_year_positions = [position for position in year_positions if position not in fields_by_position]
+    # Beside a month without a year, a separate year may be the month's or the award's.
+    is_year_clear = len(separate_year_positions) == 1 and not any(period.lacks_year for period, _ in periods)
+    for position in separate_year_positions:
+        positions_with_noun = _include_time_noun(words, range(position, position + 1))
+        positions_with_relation = _include_relation(words, positions_with_noun)
+        if is_year_clear and positions_with_relation == positions_with_noun:
+            values_by_field["year"] = words[position].letters
+            fields_by_position.update(dict.fromkeys(positions_with_relation, "year"))
+        else:
+            fields_by_position.update(dict.fromkeys(positions_with_relation, UNKNOWN))
+    return values_by_field, fields_by_position
 
 
 def _find_periods_with_word_indexes(
     words: tuple[QuestionWord, ...], today: date, year: int
 ) -> list[tuple[Period, range]]:
-    text = " ".join(one.letters for one in words)
-    return [
-        (one, _include_time_noun(words, range(text[: one.start].count(" "), text[: one.end].count(" ") + 1)))
-        for one in find_periods(text, today, year)
-    ]
+    text = " ".join(word.letters for word in words)
+    periods_with_positions = []
+    for period in find_periods(text, today, year):
+        first_position = text[: period.start].count(" ")
+        last_position = text[: period.end].count(" ")
+        positions = _include_time_noun(words, range(first_position, last_position + 1))
+        periods_with_positions.append((period, positions))
+    return periods_with_positions
 
 
 def _read_date_range(
@@ -232,34 +259,38 @@ def _read_date_range(
 ) -> tuple[date | None, date | None, range] | None:
     """Parse one period, or “from A until B”, into (first day, last day, indexes of the words used)."""
     match periods:
-        case [(period, place)]:
-            first, last = period.span
-            whole = _include_relation(words, place)
-            if _find_phrase_before(words, place.start, _FROM):
-                runs_to_now = _count_matching_leading_words(words[place.stop :], _TO_NOW) == len(_TO_NOW)
-                return first, None, range(whole.start, whole.stop + (len(_TO_NOW) if runs_to_now else 0))
-            if _find_phrase_before(words, place.start, _TO):
-                return None, last, whole
-            if _find_phrase_before(words, place.start, _BEFORE):
-                return None, first - timedelta(days=1), whole
-            if _find_phrase_before(words, place.start, _AFTER):
-                return last + timedelta(days=1), None, whole
-            return first, last, place
-        case [(early, early_place), (late, late_place)] if early.span[0] <= late.span[0]:
-            link = _find_phrase_before(words, late_place.start, (*_TO, "and"))
-            lead = _find_phrase_before(words, early_place.start, (*_FROM, "between"))
-            if link and link.start == early_place.stop:
-                return early.span[0], late.span[1], range(early_place.start - len(lead), late_place.stop)
+        case [(period, positions)]:
+            first_day, last_day = period.span
+            positions_with_relation = _include_relation(words, positions)
+            if _find_phrase_before(words, positions.start, _FROM):
+                runs_to_now = _count_matching_leading_words(words[positions.stop :], _TO_NOW) == len(_TO_NOW)
+                stop = positions.stop + len(_TO_NOW) if runs_to_now else positions.stop
+                return first_day, None, range(positions_with_relation.start, stop)
+            if _find_phrase_before(words, positions.start, _TO):
+                return None, last_day, positions_with_relation
+            if _find_phrase_before(words, positions.start, _BEFORE):
+                return None, first_day - timedelta(days=1), positions_with_relation
+            if _find_phrase_before(words, positions.start, _AFTER):
+                return last_day + timedelta(days=1), None, positions_with_relation
+            return first_day, last_day, positions
+
+        case [(start_period, start_positions), (end_period, end_positions)]:
+            is_in_order = start_period.span[0] <= end_period.span[0]
+            until_positions = _find_phrase_before(words, end_positions.start, (*_TO, "and"))
+            from_positions = _find_phrase_before(words, start_positions.start, (*_FROM, "between"))
+            if is_in_order and until_positions and until_positions.start == start_positions.stop:
+                positions = range(start_positions.start - len(from_positions), end_positions.stop)
+                return start_period.span[0], end_period.span[1], positions
     return None
 
 
-def _include_time_noun(words: tuple[QuestionWord, ...], place: range) -> range:
-    return range(place.start - len(_find_phrase_before(words, place.start, _TIME_NOUNS)), place.stop)
+def _include_time_noun(words: tuple[QuestionWord, ...], positions: range) -> range:
+    return range(positions.start - len(_find_phrase_before(words, positions.start, _TIME_NOUNS)), positions.stop)
 
 
-def _include_relation(words: tuple[QuestionWord, ...], place: range) -> range:
-    relation = _find_phrase_before(words, place.start, (*_FROM, *_TO, *_BEFORE, *_AFTER))
-    return range(place.start - len(relation), place.stop)
+def _include_relation(words: tuple[QuestionWord, ...], positions: range) -> range:
+    relation = _find_phrase_before(words, positions.start, (*_FROM, *_TO, *_BEFORE, *_AFTER))
+    return range(positions.start - len(relation), positions.stop)
 
 
 def _find_phrase_before(words: tuple[QuestionWord, ...], end: int, phrases: Iterable[str]) -> range:
@@ -273,8 +304,8 @@ def _find_phrase_before(words: tuple[QuestionWord, ...], end: int, phrases: Iter
 
 def extract_first_year(text: str) -> int:
     """Return the first year in the text, or 0 if it has none."""
-    found = _YEAR.search(text)
-    return int(found[0]) if found else 0
+    match = _YEAR.search(text)
+    return int(match[0]) if match else 0
 
 
 _NUMBER = re.compile(r"(\d+)\s*/\s*([^\W\d_]+(?:-[^\W\d_]+)*)")
@@ -290,7 +321,7 @@ _DASHES = re.compile("[\u2010-\u2015]")
 def split_off_decision_number(question: str) -> tuple[str, str]:
     """Split a query into a decision number (``03/QĐ-UBND``) and the remaining text."""
     question = _DASHES.sub("-", question)
-    found = _NUMBER.search(question) or _BARE_NUMBER.search(question)
-    if found is None:
+    match = _NUMBER.search(question) or _BARE_NUMBER.search(question)
+    if match is None:
         return "", question
-    return "/".join(found.groups()), f"{question[: found.start()]} {question[found.end() :]}"
+    return "/".join(match.groups()), f"{question[: match.start()]} {question[match.end() :]}"

@@ -45,11 +45,13 @@ def find_nominations_by_award(
     queries: CaseQueries, round_: BlocRound, unit_id: str, award_ids: Iterable[str]
 ) -> dict[str, Nomination]:
     """Find the unit's nominations in the round that rule out another one for the same award."""
-    found = queries.find_nominations_by_id(build_nomination_id(round_.id, unit_id, one) for one in award_ids)
+    nominations = queries.find_nominations_by_id(
+        build_nomination_id(round_.id, unit_id, award_id) for award_id in award_ids
+    )
     return {
-        one.award_id: one
-        for one in found.values()
-        if one.stage is not NominationStage.WITHDRAWN and not is_ready_for_new_attempt(one)
+        nomination.award_id: nomination
+        for nomination in nominations.values()
+        if nomination.stage is not NominationStage.WITHDRAWN and not is_ready_for_new_attempt(nomination)
     }
 
 
@@ -59,11 +61,12 @@ def list_awards_left_to_propose(
     """List the awards that the round still takes from the unit, and that it is not yet nominated for."""
     if rulebook is None or not can_unit_still_propose(round_, unit_id):
         return ()
+
     unit_kind = names.unit_histories.get_history(unit_id).kind
-    of_kind = list_awards_open_to_unit_kind(unit_kind, rulebook, CommendationKind.MERIT, in_bloc=True)
-    awards = [award for award in of_kind if _is_worth_proposing(round_, unit_id, award.id)]
-    taken = find_nominations_by_award(queries, round_, unit_id, (one.id for one in awards))
-    return tuple(one for one in awards if one.id not in taken)
+    open_awards = list_awards_open_to_unit_kind(unit_kind, rulebook, CommendationKind.MERIT, in_bloc=True)
+    awards = [award for award in open_awards if _is_worth_proposing(round_, unit_id, award.id)]
+    nominations_by_award_id = find_nominations_by_award(queries, round_, unit_id, (award.id for award in awards))
+    return tuple(award for award in awards if award.id not in nominations_by_award_id)
 
 
 def _is_worth_proposing(round_: BlocRound, unit_id: str, award_id: str) -> bool:
@@ -80,26 +83,28 @@ def list_awards_proposable_today(
     now: datetime,
 ) -> list[AwardOpening]:
     """List the awards that the actor's units may propose today, bloc rounds first."""
-    own_units = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
-    active_units = set(filter(names.is_unit_active, actor.scopes(Role.UNIT_OFFICER, now)))
-    units = sorted(active_units, key=lambda unit_id: (unit_id not in own_units, unit_id))
+    own_unit_ids = actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, now)
+    active_unit_ids = set(filter(names.is_unit_active, actor.scopes(Role.UNIT_OFFICER, now)))
+    unit_ids = sorted(active_unit_ids, key=lambda unit_id: (unit_id not in own_unit_ids, unit_id))
     today = to_local_date(now)
     merit = CommendationKind.MERIT
+
     openings = []
-    for unit, round_ in product(units, queries.list_open_rounds(visibility.round_ids)):
-        has_say = limit_actor_to_round(actor, round_, now).holds(Role.UNIT_OFFICER, unit, now)
-        if has_say and can_unit_still_propose(round_, unit):
-            unit_kind = names.unit_histories.get_history(unit).kind
+    for unit_id, round_ in product(unit_ids, queries.list_open_rounds(visibility.round_ids)):
+        may_act_for_unit = limit_actor_to_round(actor, round_, now).holds(Role.UNIT_OFFICER, unit_id, now)
+        if may_act_for_unit and can_unit_still_propose(round_, unit_id):
+            unit_kind = names.unit_histories.get_history(unit_id).kind
             awards = list_awards_open_to_unit_kind(unit_kind, rulebooks.of(round_), merit, in_bloc=True)
-            awards = tuple(one for one in awards if can_unit_still_propose(round_, unit, one.id))
-            openings.append(AwardOpening(unit_id=unit, year=round_.year, kind=merit, awards=awards, round=round_))
-    for unit in units:
-        rules = rulebooks.in_force(queries.get_province_of_unit(unit).id)
-        unit_kind = names.unit_histories.get_history(unit).kind
+            awards = tuple(award for award in awards if can_unit_still_propose(round_, unit_id, award.id))
+            openings.append(AwardOpening(unit_id=unit_id, year=round_.year, kind=merit, awards=awards, round=round_))
+
+    for unit_id in unit_ids:
+        rules = rulebooks.in_force(queries.get_province_of_unit(unit_id).id)
+        unit_kind = names.unit_histories.get_history(unit_id).kind
         for year, kind in product(rules.list_open_award_years(today), CommendationKind):
             rulebook = rules.select_rulebook_for_case(kind, year, today)
             if awards := list_awards_open_to_unit_kind(unit_kind, rulebook, kind, in_bloc=False):
-                openings.append(AwardOpening(unit, year, kind, awards))
+                openings.append(AwardOpening(unit_id, year, kind, awards))
     return openings
 
 

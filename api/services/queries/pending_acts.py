@@ -28,14 +28,20 @@ def group_pending_tasks(
     tasks: Iterable[Task], names: DisplayNames, deadline_sources: DeadlineSources
 ) -> list[PendingAct]:
     """Group tasks with the same act, role and times into one row each, keeping the order."""
-    groups: dict[tuple[str, str, datetime, datetime | None], list[str]] = {}
-    sources: dict[tuple[str, str, datetime, datetime | None], Citation | None] = {}
+    names_by_group: dict[tuple[str, str, datetime, datetime | None], list[str]] = {}
+    sources_by_group: dict[tuple[str, str, datetime, datetime | None], Citation | None] = {}
     for task, source in deadline_sources.find_clauses_for_tasks(tasks).items():
-        who = names.names_by_account_id.get(task.account_id) or names.get_role_scope_name(task.role, task.scope_id)
-        same = (task.act, task.role, task.since, task.until)
-        groups.setdefault(same, []).append(who)
-        sources.setdefault(same, source)
-    return [PendingAct(*same, tuple(dict.fromkeys(people)), sources[same]) for same, people in groups.items()]
+        name = names.names_by_account_id.get(task.account_id) or names.get_role_scope_name(task.role, task.scope_id)
+        group: tuple[str, str, datetime, datetime | None] = (task.act, task.role, task.since, task.until)
+        names_by_group.setdefault(group, []).append(name)
+        sources_by_group.setdefault(group, source)
+
+    pending_acts = []
+    for group, source in sources_by_group.items():
+        act, role, since, until = group
+        people = tuple(dict.fromkeys(names_by_group[group]))
+        pending_acts.append(PendingAct(act=act, role=role, since=since, until=until, people=people, source=source))
+    return pending_acts
 
 
 def is_units_own_task(task: Task, unit_id: str) -> bool:
@@ -44,4 +50,4 @@ def is_units_own_task(task: Task, unit_id: str) -> bool:
 
 
 def drop_tasks_of_other_units(tasks: Iterable[Task], unit_id: str) -> tuple[Task, ...]:
-    return tuple(one for one in tasks if one.role != Role.UNIT_OFFICER or is_units_own_task(one, unit_id))
+    return tuple(task for task in tasks if task.role != Role.UNIT_OFFICER or is_units_own_task(task, unit_id))

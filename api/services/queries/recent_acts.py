@@ -40,8 +40,8 @@ class RecentAct:
 
     @property
     def bulk_act_id(self) -> str:
-        found = _BULK_ACT_ID.search(self.line.entry.key)
-        return found[1] if found else ""
+        match = _BULK_ACT_ID.search(self.line.entry.key)
+        return match[1] if match else ""
 
 
 _BULK_ACT_ID = re.compile(r":([0-9a-f]{32}):")
@@ -49,13 +49,14 @@ _BULK_ACT_ID = re.compile(r":([0-9a-f]{32}):")
 
 def list_recent_acts(database: Database, visibility: Visibility, account_id: str, at: datetime) -> Iterator[RecentAct]:
     query = HistoryFilter(account_id=account_id, since=at - RECENT_PERIOD, visible_to=visibility.unredacted)
-    entries = database.case_queries.list_audit_entries(query, limit=MAX_ENTRIES).items
+    lines = database.case_queries.list_audit_entries(query, limit=MAX_ENTRIES).items
     # Votes are independent: a later vote does not follow from an earlier one.
-    positions = {(one.entry.chain, one.sequence + 1) for one in entries if one.entry.tag != CAST_TAG}
-    next_acts = database.changes.find_entries_by_sequence(positions)
-    for one in entries:
-        found = next_acts.get((one.entry.chain, one.sequence + 1))
-        if found is None:
-            yield RecentAct(one, undone_by=find_undo_act(database.case_queries, one.entry.chain, one.entry.tag))
+    next_positions = {(line.entry.chain, line.sequence + 1) for line in lines if line.entry.tag != CAST_TAG}
+    next_entries = database.changes.find_entries_by_sequence(next_positions)
+
+    for line in lines:
+        next_entry = next_entries.get((line.entry.chain, line.sequence + 1))
+        if next_entry is None:
+            yield RecentAct(line, undone_by=find_undo_act(database.case_queries, line.entry.chain, line.entry.tag))
         else:
-            yield RecentAct(one, followed_by=NextAct(found.tag, found.at))
+            yield RecentAct(line, followed_by=NextAct(next_entry.tag, next_entry.at))

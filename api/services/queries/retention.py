@@ -24,15 +24,16 @@ Dossier = Nomination | Decision
 def list_permanent_dossiers(database: Database, rulebooks: Rulebooks, province_id: str, year: int) -> list[Dossier]:
     queries = database.case_queries
     visibility = queries.get_provincial_staff_visibility(province_id)
-    issued = DecisionFilter(stage=DecisionStage.ISSUED, dated_in=year, visible_to=visibility)
-    granted = NominationFilter(
+    decision_filter = DecisionFilter(stage=DecisionStage.ISSUED, dated_in=year, visible_to=visibility)
+    nomination_filter = NominationFilter(
         stages=GRANTED_STAGES, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=visibility
     )
-    decisions = iterate_all_items(partial(queries.list_decisions, filters=issued))
-    nominations = iterate_all_items(partial(queries.list_nominations, granted))
+
+    decisions = iterate_all_items(partial(queries.list_decisions, filters=decision_filter))
+    nominations = iterate_all_items(partial(queries.list_nominations, nomination_filter))
     return [
-        *sorted((one for one in decisions if one.province_id == province_id), key=get_decision_date),
-        *(one for one in nominations if _is_retained_permanently(one, rulebooks)),
+        *sorted((decision for decision in decisions if decision.province_id == province_id), key=get_decision_date),
+        *(nomination for nomination in nominations if _is_retained_permanently(nomination, rulebooks)),
     ]
 
 
@@ -51,11 +52,12 @@ def list_awaiting_handover(
     """List the year's permanent dossiers that the archive has not received; none until the year has ended."""
     if year >= today.year:
         return []
-    handed_over = {
-        chain for one in database.province_settings.list_archive_handovers(province_id) for chain in one.dossiers
-    }
+
+    archived_chains: set[str] = set()
+    for handover in database.province_settings.list_archive_handovers(province_id):
+        archived_chains.update(handover.dossiers)
     dossiers = list_permanent_dossiers(database, rulebooks, province_id, year)
-    return [one for one in dossiers if one.chain not in handed_over]
+    return [dossier for dossier in dossiers if dossier.chain not in archived_chains]
 
 
 @dataclass(frozen=True)
@@ -80,14 +82,14 @@ def find_handover_status(database: Database, rulebooks: Rulebooks, case: Dossier
 def list_missing_papers(case: Dossier, rulebooks: Rulebooks) -> list[str]:
     if isinstance(case, Decision):
         return []
-    needed = rulebooks.of(case).award(case.award_id).papers(case.kind, case.ground_id)
-    present = {paper.kind for paper in case.dossier}
-    return [kind for kind in needed if kind not in present]
+    needed_kinds = rulebooks.of(case).award(case.award_id).papers(case.kind, case.ground_id)
+    present_kinds = {paper.kind for paper in case.dossier}
+    return [kind for kind in needed_kinds if kind not in present_kinds]
 
 
 def get_dossier_start_date(case: Dossier) -> date:
-    begun = case.proposed_at if isinstance(case, Nomination) else None
-    return to_local_date(begun) if begun else get_dossier_end_date(case)
+    proposed_at = case.proposed_at if isinstance(case, Nomination) else None
+    return to_local_date(proposed_at) if proposed_at else get_dossier_end_date(case)
 
 
 def get_dossier_end_date(case: Dossier) -> date:

@@ -21,7 +21,7 @@ def with_current_seats(database: Database, sitting: Sitting, now: datetime) -> S
 
 
 def load_sitting_timeline(queries: CaseQueries, sitting: Sitting) -> SittingTimeline:
-    return read_sitting_timeline(one.entry for one in queries.list_chain_entries(sitting.chain))
+    return read_sitting_timeline(sealed_entry.entry for sealed_entry in queries.list_chain_entries(sitting.chain))
 
 
 def load_sitting_minutes(queries: CaseQueries, sitting: Sitting) -> MinutesData:
@@ -37,15 +37,18 @@ def load_council_of_vote(
     accounts, or if an attendee's appointment was entered late.
     """
     accounts = database.accounts
-    then, convened, today = (
-        accounts.get_council_for_past_vote(sitting, min(at, now))
-        for at in (held_at, max(held_at, sitting.stage_since), now)
-    )
+    council_at_vote = accounts.get_council_for_past_vote(sitting, min(held_at, now))
+    council_at_convening = accounts.get_council_for_past_vote(sitting, min(max(held_at, sitting.stage_since), now))
+    council_today = accounts.get_council_for_past_vote(sitting, now)
 
     def list_strangers(council: Council) -> set[str]:
         return {*present} - {*sitting.with_seats_of(council).invitee_ids}
 
-    is_late = [accounts.was_appointed_by(then.id, one, held_at) for one in list_strangers(then)]
-    if 2 * len(then.seats) <= len(today.seats) or (is_late and all(is_late)):
-        return today if list_strangers(convened) else convened
-    return then
+    stranger_ids = list_strangers(council_at_vote)
+    late_entered_ids = {
+        account_id for account_id in stranger_ids if accounts.was_appointed_by(council_at_vote.id, account_id, held_at)
+    }
+    predates_most_members = 2 * len(council_at_vote.seats) <= len(council_today.seats)
+    if predates_most_members or (stranger_ids and late_entered_ids == stranger_ids):
+        return council_today if list_strangers(council_at_convening) else council_at_convening
+    return council_at_vote

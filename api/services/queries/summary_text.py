@@ -32,12 +32,14 @@ def list_summary_lines(wording: Wording, language: Language, summary: CaseSummar
         yield say("field.merit"), summary.merit
     if summary.results:
         yield say("field.summary"), format_results(summary)
-    approvals = [(label("voted_in", one.body), format_vote(wording, language, one)) for one in summary.votes]
+
+    approvals = [(label("voted_in", vote.body), format_vote(wording, language, vote)) for vote in summary.votes]
     if appraisal := summary.appraisal:
-        after_bloc = sum(one.body is Station.BLOC for one in summary.votes)
+        bloc_votes = [vote for vote in summary.votes if vote.body is Station.BLOC]
         text = f"{appraisal.passed_by} · {format_local_time(appraisal.at, language)}"
-        approvals.insert(after_bloc, (say("summary.appraiser"), text))
+        approvals.insert(len(bloc_votes), (say("summary.appraiser"), text))
     yield from approvals
+
     yield from list_warning_lines(wording, language, summary)
     if summary.grant:
         yield from list_grant_lines(wording, language, summary.grant)
@@ -74,7 +76,7 @@ def format_status(
 
 
 def format_unmet_conditions(wording: Wording, language: Language, summary: CaseSummary) -> str:
-    return " ".join(format_finding(wording, language, one.code, dict(one.facts)) for one in summary.unmet)
+    return " ".join(format_finding(wording, language, finding.code, dict(finding.facts)) for finding in summary.unmet)
 
 
 def format_results(summary: CaseSummary) -> str:
@@ -92,33 +94,37 @@ def list_grant_lines(wording: Wording, language: Language, grant: AwardGrant) ->
         yield say("summary.decision"), say("summary.not_issued")
     elif grant.number:
         yield say("summary.decision"), format_number(grant)
+
     if grant.signer_name:
         signer = (
             say("summary.for_chairman", name=grant.signer_name) if grant.is_signed_for_chairman else grant.signer_name
         )
-        when = f" · {format_local_time(grant.signed_at, language)}" if grant.signed_at else ""
-        yield say("summary.signer"), signer + when
+        time_suffix = f" · {format_local_time(grant.signed_at, language)}" if grant.signed_at else ""
+        yield say("summary.signer"), signer + time_suffix
     if grant.prize_vnd is not None:
         yield say("summary.prize"), say("summary.money" if grant.prize_vnd else "summary.no_prize", vnd=grant.prize_vnd)
+
     for change in grant.changes:
         parts = [say("summary.only_for", names=change.names)] if change.names else []
         parts += [format_number(change), say("summary.signed_by", name=change.signer_name)]
-        parts += [say("summary.to_recover", vnd=change.recovered_vnd)] if change.recovered_vnd else []
+        if change.recovered_vnd:
+            parts.append(say("summary.to_recover", vnd=change.recovered_vnd))
         yield wording.get_label(language, "changed_by", change.kind), " · ".join(parts)
 
 
 def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
     """Format a vote: the votes in favour, other non-zero counts, the date, and the result unless it is a pass."""
     say = partial(wording.format_message, language)
-    others = {
+    other_counts = {
         "no": vote.no,
         "abstain": vote.abstain,
         "recused": vote.recused,
         "spoilt": vote.spoilt,
         "not_cast": vote.absent,
     }
-    counts = [say(f"summary.votes.{name}", count=count) for name, count in others.items() if count]
-    parts = [", ".join((say("summary.yes", yes=vote.yes, of=vote.of), *counts))]
+    count_texts = [say(f"summary.votes.{name}", count=count) for name, count in other_counts.items() if count]
+
+    parts = [", ".join((say("summary.yes", yes=vote.yes, of=vote.of), *count_texts))]
     if vote.counted_at:
         day = to_local_date(vote.counted_at)
         parts.append(say("summary.held_on_paper" if vote.is_from_paper else "summary.counted", day=day))
@@ -130,13 +136,13 @@ def format_vote(wording: Wording, language: Language, vote: VoteResult) -> str:
 
 
 def format_unclear_conditions(wording: Wording, language: Language, unclear: PassWithUnprovenConditions) -> str:
-    needed = [(code, *parse_needed_fact_code(code)) for code in unclear.needed_facts]
-    # A confirmation paper is only a way to prove the conditions that stand beside it.
-    names = (
-        wording.format_message(language, "summary.attestation", **parts)
-        if kind == FactKind.ATTESTATION
-        else format_what_would_change_finding(wording, language, code)
-        for code, kind, parts in needed
-        if kind != "paper" or len(needed) == 1
-    )
+    names = []
+    for code in unclear.needed_facts:
+        kind, parts = parse_needed_fact_code(code)
+        if kind == "paper" and len(unclear.needed_facts) > 1:
+            continue  # a confirmation paper is only a way to prove the conditions that stand beside it
+        if kind == FactKind.ATTESTATION:
+            names.append(wording.format_message(language, "summary.attestation", **parts))
+        else:
+            names.append(format_what_would_change_finding(wording, language, code))
     return "; ".join(names) or wording.format_message(language, "summary.unclear_unnamed")

@@ -36,14 +36,15 @@ async def wait_for_effects(count_pending: Callable[[], int]) -> None:
 
 
 async def _poll_until_zero(count_pending: Callable[[], int], stalled_seconds: float) -> bool:
-    pending = await run_in_threadpool(count_pending)
+    """Poll with backoff until the count is zero. Return False if it stays the same for ``stalled_seconds``."""
+    pending_count = await run_in_threadpool(count_pending)
     changed_at = monotonic()
-    pause = FIRST_POLL_SECONDS
-    while pending and monotonic() - changed_at < stalled_seconds:
-        await asyncio.sleep(pause)
-        before = pending
-        pending = await run_in_threadpool(count_pending)
-        pause = min(pause * 1.5, POLL_SECONDS)
-        if pending != before:
+    pause_seconds = FIRST_POLL_SECONDS
+    while pending_count and monotonic() - changed_at < stalled_seconds:
+        await asyncio.sleep(pause_seconds)
+        previous_count = pending_count
+        pending_count = await run_in_threadpool(count_pending)
+        pause_seconds = min(pause_seconds * 1.5, POLL_SECONDS)
+        if pending_count != previous_count:
             changed_at = monotonic()
-    return not pending
+    return not pending_count

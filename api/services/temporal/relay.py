@@ -7,7 +7,8 @@ from api.services.temporal.repairs import WorkflowRepairer
 from suyton.adapters.persistence.cases.messages import Backlog, SqlMessages
 from suyton.adapters.threads import run_in_threadpool
 
-FIRST_WAIT_PASSES, LONGEST_WAIT_PASSES = 2, 256
+FIRST_WAIT_PASSES = 2
+LONGEST_WAIT_PASSES = 256
 """The wait doubles after each attempt, so that signals do not fill a history while no worker runs."""
 
 
@@ -26,18 +27,24 @@ class MessageRelay(PeriodicTask):
 
     async def run_once(self) -> None:
         backlogs = await run_in_threadpool(self._messages.list_backlogs)
-        passes = {one: self._passes.get(one, -1) + 1 for one in backlogs}
-        due = [one for one in backlogs if _is_attempt_due(passes[one])]
-        attempts = (self._deliver(one.sender, is_repeated=passes[one] > FIRST_WAIT_PASSES) for one in due)
-        failures = dict(zip(due, await asyncio.gather(*attempts, return_exceptions=True), strict=True))
+        pass_counts = {backlog: self._passes.get(backlog, -1) + 1 for backlog in backlogs}
+        due_backlogs = [backlog for backlog in backlogs if _is_attempt_due(pass_counts[backlog])]
+
+        attempts = (
+            self._deliver(backlog.sender, is_repeated=pass_counts[backlog] > FIRST_WAIT_PASSES)
+            for backlog in due_backlogs
+        )
+        failures = dict(zip(due_backlogs, await asyncio.gather(*attempts, return_exceptions=True), strict=True))
+
         # One case that cannot be started must not hold up the others, and an outage must not lengthen the wait.
-        self._passes = {one: count for one, count in passes.items() if not failures.get(one)}
+        self._passes = {backlog: count for backlog, count in pass_counts.items() if not failures.get(backlog)}
         if failure := next(filter(None, failures.values()), None):
             raise failure
 
     async def _deliver(self, sender: str, *, is_repeated: bool) -> None:
         messages = await run_in_threadpool(self._messages.list_outbox, sender)
-        for message in {one.receiver: one for one in messages}.values():
+        last_messages_by_receiver = {message.receiver: message for message in messages}
+        for message in last_messages_by_receiver.values():
             await self._repairs.deliver(message)
         if messages and is_repeated:  # a worker that knows more than a restored Temporal ignores signals
             await self._repairs.restart_if_lost(messages[0].receiver)

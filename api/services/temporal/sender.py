@@ -70,8 +70,8 @@ class SentAct:
     @property
     def id(self) -> str:
         """The act's key in the audit log; for a case with a workflow, shortened to fit a Temporal update id."""
-        id_ = build_update_id(self.request.actor.account_id, self.key)
-        return shorten_id(id_, MAX_ACT_ID_BYTES) if is_workflow_case_chain(self.chain) else id_
+        update_id = build_update_id(self.request.actor.account_id, self.key)
+        return shorten_id(update_id, MAX_ACT_ID_BYTES) if is_workflow_case_chain(self.chain) else update_id
 
     @property
     def update_id(self) -> str:
@@ -99,8 +99,8 @@ class ActSender:
 
     def find_receipt(self, sent_act: SentAct) -> Receipt | None:
         """Look the act up in the audit log; raise IdempotencyKeyReused if it was another act."""
-        found = self._queries.find_act_receipt(sent_act.chain, sent_act.id)
-        return None if found is None else _check_receipt_matches_act(found, sent_act)
+        receipt = self._queries.find_act_receipt(sent_act.chain, sent_act.id)
+        return None if receipt is None else _check_receipt_matches_act(receipt, sent_act)
 
     def load_case(self, sent_act: SentAct) -> Any:
         return self._queries.get_case(sent_act.chain)
@@ -115,15 +115,16 @@ class ActSender:
         Returns True if there were messages and all were processed. Raises Unsettled if the caller's roles changed
         meanwhile, so that the request is authorised again.
         """
-        count = partial(self._messages.count_awaited, sent_act.chain, nomination_ids)
-        if not await run_in_threadpool(count) or await self.find_receipt_async(sent_act):
+        count_pending = partial(self._messages.count_awaited, sent_act.chain, nomination_ids)
+        if not await run_in_threadpool(count_pending) or await self.find_receipt_async(sent_act):
             return False
+
         find_actor = partial(self._accounts.get_actor, sent_act.request.actor.account_id)
-        before = await run_in_threadpool(find_actor)
-        is_placed = await wait_for_nomination_updates(count)
-        if await run_in_threadpool(find_actor) != before:
+        actor_before = await run_in_threadpool(find_actor)
+        are_all_processed = await wait_for_nomination_updates(count_pending)
+        if await run_in_threadpool(find_actor) != actor_before:
             raise errors.Unsettled()
-        return is_placed
+        return are_all_processed
 
     async def send_act(self, sent_act: SentAct, *, is_new: bool = False) -> Receipt:
         """Perform an act on an existing case. Set ``is_new`` if the act is known not to be in the audit log.
@@ -135,15 +136,17 @@ class ActSender:
         if sent_act.is_on_list_case:
             await self.wait_for_pending_updates(sent_act)
         await self._check_before_numbering(sent_act)
+
         try:
-            followed = None if is_new else await self._find_confirmed_receipt(sent_act)
-            receipt = followed or await self._send_workflow_update(sent_act, may_repeat=True)
+            earlier_receipt = None if is_new else await self._find_confirmed_receipt(sent_act)
+            receipt = earlier_receipt or await self._send_workflow_update(sent_act, may_repeat=True)
         except errors.TemporalUnavailable as unavailable:
-            if done := await self._find_confirmed_receipt(sent_act):
-                return done
+            if confirmed_receipt := await self._find_confirmed_receipt(sent_act):
+                return confirmed_receipt
             if await self.find_receipt_async(sent_act):
                 raise errors.EffectsPending() from unavailable
             raise
+
         await self._wait_for_effects(sent_act)
         return receipt
 
@@ -159,13 +162,16 @@ class ActSender:
         """Send the act as an update; on failure, diagnose the cause and retry once if it is gone."""
         handle = self._client.get_workflow_handle(sent_act.chain)
         try:
-            pending = handle.execute_update(sent_act.update_name, sent_act.request, **_build_update_options(sent_act))
-            return await self._await_receipt(sent_act, pending)
+            pending_update = handle.execute_update(
+                sent_act.update_name, sent_act.request, **_build_update_options(sent_act)
+            )
+            return await self._await_receipt(sent_act, pending_update)
         except (NotRunning, errors.DomainError) as error:
             # Acts on nominations are many, so only a refused one looks for a list to wait for.
             may_wait = may_repeat and not sent_act.is_on_list_case
             if may_wait and await self.wait_for_pending_updates(sent_act):
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
+
             obstacle = await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, error)
             # Temporal repeats an accepted update's refusal, also for a corrected request or after its cause is gone.
             may_be_old = isinstance(error, errors.DomainError) and bool(error.input_hash)
@@ -173,45 +179,47 @@ class ActSender:
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
             if isinstance(error, errors.DomainError):
                 _raise_refusal_or_retry_error(error, obstacle)
+
         # No workflow is running: the case is closed, perhaps by this act, or the domain refuses it.
-        if done := await self.find_receipt_async(sent_act):
-            return done
+        if receipt := await self.find_receipt_async(sent_act):
+            return receipt
         sent_act.request.require_permission(await run_in_threadpool(self.load_case, sent_act), datetime.now(UTC))
         raise errors.TemporalUnavailable()
 
     async def _find_confirmed_receipt(self, sent_act: SentAct) -> Receipt | None:
         """Return the act's receipt if later audit entries exist, which proves that the workflow processed the act."""
-        done = await self.find_receipt_async(sent_act)
-        if done is None:
+        receipt = await self.find_receipt_async(sent_act)
+        if receipt is None:
             return None
-        chain = await run_in_threadpool(self._queries.list_chain_entries, done.chain)
-        return done if chain[-1].sequence > done.sequence else None
+        entries = await run_in_threadpool(self._queries.list_chain_entries, receipt.chain)
+        return receipt if entries[-1].sequence > receipt.sequence else None
 
     async def send_opening_act(self, sent_act: SentAct, case: AnyCase) -> Receipt:
         """Start the workflow and send its first act in one call (update-with-start)."""
 
         async def send_update_with_start(options: StartOptions) -> Any:
-            start: WithStartWorkflowOperation[Any, Any] = WithStartWorkflowOperation(
+            start_operation: WithStartWorkflowOperation[Any, Any] = WithStartWorkflowOperation(
                 find_run_method(case), case, **options
             )
             return await self._client.execute_update_with_start_workflow(
                 sent_act.update_name,
                 sent_act.request,
-                start_workflow_operation=start,
+                start_workflow_operation=start_operation,
                 **_build_update_options(sent_act),
             )
 
         await self._check_before_numbering(sent_act)
         try:
-            sending = self._starts.start_with_options(sent_act.chain, case, send_update_with_start)
-            receipt = await self._await_receipt(sent_act, sending)
+            pending_update = self._starts.start_with_options(sent_act.chain, case, send_update_with_start)
+            receipt = await self._await_receipt(sent_act, pending_update)
         except (NotRunning, errors.TemporalUnavailable) as error:
             # A workflow that has just started checks the database before it gives up.
-            if done := await self.find_receipt_async(sent_act):
-                return done
+            if logged_receipt := await self.find_receipt_async(sent_act):
+                return logged_receipt
             if isinstance(error, ReceiptNotStored) and not sent_act.attempt:
                 return await self.send_opening_act(sent_act.with_fresh_update_id(), case)
             raise errors.TemporalUnavailable() from error
+
         await self._wait_for_effects(sent_act)
         return receipt
 
@@ -228,11 +236,11 @@ class ActSender:
                 refusal, await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, refusal)
             )
 
-    async def _await_receipt(self, sent_act: SentAct, pending: Awaitable[Any]) -> Receipt:
+    async def _await_receipt(self, sent_act: SentAct, pending_update: Awaitable[Any]) -> Receipt:
         """Await the update's receipt; raise its refusal, NotRunning or TemporalUnavailable."""
         try:
             with translate_temporal_errors(), ACTS_WAITING.track_inprogress():
-                receipt = await pending
+                receipt = await pending_update
                 if not await self._repairs.losses.is_stored(receipt):
                     await self._repairs.losses.check_case(sent_act.chain)
                     raise ReceiptNotStored
@@ -242,9 +250,10 @@ class ActSender:
                 raise NotRunning from failure
             if (refusal := find_refusal_in_causes(failure)) is None:
                 raise
+
         # The refusal may be because this same act was already done.
-        if done := await self.find_receipt_async(sent_act):
-            return done
+        if logged_receipt := await self.find_receipt_async(sent_act):
+            return logged_receipt
         raise refusal
 
 

@@ -101,6 +101,7 @@ class StartOptionsBuilder:
         except RPCError as error:
             if error.status is not RPCStatusCode.INVALID_ARGUMENT or not options["search_attributes"]:
                 raise
+
         self._known.clear()
         self._recheck_at = 0.0
         return await start(await self.build_options(chain, case))
@@ -121,13 +122,13 @@ class StartOptionsBuilder:
 
         A workflow run that starts without an attribute never gets it later.
         """
-        until = monotonic() + (NEW_ATTRIBUTES_WITHIN_SECONDS if are_new else 0)
+        deadline = monotonic() + (NEW_ATTRIBUTES_WITHIN_SECONDS if are_new else 0)
         if are_new:
             self._known.clear()
         while True:
             self._recheck_at = 0.0
             await self._check_attributes_if_due()
-            if len(self._known) == len(SEARCH_ATTRIBUTES) or monotonic() >= until:
+            if len(self._known) == len(SEARCH_ATTRIBUTES) or monotonic() >= deadline:
                 return
             await asyncio.sleep(1)
 

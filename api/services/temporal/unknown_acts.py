@@ -24,16 +24,18 @@ async def list_cases_with_unknown_act(
     An earlier run of the workflow may still have processed that act.
     """
     entries = await run_in_threadpool(_list_last_user_acts, queries, since, until)
-    return [one.chain for one in entries if not await _is_known_to_temporal(client, one)]
+    return [entry.chain for entry in entries if not await _is_known_to_temporal(client, entry)]
 
 
 def _list_last_user_acts(queries: CaseQueries, since: datetime, until: datetime) -> list[Entry]:
     """List each case's last audit entry if a user made it. Temporal itself retries acts caused by signals or timers."""
-    last: dict[str, Entry] = {}
-    for one in iterate_all_items(partial(queries.list_audit_entries, HistoryFilter(since=since, before=until))):
-        if is_workflow_case_chain(one.entry.chain):
-            last.setdefault(one.entry.chain, one.entry)
-    return [entry for entry in last.values() if entry.account_id != SYSTEM_ACTOR.account_id]
+    last_entries_by_chain: dict[str, Entry] = {}
+    for sealed_entry in iterate_all_items(
+        partial(queries.list_audit_entries, HistoryFilter(since=since, before=until))
+    ):
+        if is_workflow_case_chain(sealed_entry.entry.chain):
+            last_entries_by_chain.setdefault(sealed_entry.entry.chain, sealed_entry.entry)
+    return [entry for entry in last_entries_by_chain.values() if entry.account_id != SYSTEM_ACTOR.account_id]
 
 
 async def _is_known_to_temporal(client: Client, entry: Entry) -> bool:

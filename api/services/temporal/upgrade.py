@@ -75,6 +75,7 @@ class RunningCaseUpgrade:
             runtime=Runtime(telemetry=TelemetryConfig(logging=None)),  # or an expected failure looks like a fault
             debug_mode=True,  # on a busy machine, the deadlock detector would fail a sound run
         )
+
         chains = await self._repairs.list_live_chains()
         async with replayer.workflow_replay_iterator(self._fetch_histories(chains)) as results:
             async for result in results:
@@ -88,13 +89,15 @@ class RunningCaseUpgrade:
 
     async def _fetch_histories(self, chains: Sequence[str]) -> AsyncIterator[WorkflowHistory]:
         """Yield each case's workflow history. Start a missing run, which an interrupted upgrade may have terminated."""
-        for number, chain in enumerate(chains):
-            if number % PROGRESS_EVERY_CASES == 0:
-                log.info("upgrade.checking", extra={"checked": number, "cases": len(chains)})
+        for checked_count, chain in enumerate(chains):
+            if checked_count % PROGRESS_EVERY_CASES == 0:
+                log.info("upgrade.checking", extra={"checked": checked_count, "cases": len(chains)})
+
             self._run_id = await self._find_running_run_id(chain)
             if not self._run_id:
                 await self._restart(chain, "")
                 continue
+
             handle = self._client.get_workflow_handle(chain, run_id=self._run_id)
             events = _drop_unfinished_task((await handle.fetch_history(rpc_timeout=RPC_LIMIT)).events)
             if events and await self._is_readable(events[0]):
@@ -115,22 +118,23 @@ class RunningCaseUpgrade:
         return False
 
     async def _restart(self, chain: str, run_id: str) -> None:
-        stored = await run_in_threadpool(self._database.progress.get_revision_and_closed_flag, chain)
-        if stored.revision and (run_id or not stored.is_closed):
-            gap = CaseGap(chain, Gap.SILENT if run_id else Gap.GONE, stored.revision, run_id=run_id)
+        stored_progress = await run_in_threadpool(self._database.progress.get_revision_and_closed_flag, chain)
+        if stored_progress.revision and (run_id or not stored_progress.is_closed):
+            gap = CaseGap(chain, Gap.SILENT if run_id else Gap.GONE, stored_progress.revision, run_id=run_id)
             await self._repairs.restart_workflows([gap])
             self._restarted += 1
 
 
 def _drop_unfinished_task(events: Sequence[HistoryEvent]) -> Sequence[HistoryEvent]:
     """Drop the history events from the first unfinished workflow task on; drop all if no task was completed."""
-    kinds = [one.event_type for one in events]
-    completed = [place for place, kind in enumerate(kinds) if kind == EventType.EVENT_TYPE_WORKFLOW_TASK_COMPLETED]
-    if not completed:
+    last_completed_position = None
+    for position, event in enumerate(events):
+        if event.event_type == EventType.EVENT_TYPE_WORKFLOW_TASK_COMPLETED:
+            last_completed_position = position
+    if last_completed_position is None:
         return ()
-    later = (
-        place
-        for place in range(completed[-1], len(kinds))
-        if kinds[place] == EventType.EVENT_TYPE_WORKFLOW_TASK_SCHEDULED
-    )
-    return events[: next(later, len(events))]
+
+    for position in range(last_completed_position, len(events)):
+        if events[position].event_type == EventType.EVENT_TYPE_WORKFLOW_TASK_SCHEDULED:
+            return events[:position]
+    return events[:]
