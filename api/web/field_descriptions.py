@@ -39,27 +39,35 @@ def load_description_tables() -> Mapping[str, Mapping[str, str]]:
 def describe_fields(document: Json, routes: Iterable[APIRoute]) -> None:
     """Describe the fields and parameters in place. The schemas must still be titled like their classes."""
     tables = load_description_tables()
-    classes = {one.__name__: one for one in _list_route_classes(routes)}
-    for schema in document["components"]["schemas"].values():
-        if "description" in schema:
-            schema["description"] = _format_as_markdown(schema["description"])
-        kind = classes.get(schema.get("title"))
-        # A body, and a class that extends another, are described like the class that has the fields.
-        bases = SOURCE_CLASSES.get(kind, kind).__mro__ if kind else ()
-        for name, field in schema.get("properties", {}).items():
-            shared = (
-                tables.get(table, {}).get(name) for table in (schema.get("title"), *(b.__name__ for b in bases), "any")
-            )
-            written = (_read_attribute_docstrings(base.__module__).get((base.__name__, name)) for base in bases)
-            if text := next(filter(None, (*written, field.get("description"), *shared)), None):
-                field["description"] = _format_as_markdown(text)
-    for operation in (one for path in document["paths"].values() for one in path.values()):
-        for parameter in operation.get("parameters", ()):
-            if "description" in parameter:
-                parameter["schema"].pop("description", None)  # FastAPI writes it twice
-            elif text := tables[parameter["in"]].get(parameter["name"]):
-                parameter["description"] = text
-        _describe_form_fields(operation.get("requestBody", {}).get("content", {}), document["components"]["schemas"])
+    classes_by_name = {route_class.__name__: route_class for route_class in _list_route_classes(routes)}
+    schemas = document["components"]["schemas"]
+    for schema in schemas.values():
+        _describe_schema(schema, classes_by_name.get(schema.get("title")), tables)
+
+    for operations_by_method in document["paths"].values():
+        for operation in operations_by_method.values():
+            for parameter in operation.get("parameters", ()):
+                if "description" in parameter:
+                    parameter["schema"].pop("description", None)  # FastAPI writes it twice
+                elif text := tables[parameter["in"]].get(parameter["name"]):
+                    parameter["description"] = text
+            _describe_form_fields(operation.get("requestBody", {}).get("content", {}), schemas)
+
+
+def _describe_schema(schema: Json, schema_class: type | None, tables: Mapping[str, Mapping[str, str]]) -> None:
+    """Describe each field by its attribute docstring, else by its own description, else from the tables."""
+    if "description" in schema:
+        schema["description"] = _format_as_markdown(schema["description"])
+
+    # A body, and a class that extends another, are described like the class that has the fields.
+    bases = SOURCE_CLASSES.get(schema_class, schema_class).__mro__ if schema_class else ()
+    table_names = [schema.get("title", ""), *(base.__name__ for base in bases), "any"]
+    for name, field in schema.get("properties", {}).items():
+        docstrings = [_read_attribute_docstrings(base.__module__).get((base.__name__, name)) for base in bases]
+        table_texts = [tables.get(table_name, {}).get(name) for table_name in table_names]
+        text = next(filter(None, (*docstrings, field.get("description"), *table_texts)), None)
+        if text:
+            field["description"] = _format_as_markdown(text)
 
 
 def _describe_form_fields(content: Json, schemas: Json) -> None:
@@ -78,21 +86,29 @@ def _format_as_markdown(docstring: str) -> str:
 
 def _list_route_classes(routes: Iterable[APIRoute]) -> Iterator[type]:
     """Yield each dataclass and model that the routes take or return, at any depth."""
-    pending: list[Any] = []
+    pending_hints: list[Any] = []
     for route in routes:
-        pending += [route.response_model, *(one.field_info.annotation for one in route.dependant.body_params)]
-    seen = set()
-    while pending:
-        hint = pending.pop()
-        pending += get_args(hint)
-        kind = get_origin(hint) or hint
-        if isinstance(kind, type) and kind not in seen and (is_dataclass(kind) or issubclass(kind, BaseModel)):
-            seen.add(kind)
-            yield kind
-            if issubclass(kind, BaseModel):
-                pending += [one.annotation for one in kind.model_fields.values()]
+        pending_hints += [
+            route.response_model,
+            *(parameter.field_info.annotation for parameter in route.dependant.body_params),
+        ]
+
+    seen_classes = set()
+    while pending_hints:
+        hint = pending_hints.pop()
+        pending_hints += get_args(hint)
+        origin = get_origin(hint) or hint
+        if (
+            isinstance(origin, type)
+            and origin not in seen_classes
+            and (is_dataclass(origin) or issubclass(origin, BaseModel))
+        ):
+            seen_classes.add(origin)
+            yield origin
+            if issubclass(origin, BaseModel):
+                pending_hints += [field.annotation for field in origin.model_fields.values()]
             else:
-                pending += get_type_hints(kind).values()
+                pending_hints += get_type_hints(origin).values()
 
 
 @cache
@@ -100,10 +116,13 @@ def _read_attribute_docstrings(module_name: str) -> Mapping[tuple[str, str], str
     """Map class and field names to attribute docstrings, read from the source as Python drops them at run time."""
     if module_name.partition(".")[0] not in {"api", "suyton", "workflows"}:
         return {}
-    found = {}
+
+    docstrings = {}
     for node in ast.parse(inspect.getsource(sys.modules[module_name])).body:
-        for field, below in pairwise(node.body) if isinstance(node, ast.ClassDef) else ():
-            match field, below:
-                case ast.AnnAssign(target=ast.Name(id=name)), ast.Expr(value=ast.Constant(value=str(text))):
-                    found[getattr(node, "name", ""), name] = text
-    return found
+        if not isinstance(node, ast.ClassDef):
+            continue
+        for statement, next_statement in pairwise(node.body):
+            match statement, next_statement:
+                case ast.AnnAssign(target=ast.Name(id=field_name)), ast.Expr(value=ast.Constant(value=str(text))):
+                    docstrings[node.name, field_name] = text
+    return docstrings

@@ -56,44 +56,56 @@ def _find_oversized_json_collections(value: Any, location: tuple[str, ...]) -> I
         return
     if len(value) > MOST_FIELDS:
         yield location
-    for name, one in value.items() if isinstance(value, dict) else enumerate(value):
-        yield from _find_oversized_json_collections(one, (*location, str(name)))
+    for name, child in value.items() if isinstance(value, dict) else enumerate(value):
+        yield from _find_oversized_json_collections(child, (*location, str(name)))
 
 
 def collect_field_errors(error: RequestValidationError) -> Facts:
     """Map the first invalid fields to their messages, without the input values, which may be passwords or votes."""
-    found = {}
-    for one in error.errors()[:MAX_NAMED_FIELDS]:
-        location = [*one["loc"]]
-        message = one["msg"]
-        if one["type"] == "union_tag_not_found":
-            location = [*location, one["ctx"]["discriminator"].strip("'")]
+    messages_by_location = {}
+    for field_error in error.errors()[:MAX_NAMED_FIELDS]:
+        location = [*field_error["loc"]]
+        message = field_error["msg"]
+        if field_error["type"] == "union_tag_not_found":
+            location = [*location, field_error["ctx"]["discriminator"].strip("'")]
             message = MISSING_FIELD_MESSAGE
-        found[".".join(map(str, location))[:MAX_NAME_LENGTH]] = str(message)
-    return found
+        messages_by_location[".".join(map(str, location))[:MAX_NAME_LENGTH]] = str(message)
+    return messages_by_location
 
 
 def list_invalid_fields(facts: Facts) -> list[str]:
     """List the top-level names of the invalid fields and parameters: ``body.dossier.0`` gives ``dossier``."""
-    places = (place.split(".") for place, why in facts.items() if not why.startswith(UNPARSED_BODY_MESSAGES))
+    places = (place.split(".") for place, message in facts.items() if not message.startswith(UNPARSED_BODY_MESSAGES))
     return list(dict.fromkeys(parts[1] for parts in places if parts[1:]))
 
 
 def pick_validation_message(facts: Facts) -> tuple[str, Facts]:
     """Return the key of the sentence for these invalid fields, and its values."""
-    wrong = {place.partition(".")[2]: why for place, why in facts.items()}
-    if position := next((place for place, why in wrong.items() if why == BROKEN_JSON_MESSAGE), ""):
+    messages_by_field = {place.partition(".")[2]: message for place, message in facts.items()}
+    messages = messages_by_field.values()
+    body_message = messages_by_field.get("", "")
+
+    # For broken JSON, the position of the fault stands in place of a field's name.
+    position = next((name for name, message in messages_by_field.items() if message == BROKEN_JSON_MESSAGE), "")
+    if position:
         return "request.broken_json", {"position": position}
-    if wrong.get("") == MISSING_FIELD_MESSAGE or any(why.startswith(UNPARSED_BODY_MESSAGES) for why in wrong.values()):
+    if body_message == MISSING_FIELD_MESSAGE or any(message.startswith(UNPARSED_BODY_MESSAGES) for message in messages):
         return "request.unread", {}
-    if lacking := [name for name, why in wrong.items() if why == MISSING_FIELD_MESSAGE]:
-        return "request.lacking", {"fields": ", ".join(lacking)}
-    if one_of := ONE_OF_MESSAGE.search(wrong.get("", "")):
-        return "request.one_of", one_of.groupdict()
-    fields = {"fields": ", ".join(name or "body" for name in wrong)}
-    if key := next((_KEYS_BY_MESSAGE[why] for why in wrong.values() if why in _KEYS_BY_MESSAGE), ""):
-        return key, fields
-    return "request.many_invalid" if len(facts) == MAX_NAMED_FIELDS else "problem.request_invalid", fields
+
+    missing_fields = [name for name, message in messages_by_field.items() if message == MISSING_FIELD_MESSAGE]
+    if missing_fields:
+        return "request.lacking", {"fields": ", ".join(missing_fields)}
+    one_of_match = ONE_OF_MESSAGE.search(body_message)
+    if one_of_match:
+        return "request.one_of", one_of_match.groupdict()
+
+    values = {"fields": ", ".join(name or "body" for name in messages_by_field)}
+    for message in messages:
+        if message in _KEYS_BY_MESSAGE:
+            return _KEYS_BY_MESSAGE[message], values
+    if len(facts) == MAX_NAMED_FIELDS:
+        return "request.many_invalid", values
+    return "problem.request_invalid", values
 
 
 def get_body_type(request: Request) -> Any:
@@ -104,7 +116,7 @@ def get_body_type(request: Request) -> Any:
 
 def list_valid_fields_if_unknown_sent(request: Request, facts: Facts) -> list[str]:
     """List the fields that the request body accepts if the caller sent an unknown field; otherwise none."""
-    has_unknown = any(place.count(".") == 1 and why == UNKNOWN_FIELD_MESSAGE for place, why in facts.items())
+    has_unknown = any(place.count(".") == 1 and message == UNKNOWN_FIELD_MESSAGE for place, message in facts.items())
     return [*getattr(get_body_type(request), "model_fields", ())] if has_unknown else []
 
 
@@ -112,8 +124,8 @@ def select_own_fields(request: Request, names: Collection[str]) -> list[str]:
     """Keep only the field names that this request's operation has, since many operations share one error class."""
     if not (names and (body := get_body_type(request))):
         return [*names]
-    own = {*request.path_params, *_list_field_names(body)}
-    return [name for name in names if name in own]
+    own_names = {*request.path_params, *_list_field_names(body)}
+    return [name for name in names if name in own_names]
 
 
 def _list_field_names(hint: Any) -> Iterator[str]:
@@ -121,5 +133,5 @@ def _list_field_names(hint: Any) -> Iterator[str]:
         for name, field in hint.model_fields.items():
             yield from (name, *_list_field_names(field.annotation))
     yield from getattr(hint, "__dataclass_fields__", ())
-    for one in get_args(hint):
-        yield from _list_field_names(one)
+    for type_argument in get_args(hint):
+        yield from _list_field_names(type_argument)

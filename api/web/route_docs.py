@@ -16,7 +16,7 @@ Error = type[errors.DomainError] | type[faults.ApiFault]
 ResponseDocs = dict[int | str, dict[str, Any]]
 
 STATUSES = faults.REFUSAL_STATUSES | faults.API_ERROR_STATUSES
-_ERRORS: dict[str, Error] = {**errors.ALL_ERRORS, **{one.code: one for one in faults.ApiFault.__subclasses__()}}
+_ERRORS: dict[str, Error] = {**errors.ALL_ERRORS, **{fault.code: fault for fault in faults.ApiFault.__subclasses__()}}
 
 IDEMPOTENCY_ERRORS = (faults.IdempotencyKeyMissing, errors.IdempotencyKeyReused, faults.CsrfMissing)
 DATABASE_ACT_ERRORS = (*IDEMPOTENCY_ERRORS, errors.NotAuthorised, errors.Unknown)

@@ -32,8 +32,8 @@ def translate_reasons(wording: Wording, language: Language, content: Any) -> Non
     elif isinstance(content, dict) and {"entry", "hash"} <= content.keys():
         # An audit entry stays as it is, since its hash covers the reason.
         reason = content["entry"]["reason"]
-        if (translated := wording.translate_stored_reason(language, reason)) != reason:
-            content["translated_reason"] = translated
+        if (translation := wording.translate_stored_reason(language, reason)) != reason:
+            content["translated_reason"] = translation
     elif isinstance(content, dict):
         for name, value in content.items():
             if name in REASON_FIELDS and value and isinstance(value, str):

@@ -87,17 +87,20 @@ def authenticate_caller(
     container = get_app_container(request)
     now = datetime.now(UTC)
     with container.database.bypass_snapshot():
-        found = (
+        identity = (
             _identify_by_token(request, bearer.credentials, now) if bearer else _identify_with_csrf_check(request, now)
         )
-        if found is None:
+        if identity is None:
             raise NotSignedIn()
-        actor = replace(found.actor, is_unproved=needs_passkey_check(found, now))
+        actor = replace(identity.actor, is_unproved=needs_passkey_check(identity, now))
         # Nearly every read needs it, and here it costs no second trip to the thread pool.
         is_read = request.method in READ_METHODS
-        visibility = compute_visibility(container.case_queries, actor, now, found.provinces.values) if is_read else None
-    reads_only = found.token is not None and found.token.reads_only
-    caller = Caller(found.account, actor, now, reads_only=reads_only, visibility=visibility)
+        visibility = (
+            compute_visibility(container.case_queries, actor, now, identity.provinces.values) if is_read else None
+        )
+
+    reads_only = identity.token is not None and identity.token.reads_only
+    caller = Caller(identity.account, actor, now, reads_only=reads_only, visibility=visibility)
     request.state.actor = caller.actor  # the error handler redacts refusals for this user
     return caller
 
@@ -110,24 +113,24 @@ def authenticate_read_only_post(
     """Authenticate a read-only POST, which needs no CSRF token; raise NotSignedIn or TokenNarrow."""
     now = datetime.now(UTC)
     if bearer is not None:
-        found = _identify_by_token(request, bearer.credentials, now, is_read_only_post=True)
+        identity = _identify_by_token(request, bearer.credentials, now, is_read_only_post=True)
     else:
-        found = identify_user_by_session(request, now)
-    if found is None:
+        identity = identify_user_by_session(request, now)
+    if identity is None:
         raise NotSignedIn()
-    return Caller(found.account, found.actor, now)
+    return Caller(identity.account, identity.actor, now)
 
 
 def identify_user_by_session(request: Request, now: datetime) -> Identity | None:
     """Return the identity of the browser's session, unless it still awaits a passkey."""
-    found = _identify_by_cookie(request, now)
-    return found if found and found.session and not found.session.awaits_key else None
+    identity = _identify_by_cookie(request, now)
+    return identity if identity and identity.session and not identity.session.awaits_key else None
 
 
 def find_session(request: Request, now: datetime) -> SignInSession | None:
     """Return the browser's session, even if it still awaits a passkey check."""
-    found = _identify_by_cookie(request, now)
-    return found.session if found else None
+    identity = _identify_by_cookie(request, now)
+    return identity.session if identity else None
 
 
 def _identify_by_cookie(request: Request, now: datetime) -> Identity | None:
@@ -135,14 +138,15 @@ def _identify_by_cookie(request: Request, now: datetime) -> Identity | None:
     container = get_app_container(request)
     if not secret:
         return None
-    idle = timedelta(minutes=container.settings.session_idle_minutes)
-    found = container.database.callers.authenticate_by_session(secret, now, idle)
+    idle_timeout = timedelta(minutes=container.settings.session_idle_minutes)
+    identity = container.database.callers.authenticate_by_session(secret, now, idle_timeout)
+
     # Background reads by JavaScript do not extend the session.
     is_navigation = request.headers.get("sec-fetch-dest", "document") == "document"
     is_use = is_navigation or request.method not in READ_METHODS
-    if found and found.session and is_use and _is_last_use_outdated(found.session.used_at, now):
+    if identity and identity.session and is_use and _is_last_use_outdated(identity.session.used_at, now):
         container.database.credentials.record_last_use(secret, now)
-    return found
+    return identity
 
 
 def _is_last_use_outdated(used_at: datetime | None, now: datetime) -> bool:
@@ -154,26 +158,27 @@ def _identify_by_token(
 ) -> Identity | None:
     """Look up a token; raise ApiFault if its restrictions forbid this request."""
     database = get_app_container(request).database
-    found = database.callers.authenticate_by_token(secret, now)
-    if found is None or (token := found.token) is None:
+    identity = database.callers.authenticate_by_token(secret, now)
+    if identity is None or (token := identity.token) is None:
         return None
+
     if _is_last_use_outdated(token.used_at, now):
         database.credentials.record_last_use(secret, now, is_token=True)
     if token.reads_only and not is_read_only_post and request.method not in READ_METHODS:
         raise TokenReadsOnly()
     if token.only and f"{request.url.path}/".split("/")[3] != token.only:
         raise TokenNarrow(only=token.only)
-    return found
+    return identity
 
 
 def _identify_with_csrf_check(request: Request, now: datetime) -> Identity | None:
-    found = identify_user_by_session(request, now)
-    if found and found.session and request.method not in READ_METHODS:
+    identity = identify_user_by_session(request, now)
+    if identity and identity.session and request.method not in READ_METHODS:
         # The browser also sends the cookie with cross-site requests.
         csrf_token = request.headers.get("x-csrf-token", "")
-        if not compare_digest(csrf_token.encode(), found.session.csrf.encode()):
+        if not compare_digest(csrf_token.encode(), identity.session.csrf.encode()):
             raise CsrfMissing()
-    return found
+    return identity
 
 
 async def authenticate_with_password(request: Request, login: str, password: str, at: datetime) -> Account:
@@ -184,13 +189,14 @@ async def authenticate_with_password(request: Request, login: str, password: str
     limits = container.sign_in_limits
     device_cookie = _read_cookie(request, DEVICE_COOKIE)
     device = await run_in_threadpool(credentials.verify_device_cookie, login, device_cookie)
+
     async with limits.limit_password_attempt(login.strip().lower(), ip_address, device):
-        check = partial(credentials.authenticate_by_password, login, password, at)
-        account = await to_thread.run_sync(check, limiter=limits.places)
+        check_password = partial(credentials.authenticate_by_password, login, password, at)
+        account = await to_thread.run_sync(check_password, limiter=limits.places)
         if account is None:
             # Never log the typed login: some users type their password there.
-            tried = await run_in_threadpool(credentials.find_id_by_login, login) or "unknown"
-            log.info("sign_in.refused", extra={"account": tried, "address": ip_address})
+            account_id = await run_in_threadpool(credentials.find_id_by_login, login) or "unknown"
+            log.info("sign_in.refused", extra={"account": account_id, "address": ip_address})
             raise SignInRefused()
     return account
 
@@ -207,8 +213,8 @@ async def change_password(
     """
     await authenticate_with_password(request, account.login, current_password, at)
     current_secret = request.headers.get("authorization", "").partition(" ")[2] or read_session_secret(request)
-    change = get_app_container(request).database.credentials.change_password
-    await run_in_threadpool(change, account, new_password, current_secret)
+    store_password = get_app_container(request).database.credentials.change_password
+    await run_in_threadpool(store_password, account, new_password, current_secret)
 
 
 def start_session(
@@ -219,15 +225,16 @@ def start_session(
     credentials = container.database.credentials
     expires_at = at + timedelta(hours=settings.session_hours)
     secret, session = credentials.create_session(account.id, at, expires_at)
-    device = credentials.create_device_cookie(account.id)
-    for cookie, value, until in (
+
+    device_cookie = credentials.create_device_cookie(account.id)
+    for cookie_name, value, cookie_expiry in (
         (SESSION_COOKIE, secret, expires_at),
-        (DEVICE_COOKIE, device, at + DEVICE_COOKIE_LIFETIME),
+        (DEVICE_COOKIE, device_cookie, at + DEVICE_COOKIE_LIFETIME),
     ):
         response.set_cookie(
-            get_full_cookie_name(cookie, settings),
+            get_full_cookie_name(cookie_name, settings),
             value,
-            expires=until,
+            expires=cookie_expiry,
             httponly=True,
             secure=settings.cookie_secure,
             samesite="lax",
@@ -269,22 +276,23 @@ IdempotencyKey = Annotated[str, Depends(require_idempotency_key)]
 
 def get_request_language(request: Request) -> Language:
     """Return the language from the cookie, else from Accept-Language, else Vietnamese."""
-    chosen = request.cookies.get(LANGUAGE_COOKIE)
-    return next((one for one in LANGUAGES if one == chosen), _parse_accept_language(request))
+    cookie_value = request.cookies.get(LANGUAGE_COOKIE)
+    return next((language for language in LANGUAGES if language == cookie_value), _parse_accept_language(request))
 
 
 def _parse_accept_language(request: Request) -> Language:
     """Return the supported language with the highest weight; the first wins a tie."""
-    best: Language = LANGUAGES[0]
-    weight = 0.0
+    best_language: Language = LANGUAGES[0]
+    best_weight = 0.0
     for part in request.headers.get("accept-language", "").split(","):
-        name, _, options = part.strip().partition(";")
-        language = next((one for one in LANGUAGES if name.strip().lower().split("-")[0] == one), None)
-        quality = _parse_quality_value(options)
-        if language is not None and quality > weight:
-            best = language
-            weight = quality
-    return best
+        tag, _, options = part.strip().partition(";")
+        primary_tag = tag.strip().lower().split("-")[0]
+        weight = _parse_quality_value(options)
+        for language in LANGUAGES:
+            if language == primary_tag and weight > best_weight:
+                best_language = language
+                best_weight = weight
+    return best_language
 
 
 def _parse_quality_value(options: str) -> float:

@@ -31,24 +31,25 @@ class RequestMetrics:
         if scope["type"] != "http":
             await self._app(scope, receive, send)
             return
-        number = uuid4().hex
+
+        new_request_id = uuid4().hex
         # Never reset: the server logs an unhandled error after the application returns.
-        request_id.set(number)
+        request_id.set(new_request_id)
         scope.setdefault("state", {})
-        begun = time.perf_counter()
+        started_at = time.perf_counter()
 
         async def add_request_id_and_send(message: Message) -> None:
             if message["type"] == "http.response.start":
-                header = (b"x-request-id", number.encode())
+                header = (b"x-request-id", new_request_id.encode())
                 message["headers"] = [*message.get("headers", []), header]
-                self._record_metrics_and_log(scope, message["status"], time.perf_counter() - begun)
+                self._record_metrics_and_log(scope, message["status"], time.perf_counter() - started_at)
             await send(message)
 
         try:
             await self._app(scope, receive, add_request_id_and_send)
         except Exception:
             scope["state"]["refused"] = "internal_error"
-            self._record_metrics_and_log(scope, 500, time.perf_counter() - begun)
+            self._record_metrics_and_log(scope, 500, time.perf_counter() - started_at)
             raise
 
     def _record_metrics_and_log(self, scope: Scope, status: int, seconds: float) -> None:
@@ -57,13 +58,15 @@ class RequestMetrics:
             route = API_PREFIX + route.removeprefix(API_PREFIX)  # an included route does not know its prefix
         method = scope["method"] if scope["method"] in METHODS else "other"
         REQUESTS.labels(method, route or "other", status).observe(seconds)
-        extra = {"method": method, "route": route, "status": status, "ms": round(seconds * 1000)}
-        for name in CASE_TYPES:
-            if case_id := scope.get("path_params", {}).get(f"{name}_id"):
-                extra["case"] = f"{name}:{case_id}"[:200]
+
+        log_fields = {"method": method, "route": route, "status": status, "ms": round(seconds * 1000)}
+        for case_type in CASE_TYPES:
+            if case_id := scope.get("path_params", {}).get(f"{case_type}_id"):
+                log_fields["case"] = f"{case_type}:{case_id}"[:200]
         if code := scope["state"].get("refused"):
             REFUSALS.labels(code).inc()
-            extra["code"] = code
+            log_fields["code"] = code
+
         # Static files and health checks are logged at DEBUG level.
         is_routine = status < 400 and (not route or "/health/" in route)
-        log.log(logging.DEBUG if is_routine else logging.INFO, "request.answered", extra=extra)
+        log.log(logging.DEBUG if is_routine else logging.INFO, "request.answered", extra=log_fields)
