@@ -26,17 +26,19 @@ from suyton.domain.sitting.state import Opinion
 PREFIX = "/codec"
 
 
-def _find_vote_revealing_fields(*kinds: type) -> dict[str, set[str]]:
+def _find_vote_revealing_fields(*classes: type) -> dict[str, set[str]]:
     """Map each required field marked ``REVEALS_VOTE`` to all marked fields of its class.
 
     JSON does not name its class, so an object is recognised by such a required field.
     """
-    found: dict[str, set[str]] = {}
-    for kind in kinds:
-        marked = [one for one in fields(kind) if one.metadata == REVEALS_VOTE]
-        for required in (one for one in marked if one.default is MISSING):
-            found.setdefault(required.name, set()).update(one.name for one in marked)
-    return found
+    names_by_required_name: dict[str, set[str]] = {}
+    for data_class in classes:
+        marked_fields = [field for field in fields(data_class) if field.metadata == REVEALS_VOTE]
+        marked_names = {field.name for field in marked_fields}
+        for field in marked_fields:
+            if field.default is MISSING:
+                names_by_required_name.setdefault(field.name, set()).update(marked_names)
+    return names_by_required_name
 
 
 VOTE_REVEALING_FIELDS = _find_vote_revealing_fields(*REQUESTS, Opinion, BallotCount)
@@ -77,39 +79,43 @@ async def decrypt_temporal_payloads(request: Request, caller: ReadOnlyCaller, co
     if not await run_in_threadpool(may_read_temporal_histories, container.case_queries, caller.actor, caller.at):
         raise PathNotFound()
     try:
-        encrypted = Parse(await request.body(), Payloads())
+        encrypted_batch = Parse(await request.body(), Payloads())
     except (ParseError, ValueError) as error:
         raise RequestInvalid(payloads=str(error)) from error
+
     codec = container.client.data_converter.payload_codec
-    disciplined: dict[str, str] = {}
+    unit_ids_by_disciplined_subject: dict[str, str] = {}
 
     def inspect_object(json_object: dict[str, Any]) -> dict[str, Any]:
         match json_object:
             case {"disciplines": [_, *_], "subject_id": str(subject_id), "unit_id": str(unit_id)}:  # a `SubjectRecord`
-                disciplined[subject_id] = unit_id
+                unit_ids_by_disciplined_subject[subject_id] = unit_id
         return _mask_vote_fields(json_object)
 
-    decrypted = Payloads(payloads=[await _decrypt_payload(codec, one, inspect_object) for one in encrypted.payloads])
-    for subject_id, unit_id in disciplined.items():
+    decrypted_batch = Payloads(
+        payloads=[await _decrypt_payload(codec, payload, inspect_object) for payload in encrypted_batch.payloads]
+    )
+    for subject_id, unit_id in unit_ids_by_disciplined_subject.items():
         log_read = container.database.user_data.log_discipline_read
         await run_in_threadpool(log_read, subject_id, unit_id, caller.actor, caller.at)
-    return Response(MessageToJson(decrypted), media_type="application/json")
+    return Response(MessageToJson(decrypted_batch), media_type="application/json")
 
 
 async def _decrypt_payload(
-    codec: PayloadCodec | None, encrypted: Payload, object_hook: Callable[[dict[str, Any]], object]
+    codec: PayloadCodec | None, encrypted_payload: Payload, object_hook: Callable[[dict[str, Any]], object]
 ) -> Payload:
     try:
-        (decrypted,) = await codec.decode([encrypted]) if codec else [encrypted]
+        (plain_payload,) = await codec.decode([encrypted_payload]) if codec else [encrypted_payload]
     except PayloadUnreadable:
-        return encrypted
-    if decrypted.metadata.get("encoding") == b"json/plain":
+        return encrypted_payload
+
+    if plain_payload.metadata.get("encoding") == b"json/plain":
         try:
-            masked = json.loads(decrypted.data, object_hook=object_hook)
-            decrypted.data = json.dumps(masked, ensure_ascii=False).encode()
+            masked_json = json.loads(plain_payload.data, object_hook=object_hook)
+            plain_payload.data = json.dumps(masked_json, ensure_ascii=False).encode()
         except (ValueError, RecursionError):
-            return encrypted
-    return decrypted
+            return encrypted_payload
+    return plain_payload
 
 
 def _mask_vote_fields(json_object: dict[str, Any]) -> dict[str, Any]:

@@ -34,9 +34,9 @@ class FormRoute(JsonRoute):
     """Matches only form requests, leaving others to the JSON route at the same path."""
 
     def matches(self, scope: Scope) -> tuple[Match, Scope]:
-        found, child_scope = super().matches(scope)
-        content_type = "" if found is Match.NONE else Headers(scope=scope).get("content-type", "")
-        return (found if content_type.startswith(FORM_CONTENT_TYPES) else Match.NONE), child_scope
+        match, child_scope = super().matches(scope)
+        content_type = "" if match is Match.NONE else Headers(scope=scope).get("content-type", "")
+        return (match if content_type.startswith(FORM_CONTENT_TYPES) else Match.NONE), child_scope
 
 
 router = APIRouter(route_class=FormRoute, include_in_schema=False)
@@ -53,10 +53,11 @@ def parse_form_as_model(model: type[ModelT], form: FormData) -> ModelT:
             fields[name] = form.getlist(name)
         elif value and fields.setdefault(name, value) != value:  # a browser also sends the fields that were left empty
             raise build_validation_error(TWO_VALUES_MESSAGE, "body", name)
+
     try:
         return model.model_validate(fields)
     except ValidationError as error:
-        errors = [one | {"loc": ("body", *one["loc"])} for one in error.errors()]
+        errors = [field_error | {"loc": ("body", *field_error["loc"])} for field_error in error.errors()]
         raise RequestValidationError(errors) from None
 
 
@@ -77,8 +78,8 @@ async def issue_api_token_as_plain_text(
     await reject_json_sent_as_form(request)
     async with open_utf8_form(request) as form:
         body = parse_form_as_model(ProgramSignIn, form)
-    issued = await issue_api_token(body, request, response, container)
-    return PlainTextResponse(issued.token, 201, {"Location": response.headers["location"]})
+    new_token = await issue_api_token(body, request, response, container)
+    return PlainTextResponse(new_token.token, 201, {"Location": response.headers["location"]})
 
 
 @router.post("/tokens/oauth2", name="token_for_swagger")
@@ -99,17 +100,19 @@ async def propose_with_uploads(
     await reject_json_sent_as_form(request)
     async with open_utf8_form(request, MAX_FILES) as form:
         proposal = parse_form_as_model(Proposal, form)
-        request.state.form_fields = [(name, one) for name, one in form.multi_items() if isinstance(one, str)]
+        request.state.form_fields = [(name, value) for name, value in form.multi_items() if isinstance(value, str)]
+
         files = [
-            (kind, one)
-            for kind, one in form.multi_items()
-            if isinstance(one, UploadFile) and (one.filename or one.size)
+            (kind, value)
+            for kind, value in form.multi_items()
+            if isinstance(value, UploadFile) and (value.filename or value.size)
         ]
         try:
             for kind, _ in files:
                 check_file_metadata_text(kind)
         except ValueError as error:
             raise RequestInvalid(**{"body.dossier": str(error)}) from None
-        papers = [await container.store_upload(one, kind, caller.account.id, caller.at) for kind, one in files]
+        papers = [await container.store_upload(file, kind, caller.account.id, caller.at) for kind, file in files]
+
     proposal = proposal.model_copy(update={"dossier": tuple(papers)})
     return await propose_nomination(proposal, caller, key, response, container.acts)

@@ -20,8 +20,8 @@ router = APIRouter(prefix="/log")
 def get_log_checkpoint(request: Request, container: AppContainer) -> Response:
     """Return the newest signed checkpoint: the log's size and root hash."""
     container.public_limits.questions.consume_token(get_client_ip(request))
-    found = require_found(container.database.transparency_log.get_recent_or_sign_checkpoint(), "log", "checkpoint")
-    return PlainTextResponse(str(found), headers={"Cache-Control": CACHE_BRIEFLY})
+    checkpoint = require_found(container.database.transparency_log.get_recent_or_sign_checkpoint(), "log", "checkpoint")
+    return PlainTextResponse(str(checkpoint), headers={"Cache-Control": CACHE_BRIEFLY})
 
 
 @router.get("/tile/{path:path}")
@@ -34,11 +34,13 @@ def get_log_tile(path: str, request: Request, container: AppContainer) -> Respon
         level, index, width = parse_tile_path(path.replace("entries/", "0/", 1) if is_entries else path)
     except ProofFault as error:
         raise Unknown(noun="log", id=path[:64]) from error
+
     if is_entries:
-        found = [len(entry_hash).to_bytes(2) + entry_hash for entry_hash in log.read_entry_hashes(index, width)]
+        chunks = [len(entry_hash).to_bytes(2) + entry_hash for entry_hash in log.read_entry_hashes(index, width)]
     else:
-        found = [*log.read_tile_hashes(level, index, width)]
-    if len(found) < width:
+        chunks = [*log.read_tile_hashes(level, index, width)]
+    if len(chunks) < width:
         raise Unknown(noun="log", id=path[:64])
+
     headers = {"Cache-Control": CACHE_FOREVER}
-    return Response(b"".join(found), media_type="application/octet-stream", headers=headers)
+    return Response(b"".join(chunks), media_type="application/octet-stream", headers=headers)

@@ -80,7 +80,7 @@ def sign_out_of_session(caller: SignedIn, request: Request, response: Response) 
 @router.get("/me", name="me", summary="Who I am, and the appointments I hold now", responses=describe(_ME))
 def get_current_user(caller: SignedIn) -> Me:
     """Get the caller's account and current appointments."""
-    appointments = [one for one in caller.actor.appointments if one.is_live(caller.at)]
+    appointments = [appointment for appointment in caller.actor.appointments if appointment.is_live(caller.at)]
     return Me(account=caller.account, appointments=appointments)
 
 
@@ -154,9 +154,11 @@ def list_own_tasks(
     caller: SignedIn, queries: CaseQueriesDep, rulebooks: RulebooksDep, links: Links, page: OptionalPage
 ) -> Listed[TaskShown]:
     """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
-    found = {one.task: one.agencies for one in queries.list_todos(caller.actor, caller.at)}
-    dues = DeadlineSources(queries, rulebooks)
-    return paginate_list(add_links_to_tasks(links, TaskShown.from_tasks(found, dues, caller.at)), page)
+    agencies_by_task = {todo.task: todo.agencies for todo in queries.list_todos(caller.actor, caller.at)}
+    deadline_sources = DeadlineSources(queries, rulebooks)
+    return paginate_list(
+        add_links_to_tasks(links, TaskShown.from_tasks(agencies_by_task, deadline_sources, caller.at)), page
+    )
 
 
 @work_router.get(
@@ -175,8 +177,8 @@ def list_own_recent_acts(
 @work_router.get("/notices", name="notices", summary="My notices", responses=describe_list(examples.NOTICE))
 def list_own_notices(caller: SignedIn, queries: CaseQueriesDep, page: RequestedPage) -> Listed[Notice]:
     """List notices, newest first. `code` names a message, and `facts` are its values."""
-    found = queries.list_notices(caller.actor, caller.at, page.cursor, page.limit)
-    return Listed.from_page(found)
+    notice_page = queries.list_notices(caller.actor, caller.at, page.cursor, page.limit)
+    return Listed.from_page(notice_page)
 
 
 def build_audit_filter(

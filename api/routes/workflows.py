@@ -58,16 +58,15 @@ class WorkflowShown:
 async def describe_case_workflow(client: Client, queries: CaseQueries, case: StoredCase) -> WorkflowShown:
     """Query the workflow's status, or else read it from the database; raise TemporalUnavailable if Temporal is unavailable."""
     handle = client.get_workflow_handle(case.chain)
-    shown = WorkflowShown(case.chain)
+    workflow = WorkflowShown(case.chain)
     # The query fails if no worker answers, or if the run is of a release that cannot replay.
     with suppress(NotRunning, WorkflowQueryFailedError, RPCError):
         with translate_temporal_errors():
-            found = await handle.describe(rpc_timeout=RPC_LIMIT)
-        shown = WorkflowShown(
-            case.chain, found.run_id, found.status is WorkflowExecutionStatus.RUNNING, found.start_time
-        )
-        return replace(shown, status=await handle.query(CaseWorkflow.status, rpc_timeout=RPC_LIMIT))
-    return replace(shown, status=await run_in_threadpool(read_stored_status, queries, case), is_from_database=True)
+            run = await handle.describe(rpc_timeout=RPC_LIMIT)
+        is_running = run.status is WorkflowExecutionStatus.RUNNING
+        workflow = WorkflowShown(case.chain, run_id=run.run_id, is_running=is_running, started_at=run.start_time)
+        return replace(workflow, status=await handle.query(CaseWorkflow.status, rpc_timeout=RPC_LIMIT))
+    return replace(workflow, status=await run_in_threadpool(read_stored_status, queries, case), is_from_database=True)
 
 
 _CHAIN = examples.NOMINATION.chain

@@ -27,8 +27,10 @@ def list_signing_assignments(
     caller: SignedIn, database: DatabaseDep, queries: CaseQueriesDep, page: OptionalPage
 ) -> Listed[Assignment]:
     """List the signing authorities of every province, including ended ones, newest first."""
-    by_province = (database.accounts.list_signing_assignments(one.id) for one in queries.list_provinces())
-    return paginate_list([assignment for found in by_province for assignment in found], page)
+    assignments: list[Assignment] = []
+    for province in queries.list_provinces():
+        assignments.extend(database.accounts.list_signing_assignments(province.id))
+    return paginate_list(assignments, page)
 
 
 add_case_creation_route(assignments_router, Assign, service=lambda acts: acts.assignments.assign, location="")

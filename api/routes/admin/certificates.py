@@ -46,9 +46,12 @@ def _find_certificate_problem(
 
 
 def _list_certificates(request: Request, caller: SignedIn, container: AppContainer) -> list[CertificateShown]:
-    province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
-    bound = (one for province_id in province_ids for one in container.database.certificates.all_bound(province_id))
-    return [CertificateShown(**vars(one), problem=_find_certificate_problem(request, container, one)) for one in bound]
+    certificates = []
+    for province_id in caller.actor.scopes(Role.ADMINISTRATOR, caller.at):
+        for binding in container.database.certificates.all_bound(province_id):
+            problem = _find_certificate_problem(request, container, binding)
+            certificates.append(CertificateShown(**vars(binding), problem=problem))
+    return certificates
 
 
 @certificates_router.get("", summary="Who signs with which certificate", responses=describe_list(_SHOWN))
@@ -88,13 +91,14 @@ async def link_signing_certificate(
     A certificate that could never sign is refused. If only its trusted authority or a revocation list is missing,
     it is linked, and `problem` says what is missing.
     """
-    bind_ = container.acts.certificates.bind_certificate
+    bind_certificate = container.acts.certificates.bind_certificate
     content = body.certificate.encode()
-    receipt = await bind_(caller.actor, key, body.holder, content, "PEM")
+    receipt = await bind_certificate(caller.actor, key, body.holder, content, "PEM")
     response.headers["Location"] = "/api/v1/certificates"
-    listed = await run_in_threadpool(_list_certificates, request, caller, container)
-    (bound,) = (one for one in listed if receipt.chain.endswith(one.certificate.fingerprint))
-    return BindingReceipt(**vars(receipt), problem=bound.problem)
+
+    bindings = await run_in_threadpool(_list_certificates, request, caller, container)
+    (new_binding,) = (binding for binding in bindings if receipt.chain.endswith(binding.certificate.fingerprint))
+    return BindingReceipt(**vars(receipt), problem=new_binding.problem)
 
 
 add_act_routes(certificates_router, [Unbind])
@@ -136,10 +140,11 @@ async def try_signing_certificate(
     certificate = await run_in_threadpool(get_own_signing_certificate, certificates, actor, fingerprint, caller.at)
     if body.document is None:
         return await signing.sign_test_page(actor, key, certificate, body.plain_secret)
+
     sha256 = body.document.sha256
     with await run_in_threadpool(container.file_access.open_file_for_user, actor, sha256, caller.at) as content:
-        signed = await run_in_threadpool(content.read)
-    return await signing.verify_test_page(actor, key, certificate, signed)
+        signed_page = await run_in_threadpool(content.read)
+    return await signing.verify_test_page(actor, key, certificate, signed_page)
 
 
 _AUTHORITY = {
@@ -179,7 +184,8 @@ def get_revocation_fetch_status(caller: SignedIn, database: DatabaseDep) -> Revo
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
     store = database.revocations
     check_visible(bool(province_ids), "certificate", "")
-    return RevocationFetching(any(one in province_ids for one in store.list_fetching_provinces()), store.list_sources())
+    is_fetching = any(province_id in province_ids for province_id in store.list_fetching_provinces())
+    return RevocationFetching(is_fetching, store.list_sources())
 
 
 @certificates_router.get(

@@ -19,7 +19,7 @@ router = APIRouter(prefix="/rules", tags=["rules"], route_class=JsonRoute)
 def list_rule_packs(province_id: CallerProvince, rulebooks: RulebooksDep, page: OptionalPage) -> Listed[EditionShown]:
     """List the rule packs, oldest first, with their dates, legal basis and hash."""
     rules = rulebooks.in_force(province_id)
-    return paginate_list([EditionShown.from_edition(one) for one in rules.list_editions()], page)
+    return paginate_list([EditionShown.from_edition(edition) for edition in rules.list_editions()], page)
 
 
 @router.get(
@@ -32,8 +32,9 @@ def compare_rule_packs(
     a: str, b: str, province_id: CallerProvince, rulebooks: RulebooksDep, page: OptionalPage
 ) -> Listed[Difference]:
     """List the provisions that differ between packs `a` and `b`, or that only one has."""
-    (before, _), (after, _) = (rulebooks.read(province_id, one) for one in (a, b))
-    return paginate_list(list_edition_differences(before, after), page)
+    edition_a, _ = rulebooks.read(province_id, a)
+    edition_b, _ = rulebooks.read(province_id, b)
+    return paginate_list(list_edition_differences(edition_a, edition_b), page)
 
 
 @router.get("/{edition}", summary="A rule pack", responses=describe_errors(errors.Unknown))
@@ -52,4 +53,5 @@ def get_award_rule(
     edition: str, award_id: str, caller: SignedIn, province_id: CallerProvince, rulebooks: RulebooksDep
 ) -> AwardShown:
     """Get an award's rule, its provisions with sources, and its prizes at today's base wage."""
-    return AwardShown.from_edition(*rulebooks.read(province_id, edition), award_id, caller.today_in_vietnam)
+    stored_edition, rulebook = rulebooks.read(province_id, edition)
+    return AwardShown.from_edition(stored_edition, rulebook, award_id, caller.today_in_vietnam)
