@@ -114,15 +114,15 @@ class Proposal(RequestBody):
     )
 
     def to_candidature(self) -> Candidature:
-        given = self.model_dump(
+        values = self.model_dump(
             exclude={"summary", "dossier", "allowance_reason", "achievement", "ask_about_namesakes"}
         )
-        particulars = Particulars(**{one.name: given.pop(one.name) for one in fields(Particulars)})
-        return Candidature(**given, achievement_name=self.achievement, workplace=self.address, particulars=particulars)
+        particulars = Particulars(**{field.name: values.pop(field.name) for field in fields(Particulars)})
+        return Candidature(**values, achievement_name=self.achievement, workplace=self.address, particulars=particulars)
 
     def list_omitted_fields(self) -> frozenset[str]:
-        declined = set() if self.ask_about_namesakes else {"ask_about_namesakes"}
-        return frozenset(type(self).model_fields.keys() - self.model_fields_set | declined)
+        declined_fields = set() if self.ask_about_namesakes else {"ask_about_namesakes"}
+        return frozenset(type(self).model_fields.keys() - self.model_fields_set | declined_fields)
 
 
 MULTIPART_PROPOSAL = {
