@@ -44,49 +44,51 @@ class Invitation:
 @router.get("")
 def list_invitations(ctx: PasskeyConfirmed, of: str = "") -> Response:
     invitations = _list_pending_invitations(ctx)
-    live = [one for one in invitations if one.is_unexpired(ctx)]
+    live_invitations = [invitation for invitation in invitations if invitation.is_unexpired(ctx)]
+    requested_invitation = next((invitation for invitation in live_invitations if invitation.person.id == of), None)
     return ctx.render_page(
         "people/invitations.html",
-        live=live,
-        over=[one for one in invitations if not one.is_unexpired(ctx)],
-        chosen=next((one for one in live if one.person.id == of), next(iter(live), None)),
+        live=live_invitations,
+        over=[invitation for invitation in invitations if not invitation.is_unexpired(ctx)],
+        chosen=requested_invitation or next(iter(live_invitations), None),
         body=_get_standing_body_name(ctx),
     )
 
 
 @router.get("/letters")
 def show_invitation_letters(ctx: PasskeyConfirmed) -> Response:
-    live = [one for one in _list_pending_invitations(ctx) if one.is_unexpired(ctx)]
-    return ctx.render_page("people/letters.html", live=live, body=_get_standing_body_name(ctx))
+    live_invitations = [invitation for invitation in _list_pending_invitations(ctx) if invitation.is_unexpired(ctx)]
+    return ctx.render_page("people/letters.html", live=live_invitations, body=_get_standing_body_name(ctx))
 
 
 @router.post("/renewal")
 @form_route(list_invitations, "/people/invitations")
 async def renew_expired_invitations(ctx: PasskeyConfirmed, form: Form) -> AnyReceipt | None:
     receipt = None
-    why = ctx.say("page.invitations.over_reason")
-    every = await run_in_threadpool(_list_pending_invitations, ctx)
-    for one in (one for one in every if not one.is_unexpired(ctx)):
-        key = f"{form.idempotency_key}.{one.person.id}"
-        receipt = await ctx.container.acts.perform_act(one.person.id, key, RenewAccess(ctx.actor, why))
+    reason = ctx.say("page.invitations.over_reason")
+    for invitation in await run_in_threadpool(_list_pending_invitations, ctx):
+        if invitation.is_unexpired(ctx):
+            continue
+        key = f"{form.idempotency_key}.{invitation.person.id}"
+        receipt = await ctx.container.acts.perform_act(invitation.person.id, key, RenewAccess(ctx.actor, reason))
     return receipt
 
 
 def _list_pending_invitations(ctx: PageContext) -> list[Invitation]:
-    people = {
-        one.id: one
-        for one in ctx.container.database.people.list_province_staff(_get_administered_province_id(ctx))
-        if one.stage is PersonStage.AT_WORK and not one.has_password
+    people_by_id = {
+        person.id: person
+        for person in ctx.container.database.people.list_province_staff(_get_administered_province_id(ctx))
+        if person.stage is PersonStage.AT_WORK and not person.has_password
     }
-    links = ctx.container.database.credentials.list_password_links(people)
+    links = ctx.container.database.credentials.list_password_links(people_by_id)
     return [
         Invitation(
-            one,
-            build_invitation_link_view(ctx, links[id_]),
-            next(map(ctx.format_role_and_scope, one.list_unexpired_appointments(ctx.now)), ""),
+            person,
+            build_invitation_link_view(ctx, links[account_id]),
+            next(map(ctx.format_role_and_scope, person.list_unexpired_appointments(ctx.now)), ""),
         )
-        for id_, one in people.items()
-        if id_ in links
+        for account_id, person in people_by_id.items()
+        if account_id in links
     ]
 
 

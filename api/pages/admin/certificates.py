@@ -26,26 +26,28 @@ def list_certificates(ctx: SignedIn) -> Response:
     province_id = next(iter(ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)), "")
     if not province_id:
         raise HTTPException(404)
-    bound = ctx.container.database.certificates.all_bound(province_id)
+
+    bindings = ctx.container.database.certificates.all_bound(province_id)
     holders = list_signers_and_seal_holder(ctx, province_id)
-    condition = ctx.container.health
+    health = ctx.container.health
     is_fetching = ctx.container.paper_sources.office_of.get_document_settings(province_id).fetches_revocations
+
     return ctx.render_page(
         "province/certificates.html",
-        certificates=sorted(bound, key=lambda one: (one.unbound_at is not None, one.bound_at)),
+        certificates=sorted(bindings, key=lambda binding: (binding.unbound_at is not None, binding.bound_at)),
         holders=holders,
         without=[
-            name for holder, name in holders.items() if not _has_certificate_not_expiring_soon(ctx, holder, bound)
+            name for holder, name in holders.items() if not _has_certificate_not_expiring_soon(ctx, holder, bindings)
         ],
         untrusted={
-            one.certificate.fingerprint: ctx.format_refusal_message(problem.code, problem.facts)
-            for one in bound
-            if one.is_bound_at(ctx.now) and (problem := condition.find_certificate_problem(one.certificate))
+            binding.certificate.fingerprint: ctx.format_refusal_message(problem.code, problem.facts)
+            for binding in bindings
+            if binding.is_bound_at(ctx.now) and (problem := health.find_certificate_problem(binding.certificate))
         },
         without_file={
-            one.certificate.fingerprint
-            for one in bound
-            if is_fetching and not ctx.container.database.certificates.file(one.certificate.fingerprint)
+            binding.certificate.fingerprint
+            for binding in bindings
+            if is_fetching and not ctx.container.database.certificates.file(binding.certificate.fingerprint)
         },
         authorities=f"/provinces/{province_id}/authorities",
         ends_soon=ctx.now + EXPIRY_WARNING_PERIOD,
@@ -61,19 +63,22 @@ def list_signers_and_seal_holder(ctx: PageContext, province_id: str) -> dict[str
     return {account.id: ctx.name_lookup.names_by_account_id[account.id] for account, _ in signers} | seal
 
 
-def _has_certificate_not_expiring_soon(ctx: PageContext, holder: str, bound: Sequence[BoundCertificate]) -> bool:
+def _has_certificate_not_expiring_soon(ctx: PageContext, holder: str, bindings: Sequence[BoundCertificate]) -> bool:
     until = ctx.now + EXPIRY_WARNING_PERIOD
-    return any(one.holder == holder and one.is_bound_at(ctx.now) and one.certificate.valid_to > until for one in bound)
+    return any(
+        binding.holder == holder and binding.is_bound_at(ctx.now) and binding.certificate.valid_to > until
+        for binding in bindings
+    )
 
 
 @router.post("")
 @accepts_uploads
 @form_route(list_certificates, "/certificates")
 async def bind_certificate(ctx: SignedIn, form: Form) -> AnyReceipt:
-    sent = form.require_uploaded_file("certificate")
-    content = await sent.read(MAX_CERTIFICATE_BYTES)
+    upload = form.require_uploaded_file("certificate")
+    content = await upload.read(MAX_CERTIFICATE_BYTES)
     return await ctx.container.acts.certificates.bind_certificate(
-        ctx.actor, form.idempotency_key, form.require_text("holder"), content, sent.filename or ""
+        ctx.actor, form.idempotency_key, form.require_text("holder"), content, upload.filename or ""
     )
 
 

@@ -33,7 +33,7 @@ def build_own_award_form(ctx: PageContext, award: OwnAward | None, edition: Edit
     }
     defaults = _format_as_form_values(award) if award else _NEW_AWARD_DEFAULTS
     form = build_act_form(ctx, SetAward, FormOptions(options, defaults, hidden=["award_id"]))
-    return replace(form, fields=tuple(sorted(form.fields, key=lambda one: _FIELD_ORDER.index(one.name))))
+    return replace(form, fields=tuple(sorted(form.fields, key=lambda field: _FIELD_ORDER.index(field.name))))
 
 
 def _format_as_form_values(award: OwnAward) -> dict[str, object]:

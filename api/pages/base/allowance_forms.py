@@ -25,14 +25,17 @@ def build_allowance_form(
         "except_ground": [("", ""), *ctx.map_ground_names().items()],
         "unit_ids": ctx.name_lookup.list_unit_options(ctx.name_lookup.list_active_units(ctx.province_id)),
     }
-    complete = replace(
+    form_options = replace(
         options, options={**choices, **options.options}, defaults={"other_units": "no", **options.defaults}
     )
-    form = build_act_form(ctx, request_class, complete)
+    form = build_act_form(ctx, request_class, form_options)
+
     # Only the rules page offers blocs: a movement has no allowance per bloc.
-    fields = [one for one in form.fields if one.name != "bloc_ids" or options.options.get("bloc_ids")]
-    order = {name: number for number, name in enumerate(_FIRST_FIELDS)}
-    return replace(form, fields=tuple(sorted(fields, key=lambda one: order.get(one.name, len(order)))))
+    fields = [field for field in form.fields if field.name != "bloc_ids" or options.options.get("bloc_ids")]
+    positions_by_name = {name: position for position, name in enumerate(_FIRST_FIELDS)}
+    return replace(
+        form, fields=tuple(sorted(fields, key=lambda field: positions_by_name.get(field.name, len(positions_by_name))))
+    )
 
 
 def format_allowance_as_form_values(allowance: Allowance, *, is_checked: bool) -> dict[str, object]:

@@ -38,7 +38,7 @@ class CandidateProfile:
 
 def load_candidate_profiles(ctx: PageContext, candidates: Iterable[Candidate]) -> dict[str, CandidateProfile]:
     """Load profiles by nomination id without checking visibility: whoever votes on a round may read it."""
-    cases = ctx.queries_as_of_day.find_nominations_by_id(one.nomination_id for one in candidates)
+    cases = ctx.queries_as_of_day.find_nominations_by_id(candidate.nomination_id for candidate in candidates)
     return build_candidate_profiles(ctx, cases.values())
 
 
@@ -47,11 +47,17 @@ def build_candidate_profiles(
 ) -> dict[str, CandidateProfile]:
     queries = ctx.queries_as_of_day
     summaries = ctx.load_case_summaries(cases, checks_conditions=checks_conditions)
-    rounds = queries.find_rounds_by_id({one.round_id for one in cases})
-    profiles = {one.id: _build_candidate_profile(one, rounds.get(one.round_id), summaries[one.id]) for one in cases}
-    lines = {id_: f"{one.name}, {one.details}" for id_, one in profiles.items()}
+    rounds = queries.find_rounds_by_id({case.round_id for case in cases})
+    profiles = {
+        case.id: _build_candidate_profile(case, rounds.get(case.round_id), summaries[case.id]) for case in cases
+    }
+
+    lines = {case_id: f"{profile.name}, {profile.details}" for case_id, profile in profiles.items()}
     labels = queries.label_nominees(lines)
-    return {id_: replace(one, distinction=labels[id_].removeprefix(lines[id_])) for id_, one in profiles.items()}
+    return {
+        case_id: replace(profile, distinction=labels[case_id].removeprefix(lines[case_id]))
+        for case_id, profile in profiles.items()
+    }
 
 
 def _format_nominee_and_affiliation(case: Nomination, bloc_name: str) -> tuple[str, str]:
@@ -64,14 +70,15 @@ def _format_nominee_and_affiliation(case: Nomination, bloc_name: str) -> tuple[s
 def _build_candidate_profile(case: Nomination, round_: BlocRound | None, summary: CaseSummary) -> CandidateProfile:
     bloc_name = round_.bloc_name if round_ else ""
     place, score = find_rank_and_score(case, round_)
-    name = _format_nominee_and_affiliation(case, bloc_name)
+    name, details = _format_nominee_and_affiliation(case, bloc_name)
     return CandidateProfile(
-        summary,
-        *name,
-        case.particulars.state_order,
-        bloc_name,
-        score,
-        place,
+        summary=summary,
+        name=name,
+        details=details,
+        state_order=case.particulars.state_order,
+        bloc_name=bloc_name,
+        score=score,
+        place=place,
         has_own_citation=bool(case.merit or case.achievement_name),
     )
 
@@ -80,8 +87,8 @@ def find_rank_and_score(case: Nomination, round_: BlocRound | None) -> tuple[int
     """Return a unit's rank and score, or (0, None) for a person and before scores are adopted. Ties share a rank."""
     if round_ is None or case.subject_id:
         return 0, None
-    final = next((one.final_score for one in round_.scores if one.unit_id == case.unit_id), None)
-    return (0, None) if final is None else (compute_unit_ranks(round_.scores)[case.unit_id], final)
+    final_score = next((score.final_score for score in round_.scores if score.unit_id == case.unit_id), None)
+    return (0, None) if final_score is None else (compute_unit_ranks(round_.scores)[case.unit_id], final_score)
 
 
 @dataclass(frozen=True)
@@ -100,7 +107,8 @@ def group_by_award_and_bloc(
         profile = profiles.get(candidate.nomination_id)
         return candidate.award_id, profile.bloc_name if profile else ""
 
-    return tuple(CandidateGroup(*same, tuple(items)) for same, items in groupby(candidates, get_award_and_bloc))
+    groups = groupby(candidates, get_award_and_bloc)
+    return tuple(CandidateGroup(award_id, bloc_name, tuple(group)) for (award_id, bloc_name), group in groups)
 
 
 @dataclass(frozen=True)
@@ -122,8 +130,14 @@ def build_candidate_results(tally: Tally | None, opinions: Sequence[Opinion] = (
     """Build each candidate's result. Pass only this count's `opinions`: a second ballot has its own."""
     if tally is None:
         return {}
-    yes = Counter(id_ for one in opinions for id_, choice in one.choices.items() if choice is Choice.YES)
+
+    written_yes_counts: Counter[str] = Counter()
+    for opinion in opinions:
+        for nomination_id, choice in opinion.choices.items():
+            if choice is Choice.YES:
+                written_yes_counts[nomination_id] += 1
+
     return {
-        line.nomination_id: CandidateResult(line, tally.get_electorate(line), yes[line.nomination_id])
+        line.nomination_id: CandidateResult(line, tally.get_electorate(line), written_yes_counts[line.nomination_id])
         for line in tally.lines
     }

@@ -31,11 +31,11 @@ def build_progress_steps(
     steps: Iterable[tuple[str, str, str]], current_index: int, *, is_late: bool
 ) -> Iterator[ProgressStep]:
     """Yield the progress steps from `steps`, each given as (name, text when done, text while awaited)."""
-    for index, (name, done, awaited) in enumerate(steps):
+    for index, (name, done_text, awaited_text) in enumerate(steps):
         if index < current_index:
-            yield ProgressStep(name, StepStatus.DONE, done)
+            yield ProgressStep(name, StepStatus.DONE, done_text)
         elif index == current_index:
-            yield ProgressStep(name, StepStatus.NOW, awaited, is_late)
+            yield ProgressStep(name, StepStatus.NOW, awaited_text, is_late)
         else:
             yield ProgressStep(name, StepStatus.TO_COME)
 
@@ -62,13 +62,16 @@ class QueuePosition:
 
 def find_queue_position(tasks: Iterable[Task], subject: str, act: str = "") -> QueuePosition | None:
     """Find the case's position among the tasks for the same act; the queue wraps around at its end."""
-    every = tuple(tasks)
-    own = [task for task in every if task.subject == subject and act in ("", task.act)]
-    if not own:
+    all_tasks = tuple(tasks)
+    case_tasks = [task for task in all_tasks if task.subject == subject and act in ("", task.act)]
+    if not case_tasks:
         return None
-    alike = [task for task in every if task.act == own[0].act]
-    index = alike.index(own[0])
-    if len(alike) == 1:
-        return QueuePosition(1, 1, "", "")
-    around = alike[index - 1], alike[(index + 1) % len(alike)]
-    return QueuePosition(index + 1, len(alike), *(build_task_url(task) for task in around))
+
+    queue = [task for task in all_tasks if task.act == case_tasks[0].act]
+    index = queue.index(case_tasks[0])
+    if len(queue) == 1:
+        return QueuePosition(place=1, length=1, before="", after="")
+
+    previous_url = build_task_url(queue[index - 1])
+    next_url = build_task_url(queue[(index + 1) % len(queue)])
+    return QueuePosition(place=index + 1, length=len(queue), before=previous_url, after=next_url)

@@ -43,8 +43,10 @@ def suggest_pages_after_404(ctx: PageContext, status: int) -> tuple[Found, ...]:
         return ()
     path = unquote(ctx.request.url.path)[:MAX_SEARCH_LENGTH]
     words = re.split(r"[^\w]+", path.strip("/"))[-12:]
-    for last in range(len(words), max(0, len(words) - MAX_SUGGESTIONS), -1):
-        found = ctx.container.case_queries.search_everything(" ".join(words[1:last]), ctx.visibility, MAX_SUGGESTIONS)
-        if found:
-            return found
+    for end in range(len(words), max(0, len(words) - MAX_SUGGESTIONS), -1):
+        suggestions = ctx.container.case_queries.search_everything(
+            " ".join(words[1:end]), ctx.visibility, MAX_SUGGESTIONS
+        )
+        if suggestions:
+            return suggestions
     return ()

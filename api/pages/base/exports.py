@@ -49,9 +49,9 @@ def export_rows_as_file(
     write: Callable[..., None] = list_writing.write_workbook if kind == "xlsx" else list_writing.write_csv
     if kind == "csv" and ctx.query_params.get(SEPARATOR_PARAM) == ";":
         write = partial(write, separator=";")
-    headings = [ctx.get_label(heading_key_prefix, one) for one in columns]
+    headings = [ctx.get_label(heading_key_prefix, column) for column in columns]
     with ctx.container.exports.hold_slot():
-        out = TemporaryFile()  # noqa: SIM115 (closed once it is sent)
-        write(out, title, headings, rows)
-    out.seek(0)
-    return stream_file(out, f"{title}.{kind}", _MEDIA_TYPES[kind])
+        file = TemporaryFile()  # noqa: SIM115 (closed once it is sent)
+        write(file, title, headings, rows)
+    file.seek(0)
+    return stream_file(file, f"{title}.{kind}", _MEDIA_TYPES[kind])

@@ -10,6 +10,6 @@ KeyT = TypeVar("KeyT")
 def group_by(items: Iterable[ItemT], key: Callable[[ItemT], KeyT]) -> dict[KeyT, tuple[ItemT, ...]]:
     """Group items by key; unlike `itertools.groupby`, they need not be adjacent."""
     groups: dict[KeyT, list[ItemT]] = {}
-    for one in items:
-        groups.setdefault(key(one), []).append(one)
-    return {same: tuple(group) for same, group in groups.items()}
+    for item in items:
+        groups.setdefault(key(item), []).append(item)
+    return {group_key: tuple(group) for group_key, group in groups.items()}

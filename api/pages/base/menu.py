@@ -34,8 +34,8 @@ class MenuItem:
     count: int = 0
 
     def includes(self, path: str) -> bool:
-        addresses = (self.address, *self.leads_to, *(one.address for one in self.tabs))
-        return any(path == one or path.startswith(f"{one}/") for one in addresses)
+        addresses = (self.address, *self.leads_to, *(tab.address for tab in self.tabs))
+        return any(path == address or path.startswith(f"{address}/") for address in addresses)
 
 
 TASKS = MenuItem("/tasks", "page.tasks.title", "inbox", leads_to=("/signing",))
@@ -113,26 +113,30 @@ class Menu:
 
     def list_tabs(self, path: str) -> tuple[MenuItem, ...]:
         """List the tabs of the menu entry that has a tab at this path; empty if no entry does."""
-        shared = (one.tabs for one in (*self.work, *self.look_up) if any(tab.address == path for tab in one.tabs))
-        return next(shared, ())
+        for item in (*self.work, *self.look_up):
+            if any(tab.address == path for tab in item.tabs):
+                return item.tabs
+        return ()
 
 
 def build_menu(actor: Actor, task_counts: Counter[str], now: datetime) -> Menu:
     """Build a user's menu. The main section has up to `MAX_WORK_ENTRIES` entries, in the order of the user's roles."""
-    held = [one.role for one in actor.appointments if one.is_live(now)]
-    own = dict.fromkeys((TASKS, *(one for role in held for one in _WORK_ENTRIES_BY_ROLE.get(role, (DECISIONS,)))))
-    in_sight = list(own)[:MAX_WORK_ENTRIES]
+    roles = [appointment.role for appointment in actor.appointments if appointment.is_live(now)]
+    work_items = [TASKS]
+    for role in roles:
+        work_items += _WORK_ENTRIES_BY_ROLE.get(role, (DECISIONS,))
+    main_items = list(dict.fromkeys(work_items))[:MAX_WORK_ENTRIES]
 
     def is_offered(item: MenuItem) -> bool:
-        return item.roles == _EVERYBODY or not item.roles.isdisjoint(held)
+        return item.roles == _EVERYBODY or not item.roles.isdisjoint(roles)
 
     def complete(item: MenuItem) -> MenuItem:
-        count = task_counts.total() if item is TASKS else sum(task_counts[one] for one in item.case_types)
+        count = task_counts.total() if item is TASKS else sum(task_counts[case_type] for case_type in item.case_types)
         return replace(item, count=count, tabs=tuple(filter(is_offered, item.tabs)))
 
     return Menu(
-        tuple(complete(one) for one in _ALL_ENTRIES if one in in_sight),
-        tuple(complete(one) for one in _ALL_ENTRIES if one not in in_sight and is_offered(one)),
+        tuple(complete(item) for item in _ALL_ENTRIES if item in main_items),
+        tuple(complete(item) for item in _ALL_ENTRIES if item not in main_items and is_offered(item)),
     )
 
 

@@ -53,34 +53,33 @@ def parse_nomination_filter(
     params: QueryParams, visibility: Visibility, actor: Actor, now: datetime, names: DisplayNames
 ) -> NominationFilter:
     """Parse query parameters into a nomination filter, ignoring invalid values."""
-    stage = params.get("stage", "")
-    only = params.get("only", "")
+    quick_filter = params.get("only", "")
     due_from, due_before = _parse_due_month(params.get("due", ""))
-    on = parse_past_day(params.get("on", ""), now)
-    as_of = end_of_day(on) if on else now
-    counted = parse_yearly_table_cell_code(params.get("counted", ""))
-    whose = None if on else find_choice(OfficerFilter, params.get("officer"))
+    past_day = parse_past_day(params.get("on", ""), now)
+    as_of = end_of_day(past_day) if past_day else now
+    officer_choice = None if past_day else find_choice(OfficerFilter, params.get("officer"))
+
+    report_cell = parse_yearly_table_cell_code(params.get("counted", ""))
     return NominationFilter(
         bloc_id=params.get("bloc_id", ""),
         unit_id=params.get("unit_id", ""),
         award_id=params.get("award_id", ""),
         year=parse_year(params.get("year", "")),
-        stages=STAGES_BY_STATION.get("honoured" if counted else stage)
-        or tuple(one for one in NominationStage if one == stage),
+        stages=_parse_stages("honoured" if report_cell else params.get("stage", "")),
         kind=find_choice(CommendationKind, params.get("kind")),
         subject_kind=find_choice(SubjectKind, params.get("subject_kind")),
         occupation=find_choice(Occupation, params.get("occupation")),
-        counted=(counted.row, counted.column) if counted else (),
-        decided=get_reporting_period(counted.year) if counted else parse_period(params.get("decided", "")),
+        counted=(report_cell.row, report_cell.column) if report_cell else (),
+        decided=get_reporting_period(report_cell.year) if report_cell else parse_period(params.get("decided", "")),
         text=params.get("text", "")[:MAX_SEARCH_LENGTH],
-        is_open=only in {"open", "late"},
-        late=min(as_of, due_before or as_of) if only == "late" else due_before,
+        is_open=quick_filter in {"open", "late"},
+        late=min(as_of, due_before or as_of) if quick_filter == "late" else due_before,
         due_from=due_from,
-        awaits=(actor, now) if only == "mine" and not on else None,
-        officer=build_officer_filter(whose, actor, now, visibility),
+        awaits=(actor, now) if quick_filter == "mine" and not past_day else None,
+        officer=build_officer_filter(officer_choice, actor, now, visibility),
         visible_to=visibility,
         units=names.unit_histories,
-        on=on,
+        on=past_day,
         is_credited=params.get("credited") == "yes",
     )
 
@@ -120,13 +119,18 @@ class YearlyTableCell:
 
 def parse_yearly_table_cell_code(code: str, *, of_movements: bool = False) -> YearlyTableCell | None:
     """Parse `2026.0603.05.1` (year, table, row, column) as a cell of honours or movements; None if invalid."""
-    year, table, row, column = (*code.split("."), "", "", "", "")[:4]
-    found = load_yearly_report_layouts().get(table)
-    if found is None or found.is_about_movements != of_movements or not parse_year(year):
+    year, table_number, row_number, column_number = (*code.split("."), "", "", "", "")[:4]
+    layout = load_yearly_report_layouts().get(table_number)
+    if layout is None or layout.is_about_movements != of_movements or not parse_year(year):
         return None
-    at_row = next((one for one in found.rows if row and one.number == row), None)
-    at_column = next((one for one in found.columns if one.number == column), None)
-    return YearlyTableCell(parse_year(year), found, at_row, at_column) if at_row and at_column else None
+    cell_row = next((table_row for table_row in layout.rows if row_number and table_row.number == row_number), None)
+    cell_column = next((table_column for table_column in layout.columns if table_column.number == column_number), None)
+    return YearlyTableCell(parse_year(year), layout, cell_row, cell_column) if cell_row and cell_column else None
+
+
+def _parse_stages(name: str) -> tuple[NominationStage, ...]:
+    """Parse the name of a station or of a single stage; return no stage if it is unknown."""
+    return STAGES_BY_STATION.get(name) or tuple(stage for stage in NominationStage if stage == name)
 
 
 def _parse_due_month(text: str) -> tuple[datetime | None, datetime | None]:
@@ -135,11 +139,11 @@ def _parse_due_month(text: str) -> tuple[datetime | None, datetime | None]:
     if not parse_year(month[:4]):
         return None, None
     try:
-        first = datetime.strptime(month, "%Y-%m").replace(tzinfo=HANOI)
+        month_start = datetime.strptime(month, "%Y-%m").replace(tzinfo=HANOI)
     except ValueError:
         return None, None
-    following = (first + timedelta(days=31)).replace(day=1)
-    return None if text.startswith("-") else first, following
+    next_month_start = (month_start + timedelta(days=31)).replace(day=1)
+    return None if text.startswith("-") else month_start, next_month_start
 
 
 @dataclass(frozen=True)
@@ -172,6 +176,8 @@ def list_cases_with_selected(
 ) -> tuple[ListedT, ...]:
     """List up to `MAX_NOMINATIONS_PER_CASE` matching cases, then any of ``selected_ids`` that the limit cut off."""
     page = query(filters, limit=MAX_NOMINATIONS_PER_CASE)
-    further = tuple({*selected_ids} - {one.id for one in page.items}) if page.next_cursor else ()
-    more = query(replace(filters, ids=further), limit=MAX_NOMINATIONS_PER_CASE).items if further else ()
-    return (*page.items, *more)
+    unlisted_ids = tuple({*selected_ids} - {case.id for case in page.items}) if page.next_cursor else ()
+    extra_cases = (
+        query(replace(filters, ids=unlisted_ids), limit=MAX_NOMINATIONS_PER_CASE).items if unlisted_ids else ()
+    )
+    return (*page.items, *extra_cases)

@@ -26,7 +26,7 @@ def show_merit_citation_form(decision_id: str, ctx: SignedIn) -> Response:
     decision = ctx.get_visible_decision(decision_id)
     acts = ctx.list_possible_acts(decision)
     labels = build_recipient_labels(ctx, decision)
-    q = ctx.get_form_or_query_value("q")
+    query = ctx.get_form_or_query_value("q")
     chosen_id = ctx.get_form_or_query_value("chosen")
     if len(labels) == 1 and not chosen_id:
         (chosen_id,) = labels
@@ -35,9 +35,11 @@ def show_merit_citation_form(decision_id: str, ctx: SignedIn) -> Response:
         decision=decision,
         may_change=DecisionAct.WORD_MERIT in acts and decision.kind.takes_from_lists,
         labels=labels,
-        q=q,
-        found=[one for one in decision.standing if matches_search_query(labels[one.nomination_id], q)],
-        chosen=next((one for one in decision.standing if one.nomination_id == chosen_id), None),
+        q=query,
+        found=[
+            recipient for recipient in decision.standing if matches_search_query(labels[recipient.nomination_id], query)
+        ],
+        chosen=next((recipient for recipient in decision.standing if recipient.nomination_id == chosen_id), None),
         alike=len(_list_with_same_citation(decision, chosen_id)),
     )
 
@@ -56,18 +58,18 @@ async def change_merit_citation(decision_id: str, ctx: SignedIn, form: Form) -> 
 
 def _parse_merit_citation_change(ctx: PageContext, form: Form, decision_id: str) -> WordMerit:
     decision = ctx.get_visible_decision(decision_id)
-    chosen = form.require_text("chosen")
-    for_all = form.get_text("whose") == "alike"
+    chosen_id = form.require_text("chosen")
+    is_for_all = form.get_text("whose") == "alike"
     # The hash covers only what was typed: once the act is done, other names share the text.
-    request = WordMerit(ctx.actor, form.require_text("merit"), (chosen,)).with_input_hash(for_all)
-    if for_all:
-        request = replace(request, nomination_ids=_list_with_same_citation(decision, chosen) or (chosen,))
+    request = WordMerit(ctx.actor, form.require_text("merit"), (chosen_id,)).with_input_hash(is_for_all)
+    if is_for_all:
+        request = replace(request, nomination_ids=_list_with_same_citation(decision, chosen_id) or (chosen_id,))
     return request
 
 
 def _list_with_same_citation(decision: Decision, nomination_id: str) -> tuple[str, ...]:
-    merits = {one.nomination_id: one.merit for one in decision.standing}
-    return tuple(one for one, merit in merits.items() if merit == merits.get(nomination_id))
+    merits = {recipient.nomination_id: recipient.merit for recipient in decision.standing}
+    return tuple(other_id for other_id, merit in merits.items() if merit == merits.get(nomination_id))
 
 
 def _build_old_and_new_citation_rows(ctx: PageContext, decision_id: str, request: WordMerit) -> list[tuple[str, str]]:
@@ -76,10 +78,13 @@ def _build_old_and_new_citation_rows(ctx: PageContext, decision_id: str, request
     request.require_permission(decision, ctx.now)
     request.check_citation(decision)
     labels = build_recipient_labels(ctx, decision)
-    ids = request.nomination_ids
-    old = next(one.merit for one in decision.standing if one.nomination_id in ids)
+    nomination_ids = request.nomination_ids
+    old_citation = next(recipient.merit for recipient in decision.standing if recipient.nomination_id in nomination_ids)
     return [
-        (ctx.say("page.citation.names", count=len(ids)), "; ".join(labels[one] for one in ids)),
-        (ctx.say("page.citation.old"), old),
+        (
+            ctx.say("page.citation.names", count=len(nomination_ids)),
+            "; ".join(labels[nomination_id] for nomination_id in nomination_ids),
+        ),
+        (ctx.say("page.citation.old"), old_citation),
         (ctx.say("page.citation.new"), request.citation),
     ]

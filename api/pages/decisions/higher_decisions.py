@@ -16,7 +16,7 @@ def find_forwarded_nominations(ctx: PageContext, letter: Decision) -> Mapping[st
     """Return the nominations in an issued submission letter by id; empty for other decisions."""
     if letter.kind is not DecisionKind.FORWARD or letter.stage is not DecisionStage.ISSUED:
         return {}
-    return ctx.queries_as_of_day.find_nominations_by_id(one.nomination_id for one in letter.standing)
+    return ctx.queries_as_of_day.find_nominations_by_id(recipient.nomination_id for recipient in letter.standing)
 
 
 def build_url_to_record_higher_award(ctx: PageContext, letter: Decision) -> str:
@@ -24,10 +24,10 @@ def build_url_to_record_higher_award(ctx: PageContext, letter: Decision) -> str:
 
     Return "" if the user may record it for none of them.
     """
-    awaiting = [
-        one.id
-        for one in find_forwarded_nominations(ctx, letter).values()
-        if one.stage is NominationStage.FORWARDED and ctx.can_do(one, RecordHigherDecision)
+    awaiting_ids = [
+        nomination.id
+        for nomination in find_forwarded_nominations(ctx, letter).values()
+        if nomination.stage is NominationStage.FORWARDED and ctx.can_do(nomination, RecordHigherDecision)
     ]
-    back = f"/decisions/{letter.id}/recipients"
-    return build_bulk_act_url(get_request_name(RecordHigherDecision), back, awaiting) if awaiting else ""
+    return_url = f"/decisions/{letter.id}/recipients"
+    return build_bulk_act_url(get_request_name(RecordHigherDecision), return_url, awaiting_ids) if awaiting_ids else ""

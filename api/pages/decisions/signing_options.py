@@ -39,9 +39,11 @@ def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOption
         has_key = ctx.container.has_key(seal_holder_id(decision.province_id))
         methods = replace(methods, digital=True, on_paper=False)
         return SigningOptions(methods, has_key, methods.seal_has_certificate, print_url="")
+
     if decision.refers_to and not ctx.on and ctx.container.database.unsigned_drafts.is_change_obsolete(decision):
         methods = replace(methods, digital=False, on_paper=False)
         return SigningOptions(methods, has_key=False, has_certificate=False, print_url="", is_overtaken=True)
+
     has_key = ctx.container.has_key(decision.signer_id)
     url = build_printable_draft_url(decision)
     return SigningOptions(methods, has_key, methods.signer_has_certificate, url if methods.on_paper else "")

@@ -29,8 +29,8 @@ def can_test_signing_certificate(ctx: PageContext) -> bool:
 
 @router.get("")
 def show_own_signing_certificates(ctx: PasskeyConfirmed) -> Response:
-    own = list_own_signing_certificates(ctx.container.database.certificates, ctx.actor, ctx.now)
-    return ctx.render_page("signing/test.html", own=own, has_key=ctx.container.has_key)
+    certificates = list_own_signing_certificates(ctx.container.database.certificates, ctx.actor, ctx.now)
+    return ctx.render_page("signing/test.html", own=certificates, has_key=ctx.container.has_key)
 
 
 @router.get("/{fingerprint}/papers/test")
@@ -53,6 +53,6 @@ async def try_signing_certificate(fingerprint: str, ctx: PasskeyConfirmed, form:
     acts = ctx.container.acts.signing
     certificate = await run_in_threadpool(_get_own_signing_certificate, ctx, fingerprint)
     if form.find_uploaded_file("signed") or "secret" not in form.fields:
-        signed = await form.require_uploaded_file("signed").read()
-        return await acts.verify_test_page(ctx.actor, form.idempotency_key, certificate, signed)
+        signed_pdf = await form.require_uploaded_file("signed").read()
+        return await acts.verify_test_page(ctx.actor, form.idempotency_key, certificate, signed_pdf)
     return await acts.sign_test_page(ctx.actor, form.idempotency_key, certificate, read_key_password_or_pin(form))

@@ -52,47 +52,71 @@ REFRESH_SECONDS = 5
 def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     """Show the filtered audit log, newest first; a search `q` redirects to its filters."""
     params = ctx.query_params
-    if text := " ".join((q or (params.get("question", "") if len(params) == 1 else "")).split())[:MAX_SEARCH_LENGTH]:
-        search = resolve_search(ctx, text)
+    if question := _read_question(params, q):
+        search = resolve_search(ctx, question)
         if isinstance(search, DeclinedSearch):
-            return ctx.render_page("history_declined.html", question=text, search=search)
+            return ctx.render_page("history_declined.html", question=question, search=search)
         return RedirectResponse(search.url, 303)
     if params.get("ask") in tuple(Topic):
         return _render_topic(ctx, Topic(params["ask"]))
+    return _render_audit_entries(ctx, cursor)
+
+
+def _read_question(params: QueryParams, search_text: str) -> str:
+    """Return the search text, or else the parameter `question` if it is the only one."""
+    if not search_text and len(params) == 1:
+        search_text = params.get("question", "")
+    return " ".join(search_text.split())[:MAX_SEARCH_LENGTH]
+
+
+def _render_audit_entries(ctx: PageContext, cursor: str) -> Response:
+    params = ctx.query_params
     filters = parse_audit_filter(ctx)
     oldest_first = params.get("order") == "oldest"
-    found = ctx.container.case_queries.list_audit_entries(filters, cursor, oldest_first=oldest_first)
-    cases = None if cursor else load_cases_answer(ctx, found.items)
-    summary = None if cases and cases.says_who_approved else _summarise_who_acted(ctx, params)
-    entries = (*found.items, *(summary.entries if summary else ()))
-    broken = {one.hash for one in found.items if not has_valid_entry_hash(one)}
+    page = ctx.container.case_queries.list_audit_entries(filters, cursor, oldest_first=oldest_first)
+
+    cases_answer = None if cursor else load_cases_answer(ctx, page.items)
+    summary = None
+    if not (cases_answer and cases_answer.says_who_approved):
+        summary = _summarise_who_acted(ctx, params)
+    shown_entries = tuple(page.items)
+    if summary:
+        shown_entries += summary.entries
+
+    broken_hashes = {entry.hash for entry in page.items if not has_valid_entry_hash(entry)}
     folds_votes = not (filters.tag or filters.tags or filters.account_id or filters.person)
     return ctx.render_page(
         "history.html",
-        history=found,
-        rows=_group_votes_by_ballot(found.items, broken) if folds_votes else [[one] for one in found.items],
+        history=page,
+        rows=_group_votes_by_ballot(page.items, broken_hashes) if folds_votes else [[entry] for entry in page.items],
         answer=summary,
-        cases=cases,
+        cases=cases_answer,
         asked=params,
         chips=tuple(list_active_chips(ctx)),
         similar=(*suggest_chips_for_unused_words(ctx), *suggest_exception_chips(ctx)),
         offered=(*suggest_period_chips(ctx), *suggest_action_chips(ctx)),
         whole_year=find_whole_year(params),
         turned=ctx.build_url_with_params(order="" if oldest_first else "oldest"),
-        further=ctx.build_url_with_params(cursor=found.next_cursor) if found.next_cursor else "",
-        called=CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in entries}),
-        undo_links=ctx.container.database.exceptions.find_undo_links(entries),
-        broken=broken,
+        further=ctx.build_url_with_params(cursor=page.next_cursor) if page.next_cursor else "",
+        called=CaseTitles(ctx, ctx.visibility, {sealed_entry.entry.chain for sealed_entry in shown_entries}),
+        undo_links=ctx.container.database.exceptions.find_undo_links(shown_entries),
+        broken=broken_hashes,
         choices=map_filter_choices(ctx),
         described=describe_filters(ctx, params),
     )
 
 
-def _group_votes_by_ballot(entries: Sequence[SealedEntry], broken: Collection[str]) -> list[Sequence[SealedEntry]]:
+def _group_votes_by_ballot(
+    entries: Sequence[SealedEntry], broken_hashes: Collection[str]
+) -> list[Sequence[SealedEntry]]:
     """Group a page's entries into rows: one for the intact votes of each ballot, and one for each other entry."""
 
-    def get_row_key(one: SealedEntry) -> str:
-        return one.entry.chain if one.entry.tag == VOTE_TAG and one.hash not in broken else one.hash
+    def get_row_key(sealed_entry: SealedEntry) -> str:
+        return (
+            sealed_entry.entry.chain
+            if sealed_entry.entry.tag == VOTE_TAG and sealed_entry.hash not in broken_hashes
+            else sealed_entry.hash
+        )
 
     return list(group_by(entries, get_row_key).values())
 
@@ -117,13 +141,13 @@ async def start_log_check(ctx: SignedIn, form: Form) -> str:
     """Start verifying the audit log. Return the previous check's id, so that the page can detect a newer result."""
     if not may_see_service_health(ctx.actor, ctx.now):
         raise HTTPException(404)
-    last = (await run_in_threadpool(load_log_status, ctx)).last
+    last_check = (await run_in_threadpool(load_log_status, ctx)).last
     try:
         with translate_temporal_errors():
             await start_verification_now(ctx.container.client)
     except NotRunning as error:  # the first worker creates the schedule
         raise TemporalUnavailable() from error
-    return last.id if last else ""
+    return last_check.id if last_check else ""
 
 
 EXPORT_COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book", "undo")
@@ -144,19 +168,19 @@ def _build_audit_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple
         ctx.container.case_queries.list_audit_entries, filters, limit=EXPORT_BATCH_SIZE, oldest_first=oldest_first
     )
     for page in iterate_pages(load_page):
-        titles = CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in page})
+        titles = CaseTitles(ctx, ctx.visibility, {sealed_entry.entry.chain for sealed_entry in page})
         undo_links = ctx.container.database.exceptions.find_undo_links(page)
-        for one in page:
-            entry = one.entry
-            link = undo_links.get_link(one)
+        for sealed_entry in page:
+            entry = sealed_entry.entry
+            link = undo_links.get_link(sealed_entry)
             yield (
                 format_export_time(ctx, entry.at, kind),
-                ctx.actors.format_name(one),
+                ctx.actors.format_name(sealed_entry),
                 ctx.get_label("tag", entry.tag),
                 titles.format_case_title(entry.chain),
-                ctx.actors.format_represented_party(one),
+                ctx.actors.format_represented_party(sealed_entry),
                 ctx.translate_stored_reason(entry.reason),
-                one.sequence,
+                sealed_entry.sequence,
                 "; ".join(filter(None, (ctx.format_undone_act(link.undoes), ctx.format_undone_by(link.undone_by)))),
             )
 
@@ -187,7 +211,7 @@ class HistorySummary:
 
     @property
     def entries(self) -> tuple[SealedEntry, ...]:
-        return tuple(one for done in self.by.values() for one in done)
+        return tuple(entry for entries in self.by.values() for entry in entries)
 
 
 def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummary | None:
@@ -202,14 +226,16 @@ def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummar
         return None
     if action not in TAGS_BY_ACTION or not describe_filters(ctx, params).keys() - {"act", "about"}:
         return None
-    found = ctx.container.case_queries.list_audit_entries(parse_audit_filter(ctx, action), limit=MAX_SUMMARY_ENTRIES)
-    if found.next_cursor:
+
+    page = ctx.container.case_queries.list_audit_entries(parse_audit_filter(ctx, action), limit=MAX_SUMMARY_ENTRIES)
+    if page.next_cursor:
         return None
-    by: dict[ActionPerformer, list[SealedEntry]] = {}
-    for one in found.items:
-        if not (one.signature and one.signature.status is SignatureStatus.ANNULLED):
-            by.setdefault(_identify_performer(ctx, action, one), []).append(one)
-    return HistorySummary(action, by)
+
+    entries_by_performer: dict[ActionPerformer, list[SealedEntry]] = {}
+    for entry in page.items:
+        if not (entry.signature and entry.signature.status is SignatureStatus.ANNULLED):
+            entries_by_performer.setdefault(_identify_performer(ctx, action, entry), []).append(entry)
+    return HistorySummary(action, entries_by_performer)
 
 
 def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry) -> ActionPerformer:

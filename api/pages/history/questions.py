@@ -65,22 +65,27 @@ def resolve_search(ctx: PageContext, text: str) -> ResolvedSearch | DeclinedSear
     A negated term is left out if the search names a case, whose summary is true either way. Otherwise the search
     is declined. A case's explanation also says why something did not happen, so there a negation changes nothing.
     """
-    parsed = _parse(ctx, text)
-    terms = _replace_number_with_decision(ctx, parsed.values)
-    following = [] if _asks_why_of_case(terms) else parsed.list_fields_after(NEGATION)
-    negated = next((one for one in following if one in terms and one not in {"why", DECISION_WORD}), "")
-    if negated and not terms.keys() & {*CASE_PARAMS} - {negated}:
-        words = [word for word, _ in parsed.words[-len(following) :]]
-        end = len(following) - following[::-1].index(negated)
-        others = {name: terms[name] for name in _CASE_FIELDS if name in terms and name != negated}
-        return DeclinedSearch(
-            " ".join(words[:end]), _build_url(*_choose_page(ctx, terms)), _build_url("/nominations", others)
-        )
-    terms.pop(negated, None)
+    search = _parse(ctx, text)
+    terms = _replace_number_with_decision(ctx, search.values)
+
+    # The field of each word, from the negation to the end of the search.
+    trailing_fields = [] if _asks_why_of_case(terms) else search.list_fields_after(NEGATION)
+    negatable_fields = terms.keys() - {"why", DECISION_WORD}
+    negated_field = next((field for field in trailing_fields if field in negatable_fields), "")
+    names_case = any(field in terms and field != negated_field for field in CASE_PARAMS)
+    if negated_field and not names_case:
+        trailing_words = [word for word, _ in search.words[-len(trailing_fields) :]]
+        phrase_length = len(trailing_fields) - trailing_fields[::-1].index(negated_field)
+        negated_phrase = " ".join(trailing_words[:phrase_length])
+        other_terms = {name: terms[name] for name in _CASE_FIELDS if name in terms and name != negated_field}
+        path, params = _choose_page(ctx, terms)
+        return DeclinedSearch(negated_phrase, _build_url(path, params), _build_url("/nominations", other_terms))
+
+    terms.pop(negated_field, None)
     path, params = _choose_page(ctx, terms)
-    unused = {UNKNOWN, negated, *following[:1], *terms.keys() - _OPTIONAL_TERMS}
-    search = {"question": text, "unused": ", ".join(parsed.list_phrases(unused))}
-    return ResolvedSearch(_build_url(path, params | search), is_understood=bool(params) or path != "/history")
+    unused_fields = {UNKNOWN, negated_field, *trailing_fields[:1], *terms.keys() - _OPTIONAL_TERMS}
+    search_params = {"question": text, "unused": ", ".join(search.list_phrases(unused_fields))}
+    return ResolvedSearch(_build_url(path, params | search_params), is_understood=bool(params) or path != "/history")
 
 
 def _asks_why_of_case(terms: Terms) -> bool:
@@ -104,6 +109,7 @@ def _choose_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms]:
         terms["act"] = "adopted"  # the conference changes a score by adopting another
     if terms.get("ask") == Topic.ALTERED:
         return "/history", _take(terms, "ask")
+
     is_explained = _asks_why_of_case(terms) and ("act" in terms or "exception" not in terms)
     is_about_many = not (terms.keys() & {"honoured", "chain", "person"} or is_explained)
     page = (_choose_exceptions_page(ctx, terms) or _choose_overview_page(terms)) if is_about_many else None
@@ -111,24 +117,27 @@ def _choose_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms]:
 
 
 def _choose_overview_page(terms: Terms) -> tuple[str, Terms] | None:
+    """Choose the list or the statistics that answer the terms, and remove the terms used; None if no page does."""
     action = terms.get("act")
-    wanted = terms.get("list")
-    if DECISION_WORD in terms and wanted in {None, "open"} and terms.keys() <= _DECISION_LIST_TERMS:
-        return "/decisions", _take(terms, "award_id", "year") | ({"only": terms.pop("list")} if wanted else {})
-    if wanted in _LISTS_BY_STATUS and action != "assigned":
-        path, params, fields = _LISTS_BY_STATUS[wanted]
+    list_name = terms.get("list")
+    if DECISION_WORD in terms and list_name in {None, "open"} and terms.keys() <= _DECISION_LIST_TERMS:
+        return "/decisions", _take(terms, "award_id", "year") | ({"only": terms.pop("list")} if list_name else {})
+
+    if list_name in _LISTS_BY_STATUS and action != "assigned":
+        path, params, fields = _LISTS_BY_STATUS[list_name]
         if "unit_id" in terms.keys() - fields:
             return None  # the unit's cases show their status
         del terms["list"]
         return path, params | _take(terms, *fields)
-    if wanted == "all":
+
+    if list_name == "all":
         del terms["list"]
         if not (action or "period" in terms):
             return "/nominations", _take(terms, *_CASE_FIELDS)
         terms.setdefault("act", "proposed")
     elif not action and terms.get("ask") == Topic.MOST:
         return "/history", _take_without_dates(terms, "ask", "unit_id", "award_id", "year")
-    elif not action and wanted == "figures" and "unit_id" not in terms:
+    elif not action and list_name == "figures" and "unit_id" not in terms:
         del terms["list"]
         if all(terms.get("period", "").split("/")):  # the statistics go by award year, not by the decision's day
             return "/nominations", {"stage": "honoured", "decided": terms.pop("period")} | _take(terms, *_CASE_FIELDS)
@@ -142,18 +151,20 @@ def _choose_exceptions_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms]
         return None
     if ctx.visibility.is_provincial_staff:
         del terms["exception"]
-        time = "year" if "year" in terms or terms.get("period", "/").startswith("/") else "period"
-        return "/exceptions", ({} if kind == "all" else {"kind": kind}) | _take(terms, time, "unit_id")
+        time_field = "year" if "year" in terms or terms.get("period", "/").startswith("/") else "period"
+        return "/exceptions", ({} if kind == "all" else {"kind": kind}) | _take(terms, time_field, "unit_id")
     if kind == ExceptionKind.LATE:
         return "/nominations", {"only": terms.pop("exception")} | _take(terms, *_CASE_FIELDS)
     return None
 
 
 def _take_audit_filters(terms: Terms) -> Terms:
+    """Remove the terms that the audit log can filter by, and return them as its query parameters."""
     if not terms.keys() & {"act", "noun"} and terms.get("exception") in TAGS_BY_ACTION:
         terms["act"] = terms.pop("exception")
     if AWARD_WORD in terms and not terms.keys() & {"act", "person", "noun", *CASE_PARAMS}:
         terms["act"] = "awarded"
+
     action = terms.pop("act", "")
     params = _take(terms, *CASE_PARAMS, "award_id", "year", "person", "period")
     if action not in _ACTIONS_ON_DECISIONS:
@@ -162,6 +173,7 @@ def _take_audit_filters(terms: Terms) -> Terms:
         if action not in _ACTIONS_THAT_NAME_OTHERS:
             params |= _take(terms, "role")
         return params | ({"act": action} if action else _take(terms, "noun"))
+
     # A case's summary has its status and its prize. Its whole history is listed, and the action is highlighted.
     _take(terms, "list")
     return params | _take(terms, "why") | ({"about": action} if action else {})
@@ -191,24 +203,30 @@ _IGNORED = re.compile(r"\b(?:kh[oô]ng|ch[uư]a)(?=\s*(?:[,.;?!]|$))|['’]s\b|\
 
 
 def _parse(ctx: PageContext, text: str) -> ParsedSearch:
+    """Parse a search against the names and keywords that it may contain, and then against the recipients' names."""
     text = re.sub(r"n['’]t\b", " not", _IGNORED.sub("", unicodedata.normalize("NFC", text)))
 
     def parse(names: Mapping[str, Names]) -> ParsedSearch:
         """Parse with the fillers of the language that leaves the least unknown."""
-        fillers = (_list_words(ctx, "search_words", {"fillers": ""}, [one]) for one in LANGUAGES)
-        readings = (parse_search(text, {**names, FILLER: one}, ("unit_id",), ctx.today) for one in fillers)
-        return min(readings, key=lambda one: len(" ".join(one.list_phrases())))
+        filler_lists = (_list_words(ctx, "search_words", {"fillers": ""}, [language]) for language in LANGUAGES)
+        readings = (parse_search(text, {**names, FILLER: fillers}, ("unit_id",), ctx.today) for fillers in filler_lists)
+        return min(readings, key=lambda reading: len(" ".join(reading.list_phrases())))
 
-    known = _map_search_terms_by_field(ctx)
-    parsed = parse(known)
-    setbacks = {**known, "act": [one for one in known["act"] if one[0] in _SETBACKS]}
-    if parsed.list_phrases() and "act" in (of_setback := parse(setbacks)).values:
-        known = setbacks
-        parsed = of_setback
-    if honoured := _find_recipients_in_search(ctx, parsed):
-        people = [person for person in known["person"] if person not in honoured]
-        parsed = parse({**known, "person": people, "honoured": honoured})
-    return parsed
+    vocabulary = _map_search_terms_by_field(ctx)
+    search = parse(vocabulary)
+
+    if search.list_phrases():  # some words were not understood
+        setback_words = [(action, word) for action, word in vocabulary["act"] if action in _SETBACKS]
+        setback_vocabulary = {**vocabulary, "act": setback_words}
+        setback_search = parse(setback_vocabulary)
+        if "act" in setback_search.values:
+            vocabulary = setback_vocabulary
+            search = setback_search
+
+    if recipients := _find_recipients_in_search(ctx, search):
+        people = [person for person in vocabulary["person"] if person not in recipients]
+        search = parse({**vocabulary, "person": people, "honoured": recipients})
+    return search
 
 
 def _replace_number_with_decision(ctx: PageContext, values: Mapping[str, str]) -> Terms:
@@ -227,24 +245,29 @@ def _replace_number_with_decision(ctx: PageContext, values: Mapping[str, str]) -
 MAX_PHRASES = 6
 
 
-def _find_recipients_in_search(ctx: PageContext, parsed: ParsedSearch) -> list[tuple[str, str]]:
+def _find_recipients_in_search(ctx: PageContext, search: ParsedSearch) -> list[tuple[str, str]]:
     """Look up the recipients whom a search may name; there are too many to preload.
 
     A name that also belongs to a user account is taken as a recipient's only if it follows “for” or the action.
     """
-    official = parsed.values.get("person", "")
-    unknown = parsed.list_phrases()
-    capitalised = (
-        " ".join(run) for one in unknown for is_name, run in groupby(one.split(), key=str.istitle) if is_name
-    )
-    phrases = sorted({*unknown, *capitalised}, key=len, reverse=True)[:MAX_PHRASES]
-    names = ctx.container.case_queries.search_honoured_names(filter(None, (official, *phrases)), ctx.visibility)
-    before = [word for _, word in _list_words(ctx, "search_words", {"before_nominee": ""})]
-    follows_action = ("act", "person") in pairwise(field for _, field in parsed.words)
-    return [
-        *((name, f"{word} {name}") for name in names for word in before),
-        *((name, name) for name in names if follows_action or name != official),
-    ]
+    official_name = search.values.get("person", "")
+    unknown_phrases = search.list_phrases()
+    capitalised_phrases = []
+    for phrase in unknown_phrases:
+        for is_capitalised, words in groupby(phrase.split(), key=str.istitle):
+            if is_capitalised:
+                capitalised_phrases.append(" ".join(words))
+
+    phrases = sorted({*unknown_phrases, *capitalised_phrases}, key=len, reverse=True)[:MAX_PHRASES]
+    names = ctx.container.case_queries.search_honoured_names(filter(None, (official_name, *phrases)), ctx.visibility)
+
+    prepositions = [word for _, word in _list_words(ctx, "search_words", {"before_nominee": ""})]
+    follows_action = ("act", "person") in pairwise(field for _, field in search.words)
+    names_and_phrases = []
+    for name in names:
+        names_and_phrases += [(name, f"{preposition} {name}") for preposition in prepositions]
+    names_and_phrases += [(name, name) for name in names if follows_action or name != official_name]
+    return names_and_phrases
 
 
 def _list_words(
@@ -259,36 +282,43 @@ def _list_words(
     ]
 
 
+def _list_unit_names(ctx: PageContext) -> Names:
+    ids_and_names = []
+    for unit in ctx.name_lookup.unit_histories.by_id.values():
+        names = [unit.founding_name, unit.founding_short_name]
+        names += [renaming.name for renaming in unit.names]
+        names += [renaming.short_name for renaming in unit.names]
+        ids_and_names += [(unit.unit_id, name) for name in names if name]
+    return ids_and_names
+
+
+def _list_bloc_names(ctx: PageContext) -> Names:
+    ids_and_names = []
+    for bloc in ctx.name_lookup.blocs_by_id.values():
+        ids_and_names.append((bloc.id, bloc.name))
+        ids_and_names.append((bloc.id, bloc.name.replace(" thi đua", "")))
+    return ids_and_names
+
+
+def _list_award_names(ctx: PageContext, search_words: Names) -> Names:
+    full_names_by_id = dict(ctx.award_choices)
+    ids_and_names = []
+    for award_id, full_name in ctx.award_choices:
+        names = (full_name, ctx.get_label("award_short", award_id), *ALIASES_BY_CODE.get(award_id, ()))
+        ids_and_names += [(award_id, name) for name in names]
+    ids_and_names += [(award_id, word) for award_id, word in search_words if award_id in full_names_by_id]
+    return ids_and_names
+
+
 def _map_search_terms_by_field(ctx: PageContext) -> dict[str, Names]:
     def list_asked(vocabulary: str) -> Names:
         return _list_words(ctx, vocabulary, {code: code for code in ctx.list_vocabulary_codes(vocabulary)})
 
     return {
-        "unit_id": [
-            (unit.unit_id, name)
-            for unit in ctx.name_lookup.unit_histories.by_id.values()
-            for name in (
-                unit.founding_name,
-                unit.founding_short_name,
-                *(one.name for one in unit.names),
-                *(one.short_name for one in unit.names),
-            )
-            if name
-        ],
-        "bloc_id": [
-            (bloc.id, name)
-            for bloc in ctx.name_lookup.blocs_by_id.values()
-            for name in (bloc.name, bloc.name.replace(" thi đua", ""))
-        ],
+        "unit_id": _list_unit_names(ctx),
+        "bloc_id": _list_bloc_names(ctx),
         "person": [(name, name) for name in ctx.container.database.accounts.list_names_by_id().values()],
-        "award_id": [
-            *(
-                (award_id, name)
-                for award_id, full in ctx.award_choices
-                for name in (full, ctx.get_label("award_short", award_id), *ALIASES_BY_CODE.get(award_id, ()))
-            ),
-            *(one for one in list_asked("award_asked") if one[0] in dict(ctx.award_choices)),
-        ],
+        "award_id": _list_award_names(ctx, list_asked("award_asked")),
         "act": list_asked("deed_asked"),
         "ask": list_asked("topic_asked"),
         "exception": list_asked("exception_asked"),
@@ -296,7 +326,10 @@ def _map_search_terms_by_field(ctx: PageContext) -> dict[str, Names]:
         "noun": list_asked("noun_asked"),
         "role": [
             *list_asked("role_asked"),
-            *((Role.STANDING_OFFICER, one.standing_body_name) for one in ctx.name_lookup.provinces_by_id.values()),
+            *(
+                (Role.STANDING_OFFICER, province.standing_body_name)
+                for province in ctx.name_lookup.provinces_by_id.values()
+            ),
         ],
         "why": _list_words(ctx, "search_words", {"why": "yes"}),
         AWARD_WORD: _list_words(ctx, "search_words", {"awards": "yes"}),

@@ -24,7 +24,7 @@ class RecentActRow:
 
     @property
     def representative_act(self) -> RecentAct:
-        return next((one for one in self.acts if one.undone_by), self.acts[0])
+        return next((act for act in self.acts if act.undone_by), self.acts[0])
 
     @property
     def day(self) -> date:
@@ -33,17 +33,17 @@ class RecentActRow:
 
 @router.get("/recent")
 def show_recent_acts(ctx: SignedIn) -> Response:
-    found = tuple(list_recent_acts(ctx.container.database, ctx.visibility, ctx.actor.account_id, ctx.now))
+    recent_acts = tuple(list_recent_acts(ctx.container.database, ctx.visibility, ctx.actor.account_id, ctx.now))
     bulk_act_ids = ctx.container.database.user_data.list_bulk_act_ids(ctx.actor.account_id)
 
-    def get_row_key(one: RecentAct) -> str:
+    def get_row_key(act: RecentAct) -> str:
         """Other keys can look like those of a bulk act: a signing batch's, for example."""
-        return one.bulk_act_id if one.bulk_act_id in bulk_act_ids else one.line.hash
+        return act.bulk_act_id if act.bulk_act_id in bulk_act_ids else act.line.hash
 
-    rows = [RecentActRow(tuple(same)) for _, same in groupby(found, get_row_key)]
-    chains = {one.line.entry.chain for one in found}
+    rows = [RecentActRow(tuple(row_acts)) for _, row_acts in groupby(recent_acts, get_row_key)]
+    chains = {act.line.entry.chain for act in recent_acts}
     return ctx.render_page(
         "recent.html",
-        days=[(day, tuple(same)) for day, same in groupby(rows, lambda one: one.day)],
+        days=[(day, tuple(day_rows)) for day, day_rows in groupby(rows, lambda row: row.day)],
         called=CaseTitles(ctx, ctx.visibility, chains),
     )

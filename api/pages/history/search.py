@@ -23,14 +23,18 @@ def show_search_results(ctx: SignedIn, q: str = "") -> Response:
     """Show grouped results, best first; redirect a decision number to its page, a question to the audit log."""
     text = " ".join(q.split())[:MAX_SEARCH_LENGTH]
     queries = ctx.container.case_queries
-    number, rest = split_off_decision_number(text)
-    exact = queries.find_decisions_by_number(number, ctx.visibility, extract_first_year(rest)) if number else ()
-    if len(exact) == 1:
-        return RedirectResponse(build_case_url(exact[0].subject), 303)
-    found = queries.search_everything(text, ctx.visibility, MAX_RESULTS) if text else ()
-    if text and not found:
+    number, other_text = split_off_decision_number(text)
+    numbered_decisions = (
+        queries.find_decisions_by_number(number, ctx.visibility, extract_first_year(other_text)) if number else ()
+    )
+    if len(numbered_decisions) == 1:
+        return RedirectResponse(build_case_url(numbered_decisions[0].subject), 303)
+
+    results = queries.search_everything(text, ctx.visibility, MAX_RESULTS) if text else ()
+    if text and not results:
         search = resolve_search(ctx, text)
         if isinstance(search, DeclinedSearch) or search.is_understood:
             return RedirectResponse(f"/history?{urlencode({'q': text})}", 303)
-    groups = group_by(found, lambda one: one.noun)
-    return ctx.render_page("search.html", q=text, groups=groups, most=MAX_RESULTS, found=found)
+
+    groups = group_by(results, lambda result: result.noun)
+    return ctx.render_page("search.html", q=text, groups=groups, most=MAX_RESULTS, found=results)

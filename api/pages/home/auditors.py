@@ -8,14 +8,14 @@ from api.pages.home.own_work import list_user_todos
 
 
 def render_auditor_home(ctx: PageContext) -> Response:
-    exceptions = [
+    exception_links = [
         (url, icon, ctx.get_label("exception_question", kind)) for kind, url, icon in AUDITOR_EXCEPTION_QUESTIONS
     ]
-    links = [
+    history_links = [
         (f"/history?act={action}", icon, ctx.get_label("question", action)) for action, icon in AUDITOR_QUICK_SEARCHES
     ]
-    most = f"/history?ask={Topic.MOST}", "medal", ctx.get_label("topic", Topic.MOST)
-    questions = [*exceptions, most, *links]
+    ranking_link = f"/history?ask={Topic.MOST}", "medal", ctx.get_label("topic", Topic.MOST)
+    questions = [*exception_links, ranking_link, *history_links]
     return ctx.render_page(
         "home/auditor.html", todos=list_user_todos(ctx), questions=questions, log=load_log_status(ctx)
     )

@@ -8,9 +8,14 @@ from api.pages.home.own_work import list_sittings_of_member, list_user_todos
 
 def render_council_home(ctx: PageContext) -> Response:
     sittings = list_sittings_of_member(ctx)
+    sittings_by_chain = {}
+    for sitting in sittings:
+        sittings_by_chain[sitting.chain] = sitting
+        sittings_by_chain[f"ballot:{sitting.ballot_id}"] = sitting
+
     return ctx.render_page(
         "home/council.html",
         todos=list_user_todos(ctx),
         sittings=sittings,
-        about={subject: one for one in sittings for subject in (one.chain, f"ballot:{one.ballot_id}")},
+        about=sittings_by_chain,
     )

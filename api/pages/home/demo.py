@@ -51,8 +51,8 @@ def _render_front_page(ctx: PageContext, fault: str = "") -> Response:
         roles=list(list_demo_roles(ctx.container, _get_demonstration(ctx).logins, ctx.now)),
         has_story=_get_demonstration(ctx).province_id == "bac-kan",
         steps=STEPS,
-        open_tour=next((one for one in tours if not one.is_over), None),
-        last_tour=next((one for one in reversed(tours) if one.case and one.is_over), None),
+        open_tour=next((tour for tour in tours if not tour.is_over), None),
+        last_tour=next((tour for tour in reversed(tours) if tour.case and tour.is_over), None),
         fault=fault,
     )
 
@@ -71,9 +71,11 @@ async def continue_tour(bloc_id: str, ctx: AnyContext) -> Response:
         return RedirectResponse("/demo", 303)
     if fault := await run_in_threadpool(_perform_simulated_users_tasks, ctx.container, bloc_id):
         return await run_in_threadpool(_render_front_page, ctx, fault)
+
     step = await run_in_threadpool(_find_step, ctx.container, bloc_id)
     if not (step and step.login):
         return RedirectResponse("/demo", 303)
+
     try:
         account = await authenticate_with_password(ctx.request, step.login, demonstration.password, ctx.now)
     except SignInRefused:
@@ -84,7 +86,9 @@ async def continue_tour(bloc_id: str, ctx: AnyContext) -> Response:
 
 
 def _load_tour(container: Container, bloc_id: str) -> TourProgress | None:
-    return next((one for one in list_tours(container, datetime.now(UTC)) if one.tour.bloc_id == bloc_id), None)
+    return next(
+        (progress for progress in list_tours(container, datetime.now(UTC)) if progress.tour.bloc_id == bloc_id), None
+    )
 
 
 def _find_step(container: Container, bloc_id: str) -> TourStep | None:
@@ -96,11 +100,11 @@ def _perform_simulated_users_tasks(container: Container, bloc_id: str) -> str:
     """Perform the other demo users' tasks until it is the visitor's turn; return why one failed, or ""."""
 
     def list_their_tasks() -> Iterator[Task]:
-        done = set()
+        done_task_keys = set()
         while (step := _find_step(container, bloc_id)) and step.task and not step.login:
-            if (name := identify_task(step.task)) in done:
+            if (task_key := identify_task(step.task)) in done_task_keys:
                 return  # doing it again would not help
-            done.add(name)
+            done_task_keys.add(task_key)
             yield step.task
 
     progress = _load_tour(container, bloc_id)
@@ -119,18 +123,20 @@ async def begin_sample_proposal(ctx: SignedIn) -> Response:
     unit_id = progress.tour.unit_id
     if not ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now):
         return RedirectResponse("/demo", 303)
+
     candidature = Candidature(unit_id, AWARD_ID, progress.year)
     rules = await run_in_threadpool(ctx.container.rulebooks.in_force, ctx.province_id)
-    kinds = rules.select_rulebook_for_year(progress.year).award(AWARD_ID).papers(candidature.kind, "")
-    papers = [await _store_sample_paper(ctx, colleagues, candidature, kind) for kind in kinds]
+    paper_kinds = rules.select_rulebook_for_year(progress.year).award(AWARD_ID).papers(candidature.kind, "")
+    papers = [await _store_sample_paper(ctx, colleagues, candidature, kind) for kind in paper_kinds]
+
     url = build_draft_url(progress.round, candidature, DRAFT_ID)
-    typed = (("summary", SUMMARY), ("draft_id", DRAFT_ID))
+    field_values = (("summary", SUMMARY), ("draft_id", DRAFT_ID))
     draft = FormDraft(
         account_id=ctx.actor.account_id,
         place=url,
         act="propose",
         title=ctx.get_label("award_short", AWARD_ID),
-        typed=typed,
+        typed=field_values,
         papers=tuple(papers),
         saved_at=ctx.now,
     )
@@ -152,7 +158,9 @@ def show_tour_certificate(ctx: SignedIn) -> Response:
     """Show the award certificate that resulted from the last demo tour."""
     _get_demonstration(ctx)
     tours = list(list_tours(ctx.container, ctx.now))
-    case = next((one.case for one in reversed(tours) if one.case and one.case.stage is NominationStage.AWARDED), None)
+    case = next(
+        (tour.case for tour in reversed(tours) if tour.case and tour.case.stage is NominationStage.AWARDED), None
+    )
     if not (case and may_print_certificates(ctx.get_visible_decision(case.decision_id), ctx.actor, ctx.now)):
         return RedirectResponse("/demo", 303)
     return ctx.render_page("demo_certificate.html", case=case, next_tour=None if tours[-1].is_over else tours[-1])

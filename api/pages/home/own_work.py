@@ -42,18 +42,27 @@ def load_led_blocs(ctx: PageContext, own_rounds: Sequence[BlocRound]) -> LedBloc
 def list_own_open_rounds(ctx: PageContext) -> list[BlocRound]:
     if not ctx.visibility.round_ids:
         return []
-    found = ctx.container.case_queries.list_open_rounds(ctx.visibility.round_ids)
-    return sorted(found, key=lambda one: (-one.year, vietnamese_sort_key(one.bloc_name)))
+    rounds = ctx.container.case_queries.list_open_rounds(ctx.visibility.round_ids)
+    return sorted(rounds, key=lambda round_: (-round_.year, vietnamese_sort_key(round_.bloc_name)))
 
 
 def _list_led_blocs_without_round(ctx: PageContext) -> list[tuple[str, int]]:
     """List the (bloc id, working year) pairs that the user leads and that have no round yet."""
-    led = {scope for role in BLOC_ROLES for scope in ctx.actor.scopes(role, ctx.now)}
-    years = [
-        (extract_bloc_id(one), year) for year in ctx.open_award_years for one in sorted(led) if one.endswith(f"/{year}")
-    ]
-    begun = ctx.container.case_queries.find_rounds_by_id(build_round_id(*one) for one in years) if years else {}
-    return [one for one in years if build_round_id(*one) not in begun]
+    scope_ids: set[str] = set()
+    for role in BLOC_ROLES:
+        scope_ids.update(ctx.actor.scopes(role, ctx.now))
+
+    bloc_years = []
+    for year in ctx.open_award_years:
+        for scope_id in sorted(scope_ids):
+            if scope_id.endswith(f"/{year}"):
+                bloc_years.append((extract_bloc_id(scope_id), year))
+    if not bloc_years:
+        return []
+
+    round_ids = (build_round_id(bloc_id, year) for bloc_id, year in bloc_years)
+    rounds_by_id = ctx.container.case_queries.find_rounds_by_id(round_ids)
+    return [(bloc_id, year) for bloc_id, year in bloc_years if build_round_id(bloc_id, year) not in rounds_by_id]
 
 
 def _choose_opening_act(ctx: PageContext, year: int) -> RoundAct:

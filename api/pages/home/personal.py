@@ -29,8 +29,8 @@ def add_bookmark(ctx: SignedIn, form: Form) -> str:
         raise FormError("link_unnamed")
     if len(url) > MAX_STORED_URL_CHARS:
         raise FormError("link_too_long")
-    personal = ctx.container.database.user_data
-    if not personal.save_bookmark(ctx.actor.account_id, name, url):
+    user_data = ctx.container.database.user_data
+    if not user_data.save_bookmark(ctx.actor.account_id, name, url):
         raise FormError("links_full", most=str(MAX_BOOKMARKS))
     return url
 
@@ -47,17 +47,20 @@ def list_notices(ctx: SignedIn, cursor: str = "", new_after: float | None = None
 
     The link to the next page therefore carries `new_after`, the time of the previous visit, to tell which are new.
     """
-    personal = ctx.container.database.user_data
+    user_data = ctx.container.database.user_data
     account_id = ctx.actor.account_id
     if new_after is None:
-        seen_at = personal.find_notices_seen_at(account_id)
+        seen_at = user_data.find_notices_seen_at(account_id)
         new_after = seen_at.timestamp() if seen_at else 0
     if not cursor:
-        personal.mark_notices_seen(account_id, ctx.now)
+        user_data.mark_notices_seen(account_id, ctx.now)
     notices = ctx.container.case_queries.list_notices(ctx.actor, ctx.now, cursor)
+
     # The stored title of a sitting or a decision does not tell it from others.
-    owners = {one.subject: get_ballot_owner_chain(one.subject) for one in notices.items}
-    named = {subject: owner for subject, owner in owners.items() if owner.startswith(("sitting:", "decision:"))}
-    titles = CaseTitles(ctx, ctx.visibility, named.values())
-    cases = {subject: titles.format_case_title(owner) for subject, owner in named.items()}
-    return ctx.render_page("notices.html", notices=notices, cases=cases, new_after=new_after)
+    owner_chains = {notice.subject: get_ballot_owner_chain(notice.subject) for notice in notices.items}
+    chains_to_title = {
+        subject: owner for subject, owner in owner_chains.items() if owner.startswith(("sitting:", "decision:"))
+    }
+    titles = CaseTitles(ctx, ctx.visibility, chains_to_title.values())
+    titles_by_subject = {subject: titles.format_case_title(owner) for subject, owner in chains_to_title.items()}
+    return ctx.render_page("notices.html", notices=notices, cases=titles_by_subject, new_after=new_after)

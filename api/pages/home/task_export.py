@@ -18,7 +18,7 @@ TASK_EXPORT_COLUMNS = ("about", "award", "what", "since", "until")
 
 @router.get("/tasks.{kind}")
 def export_tasks(kind: FileKind, ctx: SignedIn) -> Response:
-    rows = (_build_task_export_row(ctx, one) for one in list_queued_tasks(ctx))
+    rows = (_build_task_export_row(ctx, todo) for todo in list_queued_tasks(ctx))
     return export_rows_as_file(ctx, kind, f"viec-can-lam-{ctx.today:%Y-%m-%d}", TASK_EXPORT_COLUMNS, rows)
 
 

@@ -9,7 +9,13 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext
 from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import OPEN_STATIONS, STAGES_BY_STATION
-from api.pages.home.own_work import list_own_open_rounds, list_sittings_of_member, list_user_todos, load_led_blocs
+from api.pages.home.own_work import (
+    LedBlocs,
+    list_own_open_rounds,
+    list_sittings_of_member,
+    list_user_todos,
+    load_led_blocs,
+)
 from api.pages.rounds.adoption import name_score_draft
 from api.pages.rounds.next_steps import FRESH_BALLOT_ACT
 from api.pages.rounds.roles import has_award_left_to_propose
@@ -20,6 +26,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     NominationFilter,
     sort_urgent_first,
 )
+from suyton.adapters.persistence.queries.todos import Todo
 from suyton.domain.authority import Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.ballot import has_missed_ballot
@@ -36,59 +43,96 @@ def _map_awards_won_without_dossier(rounds: Sequence[BlocRound]) -> dict[tuple[s
     """Map a round's audit chain and a unit's id to the award for which the bloc has endorsed that unit."""
     award_ids = {}
     for round_ in rounds:
-        for awaited in list_awaited_winners(round_):
-            award_ids[round_.chain, awaited.candidate.unit_id] = awaited.candidate.award_id
+        for winner in list_awaited_winners(round_):
+            award_ids[round_.chain, winner.candidate.unit_id] = winner.candidate.award_id
     return award_ids
 
 
 def render_unit_home(ctx: PageContext) -> Response:
-    units = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
-    queries = ctx.container.case_queries
-    under_way = NominationFilter(unit_ids=units, is_open=True, visible_to=ctx.visibility)
-    honoured = NominationFilter(unit_ids=units, stages=STAGES_BY_STATION["honoured"], visible_to=ctx.visibility)
-    lost = replace(honoured, stages=(NominationStage.NOT_ACCLAIMED,), year=ctx.year)
+    unit_ids = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
+    unit_filter = NominationFilter(unit_ids=unit_ids, visible_to=ctx.visibility)
+    honoured_filter = replace(unit_filter, stages=STAGES_BY_STATION["honoured"])
+    not_endorsed_filter = replace(unit_filter, stages=(NominationStage.NOT_ACCLAIMED,), year=ctx.year)
+
     rounds = list_own_open_rounds(ctx)
-    cases = queries.list_nomination_rows(under_way, limit=MOST_READ).items if units else ()
+    open_cases = _list_cases_of_units(ctx, replace(unit_filter, is_open=True), MOST_READ)
     blocs = load_led_blocs(ctx, rounds)
-    # A round's next step stands for its task.
-    named = {(step.subject or one.chain, step.act) for one, step in blocs.next_steps if step}
-    missed = _find_cases_that_missed_ballot(ctx, rounds, [one.id for one in cases if one.round_id])
-    # Mending a dossier no longer helps once the bloc votes without it.
-    waiting = [
-        one
-        for one in list_user_todos(ctx)
-        if (one.task.subject, one.task.act) not in named and one.task.subject not in missed
-    ]
+    missed_chains = _find_cases_that_missed_ballot(ctx, rounds, [case.id for case in open_cases if case.round_id])
+    todos_by_piece = _group_todos_to_show(ctx, blocs, missed_chains)
     open_rounds = [round_ for round_ in rounds if has_award_left_to_propose(ctx, round_)]
-    alike = _collapse_similar_cases(cases)
-    pieces = group_by(waiting, lambda one: one.task.piece)
+    case_rows = _collapse_similar_cases(open_cases)
+
     return ctx.render_page(
         "home/unit.html",
-        units=units,
-        todos=[first for first, *_ in pieces.values()],
-        together=Counter(one.task.piece for one in waiting),
+        units=unit_ids,
+        todos=[todos[0] for todos in todos_by_piece.values()],
+        together=Counter({piece: len(todos) for piece, todos in todos_by_piece.items()}),
         blocs=blocs,
         sittings=list_sittings_of_member(ctx),
-        drafts=[(one, name) for one in ctx.saved_form_drafts if (name := _name_draft(ctx, one))],
-        missed=missed,
-        open_round_ids={one.id for one in rounds},
+        drafts=_list_named_drafts(ctx),
+        missed=missed_chains,
+        open_round_ids={round_.id for round_ in rounds},
         open_rounds=open_rounds,
-        invited={(one.chain, each.unit_id): each.award_id for one in rounds for each in one.invited},
+        invited=_map_invited_awards(rounds),
         won=_map_awards_won_without_dossier(rounds),
-        # These rounds' pages open with the ballot, so the report's task has to ask for its form.
-        addresses={
-            (one.chain, RoundAct.REPORT.value): f"/rounds/{one.id}?report=1#report_round"
-            for one, step in blocs.next_steps
-            if step and step.act == FRESH_BALLOT_ACT
-        },
-        cases=alike[:MOST_SHOWN],
-        has_more=len(alike) > MOST_SHOWN or len(cases) == MOST_READ,
-        sent={round_.id: _count_sent_nominations(ctx, round_, units) for round_ in open_rounds},
-        honours=queries.list_nomination_rows(honoured, limit=HONOURS_SHOWN).items if units else (),
-        not_endorsed=queries.list_nomination_rows(lost, limit=HONOURS_SHOWN).items if units else (),
+        addresses=_map_report_urls(blocs),
+        cases=case_rows[:MOST_SHOWN],
+        has_more=len(case_rows) > MOST_SHOWN or len(open_cases) == MOST_READ,
+        sent={round_.id: _count_sent_nominations(ctx, round_, unit_ids) for round_ in open_rounds},
+        honours=_list_cases_of_units(ctx, honoured_filter, HONOURS_SHOWN),
+        not_endorsed=_list_cases_of_units(ctx, not_endorsed_filter, HONOURS_SHOWN),
         stations=[*OPEN_STATIONS, "honoured"],
-        step_of={stage: n for n, stages in enumerate(OPEN_STATIONS.values()) for stage in stages},
+        step_of=_map_stages_to_step_numbers(),
     )
+
+
+def _list_cases_of_units(ctx: PageContext, filters: NominationFilter, limit: int) -> Sequence[CaseIndexRow]:
+    if not filters.unit_ids:
+        return ()
+    return ctx.container.case_queries.list_nomination_rows(filters, limit=limit).items
+
+
+def _group_todos_to_show(ctx: PageContext, blocs: LedBlocs, missed_chains: set[str]) -> dict[object, tuple[Todo, ...]]:
+    """Group the user's tasks by piece of work."""
+    next_step_keys = {(step.subject or round_.chain, step.act) for round_, step in blocs.next_steps if step}
+    todos = []
+    for todo in list_user_todos(ctx):
+        if (todo.task.subject, todo.task.act) in next_step_keys:
+            continue  # a round's next step stands for its task
+        if todo.task.subject in missed_chains:
+            continue  # mending a dossier no longer helps once the bloc votes without it
+        todos.append(todo)
+    return group_by(todos, lambda todo: todo.task.piece)
+
+
+def _list_named_drafts(ctx: PageContext) -> list[tuple[FormDraft, str]]:
+    return [(draft, name) for draft in ctx.saved_form_drafts if (name := _name_draft(ctx, draft))]
+
+
+def _map_invited_awards(rounds: Sequence[BlocRound]) -> dict[tuple[str, str], str]:
+    """Map a round's audit chain and a unit's id to the award that the unit is invited to propose itself for."""
+    award_ids = {}
+    for round_ in rounds:
+        for invitation in round_.invited:
+            award_ids[round_.chain, invitation.unit_id] = invitation.award_id
+    return award_ids
+
+
+def _map_report_urls(blocs: LedBlocs) -> dict[tuple[str, str], str]:
+    # These rounds' pages open with the ballot, so the report's task has to ask for its form.
+    return {
+        (round_.chain, RoundAct.REPORT.value): f"/rounds/{round_.id}?report=1#report_round"
+        for round_, step in blocs.next_steps
+        if step and step.act == FRESH_BALLOT_ACT
+    }
+
+
+def _map_stages_to_step_numbers() -> dict[NominationStage, int]:
+    numbers_by_stage = {}
+    for number, stages in enumerate(OPEN_STATIONS.values()):
+        for stage in stages:
+            numbers_by_stage[stage] = number
+    return numbers_by_stage
 
 
 def _count_sent_nominations(ctx: PageContext, round_: BlocRound, unit_ids: tuple[str, ...]) -> int:
@@ -102,15 +146,24 @@ def _name_draft(ctx: PageContext, draft: FormDraft) -> str:
 
 
 def _collapse_similar_cases(cases: Sequence[CaseIndexRow]) -> list[tuple[CaseIndexRow, int]]:
-    found = group_by(sort_urgent_first(cases), lambda one: (one.award_id, one.stage, one.subject_kind, one.is_urgent))
-    return [
-        row
-        for ones in found.values()
-        for row in ([(ones[0], len(ones))] if len(ones) > MAX_SIMILAR_CASES_LISTED else [(one, 1) for one in ones])
-    ]
+    """List each case with the number of cases that it stands for; many similar cases get one row."""
+    groups = group_by(
+        sort_urgent_first(cases), lambda case: (case.award_id, case.stage, case.subject_kind, case.is_urgent)
+    )
+    rows = []
+    for similar_cases in groups.values():
+        if len(similar_cases) > MAX_SIMILAR_CASES_LISTED:
+            rows.append((similar_cases[0], len(similar_cases)))
+        else:
+            rows += [(case, 1) for case in similar_cases]
+    return rows
 
 
 def _find_cases_that_missed_ballot(ctx: PageContext, rounds: Sequence[BlocRound], ids: Sequence[str]) -> set[str]:
-    by_id = {one.id: one for one in rounds}
+    rounds_by_id = {round_.id: round_ for round_ in rounds}
     cases = ctx.container.case_queries.find_nominations_by_id(ids).values() if ids else ()
-    return {one.chain for one in cases if one.round_id in by_id and has_missed_ballot(by_id[one.round_id], one)}
+    return {
+        case.chain
+        for case in cases
+        if case.round_id in rounds_by_id and has_missed_ballot(rounds_by_id[case.round_id], case)
+    }

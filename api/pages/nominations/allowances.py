@@ -13,6 +13,6 @@ router = APIRouter(prefix="/allowances", route_class=SnapshotRoute)
 
 @router.get("")
 def show_cases_over_allowance(ctx: SignedIn, year: str = "") -> Response:
-    chosen = parse_year(year) or ctx.year
-    found = list_cases_over_allowance(ctx.container.database, ctx.visibility, chosen)
-    return ctx.render_page("allowances.html", year=chosen, found=found)
+    award_year = parse_year(year) or ctx.year
+    excess_cases = list_cases_over_allowance(ctx.container.database, ctx.visibility, award_year)
+    return ctx.render_page("allowances.html", year=award_year, found=excess_cases)

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
+from functools import partial
 
 from fastapi import APIRouter
 from starlette.datastructures import QueryParams
@@ -44,20 +45,23 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
     filters = ctx.parse_nomination_filter(params)
     order = parse_sort_order(params, CaseOrder.NEWEST)
     ctx.on = filters.on
-    awards = queries.count_cases_by_facet(filters, Facet.AWARD)
+
+    counts_by_award = queries.count_cases_by_facet(filters, Facet.AWARD)
     cases = _load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE)
-    ids = tuple(one.id for one in cases.items)
-    shows_prizes = bool(ids and (filters.year or filters.decided)) and filters.stages == STAGES_BY_STATION["honoured"]
+    case_ids = tuple(case.id for case in cases.items)
+    shows_prizes = (
+        bool(case_ids and (filters.year or filters.decided)) and filters.stages == STAGES_BY_STATION["honoured"]
+    )
     return ctx.render_page(
         "nomination/list.html",
-        prizes=queries.map_prizes(replace(filters, ids=ids)) if shows_prizes else {},
+        prizes=queries.map_prizes(replace(filters, ids=case_ids)) if shows_prizes else {},
         prize_total=queries.sum_prizes(filters) if shows_prizes else 0,
         may_propose=bool(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)),
         cases=cases,
-        total=awards.get(filters.award_id, 0) if filters.award_id else sum(awards.values()),
+        total=counts_by_award.get(filters.award_id, 0) if filters.award_id else sum(counts_by_award.values()),
         years=[(year, str(year)) for year in reversed(queries.get_visible_year_range(ctx.visibility))],
         asked=list(_list_active_filters(ctx, params)),
-        stages=[one for one in NominationStage if one is not NominationStage.NEW],
+        stages=[stage for stage in NominationStage if stage is not NominationStage.NEW],
         order=order,
         ticked=params.getlist("nomination_id"),
         acts=() if ctx.on else list_allowed_bulk_acts(ctx),
@@ -82,10 +86,14 @@ def _load_rows_urgent_first(
         return page
     if not (cursor or page.next_cursor):
         return Page(tuple(sort_urgent_first(page.items)), "")
-    sudden = replace(filters, kind=CommendationKind.SUDDEN, is_open=True)
-    first = {one.id: one for one in ctx.container.case_queries.list_nomination_rows(sudden, limit=PAGE_SIZE).items}
-    others = (one for one in page.items if one.id not in first)
-    return Page((*(() if cursor else first.values()), *others), page.next_cursor)
+
+    urgent_filter = replace(filters, kind=CommendationKind.SUDDEN, is_open=True)
+    urgent_rows = ctx.container.case_queries.list_nomination_rows(urgent_filter, limit=PAGE_SIZE).items
+    urgent_ids = {row.id for row in urgent_rows}
+    other_rows = tuple(row for row in page.items if row.id not in urgent_ids)
+    if cursor:  # the first page has listed the urgent ones
+        return Page(other_rows, page.next_cursor)
+    return Page((*urgent_rows, *other_rows), page.next_cursor)
 
 
 def _list_active_filters(ctx: PageContext, params: QueryParams) -> Iterator[tuple[str, str, str]]:
@@ -94,22 +102,20 @@ def _list_active_filters(ctx: PageContext, params: QueryParams) -> Iterator[tupl
         "text": "“{}”".format,
         "bloc_id": ctx.name_lookup.get_bloc_name,
         "unit_id": ctx.name_lookup.get_unit_name,
-        "award_id": lambda code: ctx.get_label("award_short", code),
+        "award_id": partial(ctx.get_label, "award_short"),
         "officer": lambda code: ctx.get_label("only", "named" if code == "mine" else code),
         "year": str,
         "stage": lambda code: ctx.get_label("stations" if code in STAGES_BY_STATION else "stage.office", code),
-        "kind": lambda code: ctx.get_label("kind", code),
-        "subject_kind": lambda code: ctx.get_label("subject_kind", code),
-        "occupation": lambda code: ctx.get_label("occupation", code),
+        "kind": partial(ctx.get_label, "kind"),
+        "subject_kind": partial(ctx.get_label, "subject_kind"),
+        "occupation": partial(ctx.get_label, "occupation"),
         "counted": lambda code: format_yearly_table_cell_label(ctx, parse_yearly_table_cell_code(code)),
-        "decided": lambda text: _format_decision_period(ctx, text),
+        "decided": partial(_format_decision_period, ctx),
         "due": lambda month: ctx.say("page.list.due", month=month.removeprefix("-")),
     }
-    yield from (
-        (name, params[name], format_value(params[name]))
-        for name, format_value in formatters.items()
-        if params.get(name)
-    )
+    for name, format_value in formatters.items():
+        if params.get(name):
+            yield name, params[name], format_value(params[name])
 
 
 def _format_decision_period(ctx: PageContext, text: str) -> str:
@@ -128,8 +134,8 @@ def format_yearly_table_cell_label(ctx: PageContext, cell: YearlyTableCell | Non
 def list_allowed_bulk_acts(ctx: PageContext) -> tuple[str, ...]:
     if not ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now):
         return ()
-    awaited = {task.act for task in ctx.user_tasks}
-    return (*BULK_ACT_NAMES, *(act for act in BULK_ACTS_AFTER_COUNCIL if act in awaited))
+    awaited_acts = {task.act for task in ctx.user_tasks}
+    return (*BULK_ACT_NAMES, *(act for act in BULK_ACTS_AFTER_COUNCIL if act in awaited_acts))
 
 
 BULK_ACT_NAMES = ("pass_appraisal", "return_for_supplement", "consult", "convene", "draft")
@@ -145,7 +151,7 @@ def export_nominations(kind: FileKind, ctx: SignedIn) -> Response:
     filters = ctx.parse_nomination_filter(ctx.query_params)
     order = parse_sort_order(ctx.query_params, CaseOrder.NEWEST)
     pages = iterate_pages(lambda cursor: _load_nomination_page(ctx, filters, order, cursor, 1000))
-    rows = truncate_export(ctx, (_build_export_row(ctx, one) for page in pages for one in page))
+    rows = truncate_export(ctx, (_build_export_row(ctx, case) for page in pages for case in page))
     return export_rows_as_file(ctx, kind, f"de-nghi-{filters.on or ctx.today:%Y-%m-%d}", EXPORT_COLUMNS, rows)
 
 

@@ -29,20 +29,27 @@ def list_unit_award_targets(
     registrations: Mapping[str, Registration | None], cases: Iterable[CaseIndexRow]
 ) -> list[UnitTargets]:
     """List each unit's registered and nominated awards, the units in `registrations` first."""
-    reached: dict[str, list[CaseIndexRow]] = {unit: [] for unit in registrations}
+    cases_by_unit_id: dict[str, list[CaseIndexRow]] = {unit_id: [] for unit_id in registrations}
     for case in cases:
-        reached.setdefault(case.unit_id, []).append(case)
-    return [_build_unit_award_targets(unit, registrations.get(unit), own) for unit, own in reached.items()]
+        cases_by_unit_id.setdefault(case.unit_id, []).append(case)
+    return [
+        _build_unit_award_targets(unit_id, registrations.get(unit_id), unit_cases)
+        for unit_id, unit_cases in cases_by_unit_id.items()
+    ]
 
 
 def _build_unit_award_targets(
-    unit: str, registration: Registration | None, cases: Sequence[CaseIndexRow]
+    unit_id: str, registration: Registration | None, cases: Sequence[CaseIndexRow]
 ) -> UnitTargets:
-    aimed_at = registration.award_ids if registration else ()
-    begun = {case.award_id for case in cases}
-    reached = (AwardTarget(case.award_id, case.award_id in aimed_at, case) for case in cases)
-    ahead = (AwardTarget(award, is_registered=True) for award in aimed_at if award not in begun)
-    return UnitTargets(unit, registration, (*reached, *ahead))
+    registered_award_ids = registration.award_ids if registration else ()
+    nominated_award_ids = {case.award_id for case in cases}
+    nominated_targets = (AwardTarget(case.award_id, case.award_id in registered_award_ids, case) for case in cases)
+    remaining_targets = (
+        AwardTarget(award_id, is_registered=True)
+        for award_id in registered_award_ids
+        if award_id not in nominated_award_ids
+    )
+    return UnitTargets(unit_id, registration, (*nominated_targets, *remaining_targets))
 
 
 def build_registration_form_options(

@@ -45,8 +45,8 @@ class BallotPreview:
 
     @property
     def max_winners(self) -> int:
-        stand = ((len(part.candidates), part.rule.quota) for part in self.paper_sections)
-        return sum(count if quota is None else min(count, quota) for count, quota in stand)
+        counts_and_quotas = ((len(part.candidates), part.rule.quota) for part in self.paper_sections)
+        return sum(count if quota is None else min(count, quota) for count, quota in counts_and_quotas)
 
     @property
     def paper_sections(self) -> tuple[BallotPaperSection, ...]:
@@ -63,21 +63,30 @@ def build_ballot_preview(
         acts = set(list_allowed_round_acts(ctx, round_))
     if RoundAct.OPEN_BALLOT not in acts or rulebook is None:
         return None
-    ballot, needed = preview_bloc_ballot(round_, nominations, rulebook, ctx.now)
-    staffed = ctx.container.database.accounts.list_staffed_scopes(
-        Role.UNIT_OFFICER, [one.id for one in ballot.roll], ctx.now
+
+    ballot, empty_tally = preview_bloc_ballot(round_, nominations, rulebook, ctx.now)
+    staffed_unit_ids = ctx.container.database.accounts.list_staffed_scopes(
+        Role.UNIT_OFFICER, [voter.id for voter in ballot.roll], ctx.now
     )
-    silent = tuple(one.name for one in ballot.roll if one.id not in staffed)
-    parts = paper_parts(ballot.slate, ballot.rules)
-    contested = [one for one in parts if one.rule.quota is not None and one.rule.quota < len(one.candidates)]
-    by_scores = (one for one in contested if one.rule.tie is TieRule.RANKING)
-    level = tuple(group for one in by_scores for group in list_candidates_tied_by_score(round_, one.candidates))
+    unstaffed_names = tuple(voter.name for voter in ballot.roll if voter.id not in staffed_unit_ids)
+
+    sections = paper_parts(ballot.slate, ballot.rules)
+    contested_sections = [
+        section
+        for section in sections
+        if section.rule.quota is not None and section.rule.quota < len(section.candidates)
+    ]
+    tied_groups = []
+    for section in contested_sections:
+        if section.rule.tie is TieRule.RANKING:
+            tied_groups += list_candidates_tied_by_score(round_, section.candidates)
+
     return BallotPreview(
         ballot=ballot,
-        needed=needed,
-        silent=silent,
-        on_ties=tuple(explain_vote_rules(one.rule)[-1] for one in contested),
-        level=level,
+        needed=empty_tally,
+        silent=unstaffed_names,
+        on_ties=tuple(explain_vote_rules(section.rule)[-1] for section in contested_sections),
+        level=tuple(tied_groups),
     )
 
 
@@ -87,5 +96,5 @@ def build_secrecy_warning(
     """Build the warning that the count may reveal individual votes; None if the user may not open a ballot."""
     if not {RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT} & {*acts}:
         return None
-    open_cases = [one for one in nominations if not one.is_closed]
+    open_cases = [case for case in nominations if not case.is_closed]
     return assess_vote_secrecy(ctx, open_cases, len(round_.voters), lambda award: award.bloc_ballot)

@@ -33,9 +33,9 @@ def show_criteria_review(round_id: str, ctx: SignedIn) -> Response:
 
 def _find_editable_next_round(ctx: PageContext, round_: BlocRound) -> BlocRound | None:
     """Return the bloc's next round if the user may adopt its score table now."""
-    id_ = bloc_round.build_round_id(round_.bloc_id, round_.year + 1)
-    found = ctx.queries_as_of_day.find_rounds_by_id([id_]).get(id_)
-    return found if found and RoundAct.ADOPT_SCORE_TABLE in list_allowed_round_acts(ctx, found) else None
+    round_id = bloc_round.build_round_id(round_.bloc_id, round_.year + 1)
+    next_round = ctx.queries_as_of_day.find_rounds_by_id([round_id]).get(round_id)
+    return next_round if next_round and RoundAct.ADOPT_SCORE_TABLE in list_allowed_round_acts(ctx, next_round) else None
 
 
 @router.post("")
@@ -49,12 +49,16 @@ def _render_next_score_table(ctx: PageContext, round_id: str, form: Form) -> Res
     next_round = _find_editable_next_round(ctx, round_)
     if next_round is None:
         return ctx.redirect_with_receipt(f"/rounds/{round_id}/criteria")
+
     rows = []
     for row in score_tables.convert_table_to_rows(round_.table):
-        advice, name, maximum = (form.get_text(f"{one}:{row.code}") for one in ("do", "name", "maximum"))
+        advice = form.get_text(f"do:{row.code}")
         if advice == CriterionAdvice.CHANGE:
+            name = form.get_text(f"name:{row.code}")
+            maximum = form.get_text(f"maximum:{row.code}")
             rows.append(replace(row, name=name, maximum=maximum))
         elif advice != CriterionAdvice.DROP:
             rows.append(row)
+
     ctx.case_chain = next_round.chain
     return score_tables.render_score_table_editor(ctx, next_round.id, rows=rows or [TypedCriterion()])

@@ -28,4 +28,8 @@ def list_top_rank_awards(ctx: PageContext, round_: BlocRound | None) -> list[Top
         for award in rulebook.awards
         if award.begins_in_bloc
     )
-    return [one for one in awards if one.condition or one.award.candidates is CandidateRule.TOP_SCORER]
+    return [
+        top_award
+        for top_award in awards
+        if top_award.condition or top_award.award.candidates is CandidateRule.TOP_SCORER
+    ]

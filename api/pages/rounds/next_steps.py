@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
-from functools import partial
 
 from api.pages.base.context import PageContext
 from api.pages.rounds.roles import has_award_left_to_propose, list_allowed_round_acts, list_own_member_units
@@ -41,14 +40,17 @@ class RoundLink:
 def find_next_step(ctx: PageContext, round_: BlocRound) -> RoundLink | None:
     """Find the user's next step in a round, for their home page. The round's page makes the same step its main one."""
     if round_.stage is RoundStage.SCORING:
-        return next((one for one in _list_scoring_links(ctx, round_) if one.is_awaited), None)
+        return next((link for link in _list_scoring_links(ctx, round_) if link.is_awaited), None)
+
     scope_id = build_bloc_year_scope(round_.bloc_id, round_.year)
-    fresh = [one for one in ctx.user_tasks if (one.act, one.scope_id) == (FRESH_BALLOT_ACT, scope_id)]
+    fresh_ballot_tasks = [task for task in ctx.user_tasks if (task.act, task.scope_id) == (FRESH_BALLOT_ACT, scope_id)]
     # An invitation to propose holds up nobody, so it takes its turn among the other tasks.
-    own = [one for one in ctx.user_tasks if one.subject == round_.chain and one.act != NominationAct.PROPOSE]
-    own = fresh if fresh and round_.stage in {RoundStage.COUNTED, RoundStage.REPORTED} else own
+    tasks = [task for task in ctx.user_tasks if task.subject == round_.chain and task.act != NominationAct.PROPOSE]
+    if fresh_ballot_tasks and round_.stage in {RoundStage.COUNTED, RoundStage.REPORTED}:
+        tasks = fresh_ballot_tasks
+
     task = min(
-        list_overdue_bloc_tasks(ctx, own) or own, key=lambda one: one.role is not Role.UNIT_OFFICER, default=None
+        list_overdue_bloc_tasks(ctx, tasks) or tasks, key=lambda task: task.role is not Role.UNIT_OFFICER, default=None
     )
     if task is None:
         return None
@@ -64,7 +66,7 @@ def find_next_step(ctx: PageContext, round_: BlocRound) -> RoundLink | None:
 
 def list_overdue_bloc_tasks(ctx: PageContext, tasks: Iterable[Task]) -> list[Task]:
     """List the overdue tasks that the whole bloc waits for. They come before those of the leader's own unit."""
-    return [one for one in tasks if one.role is Role.BLOC_LEADER and one.until and one.until < ctx.now]
+    return [task for task in tasks if task.role is Role.BLOC_LEADER and task.until and task.until < ctx.now]
 
 
 def _build_table_link(ctx: PageContext, round_: BlocRound, *, is_awaited: bool) -> RoundLink:
@@ -75,7 +77,7 @@ def _build_table_link(ctx: PageContext, round_: BlocRound, *, is_awaited: bool) 
 def _list_scoring_links(ctx: PageContext, round_: BlocRound) -> Iterator[RoundLink]:
     """Yield the user's steps of scoring. The first one that is awaited is the next step."""
     url = f"/rounds/{round_.id}"
-    units = list_own_member_units(ctx, round_)
+    own_unit_ids = list_own_member_units(ctx, round_)
 
     def link(act: RoundAct, path: str, is_awaited: bool, words: str = "") -> RoundLink:
         return RoundLink(url + path, words or ctx.get_label("act", act), is_awaited, act)
@@ -88,35 +90,38 @@ def _list_scoring_links(ctx: PageContext, round_: BlocRound) -> Iterator[RoundLi
     may_adopt = RoundAct.ADOPT_SCORES in list_allowed_round_acts(ctx, round_)
     is_complete = not count_scores_awaited(round_, ctx.now)
     if may_adopt and is_complete:  # the leader has the task from now on, also while cross-checks are missing
-        yield link(RoundAct.ADOPT_SCORES, "/scores", True)
+        yield link(RoundAct.ADOPT_SCORES, "/scores", is_awaited=True)
     if may_adopt:
         yield _build_table_link(ctx, round_, is_awaited=is_scoring_method_open(round_))
         yield link(RoundAct.ASSIGN_CHECKS, "/checks", round_.table is not None and are_checks_unassigned(round_))
-    for line in map(round_.line, units):
+
+    for line in map(round_.line, own_unit_ids):
         is_missing = line.self_score is None
         yield link_unit(
             RoundAct.SUBMIT_SELF_SCORE, line, is_missing, "" if is_missing else ctx.say("page.round.rescore")
         )
     for line in round_.scores:
-        if line.checker in units and line.awaits_cross_check:
-            yield link_unit(RoundAct.CROSS_CHECK_SCORE, line, True, ctx.say("page.round.check", unit=line.unit_name))
+        if line.checker in own_unit_ids and line.awaits_cross_check:
+            label = ctx.say("page.round.check", unit=line.unit_name)
+            yield link_unit(RoundAct.CROSS_CHECK_SCORE, line, is_awaited=True, words=label)
+
     if may_adopt and not is_complete:
-        yield link(RoundAct.ADOPT_SCORES, "/scores?missing=1", False, ctx.say("page.scores.enter_missing"))
+        label = ctx.say("page.scores.enter_missing")
+        yield link(RoundAct.ADOPT_SCORES, "/scores?missing=1", is_awaited=False, words=label)
 
 
 def list_next_action_links(ctx: PageContext, round_: BlocRound, acts: set[str]) -> Iterator[RoundLink]:
     """Yield links to what the user can do next in the round, in the order of the procedure."""
     round_url = f"/rounds/{round_.id}"
-    act = partial(ctx.get_label, "act")
     if round_.stage is RoundStage.BALLOTING and not ctx.on:
         yield RoundLink(f"/ballots/{round_.ballot_id}", ctx.say("page.round.to_ballot"), is_awaited=True)
     if round_.stage is RoundStage.SCORING:
         # A link with a fragment leads to a form of this page.
-        yield from (one for one in _list_scoring_links(ctx, round_) if "#" not in one.address)
+        yield from (link for link in _list_scoring_links(ctx, round_) if "#" not in link.address)
     elif RoundAct.ADOPT_SCORE_TABLE in acts:
         yield _build_table_link(ctx, round_, is_awaited=False)
     if has_award_left_to_propose(ctx, round_):
-        yield RoundLink(f"{round_url}/proposal", act("propose"))
+        yield RoundLink(f"{round_url}/proposal", ctx.get_label("act", "propose"))
     if RoundAct.ADOPT_SCORES in acts and round_.stage is not RoundStage.SCORING:
         yield RoundLink(f"{round_url}/scores?correct=1", ctx.say("page.scores.correct"))
 

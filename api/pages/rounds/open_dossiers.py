@@ -24,8 +24,8 @@ def list_round_nominations(ctx: PageContext, round_: BlocRound) -> tuple[Nominat
 
 def describe_open_dossiers(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> list[str]:
     return [
-        ctx.say("page.round.open_dossier", unit=one.unit_name, award=one.award_id, until=one.clock.due_at)
-        for one in _list_returned_dossiers(ctx, round_, nominations)
+        ctx.say("page.round.open_dossier", unit=case.unit_name, award=case.award_id, until=case.clock.due_at)
+        for case in _list_returned_dossiers(ctx, round_, nominations)
     ]
 
 
@@ -34,8 +34,8 @@ def require_reason_to_skip_open_dossiers(ctx: PageContext, round_id: str, reques
     if isinstance(request, OpenBallot | EnterPaperCount) and not request.reason:
         round_ = ctx.get_visible_round(round_id)
         listed_ids = {row.nomination_id for row in request.votes} if isinstance(request, EnterPaperCount) else set()
-        unlisted = [case for case in list_round_nominations(ctx, round_) if case.id not in listed_ids]
-        if _list_returned_dossiers(ctx, round_, unlisted):
+        unlisted_cases = [case for case in list_round_nominations(ctx, round_) if case.id not in listed_ids]
+        if _list_returned_dossiers(ctx, round_, unlisted_cases):
             raise FormError("missing", "reason")
 
 

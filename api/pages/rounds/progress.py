@@ -26,10 +26,10 @@ def describe_missing_scores(ctx: PageContext, round_: BlocRound) -> str:
         return ctx.say("page.round.no_table")
 
     sentences = []
-    if awaited := count_scores_awaited(round_, ctx.now):
-        sentences.append(ctx.say("page.round.scores_awaited", count=awaited, until=round_.scores_due_at))
-    elif unchecked := count_unchecked_scores(round_):
-        sentences.append(ctx.say("page.round.checks_missing", count=unchecked))
+    if awaited_count := count_scores_awaited(round_, ctx.now):
+        sentences.append(ctx.say("page.round.scores_awaited", count=awaited_count, until=round_.scores_due_at))
+    elif unchecked_count := count_unchecked_scores(round_):
+        sentences.append(ctx.say("page.round.checks_missing", count=unchecked_count))
     if are_checks_unassigned(round_):
         sentences.append(ctx.say("page.round.checks_unassigned"))
     return " ".join(sentences)
@@ -49,35 +49,52 @@ _STEP_BY_STAGE = {
 def build_round_progress_steps(
     ctx: PageContext, round_: BlocRound, entries: Iterable[SealedEntry]
 ) -> list[ProgressStep]:
-    last = {sealed.entry.tag: ctx.build_deadline_view(sealed.entry.at).day for sealed in entries}
+    last_day_by_tag = {
+        sealed_entry.entry.tag: ctx.build_deadline_view(sealed_entry.entry.at).day for sealed_entry in entries
+    }
     lines = [line for line in round_.scores if line.ended_on is None or line.self_score is not None]
     unit_count = len(lines)
-    self_scored = sum(line.self_score is not None for line in lines)
-    checked = sum(line.cross_score is not None for line in lines)
-    registered = sum(line.registration is not None for line in lines)
-    until = ctx.format_deadline(round_.scores_due_at)
-    adopted = last.get("bloc:score:adopted", "")
-    current_step = _STEP_BY_STAGE.get(round_.stage, _get_current_scoring_step(self_scored, checked, unit_count))
+    self_scored_count = sum(line.self_score is not None for line in lines)
+    checked_count = sum(line.cross_score is not None for line in lines)
+    registered_count = sum(line.registration is not None for line in lines)
+
+    deadline_text = ctx.format_deadline(round_.scores_due_at)
+    adoption_day = last_day_by_tag.get("bloc:score:adopted", "")
+    current_step = _STEP_BY_STAGE.get(
+        round_.stage, _get_current_scoring_step(self_scored_count, checked_count, unit_count)
+    )
     is_late = round_.stage is RoundStage.SCORING and round_.scores_due_at < ctx.as_of_time
 
     def format_ended(count: int, tag: str) -> str:
         """Give the day on which the last unit did the step, or how far it got before the bloc went on."""
         is_complete = count == unit_count
-        return last.get(tag, adopted) if is_complete else ctx.say("page.round.way.ended_at", count=count, of=unit_count)
+        return (
+            last_day_by_tag.get(tag, adoption_day)
+            if is_complete
+            else ctx.say("page.round.way.ended_at", count=count, of=unit_count)
+        )
 
     texts = (
         (
             "launch",
-            last.get("bloc:year:launched") or last.get("bloc:round:opened", ""),
-            ctx.say("page.round.way.registered", count=registered, of=unit_count),
+            last_day_by_tag.get("bloc:year:launched") or last_day_by_tag.get("bloc:round:opened", ""),
+            ctx.say("page.round.way.registered", count=registered_count, of=unit_count),
         ),
-        ("own", format_ended(self_scored, "unit:score:submitted"), f"{self_scored}/{unit_count}, {until}"),
-        ("cross", format_ended(checked, "bloc:score:cross_checked"), f"{checked}/{unit_count}, {until}"),
-        ("conference", adopted, ctx.say("page.round.way.to_adopt")),
-        ("ballot", last.get("bloc:ballot:counted", ""), _format_ballot_status(ctx, round_)),
-        ("report", last.get("bloc:round:reported", ""), ctx.say("page.round.way.to_report")),
+        (
+            "own",
+            format_ended(self_scored_count, "unit:score:submitted"),
+            f"{self_scored_count}/{unit_count}, {deadline_text}",
+        ),
+        (
+            "cross",
+            format_ended(checked_count, "bloc:score:cross_checked"),
+            f"{checked_count}/{unit_count}, {deadline_text}",
+        ),
+        ("conference", adoption_day, ctx.say("page.round.way.to_adopt")),
+        ("ballot", last_day_by_tag.get("bloc:ballot:counted", ""), _format_ballot_status(ctx, round_)),
+        ("report", last_day_by_tag.get("bloc:round:reported", ""), ctx.say("page.round.way.to_report")),
     )
-    steps = ((ctx.get_label("round_step", name), done, awaited) for name, done, awaited in texts)
+    steps = ((ctx.get_label("round_step", name), done_text, awaited_text) for name, done_text, awaited_text in texts)
     return list(build_progress_steps(steps, current_step, is_late=is_late))
 
 

@@ -15,8 +15,8 @@ from suyton.domain.rules.rulebook import Rulebook
 
 
 def list_own_member_units(ctx: PageContext, round_: BlocRound) -> tuple[str, ...]:
-    held = limit_actor_to_round(ctx.actor_for_forms, round_, ctx.now).scopes(Role.UNIT_OFFICER, ctx.now)
-    return tuple(line.unit_id for line in round_.voters if line.unit_id in held)
+    own_unit_ids = limit_actor_to_round(ctx.actor_for_forms, round_, ctx.now).scopes(Role.UNIT_OFFICER, ctx.now)
+    return tuple(line.unit_id for line in round_.voters if line.unit_id in own_unit_ids)
 
 
 def list_allowed_round_acts(ctx: PageContext, round_: BlocRound, unit_id: str = "") -> tuple[RoundAct, ...]:
@@ -40,8 +40,10 @@ def has_award_left_to_propose(ctx: PageContext, round_: BlocRound) -> bool:
 
 def list_own_cross_checker_units(ctx: PageContext, round_: BlocRound, units: tuple[str, ...]) -> list[str]:
     """List the units on whose behalf the user may cross-check, including a bloc leader's or deputy's own unit."""
-    leading = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
+    unit_ids_by_role = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
     scope = build_bloc_year_scope(round_.bloc_id, round_.year)
-    led = (unit for role, unit in leading.items() if ctx.actor.holds(role, scope, ctx.now))
-    represented = dict.fromkeys((*units, *led))
-    return [u for u in represented if RoundAct.CROSS_CHECK_SCORE in list_allowed_round_acts(ctx, round_, u)]
+    leading_unit_ids = (unit_id for role, unit_id in unit_ids_by_role.items() if ctx.actor.holds(role, scope, ctx.now))
+    unit_ids = dict.fromkeys((*units, *leading_unit_ids))
+    return [
+        unit_id for unit_id in unit_ids if RoundAct.CROSS_CHECK_SCORE in list_allowed_round_acts(ctx, round_, unit_id)
+    ]

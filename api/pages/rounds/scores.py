@@ -33,8 +33,10 @@ from suyton.domain.round.scores import TOTAL_CRITERION_CODE
 
 router = APIRouter(prefix="/rounds/{round_id}", route_class=SnapshotRoute)
 
-POINTS, REASON = "points:", "reason:"
-"""Prefixes of the form fields for points and for the reason of a change."""
+POINTS = "points:"
+"""The prefix of the form fields for points."""
+REASON = "reason:"
+"""The prefix of the form fields for the reason of a change."""
 
 
 @dataclass(frozen=True)
@@ -53,11 +55,11 @@ class ScoreCell:
 
     @property
     def disputes(self) -> list[Dispute]:
-        return [one for one in self.unit.disputes if one.criterion in ("", self.criterion.code)]
+        return [dispute for dispute in self.unit.disputes if dispute.criterion in ("", self.criterion.code)]
 
     @cached_property
     def entered_scores(self) -> tuple[SheetLine, ...]:
-        return tuple(one for one in (self.own, self.cross, self.final) if one is not None)
+        return tuple(line for line in (self.own, self.cross, self.final) if line is not None)
 
     @property
     def latest_score(self) -> SheetLine | None:
@@ -65,7 +67,7 @@ class ScoreCell:
 
     @cached_property
     def has_differing_scores(self) -> bool:
-        return len({one.points for one in self.entered_scores}) > 1
+        return len({line.points for line in self.entered_scores}) > 1
 
 
 @dataclass(frozen=True)
@@ -75,7 +77,7 @@ class CriterionRow:
 
     @property
     def has_differing_scores(self) -> bool:
-        return any(one.has_differing_scores for one in self.cells)
+        return any(cell.has_differing_scores for cell in self.cells)
 
 
 @dataclass(frozen=True)
@@ -112,10 +114,14 @@ def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
     units = sorted(round_.scores, key=lambda line: ranks_by_unit.get(line.unit_id, len(round_.scores)))
 
     def build_cell(line: ScoreLine, criterion: Criterion) -> ScoreCell:
-        found = (sheets.get((line.unit_id, kind), {}).get(criterion.code) for kind in SheetKind)
-        return ScoreCell(line, criterion, *found)
+        own_line = sheets.get((line.unit_id, SheetKind.SELF), {}).get(criterion.code)
+        cross_line = sheets.get((line.unit_id, SheetKind.CROSS), {}).get(criterion.code)
+        final_line = sheets.get((line.unit_id, SheetKind.FINAL), {}).get(criterion.code)
+        return ScoreCell(line, criterion, own=own_line, cross=cross_line, final=final_line)
 
-    rows = (CriterionRow(one, tuple(build_cell(line, one) for line in units)) for one in table.criteria)
+    rows = []
+    for criterion in table.criteria:
+        rows.append(CriterionRow(criterion, tuple(build_cell(line, criterion) for line in units)))
     return ScoreGrid(table, tuple(units), ranks_by_unit, tuple(rows))
 
 
@@ -127,19 +133,23 @@ def _build_total_only_table(ctx: PageContext, round_: BlocRound) -> ScoreTable:
 
 
 def _load_sheet_lines(ctx: PageContext, round_: BlocRound) -> SheetLinesByUnit:
-    if round_.table is None:
-        return {
-            (line.unit_id, kind): {TOTAL_CRITERION_CODE: SheetLine(TOTAL_CRITERION_CODE, score, reason)}
-            for line in round_.scores
-            for kind, score, reason in (
-                (SheetKind.SELF, line.self_score, ""),
-                (SheetKind.CROSS, line.cross_score, line.cross_reason),
-                (SheetKind.FINAL, line.final_score, line.final_reason),
-            )
-            if score is not None
-        }
-    score_sheets = ctx.queries_as_of_day.get_score_sheets_by_hash(round_).values()
-    return {(one.unit_id, one.kind): {line.code: line for line in one.lines} for one in score_sheets}
+    """Load each unit's sheets. In a round without a score table, each total is a sheet of one line."""
+    sheets = {}
+    if round_.table is not None:
+        for sheet in ctx.queries_as_of_day.get_score_sheets_by_hash(round_).values():
+            sheets[sheet.unit_id, sheet.kind] = {line.code: line for line in sheet.lines}
+        return sheets
+
+    for unit in round_.scores:
+        totals = (
+            (SheetKind.SELF, unit.self_score, ""),
+            (SheetKind.CROSS, unit.cross_score, unit.cross_reason),
+            (SheetKind.FINAL, unit.final_score, unit.final_reason),
+        )
+        for kind, score, reason in totals:
+            if score is not None:
+                sheets[unit.unit_id, kind] = {TOTAL_CRITERION_CODE: SheetLine(TOTAL_CRITERION_CODE, score, reason)}
+    return sheets
 
 
 # --- cross-check assignments ---
@@ -161,6 +171,6 @@ def show_cross_check_assignments(round_id: str, ctx: SignedIn) -> Response:
 @form_route(show_cross_check_assignments, "/rounds/{round_id}")
 async def assign_cross_checks(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Assign the cross-checks. A unit with no checker chosen may be checked by any other."""
-    chosen = form.get_fields_with_prefix("checker:")
-    checks = tuple(Check(unit_id, by) for unit_id, by in chosen.items() if by)
+    checkers_by_unit_id = form.get_fields_with_prefix("checker:")
+    checks = tuple(Check(unit_id, checker_id) for unit_id, checker_id in checkers_by_unit_id.items() if checker_id)
     return await ctx.container.acts.perform_act(round_id, form.idempotency_key, AssignChecks(ctx.actor, checks))

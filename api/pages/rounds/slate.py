@@ -24,7 +24,7 @@ from suyton.domain.round.bloc_round import (
 )
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import ScoreLine
-from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
 
 
 @dataclass(frozen=True)
@@ -63,24 +63,10 @@ def group_candidates_by_award(
     If the ballot has not opened yet, group them as if it opened now.
     """
     rulebook = find_case_rulebook(ctx, round_)
-    ranks_by_unit = score_table.compute_unit_ranks(round_.scores)
-
-    def build_candidate_row(unit_id: str, nomination: Nomination | None = None) -> SlateRow:
-        obstacle = find_ballot_exclusion_reason(round_, nomination, rulebook) if nomination and rulebook else None
-        return SlateRow(round_.line(unit_id), ranks_by_unit.get(unit_id, 0), nomination, obstacle)
-
-    proposed_ids = {case.id for case in nominations}
-    awaited = [
-        candidate for candidate in list_awaited_candidates(round_) if candidate.nomination_id not in proposed_ids
-    ]
-    proposed = {case.unit_id for case in nominations} | {candidate.unit_id for candidate in awaited}
-    lines = [
-        *(replace(build_candidate_row(candidate.unit_id), awaited=candidate) for candidate in awaited),
-        *(build_candidate_row(one.unit_id, one) for one in nominations if round_.find_line(one.unit_id)),
-        *(build_candidate_row(one.unit_id) for one in round_.scores if one.unit_id not in proposed),
-    ]
-    lines.sort(key=lambda one: one.place or len(ranks_by_unit) + 1)
-    slate_ids = {one.nomination_id for one in (*round_.slate, *(round_.second.slate if round_.second else ()))}
+    rows = _build_ranked_rows(round_, nominations, rulebook)
+    slate_ids = {candidate.nomination_id for candidate in round_.slate}
+    if round_.second:
+        slate_ids |= {candidate.nomination_id for candidate in round_.second.slate}
 
     def is_on_ballot_paper(row: SlateRow) -> bool:
         if row.nomination is None:
@@ -91,14 +77,38 @@ def group_candidates_by_award(
             return row.hindrance is None
         return row.nomination.id in slate_ids or row.nomination.stage is NominationStage.AWAITING_FRESH_BALLOT
 
-    on_paper = group_by(filter(is_on_ballot_paper, lines), lambda row: row.award_id)
+    rows_by_award_id = group_by(filter(is_on_ballot_paper, rows), lambda row: row.award_id)
     awards = rulebook.awards if rulebook else ()
-    parts = [
-        SlateSection(
-            on_paper[one.id], one, build_award_ballot_rule(round_, one).quota, count_leading_places(round_, one)
-        )
-        for one in awards
-        if one.id in on_paper
-    ]
-    others = tuple(one for one in lines if not is_on_ballot_paper(one))
-    return [*parts, *([SlateSection(others)] if others else [])]
+    sections = []
+    for award in awards:
+        if award.id in rows_by_award_id:
+            quota = build_award_ballot_rule(round_, award).quota
+            sections.append(SlateSection(rows_by_award_id[award.id], award, quota, count_leading_places(round_, award)))
+
+    other_rows = tuple(row for row in rows if not is_on_ballot_paper(row))
+    if other_rows:
+        sections.append(SlateSection(other_rows))
+    return sections
+
+
+def _build_ranked_rows(
+    round_: BlocRound, nominations: Sequence[Nomination], rulebook: Rulebook | None
+) -> list[SlateRow]:
+    """Build a row for each awaited candidate, each nomination, and each unit that has neither; unranked units last."""
+    ranks_by_unit = score_table.compute_unit_ranks(round_.scores)
+
+    def build_candidate_row(unit_id: str, nomination: Nomination | None = None) -> SlateRow:
+        obstacle = find_ballot_exclusion_reason(round_, nomination, rulebook) if nomination and rulebook else None
+        return SlateRow(round_.line(unit_id), ranks_by_unit.get(unit_id, 0), nomination, obstacle)
+
+    nomination_ids = {case.id for case in nominations}
+    listed_unit_ids = {case.unit_id for case in nominations}
+    rows = []
+    for candidate in list_awaited_candidates(round_):
+        if candidate.nomination_id not in nomination_ids:
+            rows.append(replace(build_candidate_row(candidate.unit_id), awaited=candidate))
+            listed_unit_ids.add(candidate.unit_id)
+
+    rows += [build_candidate_row(case.unit_id, case) for case in nominations if round_.find_line(case.unit_id)]
+    rows += [build_candidate_row(line.unit_id) for line in round_.scores if line.unit_id not in listed_unit_ids]
+    return sorted(rows, key=lambda row: row.place or len(ranks_by_unit) + 1)

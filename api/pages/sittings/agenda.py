@@ -25,7 +25,9 @@ from suyton.domain.sitting.state import Sitting
 def list_sittings_taking_items(ctx: PageContext) -> list[Sitting]:
     """List the open sittings to whose agenda the user can add a waiting nomination."""
     queries = ctx.container.case_queries
-    sittings = [one for one in queries.list_open_sittings(ctx.visibility) if ctx.can_do(one, of_sitting.AddItems)]
+    sittings = [
+        sitting for sitting in queries.list_open_sittings(ctx.visibility) if ctx.can_do(sitting, of_sitting.AddItems)
+    ]
     if not sittings:
         return []
     agendas = list_rules_of_agendas(queries, ctx.container.rulebooks, sittings)
@@ -68,5 +70,5 @@ def get_sitting_rulebook(ctx: PageContext, sitting: Sitting) -> Rulebook:
 
 def list_addable_nominations(ctx: PageContext, sitting: Sitting) -> Options:
     agenda = list_agenda_rules(ctx.container.case_queries, ctx.container.rulebooks, sitting)
-    fit = [one for one in list_awaiting_council(ctx) if _fits_agenda(ctx, one, sitting, agenda)]
-    return list_candidate_options(ctx, map(build_ballot_candidate, fit))
+    addable_cases = [case for case in list_awaiting_council(ctx) if _fits_agenda(ctx, case, sitting, agenda)]
+    return list_candidate_options(ctx, map(build_ballot_candidate, addable_cases))

@@ -28,20 +28,21 @@ class AttendanceDefaults:
 def build_attendance_defaults(ctx: PageContext, sitting: Sitting) -> AttendanceDefaults:
     queries = ctx.queries_as_of_day
     rulebook = get_sitting_rulebook(ctx, sitting)
-    before = (one.meeting for one in queries.list_sittings(limit=10, visible_to=ctx.visibility).items)
+    recent_sittings = queries.list_sittings(limit=10, visible_to=ctx.visibility).items
+    recent_meetings = (recent_sitting.meeting for recent_sitting in recent_sittings)
     return AttendanceDefaults(
-        compute_attendance_quorum(sitting, rulebook),
-        deadline_in_working_days(max(sitting.meets_at, ctx.now), 1, rulebook),
-        round_to_quarter_hour(max(sitting.meets_at, ctx.now)) + timedelta(weeks=1),
-        next(filter(None, before), Meeting()),
+        quorum=compute_attendance_quorum(sitting, rulebook),
+        closes_at=deadline_in_working_days(max(sitting.meets_at, ctx.now), 1, rulebook),
+        postpone_to=round_to_quarter_hour(max(sitting.meets_at, ctx.now)) + timedelta(weeks=1),
+        meeting=next(filter(None, recent_meetings), Meeting()),
     )
 
 
 def list_attendee_options(ctx: PageContext, sitting: Sitting) -> list[tuple[str, str]]:
     no_vote = ctx.say("page.meeting.no_vote")
     names = {seat.account_id: seat.name for seat in sitting.seats}
-    people = [(one.account_id, one.name if one.votes else f"{one.name} ({no_vote})") for one in sitting.seats]
-    for one in sitting.stand_ins:
-        label = ctx.say("page.meeting.stand_in_present", name=one.name, member=names[one.member_id])
-        people.append((one.account_id, label))
+    people = [(seat.account_id, seat.name if seat.votes else f"{seat.name} ({no_vote})") for seat in sitting.seats]
+    for stand_in in sitting.stand_ins:
+        label = ctx.say("page.meeting.stand_in_present", name=stand_in.name, member=names[stand_in.member_id])
+        people.append((stand_in.account_id, label))
     return people

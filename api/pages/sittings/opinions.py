@@ -44,6 +44,7 @@ def show_written_opinion_form(sitting_id: str, ctx: SignedIn, member: str = "") 
     act = SittingAct.RECORD_OPINION if member else SittingAct.GIVE_OPINION
     if act not in ctx.list_possible_acts(sitting) or not find_seat_awaiting_opinion(ctx, sitting, member):
         return ctx.redirect_with_receipt(f"/sittings/{quote(sitting_id)}")
+
     slate = sitting_items.list_agenda_or_revote_items(sitting)
     sections = _build_opinion_form_sections(ctx, sitting, member)
     return ctx.render_page(
@@ -69,6 +70,7 @@ async def submit_written_opinion(sitting_id: str, ctx: SignedIn, form: Form, mem
     papers = await store_uploaded_files(ctx, form)
     if form.get_text("unread"):
         raise FormError("paper_unread")
+
     choices = parse_vote_choices(form)
     remark = form.get_text("remark")
     request: Request[Sitting] = of_sitting.GiveOpinion(ctx.actor, choices, remark)
@@ -76,6 +78,7 @@ async def submit_written_opinion(sitting_id: str, ctx: SignedIn, form: Form, mem
         request = of_sitting.RecordOpinion(
             actor=ctx.actor, member_id=member, choices=choices, paper=next(iter(papers), None), remark=remark
         )
+
     try:
         return await ctx.container.acts.perform_act(sitting_id, form.idempotency_key, request)
     except PaperIncomplete:
@@ -92,12 +95,15 @@ def find_seat_awaiting_opinion(ctx: PageContext, sitting: Sitting, member: str =
     seat = sitting.seat_of(member or ctx.actor.account_id)
     if seat is None:
         return None
-    adjusted = sitting if member else vote_entitlement.remove_scanned_opinions(sitting, seat)
-    return (adjusted, seat) if seat in vote_entitlement.list_seats_owing_opinion(adjusted) else None
+    adjusted_sitting = sitting if member else vote_entitlement.remove_scanned_opinions(sitting, seat)
+    return (adjusted_sitting, seat) if seat in vote_entitlement.list_seats_owing_opinion(adjusted_sitting) else None
 
 
 def _build_opinion_form_sections(ctx: PageContext, sitting: Sitting, member: str) -> tuple[BallotPaperSection, ...]:
-    answering = find_seat_awaiting_opinion(ctx, sitting, member)
-    if answering is None or not sitting_items.list_agenda_or_revote_items(sitting):
+    sitting_and_seat = find_seat_awaiting_opinion(ctx, sitting, member)
+    if sitting_and_seat is None or not sitting_items.list_agenda_or_revote_items(sitting):
         return ()
-    return split_paper_by_award(*list_opinion_items_and_rules(*answering, get_sitting_rulebook(ctx, sitting)))
+
+    adjusted_sitting, seat = sitting_and_seat
+    items, rules = list_opinion_items_and_rules(adjusted_sitting, seat, get_sitting_rulebook(ctx, sitting))
+    return split_paper_by_award(items, rules)

@@ -93,19 +93,19 @@ def _build_sitting_tabs(ctx: PageContext, sitting: Sitting) -> list[Tab]:
 def _render_sitting_page(ctx: PageContext, sitting_id: str, part: str = "agenda") -> Response:
     sitting = ctx.get_visible_sitting(sitting_id)
     acts = ctx.list_possible_acts(sitting)
-    progress = build_voting_template_context(ctx, sitting)
-    view: BallotView | None = progress["view"]
+    voting_variables = build_voting_template_context(ctx, sitting)
+    view: BallotView | None = voting_variables["view"]
     # Before the day of the sitting the act is refused, and the page says when it will be possible.
     acts_of_role = PROCEDURE.open_acts(sitting.stage, ctx.actor_for_forms, build_role_scopes(sitting), ctx.now)
     is_day_reached = of_sitting.has_sitting_day_come(sitting, ctx.now)
     return ctx.render_page(
         f"sitting/{part}.html",
-        **progress,
+        **voting_variables,
         tabs=_build_sitting_tabs(ctx, sitting),
         is_agenda=part == "agenda",
         everyone=list_attendee_options(ctx, sitting),
-        present=(*sitting.present, *(one.account_id for one in sitting.standing_in)),
-        answered={one.account_id: one.at for one in sitting.opinions},
+        present=(*sitting.present, *(stand_in.account_id for stand_in in sitting.standing_in)),
+        answered={opinion.account_id: opinion.at for opinion in sitting.opinions},
         non_voters=list_non_voters(ctx, sitting) if part == "people" else (),
         may_correct=SittingAct.CORRECT_PRESENCE in acts,
         drawn_kinds=() if ctx.on else list_sitting_paper_kinds(sitting),  # rendered from today's state
@@ -129,13 +129,13 @@ def _render_sitting_page(ctx: PageContext, sitting_id: str, part: str = "agenda"
 @form_route(show_sitting, "/sittings/{sitting_id}")
 async def record_attendance(sitting_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     # A form opened before an upgrade lists every seat, and ticks the absent.
-    listed = form.get_all_values("present") or form.get_all_values("seat")
-    absent = form.get_all_values("absent")
-    if not listed:  # a slip, which would postpone the sitting
+    listed_ids = form.get_all_values("present") or form.get_all_values("seat")
+    absent_ids = form.get_all_values("absent")
+    if not listed_ids:  # a slip, which would postpone the sitting
         raise FormError("nobody_present", "present")
     request = of_sitting.RecordPresence(
         actor=ctx.actor,
-        present=tuple(one for one in listed if one not in absent),
+        present=tuple(account_id for account_id in listed_ids if account_id not in absent_ids),
         closes_at=form.parse_datetime("closes_at"),
         postpone_to=form.parse_optional_datetime("postpone_to"),
         guests=parse_guests(form),

@@ -48,18 +48,18 @@ def build_voting_template_context(ctx: PageContext, sitting: Sitting) -> dict[st
 
 def _find_nominations_failing_vote(sitting: Sitting) -> frozenset[str]:
     lines = sitting.tally.lines if sitting.tally and sitting.stage in COUNTED_STAGES else ()
-    return frozenset(one.nomination_id for one in lines if one.result is not LineResult.CARRIED)
+    return frozenset(line.nomination_id for line in lines if line.result is not LineResult.CARRIED)
 
 
 def list_non_voters(ctx: PageContext, sitting: Sitting) -> set[str]:
     """List the accounts that cast no paper in any of a counted sitting's ballots. A count on paper names nobody."""
     if sitting.stage not in COUNTED_STAGES or sitting.paper_counts:
         return set()
-    ballot_ids = {sitting.ballot_id, *(one.ballot_id for one in sitting.item_votes)}
+    ballot_ids = {sitting.ballot_id, *(vote.ballot_id for vote in sitting.item_votes)}
     if sitting.second:
         ballot_ids.add(sitting.second.first.ballot_id)
-    voters = map(ctx.container.database.ballot_box.list_voters, filter(None, ballot_ids))
-    return {one.id for one in sitting.possible_voters}.difference(*voters)
+    voter_ids_per_ballot = map(ctx.container.database.ballot_box.list_voters, filter(None, ballot_ids))
+    return {voter.id for voter in sitting.possible_voters}.difference(*voter_ids_per_ballot)
 
 
 def build_secrecy_warning(ctx: PageContext, sitting: Sitting, acts: set[str]) -> Revealing | None:
@@ -70,8 +70,8 @@ def build_secrecy_warning(ctx: PageContext, sitting: Sitting, acts: set[str]) ->
     """
     if not {SittingAct.RECORD_PRESENCE, SittingAct.HOLD_SECOND_BALLOT} & {*acts}:
         return None
-    found = ctx.queries_as_of_day.find_nominations_by_id(one.nomination_id for one in sitting.agenda)
-    nominations = [found[one.nomination_id] for one in sitting.agenda]
+    cases_by_id = ctx.queries_as_of_day.find_nominations_by_id(item.nomination_id for item in sitting.agenda)
+    nominations = [cases_by_id[item.nomination_id] for item in sitting.agenda]
     paper_count = len(sitting.roll) or sitting.members
     return assess_vote_secrecy(ctx, nominations, paper_count, lambda award: award.council_ballot)
 
