@@ -31,10 +31,10 @@ def format_export_time(ctx: PageContext, at: datetime, kind: FileKind) -> Value:
 
 def truncate_export(ctx: PageContext, rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
     """Yield up to `MAX_EXPORT_ROWS` rows, then a notice if the list was longer."""
-    rest = iter(rows)
-    yield from islice(rest, MAX_EXPORT_ROWS)
-    if beyond := next(rest, None):
-        yield ctx.say("page.file_cut_short", count=MAX_EXPORT_ROWS), *("" for _ in beyond[1:])
+    remaining_rows = iter(rows)
+    yield from islice(remaining_rows, MAX_EXPORT_ROWS)
+    if extra_row := next(remaining_rows, None):
+        yield ctx.say("page.file_cut_short", count=MAX_EXPORT_ROWS), *("" for _ in extra_row[1:])
 
 
 def export_rows_as_file(

@@ -87,10 +87,10 @@ def parse_nomination_filter(
 def parse_period(text: str) -> tuple[date, date] | None:
     """Parse a first and a last day, as in `2027-01-01/2027-12-31`; return None if they are invalid."""
     try:
-        first, last = map(date.fromisoformat, text.split("/"))
+        first_day, last_day = map(date.fromisoformat, text.split("/"))
     except ValueError:
         return None
-    return (first, last) if date.min.year < first.year <= last.year < date.max.year else None
+    return (first_day, last_day) if date.min.year < first_day.year <= last_day.year < date.max.year else None
 
 
 def parse_past_day(text: str, now: datetime) -> date | None:
@@ -164,8 +164,8 @@ class SortOrder:
 
 def parse_sort_order(params: QueryParams, default: CaseOrder) -> SortOrder:
     text = params.get("order", "")
-    by = find_choice(CaseOrder, text.removeprefix("-"))
-    return SortOrder(by, text.startswith("-")) if by else SortOrder(default, turned=False)
+    case_order = find_choice(CaseOrder, text.removeprefix("-"))
+    return SortOrder(case_order, text.startswith("-")) if case_order else SortOrder(default, turned=False)
 
 
 ListedT = TypeVar("ListedT", bound=Nomination | CaseIndexRow)

@@ -58,6 +58,6 @@ def build_registration_form_options(
     """Build the form's options, prefilled with the earlier registration if there is only one unit."""
     options = ctx.build_select_options("award_short", awards)
     offer = build_unit_choice(ctx.name_lookup.list_unit_options(units), "unit_id", award_ids=options)
-    previous = registrations.get(units[0]) if len(units) == 1 else None
-    so_far = {"award_ids": previous.award_ids, "targets": previous.targets} if previous else {}
+    registration = registrations.get(units[0]) if len(units) == 1 else None
+    so_far = {"award_ids": registration.award_ids, "targets": registration.targets} if registration else {}
     return replace(offer, defaults={**offer.defaults, **so_far})

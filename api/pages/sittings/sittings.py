@@ -150,5 +150,7 @@ async def record_attendance(sitting_id: str, ctx: SignedIn, form: Form) -> AnyRe
 async def do_sitting_act(sitting_id: str, name: str, ctx: SignedIn) -> Response:
     part = "people" if name == of_sitting.CorrectPresence.act else "agenda"
     redisplay = partial(_render_sitting_page, ctx, sitting_id, part=part)
-    then = f"/sittings/{quote(sitting_id)}/people" if part == "people" else ""
-    return await submit_act_form(ctx, f"sitting:{sitting_id}", of_sitting.REQUESTS, name, redisplay, redirect_to=then)
+    return_url = f"/sittings/{quote(sitting_id)}/people" if part == "people" else ""
+    return await submit_act_form(
+        ctx, f"sitting:{sitting_id}", of_sitting.REQUESTS, name, redisplay, redirect_to=return_url
+    )
