@@ -44,8 +44,8 @@ NAMES_ON_COVER = 8
 def stream_nomination_case_file(container: Container, reader: Reader, nomination_id: str) -> StreamingResponse:
     case = get_visible_nomination(container.case_queries, reader.visibility, nomination_id)
     _check_may_download(reader, case)
-    packed = build_case_file(container, reader, case, _list_minutes(container, case))
-    return stream_file(packed, f"{case.chain.replace(':', '-')}.zip")
+    case_file = build_case_file(container, reader, case, _list_minutes(container, case))
+    return stream_file(case_file, f"{case.chain.replace(':', '-')}.zip")
 
 
 def stream_decision_case_file(container: Container, reader: Reader, decision_id: str) -> StreamingResponse:
@@ -66,63 +66,77 @@ def build_case_file(
     """Build the ZIP, for a nomination with its ballots and decision; raise ApiFault without a signed log."""
     if isinstance(case, Decision):
         return _pack_case_zip(container, reader, case)
-    owners = {
-        audit_entry.entry.facts.get("source", "")
-        for audit_entry in container.case_queries.list_chain_entries(case.chain)
-    }
-    ballots = [
-        found.ballot.id
-        for owner in sorted(owners - {""})
-        for found in container.case_queries.list_ballot_views(owner)
-        if found.stage is BallotStage.COUNTED and any(one.nomination_id == case.id for one in found.ballot.slate)
-    ]
+
+    ballot_ids = _list_counted_ballot_ids(container, case)
+
     grant_ids = [case.decision_id] if case.decision_id else []
-    changes = container.case_queries.list_issued_changes(grant_ids)
-    extra_chains = [f"decision:{one}" for one in grant_ids]
-    extra_chains += [one.chain for one in changes if any(to.nomination_id == case.id for to in one.standing)]
-    return _pack_case_zip(container, reader, case, ballots, extra_chains, minutes)
+    decision_chains = [f"decision:{decision_id}" for decision_id in grant_ids]
+    for change in container.case_queries.list_issued_changes(grant_ids):
+        if any(recipient.nomination_id == case.id for recipient in change.standing):
+            decision_chains.append(change.chain)
+
+    return _pack_case_zip(container, reader, case, ballot_ids, decision_chains, minutes)
+
+
+def _list_counted_ballot_ids(container: Container, nomination: Nomination) -> list[str]:
+    """List the counted ballots that had the nomination on their slate."""
+    audit_entries = container.case_queries.list_chain_entries(nomination.chain)
+    owner_chains = {audit_entry.entry.facts.get("source", "") for audit_entry in audit_entries}
+
+    ballot_ids = []
+    for owner_chain in sorted(owner_chains - {""}):
+        for ballot_view in container.case_queries.list_ballot_views(owner_chain):
+            if ballot_view.stage is not BallotStage.COUNTED:
+                continue
+            if any(candidate.nomination_id == nomination.id for candidate in ballot_view.ballot.slate):
+                ballot_ids.append(ballot_view.ballot.id)
+    return ballot_ids
 
 
 def _pack_case_zip(
     container: Container,
     reader: Reader,
     case: Nomination | Decision,
-    ballots: Collection[str] = (),
+    ballot_ids: Collection[str] = (),
     extra_chains: Collection[str] = (),
     minutes: NamedFiles = (),
 ) -> BinaryIO:
     log = container.database.transparency_log
     chain = case.chain
-    key = log.public_key
-    proofs = log.build_inclusion_proofs([chain, *(f"ballot:{one}" for one in ballots), *extra_chains])
-    if key is None or not proofs:
+    public_key = log.public_key
+    proofs = log.build_inclusion_proofs([chain, *(f"ballot:{ballot_id}" for ballot_id in ballot_ids), *extra_chains])
+    if public_key is None or not proofs:
         raise LogUnsigned()
-    entries = log.list_entries_with_positions([chain, *extra_chains], visibility=reader.visibility.unredacted)
+
+    log_entries = log.list_entries_with_positions([chain, *extra_chains], visibility=reader.visibility.unredacted)
     content = build_case_history_paper(
         case.name_on_paper if isinstance(case, Nomination) else case.title,
         _list_cover_lines(container, reader, case),
-        [(one.place, _format_entry_author(container, one.sealed), one.sealed.entry) for one in entries],
+        [
+            (log_entry.place, _format_entry_author(container, log_entry.sealed), log_entry.sealed.entry)
+            for log_entry in log_entries
+        ],
         container.paper_sources.office_of(case.province_id),
         container.paper_sources.get_vietnamese_label,
     )
-    at = entries[-1].sealed.entry.at
-    rendered = container.paper_sources.renderer.render(DocumentKind.CASE_HISTORY, content, at)
-    papers = list_named_papers(container, (one.sealed.entry for one in entries))
+    at = log_entries[-1].sealed.entry.at
+    history_paper = container.paper_sources.renderer.render(DocumentKind.CASE_HISTORY, content, at)
+    papers = list_named_papers(container, (log_entry.sealed.entry for log_entry in log_entries))
 
     def list_attached_files() -> Iterator[tuple[str, BinaryIO]]:
         for name, _, paper in papers:
             if container.store.has(paper.sha256):
                 yield name, container.store.open(paper.sha256)
-        for ballot in ballots:
-            text = count_file.serialize_published_count(container.database.ballot_box.published(ballot))
-            yield f"{ballot}.count.json", BytesIO(text.encode())
-        judged = any("rules_sha256" in one.sealed.entry.facts for one in entries)
-        if judged and isinstance(case, Nomination):
+        for ballot_id in ballot_ids:
+            text = count_file.serialize_published_count(container.database.ballot_box.published(ballot_id))
+            yield f"{ballot_id}.count.json", BytesIO(text.encode())
+        was_judged_by_rules = any("rules_sha256" in log_entry.sealed.entry.facts for log_entry in log_entries)
+        if was_judged_by_rules and isinstance(case, Nomination):
             edition, _ = container.rulebooks.read(case.province_id, case.pack_id)
             if edition.text:
                 yield f"{edition.id}.rules.json", BytesIO(edition.text.encode())
 
-    return build_case_file_zip(proofs, key, list_attached_files(), rendered.pdf, minutes)
+    return build_case_file_zip(proofs, public_key, list_attached_files(), history_paper.pdf, minutes)
 
 
 def _list_cover_lines(container: Container, reader: Reader, case: Nomination | Decision) -> Iterator[tuple[str, str]]:
@@ -131,10 +145,14 @@ def _list_cover_lines(container: Container, reader: Reader, case: Nomination | D
     if isinstance(case, Decision):
         yield wording.format_message("vi", "summary.award"), label("award", case.award_id)
         yield wording.format_message("vi", "summary.stage"), label("stage.decision", case.stage)
-        names = "; ".join(one.honoured_name for one in case.standing[:NAMES_ON_COVER])
-        others = case.names - NAMES_ON_COVER
-        listed = wording.format_message("vi", "summary.and_others", names=names, count=others) if others > 0 else names
-        yield wording.format_message("vi", "summary.recipients"), listed
+        names = "; ".join(recipient.honoured_name for recipient in case.standing[:NAMES_ON_COVER])
+        other_count = case.names - NAMES_ON_COVER
+        recipients_line = (
+            wording.format_message("vi", "summary.and_others", names=names, count=other_count)
+            if other_count > 0
+            else names
+        )
+        yield wording.format_message("vi", "summary.recipients"), recipients_line
         yield from list_grant_lines(wording, "vi", summarise_decision(container.case_queries, case))
         if case.kind is DecisionKind.CANCEL and case.total_vnd:
             yield (
@@ -142,6 +160,7 @@ def _list_cover_lines(container: Container, reader: Reader, case: Nomination | D
                 wording.format_message("vi", "summary.to_recover", vnd=case.total_vnd),
             )
         return
+
     summary = load_summaries_for_today(container.database, container.rulebooks, reader, [case])[case.id]
     award = f"{label('award', summary.award_id)}, {format_year_span(case)}"
     yield wording.format_message("vi", "summary.award"), award
@@ -153,22 +172,27 @@ def _list_minutes(container: Container, case: Nomination) -> Iterator[tuple[str,
     """Yield the minutes of each body that voted on the case: rendered, or the scan of a vote on paper."""
     sources = container.paper_sources
     for vote in load_case_summaries(container.case_queries, container.rulebooks, EVERYTHING, [case])[case.id].votes:
-        voters: BlocRound | Sitting
+        round_or_sitting: BlocRound | Sitting
         if vote.body is Station.BLOC:
-            voters = container.case_queries.get_round(case.round_id)
+            round_or_sitting = container.case_queries.get_round(case.round_id)
             kind = DocumentKind.BLOC_MINUTES
-            if RoundPaper.BLOC_MINUTES in list_round_paper_kinds(voters):
-                pdf = render_round_pdf(sources, voters.id, RoundPaper.BLOC_MINUTES, EVERYTHING)
+            if RoundPaper.BLOC_MINUTES in list_round_paper_kinds(round_or_sitting):
+                pdf = render_round_pdf(sources, round_or_sitting.id, RoundPaper.BLOC_MINUTES, EVERYTHING)
                 yield f"{FILE_NAMES[kind]}.pdf", BytesIO(pdf.content)
         else:
-            voters = container.case_queries.get_sitting(case.sitting_id)
+            round_or_sitting = container.case_queries.get_sitting(case.sitting_id)
             kind = DocumentKind.COUNCIL_MINUTES
-            if SittingPaper.COUNCIL_MINUTES in list_sitting_paper_kinds(voters):
-                pdf = render_sitting_pdf(sources, voters.id, SittingPaper.COUNCIL_MINUTES, EVERYTHING)
+            if SittingPaper.COUNCIL_MINUTES in list_sitting_paper_kinds(round_or_sitting):
+                pdf = render_sitting_pdf(sources, round_or_sitting.id, SittingPaper.COUNCIL_MINUTES, EVERYTHING)
                 yield f"{FILE_NAMES[kind]}.pdf", BytesIO(pdf.content)
-        scans = {one.minutes.sha256: one.minutes for one in list_confirmed_counts(voters.paper_counts)}
-        for scan in (one for one in scans.values() if container.store.has(one.sha256)):
-            yield _build_file_name(FILE_NAMES[kind], scan), container.store.open(scan.sha256)
+
+        scans = {
+            paper_count.minutes.sha256: paper_count.minutes
+            for paper_count in list_confirmed_counts(round_or_sitting.paper_counts)
+        }
+        for scan in scans.values():
+            if container.store.has(scan.sha256):
+                yield _build_file_name(FILE_NAMES[kind], scan), container.store.open(scan.sha256)
 
 
 def _format_entry_author(container: Container, audit_entry: SealedEntry) -> str:
@@ -181,11 +205,13 @@ _EXTENSION_BY_MEDIA_TYPE = {media_type: ending for ending, media_type in MEDIA_T
 def list_named_papers(container: Container, entries: Iterable[Entry]) -> list[tuple[str, Entry, DocumentReference]]:
     """List each attached document once, with its file name and the first audit entry that refers to it."""
     label = container.paper_sources.get_vietnamese_label
-    found = dict[str, tuple[str, Entry, DocumentReference]]()
+    papers_by_hash: dict[str, tuple[str, Entry, DocumentReference]] = {}
     for entry in entries:
-        for paper in (one for one in entry.attachments if one.sha256 not in found):
-            found[paper.sha256] = _build_file_name(label("paper", paper.kind).partition(" (")[0], paper), entry, paper
-    return list(found.values())
+        for paper in entry.attachments:
+            if paper.sha256 not in papers_by_hash:
+                kind_label = label("paper", paper.kind).partition(" (")[0]
+                papers_by_hash[paper.sha256] = _build_file_name(kind_label, paper), entry, paper
+    return list(papers_by_hash.values())
 
 
 def _build_file_name(title: str, paper: DocumentReference) -> str:
