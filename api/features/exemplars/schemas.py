@@ -14,14 +14,21 @@ from suyton.domain.features.exemplars.model import (
 )
 
 EXEMPLAR = Exemplar(
-    *("e-3f9a1c07d2", "bac-kan", "so-noi-vu", NOMINATION.id, "ban-dan-toc"),
-    ExemplarAward(
+    id="e-3f9a1c07d2",
+    province_id="bac-kan",
+    standing_body_id="so-noi-vu",
+    nomination_id=NOMINATION.id,
+    unit_id="ban-dan-toc",
+    award=ExemplarAward(
         award_id=NOMINATION.award_id,
         year=2023,
         honoured_name="Ban Dân tộc",
         names_a_person=False,
         decision_number="01/QĐ-UBND",
     ),
-    *(ExemplarStage.ON_SHOW, AT, "Nhận hồ sơ tại chợ phiên", Sector.ADMINISTRATION),
-    Method((Gain("Thời gian chờ", Decimal(15), Decimal(4), "ngày"),), (MethodStep("Xin lịch chợ", 7),)),
+    stage=ExemplarStage.ON_SHOW,
+    stage_since=AT,
+    title="Nhận hồ sơ tại chợ phiên",
+    sector=Sector.ADMINISTRATION,
+    method=Method((Gain("Thời gian chờ", Decimal(15), Decimal(4), "ngày"),), (MethodStep("Xin lịch chợ", 7),)),
 )

@@ -33,23 +33,26 @@ class ExemplarActs:
         for exemplar in self.database.exemplars.list_exemplars():
             uptake = exemplar.uptakes.get(unit_id)
             if uptake and uptake.confirmed_on and uptake.proof:
-                used = self.database.uploads.list_referring_chains(uptake.proof.sha256)
-                if all(one == round_chain for one in used if one.startswith("round:")):
+                referring_chains = self.database.uploads.list_referring_chains(uptake.proof.sha256)
+                if all(chain == round_chain for chain in referring_chains if chain.startswith("round:")):
                     yield exemplar.title, uptake.proof
 
-    def _record_act(self, id_: str, key: str, request: OnExemplar) -> Receipt:
+    def _record_act(self, exemplar_id: str, key: str, request: OnExemplar) -> Receipt:
         _, act_id, now = get_actor_key_and_time(request.actor, key)
         queries = self.database.case_queries
         visibility = compute_visibility(queries, request.actor, now)
+
         if isinstance(request, OpenExemplar):
             nomination = get_visible_nomination(queries, visibility, request.nomination_id)
             province_id = nomination.province_id
         else:
-            model = queries.get_exemplar(id_)
-            is_visible = may_read_unit_data(visibility, model.unit_id) or model.published_on is not None
-            check_visible(is_visible, "exemplar", id_)
-            province_id = model.province_id
+            exemplar = queries.get_exemplar(exemplar_id)
+            is_visible = may_read_unit_data(visibility, exemplar.unit_id) or exemplar.published_on is not None
+            check_visible(is_visible, "exemplar", exemplar_id)
+            province_id = exemplar.province_id
+
         if isinstance(request, TakeUpExemplar) and request.unit_id not in queries.list_unit_ids([province_id]):
             raise ExemplarElsewhere()
+
         rulebook = self.rulebooks.in_force(province_id).packs()[-1]
-        return self.database.exemplars.apply_request(id_, request, act_id, now, rulebook)
+        return self.database.exemplars.apply_request(exemplar_id, request, act_id, now, rulebook)
