@@ -75,46 +75,53 @@ def check_history_spreadsheet(
 ) -> CheckedHistory:
     """Check the ``worksheets`` that the sandboxed process has read. An unusable file is an error of the preview."""
     setting = check.setting
-    history = HistoryFormat(check.setting, check.mapping)
-    filled = ParsedSpreadsheet(history.build(), check.mapping)
+    history_format = HistoryFormat(check.setting, check.mapping)
+    spreadsheet = ParsedSpreadsheet(history_format.build(), check.mapping)
+
     begin_step(CheckStep.READING)
     try:
         pages = parse_worksheets_from_output(worksheets)
-        owner_id = _find_letterhead_unit(pages, history.units) or setting.province.id
-        saved = check.saved.get(owner_id, SavedMapping())
-        filled = parse_worksheets(pages, filled.spreadsheet_format, check.mapping, saved)
-        check_column_mapping(filled)
+        owner_id = _find_letterhead_unit(pages, history_format.units) or setting.province.id
+        saved_mapping = check.saved.get(owner_id, SavedMapping())
+        spreadsheet = parse_worksheets(pages, spreadsheet.spreadsheet_format, check.mapping, saved_mapping)
+        check_column_mapping(spreadsheet)
     except FileUnusable as error:
-        return describe_unusable_spreadsheet(check, error, filled)
-    filled = _drop_entries_without_facts(filled)
-    ask_about_namesakes(setting, filled.rows, check.mapping.answers.get(SAME_PERSON, {}))
-    reader = HistoryRowReader(setting, history.units)
-    rows = {position: row for position, entry in enumerate(filled.rows) if (row := reader.read_row(entry))}
+        return describe_unusable_spreadsheet(check, error, spreadsheet)
+
+    spreadsheet = _drop_entries_without_facts(spreadsheet)
+    ask_about_namesakes(setting, spreadsheet.rows, check.mapping.answers.get(SAME_PERSON, {}))
+    reader = HistoryRowReader(setting, history_format.units)
+    rows_by_position = {}
+    for position, entry in enumerate(spreadsheet.rows):
+        if row := reader.read_row(entry):
+            rows_by_position[position] = row
+
     begin_step(CheckStep.COMPARING)
-    faults = [*islice(find_discipline_errors(filled.tables, check.complete_years), NAMES_SHOWN), *reader.faults]
-    findings, batches = _plan_import(check, filled, rows, faults, imports)
-    preview = build_spreadsheet_preview(setting, filled, findings, check.row_filter)
+    faults = [*islice(find_discipline_errors(spreadsheet.tables, check.complete_years), NAMES_SHOWN), *reader.faults]
+    findings, batches = _plan_import(check, spreadsheet, rows_by_position, faults, imports)
+    preview = build_spreadsheet_preview(setting, spreadsheet, findings, check.row_filter)
     if check.stored_batches is not None:
-        differences = _compare_with_import(check, check.stored_batches, filled, rows)
+        differences = _compare_with_import(check, check.stored_batches, spreadsheet, rows_by_position)
         warnings = [setting.say("list.imported_differently")] if differences and check.is_imported else []
         preview = replace(preview, differences=differences, warnings=[*warnings, *preview.warnings])
+
     error_count = len(format_grouped_cell_errors(setting, findings.faults))
     return CheckedHistory(
         preview=preview,
         error_count=error_count,
         batches=batches,
         owner_id=owner_id,
-        corrections=filled.collect_reusable_corrections(),
+        corrections=spreadsheet.collect_reusable_corrections(),
     )
 
 
 def describe_unusable_spreadsheet(
     check: HistoryCheck, error: FileUnusable, filled: ParsedSpreadsheet | None = None
 ) -> CheckedHistory:
-    filled = filled or ParsedSpreadsheet(HistoryFormat(check.setting, check.mapping).build(), check.mapping)
+    spreadsheet = filled or ParsedSpreadsheet(HistoryFormat(check.setting, check.mapping).build(), check.mapping)
     findings = SpreadsheetFindings(faults=[CellError("", f"cell_fault.{error.code}", error.facts)])
     return CheckedHistory(
-        preview=build_spreadsheet_preview(check.setting, filled, findings, check.row_filter),
+        preview=build_spreadsheet_preview(check.setting, spreadsheet, findings, check.row_filter),
         error_count=1,
         batches=(),
         owner_id="",
@@ -123,26 +130,30 @@ def describe_unusable_spreadsheet(
 
 
 def _compare_with_import(
-    check: HistoryCheck, batches: Sequence[bytes], filled: ParsedSpreadsheet, rows: Mapping[int, HistoryRow]
+    check: HistoryCheck, batches: Sequence[bytes], spreadsheet: ParsedSpreadsheet, rows: Mapping[int, HistoryRow]
 ) -> list[PlannedChange]:
-    stored = (change for batch in batches for change in decode_batch(batch))
-    waiting = {entry.values["name"] for position, entry in enumerate(filled.rows) if position not in rows}
-    has_dates = any(map(is_date_or_year, {text for entry in filled.rows for text in entry.unread}))
-    found = list_differences(check.setting, stored, rows.values(), waiting, has_unread_dates=has_dates)
+    stored_changes = (change for batch in batches for change in decode_batch(batch))
+    waiting_names = {entry.values["name"] for position, entry in enumerate(spreadsheet.rows) if position not in rows}
+    unread_texts = {text for entry in spreadsheet.rows for text in entry.unread}
+    has_dates = any(map(is_date_or_year, unread_texts))
+    differences = list_differences(
+        check.setting, stored_changes, rows.values(), waiting_names, has_unread_dates=has_dates
+    )
+
     years = find_complete_years(decode_batch(batches[0]))
     if years and years != check.complete_years:
-        found.insert(0, PlannedChange(check.setting.say("list.other_complete_years"), f"{years[0]}–{years[-1]}"))
-    return found
+        differences.insert(0, PlannedChange(check.setting.say("list.other_complete_years"), f"{years[0]}–{years[-1]}"))
+    return differences
 
 
-def _drop_entries_without_facts(filled: ParsedSpreadsheet) -> ParsedSpreadsheet:
+def _drop_entries_without_facts(spreadsheet: ParsedSpreadsheet) -> ParsedSpreadsheet:
     """Move the entries that have neither a fact nor an error from ``rows`` to ``dropped``."""
 
     def has_fact(entry: SpreadsheetEntry) -> bool:
         return bool(entry.faults) or any(entry.values[name] for name in FACTS)
 
-    dropped = (*filled.dropped, *filterfalse(has_fact, filled.rows))
-    return replace(filled, rows=tuple(filter(has_fact, filled.rows)), dropped=dropped)
+    dropped_entries = (*spreadsheet.dropped, *filterfalse(has_fact, spreadsheet.rows))
+    return replace(spreadsheet, rows=tuple(filter(has_fact, spreadsheet.rows)), dropped=dropped_entries)
 
 
 def _find_letterhead_unit(pages: Sequence[WorksheetPage], units: UnitFinder) -> str:
@@ -153,57 +164,83 @@ def _find_letterhead_unit(pages: Sequence[WorksheetPage], units: UnitFinder) -> 
 
 def _plan_import(
     check: HistoryCheck,
-    filled: ParsedSpreadsheet,
+    spreadsheet: ParsedSpreadsheet,
     rows: Mapping[int, HistoryRow],
     faults: list[CellError],
     imports: SqlHistoryImports,
 ) -> tuple[SpreadsheetFindings, list[bytes]]:
-    """Plan the import and return its findings and encoded batches; ``rows`` is keyed by index in ``filled.rows``."""
+    """Plan the import; return its findings and encoded batches. ``rows`` is keyed by index in ``spreadsheet.rows``."""
     setting = check.setting
     positions = list(rows)
-    warnings = [setting.say("list.years_stay_open")] if filled.rows and not check.complete_years else []
-    warnings += islice(warn_of_rival_titles(setting, filled), NAMES_SHOWN)
+    warnings = [setting.say("list.years_stay_open")] if spreadsheet.rows and not check.complete_years else []
+    warnings += islice(warn_of_rival_titles(setting, spreadsheet), NAMES_SHOWN)
     if faults or not rows:
-        return SpreadsheetFindings(
-            faults=faults or [CellError("", "cell_fault.no_history_rows", {})], warnings=warnings
-        ), []
+        faults = faults or [CellError("", "cell_fault.no_history_rows", {})]
+        return SpreadsheetFindings(faults=faults, warnings=warnings), []
+
     plan = imports.plan_import(
         list(rows.values()), setting.province.standing_body_id, check.complete_years, setting.awards
     )
     if plan.conflicts:
-        conflicts = (filled.rows[positions[at]] for at in plan.conflicts)
-        faults = [entry.build_cell_error("rating", "cell_fault.rating_conflict") for entry in conflicts]
+        conflicting_entries = (spreadsheet.rows[positions[row_index]] for row_index in plan.conflicts)
+        faults = [entry.build_cell_error("rating", "cell_fault.rating_conflict") for entry in conflicting_entries]
         return SpreadsheetFindings(faults=faults, warnings=warnings), []
-    results = {positions[at]: RowResult(setting.say("list.kept_apart")) for at in plan.kept_apart}
-    results |= {positions[at]: RowResult(is_known=True) for at in plan.known}
+
+    results = {positions[row_index]: RowResult(setting.say("list.kept_apart")) for row_index in plan.kept_apart}
+    results |= {positions[row_index]: RowResult(is_known=True) for row_index in plan.known}
+
     batches = encode_batches(plan.changes)
     digest = sha256()
     for batch in batches:
         digest.update(gzip.decompress(batch))
+
     summary = list(_summarize_plan(check, plan))
-    return SpreadsheetFindings(
+    findings = SpreadsheetFindings(
         summary=summary, hashes=[digest.hexdigest()[:16]], results=results, warnings=warnings
-    ), batches
+    )
+    return findings, batches
 
 
 def _summarize_plan(check: HistoryCheck, plan: HistoryPlan) -> Iterator[tuple[str, str]]:
-    ctx = check.setting
-    changes = plan.changes
+    """Yield, for each kind of change that the import makes, a sentence with its count and the first few names."""
+    for kind, (count, names) in _count_changes_by_kind(check, plan).items():
+        if count:
+            shown_names = names[:NAMES_SHOWN]
+            if len(names) > NAMES_SHOWN:
+                shown_names.append("…")
+            yield check.setting.say(f"history_change.{kind}", count=str(count)), "; ".join(shown_names)
+
+
+def _count_changes_by_kind(check: HistoryCheck, plan: HistoryPlan) -> dict[str, tuple[int, list[str]]]:
+    """Map each kind of change to its count and the names of what it concerns."""
+    setting = check.setting
+    counts_by_award_id: Counter[str] = Counter()
+    counts_by_workplace_without_unit: Counter[str] = Counter()
+    namesake_names = []
+    closed_record_count = 0
+    for change in plan.changes:
+        subject = change.subject
+        for honour in change.honours:
+            counts_by_award_id[honour.award_id] += 1
+        if change.namesake_id:
+            namesake_names.append(", ".join(filter(None, (subject.name, subject.workplace))))
+        if subject.unit_id == setting.province.id:
+            counts_by_workplace_without_unit[subject.workplace] += 1
+        if change.closed_years:
+            closed_record_count += 1
+
+    award_names = [
+        f"{setting.get_label('award', award_id)} ({count})" for award_id, count in counts_by_award_id.most_common()
+    ]
+    workplaces = [workplace for workplace, _ in counts_by_workplace_without_unit.most_common() if workplace]
     years = check.complete_years
-    awards = Counter(honour.award_id for change in changes for honour in change.honours)
-    namesakes = [change.subject for change in changes if change.namesake_id]
-    unplaced = Counter(one.subject.workplace for one in changes if one.subject.unit_id == ctx.province.id)
-    lines = {
-        "awards": (awards.total(), [f"{ctx.get_label('award', id_)} ({n})" for id_, n in awards.most_common()]),
-        "ratings": (sum(len(change.ratings) for change in changes), []),
-        "initiatives": (sum(len(change.initiatives) for change in changes), []),
+    return {
+        "awards": (counts_by_award_id.total(), award_names),
+        "ratings": (sum(len(change.ratings) for change in plan.changes), []),
+        "initiatives": (sum(len(change.initiatives) for change in plan.changes), []),
         "records": (plan.new_record_count, []),
-        "namesakes": (len(namesakes), [", ".join(filter(None, (one.name, one.workplace))) for one in namesakes]),
-        "unplaced": (unplaced.total(), [name for name, _ in unplaced.most_common() if name]),
-        "closed": (sum(bool(one.closed_years) for one in changes), [f"{years[0]}–{years[-1]}"] if years else []),
+        "namesakes": (len(namesake_names), namesake_names),
+        "unplaced": (counts_by_workplace_without_unit.total(), workplaces),
+        "closed": (closed_record_count, [f"{years[0]}–{years[-1]}"] if years else []),
         "known": (plan.known_fact_count, []),
     }
-    for kind, (count, names) in lines.items():
-        if count:
-            more = ["…"] if len(names) > NAMES_SHOWN else []
-            yield ctx.say(f"history_change.{kind}", count=str(count)), "; ".join(names[:NAMES_SHOWN] + more)

@@ -62,12 +62,15 @@ class HistoryFormat:
         self._setting = setting
         self._mapping = mapping
         self.units = UnitFinder(setting)
-        names = (
-            (rule, (rule.name_vi, rule.name_en)[:: 1 if setting.language == "vi" else -1]) for rule in setting.awards
-        )
-        self._award_choices = {name: rule.id for rule, both in names for name in both}
+
+        self._award_choices: dict[str, str] = {}
+        for rule in setting.awards:
+            names = (rule.name_vi, rule.name_en) if setting.language == "vi" else (rule.name_en, rule.name_vi)
+            for name in names:
+                self._award_choices[name] = rule.id
         self._award_ids = index_awards_by_name(setting.awards)
         self._awards = AwardReader(setting.province_names, set(self._award_choices.values()))
+
         self._read_years = cache(self._read_year_text)
         self._split_name = cache(self._split_name_cell)
         self._name_award = cache(self._join_award_and_bodies)
@@ -135,10 +138,15 @@ class HistoryFormat:
     def _list_recipient_columns(self) -> list[Column]:
         """List the columns about the recipient. The unit choices include the province, for records without a unit."""
         setting = self._setting
-        present = {names[0]: unit_id for unit_id, names in reversed(list(setting.unit_names.items()))}
-        ended = {unit_id: names[0] for unit_id, names in setting.unit_names.items() if present[names[0]] != unit_id}
-        units = dict(sorted(present.items())) | {f"{name} ({id_})": id_ for id_, name in ended.items()}
-        workplace = "(tên )?(đơn vị|cơ quan)( đơn vị)?( công tác)?$|nơi (công tác|làm)|địa chỉ|phòng ban|bộ phận|(khoa )?phòng$|trường$"
+        unit_ids_by_name = {names[0]: unit_id for unit_id, names in reversed(list(setting.unit_names.items()))}
+        repeated_names_by_unit_id = {
+            unit_id: names[0] for unit_id, names in setting.unit_names.items() if unit_ids_by_name[names[0]] != unit_id
+        }
+        unit_choices = dict(sorted(unit_ids_by_name.items())) | {
+            f"{name} ({unit_id})": unit_id for unit_id, name in repeated_names_by_unit_id.items()
+        }
+        workplace_pattern = "(tên )?(đơn vị|cơ quan)( đơn vị)?( công tác)?$|nơi (công tác|làm)|địa chỉ|phòng ban|bộ phận|(khoa )?phòng$|trường$"
+
         return [
             build_name_column(setting, NAME),
             build_subject_kind_column(setting, self._map_labels_to_codes("subject_kind", SubjectKind), NAME),
@@ -163,16 +171,16 @@ class HistoryFormat:
             Column(
                 "workplace",
                 self._heading("workplace"),
-                30,
-                clues=Clues(workplace, spans_rows=True, repeats=True),
+                width=30,
+                clues=Clues(workplace_pattern, spans_rows=True, repeats=True),
                 has_names=True,
                 shown_under="unit",
             ),
             Column(
                 "unit",
                 self._heading("unit"),
-                30,
-                units | {setting.say("list.no_unit"): setting.province.id},
+                width=30,
+                choices=unit_choices | {setting.say("list.no_unit"): setting.province.id},
                 parse=self._read_unit,
                 derived_from="workplace",
                 asks_if_empty=True,
@@ -183,33 +191,33 @@ class HistoryFormat:
         ]
 
     def _list_fact_columns(self) -> list[Column]:
-        year = "năm( học| kt| khen( thưởng)?| thi đua| xét| đạt| được( khen| tặng| công nhận).*| công nhận| tặng)?$|các năm( đạt)?$|niên khóa"
-        award = "hình thức|danh hiệu|(mức|loại|tên|nội dung) khen|(kết quả |thành tích )?(thi đua )?khen thưởng($| (năm|cấp|của|đã|\\d))"
-        ratings = self._map_labels_to_codes("rating_level", RatingLevel)
-        levels = ratings | {level: level for level in ratings.values()}  # programs write the code
+        year_pattern = "năm( học| kt| khen( thưởng)?| thi đua| xét| đạt| được( khen| tặng| công nhận).*| công nhận| tặng)?$|các năm( đạt)?$|niên khóa"
+        award_pattern = "hình thức|danh hiệu|(mức|loại|tên|nội dung) khen|(kết quả |thành tích )?(thi đua )?khen thưởng($| (năm|cấp|của|đã|\\d))"
+        rating_choices = self._map_labels_to_codes("rating_level", RatingLevel)
+        levels_by_text = rating_choices | {level: level for level in rating_choices.values()}  # programs write the code
         return [
             Column(
                 "year",
                 self._heading("year"),
-                10,
+                width=10,
                 is_needed=True,
                 parse=self._read_years,
                 not_understood="cell_fault.no_past_year",
                 ambiguous="cell_fault.which_year",
                 asks_if_empty=True,
                 lists_values=True,
-                clues=Clues(year, read_label=labels.read_year_label, spans_rows=True, repeats=True),
+                clues=Clues(year_pattern, read_label=labels.read_year_label, spans_rows=True, repeats=True),
             ),
             Column(
                 "award",
                 self._heading("award"),
-                44,
-                self._award_choices,
+                width=44,
+                choices=self._award_choices,
                 parse=self._read_award,
                 not_understood="cell_fault.no_own_award",
                 keeps_other_texts=True,
                 clues=Clues(
-                    award, recognize=find_award_name, read_label=labels.read_award_label, split=split_award_cell
+                    award_pattern, recognize=find_award_name, read_label=labels.read_award_label, split=split_award_cell
                 ),
             ),
             Column(
@@ -223,9 +231,11 @@ class HistoryFormat:
             Column(
                 "rating",
                 self._heading("rating"),
-                30,
-                ratings,
-                parse=lambda text: Read(levels[text]) if text in levels else history_phrases.read_rating(text),
+                width=30,
+                choices=rating_choices,
+                parse=lambda text: (
+                    Read(levels_by_text[text]) if text in levels_by_text else history_phrases.read_rating(text)
+                ),
                 clues=Clues(
                     labels.RATING_HEADING,
                     recognize=history_phrases.guess_rating,
@@ -241,7 +251,7 @@ class HistoryFormat:
             Column(
                 "initiative",
                 self._heading("initiative"),
-                40,
+                width=40,
                 clues=Clues(labels.INITIATIVE_HEADING, repeats=True),
                 shown_under="award",
             ),
@@ -262,14 +272,14 @@ class HistoryFormat:
         ]
 
     def _list_decision_columns(self) -> list[Column]:
-        number = "(số |ngày |tháng |năm |và |ký hiệu |của |theo )*(?<!ngày )(?<!năm )(quyết định|q[đd])|số (ngày |tháng |năm |và )+(quyết định|q[đd]|ký|ban hành)|số (ký )?hiệu$|số$"
-        body = "(cơ quan|cấp|đơn vị|nơi|người|thẩm quyền) (ra |ký )?(quyết định|q[đd]|ban hành|khen|tặng|ký|cấp$|công nhận)|cấp$"
+        number_pattern = "(số |ngày |tháng |năm |và |ký hiệu |của |theo )*(?<!ngày )(?<!năm )(quyết định|q[đd])|số (ngày |tháng |năm |và )+(quyết định|q[đd]|ký|ban hành)|số (ký )?hiệu$|số$"
+        body_pattern = "(cơ quan|cấp|đơn vị|nơi|người|thẩm quyền) (ra |ký )?(quyết định|q[đd]|ban hành|khen|tặng|ký|cấp$|công nhận)|cấp$"
         return [
             Column(
                 "decision_number",
                 self._heading("decision_number"),
                 parse=lambda text: NotUnderstood() if UNCLEAR_MARK in text else Read(text),
-                clues=Clues(number, read_label=labels.read_decision_label, repeats=True),
+                clues=Clues(number_pattern, read_label=labels.read_decision_label, repeats=True),
             ),
             Column(
                 "decided_on",
@@ -286,8 +296,8 @@ class HistoryFormat:
             Column(
                 "decided_by",
                 self._heading("decided_by"),
-                30,
-                clues=Clues(body, repeats=True),
+                width=30,
+                clues=Clues(body_pattern, repeats=True),
                 shown_under="decision_number",
             ),
         ]
@@ -296,8 +306,12 @@ class HistoryFormat:
 
     def _read_year_text(self, text: str) -> Reading:
         """Parse a text as years; if `UNCLEAR_MARK` joins alternatives, return NotUnderstood with each as a choice."""
-        readings = [history_phrases.read_years(one, self._setting.today) for one in text.split(UNCLEAR_MARK)]
-        return NotUnderstood(tuple(filter(None, map(get_value, readings)))) if readings[1:] else readings[0]
+        readings = [
+            history_phrases.read_years(alternative, self._setting.today) for alternative in text.split(UNCLEAR_MARK)
+        ]
+        if len(readings) == 1:
+            return readings[0]
+        return NotUnderstood(tuple(filter(None, map(get_value, readings))))
 
     def _read_unit(self, text: str) -> Reading:
         if text in self._setting.unit_names or text == self._setting.province.id:
@@ -310,8 +324,8 @@ class HistoryFormat:
             return Read(self._award_choices.get(text, text))
         if UNCLEAR_MARK in text or says_not_granted(text):
             return NotUnderstood()
-        if known := self._award_ids.get(canonicalize_award_name(text)):
-            return Read(known)
+        if award_id := self._award_ids.get(canonicalize_award_name(text)):
+            return Read(award_id)
         reading = self._awards.read(text)
         return Guessed(reading.value) if isinstance(reading, Read) and self._is_answered(text) else reading
 
@@ -326,16 +340,16 @@ class HistoryFormat:
         """
         lines = [trim(re.sub(r"(?i)^đơn vị:|\(\d+[^()]*\)", "", line)) for line in label.splitlines()]
         for line in reversed(lines):
-            place, unit = self.units.split_workplace(line)
-            unit_id = self.units.find_unit(unit)
-            is_collector = find_all(
+            place, unit_name = self.units.split_workplace(line)
+            unit_id = self.units.find_unit(unit_name)
+            is_compiling_office = find_all(
                 "thi đua|(ủy ban nhân dân|ubnd) (tỉnh|thành phố)|^tập thể|^hộ|^cơ sở$", normalize_heading_text(line)
             )
             if unit_id == self._setting.province.standing_body_id and line.isupper():
                 continue
             if unit_id and find_all("quyết định|danh sách|kèm theo|căn cứ", normalize_phrase(place)):
-                return fix_all_caps(unit)  # the other words are no workplace
-            if unit_id or (office_phrases.is_unit_name(line) and not (is_collector or find_award_name(line))):
+                return fix_all_caps(unit_name)  # the other words are no workplace
+            if unit_id or (office_phrases.is_unit_name(line) and not (is_compiling_office or find_award_name(line))):
                 return fix_all_caps(line)
         return ""
 
@@ -365,74 +379,83 @@ class HistoryFormat:
     def _split_name_cell(self, text: str) -> tuple[office_phrases.PersonCell, str]:
         """Split a cell into a person's name, the post and workplace after it, and a stage name in brackets."""
         person = office_phrases.split_person_cell(text)
-        first, rest = split_at_first_separator(person.name)
-        beside = rest.replace("\n", ", ")
-        is_second_person = office_phrases.names_another_person(beside) or (
-            is_single_person_name(beside) and has_common_family_name(beside)
+        first_part, rest = split_at_first_separator(person.name)
+        text_after_name = rest.replace("\n", ", ")
+        is_second_person = office_phrases.names_another_person(text_after_name) or (
+            is_single_person_name(text_after_name) and has_common_family_name(text_after_name)
         )
-        if rest and is_single_person_name(strip_namesake_suffix(first)) and not is_second_person:
-            person = replace(person, name=first, post=", ".join(filter(None, (beside, person.post))))
+        if rest and is_single_person_name(strip_namesake_suffix(first_part)) and not is_second_person:
+            person = replace(person, name=first_part, post=", ".join(filter(None, (text_after_name, person.post))))
+
         name, stage_names = office_phrases.split_stage_names(person.name)
         return replace(person, name=name), stage_names
 
     def _refine_recipient(self, texts: dict[str, str], find_code: FindCode) -> str:
         """Determine and return the recipient's kind; move a person's honorific, post and alias out of the name cell."""
         cell = texts[NAME]
-        stated = find_code("subject_kind", texts["subject_kind"])
+        stated_kind = find_code("subject_kind", texts["subject_kind"])
         person, alias = self._split_name(cell)
-        if stated or not texts["subject_kind"]:
-            is_unit = not stated and self.units.find_unit(cell)
+        if stated_kind or not texts["subject_kind"]:
+            is_unit = not stated_kind and self.units.find_unit(cell)
             has_personal_data = texts["birth"] or texts["honorific"]
-            is_whole = (
-                person.honorific or office_phrases.is_unit_name(cell) or stated not in {"", SubjectKind.INDIVIDUAL}
+            is_whole_cell_a_name = (
+                person.honorific or office_phrases.is_unit_name(cell) or stated_kind not in {"", SubjectKind.INDIVIDUAL}
             )
-            name = cell if is_whole else person.name
-            reading = Read(SubjectKind.COLLECTIVE) if is_unit else self._read_kind(name, stated)
-            if has_personal_data and not stated and not isinstance(reading, Read):
+            name = cell if is_whole_cell_a_name else person.name
+            reading = Read(SubjectKind.COLLECTIVE) if is_unit else self._read_kind(name, stated_kind)
+            if has_personal_data and not stated_kind and not isinstance(reading, Read):
                 reading = Read(SubjectKind.INDIVIDUAL)
             texts["subject_kind"] = choose_subject_kind_text(name, reading)
+
         kind = find_code("subject_kind", texts["subject_kind"])
         if kind == SubjectKind.INDIVIDUAL:
-            texts[NAME], texts["honorific"] = person.name, texts["honorific"] or person.honorific
+            texts[NAME] = person.name
+            texts["honorific"] = texts["honorific"] or person.honorific
             texts["post"] = ", ".join(filter(None, (texts["post"], person.post))).replace("\n", ", ")
             texts["other_detail"] = ", ".join(filter(None, (texts["other_detail"], alias)))
         else:
-            for name in ("birth", "staff_number", "honorific"):
-                del texts[name]
+            for field_id in ("birth", "staff_number", "honorific"):
+                del texts[field_id]
+
         if self._mapping.fix_capitals:
             texts[NAME] = fix_all_caps(texts[NAME], is_person=kind in NON_UNIT_SUBJECT_KINDS)
         return kind
 
     def _refine_workplace(self, texts: dict[str, str], kind: str) -> Iterator[str]:
         """Fill in the workplace and unit in ``texts``; yield "unit" if the unit came from a title or group row."""
-        units = self.units
+        unit_finder = self.units
         section = texts.pop(SECTION, "")
         workplace = texts["workplace"].replace("\n", ", ")
         if workplace and office_phrases.is_job_title(workplace) and not office_phrases.is_unit_name(workplace):
-            post, workplace = units.split_post(workplace)
+            post, workplace = unit_finder.split_post(workplace)
             texts["post"] = texts["post"] or post
         elif not workplace:
-            texts["post"], workplace = units.split_post(texts["post"].replace("\n", ", "))
+            texts["post"], workplace = unit_finder.split_post(texts["post"].replace("\n", ", "))
+
         if kind not in NON_UNIT_SUBJECT_KINDS:
-            name, unit = units.split_workplace(texts[NAME].replace("\n", ", "))
-            if unit and not name:
-                texts["unit"] = unit
+            name, unit_name = unit_finder.split_workplace(texts[NAME].replace("\n", ", "))
+            if unit_name and not name:
+                texts["unit"] = unit_name
                 texts["workplace"] = ""
                 return
-            if unit and not workplace:  # “Phòng Kế hoạch, Sở Y tế”
+            if unit_name and not workplace:  # “Phòng Kế hoạch, Sở Y tế”
                 texts[NAME] = name
-                workplace = unit
-        place, unit = units.split_workplace(workplace)
-        if unit and section and not texts["unit"] and units.may_be_division(workplace, section):
+                workplace = unit_name
+
+        place, unit_name = unit_finder.split_workplace(workplace)
+        if unit_name and section and not texts["unit"] and unit_finder.may_be_division(workplace, section):
             place = workplace
-            unit = ""
-        if section and not (unit or texts["unit"]):
-            section_place, unit = units.split_workplace(section)
+            unit_name = ""
+        if section and not (unit_name or texts["unit"]):
+            section_place, unit_name = unit_finder.split_workplace(section)
             place = place or section_place
             yield "unit"
-        is_other_unit = unit and texts["unit"] and units.find_unit(unit) != units.find_unit(texts["unit"])
+
+        is_other_unit = (
+            unit_name and texts["unit"] and unit_finder.find_unit(unit_name) != unit_finder.find_unit(texts["unit"])
+        )
         texts["workplace"] = workplace if is_other_unit else place
-        texts["unit"] = texts["unit"] or unit or place
+        texts["unit"] = texts["unit"] or unit_name or place
 
     def _join_award_and_bodies(self, text: str, body: str, number: str, awarding_body: str) -> str:
         """Return the award's name, with the row's awarding bodies appended if the name alone is ambiguous.
@@ -441,33 +464,44 @@ class HistoryFormat:
         else ``awarding_body``) and from the suffix of the decision's ``number``.
         """
         is_known = UNCLEAR_MARK not in text and canonicalize_award_name(text) in self._award_ids
-        is_kept = is_known or UNCLEAR_MARK in text or says_not_granted(text) or self._is_answered(text)
-        name = text if is_kept else strip_lead_in(text)
+        keeps_whole_text = is_known or UNCLEAR_MARK in text or says_not_granted(text) or self._is_answered(text)
+        name = text if keeps_whole_text else strip_lead_in(text)
         if UNCLEAR_MARK in text or not depends_on_body(name):
             return name
+
         awarding_bodies = [body or awarding_body, history_phrases.read_decision_symbol(number)]
-        kinds = [self._awards.classify_body(one) for one in awarding_bodies]
-        if kinds[1] is AwardingBody.UNNAMED or (kinds[0] is kinds[1]):
+        stated_kind, kind_from_number = map(self._awards.classify_body, awarding_bodies)
+        if kind_from_number is AwardingBody.UNNAMED or stated_kind is kind_from_number:
             awarding_bodies.pop()
-        joined = BODY_MARK.join((name, *filter(None, awarding_bodies)))
-        own = self._read_award(name)
-        return name if isinstance(own, Read) and own == self._awards.read(joined) else joined
+
+        name_with_bodies = BODY_MARK.join((name, *filter(None, awarding_bodies)))
+        reading_of_name = self._read_award(name)
+        return (
+            name
+            if isinstance(reading_of_name, Read) and reading_of_name == self._awards.read(name_with_bodies)
+            else name_with_bodies
+        )
 
     def _refine_award(self, texts: dict[str, str], kind: str, find_code: FindCode) -> None:
-        written = texts["award"]
+        """Normalize the award's name in ``texts``, and fill in the kind and deciding body that its wording implies."""
+        award_text = texts["award"]
         awarding_body = texts.pop(labels.AWARDING_BODY, "")
-        if not written:
+        if not award_text:
             return
-        texts["award"] = self._name_award(written, texts["decided_by"], texts["decision_number"], awarding_body)
-        texts["kind"] = texts["kind"] or history_phrases.guess_commendation_kind(written)
+
+        texts["award"] = self._name_award(award_text, texts["decided_by"], texts["decision_number"], awarding_body)
+        texts["kind"] = texts["kind"] or history_phrases.guess_commendation_kind(award_text)
         award_id = find_code("award", texts["award"])
         if award_id == "advanced_worker" and kind and kind not in NON_UNIT_SUBJECT_KINDS:
             texts["award"] = "advanced_labour_collective"  # both are shortened to “LĐTT”
-        elif award_id == "letter_of_praise" and (found := _LETTER_OF_PRAISE.fullmatch(texts["award"])):
-            body = find_body(found[2])
-            is_body = is_body_name(body) or f"của {body}" in found[2] or (body[:1].isupper() and not body.isupper())
+        elif award_id == "letter_of_praise" and (match := _LETTER_OF_PRAISE.fullmatch(texts["award"])):
+            award_name, text_after_name = match.groups()
+            body = find_body(text_after_name)
+            is_body = (
+                is_body_name(body) or f"của {body}" in text_after_name or (body[:1].isupper() and not body.isupper())
+            )
             texts["decided_by"] = texts["decided_by"] or (body if is_body else "")
-            texts["award"] = self._shorten_award(texts["award"], found[1])
+            texts["award"] = self._shorten_award(texts["award"], award_name)
         else:
             texts["award"] = self._shorten_award(texts["award"], strip_purpose(texts["award"]))
 

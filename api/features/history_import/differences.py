@@ -41,44 +41,55 @@ def list_differences(
     ``waiting_names`` have a row with an unanswered question, and are not compared. A stored date of birth may
     predate the import, so its absence from the parsed rows is a difference only if ``has_unread_dates`` is set.
     """
-    before: defaultdict[str, list[tuple[Subject, _DescribedFact]]] = defaultdict(list)
+    stored_facts_by_name: defaultdict[str, list[tuple[Subject, _DescribedFact]]] = defaultdict(list)
     for change in stored:
         facts = (*change.facts, *change.copies, *(change.overlap.facts if change.overlap else ()))
-        before[build_name_key(change.subject.name)] += ((change.subject, _describe_fact(setting, one)) for one in facts)
-    today: defaultdict[str, list[tuple[SubjectIdentity, _DescribedFact]]] = defaultdict(list)
+        stored_facts_by_name[build_name_key(change.subject.name)] += (
+            (change.subject, _describe_fact(setting, fact)) for fact in facts
+        )
+
+    parsed_facts_by_name: defaultdict[str, list[tuple[SubjectIdentity, _DescribedFact]]] = defaultdict(list)
     for row in rows:
-        today[build_name_key(row.identity.name)] += ((row.identity, _describe_fact(setting, one)) for one in row.facts)
-    waiting = set(map(build_name_key, waiting_names))
-    found = [PlannedChange(setting.say("list.not_compared"), "; ".join(sorted(waiting_names)[:20]))] if waiting else []
-    found += [
-        line
-        for key in {**before, **today}
-        if key not in waiting
-        for line in _compare_namesakes(setting, before[key], today[key], has_unread_dates)
-    ]
-    more = len(found) - MAX_DIFFERENCES_SHOWN
-    return found[:MAX_DIFFERENCES_SHOWN] + (
-        [PlannedChange(setting.say("list.more_differences", count=more), "")] if more > 0 else []
-    )
+        parsed_facts_by_name[build_name_key(row.identity.name)] += (
+            (row.identity, _describe_fact(setting, fact)) for fact in row.facts
+        )
+
+    differences = []
+    waiting_name_keys = set(map(build_name_key, waiting_names))
+    if waiting_name_keys:
+        differences.append(PlannedChange(setting.say("list.not_compared"), "; ".join(sorted(waiting_names)[:20])))
+    for name_key in {**stored_facts_by_name, **parsed_facts_by_name}:
+        if name_key not in waiting_name_keys:
+            differences += _compare_namesakes(
+                setting, stored_facts_by_name[name_key], parsed_facts_by_name[name_key], has_unread_dates
+            )
+
+    shown_differences = differences[:MAX_DIFFERENCES_SHOWN]
+    hidden_count = len(differences) - MAX_DIFFERENCES_SHOWN
+    if hidden_count > 0:
+        shown_differences.append(PlannedChange(setting.say("list.more_differences", count=hidden_count), ""))
+    return shown_differences
 
 
 def _compare_namesakes(
     setting: HistoryImportContext,
-    before: list[tuple[Subject, _DescribedFact]],
-    today: list[tuple[SubjectIdentity, _DescribedFact]],
+    stored_facts: list[tuple[Subject, _DescribedFact]],
+    parsed_facts: list[tuple[SubjectIdentity, _DescribedFact]],
     needs_birth: bool,
 ) -> Iterator[PlannedChange]:
+    """Yield the facts of one name that are only stored, and then those that are only in the file."""
+
     def fits(identity: SubjectIdentity, record: Subject) -> bool:
         is_nowhere = record.unit_id == setting.province.id and not record.workplace
         lacks_workplace = is_nowhere and identity.workplace
         has_other_birth = needs_birth and record.birth and not identity.birth
         return _fits(identity, record) and not (lacks_workplace or has_other_birth)
 
-    for record, fact in dict.fromkeys(before):
-        if not any(fact.covers(other) and fits(identity, record) for identity, other in today):
+    for record, fact in dict.fromkeys(stored_facts):
+        if not any(fact.covers(parsed_fact) and fits(identity, record) for identity, parsed_fact in parsed_facts):
             yield PlannedChange(setting.say("list.only_stored"), f"{_describe_recipient(setting, record)}: {fact}")
-    for identity, fact in dict.fromkeys(today):
-        if not any(other.covers(fact) and fits(identity, record) for record, other in before):
+    for identity, fact in dict.fromkeys(parsed_facts):
+        if not any(stored_fact.covers(fact) and fits(identity, record) for record, stored_fact in stored_facts):
             yield PlannedChange(setting.say("list.only_read"), f"{_describe_recipient(setting, identity)}: {fact}")
 
 
@@ -87,7 +98,8 @@ def _fits(identity: SubjectIdentity, record: Subject) -> bool:
 
     The workplace is not compared if the row has a date of birth or a staff number.
     """
-    is_person, was_person = (one.kind is SubjectKind.INDIVIDUAL for one in (identity, record))
+    is_person = identity.kind is SubjectKind.INDIVIDUAL
+    was_person = record.kind is SubjectKind.INDIVIDUAL
     has_workplace = (
         identity.birth
         or identity.staff_number
@@ -102,10 +114,19 @@ def _fits(identity: SubjectIdentity, record: Subject) -> bool:
     )
 
 
-def _describe_recipient(setting: HistoryImportContext, one: Subject | SubjectIdentity) -> str:
-    unit = setting.unit_names[one.unit_id][0] if one.unit_id in setting.unit_names else setting.say("list.no_unit")
-    details = setting.get_label("subject_kind", one.kind), format_birth(one.birth), one.workplace, unit
-    return f"{one.name} ({', '.join(filter(None, details))})"
+def _describe_recipient(setting: HistoryImportContext, recipient: Subject | SubjectIdentity) -> str:
+    unit_name = (
+        setting.unit_names[recipient.unit_id][0]
+        if recipient.unit_id in setting.unit_names
+        else setting.say("list.no_unit")
+    )
+    details = (
+        setting.get_label("subject_kind", recipient.kind),
+        format_birth(recipient.birth),
+        recipient.workplace,
+        unit_name,
+    )
+    return f"{recipient.name} ({', '.join(filter(None, details))})"
 
 
 def _describe_fact(setting: HistoryImportContext, fact: ListedFact) -> _DescribedFact:

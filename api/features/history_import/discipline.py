@@ -15,16 +15,25 @@ from suyton.domain.text.phrases import find_all, match_start, normalize_phrase
 
 def find_discipline_errors(tables: Iterable[Table], complete_years: Collection[int]) -> Iterator[CellError]:
     """Yield an error for each cell that shows discipline in a year to be closed, also in skipped rows and tables."""
-    for table in (one for one in tables if complete_years and NAME in one.columns.values()):
-        headed = {c for c, texts in table.header.texts.items() if any(map(_is_discipline_heading, texts))}
-        for row in (one for one in table.rows if one.reason not in {*HEADING_REASONS, "note"}):
+    for table in tables:
+        if not complete_years or NAME not in table.columns.values():
+            continue
+
+        discipline_columns = {
+            column for column, headings in table.header.texts.items() if any(map(_is_discipline_heading, headings))
+        }
+        for row in table.rows:
+            if row.reason in {*HEADING_REASONS, "note"}:
+                continue
             for column, cell in row.cells.items():
                 text = cell.text.strip()
-                if column in headed:
-                    is_sign = not (NO_TICK.fullmatch(text) or match_start("không|chưa|ko|k", normalize_phrase(text)))
+                if column in discipline_columns:
+                    shows_discipline = not (
+                        NO_TICK.fullmatch(text) or match_start("không|chưa|ko|k", normalize_phrase(text))
+                    )
                 else:
-                    is_sign = table.columns.get(column) in {None, AWARD, RATING} and says_disciplined(text)
-                if is_sign and _may_be_in_years(table, row, column, complete_years):
+                    shows_discipline = table.columns.get(column) in {None, AWARD, RATING} and says_disciplined(text)
+                if shows_discipline and _may_be_in_years(table, row, column, complete_years):
                     place = format_cell_reference(table.sheet, column, row.number)
                     yield CellError("", "cell_fault.discipline_in_closed_year", {"cell": place, "given": text})
 
@@ -37,7 +46,14 @@ def _is_discipline_heading(text: str) -> bool:
 
 def _may_be_in_years(table: Table, row: SheetRow, column: int, years: Collection[int]) -> bool:
     """Compare the years with the nearest ones that are written for a cell. If there are none, any year may be meant."""
-    own = " ".join(cell.text for c, cell in row.cells.items() if table.columns.get(c) == YEAR)
-    texts = row.cells[column].text, " ".join(table.header.texts.get(column, ())), own, row.inherited.get(YEAR, "")
-    named = next(filter(None, (re.findall(r"\b(?:19|20)\d\d\b", text) for text in texts)), None)
-    return not named or any(min(named) <= str(year) <= max(named) for year in years)
+    row_year_text = " ".join(
+        cell.text for cell_column, cell in row.cells.items() if table.columns.get(cell_column) == YEAR
+    )
+    texts = (
+        row.cells[column].text,
+        " ".join(table.header.texts.get(column, ())),
+        row_year_text,
+        row.inherited.get(YEAR, ""),
+    )
+    written_years = next(filter(None, (re.findall(r"\b(?:19|20)\d\d\b", text) for text in texts)), None)
+    return not written_years or any(min(written_years) <= str(year) <= max(written_years) for year in years)

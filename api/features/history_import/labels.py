@@ -44,16 +44,24 @@ def read_year_label(label: str) -> str:
         return ""
     if not years:
         # The line that cites an annex's decision must not replace the year of the title above it.
-        is_own = read_decision_label(label) and not match_start("(ban hành )?kèm|theo", normalize_phrase(label))
-        return find_stated_year(label, decision.day) if is_own else ""
+        is_own_decision = read_decision_label(label) and not match_start(
+            "(ban hành )?kèm|theo", normalize_phrase(label)
+        )
+        return find_stated_year(label, decision.day) if is_own_decision else ""
+
     is_title = find_all(
         "danh sách|ds|tổng hợp|khen thưởng|thi đua|xếp loại|sáng kiến|có thành tích", words
     ) or find_award_name(rest)
     if not (is_title or re.fullmatch(r"\W*(\w{1,5}\W*)?", trim(rest))):
         return ""
+
     # A title with several years does not say which of them is a row's.
-    listed = re.findall(r"\d{4}", years)
-    return UNCLEAR_MARK.join(listed) if len(listed) > 1 and re.search(r"[,;&]| v[àa] ", years, re.IGNORECASE) else years
+    listed_years = re.findall(r"\d{4}", years)
+    return (
+        UNCLEAR_MARK.join(listed_years)
+        if len(listed_years) > 1 and re.search(r"[,;&]| v[àa] ", years, re.IGNORECASE)
+        else years
+    )
 
 
 def read_award_label(label: str) -> str:
@@ -78,15 +86,16 @@ def read_decision_label(label: str) -> str:
 
 
 def read_scope_label(label: str) -> str:
-    found = re.search(r"(?i)sáng kiến\b.*?\b(cấp (cơ sở|tỉnh|toàn quốc))(?!,| và)", label)
-    return found[1] if found else ""
+    match = re.search(r"(?i)sáng kiến\b.*?\b(cấp (cơ sở|tỉnh|toàn quốc))(?!,| và)", label)
+    return match[1] if match else ""
 
 
 def read_body_label(label: str) -> str:
     """Return the body or level that a label names without an award: “Khen thưởng cấp Bộ”, “II. Bộ Y tế”."""
-    annex = re.search(r"(?is)\bk[èe]m theo quy[ếe]t [đd][ịi]nh\b.*?\bc[ủu]a ([^)\n]+)", label)
-    if annex and not split_decision(label).number:  # the number is left blank
-        return find_body(annex[1])
+    annex_match = re.search(r"(?is)\bk[èe]m theo quy[ếe]t [đd][ịi]nh\b.*?\bc[ủu]a ([^)\n]+)", label)
+    if annex_match and not split_decision(label).number:  # the number is left blank
+        return find_body(annex_match[1])
+
     text = trim(split_off_years(re.sub(r"\(.*", "", split_decision(label).before))[1])
     if find_award_name(text) or match_start("căn cứ|kèm theo|ghi chú|(xét|theo) đề nghị", normalize_heading_text(text)):
         return ""
@@ -95,11 +104,14 @@ def read_body_label(label: str) -> str:
         normalize_heading_text(text),
     ):
         return text
-    level = _LEVEL.search(text) if len(find_all("cấp", normalize_heading_text(text))) < 2 else None
+
+    level_match = _LEVEL.search(text) if len(find_all("cấp", normalize_heading_text(text))) < 2 else None
     is_level = (
-        level and is_body_name(level[0]) and not match_start("của (sở|ban|tỉnh)", normalize_heading_text(level[0]))
+        level_match
+        and is_body_name(level_match[0])
+        and not match_start("của (sở|ban|tỉnh)", normalize_heading_text(level_match[0]))
     )
-    return level[1] if level and is_level else ""
+    return level_match[1] if level_match and is_level else ""
 
 
 def read_body_remark(remark: str) -> str:
@@ -107,39 +119,55 @@ def read_body_remark(remark: str) -> str:
     if find_all("đề nghị", normalize_heading_text(remark)):  # that body only proposed it
         return ""
     decision = split_decision(remark)
-    named = re.search(r"(?i)\b(?:của|do) (.+)|\b(cấp .+)", remark)
-    if named and (is_body_name(named[0]) or (named[1] and named[1][0].isupper())):
-        return trim(named[1] or named[2])
+    body_match = re.search(r"(?i)\b(?:của|do) (.+)|\b(cấp .+)", remark)
+    if body_match and (is_body_name(body_match[0]) or (body_match[1] and body_match[1][0].isupper())):
+        return trim(body_match[1] or body_match[2])
     return (decision.number and decision.body) or read_decision_symbol(decision.number) or read_body_label(remark)
 
 
 @lru_cache(1024)
 def read_headings(headings: tuple[str, ...], is_award_column: bool) -> dict[str, str]:
     """Return the year, award, decision and awarding body that a column's headings name."""
-    years = [year for text in headings if (year := split_off_years(split_decision(text).before)[0])]
-    texts = (
-        re.sub(r"(?i)\((các |ghi |số |đánh dấu|năm\b(?! \d))[^()]*\)", "", text) for text in dict.fromkeys(headings)
-    )
-    names = [trim(split_off_years(split_decision(text).before)[1]) for text in texts]
-    first = next((at for at, name in enumerate(names) if count_awards(name) == 1), len(names))
+    values_by_field = {YEAR: "", AWARD: _read_award_heading(headings, is_award_column), AWARDING_BODY: "", NUMBER: ""}
+    for heading in headings:  # the lowest heading that names a field counts
+        year, _ = split_off_years(split_decision(heading).before)
+        if year:
+            values_by_field[YEAR] = year
+        if is_award_column and (awarding_body := read_body_label(heading)):
+            values_by_field[AWARDING_BODY] = awarding_body
+        if decision := read_decision_label(heading):
+            values_by_field[NUMBER] = decision
+    return {field_id: value for field_id, value in values_by_field.items() if value}
+
+
+def _read_award_heading(headings: tuple[str, ...], is_award_column: bool) -> str:
+    """Return the award that a column's headings name, or ""."""
+    names = []
+    for heading in dict.fromkeys(headings):
+        text_without_hints = re.sub(r"(?i)\((các |ghi |số |đánh dấu|năm\b(?! \d))[^()]*\)", "", heading)
+        _, name = split_off_years(split_decision(text_without_hints).before)
+        names.append(trim(name))
+    award_position = next((position for position, name in enumerate(names) if count_awards(name) == 1), len(names))
+    names_from_award = names[award_position:]
+
     # “Bằng khen” may stand above “Tỉnh” and “Bộ”, but also above “Năm” and “Số quyết định”.
-    award = find_award_name(" ".join(filter(None, names[first : None if is_award_column else first + 1])))
-    if not is_award_column and first + 2 < len(names):
-        award = find_award_name(" ".join(names[first:-1]))
-    awarding_bodies = (
-        [awarding_body for text in headings if (awarding_body := read_body_label(text))] if is_award_column else []
-    )
-    decisions = [decision for text in headings if (decision := read_decision_label(text))]
-    found = {YEAR: years[-1:], AWARD: [award], AWARDING_BODY: awarding_bodies[-1:], NUMBER: decisions[-1:]}
-    return {name: last[0] for name, last in found.items() if last and last[0]}
+    if is_award_column:
+        return find_award_name(" ".join(filter(None, names_from_award)))
+    if len(names_from_award) > 2:
+        return find_award_name(" ".join(names_from_award[:-1]))
+    return find_award_name(names_from_award[0] if names_from_award else "")
 
 
 @lru_cache(1024)
 def read_rating_heading(headings: tuple[str, ...]) -> str:
     """Return the rating that a column's headings name, as they write it, or ""."""
-    texts = [trim(re.sub(r"(?i)\(.*|^(x[ếe]p |m[ứu]c |lo[ạa]i )+", "", split_off_years(one)[1])) for one in headings]
-    named = (*texts[-1:], " ".join(texts[-2:]), *texts[-2:-1] * (texts[-1:] == [""]))
-    return next(filter(guess_rating, named), "")
+    texts = [
+        trim(re.sub(r"(?i)\(.*|^(x[ếe]p |m[ứu]c |lo[ạa]i )+", "", split_off_years(heading)[1])) for heading in headings
+    ]
+    candidates = [*texts[-1:], " ".join(texts[-2:])]
+    if len(texts) > 1 and not texts[-1]:
+        candidates.append(texts[-2])
+    return next(filter(guess_rating, candidates), "")
 
 
 def is_grounds_heading(headings: Sequence[str]) -> bool:

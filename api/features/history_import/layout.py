@@ -37,84 +37,137 @@ class HistoryLayout:
     def __init__(self, table: Table, read_years: Callable[[str], Reading], answered: Collection[str]) -> None:
         self._table = table
         self._read_years = read_years
-        columns = {column: name for column, name in table.columns.items() if name in self.fields}
-        self._named = {c: read_headings(table.header.texts.get(c, ()), name == AWARD) for c, name in columns.items()}
-        self._slots = [Slot(c, name, self._named[c]) for c, name in columns.items() if name in FACTS]
-        details = {column: name for column, name in columns.items() if name in DETAILS}
-        for column in details:
-            if self._named[column] and not any(self._may_describe(column, slot) for slot in self._slots):
-                self._slots.append(Slot(0, AWARD, self._named[column]))
-        if not any(slot.kind == AWARD for slot in self._slots):  # a title or a group row may give the award
-            self._slots.append(Slot(0, AWARD, {}))
         self._year_above = ""
         self._results = [
-            c for c, texts in table.header.texts.items() if c not in table.columns and is_result_heading(texts)
+            column
+            for column, headings in table.header.texts.items()
+            if column not in table.columns and is_result_heading(headings)
         ]
-        for name in DETAILS:
-            self._assign_details(name, [column for column in details if details[column] == name])
+
+        self._named: dict[int, dict[str, str]] = {}
+        self._slots: list[Slot] = []
+        detail_columns = []
+        for column, field_id in table.columns.items():
+            if field_id in self.fields:
+                headings = table.header.texts.get(column, ())
+                self._named[column] = read_headings(headings, is_award_column=field_id == AWARD)
+            if field_id in FACTS:
+                self._slots.append(Slot(column, field_id, self._named[column]))
+            if field_id in DETAILS:
+                detail_columns.append(column)
+        self._add_slots_without_column(detail_columns)
+
+        for field_id in DETAILS:
+            self._assign_details(field_id, [column for column in detail_columns if table.columns[column] == field_id])
         for slot in self._slots:
             slot.doubts = self._list_heading_doubts(slot, answered)
+
+    def _add_slots_without_column(self, detail_columns: Sequence[int]) -> None:
+        """Add a slot for each award that has no column of its own."""
+        for column in detail_columns:
+            if self._named[column] and not any(self._may_describe(column, slot) for slot in self._slots):
+                self._slots.append(Slot(column=0, kind=AWARD, named=self._named[column]))
+        if not any(slot.kind == AWARD for slot in self._slots):  # a title or a group row may give the award
+            self._slots.append(Slot(column=0, kind=AWARD, named={}))
 
     def _list_heading_doubts(self, slot: Slot, answered: Collection[str]) -> list[str]:
         """List the heading that stops a slot's facts or was ``answered``, unless the user has chosen its field."""
         table = self._table
         columns = (slot.column, *chain(*slot.details.values()))
-        guessed = (c for c in columns if not (table.mapping.get_field(c) or c in table.remembered_columns))
-        headings = (to_question_text(" ".join(dict.fromkeys(table.header.texts.get(c, ())))) for c in guessed)
-        doubts = [one for one in headings if one in answered or says_not_granted(one) or says_revoked(one)]
+        guessed_columns = (
+            column for column in columns if not (table.mapping.get_field(column) or column in table.remembered_columns)
+        )
+        headings = (
+            to_question_text(" ".join(dict.fromkeys(table.header.texts.get(column, ())))) for column in guessed_columns
+        )
+        doubts = [
+            heading for heading in headings if heading in answered or says_not_granted(heading) or says_revoked(heading)
+        ]
         return [] if table.header.is_template else doubts[:1]
 
     def _may_describe(self, column: int, slot: Slot) -> bool:
         """Return whether the year, award, decision and body in a column's headings agree with those of the slot."""
         return all(slot.named.get(name, "").startswith(text) for name, text in self._named[column].items())
 
-    def _assign_details(self, name: str, columns: Sequence[int]) -> None:
+    def _assign_details(self, field_id: str, columns: Sequence[int]) -> None:
         """Assign the columns of one detail field, such as the year, to slots: by heading, or else by position."""
-        kinds = {INITIATIVE} if name == "scope" else FACTS
-        owners = {c: [s for s in self._slots if s.kind in kinds and self._may_describe(c, s)] for c in columns}
+        kinds = {INITIATIVE} if field_id == "scope" else FACTS
         for column in columns:
-            slots = owners[column]
-            rivals = [other for other in columns if self._named[other] == self._named[column]]
-            under = [slot for slot in slots if self._shares_top_heading(column, slot.column)]
-            awards = [slot for slot in slots if slot.kind == AWARD]
-            is_between = name in DECISION and bool(awards) and awards[0].column < column < awards[-1].column
-            if under and (len(rivals) > 1 or name in DECISION):
-                slots = under
-            elif (len(rivals) > 1 or is_between) and len(slots) > 1 and all(slot.column for slot in slots):
-                slots = _choose_by_position(column, rivals, slots)
-            for slot in slots:
-                slot.details.setdefault(name, []).append(column)
+            slots = [slot for slot in self._slots if slot.kind in kinds and self._may_describe(column, slot)]
+            rival_columns = [
+                other_column for other_column in columns if self._named[other_column] == self._named[column]
+            ]
+            slots_under_same_heading = [slot for slot in slots if self._shares_top_heading(column, slot.column)]
+            award_slots = [slot for slot in slots if slot.kind == AWARD]
+            is_between_awards = (
+                field_id in DECISION and bool(award_slots) and award_slots[0].column < column < award_slots[-1].column
+            )
 
-    def _shares_top_heading(self, column: int, other: int) -> bool:
-        own, others = (self._table.header.texts.get(one, ()) for one in (column, other))
-        return len(own) > 1 and len(others) > 1 and own[:-1] == others[:-1]
+            if slots_under_same_heading and (len(rival_columns) > 1 or field_id in DECISION):
+                slots = slots_under_same_heading
+            elif (
+                (len(rival_columns) > 1 or is_between_awards) and len(slots) > 1 and all(slot.column for slot in slots)
+            ):
+                slots = _choose_by_position(column, rival_columns, slots)
+
+            for slot in slots:
+                slot.details.setdefault(field_id, []).append(column)
+
+    def _shares_top_heading(self, column: int, other_column: int) -> bool:
+        headings = self._table.header.texts.get(column, ())
+        other_headings = self._table.header.texts.get(other_column, ())
+        return len(headings) > 1 and len(other_headings) > 1 and headings[:-1] == other_headings[:-1]
 
     def _apply_result(self, row: SheetRow, texts: Mapping[int, str]) -> tuple[list[Slot], Mapping[int, str]]:
         """Return a row's slots and texts, with the award in a column of results in place of the one considered."""
-        found = [(c, award) for c in self._results if (award := _read_granted_award(texts.get(c, "")))]
-        if not found:
+        results = []
+        for column in self._results:
+            award = _read_granted_award(texts.get(column, ""))
+            if award:
+                results.append((column, award))
+        if not results:
             return self._slots, texts
-        column, award = found[-1]
-        granted = normalize_award_phrase(award)
 
-        def describe(slot: Slot) -> str:
-            own = texts.get(slot.column, "")
-            return normalize_award_phrase(find_award_name(own) or slot.named.get(AWARD) or row.inherited.get(AWARD, ""))
-
-        slots = [slot for slot in self._slots if slot.kind == AWARD]
-        slots = [slot for slot in slots if slot.column in texts] or slots
-        # “Giấy khen” replaces “Bằng khen”, not the emulation title beside it.
-        old = max(slots, key=lambda one: (granted in describe(one), ("khen" in describe(one)) == ("khen" in granted)))
-        if granted in describe(old) and not old.doubts:
+        result_column, granted_award = results[-1]
+        old_slot = self._find_slot_to_replace(row, texts, granted_award)
+        if old_slot is None:
             return self._slots, texts
-        new = Slot(column, AWARD, {name: text for name, text in old.named.items() if name == YEAR}, old.details)
-        return [new if slot is old else slot for slot in self._slots], {**texts, column: award}
+
+        heading_values = {YEAR: old_slot.named[YEAR]} if YEAR in old_slot.named else {}
+        new_slot = Slot(result_column, AWARD, heading_values, old_slot.details)
+        slots = [new_slot if slot is old_slot else slot for slot in self._slots]
+        return slots, {**texts, result_column: granted_award}
+
+    def _find_slot_to_replace(self, row: SheetRow, texts: Mapping[int, str], granted_award: str) -> Slot | None:
+        """Find the slot whose award is most like the granted one; return None if it has that award beyond doubt."""
+        granted_phrase = normalize_award_phrase(granted_award)
+
+        def read_award_phrase(slot: Slot) -> str:
+            cell_text = texts.get(slot.column, "")
+            return normalize_award_phrase(
+                find_award_name(cell_text) or slot.named.get(AWARD) or row.inherited.get(AWARD, "")
+            )
+
+        def rank_likeness(slot: Slot) -> tuple[bool, bool]:
+            phrase = read_award_phrase(slot)
+            # “Giấy khen” replaces “Bằng khen”, not the emulation title beside it.
+            is_same_category = ("khen" in phrase) == ("khen" in granted_phrase)
+            return granted_phrase in phrase, is_same_category
+
+        award_slots = [slot for slot in self._slots if slot.kind == AWARD]
+        filled_slots = [slot for slot in award_slots if slot.column in texts]
+        closest_slot = max(filled_slots or award_slots, key=rank_likeness)
+        if granted_phrase in read_award_phrase(closest_slot) and not closest_slot.doubts:
+            return None
+        return closest_slot
 
     def split_row(self, row: SheetRow, texts: Mapping[int, str]) -> list[RowPart]:
+        """Split a row into one part per fact. In a row without a name, a missing year is taken from above."""
         slots, texts = self._apply_result(row, texts)
         parts = RowFacts(self._table, row, texts, self._read_years).list_parts(slots)
         if not parts and self._table.mapping.rows.get(row.number):  # the user takes it in spite of its remark
             parts = RowFacts(self._table, row, texts, self._read_years, heeds_revocations=False).list_parts(slots)
+
         is_continued = not any(self._table.columns.get(column) == NAME for column in texts)
         for part in parts:
             if part.columns.get(AWARD) in self._results:
@@ -132,12 +185,12 @@ def _read_granted_award(result: str) -> str:
     return "" if says_not_granted(text) or says_revoked(text) else find_award_name(text)
 
 
-def _choose_by_position(column: int, rivals: Sequence[int], slots: Sequence[Slot]) -> list[Slot]:
+def _choose_by_position(column: int, rival_columns: Sequence[int], slots: Sequence[Slot]) -> list[Slot]:
     """Choose the slots that a detail column describes: those to its left, or to its right if details come first."""
-    if rivals[0] < slots[0].column and len(rivals) > 1:
-        end = min((other for other in rivals if other > column), default=slots[-1].column + 1)
-        chosen = [slot for slot in slots if column < slot.column < end]
+    if rival_columns[0] < slots[0].column and len(rival_columns) > 1:
+        end = min((rival for rival in rival_columns if rival > column), default=slots[-1].column + 1)
+        chosen_slots = [slot for slot in slots if column < slot.column < end]
     else:
-        start = max((other for other in rivals if other < column), default=0)
-        chosen = [slot for slot in slots if start < slot.column < column]
-    return chosen or list(slots)
+        start = max((rival for rival in rival_columns if rival < column), default=0)
+        chosen_slots = [slot for slot in slots if start < slot.column < column]
+    return chosen_slots or list(slots)

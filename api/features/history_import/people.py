@@ -33,6 +33,7 @@ def ask_about_namesakes(ctx: Translator, entries: Sequence[SpreadsheetEntry], an
         name = canonicalize_name(values["name"])
         workplace = canonicalize_name(values["workplace"])
         groups[is_person, values["unit"], name, workplace].append(entry)
+
     for namesakes in groups.values():
         for group in _split_by_identifiers(namesakes):
             if len({entry.origin for entry in group}) > 1:
@@ -52,29 +53,31 @@ def _split_by_identifiers(entries: list[SpreadsheetEntry]) -> list[list[Spreadsh
 
 
 def _ask_about_group(ctx: Translator, group: list[SpreadsheetEntry], answers: Mapping[str, str]) -> None:
-    has_identifier = any(all(entry.values[name] for entry in group) for name in _IDENTIFIERS)
+    """Add the question to a group's entries if they differ, and apply its answer."""
+    has_identifier = _has_common_identifier(group)
     fields = _DETAILS[:2] if has_identifier else (*_DETAILS, *_IDENTIFIERS)
-    differing = [name for name in fields if len(_collect_values(group, name, counts_empty=not has_identifier)) > 1]
-    if group[0].values["subject_kind"] not in NON_UNIT_SUBJECT_KINDS and not any(one.retyped_cell for one in group):
+    differing_fields = [
+        field_id for field_id in fields if len(_collect_values(group, field_id, counts_empty=not has_identifier)) > 1
+    ]
+    retyped_cells = {entry.retyped_cell for entry in group}
+    if group[0].values["subject_kind"] not in NON_UNIT_SUBJECT_KINDS and not any(retyped_cells):
         return
+
     # A typed name may have removed what told the rows apart.
-    is_retyped = not has_identifier and len({entry.retyped_cell for entry in group}) > 1
-    by_variant: defaultdict[Variant, list[SpreadsheetEntry]] = defaultdict(list)
-    for entry in group:
-        shown = [_describe_value(ctx, name, entry.values[name]) for name in differing]
-        shown += [entry.retyped_cell or entry.values["name"]] if is_retyped else []
-        by_variant[tuple(shown) if shown or has_identifier else entry.unread].append(entry)
-    if len(by_variant) < 2 or sum(map(bool, by_variant)) < 2:
-        return
-    first = group[0].values
-    who = ", ".join(filter(None, (first["name"], first["birth"] if has_identifier else "", first["workplace"])))
-    variants = " / ".join(
-        ", ".join(filter(None, variant))[:60] or "–" for variant in list(by_variant)[:_VARIANTS_SHOWN]
+    is_retyped = not has_identifier and len(retyped_cells) > 1
+    entries_by_variant = _group_by_variant(
+        ctx, group, differing_fields, is_retyped=is_retyped, has_identifier=has_identifier
     )
-    text = " ".join(f"{who}: {variants}".split())
+    nonempty_variants = list(filter(None, entries_by_variant))
+    if len(nonempty_variants) < 2:
+        return
+
+    text = _format_namesake_question(group[0], list(entries_by_variant), has_identifier=has_identifier)
     options = {SAME: ctx.say("list.same_person"), DIFFERENT: ctx.say("list.different_people")}
-    answer = given if (given := answers.get(text, "")) in options else ""
-    guess = "" if is_retyped or _contradict_each_other(group, differing) else SAME
+    answer = answers.get(text, "")
+    if answer not in options:
+        answer = ""
+    guess = "" if is_retyped or _contradict_each_other(group, differing_fields) else SAME
     question = Question(
         field=SAME_PERSON,
         text=text,
@@ -84,13 +87,52 @@ def _ask_about_group(ctx: Translator, group: list[SpreadsheetEntry], answers: Ma
         options=options,
         label=ctx.say("list.rows_differ"),
     )
-    for number, entries in enumerate(by_variant.values(), 1):
+    _apply_answer(question, list(entries_by_variant.values()), differing_fields)
+
+
+def _has_common_identifier(group: list[SpreadsheetEntry]) -> bool:
+    """Return whether all entries have a birth, or all have a staff number."""
+    return any(all(entry.values[field_id] for entry in group) for field_id in _IDENTIFIERS)
+
+
+def _group_by_variant(
+    ctx: Translator,
+    group: list[SpreadsheetEntry],
+    differing_fields: list[str],
+    *,
+    is_retyped: bool,
+    has_identifier: bool,
+) -> dict[Variant, list[SpreadsheetEntry]]:
+    """Group the entries by the texts that tell them apart."""
+    entries_by_variant: defaultdict[Variant, list[SpreadsheetEntry]] = defaultdict(list)
+    for entry in group:
+        texts = [_describe_value(ctx, field_id, entry.values[field_id]) for field_id in differing_fields]
+        if is_retyped:
+            texts.append(entry.retyped_cell or entry.values["name"])
+        variant = tuple(texts) if texts or has_identifier else entry.unread
+        entries_by_variant[variant].append(entry)
+    return entries_by_variant
+
+
+def _format_namesake_question(entry: SpreadsheetEntry, variants: list[Variant], *, has_identifier: bool) -> str:
+    birth = entry.values["birth"] if has_identifier else ""
+    recipient = ", ".join(filter(None, (entry.values["name"], birth, entry.values["workplace"])))
+    variant_texts = [", ".join(filter(None, variant))[:60] or "–" for variant in variants[:_VARIANTS_SHOWN]]
+    text = f"{recipient}: {' / '.join(variant_texts)}"
+    return " ".join(text.split())
+
+
+def _apply_answer(
+    question: Question, variant_groups: list[list[SpreadsheetEntry]], differing_fields: list[str]
+) -> None:
+    """Add the question to each entry, with an error if it is open, or a marked workplace if the people differ."""
+    for number, entries in enumerate(variant_groups, 1):
         for entry in entries:
             entry.questions.append(question)
             if not question.value:
-                entry.faults.append(entry.build_cell_error("name", "cell_fault.rows_differ", given=text))
+                entry.faults.append(entry.build_cell_error("name", "cell_fault.rows_differ", given=question.text))
             elif question.value == DIFFERENT:  # records of one unit differ by their workplace
-                mark = entry.values["post"] if differing == ["post"] and entry.values["post"] else f"({number})"
+                mark = entry.values["post"] if differing_fields == ["post"] and entry.values["post"] else f"({number})"
                 entry.values["workplace"] = " ".join(filter(None, (mark, entry.values["workplace"])))
 
 

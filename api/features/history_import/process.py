@@ -34,14 +34,15 @@ def check_in_own_process(
     """
     if not _places.acquire(blocking=False):
         raise CheckerBusy()
+
     command = [sys.executable, "-m", __name__]
     root = Path(__file__).parents[3]
     try:
         with _turn, subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd=root) as process:  # noqa: S603 (our own module)
-            with cast(BinaryIO, process.stdin) as given:
-                pickle.dump((check, worksheets, database_url), given)
-            output = cast(BinaryIO, process.stdout)
-            while isinstance(message := pickle.load(output), CheckStep):  # noqa: S301 (from our own process)
+            with cast(BinaryIO, process.stdin) as stdin:
+                pickle.dump((check, worksheets, database_url), stdin)
+            stdout = cast(BinaryIO, process.stdout)
+            while isinstance(message := pickle.load(stdout), CheckStep):  # noqa: S301 (from our own process)
                 begin_step(message)
     except (EOFError, BrokenPipeError, pickle.UnpicklingError) as error:
         raise CheckerBusy() from error

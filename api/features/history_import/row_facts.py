@@ -63,23 +63,25 @@ def split_award_cell(text: str) -> list[str]:
         for group in groups:
             awards = _split_where_an_award_follows(group, r", |[+&/]| và | [-–] ", splits_before_year=False)
             years = [split_off_years(split_decision(award).before)[0] for award in awards]
-            shared = years[0 if starts_with_year else -1] if sum(map(bool, years)) == 1 else ""
-            pieces += [
-                award if year or not shared else f"{shared}: {award}" for award, year in zip(awards, years, strict=True)
-            ]
+            shared_year = ""
+            if len([year for year in years if year]) == 1:
+                shared_year = years[0] if starts_with_year else years[-1]
+            for award, year in zip(awards, years, strict=True):
+                pieces.append(f"{shared_year}: {award}" if shared_year and not year else award)
     return pieces
 
 
 def _split_where_an_award_follows(text: str, separators: str, *, splits_before_year: bool = True) -> list[str]:
-    first, *rest = re.split(f"({separators})", text)
-    pieces = [first]
-    for separator, piece in zip(rest[::2], rest[1::2], strict=True):
-        is_own = _mentions_award_or_rating(piece) or (
+    """Split a text at each separator that stands between two facts."""
+    first_piece, *separators_and_pieces = re.split(f"({separators})", text)
+    pieces = [first_piece]
+    for separator, piece in zip(separators_and_pieces[::2], separators_and_pieces[1::2], strict=True):
+        starts_a_fact = _mentions_award_or_rating(piece) or (
             splits_before_year
             and re.match(r"\W*(?i:n[ăa]m )?\d{4}\W+[^\W\d]", piece)
             and not split_decision(piece).number
         )
-        if is_own and (
+        if starts_a_fact and (
             _mentions_award_or_rating(pieces[-1])
             or (splits_before_year and says_no_award_or_rating(trim(split_off_years(pieces[-1])[1])))
         ):
@@ -130,32 +132,35 @@ class RowFacts:
 
     def list_parts(self, slots: Sequence[Slot]) -> list[RowPart]:
         """Parse the row into one `RowPart` per fact, and note on the row which texts were left out."""
-        found = [(slot, part) for slot in slots for part in self._read_slot(slot)]
-        found = self._copy_awards_to_ticked_years(found or self._inherit_award_from_group(slots))
-        for name in DETAILS:
-            for columns in dict.fromkeys(tuple(slot.details.get(name, ())) for slot, _ in found):
-                described = [(slot, part) for slot, part in found if tuple(slot.details.get(name, ())) == columns]
-                found = self._add_detail(name, columns, described, found) if columns else found
-        parts = [self._complete(slot, part) for slot, part in found]
+        facts = []
+        for slot in slots:
+            facts += [(slot, part) for part in self._read_slot(slot)]
+        facts = self._copy_awards_to_ticked_years(facts or self._inherit_award_from_group(slots))
+
+        for field_id in DETAILS:
+            column_groups = dict.fromkeys(tuple(slot.details.get(field_id, ())) for slot, _ in facts)
+            for columns in filter(None, column_groups):
+                described_facts = [
+                    (slot, part) for slot, part in facts if tuple(slot.details.get(field_id, ())) == columns
+                ]
+                facts = self._add_detail(field_id, columns, described_facts, facts)
+
+        parts = [self._complete(slot, part) for slot, part in facts]
         self._guess_one_award_per_decided_period(parts)
         parts = self._apply_remarks(_merge_ratings_and_initiatives(parts))
+
         self._row.left_out = tuple(self._left_out)
         if not parts and self._left_out:
             self._row.reason = "revoked" if self._is_revoked else "no_award"
         return parts
 
     def _read_slot(self, slot: Slot) -> Iterator[RowPart]:
+        """Yield a part for each fact that the row has in a slot."""
         if not slot.column:
-            own = [
-                c
-                for columns in slot.details.values()
-                for c in columns
-                if self._table.header.texts.get(c) and read_headings(self._table.header.texts[c], False)
-            ]
-            is_filled = any(not NO_TICK.fullmatch(self._texts[c]) for c in own if c in self._texts)
-            if is_filled or (not slot.named and AWARD in self._row.inherited):
+            if self._has_text_under_named_heading(slot) or (not slot.named and AWARD in self._row.inherited):
                 yield RowPart({AWARD: ""})
             return
+
         text = self._texts.get(slot.column, "")
         if not text or NO_TICK.fullmatch(text):
             return
@@ -163,15 +168,33 @@ class RowFacts:
             self._left_out.append(text)
             self._is_revoked = True
             return
+
         pieces = [text] if slot.kind == INITIATIVE else split_award_cell(text)
-        parts = [(piece, part) for piece in pieces if (part := self._parse_cell_fragment(slot, piece))]
+        parts = []
+        pieces_with_fact = []
+        for piece in pieces:
+            if part := self._parse_cell_fragment(slot, piece):
+                parts.append(part)
+                pieces_with_fact.append(piece)
+
         # In “Đề nghị: LĐTT, Giấy khen”, the reservation may hold for both. An initiative's name can have any words.
-        is_reserved = any(map(says_not_granted, re.findall(r"\(.*", text) if slot.kind == INITIATIVE else dict(parts)))
-        for _, part in parts:
+        texts_to_check = re.findall(r"\(.*", text) if slot.kind == INITIATIVE else pieces_with_fact
+        has_reservation = any(map(says_not_granted, texts_to_check))
+        for part in parts:
             part.columns |= dict.fromkeys(part.texts, slot.column)
-            is_asked_about = any(says_not_granted(part.texts.get(name, "")) for name in (AWARD, RATING))
-            part.doubts = [text] if is_reserved and not is_asked_about else []
+            is_asked_about = any(says_not_granted(part.texts.get(field_id, "")) for field_id in (AWARD, RATING))
+            part.doubts = [text] if has_reservation and not is_asked_about else []
             yield part
+
+    def _has_text_under_named_heading(self, slot: Slot) -> bool:
+        """Return whether the row fills a detail column of the slot whose headings name a year, award or decision."""
+        for columns in slot.details.values():
+            for column in columns:
+                headings = self._table.header.texts.get(column)
+                is_named = headings and read_headings(headings, is_award_column=False)
+                if is_named and column in self._texts and not NO_TICK.fullmatch(self._texts[column]):
+                    return True
+        return False
 
     def _inherit_award_from_group(self, slots: Sequence[Slot]) -> list[tuple[Slot, RowPart]]:
         """Guess that a row whose only award column is empty has the award of its title or group row."""
@@ -185,117 +208,124 @@ class RowFacts:
                 self._left_out.append(piece)
                 return None
             return RowPart({INITIATIVE: piece})
+
         decision = split_decision(piece)
-        years, rest = split_off_years(decision.before)
-        later_years, after = split_off_years(decision.after)
-        rest = trim(rest)
+        years, fact_text = split_off_years(decision.before)
+        later_years, text_after_decision = split_off_years(decision.after)
+        fact_text = trim(fact_text)
         body = decision.body
-        if not rest and find_award_name(after):  # the decision comes first
-            rest = re.sub(r"(?i)^(v/v|về việc):? ", "", trim(after))
+        if not fact_text and find_award_name(text_after_decision):  # the decision comes first
+            fact_text = re.sub(r"(?i)^(v/v|về việc):? ", "", trim(text_after_decision))
             body = ""
+
         is_revoked = says_revoked(piece) and self._heeds_revocations
-        if is_revoked or (says_no_award_or_rating(rest) and not guess_rating(rest)):
+        if is_revoked or (says_no_award_or_rating(fact_text) and not guess_rating(fact_text)):
             self._left_out.append(trim(piece))
             self._is_revoked |= is_revoked
             return None
+
         details = {YEAR: years or later_years, NUMBER: decision.number, DAY: decision.day, BODY: body}
-        texts = {name: text for name, text in details.items() if text}
-        if slot.kind == RATING and TICK.fullmatch(rest):
-            rest = read_rating_heading(self._table.header.texts.get(slot.column, ())) or rest
-        if guess_rating(rest) or (slot.kind == RATING and not find_award_name(rest)):
-            return RowPart(texts | {RATING: rest or piece})
+        texts = {field_id: text for field_id, text in details.items() if text}
+        if slot.kind == RATING and TICK.fullmatch(fact_text):
+            fact_text = read_rating_heading(self._table.header.texts.get(slot.column, ())) or fact_text
+        if guess_rating(fact_text) or (slot.kind == RATING and not find_award_name(fact_text)):
+            return RowPart(texts | {RATING: fact_text or piece})
         return RowPart(
-            texts | {AWARD: _choose_award_text(slot.named.get(AWARD, ""), rest, piece, has_details=bool(texts))}
+            texts | {AWARD: _choose_award_text(slot.named.get(AWARD, ""), fact_text, piece, has_details=bool(texts))}
         )
 
-    def _copy_awards_to_ticked_years(self, found: list[tuple[Slot, RowPart]]) -> list[tuple[Slot, RowPart]]:
+    def _copy_awards_to_ticked_years(self, facts: list[tuple[Slot, RowPart]]) -> list[tuple[Slot, RowPart]]:
         """Copy the row's undated awards to each year whose column has only a tick or a decision."""
-        lenders = [
-            (s, p) for s, p in found if s.column and YEAR not in s.named and YEAR not in p.texts and p.texts.get(AWARD)
+        undated_awards = [
+            (slot, part)
+            for slot, part in facts
+            if slot.column and YEAR not in slot.named and YEAR not in part.texts and part.texts.get(AWARD)
         ]
-        years = [slot for slot, _ in found if not slot.column and YEAR in slot.named and AWARD not in slot.named]
-        if not (lenders and years):
-            return found
-        lent = [
-            (
-                Slot(
+        year_slots = [slot for slot, _ in facts if not slot.column and YEAR in slot.named and AWARD not in slot.named]
+        if not (undated_awards and year_slots):
+            return facts
+
+        dated_awards = []
+        for year_slot in year_slots:
+            for award_slot, part in undated_awards:
+                merged_slot = Slot(
                     column=0,
                     kind=AWARD,
-                    named={**lender.named, **slot.named},
-                    details=lender.details | slot.details,
-                    doubts=[*lender.doubts, *slot.doubts],
-                ),
-                RowPart(dict(part.texts), dict(part.columns), doubts=part.doubts),
-            )
-            for slot in years
-            for lender, part in lenders
+                    named={**award_slot.named, **year_slot.named},
+                    details=award_slot.details | year_slot.details,
+                    doubts=[*award_slot.doubts, *year_slot.doubts],
+                )
+                dated_awards.append((merged_slot, RowPart(dict(part.texts), dict(part.columns), doubts=part.doubts)))
+
+        other_facts = [
+            (slot, part) for slot, part in facts if (slot, part) not in undated_awards and slot not in year_slots
         ]
-        return [pair for pair in found if pair not in lenders and pair[0] not in years] + lent
+        return other_facts + dated_awards
 
     def _add_detail(
         self,
-        name: str,
+        field_id: str,
         columns: Sequence[int],
-        described: list[tuple[Slot, RowPart]],
-        found: list[tuple[Slot, RowPart]],
+        described_facts: list[tuple[Slot, RowPart]],
+        facts: list[tuple[Slot, RowPart]],
     ) -> list[tuple[Slot, RowPart]]:
         """Copy a detail, such as the year, to the facts that it describes, and return all the row's facts.
 
         A cell with several values may turn one fact into several.
         """
-        filled = [
-            c
-            for c in columns
-            if c in self._texts
-            and not (
-                NO_TICK.fullmatch(self._texts[c])
-                or (TICK.fullmatch(self._texts[c]) and name != NUMBER)
-                or self._texts[c] in "xX"
-            )
-        ]
-        if not filled:
-            return found
-        column = filled[0]
-        text = self._texts[filled[0]]
-        is_doubtful = column in self._row.carried or any(self._texts[other] != text for other in filled)
-        parts = [part for _, part in described]
-        if name != YEAR:  # a decision beside an award and a rating is the award's
-            parts = [part for part in parts if AWARD in part.texts or name == "scope"] or parts
-        values = self._split_detail(name, text, parts)
+        filled_columns = [column for column in columns if self._has_detail(field_id, column)]
+        if not filled_columns:
+            return facts
+        column = filled_columns[0]
+        text = self._texts[column]
+        is_doubtful = column in self._row.carried or any(
+            self._texts[other_column] != text for other_column in filled_columns
+        )
+
+        parts = [part for _, part in described_facts]
+        if field_id != YEAR:  # a decision beside an award and a rating is the award's
+            parts = [part for part in parts if AWARD in part.texts or field_id == "scope"] or parts
+        values = self._split_detail(field_id, text, parts)
         if len(parts) == 1 and len(values) > 1:
-            slot = next(slot for slot, part in described if part is parts[0])
             copies = self._copy_for_each_decision(parts[0], len(values))
-            found = [
-                pair for one in found for pair in ([(slot, copy) for copy in copies] if one[1] is parts[0] else [one])
-            ]
+            facts = _replace_part_with_copies(facts, parts[0], copies)
             parts = copies
+
         if len(values) == len(parts):
             is_doubtful |= len(parts) > 1 and "\n" not in text
         elif len(values) == 1:
-            parts = self._choose_parts_of_decision(parts) if name in DECISION else parts
-            is_doubtful |= name in DECISION and len(parts) > 1
+            if field_id in DECISION:
+                parts = self._choose_parts_of_decision(parts)
+                is_doubtful |= len(parts) > 1
             values = values * len(parts)
         else:
             values = [UNCLEAR_MARK.join(values)] * len(parts)
-        for part, value in zip(parts, values, strict=True):
-            self._set_detail(part, name, value, column, is_doubtful=is_doubtful)
-        return found
 
-    def _split_detail(self, name: str, text: str, parts: Sequence[RowPart]) -> list[str]:
-        if name in {NUMBER, DAY}:
+        for part, value in zip(parts, values, strict=True):
+            self._set_detail(part, field_id, value, column, is_doubtful=is_doubtful)
+        return facts
+
+    def _has_detail(self, field_id: str, column: int) -> bool:
+        """Return whether the row has more than a tick or a blank in a detail's column."""
+        if column not in self._texts:
+            return False
+        text = self._texts[column]
+        return not (NO_TICK.fullmatch(text) or (TICK.fullmatch(text) and field_id != NUMBER) or text in "xX")
+
+    def _split_detail(self, field_id: str, text: str, parts: Sequence[RowPart]) -> list[str]:
+        """Split a detail's cell into its values, or return it whole if it holds for all the ``parts``."""
+        if field_id in {NUMBER, DAY}:
             return split_into_decisions(text)
-        if name == BODY:
+        if field_id == BODY:
             lines = text.split("\n")
             return lines if len(lines) == len(parts) else [" ".join(lines)]
-        if (
-            name != YEAR
-            or len(parts) == 1
-            or (
-                len({part.columns.get(AWARD) or part.columns.get(RATING) for part in parts}) == len(parts)
-                and "\n" not in text
-            )
-        ):
+        if field_id != YEAR or len(parts) == 1:
             return [text]
+
+        fact_columns = {part.columns.get(AWARD) or part.columns.get(RATING) for part in parts}
+        if len(fact_columns) == len(parts) and "\n" not in text:
+            return [text]
+
         years = get_value(self._read_years(text)).split(", ")
         lines = re.split(r"\n|[,;] ?", text)
         return lines if len(years) > 1 and not all(YEAR in part.texts for part in parts) else [text]
@@ -313,51 +343,74 @@ class RowFacts:
 
         The number's suffix shows whether a higher authority or the unit itself issued the decision.
         """
-        numbers = (self._texts.get(c, "") for c, name in self._table.columns.items() if name == NUMBER)
+        numbers = (
+            self._texts.get(column, "") for column, field_id in self._table.columns.items() if field_id == NUMBER
+        )
         symbol = read_decision_symbol(split_decision(next(filter(None, numbers), "")).number).upper()
         if len(parts) < 2 or not symbol:
             return parts
-        is_higher = symbol.startswith(("UB", "CT", "TTG", "B"))
-        return [part for part in parts if _is_higher_award(part.texts.get(AWARD, "")) == is_higher] or parts
+        is_by_higher_authority = symbol.startswith(("UB", "CT", "TTG", "B"))
+        return [
+            part for part in parts if _is_higher_award(part.texts.get(AWARD, "")) == is_by_higher_authority
+        ] or parts
 
-    def _set_detail(self, part: RowPart, name: str, text: str, column: int, *, is_doubtful: bool) -> None:
-        details = _split_decision_detail(name, text) if name in DECISION and UNCLEAR_MARK not in text else {name: text}
-        for key, value in details.items():
+    def _set_detail(self, part: RowPart, field_id: str, text: str, column: int, *, is_doubtful: bool) -> None:
+        """Write a detail into a part. A conflicting year, or a second body, is joined to the one that is there."""
+        details = (
+            _split_decision_detail(field_id, text)
+            if field_id in DECISION and UNCLEAR_MARK not in text
+            else {field_id: text}
+        )
+        for detail_id, value in details.items():
             if not value:
                 continue
-            own = part.texts.get(key)
-            if own and key == YEAR and get_value(self._read_years(own)) not in {"", get_value(self._read_years(value))}:
-                part.texts[key] = own + UNCLEAR_MARK + value
-            elif own and key == BODY:
-                part.texts[key] = _join_bodies(own, value)
-            elif not own or key in {name, YEAR}:
-                part.texts[key] = value
-                part.columns[key] = column
-                part.guessed |= {key} if is_doubtful else set()
+            old_value = part.texts.get(detail_id)
+            if (
+                old_value
+                and detail_id == YEAR
+                and get_value(self._read_years(old_value)) not in {"", get_value(self._read_years(value))}
+            ):
+                part.texts[detail_id] = old_value + UNCLEAR_MARK + value
+            elif old_value and detail_id == BODY:
+                part.texts[detail_id] = _join_bodies(old_value, value)
+            elif not old_value or detail_id in {field_id, YEAR}:
+                part.texts[detail_id] = value
+                part.columns[detail_id] = column
+                if is_doubtful:
+                    part.guessed.add(detail_id)
 
     def _complete(self, slot: Slot, part: RowPart) -> RowPart:
         """Fill in a fact's missing award, year, decision and body from column headings, titles and group rows."""
         texts = part.texts
-        context = {**self._row.inherited, **slot.named}
-        headings = (one for one in slot.doubts if one != texts.get(AWARD))  # an award's own name is asked about anyway
-        decisions = (self._texts[c] for name, c in part.columns.items() if name in DECISION and c != slot.column)
-        part.doubts = [*headings, *part.doubts, *filter(says_not_granted, decisions)]
+        inherited_texts = {**self._row.inherited, **slot.named}
+        # An award's own name is asked about anyway.
+        headings = (heading for heading in slot.doubts if heading != texts.get(AWARD))
+        decision_texts = (
+            self._texts[column]
+            for field_id, column in part.columns.items()
+            if field_id in DECISION and column != slot.column
+        )
+        part.doubts = [*headings, *part.doubts, *filter(says_not_granted, decision_texts)]
+
         if AWARD in texts:
-            texts[AWARD] = texts[AWARD] or context.get(AWARD, "")
-            self._inherit_decision(part, context.get(NUMBER, ""))
-            is_open = depends_on_body(texts[AWARD]) and not texts.get(BODY)
-            remarked = self._find_body_in_remarks() if is_open else ""
-            texts[AWARDING_BODY] = remarked or context.get(AWARDING_BODY, "")
-            part.guessed |= {AWARD} if remarked else set()
+            texts[AWARD] = texts[AWARD] or inherited_texts.get(AWARD, "")
+            self._inherit_decision(part, inherited_texts.get(NUMBER, ""))
+            needs_body = depends_on_body(texts[AWARD]) and not texts.get(BODY)
+            body_in_remarks = self._find_body_in_remarks() if needs_body else ""
+            texts[AWARDING_BODY] = body_in_remarks or inherited_texts.get(AWARDING_BODY, "")
+            if body_in_remarks:
+                part.guessed.add(AWARD)
         elif INITIATIVE in texts:
-            texts.setdefault("scope", context.get("scope", ""))
-            self._inherit_decision(part, context.get(NUMBER, ""))
+            texts.setdefault("scope", inherited_texts.get("scope", ""))
+            self._inherit_decision(part, inherited_texts.get(NUMBER, ""))
+
         if YEAR in slot.named and part.columns.get(YEAR) != slot.column:
             texts[YEAR] = slot.named[YEAR]
         elif not texts.get(YEAR):
-            texts[YEAR] = context.get(YEAR, "") if YEAR not in slot.details else ""
+            texts[YEAR] = inherited_texts.get(YEAR, "") if YEAR not in slot.details else ""
             if not get_value(self._read_years(texts[YEAR])) or self._has_year_of_a_name(texts):
-                self._guess_year(part, context.get(NUMBER, ""))
+                self._guess_year(part, inherited_texts.get(NUMBER, ""))
+
         part.texts = dict.fromkeys((*FACTS, *DETAILS), "") | texts
         return part
 
@@ -371,61 +424,79 @@ class RowFacts:
         """Take the year that the row's grounds or its decision's words state, or else the decision's date."""
         headings = self._table.header.texts
         day = part.texts.get(DAY, "")
-        grounds = (
-            text
-            for c, text in self._texts.items()
-            if c == part.columns.get(NUMBER) != part.columns.get(AWARD)
-            or (c not in self._table.columns and is_grounds_heading(headings.get(c, ())))
+        grounds_texts = []
+        for column, text in self._texts.items():
+            is_decision_cell = column == part.columns.get(NUMBER) and column != part.columns.get(AWARD)
+            if is_decision_cell or (column not in self._table.columns and is_grounds_heading(headings.get(column, ()))):
+                grounds_texts.append(text)
+
+        stated_years = (
+            find_stated_year(text, day) for text in (*grounds_texts, decision_label) if day or not part.texts[YEAR]
         )
-        stated = (find_stated_year(text, day) for text in (*grounds, decision_label) if day or not part.texts[YEAR])
-        if year := next((one for one in stated if get_value(self._read_years(one))), ""):
+        year = next((stated_year for stated_year in stated_years if get_value(self._read_years(stated_year))), "")
+        if year:
             part.texts[YEAR] = year
             part.guessed.add(YEAR)
         elif day:
             part.texts[YEAR] = day
-            part.columns |= {YEAR: part.columns[DAY]} if DAY in part.columns else {}
+            if DAY in part.columns:
+                part.columns[YEAR] = part.columns[DAY]
 
     def _find_body_in_remarks(self) -> str:
         headings = {
-            c: " ".join(self._table.header.texts.get(c, ())) for c in self._texts if c not in self._table.columns
+            column: " ".join(self._table.header.texts.get(column, ()))
+            for column in self._texts
+            if column not in self._table.columns
         }
         remarks = (
-            self._texts[c]
-            for c, text in headings.items()
+            self._texts[column]
+            for column, text in headings.items()
             if not text or find_all("ghi chú", normalize_heading_text(text))
         )
         return next(filter(None, map(read_body_remark, remarks)), "")
 
     def _inherit_decision(self, part: RowPart, label: str) -> None:
         decision = split_decision(label)
-        own = part.texts
-        if label and own.get(NUMBER, decision.number) == decision.number and own.get(DAY, decision.day) == decision.day:
+        texts = part.texts
+        if (
+            label
+            and texts.get(NUMBER, decision.number) == decision.number
+            and texts.get(DAY, decision.day) == decision.day
+        ):
             body = split_decision(re.sub(r"(?is)\)(?! ?(của|do) ).*", "", label)).body
-            own |= {NUMBER: decision.number, DAY: decision.day, BODY: own.get(BODY) or body}
+            texts |= {NUMBER: decision.number, DAY: decision.day, BODY: texts.get(BODY) or body}
 
     def _guess_one_award_per_decided_period(self, parts: Sequence[RowPart]) -> None:
-        decided = [part.texts for part in parts if part.texts[AWARD] and (part.texts[NUMBER] or part.texts[DAY])]
-        awards = Counter((texts[AWARD], texts[YEAR]) for texts in decided)
-        for texts in decided:
-            is_single = awards[texts[AWARD], texts[YEAR]] == 1 and UNCLEAR_MARK not in texts[NUMBER] + texts[DAY]
-            is_open = is_single and isinstance(self._read_years(texts[YEAR]), NotUnderstood)
-            if is_open and get_value(self._read_years(texts[YEAR] + ONE_DECISION)):
+        texts_of_decided_awards = [
+            part.texts for part in parts if part.texts[AWARD] and (part.texts[NUMBER] or part.texts[DAY])
+        ]
+        counts_by_award_and_year = Counter((texts[AWARD], texts[YEAR]) for texts in texts_of_decided_awards)
+        for texts in texts_of_decided_awards:
+            is_single = (
+                counts_by_award_and_year[texts[AWARD], texts[YEAR]] == 1
+                and UNCLEAR_MARK not in texts[NUMBER] + texts[DAY]
+            )
+            is_year_unclear = is_single and isinstance(self._read_years(texts[YEAR]), NotUnderstood)
+            if is_year_unclear and get_value(self._read_years(texts[YEAR] + ONE_DECISION)):
                 texts[YEAR] += ONE_DECISION
 
     def _apply_remarks(self, parts: list[RowPart]) -> list[RowPart]:
         """Skip the row's award if a remark says that it was revoked. If the row has several, ask which."""
-        beside = (text for column, text in self._texts.items() if self._table.columns.get(column) in {None, *DETAILS})
-        remark = next(filter(says_revoked, beside), "")
-        awards = [part for part in parts if part.texts[AWARD]]
-        if not (remark and awards and self._heeds_revocations):
+        remark_texts = (
+            text for column, text in self._texts.items() if self._table.columns.get(column) in {None, *DETAILS}
+        )
+        remark = next(filter(says_revoked, remark_texts), "")
+        award_parts = [part for part in parts if part.texts[AWARD]]
+        if not (remark and award_parts and self._heeds_revocations):
             return parts
-        if len(awards) > 1:
-            for part in awards:
+
+        if len(award_parts) > 1:
+            for part in award_parts:
                 part.texts[AWARD] += f" ({part.texts[YEAR]}){UNCLEAR_MARK}{remark}"
             return parts
-        self._left_out.append(f"{awards[0].texts[AWARD]}: {remark}")
+        self._left_out.append(f"{award_parts[0].texts[AWARD]}: {remark}")
         self._is_revoked = True
-        return [part for part in parts if part is not awards[0]]
+        return [part for part in parts if part is not award_parts[0]]
 
 
 def _split_decision_detail(name: str, text: str) -> dict[str, str]:
@@ -439,10 +510,26 @@ def _split_decision_detail(name: str, text: str) -> dict[str, str]:
     return {NUMBER: number, DAY: day and day + order, BODY: body}
 
 
-def _join_bodies(one: str, other: str) -> str:
+def _replace_part_with_copies(
+    facts: list[tuple[Slot, RowPart]], original: RowPart, copies: Sequence[RowPart]
+) -> list[tuple[Slot, RowPart]]:
+    new_facts = []
+    for slot, part in facts:
+        if part is original:
+            new_facts += [(slot, copy) for copy in copies]
+        else:
+            new_facts.append((slot, part))
+    return new_facts
+
+
+def _join_bodies(first_body: str, second_body: str) -> str:
     """Join two awarding bodies that a row names for one award, unless one name contains the other."""
-    short, long = sorted((one, other), key=lambda body: len(normalize_award_phrase(body)))
-    return long if normalize_award_phrase(short) in normalize_award_phrase(long) else one + BODY_MARK + other
+    shorter_name, longer_name = sorted((first_body, second_body), key=lambda body: len(normalize_award_phrase(body)))
+    return (
+        longer_name
+        if normalize_award_phrase(shorter_name) in normalize_award_phrase(longer_name)
+        else first_body + BODY_MARK + second_body
+    )
 
 
 def _is_higher_award(text: str) -> bool:
@@ -468,19 +555,28 @@ def _choose_award_text(heading: str, rest: str, piece: str, *, has_details: bool
 
 def _merge_ratings_and_initiatives(parts: list[RowPart]) -> list[RowPart]:
     """Merge each part that has only a rating or an initiative into the first part of the same year that lacks one."""
-    joined: list[RowPart] = []
-    for part in sorted(parts, key=lambda one: not one.texts[AWARD]):
-        own = [name for name in FACTS if part.texts[name]]
-        alike = (
-            one for one in joined if one.texts[YEAR] == part.texts[YEAR] and not any(one.texts[name] for name in own)
-        )
-        host = (
-            next((one for one in alike if one.doubts == part.doubts), None) if own and not part.texts[AWARD] else None
-        )
-        if host is None:
-            joined.append(part)
+    merged_parts: list[RowPart] = []
+    for part in sorted(parts, key=lambda part: not part.texts[AWARD]):  # awards first
+        fact_fields = [field_id for field_id in FACTS if part.texts[field_id]]
+        target_part = _find_part_to_merge_into(merged_parts, part, fact_fields)
+        if target_part is None:
+            merged_parts.append(part)
             continue
-        moved = (*own, "scope") if INITIATIVE in own else own
-        host.texts |= {name: part.texts[name] for name in moved}
-        host.columns |= {name: part.columns[name] for name in moved if name in part.columns}
-    return joined
+
+        moved_fields = [*fact_fields, "scope"] if INITIATIVE in fact_fields else fact_fields
+        for field_id in moved_fields:
+            target_part.texts[field_id] = part.texts[field_id]
+            if field_id in part.columns:
+                target_part.columns[field_id] = part.columns[field_id]
+    return merged_parts
+
+
+def _find_part_to_merge_into(candidates: list[RowPart], part: RowPart, fact_fields: list[str]) -> RowPart | None:
+    """Find the first candidate that has the part's year and doubts, and none of its ``fact_fields``."""
+    if not fact_fields or part.texts[AWARD]:
+        return None
+    for candidate in candidates:
+        has_same_year_and_doubts = candidate.texts[YEAR] == part.texts[YEAR] and candidate.doubts == part.doubts
+        if has_same_year_and_doubts and not any(candidate.texts[field_id] for field_id in fact_fields):
+            return candidate
+    return None

@@ -39,6 +39,7 @@ class HistoryRowReader:
         self.faults += faults
         if faults:
             return None
+
         identity, is_unit = self._identify(entry)
         facts = tuple(self._build_facts(entry, identity.unit_id, int(values["year"]), day))
         try:
@@ -56,39 +57,49 @@ class HistoryRowReader:
         unit_id = values["unit"] or self._setting.province.id
         if kind not in NON_UNIT_SUBJECT_KINDS and self._units.find_unit(values["name"]) == unit_id:
             return SubjectIdentity(unit_id, kind, self._setting.unit_names[unit_id][0]), True
+
         workplace = values["workplace"] or (None if "workplace" in entry.lacking else "")
         birth = convert_to_stored_birth(values["birth"])
-        return SubjectIdentity(
+        identity = SubjectIdentity(
             unit_id=unit_id,
             kind=kind,
             name=values["name"],
             workplace=workplace,
             birth=birth,
             staff_number=values["staff_number"],
-        ), False
+        )
+        return identity, False
 
     def _find_cell_errors(self, entry: SpreadsheetEntry, day: date | None) -> Iterator[CellError]:
         values = entry.values
-        needed = ["name", "subject_kind", "year", *(["scope"] if values["initiative"] else [])]
-        missing = [name for name in needed if not (values[name] or entry.faults)]
-        yield from (entry.build_cell_error(name, "fault.missing") for name in missing[:1])
+        required_fields = ["name", "subject_kind", "year"]
+        if values["initiative"]:
+            required_fields.append("scope")
+        missing_fields = [field_id for field_id in required_fields if not values[field_id]]
+        if missing_fields and not entry.faults:
+            yield entry.build_cell_error(missing_fields[0], "fault.missing")
+
         has_year = values["year"] and (values["award"] or values["rating"])
         if day and has_year and is_day_before_period(day, int(values["year"]), entry.texts["year"]):
-            given = {"given": values["decided_on"], "period": values["year"]}
-            yield entry.build_cell_error("decided_on", "cell_fault.decided_too_early", **given)
+            yield entry.build_cell_error(
+                "decided_on", "cell_fault.decided_too_early", given=values["decided_on"], period=values["year"]
+            )
+
         award = values["award"]
         is_person = values["subject_kind"] == SubjectKind.INDIVIDUAL
-        if self._names_discipline(written := award or (entry.texts["award"] if entry.faults else "")):
-            yield entry.build_cell_error("award", "cell_fault.discipline_as_award", given=written)
+        award_text = award or (entry.texts["award"] if entry.faults else "")
+        if self._names_discipline(award_text):
+            yield entry.build_cell_error("award", "cell_fault.discipline_as_award", given=award_text)
         elif values["subject_kind"] and award in self._recipients and is_person not in self._recipients[award]:
-            sentence = "cell_fault.award_not_for_people" if is_person else "cell_fault.award_only_for_people"
-            yield entry.build_cell_error("award", sentence, name=values["name"])
+            message_key = "cell_fault.award_not_for_people" if is_person else "cell_fault.award_only_for_people"
+            yield entry.build_cell_error("award", message_key, name=values["name"])
 
     def _build_facts(self, entry: SpreadsheetEntry, unit_id: str, year: int, day: date | None) -> Iterator[ListedFact]:
         values = entry.values
         number = values["decision_number"]
         body = values["decided_by"]
         award = values["award"]
+
         initiative_ids: tuple[str, ...] = ()
         if name := " ".join(values["initiative"].split()):
             initiative_ids = (build_initiative_id(name, unit_id),)
@@ -96,15 +107,15 @@ class HistoryRowReader:
             recognised_on = (
                 day if day and day.year == year and not award else min(date(year, 12, 31), self._setting.today)
             )
-            own_number, own_body = ("", "") if award else (number, body)
             yield Initiative(
                 id=initiative_ids[0],
                 name=name,
                 scope=values["scope"],
                 recognised_on=recognised_on,
-                decision_number=own_number,
-                decided_by=own_body,
+                decision_number="" if award else number,
+                decided_by="" if award else body,
             )
+
         if award:
             kind = CommendationKind(values["kind"] or CommendationKind.MERIT)
             yield Honour(
@@ -117,5 +128,6 @@ class HistoryRowReader:
                 decided_on=day,
                 decided_by=body,
             )
+
         if values["rating"]:
             yield Rating(year, RatingLevel(values["rating"]))

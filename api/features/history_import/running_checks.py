@@ -44,16 +44,20 @@ class RunningChecks:
         """Start the check unless it is running under ``key``. Wait briefly; return its result or its current step."""
         with self._lock:
             self._checks = {
-                id_: one for id_, one in self._checks.items() if time.monotonic() < one.started_at + KEPT_SECONDS
+                owner_id: owner_check
+                for owner_id, owner_check in self._checks.items()
+                if time.monotonic() < owner_check.started_at + KEPT_SECONDS
             }
-            running = self._checks.get(account_id)
-            if running is None or running.key != key:
-                running = self._checks[account_id] = _RunningCheck(key, check)
+            running_check = self._checks.get(account_id)
+            if running_check is None or running_check.key != key:
+                running_check = self._checks[account_id] = _RunningCheck(key, check)
+
         try:
-            running.result.exception(WAIT_SECONDS)
+            running_check.result.exception(WAIT_SECONDS)
         except TimeoutError:
-            return running.step
+            return running_check.step
+
         with self._lock:
-            if self._checks.get(account_id) is running:
+            if self._checks.get(account_id) is running_check:
                 del self._checks[account_id]
-        return running.result.result()
+        return running_check.result.result()

@@ -55,13 +55,13 @@ class HistoryImportActs:
     def read_stored_batches(self, case: HistoryImport) -> list[bytes]:
         batches = []
         for batch_hash in case.batches:
-            with self.store.open(batch_hash) as stored:
-                batches.append(stored.read())
+            with self.store.open(batch_hash) as batch_file:
+                batches.append(batch_file.read())
         return batches
 
     def read_complete_years(self, case: HistoryImport) -> range:
-        with self.store.open(case.batches[0]) as stored:
-            return find_complete_years(decode_batch(stored.read()))
+        with self.store.open(case.batches[0]) as batch_file:
+            return find_complete_years(decode_batch(batch_file.read()))
 
     async def find_start_receipt(self, actor: Actor, key: str, input_hash: str) -> Receipt | None:
         """Find the receipt of an import that was started under this key. Raises IdempotencyKeyReused."""

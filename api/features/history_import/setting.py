@@ -38,18 +38,25 @@ class HistoryImportContext(Localized):
 
 
 def load_history_import_context(ctx: ImportContext, province: Province) -> HistoryImportContext:
-    names = ctx.name_lookup
-    provinces = ctx.name_lookup.provinces_by_id
-    own = [one for one in provinces if get_responsible_province(provinces, one).id == province.id]
-    unit_ids = sorted(
-        ctx.database.case_queries.list_unit_ids(own), key=lambda one: (not names.is_unit_active(one), one)
-    )
-    histories = {one: names.unit_histories.by_id[one] for one in unit_ids}
+    name_lookup = ctx.name_lookup
+    provinces = name_lookup.provinces_by_id
+    own_province_ids = [
+        province_id for province_id in provinces if get_responsible_province(provinces, province_id).id == province.id
+    ]
+    unit_ids = ctx.database.case_queries.list_unit_ids(own_province_ids)
+
+    unit_names = {}
+    parent_ids = {}
+    for unit_id in sorted(unit_ids, key=lambda unit_id: (not name_lookup.is_unit_active(unit_id), unit_id)):
+        history = name_lookup.unit_histories.by_id[unit_id]
+        unit_names[unit_id] = (name_lookup.get_unit_name(unit_id), *filter(None, history.all_names))
+        parent_ids[unit_id] = history.parent_id
+
     return HistoryImportContext(
         province=province,
-        province_names=[provinces[one].name for one in own],
-        unit_names={one: (names.get_unit_name(one), *filter(None, histories[one].all_names)) for one in unit_ids},
-        parent_ids={one: history.parent_id for one, history in histories.items()},
+        province_names=[provinces[province_id].name for province_id in own_province_ids],
+        unit_names=unit_names,
+        parent_ids=parent_ids,
         awards=[award for pack in ctx.rulebooks.in_force(province.id).packs() for award in pack.awards],
         today=ctx.today,
         language=ctx.language,
@@ -63,10 +70,14 @@ class UnitFinder:
     def __init__(self, setting: HistoryImportContext) -> None:
         self._parent_ids = setting.parent_ids
         self._suffix = re.compile(f" ({'|'.join(map(normalize_phrase, setting.province_names))})$")
+
+        keys_and_unit_ids = []
+        for unit_id, names in setting.unit_names.items():
+            keys_and_unit_ids += [(self._build_key(name), unit_id) for name in names]
         # A name that two units have had means the one that has it now.
-        named = [(self._build_key(name), id_) for id_, names in setting.unit_names.items() for name in names]
-        self._ids = dict(reversed(named))
-        self._ids_without_accents = {fold_for_search(key): id_ for key, id_ in reversed(named)}
+        self._ids = dict(reversed(keys_and_unit_ids))
+        self._ids_without_accents = {fold_for_search(key): unit_id for key, unit_id in reversed(keys_and_unit_ids)}
+
         self._names = setting.unit_names
         self.read_unit = cache(self._read_unit)
         self.split_workplace = cache(self._split_workplace)
@@ -82,8 +93,8 @@ class UnitFinder:
         key = self._build_key(name)
         if unit_id := self._ids.get(key) or self._ids.get(key.removesuffix("tỉnh")):
             return Read(unit_id)
-        shortened = self._ids.get(f"{key}tỉnh", "") if len(name.split()) > 2 else ""
-        return guess_or_not_understood(shortened or self._ids_without_accents.get(key, ""))
+        provincial_unit_id = self._ids.get(f"{key}tỉnh", "") if len(name.split()) > 2 else ""
+        return guess_or_not_understood(provincial_unit_id or self._ids_without_accents.get(key, ""))
 
     def find_unit(self, name: str) -> str:
         return get_value(self.read_unit(name))
@@ -94,14 +105,12 @@ class UnitFinder:
             return "", text
         for separator in list(re.finditer(r", ?| [-–] | (trực )?thuộc | \(| (?=Sở )", text))[:10]:
             place = text[: separator.start()]
-            unit = text[separator.end() :].rstrip(")")
-            if unit_id := self.find_unit(unit):
-                inner_place, inner = self.split_workplace(place)
-                return (
-                    (inner_place, inner)
-                    if inner and self._parent_ids[self.find_unit(inner)] == unit_id
-                    else (place, unit)
-                )
+            unit_name = text[separator.end() :].rstrip(")")
+            if unit_id := self.find_unit(unit_name):
+                inner_place, inner_unit_name = self.split_workplace(place)
+                if inner_unit_name and self._parent_ids[self.find_unit(inner_unit_name)] == unit_id:
+                    return inner_place, inner_unit_name
+                return place, unit_name
         return text, ""
 
     def may_be_division(self, name: str, outer: str) -> bool:
@@ -121,18 +130,20 @@ class UnitFinder:
     def _split_post(self, text: str) -> tuple[str, str]:
         """Split “Giáo viên Trường A, Sở B” into the post and the place of work. Either may be empty."""
         for word in list(re.finditer(r"\w+", text))[:30]:
-            before = text[: word.start()]
+            text_before = text[: word.start()]
             rest = text[word.start() :]
-            if re.search(r"(?i)(^|, )(phó |quyền )?(chánh|trưởng|phó) $", before) and not self.find_unit(rest):
+            if re.search(r"(?i)(^|, )(phó |quyền )?(chánh|trưởng|phó) $", text_before) and not self.find_unit(rest):
                 continue  # “Chánh Văn phòng” is one post
-            if self._is_part_of_name(rest) and not re.search(r"(?:[,;(–-]|\b(?:tại|thuộc)) ?$", before):
+            if self._is_part_of_name(rest) and not re.search(r"(?:[,;(–-]|\b(?:tại|thuộc)) ?$", text_before):
                 continue
-            if (
+            looks_like_unit = (
                 word[0][0].isupper()
                 and is_unit_name(rest)
                 and not match_start(_POSTS_LIKE_UNITS, normalize_phrase(rest))
-            ) or self.find_unit(rest):
-                return re.sub(r"(?:[ ,;:(–-]|\b(?:tại|thuộc|công tác)\b)+$", "", before), rest
+            )
+            if looks_like_unit or self.find_unit(rest):
+                return re.sub(r"(?:[ ,;:(–-]|\b(?:tại|thuộc|công tác)\b)+$", "", text_before), rest
+
         post, rest = split_at_first_separator(text)
         is_proper_name = rest[:1].isupper() and sum(word[0].isupper() for word in rest.split()) > 1
         is_post = is_job_title(rest) or match_start(_OTHER_POSTS, normalize_phrase(rest))
