@@ -62,10 +62,10 @@ class ImportStep:
 
     async def run(self, key: str) -> Receipt:
         """Do the act, under an idempotency key derived from `key` and the act's content."""
-        given = self.act.keywords
-        arguments = {"wanted": given["request"]} if self.kind == "person" else given
-        content = hash_user_input(_HASHED_NAMES[self.kind], arguments)
-        return await self.act(key=f"{key}.{content[:_KEY_SUFFIX_LENGTH]}")
+        keywords = self.act.keywords
+        arguments = {"wanted": keywords["request"]} if self.kind == "person" else keywords
+        content_hash = hash_user_input(_HASHED_NAMES[self.kind], arguments)
+        return await self.act(key=f"{key}.{content_hash[:_KEY_SUFFIX_LENGTH]}")
 
 
 def count_done_steps(ctx: ImportContext, key: str) -> int:
@@ -139,14 +139,16 @@ class ImportNameMatcher:
 
     def find_code(self, name: str) -> str:
         """Return the existing or a new code for a name, and remember it for later rows."""
-        similar = (self._known.find_code_by_similar_name(name), *self._similar.find_codes(name))
-        alike = next((code for code in similar if code in self._names), "")  # stored, not just in an earlier row
-        if alike and not self._known.find_code_by_name(name):
-            given = self._answers.get(name, "")
-            answer = given if given in {alike, NEW} else ""
-            self._doubts.append(AmbiguousName(name, alike, self._names[alike], answer))
-            if answer == alike:
-                self._known.add_name(alike, name)
+        similar_codes = (self._known.find_code_by_similar_name(name), *self._similar.find_codes(name))
+        # A stored name, not just one in an earlier row.
+        similar_code = next((code for code in similar_codes if code in self._names), "")
+        if similar_code and not self._known.find_code_by_name(name):
+            given_answer = self._answers.get(name, "")
+            answer = given_answer if given_answer in {similar_code, NEW} else ""
+            self._doubts.append(AmbiguousName(name, similar_code, self._names[similar_code], answer))
+            if answer == similar_code:
+                self._known.add_name(similar_code, name)
+
         code = self._known.find_or_generate_code(name, self._taken, self._province_id)
         self._known.add_name(code, name)
         return code
@@ -215,10 +217,11 @@ async def run_import_steps(
     if sum(len(step.names) for step in steps) <= MAX_FOREGROUND_IMPORT:
         receipts = [await step.run(key) for step in steps]
         return receipts[-1] if receipts else None
+
     if kind == "people":  # a background task cannot ask for the passkey
         person.PROCEDURE.check_proved(ctx.actor)
     names = {str(index): step.names[0] for index, step in enumerate(steps)}
-    many = BulkAct(
+    bulk_act = BulkAct(
         id=derive_bulk_act_id(ctx.actor.account_id, key),
         account_id=ctx.actor.account_id,
         act=f"enter_{kind}",
@@ -228,36 +231,39 @@ async def run_import_steps(
         names=names,
         papers=papers,
     )
-    await ctx.bulk_acts.start_bulk_act(many, lambda index, _: steps[int(index)].run(key), concurrency=1)
-    return many
+    await ctx.bulk_acts.start_bulk_act(bulk_act, lambda index, _: steps[int(index)].run(key), concurrency=1)
+    return bulk_act
 
 
 def summarize_steps_for_preview(ctx: ImportContext, outcome: ImportPlan) -> Iterator[tuple[str, str]]:
     """Yield the preview rows: each kind of step with its count and names."""
-    by_kind: dict[str, list[str]] = {}
-    doubtful = {one.name for one in outcome.doubts if not one.answer}
+    names_by_kind: dict[str, list[str]] = {}
+    doubtful_names = {doubt.name for doubt in outcome.doubts if not doubt.answer}
     for step in outcome.steps:
-        if sure := [name for name in step.names if name not in doubtful]:
-            by_kind.setdefault(step.kind, []).extend(sure)
-    for kind, names in by_kind.items():
+        if certain_names := [name for name in step.names if name not in doubtful_names]:
+            names_by_kind.setdefault(step.kind, []).extend(certain_names)
+
+    for kind, names in names_by_kind.items():
         yield (
             ctx.say(f"list_step.{kind}", count=len(names), year=str(outcome.year)),
             join_first_names_and_count_rest(ctx, names, MAX_NAMES_SHOWN),
         )
     if outcome.skipped_blocs:
         yield ctx.say("list.skipped_blocs"), "; ".join(outcome.skipped_blocs)
-    if outcome.known or not by_kind:
+    if outcome.known or not names_by_kind:
         yield ctx.say("list_step.known"), str(len(outcome.known))
 
 
 def format_grouped_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> list[str]:
     """Format each distinct error once, with the cells in which it occurs."""
-    places: dict[str, list[str]] = {}
-    for one in faults:
-        places.setdefault(ctx.say(one.sentence, **one.facts), []).append(format_cell_place(ctx, one.place))
+    places_by_message: dict[str, list[str]] = {}
+    for fault in faults:
+        places_by_message.setdefault(ctx.say(fault.sentence, **fault.facts), []).append(
+            format_cell_place(ctx, fault.place)
+        )
     cells_by_message = {
         message: join_first_names_and_count_rest(ctx, list(dict.fromkeys(cells)), MAX_CELLS_SHOWN)
-        for message, cells in places.items()
+        for message, cells in places_by_message.items()
     }
     return [": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()]
 

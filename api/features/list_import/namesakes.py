@@ -23,6 +23,7 @@ class RowMatcher:
         self._answers = answers
         self._chosen: dict[str, Subject] = {}
         """The records that the user chose, by the description of the rows."""
+
         finder.load_records(rows)
         matches = list(map(finder.find, rows))
         self._posts: defaultdict[str, list[str]] = defaultdict(list)
@@ -30,12 +31,15 @@ class RowMatcher:
         if record_ids := {record.id for match in matches for record in match.matches}:
             for case in ctx.database.case_queries.list_subject_nominations(finder.unit_id, record_ids):
                 self._posts[case.subject_id].append(case.particulars.post)
-        claims: defaultdict[str, list[Candidature]] = defaultdict(list)
+
+        claimants_by_record_id: defaultdict[str, list[Candidature]] = defaultdict(list)
         for match in matches:
             if record := self._find_certain_record(match):
-                claims[record.id].append(match.as_new)
-        self._contested_ids = {id_ for id_, claimants in claims.items() if _are_different_people(claimants)}
-        self._listed_ids = claims.keys() - self._contested_ids
+                claimants_by_record_id[record.id].append(match.as_new)
+        self._contested_ids = {
+            record_id for record_id, claimants in claimants_by_record_id.items() if _are_different_people(claimants)
+        }
+        self._listed_ids = claimants_by_record_id.keys() - self._contested_ids
         """The records that some row is known to mean."""
 
     def match_row(self, row: TypedNominee) -> Candidature | None:
@@ -52,43 +56,54 @@ class RowMatcher:
 
     def _find_certain_record(self, match: NomineeMatch) -> Subject | None:
         """Find the record that certainly is the row's nominee, also comparing posts; None if there is doubt."""
-        row = match.as_new
-        with_same_post = [
+        nominee = match.as_new
+        records_with_same_post = [
             record
             for record in match.matches
-            if is_same_name(record.workplace, row.workplace)
-            and is_same_name(record.name, row.subject_name)
-            and any(post and is_same_name(post, row.particulars.post) for post in self._posts[record.id])
+            if is_same_name(record.workplace, nominee.workplace)
+            and is_same_name(record.name, nominee.subject_name)
+            and any(post and is_same_name(post, nominee.particulars.post) for post in self._posts[record.id])
         ]
-        if len(with_same_post) == 1:
-            return with_same_post[0]
+        if len(records_with_same_post) == 1:
+            return records_with_same_post[0]
         if match.is_in_doubt or not match.matches:
             return None
+
         record = match.matches[0]
-        has_other_post = row.particulars.post and any(self._posts[record.id])
-        is_proved = (row.birth and record.birth) or (row.staff_number and record.staff_number)
-        has_same_post = any(is_same_name(post, row.particulars.post) for post in self._posts[record.id])
+        has_other_post = nominee.particulars.post and any(self._posts[record.id])
+        is_proved = (nominee.birth and record.birth) or (nominee.staff_number and record.staff_number)
+        has_same_post = any(is_same_name(post, nominee.particulars.post) for post in self._posts[record.id])
         return record if is_proved or has_same_post or not has_other_post else None
 
     def _ask_about_namesakes(self, match: NomineeMatch) -> Candidature | None:
         """Ask the user whether the row is about each namesake in turn, skipping those that other rows matched."""
-        row = match.as_new
+        nominee = match.as_new
         description = _join_with_commas(
-            row.subject_name, format_birth(row.birth), row.staff_number, row.particulars.post, row.particulars.address
+            nominee.subject_name,
+            format_birth(nominee.birth),
+            nominee.staff_number,
+            nominee.particulars.post,
+            nominee.particulars.address,
         )
         if description in self._chosen:
             return match.use_record(self._chosen[description])
-        unlisted = [record for record in match.matches if record.id not in self._listed_ids]
-        for number, record in enumerate(unlisted, 1):
+
+        unlisted_records = [record for record in match.matches if record.id not in self._listed_ids]
+        for number, record in enumerate(unlisted_records, 1):
             text = description if number == 1 else f"{description} ({number})"
-            answer = given if (given := self._answers.get(text, "")) in {record.id, NEW} else ""
-            known = describe_record(record, post=(self._posts[record.id] or [""])[-1])
-            self.questions[text] = AmbiguousName(text, record.id, known, answer, is_nominee=True)
+            answer = self._answers.get(text, "")
+            if answer not in {record.id, NEW}:
+                answer = ""
+            posts = self._posts[record.id]
+            record_description = describe_record(record, post=posts[-1] if posts else "")
+            self.questions[text] = AmbiguousName(
+                name=text, code=record.id, known=record_description, answer=answer, is_nominee=True
+            )
             if not answer:
                 return None
             if answer == record.id:
                 return match.use_record(self._chosen.setdefault(description, record))
-        return row
+        return nominee
 
 
 def _are_different_people(rows: Collection[Candidature]) -> bool:
@@ -104,22 +119,34 @@ def _join_with_commas(*texts: str) -> str:
 
 def label_nominees(candidatures: Sequence[Candidature]) -> dict[str, str]:
     """Label nominees by their record's id: the name, and for namesakes the first detail that tells them apart."""
-    namesakes: defaultdict[str, dict[str, Candidature]] = defaultdict(dict)
+    namesakes_by_name: defaultdict[str, dict[str, Candidature]] = defaultdict(dict)
     for candidature in candidatures:
-        namesakes[canonicalize_name(candidature.subject_name)][candidature.subject_id] = candidature
+        namesakes_by_name[canonicalize_name(candidature.subject_name)][candidature.subject_id] = candidature
+
     labels = {}
-    for group in namesakes.values():
-        details = {
-            id_: (row.particulars.address, format_birth(row.birth), row.staff_number, row.particulars.post)
-            for id_, row in group.items()
+    for namesakes in namesakes_by_name.values():
+        details_by_subject_id = {
+            subject_id: (
+                nominee.particulars.address,
+                format_birth(nominee.birth),
+                nominee.staff_number,
+                nominee.particulars.post,
+            )
+            for subject_id, nominee in namesakes.items()
         }
-        for id_, row in group.items():
-            rivals = [other for other_id, other in details.items() if other_id != id_]
-            shown = []
-            for position, detail in enumerate(details[id_]):
-                alike = [other for other in rivals if other[position] == detail]
-                if detail and len(alike) < len(rivals):
-                    shown.append(detail)
-                rivals = alike
-            labels[id_] = f"{row.subject_name} ({', '.join(shown)})" if shown else row.subject_name
+        for subject_id, nominee in namesakes.items():
+            details = _list_distinguishing_details(subject_id, details_by_subject_id)
+            labels[subject_id] = f"{nominee.subject_name} ({', '.join(details)})" if details else nominee.subject_name
     return labels
+
+
+def _list_distinguishing_details(subject_id: str, details_by_subject_id: Mapping[str, Sequence[str]]) -> list[str]:
+    """List each of a nominee's details that rules out a namesake whom the earlier details did not."""
+    rival_ids = details_by_subject_id.keys() - {subject_id}
+    distinguishing_details = []
+    for position, detail in enumerate(details_by_subject_id[subject_id]):
+        remaining_ids = {rival_id for rival_id in rival_ids if details_by_subject_id[rival_id][position] == detail}
+        if detail and len(remaining_ids) < len(rival_ids):
+            distinguishing_details.append(detail)
+        rival_ids = remaining_ids
+    return distinguishing_details

@@ -58,33 +58,41 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
     province_id = ctx.get_staff_user_province_id()
     roles = dict.fromkeys(office.role for office in ctx.name_lookup.list_assignable_roles(province_id))
     roles |= dict.fromkeys(sorted(UNIT_ROLES))  # understood even before the province has a unit
-    roles_by_label = {ctx.wording.get_label(lang, "role", role): role for lang in ctx.languages for role in roles}
-    unit_ids = ctx.name_lookup.list_active_units(province_id)
-    units = {
-        unit: (ctx.name_lookup.get_unit_name(unit), ctx.name_lookup.get_unit_short_name(unit)) for unit in unit_ids
-    }
-    known = KnownNames(units)
-    similar = SimilarUnitNames(units, ctx.name_lookup.provinces_by_id[province_id].name)
+    roles_by_label: dict[str, str] = {}
+    for language in ctx.languages:
+        for role in roles:
+            roles_by_label[ctx.wording.get_label(language, "role", role)] = role
+
+    names_by_unit_id = {}
+    unit_ids_by_name: dict[str, str] = {}
+    for unit_id in ctx.name_lookup.list_active_units(province_id):
+        names = (ctx.name_lookup.get_unit_name(unit_id), ctx.name_lookup.get_unit_short_name(unit_id))
+        names_by_unit_id[unit_id] = names
+        unit_ids_by_name |= dict.fromkeys(names, unit_id)
+    known_names = KnownNames(names_by_unit_id)
+    similar_names = SimilarUnitNames(names_by_unit_id, ctx.name_lookup.provinces_by_id[province_id].name)
 
     def guess_unit(name: str) -> str:
-        codes = similar.find_codes(name)
-        return known.find_code_by_similar_name(name) or (codes[0] if len(codes) == 1 else "")
+        codes = similar_names.find_codes(name)
+        return known_names.find_code_by_similar_name(name) or (codes[0] if len(codes) == 1 else "")
 
     return [
         Column(
             "name",
             ctx.say("page.people.name"),
-            36,
+            width=36,
             is_needed=True,
             also_headed=NAME_HEADINGS,
             clues=Clues(pattern=NAME_PATTERN, parts=NAME_PARTS, recognize=is_person_rather_than_unit),
         ),
-        Column("login", ctx.say("field.login"), 24, clues=Clues(pattern="(tên )?(tài khoản|đăng nhập)|user ?name")),
+        Column(
+            "login", ctx.say("field.login"), width=24, clues=Clues(pattern="(tên )?(tài khoản|đăng nhập)|user ?name")
+        ),
         Column(
             "office",
             ctx.say("field.office"),
-            70,
-            roles_by_label,
+            width=70,
+            choices=roles_by_label,
             is_needed=True,
             guess=partial(_guess_role, roles_by_label),
             clues=Clues(
@@ -97,14 +105,14 @@ def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
         Column(
             "unit",
             ctx.say("page.unit"),
-            choices={name: unit for unit, names in units.items() for name in names},
+            choices=unit_ids_by_name,
             guess=guess_unit,
             is_remembered=False,
             derived_from="office",
             clues=Clues(
                 pattern="(tên )?(đơn vị|cơ quan)|nơi công tác",
                 # A name in capitals is the letterhead of whoever wrote the list.
-                read_label=lambda label: "" if label.isupper() else known.find_code_by_name(label),
+                read_label=lambda label: "" if label.isupper() else known_names.find_code_by_name(label),
                 spans_rows=True,
             ),
             has_names=True,
@@ -123,37 +131,44 @@ def _guess_role(roles_by_label: Mapping[str, str], text: str) -> str:
 
 def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMapping) -> SpreadsheetFormat:
     columns = _list_staff_spreadsheet_columns(ctx)
+    role_column = columns[2]
     offices = ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id())
-    scopes = {
-        one.role.value: normalize_heading_text(ctx.name_lookup.get_role_scope_name(one.role, one.scope_id))
-        for one in offices
+    scope_names_by_role = {
+        office.role.value: normalize_heading_text(ctx.name_lookup.get_role_scope_name(office.role, office.scope_id))
+        for office in offices
     }
 
     def normalise_staff_row(texts: dict[str, str], find_code: FindCode) -> None:
         person = split_person_cell(texts["name"])
         texts["name"] = fix_all_caps(person.name, is_person=True) if mapping.fix_capitals else person.name
-        if guess_user_role(last := re.split("[,:] | [-–] ", person.post)[-1]) and last != person.post:
-            texts["office"] = texts["office"] or last  # “Ông Lê Văn An, Giám đốc Sở Y tế - Ủy viên”
+        end_of_post = re.split("[,:] | [-–] ", person.post)[-1]
+        if guess_user_role(end_of_post) and end_of_post != person.post:
+            texts["office"] = texts["office"] or end_of_post  # “Ông Lê Văn An, Giám đốc Sở Y tế - Ủy viên”
         elif is_unit_name(person.post):
             texts["unit"] = texts["unit"] or person.post
-        role_text, workplace = _split_role_and_workplace(columns[2], texts["office"])
-        workplace = texts["unit"] = workplace or texts["unit"]
+
+        role_text, workplace = _split_role_and_workplace(role_column, texts["office"])
+        workplace = workplace or texts["unit"]
+        texts["unit"] = workplace
+
         role = find_code("office", role_text)
-        words = normalize_heading_text(workplace)
-        is_elsewhere = (
+        workplace_words = normalize_heading_text(workplace)
+        works_elsewhere = (
             role_text
-            and words
+            and workplace_words
             and role in _WORKPLACES
-            and not find_all(f"{_WORKPLACES[role]}|{scopes[role]}$|^{scopes[role]}", words)
+            and not find_all(
+                f"{_WORKPLACES[role]}|{scope_names_by_role[role]}$|^{scope_names_by_role[role]}", workplace_words
+            )
         )
-        texts["office"] = f"{role_text}, {workplace}" if is_elsewhere else role_text
+        texts["office"] = f"{role_text}, {workplace}" if works_elsewhere else role_text
         if find_code("office", texts["office"]) not in UNIT_ROLES:
             del texts["unit"]
 
     def split_row_by_role(texts: dict[str, str]) -> list[dict[str, str]]:
         if " ".join(texts["office"].split()) in mapping.answers.get("office", {}):
             return [texts]
-        return [texts | {"office": role} for role in _split_roles(columns[2], texts["office"])]
+        return [texts | {"office": role} for role in _split_roles(role_column, texts["office"])]
 
     return SpreadsheetFormat(
         columns,
@@ -165,13 +180,13 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
     )
 
 
-def _split_roles(roles: Column, text: str) -> list[str]:
+def _split_roles(role_column: Column, text: str) -> list[str]:
     """Split “Cán bộ đơn vị, Sở Y tế; Thành viên Hội đồng” wherever another role begins, known or not."""
 
     def names_role(part: str) -> bool:
-        role_text, _ = _split_role_and_workplace(roles, part)
+        role_text, _ = _split_role_and_workplace(role_column, part)
         # Beside another role, “Thường trực” is a position in the council, not the standing body.
-        return bool(roles.find_choice(role_text)) or guess_user_role(role_text) not in {"", Role.STANDING_OFFICER}
+        return bool(role_column.find_choice(role_text)) or guess_user_role(role_text) not in {"", Role.STANDING_OFFICER}
 
     def may_name_role(part: str) -> bool:
         words = normalize_phrase(part)
@@ -179,18 +194,18 @@ def _split_roles(roles: Column, text: str) -> list[str]:
             return False
         return bool(guess_user_role(part) or (words and not is_unit_name(part)))
 
-    first = text
-    others: list[str] = []
+    leading_text = text
+    later_roles: list[str] = []
     for separator in reversed(list(_ROLE_SEPARATOR.finditer(text[:MAX_PHRASE_LENGTH]))):
-        last = first[separator.end() :]
+        trailing_text = leading_text[separator.end() :]
         is_between_roles = ";" in separator[0] or "kiêm" in separator[0]  # a comma may begin the workplace
-        if names_role(last) or (is_between_roles and may_name_role(last)):
-            others.insert(0, last)
-            first = first[: separator.start()]
+        if names_role(trailing_text) or (is_between_roles and may_name_role(trailing_text)):
+            later_roles.insert(0, trailing_text)
+            leading_text = leading_text[: separator.start()]
 
-    is_set_apart = bool(first) and text.removeprefix(first).lstrip().startswith(";")
-    is_role = is_set_apart or names_role(first) or guess_user_role(first) or may_name_role(first)
-    return [first, *others] if others and is_role else [text]
+    is_set_apart = bool(leading_text) and text.removeprefix(leading_text).lstrip().startswith(";")
+    is_role = is_set_apart or names_role(leading_text) or guess_user_role(leading_text) or may_name_role(leading_text)
+    return [leading_text, *later_roles] if later_roles and is_role else [text]
 
 
 def _split_role_and_workplace(roles: Column, text: str) -> tuple[str, str]:

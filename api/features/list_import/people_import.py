@@ -30,11 +30,15 @@ SEATS = 9
 def list_vacant_office_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
     """Yield template rows for each required office that nobody holds."""
     people = ctx.database.people.list_province_staff(ctx.get_staff_user_province_id())
-    held = {Office(one.role, one.scope_id) for person in people for one in person.list_unexpired_appointments(ctx.now)}
-    for one in ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id()):
-        if one.role in {*REQUIRED_ROLES, Role.UNIT_OFFICER} and one not in held:
-            for _ in range(SEATS if one.role is Role.COUNCIL_MEMBER else 1):
-                yield {"office": format_role_and_scope(ctx, one)}
+    held_offices = set()
+    for person in people:
+        for appointment in person.list_unexpired_appointments(ctx.now):
+            held_offices.add(Office(appointment.role, appointment.scope_id))
+
+    for office in ctx.name_lookup.list_assignable_roles(ctx.get_staff_user_province_id()):
+        if office.role in {*REQUIRED_ROLES, Role.UNIT_OFFICER} and office not in held_offices:
+            for _ in range(SEATS if office.role is Role.COUNCIL_MEMBER else 1):
+                yield {"office": format_role_and_scope(ctx, office)}
 
 
 def _make_login(name: str) -> str:
@@ -90,11 +94,13 @@ class _PeoplePlanner:
         self._changing_rows: set[tuple[int, int]] = set()
         self._ctx = ctx
         self._province_id = ctx.get_staff_user_province_id()
+
         people = ctx.database.people
         self._people = {person.login: person for person in people.list_province_staff(self._province_id)}
         self._stored = dict(self._people)
         self._taken_logins = people.list_taken_logins()
         self._rulebook = ctx.rulebooks.packs()[-1]
+
         offices = ctx.name_lookup.list_assignable_roles(self._province_id)
         self._has_units = any(office.role in UNIT_ROLES for office in offices)
         self._office_names = {str(office): format_role_and_scope(ctx, office) for office in offices}
@@ -126,17 +132,21 @@ class _PeoplePlanner:
             self.outcome.faults.append(convert_refusal_to_cell_error(self._ctx, row, "office", refusal))
 
     def finish(self) -> ImportPlan:
-        known = [origin for origin in self.outcome.known if origin not in self._changing_rows]
+        known_origins = [origin for origin in self.outcome.known if origin not in self._changing_rows]
         recipients = {} if self.outcome.faults else {"people": len(self._roles_by_login)}
-        return replace(self.outcome, known=known, recipients=recipients)
+        return replace(self.outcome, known=known_origins, recipients=recipients)
 
     def _choose_login(self, role: _ListedRole) -> str:
         """Choose the login for a row without one; return "" while the user has yet to give it."""
         login = _make_login(role.name)
         if login not in self._people and login not in self._taken_logins:
             return login
-        stored = self._stored.get(login)
-        if stored and is_same_name(stored.name, role.name) and self._holds_office(stored, role.office):
+        stored_person = self._stored.get(login)
+        if (
+            stored_person
+            and is_same_name(stored_person.name, role.name)
+            and self._holds_office(stored_person, role.office)
+        ):
             return login  # the same list was imported before
 
         earlier_roles = self._roles_by_login.get(login, [])
@@ -160,10 +170,11 @@ class _PeoplePlanner:
 
         name = row.values["name"]
         owner = self._people.get(login)
-        needed = ["name", "office", *(["unit"] if row.values["office"] in UNIT_ROLES else [])]
-        yield from (row.build_cell_error(field, "fault.missing") for field in needed if not row.values[field])
+        required_fields = ["name", "office", "unit"] if row.values["office"] in UNIT_ROLES else ["name", "office"]
+        yield from (row.build_cell_error(field, "fault.missing") for field in required_fields if not row.values[field])
         if not name:
             return
+
         if owner is None:
             yield from find_all_caps_name_errors(row, "name", is_person=True)
             yield from find_unprintable_name_errors(self._ctx, row, "name")
@@ -188,6 +199,7 @@ class _PeoplePlanner:
         ctx = self._ctx
         if office not in self._office_names:
             raise OfficeUnknown(office=office)
+
         request: AdmitPerson | Appoint
         if person := self._people.get(login):
             request = Appoint(ctx.actor, office, ctx.today)
@@ -198,11 +210,12 @@ class _PeoplePlanner:
             person = request.build_new_account(self._province_id, ctx.now)
             kind = "person"
             act = partial(ctx.acts.accounts.create_account, ctx.actor, request=request)
-        trial = build_dry_run_act(ctx)
-        step = replace(request, actor=trial.actor).validate_and_apply(person, trial, self._rulebook)
+
+        dry_run_act = build_dry_run_act(ctx)
+        step = replace(request, actor=dry_run_act.actor).validate_and_apply(person, dry_run_act, self._rulebook)
         self._people[login] = step.state
         return ImportStep(kind, (f"{person.name} ({login}): {self._office_names[office]}",), act)
 
     def _holds_office(self, person: Person | None, office: str) -> bool:
-        held = person.list_unexpired_appointments(self._ctx.now) if person else ()
-        return any(str(Office(one.role, one.scope_id)) == office for one in held)
+        appointments = person.list_unexpired_appointments(self._ctx.now) if person else ()
+        return any(str(Office(appointment.role, appointment.scope_id)) == office for appointment in appointments)

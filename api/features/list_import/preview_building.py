@@ -38,7 +38,7 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
     Question,
     SpreadsheetEntry,
 )
-from suyton.adapters.spreadsheets.table_finding import Table
+from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
 from suyton.domain.names import canonicalize_name, fold_for_search
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.text.phrases import trim
@@ -65,24 +65,28 @@ def build_spreadsheet_preview(
 ) -> ListPreview:
     rows = _Rows(ctx, filled, findings)
     is_long = filled.spreadsheet_format.is_long
-    shown, pages = rows.select_page(row_filter or RowFilter()) if is_long else (set(rows.states), 1)
-    questions = _Questions(ctx, filled, findings, rows.list_questions(sorted(shown, key=rows.rank)))
-    tables = [_build_table_preview(table, rows, shown, questions) for table in filled.tables]
-    has_capitals = any(word.isupper() for entry in filled.rows for word in entry.original_name.split()[-1:])
-    columns = filled.spreadsheet_format.columns
+    if is_long:
+        shown_origins, page_count = rows.select_page(row_filter or RowFilter())
+    else:
+        shown_origins = set(rows.states)
+        page_count = 1
+
+    questions = _Questions(ctx, filled, findings, rows.list_questions(sorted(shown_origins, key=rows.rank)))
+    tables = [_build_table_preview(table, rows, shown_origins, questions) for table in filled.tables]
     title_columns = _list_title_columns(filled)
+
     warnings = [*_warn_of_unused_words(ctx, filled), *_warn_of_unread_text(ctx, tables), *findings.warnings]
     if questions.omitted_guess_count:
         warnings.append(ctx.say("list.guesses_without_room", count=questions.omitted_guess_count))
+    errors = format_grouped_cell_errors(ctx, findings.faults)
+    faults_outside_rows = [fault for fault in findings.faults if fault.place not in rows.places]
+
     return ListPreview(
         tables=tables,
-        fields=[
-            FieldOption(IGNORED, ctx.say("list.not_read")),
-            *(FieldOption(column.id, column.heading, column.shown_under) for column in columns),
-        ],
+        fields=_list_field_options(ctx, filled.spreadsheet_format.columns),
         questions=questions.previews,
-        has_capitals=has_capitals or not filled.mapping.fix_capitals,
-        errors=format_grouped_cell_errors(ctx, findings.faults)[: ROWS_PER_PAGE if is_long else None],
+        has_capitals=_has_name_in_capitals(filled) or not filled.mapping.fix_capitals,
+        errors=errors[:ROWS_PER_PAGE] if is_long else errors,
         warnings=warnings,
         missing_papers=list(findings.missing_papers),
         changes=[PlannedChange(*change) for change in findings.summary],
@@ -90,33 +94,57 @@ def build_spreadsheet_preview(
         is_ready=findings.is_ready and bool(filled.tables),
         recipients=findings.recipients or _count_recipients(filled),
         row_counts={state: rows.counts[state] for state in RowState},
-        pages=pages,
-        list_errors=format_grouped_cell_errors(ctx, (one for one in findings.faults if one.place not in rows.places)),
-        titles=list(_describe_titles(filled, title_columns, rows.list_titles(shown))),
+        pages=page_count,
+        list_errors=format_grouped_cell_errors(ctx, faults_outside_rows),
+        titles=list(_describe_titles(filled, title_columns, rows.list_titles(shown_origins))),
         title_fields=[
-            TitleField(TITLE_PREFIX + one.id, one.heading, list(one.labels.values())) for one in title_columns
+            TitleField(TITLE_PREFIX + column.id, column.heading, list(column.labels.values()))
+            for column in title_columns
         ],
     )
 
 
-def _list_title_columns(filled: ParsedSpreadsheet) -> list[Column]:
+def _list_field_options(ctx: Translator, columns: Iterable[Column]) -> list[FieldOption]:
+    options = [FieldOption(column.id, column.heading, column.shown_under) for column in columns]
+    return [FieldOption(IGNORED, ctx.say("list.not_read")), *options]
+
+
+def _has_name_in_capitals(spreadsheet: ParsedSpreadsheet) -> bool:
+    """Return whether the last word of any name is written in capitals."""
+    for entry in spreadsheet.rows:
+        words = entry.original_name.split()
+        if words and words[-1].isupper():
+            return True
+    return False
+
+
+def _list_title_columns(spreadsheet: ParsedSpreadsheet) -> list[Column]:
     """List the main fields that a title can give, and the minor ones that any title does give."""
-    given = {name for title in filled.titles for name in (*title.values, *title.answers)}
-    columns = (*filled.spreadsheet_format.columns, *filled.spreadsheet_format.labels) if filled.titles else ()
-    return [one for one in columns if one.clues.read_label and (one.id in given or not one.shown_under)]
+    if not spreadsheet.titles:
+        return []
+
+    field_ids_in_titles: set[str] = set()
+    for title in spreadsheet.titles:
+        field_ids_in_titles.update(title.values, title.answers)
+    columns = (*spreadsheet.spreadsheet_format.columns, *spreadsheet.spreadsheet_format.labels)
+    return [
+        column
+        for column in columns
+        if column.clues.read_label and (column.id in field_ids_in_titles or not column.shown_under)
+    ]
 
 
 def _describe_titles(
-    filled: ParsedSpreadsheet, columns: Sequence[Column], shown: Collection[str]
+    spreadsheet: ParsedSpreadsheet, columns: Sequence[Column], titles_of_shown_rows: Collection[str]
 ) -> Iterator[TitlePreview]:
-    by_id = {column.id: column for column in columns}
-    for position, title in enumerate(filled.titles):
-        if position < MAX_TITLES_SHOWN or title.answers or title.text in shown:
-            values = {
-                TITLE_PREFIX + name: by_id[name].labels.get(get_value(by_id[name].read(text)), trim(text))
-                for name, text in title.values.items()
-            }
-            answers = {TITLE_PREFIX + name: text for name, text in title.answers.items()}
+    columns_by_id = {column.id: column for column in columns}
+    for position, title in enumerate(spreadsheet.titles):
+        if position < MAX_TITLES_SHOWN or title.answers or title.text in titles_of_shown_rows:
+            values = {}
+            for field_id, text in title.values.items():
+                column = columns_by_id[field_id]
+                values[TITLE_PREFIX + field_id] = column.labels.get(get_value(column.read(text)), trim(text))
+            answers = {TITLE_PREFIX + field_id: text for field_id, text in title.answers.items()}
             yield TitlePreview(title.text, title.rows, values, answers)
 
 
@@ -125,21 +153,23 @@ def _shorten(text: str, most: int = MAX_TEXT_SHOWN) -> str:
     return line if len(line) <= most else f"{line[:most]}…"
 
 
-def _count_recipients(filled: ParsedSpreadsheet) -> dict[str, int]:
-    name = filled.spreadsheet_format.name_column.id
-    details = filled.spreadsheet_format.recipient_details
-    if name == "subject_name":  # nominees with different posts are different people
-        details += ("post",)
+def _count_recipients(spreadsheet: ParsedSpreadsheet) -> dict[str, int]:
+    name_field = spreadsheet.spreadsheet_format.name_column.id
+    detail_fields = spreadsheet.spreadsheet_format.recipient_details
+    if name_field == "subject_name":  # nominees with different posts are different people
+        detail_fields += ("post",)
+
     recipients = {
         (
-            entry.values.get("subject_kind", filled.spreadsheet_format.recipient_kind),
-            canonicalize_name(entry.values[name]),
-            *map(entry.values.get, details),
+            entry.values.get("subject_kind", spreadsheet.spreadsheet_format.recipient_kind),
+            canonicalize_name(entry.values[name_field]),
+            *map(entry.values.get, detail_fields),
         )
-        for entry in filled.rows
+        for entry in spreadsheet.rows
     }
-    nouns = {SubjectKind.INDIVIDUAL: "people", "": "undecided", "unit": "units"}
-    counts = Counter(nouns.get(kind or "", "collectives") for kind, *_ in recipients)
+
+    nouns_by_kind = {SubjectKind.INDIVIDUAL: "people", "": "undecided", "unit": "units"}
+    counts = Counter(nouns_by_kind.get(kind or "", "collectives") for kind, *_ in recipients)
     return {noun: counts[noun] for noun in ("people", "collectives", "units", "undecided") if counts[noun]}
 
 
@@ -150,29 +180,41 @@ class _Rows:
         self._ctx = ctx
         self._columns = {column.id: column for column in filled.spreadsheet_format.columns}
         self._open_names = {name.name for name in findings.similar_names if not name.answer}
+
         self._entries: defaultdict[Origin, list[tuple[SpreadsheetEntry, RowResult]]] = defaultdict(list)
         for position, entry in enumerate(filled.rows):
             self._entries[entry.origin].append((entry, findings.results.get(position, _NO_RESULT)))
         self._dropped: defaultdict[Origin, list[SpreadsheetEntry]] = defaultdict(list)
         for entry in filled.dropped:
             self._dropped[entry.origin].append(entry)
+
         self._errors: defaultdict[str, list[str]] = defaultdict(list)
         for fault in findings.faults:
             self._errors[fault.place].append(ctx.say(fault.sentence, **fault.facts))
-        read = [table for table in filled.tables if table.should_be_imported]
-        self._rows = {(table.mapping.table, row.number): (table, row) for table in read for row in table.rows}
-        self.places = {place for origin in self._entries for place in self._list_cells_with_errors(origin)}
+
+        self._rows: dict[Origin, tuple[Table, SheetRow]] = {}
+        for table in filled.tables:
+            if table.should_be_imported:
+                for row in table.rows:
+                    self._rows[table.mapping.table, row.number] = table, row
+
+        self.places: set[str] = set()
         """The cells whose errors are shown in their rows."""
+        for origin in self._entries:
+            self.places.update(self._list_cells_with_errors(origin))
+
         self.states = {origin: self._find_state(origin) for origin in self._rows}
-        first_with_errors = {
+        first_origins_by_errors = {
             self._list_error_texts(origin): origin for origin in reversed(self._entries) if self._errors
         }
-        self._first_with_errors = set(first_with_errors.values())
+        self._first_with_errors = set(first_origins_by_errors.values())
         self.counts = Counter(self.states.values())
 
     def _list_cells_with_errors(self, origin: Origin) -> list[str]:
         entries = [entry for entry, _ in self._entries.get(origin, ())] if self._errors else []
-        places = (place for entry in entries for place in (*entry.places.values(), *(f.place for f in entry.faults)))
+        places = (
+            place for entry in entries for place in (*entry.places.values(), *(fault.place for fault in entry.faults))
+        )
         return [place for place in dict.fromkeys(places) if place in self._errors]
 
     def _list_error_texts(self, origin: Origin) -> tuple[str, ...]:
@@ -186,13 +228,14 @@ class _Rows:
         if not entries:
             is_heading = row.reason in HEADING_REASONS and not table.should_import_row(row)
             return RowState.HEADING if is_heading else RowState.SKIPPED
+
         has_open_name = any(self._open_names.intersection(result.similar_names) for _, result in entries)
         if has_open_name or self._list_cells_with_errors(origin):
             return RowState.NEEDS_CHOICE
         if all(result.is_known for _, result in entries):
             return RowState.KNOWN
-        questions = (one for entry, result in entries for one in (*entry.questions, *result.questions))
-        is_guessed = any(one.guess and not (one.answer or one.is_name) for one in questions)
+        questions = self.list_questions([origin])
+        is_guessed = any(question.guess and not (question.answer or question.is_name) for question in questions)
         return RowState.GUESSED if is_guessed else RowState.READY
 
     def rank(self, origin: Origin) -> tuple[int, bool, Origin]:
@@ -202,7 +245,7 @@ class _Rows:
 
     def select_page(self, row_filter: RowFilter) -> tuple[set[Origin], int]:
         """Return one page of rows plus those that the user included or excluded by hand, and the number of pages."""
-        words = fold_for_search(row_filter.text).split()
+        search_words = fold_for_search(row_filter.text).split()
 
         def is_wanted(origin: Origin) -> bool:
             state = self.states[origin]
@@ -213,21 +256,26 @@ class _Rows:
             if row_filter.state not in {None, state} and not has_partly_skipped:
                 return False
             names = (next(iter(entry.values.values()), "") for entry, _ in self._entries.get(origin, ()))
-            text = fold_for_search(" ".join((row.text, *names))) if words else ""
-            return all(word in text for word in words)
+            text = fold_for_search(" ".join((row.text, *names))) if search_words else ""
+            return all(word in text for word in search_words)
 
-        fitting = sorted(filter(is_wanted, self._rows), key=self.rank)
-        pages = max(1, ceil(len(fitting) / ROWS_PER_PAGE))
-        first = (min(row_filter.page, pages) - 1) * ROWS_PER_PAGE
-        ticked = (origin for origin, (table, row) in self._rows.items() if row.number in table.mapping.rows)
-        return {*fitting[first : first + ROWS_PER_PAGE], *ticked}, pages
+        matching_origins = sorted(filter(is_wanted, self._rows), key=self.rank)
+        page_count = max(1, ceil(len(matching_origins) / ROWS_PER_PAGE))
+        offset = (min(row_filter.page, page_count) - 1) * ROWS_PER_PAGE
+        hand_picked_origins = (
+            origin for origin, (table, row) in self._rows.items() if row.number in table.mapping.rows
+        )
+        return {*matching_origins[offset : offset + ROWS_PER_PAGE], *hand_picked_origins}, page_count
 
     def _get_unused_texts(self, origin: Origin) -> tuple[str, ...]:
         return next((entry.unused for entry, _ in self._entries.get(origin, ())), ())
 
     def list_titles(self, origins: Iterable[Origin]) -> set[str]:
-        labels = {self._rows[origin][1].labels for origin in origins}
-        return {to_question_text(text) for one in labels for texts in one for text in texts}
+        titles: set[str] = set()
+        for labels in {self._rows[origin][1].labels for origin in origins}:
+            for texts in labels:
+                titles.update(map(to_question_text, texts))
+        return titles
 
     def list_questions(self, origins: Iterable[Origin]) -> Iterator[Question]:
         for origin in origins:
@@ -237,48 +285,69 @@ class _Rows:
     def describe(self, origin: Origin, questions: "_Questions") -> RowPreview:
         table, row = self._rows[origin]
         entries = self._entries.get(origin, [])
-        dropped = (
-            one.text for entry in self._dropped.get(origin, ()) for one in entry.questions if one.answer == IGNORED
-        )
+
+        display_values = []
+        question_positions = []
+        notes = []
+        for entry, result in entries:
+            display_values.append(self._map_fields_to_display_values(entry, result))
+            question_positions.append(questions.find_positions(entry, result))
+            notes.append(result.note or (self._ctx.say("list.known") if result.is_known else ""))
+
+        left_out_texts = [*row.left_out, *self._get_unused_texts(origin)]
+        for dropped_entry in self._dropped.get(origin, ()):
+            left_out_texts += [question.text for question in dropped_entry.questions if question.answer == IGNORED]
+
         return RowPreview(
             number=row.number,
             text=_shorten(row.text),
             is_taken=table.should_import_row(row),
             reason=row.reason,
-            entries=[self._map_fields_to_display_values(entry, result) for entry, result in entries],
+            entries=display_values,
             errors=list(self._list_error_texts(origin)),
             original_name=_shorten(entries[0][0].original_name) if entries else "",
             state=self.states[origin],
-            questions=[questions.find_positions(entry, result) for entry, result in entries],
+            questions=question_positions,
             printed_lines=[result.printed_line for _, result in entries],
-            notes=[result.note or (self._ctx.say("list.known") if result.is_known else "") for _, result in entries],
+            notes=notes,
             cell_errors=self._describe_errors(origin),
-            left_out=[_shorten(text) for text in (*row.left_out, *self._get_unused_texts(origin), *dropped) if text],
+            left_out=[_shorten(text) for text in left_out_texts if text],
         )
 
     def _describe_errors(self, origin: Origin) -> list[str]:
         """Format a row's errors, each with its cell reference and, unless it quotes the cell, its field's heading."""
-        fields = {
-            place: name
-            for entry, _ in self._entries.get(origin, ())
-            for name, place in entry.places.items()
-            if name not in entry.lacking
-        }
-        return [
-            f"{self._columns[fields[place]].heading if place in fields and '“' not in error else ''} {format_cell_place(self._ctx, place)}: {error}".strip()
-            for place in self._list_cells_with_errors(origin)
-            for error in dict.fromkeys(self._errors[place])
-        ]
+        field_ids_by_place = {}
+        for entry, _ in self._entries.get(origin, ()):
+            for field_id, place in entry.places.items():
+                if field_id not in entry.lacking:
+                    field_ids_by_place[place] = field_id
+
+        messages = []
+        for place in self._list_cells_with_errors(origin):
+            for error in dict.fromkeys(self._errors[place]):
+                needs_heading = place in field_ids_by_place and "“" not in error
+                heading = self._columns[field_ids_by_place[place]].heading if needs_heading else ""
+                messages.append(f"{heading} {format_cell_place(self._ctx, place)}: {error}".strip())
+        return messages
 
     def _map_fields_to_display_values(self, entry: SpreadsheetEntry, result: RowResult) -> dict[str, str]:
-        asked = (one for one in result.questions if one.field in self._columns)
-        values = entry.values | {
-            one.field: "" if one.value == IGNORED else one.options.get(one.value, one.value) for one in asked
+        values = dict(entry.values)
+        for question in result.questions:
+            if question.field in self._columns:
+                answer = question.value
+                values[question.field] = "" if answer == IGNORED else question.options.get(answer, answer)
+        return {
+            field_id: _shorten(self._columns[field_id].labels.get(value, value))
+            for field_id, value in values.items()
+            if value
         }
-        return {name: _shorten(self._columns[name].labels.get(value, value)) for name, value in values.items() if value}
 
 
 _STATE_RANKS = {state: rank for rank, state in enumerate(RowState)}
+
+
+def _has_guess(question: Question) -> bool:
+    return bool(question.guess)
 
 
 def _rank_questions(questions: Iterable[Question]) -> list[Question]:
@@ -303,27 +372,42 @@ class _Questions:
     ) -> None:
         self._ctx = ctx
         self._columns = {column.id: column for column in filled.spreadsheet_format.columns}
-        self._options = {name: self._list_choices(column) for name, column in self._columns.items()}
+        self._options = {field_id: self._list_choices(column) for field_id, column in self._columns.items()}
         self.previews = [self._describe_similar_name(name) for name in findings.similar_names]
-        self._positions = {(SAME_AS, one.text): position for position, one in enumerate(self.previews)}
-        others = [*filled.questions, *(one for result in findings.results.values() for one in result.questions)]
+        self._positions = {(SAME_AS, preview.text): position for position, preview in enumerate(self.previews)}
         self.omitted_guess_count = 0
-        room = MAX_OPTIONS_SHOWN
-        chosen = []
-        for question in dict.fromkeys((*sorted(shown, key=lambda one: bool(one.guess)), *_rank_questions(others))):
-            size = OPTIONS_PER_REMARK if question.field == REMARK else len(self._options.get(question.field, ()))
-            room -= 0 if question.answer else size or OPTIONS_PER_TEXT_ANSWER
-            if room >= 0 or question.answer:
-                chosen.append(question)
-            elif question.guess and not question.is_name:
-                self.omitted_guess_count += 1
-        for question in sorted(chosen, key=lambda one: bool(one.guess)):
+
+        all_questions = list(filled.questions)
+        for result in findings.results.values():
+            all_questions += result.questions
+        chosen_questions = self._choose_questions([*sorted(shown, key=_has_guess), *_rank_questions(all_questions)])
+
+        for question in sorted(chosen_questions, key=_has_guess):
             self._positions[question.field, question.text] = len(self.previews)
             self.previews.append(self._describe(question))
 
+    def _choose_questions(self, ranked_questions: Iterable[Question]) -> list[Question]:
+        """Choose the answered questions and as many others as there is room for, and count the omitted guesses."""
+        room_for_options = MAX_OPTIONS_SHOWN
+        chosen_questions = []
+        for question in dict.fromkeys(ranked_questions):
+            if question.answer:
+                chosen_questions.append(question)
+                continue
+
+            option_count = (
+                OPTIONS_PER_REMARK if question.field == REMARK else len(self._options.get(question.field, ()))
+            )
+            room_for_options -= option_count or OPTIONS_PER_TEXT_ANSWER
+            if room_for_options >= 0:
+                chosen_questions.append(question)
+            elif question.guess and not question.is_name:
+                self.omitted_guess_count += 1
+        return chosen_questions
+
     def find_positions(self, entry: SpreadsheetEntry, result: RowResult) -> list[int]:
         """Return the indexes in `previews` of the questions about this entry."""
-        keys = [(one.field, one.text) for one in (*entry.questions, *result.questions)]
+        keys = [(question.field, question.text) for question in (*entry.questions, *result.questions)]
         keys += ((SAME_AS, name) for name in result.similar_names)
         return [self._positions[key] for key in keys if key in self._positions]
 
@@ -342,15 +426,22 @@ class _Questions:
         if answers := LAYOUT_QUESTIONS.get(question.field):
             say = self._ctx.say
             key = f"list_question.{question.field}"
-            choices = {one: say(f"{key}_{'skip' if one == IGNORED else one}", **question.facts) for one in answers}
+            choices = {
+                answer: say(f"{key}_{'skip' if answer == IGNORED else answer}", **question.facts) for answer in answers
+            }
             question = replace(question, options=choices, label=say(key))
+
         column = self._columns.get(question.field)
         options = [ListOption(value, label) for value, label in question.options.items()]
         if column and not column.choices and options:
             options.append(self._build_skip_option(column))
         elif column and not options:
-            kept = [ListOption(question.text, self._ctx.say("list.keep_text", name=_shorten(question.text, 80)))]
-            options = (kept if column.keeps_other_texts else []) + self._options[column.id]
+            if column.keeps_other_texts:
+                options.append(
+                    ListOption(question.text, self._ctx.say("list.keep_text", name=_shorten(question.text, 80)))
+                )
+            options += self._options[column.id]
+
         label = question.label or (column.heading if column else "")
         return QuestionPreview(
             field=question.field,
@@ -371,13 +462,14 @@ class _Questions:
         return ListOption(IGNORED, self._ctx.say("list.skip_rows" if column.is_needed else "list.leave_empty"))
 
 
-def _build_table_preview(table: Table, rows: _Rows, shown: Collection[Origin], questions: _Questions) -> TablePreview:
+def _build_table_preview(
+    table: Table, rows: _Rows, shown_origins: Collection[Origin], questions: _Questions
+) -> TablePreview:
     last_row = table.mapping.last_row
-    read = table.rows if table.should_be_imported else []
-    described = [
-        rows.describe(origin, questions) for row in read if (origin := (table.mapping.table, row.number)) in shown
-    ]
-    more_taken = sum(map(table.should_import_row, read)) - sum(row.is_taken for row in described)
+    sheet_rows = table.rows if table.should_be_imported else []
+    origins = ((table.mapping.table, row.number) for row in sheet_rows)
+    row_previews = [rows.describe(origin, questions) for origin in origins if origin in shown_origins]
+    unshown_taken_count = sum(map(table.should_import_row, sheet_rows)) - sum(row.is_taken for row in row_previews)
     return TablePreview(
         table=table.mapping.table,
         sheet="" if WORD_TABLE_TITLE.fullmatch(table.sheet) else table.sheet,
@@ -389,10 +481,10 @@ def _build_table_preview(table: Table, rows: _Rows, shown: Collection[Origin], q
         last_row=table.guessed_last_row if last_row is None else last_row,
         guessed_last_row=table.guessed_last_row,
         columns=list(_describe_columns(table)) if table.should_be_imported else [],
-        rows=described,
+        rows=row_previews,
         lacks_formatting=table.lacks_formatting,
-        more_taken=more_taken,
-        more_skipped=len(read) - len(described) - more_taken,
+        more_taken=unshown_taken_count,
+        more_skipped=len(sheet_rows) - len(row_previews) - unshown_taken_count,
     )
 
 
@@ -405,6 +497,7 @@ def _describe_columns(table: Table) -> Iterator[ColumnPreview]:
                 texts = samples.setdefault(column, [])
                 if len(texts) < SAMPLES_SHOWN and (text := _shorten(cell.text, 40)) not in texts:
                     texts.append(text)
+
     for column in sorted(samples):
         yield ColumnPreview(
             letter=format_column_letters(column),
@@ -418,40 +511,49 @@ def _describe_columns(table: Table) -> Iterator[ColumnPreview]:
         )
 
 
-def _warn_of_unused_words(ctx: Translator, filled: ParsedSpreadsheet) -> Iterator[str]:
-    first_rows: dict[str, int] = {}
-    for entry in filled.rows:
+def _warn_of_unused_words(ctx: Translator, spreadsheet: ParsedSpreadsheet) -> Iterator[str]:
+    first_row_by_text: dict[str, int] = {}
+    for entry in spreadsheet.rows:
         for text in entry.unused:
-            first_rows.setdefault(text, entry.origin[1])
-    named = [
-        ctx.say("list.text_in_row", text=_shorten(text, 60), row=str(row))
-        for text, row in islice(first_rows.items(), UNUSED_TEXTS_SHOWN)
+            first_row_by_text.setdefault(text, entry.origin[1])
+
+    descriptions = [
+        ctx.say("list.text_in_row", text=_shorten(text, 60), row=str(row_number))
+        for text, row_number in islice(first_row_by_text.items(), UNUSED_TEXTS_SHOWN)
     ]
-    if named:
-        yield ctx.say("list.unused_words", texts="; ".join(named + ["…"] * (len(first_rows) > len(named))))
+    if len(first_row_by_text) > len(descriptions):
+        descriptions.append("…")
+    if descriptions:
+        yield ctx.say("list.unused_words", texts="; ".join(descriptions))
 
 
 def _warn_of_unread_text(ctx: Translator, tables: Sequence[TablePreview]) -> Iterator[str]:
     """Yield warnings about skipped tables, skipped non-empty columns, and columns mapped as in an earlier import."""
     for table in tables:
-        place = table.sheet or str(table.table)
+        table_name = table.sheet or str(table.table)
         if not table.is_read:
-            yield ctx.say("list.unread_table", table=place, given=_shorten(table.first_text, 60))
-        unread = [
-            one for one in table.columns if one.field == IGNORED and one.samples and not _is_row_number_column(one)
+            yield ctx.say("list.unread_table", table=table_name, given=_shorten(table.first_text, 60))
+
+        unread_columns = [
+            column
+            for column in table.columns
+            if column.field == IGNORED and column.samples and not _is_row_number_column(column)
         ]
-        named = {
-            "unread_columns": [one for one in unread if not one.is_hidden],
-            "hidden_columns": [one for one in unread if one.is_hidden],
-            "remembered_columns": [one for one in table.columns if one.is_remembered and one.field == one.guess],
+        columns_by_warning_key = {
+            "unread_columns": [column for column in unread_columns if not column.is_hidden],
+            "hidden_columns": [column for column in unread_columns if column.is_hidden],
+            "remembered_columns": [
+                column for column in table.columns if column.is_remembered and column.field == column.guess
+            ],
         }
-        for key, columns in named.items():
+        for key, columns in columns_by_warning_key.items():
             if columns:
                 texts = (
-                    f"{one.letter} “{one.heading}” ({' · '.join(one.samples)})".replace(" “”", "") for one in columns
+                    f"{column.letter} “{column.heading}” ({' · '.join(column.samples)})".replace(" “”", "")
+                    for column in columns
                 )
                 warning = ctx.say(f"list.{key}", columns="; ".join(texts))
-                yield f"{place}: {warning}" if len(tables) > 1 else warning
+                yield f"{table_name}: {warning}" if len(tables) > 1 else warning
 
 
 def _is_row_number_column(column: ColumnPreview) -> bool:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
+from itertools import chain
 
 from api.features.list_import.context import ImportContext
 from api.services.queries.allowances import list_uses_if_proposed
@@ -24,16 +25,16 @@ class SpreadsheetAllowances:
     @classmethod
     def count(cls, ctx: ImportContext, drafts: Sequence[Nomination], reason: str) -> "SpreadsheetAllowances":
         """Count how much of each allowance the drafts would use; ``reason`` justifies any excess."""
-        given = AllowanceReason(reason.strip(), ctx.actor.name, ctx.now) if reason.strip() else None
-        return cls(drafts, list_uses_if_proposed(ctx.database, drafts), given)
+        allowance_reason = AllowanceReason(reason.strip(), ctx.actor.name, ctx.now) if reason.strip() else None
+        return cls(drafts, list_uses_if_proposed(ctx.database, drafts), allowance_reason)
 
     def list_taken_uses(self, nomination_id: str) -> list[AllowanceUse]:
         """List the allowances that a row counts against as soon as it is proposed."""
-        return [one for one in self.uses[nomination_id] if nomination_id in one.holder_ids]
+        return [use for use in self.uses[nomination_id] if nomination_id in use.holder_ids]
 
     def sort_for_submission(self) -> list[str]:
         """Order the nomination ids: rows that use an allowance come last, as others may raise a percentage limit."""
-        return sorted(self.uses, key=lambda one: bool(self.list_taken_uses(one)))
+        return sorted(self.uses, key=lambda nomination_id: bool(self.list_taken_uses(nomination_id)))
 
     @property
     def must_submit_in_order(self) -> bool:
@@ -41,12 +42,12 @@ class SpreadsheetAllowances:
 
     @property
     def needs_reason(self) -> bool:
-        taken = (use for one in self.uses for use in self.list_taken_uses(one))
-        return any(use.excess_ids and use.pool.allowance.if_exceeded is not IfExceeded.REFUSE for use in taken)
+        taken_uses = (use for nomination_id in self.uses for use in self.list_taken_uses(nomination_id))
+        return any(use.excess_ids and use.pool.allowance.if_exceeded is not IfExceeded.REFUSE for use in taken_uses)
 
     def find_reason(self, nomination_id: str) -> str:
         """Return the user's reason for the excess if an allowance that this row uses is exceeded, else ""."""
-        is_needed = any(one.excess_ids for one in self.list_taken_uses(nomination_id))
+        is_needed = any(use.excess_ids for use in self.list_taken_uses(nomination_id))
         return self.reason.text if self.reason and is_needed else ""
 
     def list_refusals(self) -> Iterator[tuple[str, DomainError]]:
@@ -58,11 +59,12 @@ class SpreadsheetAllowances:
 
     def summarize(self, ctx: ImportContext) -> Iterator[tuple[str, str]]:
         """Yield a line of the preview for each allowance."""
-        for use in {use.pool: use for uses in self.uses.values() for use in uses}.values():
+        uses_by_pool = {use.pool: use for use in chain.from_iterable(self.uses.values())}
+        for use in uses_by_pool.values():
             rule = use.pool.allowance
-            listed = len(self.uses.keys() & use.holder_ids)
+            listed_count = len(self.uses.keys() & use.holder_ids)
             facts = {"per": rule.per, "recipients": rule.recipients or "all", "source": rule.source}
             yield (
                 ctx.say("allowance.heading", award=rule.award_id, **facts),
-                ctx.say("allowance.used_with_list", used=use.used, size=use.size, listed=listed),
+                ctx.say("allowance.used_with_list", used=use.used, size=use.size, listed=listed_count),
             )

@@ -5,6 +5,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from functools import partial
+from itertools import chain
 from typing import Protocol
 
 from api.features.list_import.context import ImportContext
@@ -84,7 +85,7 @@ def build_name_column(ctx: ColumnContext, name_field: str) -> Column:
 
 def list_personal_columns(ctx: ColumnContext, name_field: str) -> list[Column]:
     """List the columns that tell namesakes apart."""
-    birth = Column(
+    birth_column = Column(
         "birth",
         ctx.say("list.birth"),
         parse=partial(read_birth, today=ctx.today),
@@ -94,7 +95,7 @@ def list_personal_columns(ctx: ColumnContext, name_field: str) -> list[Column]:
         shown_under=name_field,
     )
     return [
-        birth,
+        birth_column,
         Column("staff_number", ctx.say("field.staff_number"), clues=Clues(_STAFF_NUMBER), shown_under=name_field),
     ]
 
@@ -104,8 +105,8 @@ def build_honorific_column(ctx: ColumnContext, choices: Mapping[str, str], name_
     return Column(
         "honorific",
         ctx.say("field.honorific"),
-        24,
-        choices,
+        width=24,
+        choices=choices,
         guess=_guess_honorific,
         clues=clues,
         shown_under=name_field,
@@ -150,36 +151,35 @@ def list_proposal_columns(
 ) -> list[Column]:
     """List the columns that these awards use, with choices in these languages."""
 
-    def label(vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
-        unique = list(dict.fromkeys(codes))
-        return {ctx.wording.get_label(lang, vocabulary, c): c for lang in languages for c in unique}
+    def build_choices(vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
+        unique_codes = list(dict.fromkeys(codes))
+        codes_by_label = {}
+        for language in languages:
+            for code in unique_codes:
+                codes_by_label[ctx.wording.get_label(language, vocabulary, code)] = code
+        return codes_by_label
 
-    occupations = label("occupation", (occupation.value for occupation in Occupation))
-    grounds = {
-        (ground.name_vi if language == "vi" else ground.name_en): ground.name_vi
-        for language in languages
-        for rule in rules
-        for ground in rule.grounds
-        if kind in ground.kinds
-    }
+    subject_kinds = chain.from_iterable(rule.subjects for rule in rules)
+    occupation_choices = build_choices("occupation", (occupation.value for occupation in Occupation))
+    ground_choices = _build_ground_choices(rules, kind, languages)
     columns = [
         build_name_column(ctx, NAME),
-        build_subject_kind_column(ctx, label("subject_kind", (kind for rule in rules for kind in rule.subjects)), NAME),
+        build_subject_kind_column(ctx, build_choices("subject_kind", subject_kinds), NAME),
         Column(
             "occupation",
             ctx.say("page.proposal.occupation"),
-            30,
-            occupations,
+            width=30,
+            choices=occupation_choices,
             guess=phrases.guess_occupation,
-            clues=Clues(recognize=occupations.get),
+            clues=Clues(recognize=occupation_choices.get),
             derived_from="post",
             asks_if_empty=True,
         ),
         Column(
             "award_id",
             ctx.say("list.award_id"),
-            44,
-            label("award", (rule.id for rule in rules)),
+            width=44,
+            choices=build_choices("award", (rule.id for rule in rules)),
             is_needed=True,
             guess=phrases.guess_award,
             clues=AWARD_CLUES,
@@ -188,34 +188,55 @@ def list_proposal_columns(
         Column(
             "summary",
             ctx.say("list.summary"),
-            70,
+            width=70,
             also_headed=("Tóm tắt thành tích", "Thành tích"),
             clues=_SUMMARY_CLUES,
             asks_if_empty=True,
         ),
-        Column("initiatives", ctx.say("list.initiatives"), 40, shown_under="summary"),
-        Column("ground_id", ctx.say("list.ground_id"), 44, grounds, shown_under="award_id"),
-        *_list_particulars_columns(ctx, rules, label),
+        Column("initiatives", ctx.say("list.initiatives"), width=40, shown_under="summary"),
+        Column("ground_id", ctx.say("list.ground_id"), width=44, choices=ground_choices, shown_under="award_id"),
+        *_list_particulars_columns(ctx, rules, build_choices),
     ]
+
+    unused_fields = _find_unused_fields(rules, kind, has_grounds=bool(ground_choices))
+    return [column for column in columns if column.id not in unused_fields]
+
+
+def _build_ground_choices(
+    rules: Collection[AwardRule], kind: CommendationKind, languages: Iterable[Language]
+) -> dict[str, str]:
+    """Map each ground's name in each language to its Vietnamese name."""
+    choices = {}
+    for language in languages:
+        for rule in rules:
+            for ground in rule.grounds:
+                if kind in ground.kinds:
+                    label = ground.name_vi if language == "vi" else ground.name_en
+                    choices[label] = ground.name_vi
+    return choices
+
+
+def _find_unused_fields(rules: Collection[AwardRule], kind: CommendationKind, *, has_grounds: bool) -> set[str]:
+    """Find the fields that none of these awards uses."""
     has_people = any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules)
-    is_used = dict.fromkeys((*INDIVIDUAL_ONLY_FIELDS, "occupation"), has_people) | {
+    is_used_by_field = dict.fromkeys((*INDIVIDUAL_ONLY_FIELDS, "occupation"), has_people) | {
         "initiatives": any(rule.asks_for_initiatives(kind) for rule in rules),
-        "ground_id": bool(grounds),
+        "ground_id": has_grounds,
         "state_order": any(map(requires_state_order, rules)),
     }
-    return [column for column in columns if is_used.get(column.id, True)]
+    return {field_id for field_id, is_used in is_used_by_field.items() if not is_used}
 
 
 def _list_particulars_columns(
-    ctx: ImportContext, rules: Collection[AwardRule], label: Callable[[str, Iterable[str]], dict[str, str]]
+    ctx: ImportContext, rules: Collection[AwardRule], build_choices: Callable[[str, Iterable[str]], dict[str, str]]
 ) -> list[Column]:
     return [
-        build_honorific_column(ctx, label("honorific", Honorific), NAME),
-        Column("post", ctx.say("field.post"), 24, clues=POST_CLUES, has_names=True, shown_under=NAME),
+        build_honorific_column(ctx, build_choices("honorific", Honorific), NAME),
+        Column("post", ctx.say("field.post"), width=24, clues=POST_CLUES, has_names=True, shown_under=NAME),
         Column(
             "address",
             ctx.say("field.address"),
-            24,
+            width=24,
             also_headed=("Đơn vị công tác", "Nơi công tác"),
             clues=Clues(
                 "(tên |thuộc )?(đơn vị|cơ quan)(?! tính)|địa chỉ|nơi (ở|làm)|phòng ban|khoa|trường$", spans_rows=True
@@ -223,19 +244,19 @@ def _list_particulars_columns(
             has_names=True,
             shown_under=NAME,
         ),
-        Column("nationality", ctx.say("field.nationality"), 24, shown_under=NAME),
+        Column("nationality", ctx.say("field.nationality"), width=24, shown_under=NAME),
         Column(
             "is_posthumous",
             ctx.say("field.is_posthumous"),
-            24,
-            dict.fromkeys(label("field", ["is_posthumous"]), "yes"),
+            width=24,
+            choices=dict.fromkeys(build_choices("field", ["is_posthumous"]), "yes"),
             shown_under="award_id",
         ),
         Column(
             "state_order",
             ctx.say("field.state_order"),
-            24,
-            {order: order for rule in rules for order in rule.orders},
+            width=24,
+            choices={order: order for rule in rules for order in rule.orders},
             derived_from="award_id",
             shown_under="award_id",
             asks_if_empty=True,
@@ -256,8 +277,9 @@ def build_proposal_spreadsheet_format(
     columns.append(
         Column("giver", ctx.say("history_column.decided_by"), clues=_AWARDING_BODY_CLUES, shown_under="award_id")
     )
-    by_id = {column.id: column for column in columns}
-    refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
+
+    columns_by_id = {column.id: column for column in columns}
+    refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, columns_by_id, mapping.fix_capitals)
     return SpreadsheetFormat(
         columns,
         refiner.normalise_row,
@@ -273,30 +295,31 @@ def _ignore_grounds(
 ) -> dict[int, str]:
     """Leave a column such as “Căn cứ” or “Danh hiệu năm 2025” unread if none of its cells has the title's award."""
     title = titles.get("award_id", "")
-    proposed = phrases.guess_award(title) if count_awards(title) == 1 else ""
+    proposed_award_id = phrases.guess_award(title) if count_awards(title) == 1 else ""
 
     def is_grounds(column: int) -> bool:
         words = normalize_heading_text(" ".join(header.texts.get(column, ())))
-        awards = {phrases.guess_award(cell) for cell in samples.get(column, ())} - {""}
+        award_ids = {phrases.guess_award(cell) for cell in samples.get(column, ())} - {""}
         is_of_a_year = find_all(r"20\d\d", words) and not find_all("đề nghị", words)
-        return bool(awards and proposed not in awards and (is_of_a_year or find_all(_GROUNDS, words)))
+        return bool(award_ids and proposed_award_id not in award_ids and (is_of_a_year or find_all(_GROUNDS, words)))
 
     return {
-        column: IGNORED for column, name in fields.items() if proposed and name == "award_id" and is_grounds(column)
+        column: IGNORED
+        for column, field_id in fields.items()
+        if proposed_award_id and field_id == "award_id" and is_grounds(column)
     }
 
 
 def _add_body_to_award(award: str, awarding_body: str, find_code: FindCode) -> str:
     """Append the awarding body to an award's name if needed. If the two conflict, join them with `UNCLEAR_MARK`."""
-    found = match_start(
-        "bằng khen|cờ thi đua|kỷ niệm chương|chiến sĩ thi đua$", words := phrases.normalize_award_phrase(award)
-    )
-    if not (found and awarding_body):
+    words = phrases.normalize_award_phrase(award)
+    name_match = match_start("bằng khen|cờ thi đua|kỷ niệm chương|chiến sĩ thi đua$", words)
+    if not (name_match and awarding_body):
         return award
-    if found[0] == words:
+    if name_match[0] == words:
         return f"{award} {awarding_body}"
-    agrees = phrases.guess_award(f"{found[0]} {awarding_body}") == find_code("award_id", award)
-    return award if agrees else award + UNCLEAR_MARK + awarding_body
+    is_same_award = phrases.guess_award(f"{name_match[0]} {awarding_body}") == find_code("award_id", award)
+    return award if is_same_award else award + UNCLEAR_MARK + awarding_body
 
 
 def _has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
@@ -320,71 +343,77 @@ class _ProposalRefiner:
     def normalise_row(self, texts: dict[str, str], find_code: FindCode) -> None:
         texts["award_id"] = _add_body_to_award(texts["award_id"], texts["giver"], find_code)
         rule = self.awards.get(find_code("award_id", texts["award_id"]))
-        if TICK.fullmatch(named := texts.get("initiatives", "")) or match_whole(
-            _NO_INITIATIVE, normalize_phrase(named)
-        ):
+        initiatives_text = texts.get("initiatives", "")
+        if TICK.fullmatch(initiatives_text) or match_whole(_NO_INITIATIVE, normalize_phrase(initiatives_text)):
             texts["initiatives"] = ""
-        stated = find_code("subject_kind", texts["subject_kind"]) if texts["subject_kind"] else ""
-        if stated or not texts["subject_kind"]:
-            reading = self._read_subject_kind(texts[NAME], texts.get("post", ""), rule, stated)
+
+        stated_kind = find_code("subject_kind", texts["subject_kind"]) if texts["subject_kind"] else ""
+        if stated_kind or not texts["subject_kind"]:
+            reading = self._read_subject_kind(texts[NAME], texts.get("post", ""), rule, stated_kind)
             texts["subject_kind"] = choose_subject_kind_text(texts[NAME], reading)
+
         kind = find_code("subject_kind", texts["subject_kind"])
         if kind == SubjectKind.INDIVIDUAL and "occupation" in texts:
             self._normalise_individual_row(texts, find_code)
         else:
             self._normalise_collective_row(texts, rule, kind)
+
         if is_same_name(texts["address"], self.unit_name):
             texts["address"] = ""
         if self.fix_capitals:
             name = texts["subject_name"]
             is_person = kind in NON_UNIT_SUBJECT_KINDS
             texts["subject_name"] = fix_all_caps(name, is_person=is_person)
+
         if texts.get("state_order") == "":
             if not (rule and requires_state_order(rule)):
                 del texts["state_order"]
             elif not self.columns["award_id"].find_choice(texts["award_id"]):
                 texts["state_order"] = texts["award_id"]  # “Huân chương Lao động hạng Ba”
 
-    def _read_subject_kind(self, name: str, post: str, rule: AwardRule | None, stated: str) -> Reading:
-        subjects = rule.subjects if rule else tuple(SubjectKind)
-        if is_name_of_unit(name, [self.unit_name], "") and not stated:
-            return Read(
-                phrases.guess_subject_kind(name)
-                if SubjectKind.ENTERPRISE in subjects and phrases.is_unit_name(name)
-                else SubjectKind.COLLECTIVE
-            )
-        reading = phrases.read_subject_kind(name, stated)
+    def _read_subject_kind(self, name: str, post: str, rule: AwardRule | None, stated_kind: str) -> Reading:
+        allowed_kinds = rule.subjects if rule else tuple(SubjectKind)
+        if is_name_of_unit(name, [self.unit_name], "") and not stated_kind:
+            if SubjectKind.ENTERPRISE in allowed_kinds and phrases.is_unit_name(name):
+                return Read(phrases.guess_subject_kind(name))
+            return Read(SubjectKind.COLLECTIVE)
+
+        reading = phrases.read_subject_kind(name, stated_kind)
         kind = get_value(reading)
-        if stated:
+        if stated_kind:
             return reading
-        if kind == SubjectKind.ENTERPRISE and kind not in subjects:
+        if kind == SubjectKind.ENTERPRISE and kind not in allowed_kinds:
             kind = SubjectKind.COLLECTIVE
+
         # A household goes by its head's name, and a name of two words may be a village's.
         is_person = kind == SubjectKind.INDIVIDUAL and (len(name.split()) > 2 or phrases.is_job_title(post))
-        if SubjectKind.INDIVIDUAL in subjects:
+        if SubjectKind.INDIVIDUAL in allowed_kinds:
             has_post = kind in {"", SubjectKind.INDIVIDUAL} and phrases.is_job_title(post)
             return Read(kind or SubjectKind.INDIVIDUAL) if has_post or isinstance(reading, Read) else reading
-        if kind in subjects or (is_person and SubjectKind.HOUSEHOLD not in subjects):
+        if kind in allowed_kinds or (is_person and SubjectKind.HOUSEHOLD not in allowed_kinds):
             return Read(kind)
-        return Read(subjects[0])
+        return Read(allowed_kinds[0])
 
     def _normalise_individual_row(self, texts: dict[str, str], find_code: FindCode) -> None:
         person = phrases.split_person_cell(texts["subject_name"])
         texts["subject_name"] = person.name
         texts["honorific"] = texts["honorific"] or person.honorific
+
         post = person.post
         if post and not phrases.is_job_title(post):
             texts["address"] = texts["address"] or post.replace("\n", ", ")
             post = ""
         post = (post if texts["post"] in post else texts["post"]).replace("\n", ", ")
+
         if self.columns["occupation"].find_choice(post):
             texts["occupation"] = texts["occupation"] or post
             post = ""
         if not texts["occupation"]:
             # “Giám đốc” tells nothing without the workplace.
-            placed = f"{post}, {texts['address'] or self.unit_name}"
+            post_with_workplace = f"{post}, {texts['address'] or self.unit_name}"
             needs_place = phrases.is_job_title(post) and not find_code("occupation", post)
-            texts["occupation"] = placed if needs_place else post
+            texts["occupation"] = post_with_workplace if needs_place else post
+
         # Papers print the unit after the post anyway.
         texts["post"] = re.sub(rf"(?i)(,| [-–]) {re.escape(self.unit_name)}$", "", post)
 

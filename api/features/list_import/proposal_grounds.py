@@ -35,24 +35,36 @@ class SpreadsheetGrounds:
         rule = rulebook.award(candidature.award_id)
         kind = candidature.kind
         subject_kind = candidature.subject_kind
-        fitting = {one.id: one for one in rule.grounds if kind in one.kinds and subject_kind in one.subjects}
+        grounds_by_id = {
+            ground.id: ground for ground in rule.grounds if kind in ground.kinds and subject_kind in ground.subjects
+        }
         claim = Claim(rule.id, candidature.year, kind, on=self._ctx.today)
-        if (guess := fitting.get(choose_ground_id(record, claim, rulebook))) is None:
+        guessed_ground = grounds_by_id.get(choose_ground_id(record, claim, rulebook))
+        if guessed_ground is None:
             return ""
-        labels = {one.name_vi: one.name_vi if self._ctx.language == "vi" else one.name_en for one in fitting.values()}
-        text = f"{rule.id}, {subject_kind}, {guess.id}"
-        answer = given if (given := self._answers.get(text, "")) in labels else ""
-        answer = answer if len(fitting) > 1 else guess.name_vi  # the only ground is no guess
+
+        labels_by_name = {}
+        for ground in grounds_by_id.values():
+            labels_by_name[ground.name_vi] = ground.name_vi if self._ctx.language == "vi" else ground.name_en
+        text = f"{rule.id}, {subject_kind}, {guessed_ground.id}"
+        answer = self._answers.get(text, "")
+        if len(grounds_by_id) == 1:  # the only ground is no guess
+            answer = guessed_ground.name_vi
+        elif answer not in labels_by_name:
+            answer = ""
+
         label = self._ctx.say("list.ground_of", award=self._ctx.get_label("award", rule.id))
-        question = self._questions.setdefault(
-            text, Question(GROUND, text, guess.name_vi, answer, options=labels, label=label)
+        new_question = Question(
+            field=GROUND, text=text, guess=guessed_ground.name_vi, answer=answer, options=labels_by_name, label=label
         )
+        question = self._questions.setdefault(text, new_question)
         question.rows += 1
         result.questions.append(question)
-        ground = next(one for one in fitting.values() if one.name_vi == question.value)
-        lacking = dict.fromkeys((paper for paper in ground.evidence if paper not in self._sent), labels[ground.name_vi])
-        self.lacking_papers |= lacking
-        return "" if lacking else ground.id
+
+        chosen_ground = next(ground for ground in grounds_by_id.values() if ground.name_vi == question.value)
+        missing_papers = [paper for paper in chosen_ground.evidence if paper not in self._sent]
+        self.lacking_papers |= dict.fromkeys(missing_papers, labels_by_name[chosen_ground.name_vi])
+        return "" if missing_papers else chosen_ground.id
 
     def list_warnings(self) -> Iterator[str]:
         for paper, ground in self.lacking_papers.items():

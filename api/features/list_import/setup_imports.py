@@ -64,10 +64,10 @@ SETUP_IMPORTS = {
 
 def get_permitted_import_type(ctx: ImportContext, kind: str) -> SetupImport:
     """Return a kind of import, or raise Unknown if there is none or the user may not run it."""
-    found = SETUP_IMPORTS.get(kind)
-    if found is None or not found.is_allowed(ctx):
+    setup_import = SETUP_IMPORTS.get(kind)
+    if setup_import is None or not setup_import.is_allowed(ctx):
         raise Unknown(noun="list_import", id=kind)
-    return found
+    return setup_import
 
 
 def choose_url_after_import(ctx: ImportContext, kind: str) -> str:
@@ -80,33 +80,40 @@ def prepare_unit_or_staff_import(
     ctx: ImportContext, kind: str, source: SpreadsheetSource, mapping: SpreadsheetMapping
 ) -> SpreadsheetImport:
     """Prepare the import of a list of units or people. Raises NotAuthorised."""
-    setup = SETUP_IMPORTS[kind]
-    if not setup.is_allowed(ctx):
-        raise NotAuthorised(act=f"enter_{kind}", roles=", ".join(setup.roles))
+    setup_import = SETUP_IMPORTS[kind]
+    if not setup_import.is_allowed(ctx):
+        raise NotAuthorised(act=f"enter_{kind}", roles=", ".join(setup_import.roles))
 
-    def plan(filled: ParsedSpreadsheet) -> SpreadsheetPlan:
-        rows = filled.rows
-        faults = [fault for row in rows for fault in (*row.faults, *find_long_or_unprintable_cells(row))]
-        outcome = ImportPlan(faults=faults)
+    def plan(spreadsheet: ParsedSpreadsheet) -> SpreadsheetPlan:
+        rows = spreadsheet.rows
+        faults: list[CellError] = []
+        for row in rows:
+            faults += row.faults
+            faults += find_long_or_unprintable_cells(row)
+        if source.is_given and not rows:
+            faults.append(CellError("", "cell_fault.no_rows", {}))
+
+        import_plan = ImportPlan(faults=faults)
+        summary: Sequence[tuple[str, str]] = ()
         if rows and not faults:
-            outcome = setup.plan(ctx, filled)
-        elif source.is_given and not rows:
-            outcome.faults.append(CellError("", "cell_fault.no_rows", {}))
+            import_plan = setup_import.plan(ctx, spreadsheet)
+            summary = list(summarize_steps_for_preview(ctx, import_plan))
+
         papers = (source.file,) if source.file else ()
         next_page = choose_url_after_import(ctx, kind)
         return SpreadsheetPlan(
-            start=lambda key: run_import_steps(ctx, kind, key, outcome.steps, papers, next_page),
+            start=lambda key: run_import_steps(ctx, kind, key, import_plan.steps, papers, next_page),
             count_started=lambda key: count_done_steps(ctx, key),
-            faults=outcome.faults,
-            summary=list(summarize_steps_for_preview(ctx, outcome)) if rows and not faults else (),
-            hashes=[step.content_hash for step in outcome.steps],
-            warnings=outcome.warnings,
-            recipients=outcome.recipients,
-            similar_names=outcome.doubts,
-            results={} if faults else _describe_row_results(rows, outcome),
+            faults=import_plan.faults,
+            summary=summary,
+            hashes=[step.content_hash for step in import_plan.steps],
+            warnings=import_plan.warnings,
+            recipients=import_plan.recipients,
+            similar_names=import_plan.doubts,
+            results={} if faults else _describe_row_results(rows, import_plan),
         )
 
-    spreadsheet_format = setup.build_format(ctx, mapping)
+    spreadsheet_format = setup_import.build_format(ctx, mapping)
     return SpreadsheetImport(
         kind=kind,
         owner_id=ctx.province_id,
@@ -117,15 +124,15 @@ def prepare_unit_or_staff_import(
     )
 
 
-def _describe_row_results(rows: Sequence[SpreadsheetEntry], outcome: ImportPlan) -> dict[int, RowResult]:
-    doubts = {doubt.name for doubt in outcome.doubts}
-    known = set(outcome.known)
+def _describe_row_results(rows: Sequence[SpreadsheetEntry], import_plan: ImportPlan) -> dict[int, RowResult]:
+    doubtful_names = {doubt.name for doubt in import_plan.doubts}
+    known_origins = set(import_plan.known)
     return {
         position: RowResult(
-            note=outcome.notes.get(row.origin, ""),
-            questions=[outcome.questions[row.origin]] if row.origin in outcome.questions else [],
-            is_known=row.origin in known,
-            similar_names=[text for text in row.values.values() if text in doubts],
+            note=import_plan.notes.get(row.origin, ""),
+            questions=[import_plan.questions[row.origin]] if row.origin in import_plan.questions else [],
+            is_known=row.origin in known_origins,
+            similar_names=[text for text in row.values.values() if text in doubtful_names],
         )
         for position, row in enumerate(rows)
     }

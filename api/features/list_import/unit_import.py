@@ -37,8 +37,9 @@ FOUNDED_AT_ONCE = 200
 
 def list_unit_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
     """Yield a template row for each active unit, with its bloc in the year being planned."""
-    now = find_year_to_plan(ctx.database.case_queries, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
-    year = [one for one in ctx.database.units.list_bloc_years() if one.year == now]
+    planned_year = find_year_to_plan(ctx.database.case_queries, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
+    bloc_years = [bloc_year for bloc_year in ctx.database.units.list_bloc_years() if bloc_year.year == planned_year]
+
     for unit_id in ctx.name_lookup.list_active_units(ctx.province_id):
         unit = ctx.name_lookup.unit_histories.get_history(unit_id)
         name = ctx.name_lookup.get_unit_name(unit_id)
@@ -47,10 +48,11 @@ def list_unit_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
             row["kind"] = ctx.get_label("unit_kind", kind)
         if unit.parent_id:
             row["parent"] = ctx.name_lookup.get_unit_name(unit.parent_id)
-        for bloc in year:
-            if unit_id in bloc.member_unit_ids:
-                row["bloc"] = ctx.name_lookup.get_bloc_name(bloc.bloc_id)
-                places = {bloc.leader_unit_id: LEADER, bloc.deputy_unit_id: DEPUTY}
+
+        for bloc_year in bloc_years:
+            if unit_id in bloc_year.member_unit_ids:
+                row["bloc"] = ctx.name_lookup.get_bloc_name(bloc_year.bloc_id)
+                places = {bloc_year.leader_unit_id: LEADER, bloc_year.deputy_unit_id: DEPUTY}
                 if place := places.get(unit_id):
                     row["place"] = ctx.say(f"page.bloc_page.{place}")
         yield row
@@ -58,68 +60,92 @@ def list_unit_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
 
 def _get_province_unit_histories(ctx: ImportContext) -> dict[str, UnitHistory]:
     """Return only this province's units, since another province may use the same names."""
-    kept = ctx.database.case_queries.list_administered_units(ctx.province_id)
-    return {one: ctx.name_lookup.unit_histories.get_history(one) for one in kept}
+    unit_ids = ctx.database.case_queries.list_administered_units(ctx.province_id)
+    return {unit_id: ctx.name_lookup.unit_histories.get_history(unit_id) for unit_id in unit_ids}
 
 
 def plan_units_import(ctx: ImportContext, filled: ParsedSpreadsheet) -> ImportPlan:
     """Plan the import: new units, then new blocs, then each bloc's members."""
     rows = filled.rows
     answers = filled.mapping.answers
-    outcome = ImportPlan()
-    own = _get_province_unit_histories(ctx)
+    plan = ImportPlan()
+    stored_units = _get_province_unit_histories(ctx)
     bloc_ids = ctx.database.case_queries.list_administered_blocs(ctx.province_id)
     province = ctx.name_lookup.provinces_by_id[ctx.province_id]
-    named = {one: (*it.all_names, it.short_name_on(ctx.today)) for one, it in own.items()}
-    units = ImportNameMatcher(
-        known=named,
+    unit_matcher = ImportNameMatcher(
+        known={unit_id: (*unit.all_names, unit.short_name_on(ctx.today)) for unit_id, unit in stored_units.items()},
         taken=ctx.name_lookup.unit_histories.by_id,
         province=province,
         answers=answers.get(SAME_AS, {}),
-        doubts=outcome.doubts,
+        doubts=plan.doubts,
     )
-    named = {one: (ctx.name_lookup.blocs_by_id[one].name,) for one in bloc_ids}
-    blocs = ImportNameMatcher(
-        known=named,
+    bloc_matcher = ImportNameMatcher(
+        known={bloc_id: (ctx.name_lookup.blocs_by_id[bloc_id].name,) for bloc_id in bloc_ids},
         taken=ctx.name_lookup.blocs_by_id,
         province=province,
         answers=answers.get(SAME_AS, {}),
-        doubts=outcome.doubts,
+        doubts=plan.doubts,
     )
 
-    listed = [(units.find_code(row.values["name"]), row) for row in rows]
-    outcome.faults += _find_unit_name_errors(ctx, listed)
-    members: dict[str, dict[str, SpreadsheetEntry]] = defaultdict(dict)
-    outcome.steps += _build_unit_import_steps(ctx, listed)
-    for unit_id, row in listed:
-        if bloc := row.values["bloc"]:
-            members[blocs.find_code(bloc)][unit_id] = row
+    unit_rows = [(unit_matcher.find_code(row.values["name"]), row) for row in rows]
+    plan.faults += _find_unit_name_errors(ctx, unit_rows)
+    plan.steps += _build_unit_import_steps(ctx, unit_rows)
+    rows_by_bloc_id = _plan_new_blocs(ctx, unit_rows, bloc_matcher, plan)
+    histories = _dry_run_unit_changes(ctx, unit_rows, plan)
+    _plan_parent_changes(ctx, unit_rows, histories, answers.get("parent", {}), plan)
+
+    for unit_id, row in unit_rows:
+        if unit_id in stored_units and row.values["short_name"] not in {
+            "",
+            stored_units[unit_id].short_name_on(ctx.today),
+        }:
+            plan.notes[row.origin] = ctx.say("list.short_name_stays")
+    plan.known = _list_unchanged_origins(rows, plan.steps)
+
+    plan_bloc_membership_changes(ctx, rows_by_bloc_id, histories, plan)
+    if plan.year and (title_year := find_other_title_year(filled, plan.year)):
+        plan.warnings.append(ctx.say("list.other_bloc_year", named=str(title_year), year=str(plan.year)))
+    return plan
+
+
+def _plan_new_blocs(
+    ctx: ImportContext,
+    unit_rows: Sequence[tuple[str, SpreadsheetEntry]],
+    bloc_matcher: ImportNameMatcher,
+    plan: ImportPlan,
+) -> dict[str, dict[str, SpreadsheetEntry]]:
+    """Add a step for each new bloc, and return the rows of all imported blocs by bloc id and unit id."""
+    rows_by_bloc_id: dict[str, dict[str, SpreadsheetEntry]] = defaultdict(dict)
+    for unit_id, row in unit_rows:
+        if row.values["bloc"]:
+            rows_by_bloc_id[bloc_matcher.find_code(row.values["bloc"])][unit_id] = row
         elif row.values["place"]:
-            outcome.faults.append(row.build_cell_error("bloc", "cell_fault.bloc_missing"))
-    for bloc_id, joined in list(members.items()):
-        row = next(iter(joined.values()))
-        is_heading = "bloc" in row.lacking and not any(r.values["place"] for r in joined.values())
-        if bloc_id not in ctx.name_lookup.blocs_by_id and is_heading:  # a new bloc needs its leaders
-            outcome.skipped_blocs.append(row.values["bloc"])
-            del members[bloc_id]
-        elif bloc_id not in ctx.name_lookup.blocs_by_id:
-            outcome.faults += find_all_caps_name_errors(row, "bloc")
-            outcome.faults += find_unprintable_name_errors(ctx, row, "bloc")
-            found = partial(ctx.acts.units.create_bloc, ctx.actor, name=row.values["bloc"])
-            outcome.steps.append(ImportStep("bloc", (row.values["bloc"],), found))
-    histories = _dry_run_unit_changes(ctx, listed, outcome)
-    _plan_parent_changes(ctx, listed, histories, answers.get("parent", {}), outcome)
-    outcome.notes = {
-        row.origin: ctx.say("list.short_name_stays")
-        for unit_id, row in listed
-        if unit_id in own and row.values["short_name"] not in {"", own[unit_id].short_name_on(ctx.today)}
-    }
-    changed = {canonicalize_name(name) for step in outcome.steps if step.kind != "bloc" for name in step.names}
-    outcome.known = [row.origin for row in rows if canonicalize_name(row.values["name"]) not in changed]
-    plan_bloc_membership_changes(ctx, members, histories, outcome)
-    if outcome.year and (title_year := find_other_title_year(filled, outcome.year)):
-        outcome.warnings.append(ctx.say("list.other_bloc_year", named=str(title_year), year=str(outcome.year)))
-    return outcome
+            plan.faults.append(row.build_cell_error("bloc", "cell_fault.bloc_missing"))
+
+    for bloc_id, member_rows in list(rows_by_bloc_id.items()):
+        if bloc_id in ctx.name_lookup.blocs_by_id:
+            continue
+        first_row = next(iter(member_rows.values()))
+        bloc_name = first_row.values["bloc"]
+        is_only_a_heading = "bloc" in first_row.lacking and not any(row.values["place"] for row in member_rows.values())
+        if is_only_a_heading:  # a new bloc needs its leaders
+            plan.skipped_blocs.append(bloc_name)
+            del rows_by_bloc_id[bloc_id]
+        else:
+            plan.faults += find_all_caps_name_errors(first_row, "bloc")
+            plan.faults += find_unprintable_name_errors(ctx, first_row, "bloc")
+            create_bloc = partial(ctx.acts.units.create_bloc, ctx.actor, name=bloc_name)
+            plan.steps.append(ImportStep("bloc", (bloc_name,), create_bloc))
+    return rows_by_bloc_id
+
+
+def _list_unchanged_origins(rows: Sequence[SpreadsheetEntry], steps: Sequence[ImportStep]) -> list[tuple[int, int]]:
+    """List the origin of each row whose unit no step creates or changes."""
+    changed_names: set[str] = set()
+    for step in steps:
+        if step.kind != "bloc":
+            changed_names.update(map(canonicalize_name, step.names))
+    return [row.origin for row in rows if canonicalize_name(row.values["name"]) not in changed_names]
 
 
 def _build_unit(ctx: ImportContext, unit_id: str, row: SpreadsheetEntry) -> Unit:
@@ -130,118 +156,133 @@ def _build_unit(ctx: ImportContext, unit_id: str, row: SpreadsheetEntry) -> Unit
 
 
 def _dry_run_unit_changes(
-    ctx: ImportContext, listed: Sequence[tuple[str, SpreadsheetEntry]], outcome: ImportPlan
+    ctx: ImportContext, unit_rows: Sequence[tuple[str, SpreadsheetEntry]], plan: ImportPlan
 ) -> UnitHistories:
     """Add the errors that the units' steps would meet, and return the units as they would be."""
     act = build_dry_run_act(ctx)
-    stored = ctx.name_lookup.unit_histories
+    stored_units = ctx.name_lookup.unit_histories
     body_id = ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id
-    namesakes = changes.UnitNameIndex(_get_province_unit_histories(ctx).values(), ctx.today)
-    reported = {error.place for error in outcome.faults}
-    after = dict(stored.by_id)
-    for unit_id, row in listed:
+    name_index = changes.UnitNameIndex(_get_province_unit_histories(ctx).values(), ctx.today)
+    cells_with_errors = {error.place for error in plan.faults}
+    planned_units = dict(stored_units.by_id)
+
+    for unit_id, row in unit_rows:
         unit = _build_unit(ctx, unit_id, row)
         try:
-            if unit_id not in after:
-                after[unit_id] = UnitHistory(unit_id, unit.name)
-                namesakes.add(changes.create_unit(namesakes.find_conflicts(unit), unit, LISTED, body_id, act).state)
-            elif unit_id in stored.by_id:
+            if unit_id not in planned_units:
+                planned_units[unit_id] = UnitHistory(unit_id, unit.name)
+                name_index.add(changes.create_unit(name_index.find_conflicts(unit), unit, LISTED, body_id, act).state)
+            elif unit_id in stored_units.by_id:
                 if row.values["bloc"]:
-                    stored.check_active(unit_id, ctx.today)
-                if unit.kind and unit.kind is not stored.get_history(unit_id).kind:
-                    where = changes.build_role_scopes(body_id, ctx.province_id)
-                    changes.set_unit_kind(stored, unit_id, unit.kind, where, act)
+                    stored_units.check_active(unit_id, ctx.today)
+                if unit.kind and unit.kind is not stored_units.get_history(unit_id).kind:
+                    scopes = changes.build_role_scopes(body_id, ctx.province_id)
+                    changes.set_unit_kind(stored_units, unit_id, unit.kind, scopes, act)
         except DomainError as refusal:
-            if reported.isdisjoint(row.places.values()):
-                outcome.faults.append(convert_refusal_to_cell_error(ctx, row, "name", refusal))
-    return UnitHistories(after)
+            if cells_with_errors.isdisjoint(row.places.values()):
+                plan.faults.append(convert_refusal_to_cell_error(ctx, row, "name", refusal))
+    return UnitHistories(planned_units)
 
 
 def _plan_parent_changes(
     ctx: ImportContext,
-    listed: Sequence[tuple[str, SpreadsheetEntry]],
+    unit_rows: Sequence[tuple[str, SpreadsheetEntry]],
     histories: UnitHistories,
     answers: Mapping[str, str],
-    outcome: ImportPlan,
+    plan: ImportPlan,
 ) -> None:
     """Add a step for each row that changes its unit's parent. An empty cell changes nothing."""
-    names = KnownNames({id_: unit.all_names for id_, unit in _get_province_unit_histories(ctx).items()})
-    for unit_id, row in listed:
+    known_names = KnownNames({unit_id: unit.all_names for unit_id, unit in _get_province_unit_histories(ctx).items()})
+    for unit_id, row in unit_rows:
         for name in filter(None, (row.values["name"], row.values["short_name"])):
-            names.add_name(unit_id, name)
+            known_names.add_name(unit_id, name)
     scopes = changes.build_role_scopes(
         ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id, ctx.province_id
     )
     act = build_dry_run_act(ctx)
     units = dict(histories.by_id)
-    own_ids = {*_get_province_unit_histories(ctx), *(unit_id for unit_id, _ in listed)} & units.keys()
-    options = dict(sorted(((id_, units[id_].name_on(ctx.today)) for id_ in own_ids), key=lambda pair: pair[1]))
-    asked: dict[str, Question] = {}
-    for unit_id, row in listed:
-        if not (given := " ".join(row.values["parent"].split())):
+
+    own_unit_ids = {*_get_province_unit_histories(ctx), *dict(unit_rows)} & units.keys()
+    names_by_unit_id = {unit_id: units[unit_id].name_on(ctx.today) for unit_id in own_unit_ids}
+    options = dict(sorted(names_by_unit_id.items(), key=lambda id_and_name: id_and_name[1]))
+
+    questions_by_name: dict[str, Question] = {}
+    for unit_id, row in unit_rows:
+        parent_name = " ".join(row.values["parent"].split())
+        if not parent_name:
             continue
-        if not (parent_id := names.find_code_by_name(given)):
-            guess = names.find_code_by_similar_name(given) if given.isascii() else ""
-            answer = answers[given] if answers.get(given) in {*options, IGNORED} else ""
-            question = asked.setdefault(given, Question("parent", given, guess, answer, options=options))
-            question.rows += 1
-            outcome.questions[row.origin], parent_id = question, question.value
+
+        parent_id = known_names.find_code_by_name(parent_name)
         if not parent_id:
-            outcome.faults.append(row.build_cell_error("parent", "fault.parent_unknown", given=given))
+            guess = known_names.find_code_by_similar_name(parent_name) if parent_name.isascii() else ""
+            answer = answers[parent_name] if answers.get(parent_name) in {*options, IGNORED} else ""
+            new_question = Question(field="parent", text=parent_name, guess=guess, answer=answer, options=options)
+            question = questions_by_name.setdefault(parent_name, new_question)
+            question.rows += 1
+            plan.questions[row.origin] = question
+            parent_id = question.value
+
+        if not parent_id:
+            plan.faults.append(row.build_cell_error("parent", "fault.parent_unknown", given=parent_name))
         elif parent_id not in {IGNORED, units[unit_id].parent_id}:
             try:
                 units[unit_id] = changes.set_unit_parent(UnitHistories(units), unit_id, parent_id, scopes, act).state
             except DomainError as refusal:
-                outcome.faults.append(convert_refusal_to_cell_error(ctx, row, "parent", refusal))
+                plan.faults.append(convert_refusal_to_cell_error(ctx, row, "parent", refusal))
                 continue
-            step = partial(ctx.acts.units.set_unit_parent, ctx.actor, unit_id=unit_id, parent_id=parent_id)
-            outcome.steps.append(ImportStep("parent", (row.values["name"],), step))
+            set_parent = partial(ctx.acts.units.set_unit_parent, ctx.actor, unit_id=unit_id, parent_id=parent_id)
+            plan.steps.append(ImportStep("parent", (row.values["name"],), set_parent))
 
 
 def _build_unit_import_steps(
-    ctx: ImportContext, listed: Sequence[tuple[str, SpreadsheetEntry]]
+    ctx: ImportContext, unit_rows: Sequence[tuple[str, SpreadsheetEntry]]
 ) -> Iterator[ImportStep]:
     """Yield the steps that create new units and update the kind of existing ones."""
     acts = ctx.acts
-    new = []
-    for unit_id, row in listed:
-        known = ctx.name_lookup.unit_histories.by_id.get(unit_id)
+    new_units = []
+    for unit_id, row in unit_rows:
+        stored_unit = ctx.name_lookup.unit_histories.by_id.get(unit_id)
         unit = _build_unit(ctx, unit_id, row)
-        if known is None:
-            new.append(unit)
-        elif unit.kind and unit.kind is not known.kind:
-            classify = partial(acts.units.set_unit_kind, ctx.actor, unit_id=unit_id, kind=unit.kind)
-            yield ImportStep("kind", (unit.name,), classify)
-    for first in range(0, len(new), FOUNDED_AT_ONCE):
-        some = new[first : first + FOUNDED_AT_ONCE]
-        found = partial(acts.units.create_units, ctx.actor, units=some, decision_number=LISTED)
-        yield ImportStep("unit", tuple(one.name for one in some), found)
+        if stored_unit is None:
+            new_units.append(unit)
+        elif unit.kind and unit.kind is not stored_unit.kind:
+            set_kind = partial(acts.units.set_unit_kind, ctx.actor, unit_id=unit_id, kind=unit.kind)
+            yield ImportStep("kind", (unit.name,), set_kind)
+
+    for offset in range(0, len(new_units), FOUNDED_AT_ONCE):
+        batch = new_units[offset : offset + FOUNDED_AT_ONCE]
+        create_units = partial(acts.units.create_units, ctx.actor, units=batch, decision_number=LISTED)
+        yield ImportStep("unit", tuple(unit.name for unit in batch), create_units)
 
 
-def _find_unit_name_errors(ctx: ImportContext, listed: Sequence[tuple[str, SpreadsheetEntry]]) -> Iterator[CellError]:
+def _find_unit_name_errors(
+    ctx: ImportContext, unit_rows: Sequence[tuple[str, SpreadsheetEntry]]
+) -> Iterator[CellError]:
     """Yield errors for missing or invalid names, duplicate units and taken short names."""
-    names = KnownNames(
+    known_names = KnownNames(
         {
-            unit_id: (one.name_on(ctx.today), one.short_name_on(ctx.today))
-            for unit_id, one in _get_province_unit_histories(ctx).items()
-            if one.is_active_on(ctx.today)
+            unit_id: (unit.name_on(ctx.today), unit.short_name_on(ctx.today))
+            for unit_id, unit in _get_province_unit_histories(ctx).items()
+            if unit.is_active_on(ctx.today)
         }
     )
-    seen: set[str] = set()
-    for unit_id, row in listed:
+
+    seen_unit_ids: set[str] = set()
+    for unit_id, row in unit_rows:
         name = row.values["name"]
         short_name = row.values["short_name"]
         if not name:
             yield row.build_cell_error("name", "fault.missing")
         elif not any(letter.isalpha() for letter in name):
             yield row.build_cell_error("name", "cell_fault.no_name", given=name)
-        elif unit_id in seen:
+        elif unit_id in seen_unit_ids:
             yield row.build_cell_error("name", "cell_fault.twice", given=name)
-        elif short_name and names.find_code_by_name(short_name) not in {"", unit_id}:
+        elif short_name and known_names.find_code_by_name(short_name) not in {"", unit_id}:
             yield row.build_cell_error("short_name", "error.short_name_taken", name=short_name)
         elif unit_id not in ctx.name_lookup.unit_histories.by_id:
             yield from find_all_caps_name_errors(row, "name")
             yield from find_unprintable_name_errors(ctx, row, "name", "short_name")
-        seen.add(unit_id)
-        for one in filter(None, (name, short_name)):
-            names.add_name(unit_id, one)
+
+        seen_unit_ids.add(unit_id)
+        for listed_name in filter(None, (name, short_name)):
+            known_names.add_name(unit_id, listed_name)
