@@ -46,15 +46,15 @@ def show_exceptions(ctx: SignedIn, cursor: str = "") -> Response:
     """Show the exceptions of an award year, a period or the last twelve months, with the count of each kind."""
     filters = _parse_filter(ctx)
     kind = _parse_kind(ctx)
-    found = find_procedure_departures(ctx.container.database, filters)
-    page = found.load_page(kind, cursor)
+    exceptions = find_procedure_departures(ctx.container.database, filters)
+    page = exceptions.load_page(kind, cursor)
     return ctx.render_page(
         "features/reports/exceptions.html",
         filters=filters,
         year=filters.year if filters.period is ExceptionPeriod.AWARD_YEAR else None,
         kind=kind,
         days=filters.days and (filters.days[0].date(), filters.days[1].date() - timedelta(days=1)),
-        counts=found.count_by_kind(),
+        counts=exceptions.count_by_kind(),
         rows=_build_rows(ctx, page.items),
         further=ctx.build_url_with_params(cursor=page.next_cursor) if page.next_cursor else "",
     )
@@ -83,86 +83,102 @@ def _parse_kind(ctx: PageContext) -> ExceptionKind | None:
     return next((kind for kind in ExceptionKind if kind == ctx.query_params.get("kind")), None)
 
 
-def _build_export_rows(ctx: PageContext, found: YearExceptions, file_kind: FileKind) -> Iterator[tuple[Value, ...]]:
-    for page in iterate_pages(partial(found.load_page, _parse_kind(ctx), limit=EXPORT_BATCH_SIZE)):
+def _build_export_rows(
+    ctx: PageContext, exceptions: YearExceptions, file_kind: FileKind
+) -> Iterator[tuple[Value, ...]]:
+    for page in iterate_pages(partial(exceptions.load_page, _parse_kind(ctx), limit=EXPORT_BATCH_SIZE)):
         for row in _build_rows(ctx, page):
-            one = row.exception
+            exception = row.exception
             yield (
-                format_export_time(ctx, one.at, file_kind),
-                ctx.get_label("exception", one.kind),
+                format_export_time(ctx, exception.at, file_kind),
+                ctx.get_label("exception", exception.kind),
                 row.title,
                 row.what,
                 row.who,
                 "; ".join(row.details),
-                ctx.translate_stored_reason(one.reason),
+                ctx.translate_stored_reason(exception.reason),
                 row.undone,
-                one.entry.sequence if one.entry else "",
-                one.chain,
+                exception.entry.sequence if exception.entry else "",
+                exception.chain,
             )
 
 
 def _build_rows(ctx: PageContext, exceptions: Sequence[AuditException]) -> list[ExceptionRow]:
-    titles = CaseTitles(ctx, ctx.visibility, {one.chain for one in exceptions})
-    return [
-        ExceptionRow(
-            exception=one,
-            title=_format_title(titles, one),
-            what=ctx.get_label("tag", one.entry.entry.tag)
-            if one.entry
-            else ctx.get_label("exception_source", one.source),
-            who=_format_author(ctx, one.entry) if one.entry else one.by,
-            details=tuple(_describe_details(ctx, one)),
-            undone=ctx.format_undone_by(one.undone_by),
+    titles = CaseTitles(ctx, ctx.visibility, {exception.chain for exception in exceptions})
+    rows = []
+    for exception in exceptions:
+        title = _format_title(titles, exception)
+        if exception.entry:
+            event_label = ctx.get_label("tag", exception.entry.entry.tag)
+            author = _format_author(ctx, exception.entry)
+        else:
+            event_label = ctx.get_label("exception_source", exception.source)
+            author = exception.by
+
+        row = ExceptionRow(
+            exception=exception,
+            title=title,
+            what=event_label,
+            who=author,
+            details=tuple(_describe_details(ctx, exception)),
+            undone=ctx.format_undone_by(exception.undone_by),
         )
-        for one in exceptions
-    ]
+        rows.append(row)
+    return rows
 
 
-def _format_title(titles: CaseTitles, one: AuditException) -> str:
-    title = titles.format_case_title(one.chain)
-    has_plain_title = one.chain.startswith(("subject:", "history_import:"))
-    return f"{title}: {one.name}" if has_plain_title and one.name not in title else title
+def _format_title(titles: CaseTitles, exception: AuditException) -> str:
+    title = titles.format_case_title(exception.chain)
+    has_plain_title = exception.chain.startswith(("subject:", "history_import:"))
+    return f"{title}: {exception.name}" if has_plain_title and exception.name not in title else title
 
 
-def _format_author(ctx: PageContext, sealed: SealedEntry) -> str:
+def _format_author(ctx: PageContext, audit_entry: SealedEntry) -> str:
     """Name who did the act. For a signature entered from paper, that is not the signer."""
-    if sealed.signature and sealed.signature.entered_by and not sealed.caused_by:
-        sealed = replace(sealed, signature=None, entry=replace(sealed.entry, on_behalf_of=""))
-    return ctx.actors.format_name_and_capacity(sealed)
+    if audit_entry.signature and audit_entry.signature.entered_by and not audit_entry.caused_by:
+        audit_entry = replace(audit_entry, signature=None, entry=replace(audit_entry.entry, on_behalf_of=""))
+    return ctx.actors.format_name_and_capacity(audit_entry)
 
 
-def _describe_details(ctx: PageContext, one: AuditException) -> Iterator[str]:
-    if one.entry and one.entry.signature and one.entry.signature.entered_by:
-        yield ctx.say("page.exceptions.signer", name=one.entry.signature.name)
-    if one.other_record_id:
-        yield ctx.say("page.exceptions.other_record", name=one.other_record_name or "–", id=one.other_record_id)
-    if one.undoes:
-        yield ctx.format_undone_act(one.undoes)
-    for name, value in one.details.items():
+def _describe_details(ctx: PageContext, exception: AuditException) -> Iterator[str]:
+    if exception.entry and exception.entry.signature and exception.entry.signature.entered_by:
+        yield ctx.say("page.exceptions.signer", name=exception.entry.signature.name)
+    if exception.other_record_id:
+        yield ctx.say(
+            "page.exceptions.other_record", name=exception.other_record_name or "–", id=exception.other_record_id
+        )
+    if exception.undoes:
+        yield ctx.format_undone_act(exception.undoes)
+    for name, value in exception.details.items():
         yield f"{ctx.format_audit_fact_label(name)}: {ctx.format_audit_fact_value(name, value)}"
-    match one.source, one.due_at:
+
+    match exception.source, exception.due_at:
         case ExceptionSource.LATE_DOSSIER, datetime() as due_at:
             yield ctx.say("page.exceptions.last_day", day=ctx.to_hanoi_date(due_at))
-            yield ctx.say("page.exceptions.waived" if one.by else "page.exceptions.not_waived")
+            yield ctx.say("page.exceptions.waived" if exception.by else "page.exceptions.not_waived")
         case ExceptionSource.MISSED_DEADLINE, _:
-            yield from _describe_missed_deadline(ctx, one)
+            yield from _describe_missed_deadline(ctx, exception)
         case ExceptionSource.ALLOWANCE, _:
             yield ctx.say(
-                "page.exceptions.allowance", used=one.allowance_used, size=one.allowance_size, per=one.allowance_per
+                "page.exceptions.allowance",
+                used=exception.allowance_used,
+                size=exception.allowance_size,
+                per=exception.allowance_per,
             )
-            if not one.reason:
+            if not exception.reason:
                 yield ctx.say("page.allowances.no_reason")
 
 
-def _describe_missed_deadline(ctx: PageContext, one: AuditException) -> Iterator[str]:
-    if one.stage:
-        yield f"{ctx.say('page.stage')}: {ctx.get_label('stage.office', one.stage)}"
-    if one.ended_on:
-        yield ctx.say("page.exceptions.ended", day=one.ended_on)
+def _describe_missed_deadline(ctx: PageContext, exception: AuditException) -> Iterator[str]:
+    if exception.stage:
+        yield f"{ctx.say('page.stage')}: {ctx.get_label('stage.office', exception.stage)}"
+    if exception.ended_on:
+        yield ctx.say("page.exceptions.ended", day=exception.ended_on)
     else:
         yield ctx.say("page.exceptions.still_overdue")
-    for act in dict.fromkeys(task.act for task in one.awaited):
-        tasks = (task for task in one.awaited if task.act == act)
+
+    for act in dict.fromkeys(task.act for task in exception.awaited):
+        tasks = (task for task in exception.awaited if task.act == act)
         parties = dict.fromkeys(
             ctx.name_lookup.names_by_account_id.get(task.account_id)
             or ctx.name_lookup.get_role_scope_name(task.role, task.scope_id)

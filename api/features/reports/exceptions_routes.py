@@ -73,8 +73,8 @@ def list_exceptions(
 
     A missed deadline is listed in every year in which the step was overdue.
     """
-    found = find_procedure_departures(database, filters, [kind] if kind else ExceptionKind)
-    return Listed.from_page(found.load_page(kind, page.cursor, page.limit))
+    exceptions = find_procedure_departures(database, filters, [kind] if kind else ExceptionKind)
+    return Listed.from_page(exceptions.load_page(kind, page.cursor, page.limit))
 
 
 @router.get("/counts", summary="Count a year's exceptions", responses=describe(_COUNTS, errors.NotAuthorised))

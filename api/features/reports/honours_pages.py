@@ -26,16 +26,23 @@ def list_honours_by_year(
     """List awards by year, starting with those who have had none since the year `since`."""
     years = range(ctx.year - YEARS_SHOWN + 1, ctx.year + 1)
     since = since or years.start
-    listed = _build_honour_index(ctx, award_id, unit_id)
-    page = listed.read_page(cursor, PAGE_SIZE)
-    waiting = (id_ for id_, last_year in listed.last_years.items() if last_year < since)
-    lacking = set(filter(ctx.name_lookup.is_unit_active, waiting))
+    honour_index = _build_honour_index(ctx, award_id, unit_id)
+    page = honour_index.read_page(cursor, PAGE_SIZE)
+
+    ids_without_recent_award = (
+        subject_id for subject_id, last_year in honour_index.last_years.items() if last_year < since
+    )
+    lacking_ids = set(filter(ctx.name_lookup.is_unit_active, ids_without_recent_award))
     return ctx.render_page(
         "features/reports/honours.html",
-        lacking=[one for one in page.items if one.subject.subject_id in lacking],
-        others=[one for one in page.items if one.subject.subject_id not in lacking],
-        lacking_count=len(lacking),
-        others_count=len(listed.last_years) - len(lacking),
+        lacking=[
+            subject_honours for subject_honours in page.items if subject_honours.subject.subject_id in lacking_ids
+        ],
+        others=[
+            subject_honours for subject_honours in page.items if subject_honours.subject.subject_id not in lacking_ids
+        ],
+        lacking_count=len(lacking_ids),
+        others_count=len(honour_index.last_years) - len(lacking_ids),
         next_cursor=page.next_cursor,
         years=years,
         since=since,
@@ -47,25 +54,29 @@ def list_honours_by_year(
 
 @router.get(".{kind}")
 def export_honours(kind: FileKind, ctx: SignedIn, award_id: str = "", unit_id: str = "") -> Response:
-    found = _build_honour_index(ctx, award_id, unit_id).read_page().items
-    years = sorted({year for one in found for year in one.awards})
-    rows = (_build_awards_by_year_row(ctx, one, years) for one in found)
+    honours = _build_honour_index(ctx, award_id, unit_id).read_page().items
+    years = sorted({year for subject_honours in honours for year in subject_honours.awards})
+    rows = (_build_awards_by_year_row(ctx, subject_honours, years) for subject_honours in honours)
     return export_rows_as_file(ctx, kind, "khen-thuong-theo-nam", ("honoured", "unit", *map(str, years)), rows)
 
 
-def _build_awards_by_year_row(ctx: PageContext, honoured: YearsHonoured, years: Iterable[int]) -> tuple[Value, ...]:
-    subject = honoured.subject
-    who = (
-        ctx.name_lookup.unit_names_by_id.get(subject.subject_id, subject.name_with_workplace),
-        ctx.name_lookup.get_unit_name(subject.unit_id),
-    )
+def _build_awards_by_year_row(
+    ctx: PageContext, subject_honours: YearsHonoured, years: Iterable[int]
+) -> tuple[Value, ...]:
+    subject = subject_honours.subject
+    subject_name = ctx.name_lookup.unit_names_by_id.get(subject.subject_id, subject.name_with_workplace)
+    unit_name = ctx.name_lookup.get_unit_name(subject.unit_id)
 
     def format_award(year: int, award_id: str) -> str:
         name = ctx.get_label("award", award_id)
-        file_hash = honoured.imported_from.get(year, {}).get(award_id)
+        file_hash = subject_honours.imported_from.get(year, {}).get(award_id)
         return f"{name} ({ctx.say('page.history_import.mark', hash=file_hash[:8])})" if file_hash else name
 
-    return (*who, *("; ".join(format_award(year, id_) for id_ in honoured.awards.get(year, ())) for year in years))
+    year_cells = []
+    for year in years:
+        award_ids = subject_honours.awards.get(year, ())
+        year_cells.append("; ".join(format_award(year, award_id) for award_id in award_ids))
+    return (subject_name, unit_name, *year_cells)
 
 
 def _build_honour_index(ctx: PageContext, award_id: str, unit_id: str) -> HonourIndex:

@@ -56,18 +56,18 @@ class Bar:
 @router.get("/statistics")
 def show_statistics(ctx: SignedIn) -> Response:
     filters, figures = _load_filtered_statistics(ctx)
-    shades = _assign_award_colours(figures.honoured)
+    colours_by_award = _assign_award_colours(figures.honoured)
     return ctx.render_page(
         "features/reports/statistics.html",
         year=filters.year,
         figures=figures,
-        total=sum(one.cases for one in figures.honoured),
+        total=sum(group.cases for group in figures.honoured),
         prize_total=ctx.container.case_queries.sum_prizes(replace(filters, stages=HONOURED_STAGES, is_credited=True)),
         is_narrowed=_has_filters_besides(ctx, "year", "on"),
         years=_list_years_on_axis(ctx, figures),
-        shades=shades,
+        shades=colours_by_award,
         by="unit" if filters.bloc_id or filters.unit_id else "bloc",
-        honoured=_build_honour_bars(ctx, filters, figures.honoured, shades),
+        honoured=_build_honour_bars(ctx, filters, figures.honoured, colours_by_award),
         waiting=_build_waiting_time_bars(ctx, figures.open),
         pace=_build_processing_time_chart(ctx, figures.pace),
         sorts=_count_honours_by_kind(figures.honoured),
@@ -100,12 +100,12 @@ def _count_imported_awards(ctx: PageContext, default_year: int) -> dict[str, int
 
 @router.get("/statistics/timeliness")
 def show_timeliness_report(ctx: SignedIn, year: str = "") -> Response:
-    timed = ctx.queries_as_of_day.measure_timeliness(
+    timeliness = ctx.queries_as_of_day.measure_timeliness(
         parse_year(year) or ctx.year, ctx.visibility, ctx.container.rulebooks.of
     )
     return ctx.render_page(
         "features/reports/timeliness.html",
-        timed=timed,
+        timed=timeliness,
         years=ctx.queries_as_of_day.get_visible_year_range(ctx.visibility),
     )
 
@@ -117,48 +117,57 @@ def _load_filtered_statistics(ctx: PageContext) -> tuple[NominationFilter, Figur
     return replace(filters, year=figures.year), figures
 
 
-def _assign_award_colours(honoured: Iterable[Honoured]) -> Mapping[str, tuple[str, int]]:
+def _assign_award_colours(honour_groups: Iterable[Honoured]) -> Mapping[str, tuple[str, int]]:
     """Map awards to colour and count, most frequent first; the rest share the last colour."""
-    awards: Counter[str] = Counter()
-    for one in honoured:
-        awards[one.award_id] += one.cases
-    ranked = awards.most_common()
-    others = [award for award, _ in ranked if award not in OWN_COLOURS]
-    distinct = OTHER_COLOURS if len(others) <= len(OTHER_COLOURS) else OTHER_COLOURS[:-1]
-    colours = OWN_COLOURS | dict(zip(others, distinct, strict=False))
-    found = {award: (colours[award], n) for award, n in ranked if award in colours}
-    remaining = sum(n for award, n in ranked if award not in colours)
-    return found | ({"": (OTHER_COLOURS[-1], remaining)} if remaining else {})
+    counts_by_award: Counter[str] = Counter()
+    for group in honour_groups:
+        counts_by_award[group.award_id] += group.cases
+    ranking = counts_by_award.most_common()
+
+    other_award_ids = [award_id for award_id, _ in ranking if award_id not in OWN_COLOURS]
+    free_colours = OTHER_COLOURS if len(other_award_ids) <= len(OTHER_COLOURS) else OTHER_COLOURS[:-1]
+    colours = OWN_COLOURS | dict(zip(other_award_ids, free_colours, strict=False))
+
+    legend = {award_id: (colours[award_id], count) for award_id, count in ranking if award_id in colours}
+    remaining_count = sum(count for award_id, count in ranking if award_id not in colours)
+    if remaining_count:
+        legend[""] = OTHER_COLOURS[-1], remaining_count
+    return legend
 
 
 def _build_honour_bars(
     ctx: PageContext,
     filters: NominationFilter,
-    honoured: Iterable[Honoured],
+    honour_groups: Iterable[Honoured],
     colours_by_award: Mapping[str, tuple[str, int]],
 ) -> list[Bar]:
     """Build a bar of honours for each bloc, or for each unit if filtered by bloc or unit."""
-    by_unit = bool(filters.bloc_id or filters.unit_id)
-    rows: dict[str, Counter[str]] = {}
-    for one in honoured:
-        row = rows.setdefault(one.unit_id if by_unit else one.bloc_id, Counter())
-        row[one.award_id if one.award_id in colours_by_award else ""] += one.cases
-    longest = max((row.total() for row in rows.values()), default=1)
-    field, name = ("unit_id", ctx.name_lookup.get_unit_name) if by_unit else ("bloc_id", ctx.name_lookup.get_bloc_name)
+    is_by_unit = bool(filters.bloc_id or filters.unit_id)
+    counts_by_bar: dict[str, Counter[str]] = {}
+    for group in honour_groups:
+        unit_or_bloc_id = group.unit_id if is_by_unit else group.bloc_id
+        shown_award_id = group.award_id if group.award_id in colours_by_award else ""
+        counts_by_bar.setdefault(unit_or_bloc_id, Counter())[shown_award_id] += group.cases
+    largest_total = max(map(Counter.total, counts_by_bar.values()), default=1)
 
-    def list_award_segments(row: Counter[str]) -> Iterator[tuple[str, int, str]]:
-        for award, (shade, _) in colours_by_award.items():
-            yield shade, row[award], _format_award_count(ctx, award, row[award])
+    bars = []
+    for unit_or_bloc_id, counts in sorted(counts_by_bar.items(), key=lambda id_and_counts: -id_and_counts[1].total()):
+        if not unit_or_bloc_id:
+            name = ctx.say("page.statistics.outside")
+            url = ""
+        elif is_by_unit:
+            name = ctx.name_lookup.get_unit_name(unit_or_bloc_id)
+            url = _build_nomination_index_url(ctx, stage="honoured", year=filters.year, unit_id=unit_or_bloc_id)
+        else:
+            name = ctx.name_lookup.get_bloc_name(unit_or_bloc_id)
+            url = _build_nomination_index_url(ctx, stage="honoured", year=filters.year, bloc_id=unit_or_bloc_id)
 
-    return [
-        Bar(
-            name(key) if key else ctx.say("page.statistics.outside"),
-            _build_nomination_index_url(ctx, stage="honoured", year=filters.year, **{field: key}) if key else "",
-            row.total(),
-            tuple(_lay_out_bar_segments(list_award_segments(row), longest)),
-        )
-        for key, row in sorted(rows.items(), key=lambda pair: -pair[1].total())
-    ]
+        segments = [
+            (colour, counts[award_id], _format_award_count(ctx, award_id, counts[award_id]))
+            for award_id, (colour, _) in colours_by_award.items()
+        ]
+        bars.append(Bar(name, url, counts.total(), tuple(_lay_out_bar_segments(segments, largest_total))))
+    return bars
 
 
 def _format_award_count(ctx: PageContext, award_id: str, count: int) -> str:
@@ -178,27 +187,36 @@ def _lay_out_bar_segments(
 
 
 def _build_nomination_index_url(ctx: PageContext, **changes: object) -> str:
-    credited = "yes" if ctx.name_lookup.unit_histories.successions else ""
-    return ctx.build_url_with_params("/nominations", credited=credited, **changes)
+    credited_param = "yes" if ctx.name_lookup.unit_histories.successions else ""
+    return ctx.build_url_with_params("/nominations", credited=credited_param, **changes)
 
 
 def _build_waiting_time_bars(ctx: PageContext, open_cases: Iterable[OpenCases]) -> list[Bar]:
-    by_stage = {one.stage: one for one in open_cases}
-    rows = {name: [by_stage[stage] for stage in stages if stage in by_stage] for name, stages in OPEN_STATIONS.items()}
-    longest = max((sum(one.cases for one in row) for row in rows.values()), default=0) or 1
-    bars = []
-    for name, row in rows.items():
-        ages = (
-            ("month", "pale", sum(one.under_a_month for one in row)),
-            ("quarter", "blue", sum(one.under_three for one in row)),
-            ("longer", "late", sum(one.longer for one in row)),
-        )
-        pieces = [(shade, n, ctx.say(f"waited.{age}", count=n)) for age, shade, n in ages]
-        url = _build_nomination_index_url(ctx, stage=name, only="open", order="waiting", year="")
-        total = sum(n for _, _, n in ages)
-        parts = tuple(_lay_out_bar_segments(pieces, longest))
-        bars.append(Bar(ctx.get_label("stations", name), url, total, parts))
-    return bars
+    """Build a bar of open cases for each station, divided by how long they have waited."""
+    groups_by_stage = {group.stage: group for group in open_cases}
+    groups_by_station = {}
+    largest_total = 1
+    for station, stages in OPEN_STATIONS.items():
+        groups = [groups_by_stage[stage] for stage in stages if stage in groups_by_stage]
+        groups_by_station[station] = groups
+        largest_total = max(largest_total, sum(group.cases for group in groups))
+
+    return [_build_station_bar(ctx, station, groups, largest_total) for station, groups in groups_by_station.items()]
+
+
+def _build_station_bar(ctx: PageContext, station: str, groups: list[OpenCases], largest_total: int) -> Bar:
+    age_bands = (
+        ("month", "pale", sum(group.under_a_month for group in groups)),
+        ("quarter", "blue", sum(group.under_three for group in groups)),
+        ("longer", "late", sum(group.longer for group in groups)),
+    )
+    segments = [(colour, count, ctx.say(f"waited.{age}", count=count)) for age, colour, count in age_bands]
+    return Bar(
+        name=ctx.get_label("stations", station),
+        address=_build_nomination_index_url(ctx, stage=station, only="open", order="waiting", year=""),
+        total=sum(count for _, _, count in age_bands),
+        parts=tuple(_lay_out_bar_segments(segments, largest_total)),
+    )
 
 
 @dataclass(frozen=True)
@@ -217,30 +235,38 @@ def _round_days(span: float) -> Decimal:
 
 
 def _build_processing_time_chart(ctx: PageContext, pace: Pace) -> ProcessingTimeChart | None:
-    days = {name: sum(pace.days.get(stage, 0) for stage in stages) for name, stages in OPEN_STATIONS.items()}
-    total_days = sum(days.values())
+    days_by_station = {
+        station: sum(pace.days.get(stage, 0) for stage in stages) for station, stages in OPEN_STATIONS.items()
+    }
+    total_days = sum(days_by_station.values())
     if not total_days:
         return None
+
     bars = []
-    start = 0.0
-    for name, took in days.items():
-        part = _lay_out_bar_segments([("blue", took if took >= 1 else 0, "")], total_days, start)
-        bars.append(Bar(ctx.get_label("stations", name), "", _round_days(took), tuple(part)))
-        start += took
-    longest = max(days, key=lambda name: days[name])
-    return ProcessingTimeChart(_round_days(total_days), ctx.get_label("stations", longest), pace.cases, tuple(bars))
+    days_before = 0.0
+    for station, station_days in days_by_station.items():
+        segments = _lay_out_bar_segments(
+            [("blue", station_days if station_days >= 1 else 0, "")], total_days, days_before
+        )
+        bars.append(Bar(ctx.get_label("stations", station), "", _round_days(station_days), tuple(segments)))
+        days_before += station_days
+
+    slowest_station = max(days_by_station, key=lambda station: days_by_station[station])
+    return ProcessingTimeChart(
+        _round_days(total_days), ctx.get_label("stations", slowest_station), pace.cases, tuple(bars)
+    )
 
 
-def _count_honours_by_kind(honoured: Iterable[Honoured]) -> Mapping[str, Mapping[str, Counter[str]]]:
+def _count_honours_by_kind(honour_groups: Iterable[Honoured]) -> Mapping[str, Mapping[str, Counter[str]]]:
     """Count the awards of each type twice: by the kind of recipient, and by the kind of commendation."""
-    found: dict[str, dict[str, Counter[str]]] = {
-        "subject_kind": {one.value: Counter() for one in SubjectKind},
-        "kind": {one.value: Counter() for one in CommendationKind},
+    counts: dict[str, dict[str, Counter[str]]] = {
+        "subject_kind": {kind.value: Counter() for kind in SubjectKind},
+        "kind": {kind.value: Counter() for kind in CommendationKind},
     }
-    for one in honoured:
-        found["subject_kind"][one.subject_kind][one.award_id] += one.cases
-        found["kind"][one.kind][one.award_id] += one.cases
-    return found
+    for group in honour_groups:
+        counts["subject_kind"][group.subject_kind][group.award_id] += group.cases
+        counts["kind"][group.kind][group.award_id] += group.cases
+    return counts
 
 
 EXPORT_COLUMNS = ("year", "bloc", "unit", "award", "subject_kind", "kind", "cases")
@@ -249,10 +275,9 @@ EXPORT_COLUMNS = ("year", "bloc", "unit", "award", "subject_kind", "kind", "case
 @router.get("/statistics.{kind}")
 def export_statistics(kind: FileKind, ctx: SignedIn) -> Response:
     filters, figures = _load_filtered_statistics(ctx)
-    rows = (_build_statistics_export_row(ctx, filters.year, one) for one in figures.honoured)
-    return export_rows_as_file(
-        ctx, kind, f"thong-ke-{filters.year}{(ctx.on and f'-{ctx.on}') or ''}", EXPORT_COLUMNS, rows
-    )
+    rows = (_build_statistics_export_row(ctx, filters.year, group) for group in figures.honoured)
+    day_suffix = f"-{ctx.on}" if ctx.on else ""
+    return export_rows_as_file(ctx, kind, f"thong-ke-{filters.year}{day_suffix}", EXPORT_COLUMNS, rows)
 
 
 def _build_statistics_export_row(ctx: PageContext, year: int, honoured: Honoured) -> tuple[Value, ...]:

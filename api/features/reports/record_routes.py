@@ -41,12 +41,16 @@ def list_attainable_subject_awards(
     units = database.case_queries.get_unit_histories()
     today = caller.today_in_vietnam
     unit_ids, with_people = select_units_to_search(visibility, caller.actor, units, unit_id, caller.at)
+
     rules = rulebooks.in_force(get_user_province_id(database.case_queries, caller.actor, caller.at))
     year = year or get_year_under_review(rules, today)
     finder = ProspectFinder(year, rules.select_rulebook_for_year(year), today)
+
     subjects = list_nominable_subjects(database, visibility, units, unit_ids, today, with_people=with_people)
-    found = list_prospects(database, visibility, subjects, finder, page.cursor, page.page_size)
-    return Listed.from_page(found.map_items(lambda one: ProspectShown.from_prospect(*one)))
+    prospects = list_prospects(database, visibility, subjects, finder, page.cursor, page.page_size)
+    return Listed.from_page(
+        prospects.map_items(lambda record_and_prospect: ProspectShown.from_prospect(*record_and_prospect))
+    )
 
 
 honours_router = APIRouter(prefix="/honours", tags=["subjects"], route_class=JsonRoute)
@@ -67,7 +71,7 @@ def list_awards_by_year(
     Covers the given unit or the caller's own units, with their people; otherwise every visible
     unit.
     """
-    listed = HonourIndex(
+    honour_index = HonourIndex(
         database=database,
         rulebooks=rulebooks,
         visibility=visibility,
@@ -76,4 +80,6 @@ def list_awards_by_year(
         unit_id=unit_id,
         at=caller.at,
     )
-    return Listed.from_page(listed.read_page(page.cursor, page.page_size).map_items(HonouredShown.from_years_honoured))
+    return Listed.from_page(
+        honour_index.read_page(page.cursor, page.page_size).map_items(HonouredShown.from_years_honoured)
+    )

@@ -32,8 +32,12 @@ SELECTABLE_YEARS = 5
 
 def find_sole_readable_province(ctx: PageContext) -> Province | None:
     """Return the province whose cases the user may all read, if there is exactly one."""
-    own = [one for one in ctx.name_lookup.provinces_by_id.values() if ctx.visibility.can_read_whole_province(one.id)]
-    return own[0] if len(own) == 1 else None
+    provinces = [
+        province
+        for province in ctx.name_lookup.provinces_by_id.values()
+        if ctx.visibility.can_read_whole_province(province.id)
+    ]
+    return provinces[0] if len(provinces) == 1 else None
 
 
 @dataclass(frozen=True)
@@ -58,8 +62,8 @@ class FilledTable:
 
     def build_cell_index_url(self, row: TableLine, column: TableLine) -> str:
         cell = YearlyTableCell(self.year, self.table, row, column)
-        listed = "movements" if self.table.is_about_movements else "nominations"
-        return f"/{listed}?counted={cell.cell_code}"
+        index_name = "movements" if self.table.is_about_movements else "nominations"
+        return f"/{index_name}?counted={cell.cell_code}"
 
 
 def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
@@ -68,36 +72,39 @@ def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
     province = find_sole_readable_province(ctx)
     if table is None or province is None:
         raise Unknown(noun="yearly_table", id=code)
+
     year = parse_year(ctx.query_params.get("year", "")) or ctx.year
     if table.is_about_movements:
         return FilledTable(
             province, table, year, Counter(map(classify_movement, list_movements_launched_in(ctx, year)))
         )
-    counted = NominationFilter(stages=HONOURED_STAGES, decided=get_reporting_period(year), visible_to=ctx.visibility)
-    return FilledTable(province, table, year, ctx.container.case_queries.count_by_report_category(counted))
+    honours_filter = NominationFilter(
+        stages=HONOURED_STAGES, decided=get_reporting_period(year), visible_to=ctx.visibility
+    )
+    return FilledTable(province, table, year, ctx.container.case_queries.count_by_report_category(honours_filter))
 
 
 @router.get("/{code}.xlsx")
 def download_yearly_table_xlsx(code: str, ctx: SignedIn) -> Response:
-    filled = _compute_yearly_table(ctx, code)
-    headings = ["", ctx.say("page.yearly.number"), *map(ctx.get_localized_name, filled.table.columns)]
+    filled_table = _compute_yearly_table(ctx, code)
+    headings = ["", ctx.say("page.yearly.number"), *map(ctx.get_localized_name, filled_table.table.columns)]
     rows = (
-        (ctx.get_localized_name(row), row.number, *(one or None for one in filled.count_row_per_column(row)))
-        for row in filled.table.list_shown_rows(filled.there)
+        (ctx.get_localized_name(row), row.number, *(count or None for count in filled_table.count_row_per_column(row)))
+        for row in filled_table.table.list_shown_rows(filled_table.there)
     )
-    written = list_writing.build_xlsx_bytes(filled.table.code, headings, rows)
-    return build_file_response(written, XLSX_MEDIA_TYPE, f"{filled.file_name}.xlsx")
+    workbook = list_writing.build_xlsx_bytes(filled_table.table.code, headings, rows)
+    return build_file_response(workbook, XLSX_MEDIA_TYPE, f"{filled_table.file_name}.xlsx")
 
 
 @router.get("/{code}.pdf")
 def download_yearly_table_pdf(code: str, ctx: SignedIn) -> Response:
-    filled = _compute_yearly_table(ctx, code)
+    filled_table = _compute_yearly_table(ctx, code)
     sources = ctx.container.paper_sources
-    office = sources.office_of(filled.province.id)
-    content = build_yearly_table_paper(filled.table, filled.there, filled.year, office, ctx.today)
+    office = sources.office_of(filled_table.province.id)
+    content = build_yearly_table_paper(filled_table.table, filled_table.there, filled_table.year, office, ctx.today)
     counted_at = start_of_day(ctx.today)
     return build_paper_or_page_response(
-        sources.render_pdf(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name)
+        sources.render_pdf(DocumentKind.YEARLY_TABLE, content, counted_at, filled_table.file_name)
     )
 
 
