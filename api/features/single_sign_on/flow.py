@@ -59,7 +59,7 @@ def exchange_code_for_claims(
     provider: OpenIdProvider, redirect_uri: str, callback_url: str, attempt: SignInAttempt
 ) -> Mapping[str, Any]:
     """Return the validated claims; raise ProviderRefused if the request fails or the token is invalid."""
-    rules = jwt.JWTClaimsRegistry(
+    claim_rules = jwt.JWTClaimsRegistry(
         leeway=CLOCK_SKEW_SECONDS,
         iss={"essential": True, "value": provider.issuer},
         aud={"essential": True, "value": provider.client_id},
@@ -68,6 +68,7 @@ def exchange_code_for_claims(
         nonce={"essential": True, "value": attempt.nonce},
         sub={"essential": True},
     )
+
     try:
         endpoints = _fetch_discovery_document(provider.issuer)
         token = _create_oauth_session(provider, redirect_uri, state=attempt.state).fetch_token(
@@ -76,19 +77,22 @@ def exchange_code_for_claims(
             code_verifier=attempt.verifier,
             timeout=HTTP_TIMEOUT_SECONDS,
         )
-        keys = [one for one in _fetch_json(endpoints["jwks_uri"])["keys"] if _is_supported_key(one)]
+
+        keys = [key for key in _fetch_json(endpoints["jwks_uri"])["keys"] if _is_supported_key(key)]
         claims = jwt.decode(
             token["id_token"], KeySet.import_key_set({"keys": keys}), algorithms=SIGNATURE_ALGORITHMS
         ).claims
-        rules.validate(claims)
+        claim_rules.validate(claims)
+
         userinfo: Mapping[str, Any] | None = {}
         if provider.find_missing_claims(claims) and "userinfo_endpoint" in endpoints:
             userinfo = _fetch_userinfo(provider, endpoints["userinfo_endpoint"], token, claims)
     except (requests.RequestException, AuthlibBaseError, JoseError, KeyError, ValueError) as error:
         raise ProviderRefused(provider.id, error) from error
+
     claims = {**(userinfo or {}), **claims}
-    if missing := provider.find_missing_claims(claims):
-        log.warning("sign_in.claims_absent", extra={"provider": provider.id, "claims": sorted(missing)})
+    if missing_claims := provider.find_missing_claims(claims):
+        log.warning("sign_in.claims_absent", extra={"provider": provider.id, "claims": sorted(missing_claims)})
     return claims if userinfo is None else provider.fill_absent_role_claims(claims)
 
 
@@ -112,17 +116,17 @@ def _fetch_userinfo(
 
 
 def _fetch_discovery_document(issuer: str) -> Mapping[str, Any]:
-    found = _fetch_json(f"{issuer.rstrip('/')}/.well-known/openid-configuration")
-    if found.get("issuer") != issuer:
-        raise ValueError(found.get("issuer"))
-    return found
+    document = _fetch_json(f"{issuer.rstrip('/')}/.well-known/openid-configuration")
+    if document.get("issuer") != issuer:
+        raise ValueError(document.get("issuer"))
+    return document
 
 
 def _fetch_json(url: str, headers: Mapping[str, str] | None = None) -> Mapping[str, Any]:
     response = requests.get(url, headers=headers, timeout=HTTP_TIMEOUT_SECONDS)
     response.raise_for_status()
-    found: Mapping[str, Any] = response.json()
-    return found
+    document: Mapping[str, Any] = response.json()
+    return document
 
 
 def _create_oauth_session(provider: OpenIdProvider, redirect_uri: str, state: str | None = None) -> OAuth2Session:

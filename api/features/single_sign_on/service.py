@@ -64,8 +64,8 @@ class OpenIdProvider:
     offices: tuple[ClaimedOffice, ...]
 
     def find_missing_claims(self, claims: Mapping[str, Any]) -> frozenset[str]:
-        expected = {self.login_claim, *(one.claim for one in self.offices)} - {""}
-        return frozenset(one for one in expected if claims.get(one) is None)
+        expected_claims = {self.login_claim, *(office.claim for office in self.offices)} - {""}
+        return frozenset(claim for claim in expected_claims if claims.get(claim) is None)
 
     def fill_absent_role_claims(self, claims: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the claims with an empty list for each role claim that is absent and not withheld.
@@ -84,9 +84,9 @@ def load_sign_in_providers(file: Path | None) -> Mapping[str, OpenIdProvider]:
     if file is None:
         return {}
     root = Section.from_toml_file(file)
-    found = {one.id: one for one in map(_parse_provider, root.get_tables("provider"))}
+    providers_by_id = {provider.id: provider for provider in map(_parse_provider, root.get_tables("provider"))}
     root.check_all_keys_read()
-    return found
+    return providers_by_id
 
 
 def _parse_provider(section: Section) -> OpenIdProvider:
@@ -113,6 +113,6 @@ def _read_client_secret(section: Section) -> str:
 
 
 def _parse_claimed_offices(sections: Iterable[Section]) -> Iterable[ClaimedOffice]:
-    for one in sections:
-        yield ClaimedOffice(one.get_text("claim"), one.get_text("value"), one.get_text("office"))
-        one.check_all_keys_read()
+    for section in sections:
+        yield ClaimedOffice(section.get_text("claim"), section.get_text("value"), section.get_text("office"))
+        section.check_all_keys_read()
