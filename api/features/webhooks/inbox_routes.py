@@ -68,26 +68,26 @@ class IncomingEvent(BaseModel):
 
 def _get_body_and_path_params(route: APIRoute) -> tuple[Any, list[str]]:
     (body,) = route.dependant.body_params
-    return body.field_info.annotation, [one.name for one in route.dependant.path_params]
+    return body.field_info.annotation, [param.name for param in route.dependant.path_params]
 
 
 def _build_cloud_event_models() -> Iterator[type[IncomingEvent]]:
     """Yield a model for each event type, validated like the body of its route."""
-    for tag, name in ROUTE_NAME_BY_EVENT_TYPE.items():
-        body, path_params = _get_body_and_path_params(_ROUTES[name])
+    for event_type, route_name in ROUTE_NAME_BY_EVENT_TYPE.items():
+        body_model, path_params = _get_body_and_path_params(_ROUTES[route_name])
         path_fields: Any = dict.fromkeys(path_params, (Id, ...))
-        example = body.model_config["json_schema_extra"]["examples"][0] | {
-            one: _EXAMPLE_IDS[one] for one in path_params
-        }
-        data = create_model(
-            f"{body.__name__}Told", __base__=body, __config__=build_example_config(**example), **path_fields
+        example_ids = {param: _EXAMPLE_IDS[param] for param in path_params}
+        example = body_model.model_config["json_schema_extra"]["examples"][0] | example_ids
+        data_model = create_model(
+            f"{body_model.__name__}Told", __base__=body_model, __config__=build_example_config(**example), **path_fields
         )
-        fields: Any = {"type": (Literal[tag], ...), "data": (data, ...)}
-        description = _ROUTES[name].endpoint.__doc__
-        kind = create_model(f"{body.__name__}Event", __base__=IncomingEvent, __doc__=description, **fields)
-        envelope = {"specversion": "1.0", "source": "/can-bo", "id": "2024-0117", "type": tag}
-        kind.model_config["json_schema_extra"] = {"examples": [envelope | {"data": example}]}
-        yield kind
+
+        fields: Any = {"type": (Literal[event_type], ...), "data": (data_model, ...)}
+        description = _ROUTES[route_name].endpoint.__doc__
+        event_model = create_model(f"{body_model.__name__}Event", __base__=IncomingEvent, __doc__=description, **fields)
+        envelope = {"specversion": "1.0", "source": "/can-bo", "id": "2024-0117", "type": event_type}
+        event_model.model_config["json_schema_extra"] = {"examples": [envelope | {"data": example}]}
+        yield event_model
 
 
 if TYPE_CHECKING:
@@ -118,8 +118,9 @@ async def receive_cloud_event(event: AnyEvent, caller: SignedIn, acts: ActsDep) 
     _, path_params = _get_body_and_path_params(route)
     kwargs = {name: getattr(event.data, name) for name in path_params}
     if "fact_id" in kwargs:
-        declared = build_update_id(caller.account.id, f"{event.source} {kwargs['fact_id']}")
-        kwargs["fact_id"] = derive_id_from_key(declared, "f")
+        declaring_act_id = build_update_id(caller.account.id, f"{event.source} {kwargs['fact_id']}")
+        kwargs["fact_id"] = derive_id_from_key(declaring_act_id, "f")
+
     api_client = replace(caller, source_event=event.source_and_id)
     kwargs[route.dependant.body_params[0].name] = event.data
     kwargs |= {"caller": api_client, "key": event.source_and_id, "acts": acts}

@@ -29,9 +29,9 @@ class SubscriptionActs:
     async def create_subscription(self, actor: Actor, key: str, request: Subscribe) -> Receipt:
         check_event_types(request.types)
         _, act_id, now = get_actor_key_and_time(actor, key)
-        id_ = derive_id_from_key(act_id, "s")
+        subscription_id = derive_id_from_key(act_id, "s")
         province_id = find_administered_province(actor, now)
-        return await self._record_act(request.build_subscription(id_, province_id, now), key, request)
+        return await self._record_act(request.build_subscription(subscription_id, province_id, now), key, request)
 
     async def perform_subscription_act(self, id_: str, key: str, request: OnSubscription) -> Receipt:
         find = partial(get_administered_subscription, self.database, request.actor, id_, datetime.now(UTC))
@@ -49,7 +49,7 @@ class SubscriptionActs:
 
 
 def get_administered_subscription(database: Database, actor: Actor, subscription_id: str, at: datetime) -> Subscription:
-    found = database.subscriptions.get_subscription(subscription_id)
-    is_administrator = actor.holds(Role.ADMINISTRATOR, found.province_id, at)
+    subscription = database.subscriptions.get_subscription(subscription_id)
+    is_administrator = actor.holds(Role.ADMINISTRATOR, subscription.province_id, at)
     check_visible(is_administrator, "subscription", subscription_id)
-    return found
+    return subscription
