@@ -90,6 +90,7 @@ def measure_whole() -> None:
     add("--units", type=at_least(3), default=whole.SHAPE.units, help="in a bloc (%(default)s)")
     add("--sql", type=at_least(0), default=0, metavar="N", help="list the N most frequent statements")
     args = parser.parse_args()
+
     shape = replace(whole.SHAPE, blocs=args.blocs, units=args.units)
     if args.against:
         against.report(args.against, shape, args.sql)
@@ -113,14 +114,14 @@ def main() -> None:
         case [name, *count] if name in OF_ANY_SIZE:
             OF_ANY_SIZE[name](*map(int, count[:1]))
         case _:
-            known = [
+            usages = [
                 "--help",
                 "start [COMMIT]",
                 "december [--help]",
                 *MEASURES,
                 *(f"{name} [COUNT]" for name in OF_ANY_SIZE),
             ]
-            sys.exit(f"python -m bench [{' | '.join(known)}]")
+            sys.exit(f"python -m bench [{' | '.join(usages)}]")
     flush_and_exit(0)
 
 

@@ -29,10 +29,12 @@ def checked_out(version: str) -> Iterator[Path]:
     if (Path(version) / "worker.py").is_file():
         yield Path(version).resolve()
         return
+
     command = ["git", "archive", "--end-of-options", version]
     archive = subprocess.run(command, cwd=PROJECT_ROOT, capture_output=True, check=False)
     if archive.returncode:
         sys.exit(f"{version} is neither the folder of a checkout nor a commit of this repository.")
+
     with temporary_home() as folder:
         subprocess.run(["tar", "-x"], input=archive.stdout, cwd=folder, check=True)
         yield folder
@@ -49,36 +51,36 @@ def _measure(checkout: Path, shape: Workload, both: Barrier) -> Run:
     return uvloop.run(_play(checkout, shape, both))
 
 
-def _measure_both(other: Path, shape: Workload) -> list[Run]:
+def _measure_both(other_checkout: Path, shape: Workload) -> list[Run]:
     """Run each version's players in a separate process, to measure their CPU time separately."""
     context = multiprocessing.get_context("spawn")
     with context.Manager() as manager, ProcessPoolExecutor(2, context) as pool:
-        both = manager.Barrier(2)
-        runs = [pool.submit(_measure, checkout, shape, both) for checkout in (PROJECT_ROOT, other)]
+        barrier = manager.Barrier(2)
+        futures = [pool.submit(_measure, checkout, shape, barrier) for checkout in (PROJECT_ROOT, other_checkout)]
         try:
-            next(as_completed(runs)).result()
+            next(as_completed(futures)).result()
         finally:
-            both.abort()  # if one has failed to start, the other must not wait for it
-        return [run.result() for run in runs]
+            barrier.abort()  # if one has failed to start, the other must not wait for it
+        return [future.result() for future in futures]
 
 
 def report(version: str, shape: Workload, statements: int = 0) -> None:
     """Measure this checkout against ``version``, and print the table."""
-    with checked_out(version) as other:
-        ours, theirs = _measure_both(other, shape)
+    with checked_out(version) as other_checkout:
+        this_run, other_run = _measure_both(other_checkout, shape)
 
     def compare(name: str, *processes: str) -> str:
-        here = ours.processor_ms(*processes)
-        there = theirs.processor_ms(*processes)
-        return row(name, here, there, f"{here / there:.2f}")
+        this_ms = this_run.processor_ms(*processes)
+        other_ms = other_run.processor_ms(*processes)
+        return row(name, this_ms, other_ms, f"{this_ms / other_ms:.2f}")
 
     lines = (
         f"{describe(shape)}; the other version is {version}\n",
         row("", "this", "other", "ratio"),
-        *count_rows(ours, theirs),
+        *count_rows(this_run, other_run),
         compare("ms of processor time for each", *SERVICE),
         *(compare(f"  {name}", name) for name in SERVICE),
         compare("control: the players' own", "players"),
-        *statement_rows(ours, statements),
+        *statement_rows(this_run, statements),
     )
     print("\n".join(lines))

@@ -18,26 +18,26 @@ LEADER = "truong-khoi"
 def run_by_hand() -> float:
     """Return the CPU seconds per nomination, from proposal to award."""
     with temporary_home() as home, open_test_database(home) as database:
-        there = Registrar.begin(database)
+        registrar = Registrar.begin(database)
         start = time.process_time()
-        cases = _played(there)
-        return (time.process_time() - start) / cases
+        case_count = _played(registrar)
+        return (time.process_time() - start) / case_count
 
 
-def _played(there: Registrar) -> int:
+def _played(registrar: Registrar) -> int:
     """Play a bloc's year in which every unit wins the same award; return the number of awards."""
-    units = there.database.case_queries.get_bloc_year("vhxh", 2023).member_unit_ids
-    round_, cases = there.put_to_vote("vhxh", 2023, LEADER, [(unit, MERIT) for unit in units])
-    cases = [there.appraise(one) for one in there.report(round_, LEADER, cases)]
+    unit_ids = registrar.database.case_queries.get_bloc_year("vhxh", 2023).member_unit_ids
+    round_, cases = registrar.put_to_vote("vhxh", 2023, LEADER, [(unit_id, MERIT) for unit_id in unit_ids])
+    cases = [registrar.appraise(case) for case in registrar.report(round_, LEADER, cases)]
 
-    meeting, cases = there.convene("s", cases)
-    meeting = there.record_attendance(meeting)
-    there.open_sitting_ballot(meeting)
-    there.cast_yes_votes(meeting.ballot_id, meeting.agenda, [voter.id for voter in meeting.roll])
-    there.conclude(meeting, there.close_and_tally(meeting.ballot_id))
-    cases = [there.record_system_acts(one, Do.RECOMMEND) for one in cases]
+    sitting, cases = registrar.convene("s", cases)
+    sitting = registrar.record_attendance(sitting)
+    registrar.open_sitting_ballot(sitting)
+    registrar.cast_yes_votes(sitting.ballot_id, sitting.agenda, [voter.id for voter in sitting.roll])
+    registrar.conclude(sitting, registrar.close_and_tally(sitting.ballot_id))
+    cases = [registrar.record_system_acts(case, Do.RECOMMEND) for case in cases]
 
-    draft = there.draft_decision("d", tuple(cases))
-    cases = [there.record_system_acts(one, Do.PLACE_ON_DECISION, decision_id=draft.id) for one in cases]
-    number = there.sign_and_issue(draft).number
-    return len([there.record_system_acts(one, Do.AWARD, decision_number=number) for one in cases])
+    draft = registrar.draft_decision("d", tuple(cases))
+    cases = [registrar.record_system_acts(case, Do.PLACE_ON_DECISION, decision_id=draft.id) for case in cases]
+    number = registrar.sign_and_issue(draft).number
+    return len([registrar.record_system_acts(case, Do.AWARD, decision_number=number) for case in cases])

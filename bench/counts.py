@@ -48,7 +48,8 @@ class Histories:
 
     def add(self, history: WorkflowHistory) -> None:
         """Add one history to the totals."""
-        scheduled = started = 0.0
+        scheduled_at = 0.0
+        started_at = 0.0
         for event in history.events:
             kind = event.event_type
             at = event.event_time.ToMicroseconds() / 1e6
@@ -58,15 +59,17 @@ class Histories:
                 self.counts[EVENTS[kind]] += 1
             if event.marker_recorded_event_attributes.marker_name == "core_local_activity":
                 self.counts["local activities"] += 1
+
             if kind == EventType.EVENT_TYPE_WORKFLOW_TASK_SCHEDULED:
-                scheduled = at
-                started = 0.0
+                scheduled_at = at
+                started_at = 0.0
             elif kind == EventType.EVENT_TYPE_WORKFLOW_TASK_STARTED:
-                started = at
-                self.longest_wait = max(self.longest_wait, at - scheduled)
-            elif kind in TASK_ENDS and started:
-                self.longest_task = max(self.longest_task, at - started)
-                self.timeouts += kind == EventType.EVENT_TYPE_WORKFLOW_TASK_TIMED_OUT
+                started_at = at
+                self.longest_wait = max(self.longest_wait, at - scheduled_at)
+            elif kind in TASK_ENDS and started_at:
+                self.longest_task = max(self.longest_task, at - started_at)
+                if kind == EventType.EVENT_TYPE_WORKFLOW_TASK_TIMED_OUT:
+                    self.timeouts += 1
 
 
 async def read_histories(client: Client, since: datetime) -> Histories:

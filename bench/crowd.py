@@ -188,15 +188,16 @@ def begin_province(home: Path, cluster: Cluster, name: str) -> Database:
         connection.execute(f"CREATE DATABASE {name}")
     database = open_test_database(home, f"{cluster.url}/{name}")
     populate(database)
+
     province_id = database.case_queries.list_units()[0].province_id
     with Transactions(database.engine).open_write_session() as session:
         for number in range(COMMUNES):
             unit_id = f"xa-{number:03}"
-            name = f"Ủy ban nhân dân xã số {number}"
-            unit = UnitRow(id=unit_id, name=name, short_name=f"Xã {number}")
+            unit_name = f"Ủy ban nhân dân xã số {number}"
+            unit = UnitRow(id=unit_id, name=unit_name, short_name=f"Xã {number}")
             unit.province_id = province_id
             session.add(unit)
-            session.add(AccountRow(id=unit_id, login=unit_id, name=name, active=True, password_hash=""))
+            session.add(AccountRow(id=unit_id, login=unit_id, name=unit_name, active=True, password_hash=""))
     return database
 
 
@@ -204,7 +205,7 @@ def fill(engine: Engine, nominations: int) -> None:
     """Add about this many nominations and their related rows to a `begin_province` database."""
     with engine.begin() as connection:
         _units_and_people(connection)
-        counts = {
+        sql_parameters = {
             "count": nominations,
             "entries_each": ENTRIES_EACH,
             "first_year": FIRST_YEAR,
@@ -212,6 +213,7 @@ def fill(engine: Engine, nominations: int) -> None:
             "on_decision": ON_A_DECISION,
             "open_of_last": OPEN_OF_THE_LAST_YEAR,
         }
+
         # The rows that these triggers would write one by one are inserted in bulk.
         connection.execute(text("ALTER TABLE audit_entries DISABLE TRIGGER USER"))
         for table, statements in {
@@ -224,21 +226,22 @@ def fill(engine: Engine, nominations: int) -> None:
             "nominations_stood": (_EVENINGS,),
             "cases_stood": (_WHOLE,),
         }.items():
-            without_indexes(connection, table, statements, counts)
+            without_indexes(connection, table, statements, sql_parameters)
         connection.execute(text("ALTER TABLE audit_entries ENABLE TRIGGER USER"))
+
     with engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
         connection.execute(text("VACUUM ANALYZE"))
 
 
 def make_excesses_rare(engine: Engine) -> None:
     """Take most cases of the last two years out of their blocs' rounds, whose quotas nearly all of them exceed."""
-    outside = text(
+    remove_from_rounds = text(
         "UPDATE nominations SET round_id = '', state = state || '{\"round_id\": \"\"}' "
         "WHERE year >= :year AND id LIKE '%.crowd-%' AND split_part(id, '.crowd-', 2) :: int % :one_in > 0"
     )
     year = FIRST_YEAR + YEARS - 2
     with engine.connect().execution_options(isolation_level="AUTOCOMMIT") as connection:
-        connection.execute(outside, {"year": year, "one_in": OVER_AN_ALLOWANCE})
+        connection.execute(remove_from_rounds, {"year": year, "one_in": OVER_AN_ALLOWANCE})
         connection.execute(text("DELETE FROM excess_years WHERE year >= :year"), {"year": year})
         connection.execute(text("VACUUM ANALYZE nominations"))
 
@@ -252,7 +255,7 @@ def _units_and_people(connection: Connection) -> None:
         )
     )
     units = connection.execute(text("SELECT id, name FROM units ORDER BY id")).all()
-    blocs = connection.scalars(text("SELECT id FROM blocs ORDER BY id")).all()
+    bloc_ids = connection.scalars(text("SELECT id FROM blocs ORDER BY id")).all()
     connection.execute(
         text("INSERT INTO crowd_units VALUES (:place, :id, :name, :folded, :bloc)"),
         [
@@ -261,11 +264,12 @@ def _units_and_people(connection: Connection) -> None:
                 "id": unit.id,
                 "name": unit.name,
                 "folded": fold_for_search(unit.name),
-                "bloc": blocs[place % len(blocs)],
+                "bloc": bloc_ids[place % len(bloc_ids)],
             }
             for place, unit in enumerate(units)
         ],
     )
+
     connection.execute(
         text("CREATE TEMPORARY TABLE crowd_people (place_of_name int, name text, name_folded text, sort_name text)")
     )
@@ -290,16 +294,18 @@ def without_indexes(connection: Connection, table: str, statements: tuple[str, .
 
     Building an index at once is much faster than growing it row by row.
     """
-    plain = text(
+    index_query = text(
         "SELECT indexname, indexdef FROM pg_indexes WHERE tablename = :of AND NOT EXISTS "
         "(SELECT FROM pg_constraint WHERE conname = indexname)"
     )
-    indexes = connection.execute(plain, {"of": table}).all()
+    indexes = connection.execute(index_query, {"of": table}).all()
+
     for name, _ in indexes:
         connection.execute(text(f"DROP INDEX {name}"))
     for statement in statements:
         connection.execute(text(statement), facts)
     for _, definition in indexes:
         connection.exec_driver_sql(definition)
+
     # The next statements join this table, and would otherwise be planned with stale statistics.
     connection.execute(text(f"ANALYZE {table}"))

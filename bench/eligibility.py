@@ -45,57 +45,72 @@ PERSON = (SubjectKind.INDIVIDUAL,)
 
 def report() -> None:
     """Check many different records repeatedly; print the rate and the distribution of answers."""
-    chance = random.Random(3)
+    rng = random.Random(3)
     rulebook = _rulebook()
     claim = Claim("certificate", YEAR, achievement_id="work-2024")
-    records = [_record(chance, number) for number in range(CHECKS)]
+    records = [_record(rng, number) for number in range(CHECKS)]
+
     rates = []
     for _ in range(ROUNDS):
-        answers = dict.fromkeys(Answer, 0)
-        begun = time.perf_counter()
+        counts_by_answer = dict.fromkeys(Answer, 0)
+        started_at = time.perf_counter()
         for record in records:
-            answers[judge_eligibility(record, claim, rulebook).answer] += 1
-        rates.append(CHECKS / (time.perf_counter() - begun))
-    fell = ", ".join(f"{count} {answer.value}" for answer, count in answers.items())
+            counts_by_answer[judge_eligibility(record, claim, rulebook).answer] += 1
+        rates.append(CHECKS / (time.perf_counter() - started_at))
+
+    distribution = ", ".join(f"{count} {answer.value}" for answer, count in counts_by_answer.items())
     print(f"{PYTHON}, one core; {CHECKS} records of about 30 facts, four grounds, {ROUNDS} rounds")
-    print(f"answers: {fell}\n")
+    print(f"answers: {distribution}\n")
     print(f"checks a second (median)          {median(rates):10.0f}")
     print(f"checks a second (slowest round)   {min(rates):10.0f}")
     print(f"the aim, 10,000 in 2 s            {AIM_PER_SECOND:10.0f}")
     print(f"ratio of the median to the aim    {median(rates) / AIM_PER_SECOND:10.2f}")
 
 
-def _record(chance: random.Random, number: int) -> SubjectRecord:
+def _record(rng: random.Random, number: int) -> SubjectRecord:
+    """Invent a person's record of eight years."""
     years = range(YEAR - 7, YEAR + 1)
     initiatives = tuple(
-        Initiative(f"i{one}", f"Initiative {one}", "grassroots", date(YEAR - one % 3, 5, 1)) for one in range(4)
+        Initiative(f"i{index}", f"Initiative {index}", "grassroots", date(YEAR - index % 3, 5, 1)) for index in range(4)
     )
+    known_years = frozenset(year for year in years if rng.random() < 0.5)
+    ratings = tuple(Rating(year, rng.choice(LEVELS)) for year in years)
+    honours = _invent_honours(rng, years)
+    complaint_ended_on = None if rng.random() < 0.1 else date(YEAR, 9, 1)
+
+    attestations = []
+    for year in years[-4:]:
+        if rng.random() < 0.6:
+            is_met = rng.random() < 0.6
+            attestations.append(Attestation(year, "movement_result", is_met, "ab" * 32))
+
     return SubjectRecord(
         subject_id=f"p{number}",
         kind=SubjectKind.INDIVIDUAL,
         name=f"Person {number}",
         unit_id="u1",
-        known_years=frozenset(year for year in years if chance.random() < 0.5),
-        ratings=tuple(Rating(year, chance.choice(LEVELS)) for year in years),
-        honours=tuple(
-            Honour("fighter", year, initiatives=("i3",) if year == YEAR - 3 else ())
-            for year in years
-            if chance.random() < 0.5
-        )
-        + (Honour("letter", YEAR - 1, CommendationKind.SUDDEN, "flood-2023"),) * 2,
+        known_years=known_years,
+        ratings=ratings,
+        honours=honours,
         initiatives=initiatives,
         disciplines=(Discipline("reprimand", date(YEAR - 5, 3, 1), date(YEAR - 4, 3, 1)),),
         holds=(
             RecordedHold("inspection", date(YEAR - 2, 3, 1), date(YEAR - 2, 6, 1)),
-            RecordedHold("complaint", date(YEAR, 6, 1), None if chance.random() < 0.1 else date(YEAR, 9, 1)),
+            RecordedHold("complaint", date(YEAR, 6, 1), complaint_ended_on),
         ),
-        attestations=tuple(
-            Attestation(year, "movement_result", chance.random() < 0.6, "ab" * 32)
-            for year in years[-4:]
-            if chance.random() < 0.6
-        ),
+        attestations=tuple(attestations),
         shares=tuple(Share(year, "advanced_worker", Ratio(21, 30)) for year in years[-3:]),
     )
+
+
+def _invent_honours(rng: random.Random, years: range) -> tuple[Honour, ...]:
+    titles = []
+    for year in years:
+        if rng.random() < 0.5:
+            initiative_ids = ("i3",) if year == YEAR - 3 else ()
+            titles.append(Honour("fighter", year, initiatives=initiative_ids))
+    letter = Honour("letter", YEAR - 1, CommendationKind.SUDDEN, "flood-2023")
+    return (*titles, letter, letter)
 
 
 def _rulebook() -> Rulebook:
@@ -111,20 +126,20 @@ def _rulebook() -> Rulebook:
         signing_limit_working_days=limit,
         reminder_before_working_days=limit,
         days_off=(),
-        general=tuple(GeneralRule(one, SOURCE) for one in GeneralRuleId),
+        general=tuple(GeneralRule(rule_id, SOURCE) for rule_id in GeneralRuleId),
     )
 
 
 def _award() -> AwardRule:
-    ballot = BallotRule(Ratio(4, 5), Ratio(2, 3), secret=True, quota=None, citation=SOURCE)
+    ballot_rule = BallotRule(Ratio(4, 5), Ratio(2, 3), secret=True, quota=None, citation=SOURCE)
     return AwardRule(
         id="certificate",
         name_vi="Bằng khen",
         name_en="Certificate",
         candidates=CandidateRule.ANY_MEMBER,
         dossier=("submission_letter", "achievement_report"),
-        bloc_ballot=ballot,
-        council_ballot=ballot,
+        bloc_ballot=ballot_rule,
+        council_ballot=ballot_rule,
         decided_by="chairman",
         citation=SOURCE,
         subjects=PERSON,

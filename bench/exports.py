@@ -37,14 +37,14 @@ def report(nominations: int = NOMINATIONS) -> None:
 
 def _fill(database: Database, nominations: int) -> None:
     """Copy one nomination's row this many times; the export needs nothing but the rows."""
-    names = [column.name for column in NominationRow.__table__.columns]
-    copied = {"id": "id || '.' || n", "state": "json_set(state, '$.id', id || '.' || n)"}
-    taken = ", ".join(copied.get(name, f'"{name}"') for name in names)
-    listed = ", ".join(f'"{name}"' for name in names)
+    column_names = [column.name for column in NominationRow.__table__.columns]
+    expressions_by_column = {"id": "id || '.' || n", "state": "json_set(state, '$.id', id || '.' || n)"}
+    select_list = ", ".join(expressions_by_column.get(name, f'"{name}"') for name in column_names)
+    column_list = ", ".join(f'"{name}"' for name in column_names)
     with database.engine.begin() as connection:
         connection.exec_driver_sql(
             "WITH RECURSIVE numbers(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers "
-            f"WHERE n < {nominations}) INSERT INTO nominations ({listed}) SELECT {taken} "
+            f"WHERE n < {nominations}) INSERT INTO nominations ({column_list}) SELECT {select_list} "
             "FROM (SELECT * FROM nominations ORDER BY id LIMIT 1), numbers"
         )
 
@@ -55,41 +55,46 @@ async def _serve_and_measure(home: Path, database: Database, nominations: int) -
 
 
 async def _measure(database: Database, base_url: str, nominations: int) -> None:
+    """Print how long a page takes alone, and while several exports run."""
+
     def browser(login: str) -> httpx.AsyncClient:
         return httpx.AsyncClient(base_url=base_url, cookies=sign_in(database, login), timeout=600)
 
     async def look(until: asyncio.Event) -> list[float]:
-        found = []
+        """Request the page repeatedly until the event is set, and return the seconds of each request."""
+        latencies = []
         async with browser(UNIT) as reader:
             await reader.get(PAGE)
             while not until.is_set():
                 start = time.monotonic()
                 (await reader.get(PAGE)).raise_for_status()
-                found.append(time.monotonic() - start)
+                latencies.append(time.monotonic() - start)
                 await asyncio.sleep(EVERY_SECONDS)
-        return found
+        return latencies
 
     async def export() -> int:
         """Download the export, and return the number of retries after a 503."""
-        export_total = 0
+        retry_count = 0
         async with browser(AUDITOR) as reader:
-            while (answer := await reader.get(EXPORT)).status_code == 503:
-                export_total += 1
-                await asyncio.sleep(float(answer.headers["Retry-After"]))
-        answer.raise_for_status()
-        return export_total
+            while (response := await reader.get(EXPORT)).status_code == 503:
+                retry_count += 1
+                await asyncio.sleep(float(response.headers["Retry-After"]))
+        response.raise_for_status()
+        return retry_count
 
-    over = asyncio.Event()
-    asyncio.get_running_loop().call_later(ALONE_SECONDS, over.set)
-    alone = await look(over)
-    over = asyncio.Event()
-    looking = asyncio.create_task(look(over))
+    stop_event = asyncio.Event()
+    asyncio.get_running_loop().call_later(ALONE_SECONDS, stop_event.set)
+    latencies_alone = await look(stop_event)
+
+    stop_event = asyncio.Event()
+    page_task = asyncio.create_task(look(stop_event))
     start = time.monotonic()
-    export_total = sum(await asyncio.gather(*(export() for _ in range(EXPORTS))))
-    took = time.monotonic() - start
-    over.set()
-    during_exports = await looking
-    print(f"{EXPORTS} exports of {nominations} nominations: {took:.0f} s, {export_total} told to come back")
-    print(f"{PAGE} alone: median {median(alone):.2f} s, longest {max(alone):.2f} s")
-    print(f"{PAGE} beside them: median {median(during_exports):.2f} s, longest {max(during_exports):.2f} s")
-    print(f"ratio of the medians: {median(during_exports) / median(alone):.1f}")
+    total_retries = sum(await asyncio.gather(*(export() for _ in range(EXPORTS))))
+    export_seconds = time.monotonic() - start
+    stop_event.set()
+    busy_latencies = await page_task
+
+    print(f"{EXPORTS} exports of {nominations} nominations: {export_seconds:.0f} s, {total_retries} told to come back")
+    print(f"{PAGE} alone: median {median(latencies_alone):.2f} s, longest {max(latencies_alone):.2f} s")
+    print(f"{PAGE} beside them: median {median(busy_latencies):.2f} s, longest {max(busy_latencies):.2f} s")
+    print(f"ratio of the medians: {median(busy_latencies) / median(latencies_alone):.1f}")

@@ -2,6 +2,7 @@
 
 import asyncio
 import resource
+from math import ceil
 from typing import Any
 
 from bench.in_process import Cost, CostMeter, open_api
@@ -27,11 +28,13 @@ PAGES = {
 
 def report(rows: int = ROWS) -> None:
     """Print each step's processor seconds and SQL statements at both sizes, and their ratios."""
-    small, large = (asyncio.run(_measure(count)) for count in (rows // SMALLER_BY, rows))
+    small_costs = asyncio.run(_measure(rows // SMALLER_BY))
+    large_costs = asyncio.run(_measure(rows))
+
     print(MACHINE)
     print(row("step", f"s/{rows // SMALLER_BY}", f"s/{rows}", "ratio", "SQL", "SQL", "ratio"))
-    for step, large_cost in large.items():
-        small_cost = small[step]
+    for step, large_cost in large_costs.items():
+        small_cost = small_costs[step]
         seconds = small_cost.seconds, large_cost.seconds, large_cost.seconds / small_cost.seconds
         counts = str(small_cost.statements), str(large_cost.statements), large_cost.statements / small_cost.statements
         print(row(step, *seconds, *counts, digits=2))
@@ -46,8 +49,8 @@ async def _measure(rows: int) -> dict[str, Cost]:
         settings = Settings.read(settings_without_temporal(home))
         store = build_document_store(settings)
         meter = CostMeter(database)
-        people = max(1, -(-rows // YEARS // len(units)) - 1)
-        content = format_history_as_csv(invent_history(units, LAST_YEAR, people), units)
+        people_per_unit = max(1, ceil(rows / (YEARS * len(units))) - 1)
+        content = format_history_as_csv(invent_history(units, LAST_YEAR, people_per_unit), units)
         async with open_api(settings, database, login="so-noi-vu") as http:
 
             async def post(path: str, **request: Any) -> Any:
@@ -63,7 +66,7 @@ async def _measure(rows: int) -> dict[str, Cost]:
                 with meter.measure(step):
                     (await http.get(path)).raise_for_status()
             with meter.measure("undo"):
-                undo = {"json": {"reason": "Benchmark"}, "headers": {"Idempotency-Key": "bench-undo"}}
-                await post(f"/history-imports/{import_id}/undo", **undo)
+                undo_request = {"json": {"reason": "Benchmark"}, "headers": {"Idempotency-Key": "bench-undo"}}
+                await post(f"/history-imports/{import_id}/undo", **undo_request)
                 finish_running_imports(database, store)
     return meter.costs

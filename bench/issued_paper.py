@@ -7,11 +7,11 @@ workflow does.
 import io
 import time
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Iterator
+from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
 from statistics import median
-from typing import TypeVar
 
 from bench.measuring import temporary_home
 from bench.papers import AIM_RECIPIENTS, OFFICE, RULES, decision_for, peak_mb
@@ -32,35 +32,34 @@ from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 SIGNER = "pho-chu-tich"
 OFFICE_SEAL = seal_holder_id("bac-kan")
 PAPERS = 9
-Result = TypeVar("Result")
 
 
 class PaperTools:
     """The renderer, signer, verifier and document store, with their files in one folder."""
 
     def __init__(self, home: Path) -> None:
-        keys = home / "keys"
-        trust = home / "trust"
-        create_demo_keys_and_ca(keys, trust, {SIGNER: "Lê Thị Hạnh", OFFICE_SEAL: "UBND tỉnh"})
-        trusted = TrustFolder(trust)
+        keys_path = home / "keys"
+        trust_path = home / "trust"
+        create_demo_keys_and_ca(keys_path, trust_path, {SIGNER: "Lê Thị Hạnh", OFFICE_SEAL: "UBND tỉnh"})
+        trust_folder = TrustFolder(trust_path)
         appearances = AppearanceRenderer(system_fonts=False)
         self.prints = {
-            holder: (read_x509_certificate(build_certificate_path(keys, holder)).fingerprint,)
+            holder: (read_x509_certificate(build_certificate_path(keys_path, holder)).fingerprint,)
             for holder in (SIGNER, OFFICE_SEAL)
         }
         self.renderer = TypstRenderer(system_fonts=False)
         self.fields = NumberFields(appearances)
-        self.signer = PadesSigner(KeyRing(keys), trusted, appearances)
-        self.checker = PadesChecker(trusted)
+        self.signer = PadesSigner(KeyRing(keys_path), trust_folder, appearances)
+        self.checker = PadesChecker(trust_folder)
         self.store = FolderStore(home / "store", 50)
         self.took: dict[str, list[float]] = defaultdict(list)
 
-    def timed(self, step: str, work: Callable[[], Result]) -> Result:
-        """Return the result of ``work``, and record its milliseconds under ``step``."""
-        begun = time.perf_counter()
-        result = work()
-        self.took[step].append((time.perf_counter() - begun) * 1000)
-        return result
+    @contextmanager
+    def timed(self, step: str) -> Iterator[None]:
+        """Record the milliseconds of the block under ``step``."""
+        started_at = time.perf_counter()
+        yield
+        self.took[step].append((time.perf_counter() - started_at) * 1000)
 
     def issue(self, nth: int) -> None:
         """Take one decision of the target size through every step from rendering to storage."""
@@ -68,16 +67,25 @@ class PaperTools:
         kind, content = build_decision_content(
             decision_for(AIM_RECIPIENTS, nth), OFFICE, RULES, at.date(), lookup_url="https://e.vn/v/1"
         )
-        rendered = self.timed("draw", lambda: self.renderer.render(kind, content, at))
-        with_fields = self.timed("lay fields", lambda: self.fields.add_empty_fields(rendered))
-        signed = self.timed("sign", lambda: self._signed(with_fields, SIGNER, SIGNATURE, at))
-        self.timed("check", lambda: self._checked(with_fields, signed, SIGNER, SIGNATURE))
+        with self.timed("draw"):
+            rendering = self.renderer.render(kind, content, at)
+        with self.timed("lay fields"):
+            unsigned_pdf = self.fields.add_empty_fields(rendering)
+        with self.timed("sign"):
+            signed_pdf = self._signed(unsigned_pdf, SIGNER, SIGNATURE, at)
+        with self.timed("check"):
+            self._checked(unsigned_pdf, signed_pdf, SIGNER, SIGNATURE)
+
         number = f"{nth}/QĐ-UBND"
-        dated = OFFICE.format_place_and_date(at.date())
-        numbered = self.timed("number", lambda: self.fields.fill_number_and_date(signed, number, dated))
-        sealed = self.timed("seal", lambda: self._signed(numbered, OFFICE_SEAL, SEAL, at))
-        self.timed("check seal", lambda: self._checked(numbered, sealed, OFFICE_SEAL, SEAL))
-        self.timed("store", lambda: self._stored(sealed))
+        place_and_date = OFFICE.format_place_and_date(at.date())
+        with self.timed("number"):
+            numbered_pdf = self.fields.fill_number_and_date(signed_pdf, number, place_and_date)
+        with self.timed("seal"):
+            sealed_pdf = self._signed(numbered_pdf, OFFICE_SEAL, SEAL, at)
+        with self.timed("check seal"):
+            self._checked(numbered_pdf, sealed_pdf, OFFICE_SEAL, SEAL)
+        with self.timed("store"):
+            self._stored(sealed_pdf)
 
     def _signed(self, pdf: bytes, holder: str, field: str, at: datetime) -> bytes:
         return self.signer.sign(pdf, SignatureSpec(holder, field, at), PASSWORD)
@@ -91,19 +99,20 @@ class PaperTools:
 
 def report() -> None:
     """Print each step's milliseconds: for the process's first paper, and the median of the rest."""
-    before = peak_mb()
+    peak_mb_before = peak_mb()
     with temporary_home() as home:
         tools = PaperTools(home)
         for nth in range(1, PAPERS + 1):
             tools.issue(nth)
-    first = {step: took[0] for step, took in tools.took.items()}
-    later = {step: median(took[1:]) for step, took in tools.took.items()}
+
+    first_ms = {step: durations[0] for step, durations in tools.took.items()}
+    median_ms = {step: median(durations[1:]) for step, durations in tools.took.items()}
     print(f"A decision for {AIM_RECIPIENTS}, from drawing to the store; {PAPERS} papers\n")
     print(f"{'step':<12} {'first ms':>10} {'median ms':>10}")
     for step in tools.took:
-        print(f"{step:<12} {first[step]:>10.1f} {later[step]:>10.1f}")
-    print(f"{'whole':<12} {sum(first.values()):>10.1f} {sum(later.values()):>10.1f}")
-    print(f"peak memory {peak_mb():.0f} MB ({before:.0f} MB before)")
+        print(f"{step:<12} {first_ms[step]:>10.1f} {median_ms[step]:>10.1f}")
+    print(f"{'whole':<12} {sum(first_ms.values()):>10.1f} {sum(median_ms.values()):>10.1f}")
+    print(f"peak memory {peak_mb():.0f} MB ({peak_mb_before:.0f} MB before)")
 
 
 if __name__ == "__main__":

@@ -23,9 +23,9 @@ def temporary_home() -> Iterator[Path]:
 
 def seconds_of(work: Callable[[], object]) -> float:
     """Return the wall-clock seconds that ``work`` takes."""
-    begun = time.perf_counter()
+    started_at = time.perf_counter()
     work()
-    return time.perf_counter() - begun
+    return time.perf_counter() - started_at
 
 
 def at_least(least: int) -> Callable[[str], int]:

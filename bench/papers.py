@@ -37,22 +37,29 @@ def report() -> None:
     each step of issuing a paper.
     """
     cost = render_in_subprocess(MANY)
-    first = {size: _time_rendering(TypstRenderer(system_fonts=False), size, 0)[0] for size in SIZES}
+    first_ms = {size: _time_rendering(TypstRenderer(system_fonts=False), size, nth=0)[0] for size in SIZES}
+
     renderer = TypstRenderer(system_fonts=False)
-    later = {size: [_time_rendering(renderer, size, nth) for nth in range(1, ROUNDS + 1)] for size in SIZES}
-    ms = {size: median(took for took, _ in rounds) for size, rounds in later.items()}
+    median_ms = {}
+    pdf_bytes = {}
+    for size in SIZES:
+        renderings = [_time_rendering(renderer, size, nth) for nth in range(1, ROUNDS + 1)]
+        median_ms[size] = median(ms for ms, _ in renderings)
+        _, pdf_bytes[size] = renderings[0]
+
     print(f"{PYTHON}; {ROUNDS} rounds, each with other names\n")
     print(f"{'recipients':>10} {'first ms':>10} {'median ms':>10} {'kB':>8} {'to one':>8}")
     for size in SIZES:
-        kb = later[size][0][1] / 1000
-        to_one = ms[size] / ms[SIZES[0]]
-        print(f"{size:>10} {first[size]:>10.1f} {ms[size]:>10.1f} {kb:>8.0f} {to_one:>8.1f}")
+        kb = pdf_bytes[size] / 1000
+        ratio_to_smallest = median_ms[size] / median_ms[SIZES[0]]
+        print(f"{size:>10} {first_ms[size]:>10.1f} {median_ms[size]:>10.1f} {kb:>8.0f} {ratio_to_smallest:>8.1f}")
     print(
         f"\n{AIM_RECIPIENTS} recipients, first drawing of a process: {cost.first_ms:.0f} ms "
         f"of {AIM_MS}\npeak memory {cost.one_mb:.0f} MB of {AIM_MB}, after {MANY} such papers "
         f"{cost.many_mb:.0f} MB; before drawing {cost.before_mb:.0f} MB\n",
         flush=True,
     )
+
     # A separate process, so that its peak memory is that of these papers alone.
     subprocess.run([sys.executable, "-m", "bench.issued_paper"], check=True)
 
@@ -80,13 +87,13 @@ def render_in_subprocess(papers: int) -> Cost:
 
 def print_cost(papers: int) -> None:
     """Render this many papers in this process, and print the fields of `Cost`."""
-    before = peak_mb()
+    peak_mb_before = peak_mb()
     renderer = TypstRenderer(system_fonts=False)
     first_ms, _ = _time_rendering(renderer, AIM_RECIPIENTS, 0)
-    one = peak_mb()
+    peak_mb_after_first = peak_mb()
     for nth in range(1, papers):
         _time_rendering(renderer, AIM_RECIPIENTS, nth)
-    print(first_ms, before, one, peak_mb())
+    print(first_ms, peak_mb_before, peak_mb_after_first, peak_mb())
 
 
 def peak_mb() -> float:
@@ -103,14 +110,15 @@ def _time_rendering(renderer: TypstRenderer, recipients: int, nth: int) -> tuple
     kind, content = build_decision_content(
         decision_for(recipients, nth), OFFICE, RULES, AT.date(), lookup_url=f"https://example.vn/{nth}"
     )
-    begun = time.perf_counter()
+    started_at = time.perf_counter()
     pdf = renderer.render(kind, content, AT).pdf
-    return (time.perf_counter() - begun) * 1000, len(pdf)
+    return (time.perf_counter() - started_at) * 1000, len(pdf)
 
 
 def decision_for(recipients: int, nth: int) -> Decision:
     """Build a decision that awards certificates to this many schools; ``nth`` varies their names."""
-    named = tuple(
-        Recipient(f"n-{one}", f"u-{one}", f"Trường Trung học cơ sở số {one} đợt {nth}") for one in range(recipients)
+    schools = tuple(
+        Recipient(f"n-{number}", f"u-{number}", f"Trường Trung học cơ sở số {number} đợt {nth}")
+        for number in range(recipients)
     )
-    return replace(EMPTY, recipients=named)
+    return replace(EMPTY, recipients=schools)

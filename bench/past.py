@@ -53,32 +53,35 @@ def report(entries: int = ENTRIES) -> None:
         begin_province(home, cluster, "past") as database,
     ):
         fill(database.engine, entries // ENTRIES_EACH)
-        size = database.audit_order.assign_and_get_last_position()
-        first = _took(database, database.transparency_log.sign_checkpoint_if_log_grew, times=0)
-        print(f"{size:,} entries; {TIMES} times each, the middle one; ms of a processor\n")
+        entry_count = database.audit_order.assign_and_get_last_position()
+        first_checkpoint_ms = _took(database, database.transparency_log.sign_checkpoint_if_log_grew, times=0)
+
+        print(f"{entry_count:,} entries; {TIMES} times each, the middle one; ms of a processor\n")
         print(" ".join(f"{name:>15}" for name in EVENINGS))
         for name, query in ASKED.items():
-            took = [_took(database, partial(query, database, day)) for day in EVENINGS.values()]
-            print(" ".join(f"{one:15.0f}" for one in took) + f"  {name}")
+            durations = [_took(database, partial(query, database, day)) for day in EVENINGS.values()]
+            print(" ".join(f"{ms:15.0f}" for ms in durations) + f"  {name}")
+
         print()
-        for name, done in OF_THE_ORDER.items():
-            print(f"{_took(database, partial(done, database)):15.0f}  {name}")
-        print(f"{first:15.0f}  the first checkpoint over all of it, once\n")
-        with_triggers, bare = _time_acts(database)
-        print(f"an act {with_triggers:.2f} ms, without place and evening {bare:.2f}: {with_triggers / bare:.2f}")
+        for name, operation in OF_THE_ORDER.items():
+            print(f"{_took(database, partial(operation, database)):15.0f}  {name}")
+        print(f"{first_checkpoint_ms:15.0f}  the first checkpoint over all of it, once\n")
+
+        act_ms, bare_act_ms = _time_acts(database)
+        print(f"an act {act_ms:.2f} ms, without place and evening {bare_act_ms:.2f}: {act_ms / bare_act_ms:.2f}")
 
 
-def _took(database: Database, done: Callable[[], object], times: int = TIMES) -> float:
+def _took(database: Database, work: Callable[[], object], times: int = TIMES) -> float:
     """Return the median CPU milliseconds of ``times`` runs after a warm-up run.
 
     If ``times`` is 0, return those of the warm-up run.
     """
-    found = []
+    durations = []
     for _ in range(times + 1):
         worked_ms = start_processor_clock(database)
-        done()
-        found.append(worked_ms())
-    return statistics.median(found[1:] or found)
+        work()
+        durations.append(worked_ms())
+    return statistics.median(durations[1:] or durations)
 
 
 def _newest(database: Database, on: date | None, **query: Any) -> None:
@@ -119,15 +122,15 @@ _KEEPING = "audit_entries_await_place", "nominations_stand"
 
 def _time_acts(database: Database) -> tuple[float, float]:
     """Return the CPU milliseconds of an act with the `_KEEPING` triggers, and without them."""
-    took: dict[str, list[float]] = {"ENABLE": [], "DISABLE": []}
+    durations_by_command: dict[str, list[float]] = {"ENABLE": [], "DISABLE": []}
     for _ in range(TIMES * 2):
-        for does, each in took.items():
+        for command, durations in durations_by_command.items():
             with database.engine.begin() as connection:
                 for trigger in _KEEPING:
-                    connection.execute(text(f"ALTER TABLE audit_entries {does} TRIGGER {trigger}"))
-            each.append(_took(database, partial(_act, database), times=0) / ACTS)
-    with_triggers, bare = map(statistics.median, took.values())
-    return with_triggers, bare
+                    connection.execute(text(f"ALTER TABLE audit_entries {command} TRIGGER {trigger}"))
+            durations.append(_took(database, partial(_act, database), times=0) / ACTS)
+    ms_with_triggers, bare_ms = map(statistics.median, durations_by_command.values())
+    return ms_with_triggers, bare_ms
 
 
 def _act(database: Database) -> None:

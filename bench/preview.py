@@ -43,9 +43,9 @@ async def measure_previews(*row_counts: int) -> dict[str, Cost]:
         meter = CostMeter(database)
 
         async with open_api(settings, database, login="so-y-te") as http:
-            for rows in row_counts:
-                body = {"pasted": _build_list(rows), "year": datetime.now(UTC).year, "kind": "merit"}
-                with meter.measure(f"{rows} proposals"):
+            for row_count in row_counts:
+                body = {"pasted": _build_list(row_count), "year": datetime.now(UTC).year, "kind": "merit"}
+                with meter.measure(f"{row_count} proposals"):
                     response = await http.post("/lists/proposals/preview", json=body)
                 response.raise_for_status()
     return meter.costs

@@ -34,13 +34,13 @@ async def _measure() -> None:
 
 def _compare(base_url: str) -> None:
     print(f"{COUNT} decisions    one by one s    in a batch s    ratio")
-    with Site(base_url, PASSWORD) as counter:
-        alone, listed = (_drafts(counter, bloc) for bloc in range(SHAPE.blocs))
+    with Site(base_url, PASSWORD) as site:
+        single_ids, batch_ids = (_drafts(site, bloc) for bloc in range(SHAPE.blocs))
         for act, (login, path) in ACTS.items():
-            person = counter.get_or_sign_in_user(login)
-            one_by_one = seconds_of(partial(_one_by_one, person, path, alone))
-            batch = seconds_of(partial(_run_batch, person, act, listed))
-            print(f"{act:<12} {one_by_one:>15.2f} {batch:>15.2f} {batch / one_by_one:>8.2f}")
+            person = site.get_or_sign_in_user(login)
+            single_seconds = seconds_of(partial(_one_by_one, person, path, single_ids))
+            batch_seconds = seconds_of(partial(_run_batch, person, act, batch_ids))
+            print(f"{act:<12} {single_seconds:>15.2f} {batch_seconds:>15.2f} {batch_seconds / single_seconds:>8.2f}")
 
 
 def _drafts(counter: Site, bloc: int) -> list[str]:
@@ -49,17 +49,17 @@ def _drafts(counter: Site, bloc: int) -> list[str]:
     return [draft(counter.get_or_sign_in_user(unit), office, unit, "chairman") for unit in units_of(SHAPE, bloc)]
 
 
-def _one_by_one(person: SiteUser, path: str, decisions: list[str]) -> None:
-    for one in decisions:
-        person.post_act(f"/decisions/{one}/{path}", f"{one}:{path}", {"secret": KEY_PASSWORD})
+def _one_by_one(person: SiteUser, path: str, decision_ids: list[str]) -> None:
+    for decision_id in decision_ids:
+        person.post_act(f"/decisions/{decision_id}/{path}", f"{decision_id}:{path}", {"secret": KEY_PASSWORD})
 
 
-def _run_batch(person: SiteUser, act: str, decisions: list[str]) -> None:
-    body = {"act": act, "decision_ids": decisions, "secret": KEY_PASSWORD}
+def _run_batch(person: SiteUser, act: str, decision_ids: list[str]) -> None:
+    body = {"act": act, "decision_ids": decision_ids, "secret": KEY_PASSWORD}
     batch: Json = person.post_act("/signing-batches", f"batch:{act}", body)
     while batch["ended_at"] is None:
         time.sleep(LOOKS_EACH_SECONDS)
         batch = person.fetch_json(f"/signing-batches/{batch['id']}")
-    results = {one["standing"] for one in batch["items"]}
+    results = {batch_item["standing"] for batch_item in batch["items"]}
     if results != {"done"}:
         raise AssertionError(batch)

@@ -66,15 +66,15 @@ def _measure_first_requests(http: httpx.Client) -> Figures:
         for path in paths:
             http.get(f"/api/v1{path}", headers=headers).raise_for_status()
 
-    described = seconds_of(lambda: read("/openapi.json"))
+    openapi_seconds = seconds_of(lambda: read("/openapi.json"))
     token = http.post("/api/v1/tokens", data={"login": STANDING_OFFICER, "password": PASSWORD}).text.strip()
-    listed = seconds_of(lambda: read(*FIRST_READS, Authorization=f"Bearer {token}"))
-    return {"first OpenAPI document, s": described, f"first reads of {len(FIRST_READS)} lists, s": listed}
+    list_seconds = seconds_of(lambda: read(*FIRST_READS, Authorization=f"Bearer {token}"))
+    return {"first OpenAPI document, s": openapi_seconds, f"first reads of {len(FIRST_READS)} lists, s": list_seconds}
 
 
 def _measure_start(checkout: Path, home: Path) -> Figures:
     port = find_free_port()
-    begun = time.perf_counter()
+    started_at = time.perf_counter()
     command = [sys.executable, "-m", "suyton", "serve", "--var", str(home), "--port", str(port), "--no-story"]
     with (
         subprocess.Popen(command, cwd=checkout, stdout=subprocess.DEVNULL) as service,
@@ -85,7 +85,7 @@ def _measure_start(checkout: Path, home: Path) -> Figures:
                 with suppress(httpx.ConnectError):
                     http.get("/sign-in").raise_for_status()
                     return {
-                        "restart until the first page, s": time.perf_counter() - begun,
+                        "restart until the first page, s": time.perf_counter() - started_at,
                         "  processor s, with Temporal": processor_seconds({"serve": service.pid})["serve"],
                         **_measure_first_requests(http),
                     }
@@ -99,11 +99,22 @@ def report(*versions: str) -> None:
     """Print the medians for this checkout and these versions, which are measured in turn."""
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     with ExitStack() as stack:
-        checkouts = [PROJECT_ROOT, *(stack.enter_context(checked_out(one)) for one in versions)]
-        homes = [(one, stack.enter_context(temporary_home())) for one in checkouts]
-        for checkout, home in homes:
+        checkouts = [PROJECT_ROOT, *(stack.enter_context(checked_out(version)) for version in versions)]
+        checkouts_and_homes = [(checkout, stack.enter_context(temporary_home())) for checkout in checkouts]
+        for checkout, home in checkouts_and_homes:
             _measure_start(checkout, home)  # compiles the code, and sets up the demonstration
-        runs = [[_measure_imports(one) | _measure_start(one, home) for one, home in homes] for _ in range(RUNS)]
+
+        runs = []
+        for _ in range(RUNS):
+            run = [
+                _measure_imports(checkout) | _measure_start(checkout, home) for checkout, home in checkouts_and_homes
+            ]
+            runs.append(run)
+
     print(f"{MACHINE}\n\n{row('', 'this', *versions)}")
-    for name in runs[0][0]:
-        print(row(name, *(median(one[name] for one in own) for own in zip(*runs, strict=True)), digits=2))
+    for figure_name in runs[0][0]:
+        medians = []
+        for checkout_figures in zip(*runs, strict=True):
+            values = [figures[figure_name] for figures in checkout_figures]
+            medians.append(median(values))
+        print(row(figure_name, *medians, digits=2))

@@ -96,20 +96,24 @@ class Run:
 async def measure(world: World, nominations: int, work: Callable[[], Awaitable[object]]) -> Run:
     """Measure ``work``, including what the service does after the last response."""
     await world.come_to_rest()
-    writes = world.temporal.count_writes()
+    writes_before = world.temporal.count_writes()
     since = datetime.now(UTC)
-    sql = world.count_sql()
-    worked = world.worked()
+    sql_counts_before = world.count_sql()
+    cpu_time_before = world.worked()
+
     start = time.perf_counter()
     await work()
     seconds = time.perf_counter() - start
+
     await world.come_to_rest()
-    worked = world.worked() - worked
-    sql = world.count_sql() - sql
+    cpu_time = world.worked() - cpu_time_before
+    sql_counts = world.count_sql() - sql_counts_before
     await asyncio.sleep(1)  # Temporal publishes its metrics once a second
-    writes = world.temporal.count_writes() - writes
+    writes = world.temporal.count_writes() - writes_before
     histories = await read_histories(await connect(world.temporal.address), since)
-    return Run(nominations, seconds, worked, sql, histories, writes)
+    return Run(
+        nominations=nominations, seconds=seconds, worked=cpu_time, sql=sql_counts, histories=histories, writes=writes
+    )
 
 
 @dataclass(frozen=True)
@@ -150,39 +154,50 @@ async def _report(shape: Workload, statements: int) -> None:
     async with signed_in(shape) as service:
         world = service.world
         await world.come_to_rest()
-        at_rest = world.resident()
+        memory_at_rest = world.resident()
         visits = await asyncio.to_thread(_visit_twice, world)
-        first = await service.play_alone(0)
-        alone = await service.play_alone(1)
-        loaded = await service.play_all()
-        afterwards = world.resident()
+        first_latencies = await service.play_alone(0)
+        lone_latencies = await service.play_alone(1)
+        service_run = await service.play_all()
+        memory_afterwards = world.resident()
+
         client = await connect(world.temporal.address)
         async with bare_worker(client):
-            bare_alone = BareLoad(client, replace(shape, blocs=1))
-            await bare_alone.run()
-            bare = await measure(world, shape.nominations, BareLoad(client, shape).run)
-    bare = replace(bare, sql=Counter())  # its SQL came from the idle service
-    acts = service.player.acts
+            lone_bare_load = BareLoad(client, replace(shape, blocs=1))
+            await lone_bare_load.run()
+            bare_run = await measure(world, shape.nominations, BareLoad(client, shape).run)
+    bare_run = replace(bare_run, sql=Counter())  # its SQL came from the idle service
+
+    loaded_latencies = service.player.acts
     lines = (
-        f"{describe(shape)}, {sum(map(len, acts.values()))} acts\n",
+        f"{describe(shape)}, {sum(map(len, loaded_latencies.values()))} acts\n",
         row("", "service", "bare engine"),
-        *count_rows(loaded, bare),
-        *_time_rows(loaded, bare),
+        *count_rows(service_run, bare_run),
+        *_time_rows(service_run, bare_run),
         row("  by hand, no engine", await asyncio.to_thread(run_by_hand) * 1000),
         "",
         row("MB of memory", "at rest", "afterwards"),
-        *(row(f"  {name}", at_rest[name] / 1e6, afterwards[name] / 1e6) for name in at_rest),
+        *(row(f"  {name}", memory_at_rest[name] / 1e6, memory_afterwards[name] / 1e6) for name in memory_at_rest),
         "",
         row("ms a page", "first", "second"),
-        *(row(f"  {page}", one * 1000, two * 1000) for page, one, two in zip(PAGES, *visits, strict=True)),
+        *(
+            row(f"  {page}", first_seconds * 1000, second_seconds * 1000)
+            for page, first_seconds, second_seconds in zip(PAGES, *visits, strict=True)
+        ),
         "",
         row("ms an act: the first, then medians", "first", "alone", "loaded"),
-        row("  on the bare engine", "", median(bare_alone.acts) * 1000, digits=1),
+        row("  on the bare engine", "", median(lone_bare_load.acts) * 1000, digits=1),
         *(
-            row(f"  {name}", first[act][0] * 1000, median(alone[act]) * 1000, median(acts[act]) * 1000, digits=1)
+            row(
+                f"  {name}",
+                first_latencies[act][0] * 1000,
+                median(lone_latencies[act]) * 1000,
+                median(loaded_latencies[act]) * 1000,
+                digits=1,
+            )
             for act, name in ACTS.items()
         ),
-        *statement_rows(loaded, statements),
+        *statement_rows(service_run, statements),
     )
     print("\n".join(lines))
 
@@ -205,33 +220,39 @@ def describe(shape: Workload) -> str:
 
 def count_rows(*runs: Run) -> Iterator[str]:
     """Format the counts per nomination and the longest workflow task, a column for each run."""
-    for title, commits in (("SQL statements for each", False), ("commits for each", True)):
-        sources = {title: list(SQL_SOURCES.values())}
-        sources |= {f"  {name}": [source] for name, source in SQL_SOURCES.items()}
-        for name, some in sources.items():
-            cells = (run.count_sql(some, commits=commits) if run.sql else "" for run in runs)
-            yield row(name, *cells, digits=1)
+    yield from _format_sql_rows("SQL statements for each", runs, commits=False)
+    yield from _format_sql_rows("commits for each", runs, commits=True)
+
     yield "in Temporal for each"
     for name in TEMPORAL_COUNTS:
         yield row(f"  {name}", *(run.count_in_temporal(name) for run in runs), digits=1)
-    histories = [run.histories for run in runs]
-    yield row("longest workflow task, s (timeout 10)", *(h.longest_task for h in histories), digits=2)
-    yield row("  longest wait for the worker, s", *(h.longest_wait for h in histories), digits=2)
-    yield row("  tasks that timed out", *(h.timeouts for h in histories))
+    yield row("longest workflow task, s (timeout 10)", *(run.histories.longest_task for run in runs), digits=2)
+    yield row("  longest wait for the worker, s", *(run.histories.longest_wait for run in runs), digits=2)
+    yield row("  tasks that timed out", *(run.histories.timeouts for run in runs))
     yield ""
 
 
-def _time_rows(service: Run, bare: Run) -> Iterator[str]:
-    runs = service, bare
-    totals = service.processor_ms(*SERVICE), bare.processor_ms("Temporal", "players")
+def _format_sql_rows(title: str, runs: Sequence[Run], *, commits: bool) -> Iterator[str]:
+    """Format the total of statements or commits, and then a row for each of their sources."""
+    sources_by_label = {title: list(SQL_SOURCES.values())}
+    sources_by_label |= {f"  {name}": [source] for name, source in SQL_SOURCES.items()}
+    for label, sources in sources_by_label.items():
+        cells = (run.count_sql(sources, commits=commits) if run.sql else "" for run in runs)
+        yield row(label, *cells, digits=1)
+
+
+def _time_rows(service_run: Run, bare_run: Run) -> Iterator[str]:
+    runs = service_run, bare_run
+    service_ms = service_run.processor_ms(*SERVICE)
+    bare_ms = bare_run.processor_ms("Temporal", "players")
     yield row("nominations a second", *(run.nominations / run.seconds for run in runs), digits=2)
-    yield row("  ratio", bare.seconds / service.seconds, digits=2)
-    yield row("ms of processor time for each", *totals)
-    yield row("  ratio, bare engine to service", totals[1] / totals[0], digits=2)
+    yield row("  ratio", bare_run.seconds / service_run.seconds, digits=2)
+    yield row("ms of processor time for each", service_ms, bare_ms)
+    yield row("  ratio, bare engine to service", bare_ms / service_ms, digits=2)
     yield row("  Temporal", *(run.processor_ms("Temporal") for run in runs))
-    yield row("  worker (bare: with its client)", service.processor_ms("worker"), bare.processor_ms("players"))
-    yield row("  api", service.processor_ms("api"))
-    yield row("  players, not in the sum", service.processor_ms("players"))
+    yield row("  worker (bare: with its client)", service_run.processor_ms("worker"), bare_run.processor_ms("players"))
+    yield row("  api", service_run.processor_ms("api"))
+    yield row("  players, not in the sum", service_run.processor_ms("players"))
 
 
 def statement_rows(run: Run, most: int) -> Iterator[str]:

@@ -170,41 +170,43 @@ async def serving(
 
     Waits until the API responds with success at the path ``sign``.
     """
-    started = []
-    processes = {}
+    subprocesses = []
+    processes_by_name = {}
     with (home / "processes.log").open("ab") as log:
         for name in commands:
-            ours, theirs = Pipe()
+            parent_pipe, child_pipe = Pipe()
             # Only the worker's metrics are read, and two processes cannot share their port.
-            own = {} if name == "worker" else {"SUYTON_METRICS_ADDRESS": ""}
-            with theirs:
+            overrides = {} if name == "worker" else {"SUYTON_METRICS_ADDRESS": ""}
+            with child_pipe:
                 process = subprocess.Popen(  # noqa: ASYNC220 (returns at once)
                     [sys.executable, "-P", launcher.__file__, name],
-                    env={**os.environ, **environ, **own, "PYTHONPATH": str(checkout)},
-                    stdin=theirs.fileno(),
+                    env={**os.environ, **environ, **overrides, "PYTHONPATH": str(checkout)},
+                    stdin=child_pipe.fileno(),
                     stdout=log,
                     stderr=log,
                 )
-            started.append(process)
-            processes[name] = Process(process.pid, ours)
+            subprocesses.append(process)
+            processes_by_name[name] = Process(process.pid, parent_pipe)
+
         base_url = f"http://127.0.0.1:{environ['SUYTON_API_PORT']}"
         try:
-            await _wait_until_ready(base_url + sign, home / "processes.log", started)
-            yield base_url, processes
+            await _wait_until_ready(base_url + sign, home / "processes.log", subprocesses)
+            yield base_url, processes_by_name
         finally:
-            await asyncio.to_thread(_stop, started)
+            await asyncio.to_thread(_stop, subprocesses)
 
 
-async def _wait_until_ready(url: str, log: Path, started: list["subprocess.Popen[bytes]"]) -> None:
+async def _wait_until_ready(url: str, log: Path, subprocesses: list["subprocess.Popen[bytes]"]) -> None:
     """Wait until the API is ready, or raise RuntimeError with the end of its log."""
     async with httpx.AsyncClient() as http:
         for _ in range(READY_WITHIN_SECONDS * 10):
-            if any(process.poll() is not None for process in started):
+            if any(process.poll() is not None for process in subprocesses):
                 break
             with contextlib.suppress(httpx.TransportError):
                 if (await http.get(url)).is_success:
                     return
             await asyncio.sleep(0.1)
+
     log_text = await asyncio.to_thread(log.read_text, "utf-8")
     message = f"the service did not start:\n{log_text[-2000:]}"
     raise RuntimeError(message)

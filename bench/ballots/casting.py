@@ -60,20 +60,21 @@ def migrated(home: Path, url: str = "") -> Iterator[Database]:
 async def _compare(home: Path, database: Database, clients: int) -> None:
     """Alternate the three measurements, so that other load on the machine affects all equally."""
     _make_table(database.engine)
-    cast = []
-    committed = []
-    updated = []
+    vote_rates = []
+    commit_rates = []
+    update_rates = []
     for _ in range(ROUNDS):
-        committed.append(commits_per_second(database.engine, clients))
-        cast.append(papers_per_second(database, clients))
-        updated.append(await updates_per_second(home, database, clients))
-    votes = median(cast)
-    commits = median(committed)
-    updates = median(updated)
+        commit_rates.append(commits_per_second(database.engine, clients))
+        vote_rates.append(papers_per_second(database, clients))
+        update_rates.append(await updates_per_second(home, database, clients))
+
+    vote_rate = median(vote_rates)
+    commit_rate = median(commit_rates)
+    update_rate = median(update_rates)
     print(
         f"{database.engine.dialect.name:<12}{clients:>3} client{'s' if clients > 1 else ' '}     "
-        f"{votes / updates:10.1f}  {votes / commits:10.3f} "
-        f"{votes:10.0f} {updates:10.0f} {commits:10.0f}"
+        f"{vote_rate / update_rate:10.1f}  {vote_rate / commit_rate:10.3f} "
+        f"{vote_rate:10.0f} {update_rate:10.0f} {commit_rate:10.0f}"
     )
 
 
@@ -88,10 +89,10 @@ def seconds_to_cast(
     database: Database, ballot: Ballot, clients: int, on_cast: Callable[[], object] = lambda: None
 ) -> float:
     """Time every voter on the roll casting a paper, and call ``on_cast`` after each paper."""
-    waiting = list(papers(ballot))
+    papers_to_cast = list(papers(ballot))
 
     def cast_share(client: int) -> None:
-        for actor, choices in waiting[client::clients]:
+        for actor, choices in papers_to_cast[client::clients]:
             key = f"{actor.account_id}:k"
             database.ballot_box.cast(ballot.id, actor, choices, key, datetime.now(UTC))
             on_cast()
@@ -102,14 +103,14 @@ def seconds_to_cast(
 def commits_per_second(engine: Engine, clients: int) -> float:
     """Measure single-row commits through the raw driver, with one connection per client."""
     # SQLite allows one writer at a time. Without a lock it polls the file, which is slower.
-    turn = threading.Lock() if engine.dialect.name == "sqlite" else nullcontext()
+    write_lock = threading.Lock() if engine.dialect.name == "sqlite" else nullcontext()
 
     def commit_share(_client: int) -> None:
         with engine.connect() as connection:
-            bare = connection.execution_options(isolation_level="AUTOCOMMIT").connection.cursor()
+            cursor = connection.execution_options(isolation_level="AUTOCOMMIT").connection.cursor()
             for _ in range(ROWS // clients):
-                with turn:
-                    bare.execute("INSERT INTO bench_rows (what) VALUES ('paper')")
+                with write_lock:
+                    cursor.execute("INSERT INTO bench_rows (what) VALUES ('paper')")
 
     return ROWS / _seconds(commit_share, clients)
 

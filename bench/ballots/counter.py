@@ -35,26 +35,28 @@ async def report() -> None:
         client = await connect(world.temporal.address)
         with migrated(world.home) as database, _voters(world.base_url) as voters:
             async with working(client, database):
-                lone: list[float] = []
-                empty = await asyncio.to_thread(voters.nothing, LONE_BALLOTS * MEMBERS)
+                lone_waits: list[float] = []
+                empty_request_waits = await asyncio.to_thread(voters.nothing, LONE_BALLOTS * MEMBERS)
                 for _ in range(LONE_BALLOTS + 1):
                     ballot = new_ballot(MEMBERS, NAMES, Role.COUNCIL_MEMBER, "m{:02}")
-                    case = await open_by_workflow(client, ballot)
-                    lone += await asyncio.to_thread(voters.one_by_one, ballot)
-                    await case.result()
+                    handle = await open_by_workflow(client, ballot)
+                    lone_waits += await asyncio.to_thread(voters.one_by_one, ballot)
+                    await handle.result()
+
                 ballot = new_ballot(MEMBERS, NAMES, Role.COUNCIL_MEMBER, "m{:02}")
-                case = await open_by_workflow(client, ballot)
-                crowd = await asyncio.to_thread(voters.all_at_once, ballot)
-                tally = await case.result()
+                handle = await open_by_workflow(client, ballot)
+                crowd_waits = await asyncio.to_thread(voters.all_at_once, ballot)
+                tally = await handle.result()
+
     print("\na voter waits              ÷ empty p50     p50 ms     p95 ms     max ms")
     for name, waits in (
-        ("an empty request", empty),
-        ("one voter alone", lone[MEMBERS:]),  # the first ballot is a warm-up
-        (f"{len(crowd)} in the same second", crowd),
+        ("an empty request", empty_request_waits),
+        ("one voter alone", lone_waits[MEMBERS:]),  # the first ballot is a warm-up
+        (f"{len(crowd_waits)} in the same second", crowd_waits),
     ):
         p50 = median(waits)
         p95 = quantiles(waits, n=20, method="inclusive")[-1]
-        print(f"{name:<26} {p50 / median(empty):10.1f}  {p50:10.1f} {p95:10.1f} {max(waits):10.1f}")
+        print(f"{name:<26} {p50 / median(empty_request_waits):10.1f}  {p50:10.1f} {p95:10.1f} {max(waits):10.1f}")
     print(f"papers counted of those: {tally.cast}")
 
 

@@ -33,6 +33,7 @@ async def report() -> None:
     answers = tuple(paper(ballot, place) for place in range(MEMBERS))
     opinions = answers[:ABSENT]
     count_input = BallotCount(ballot=ballot, opinions=opinions, ranking=(), key="count", at=now)
+
     tally = tally_ballot(ballot, answers)
     sitting = replace(
         _sitting(ballot, now),
@@ -42,6 +43,7 @@ async def report() -> None:
         tally=tally,
     )
     case = SittingCase(sitting, RulePacks.load().select_rulebook_for_year(YEAR).to_vote_on([AWARD]))
+
     print(
         f"\na sitting of {MEMBERS} over {ITEMS} items, as payloads (2 MB at most): "
         f"ballot {await _kb(ballot):.0f} kB, with opinions {await _kb(count_input):.0f} kB, "
@@ -59,5 +61,5 @@ def _sitting(ballot: Ballot, now: datetime) -> Sitting:
 
 
 async def _kb(value: object) -> float:
-    carried = await pydantic_data_converter.encode([value])
-    return sum(len(payload.data) for payload in carried) / 1000
+    payloads = await pydantic_data_converter.encode([value])
+    return sum(len(payload.data) for payload in payloads) / 1000

@@ -48,11 +48,11 @@ async def updates_per_second(home: Path, database: Database, clients: int) -> fl
                 activity_executor=threads,
                 workflow_runner=UnsandboxedWorkflowRunner(),
             ):
-                each = max(AT_LEAST_PER_CLIENT, VOTES // clients)
+                votes_per_client = max(AT_LEAST_PER_CLIENT, VOTES // clients)
                 await _vote(client, 10)  # warm-up
-                begun = time.perf_counter()
-                await asyncio.gather(*(_vote(client, each) for _ in range(clients)))
-                return clients * each / (time.perf_counter() - begun)
+                started_at = time.perf_counter()
+                await asyncio.gather(*(_vote(client, votes_per_client) for _ in range(clients)))
+                return clients * votes_per_client / (time.perf_counter() - started_at)
 
 
 async def _vote(client: Client, votes: int) -> None:

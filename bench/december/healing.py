@@ -30,33 +30,35 @@ ACTS_AFTERWARDS = 10
 
 def _is_healing(base_url: str) -> bool:
     troubles = httpx.get(f"{base_url}/health/ready", timeout=60).json()["troubles"]
-    return any(one["code"] == "workflows_healing" for one in troubles)
+    return any(trouble["code"] == "workflows_healing" for trouble in troubles)
 
 
-def _act_while_healing(world: World, ids: Iterator[str]) -> list[str]:
+def _act_while_healing(world: World, nomination_ids: Iterator[str]) -> list[str]:
     """Pass one appraisal after another, and return the table. An act that fails ends the measurement."""
-    began = time.monotonic()
+    started_at = time.monotonic()
     with Site(world.base_url, PASSWORD) as site:
         player = StoryPlayer(site, "healing", lambda _: None)
 
         def time_next_act() -> float:
             time.sleep(ACT_EVERY_SECONDS)
-            return 1000 * seconds_of(lambda: council_story.pass_appraisal(player, next(ids)))
+            return 1000 * seconds_of(lambda: council_story.pass_appraisal(player, next(nomination_ids)))
 
         time_next_act()  # it signs in, and compiles its SQL statements
         while not _is_healing(world.base_url):
             time.sleep(1)
-        during = [time_next_act()]
+
+        ms_while_healing = [time_next_act()]
         while _is_healing(world.base_url):
-            during.append(time_next_act())
-        healed_in = time.monotonic() - began
-        after = [time_next_act() for _ in range(ACTS_AFTERWARDS)]
+            ms_while_healing.append(time_next_act())
+        healing_seconds = time.monotonic() - started_at
+        ms_afterwards = [time_next_act() for _ in range(ACTS_AFTERWARDS)]
+
     return [
-        row("seconds until healed", healed_in),
+        row("seconds until healed", healing_seconds),
         row("", "meanwhile", "afterwards"),
-        row("acts", len(during), len(after)),
-        row("ms an act, median", median(during), median(after)),
-        row("  slowest", max(during), max(after)),
+        row("acts", len(ms_while_healing), len(ms_afterwards)),
+        row("ms an act, median", median(ms_while_healing), median(ms_afterwards)),
+        row("  slowest", max(ms_while_healing), max(ms_afterwards)),
     ]
 
 
@@ -66,11 +68,13 @@ async def _measure(installation: Installation, count: int) -> None:
     async with running_service(home, environ) as world:
         settings = Settings.read(environ | {"SUYTON_TEMPORAL_ADDRESS": world.temporal.address})
         dossier = upload_dossier(world.base_url)
+
     with Database.connect(settings.database_url) as database:
         proposals = Proposals(settings, database, dossier)
-        ids = [proposals.record(number).nomination.id for number in range(count)]
+        nomination_ids = [proposals.record(number).nomination.id for number in range(count)]
+
     async with running_service(home, environ) as world:
-        lines = await asyncio.to_thread(_act_while_healing, world, iter(ids))
+        lines = await asyncio.to_thread(_act_while_healing, world, iter(nomination_ids))
     print(f"{MACHINE}; {count} open cases without a workflow\n", *lines, sep="\n")
 
 

@@ -29,27 +29,29 @@ class Installation:
 @contextmanager
 def installed(home: Path, postgres_settings: tuple[str, ...]) -> Iterator[Installation]:
     """Start and migrate the folder's PostgreSQL, and set up the province on first use."""
-    keys = home / KEYS_FILE
-    if not keys.exists():  # written last, so anything else is from an interrupted attempt
+    keys_file = home / KEYS_FILE
+    if not keys_file.exists():  # written last, so anything else is from an interrupted attempt
         for folder in ("postgres", "templates", "signing-keys", "trust"):
             shutil.rmtree(home / folder, ignore_errors=True)
         (home / "postgres").mkdir()
+
     cluster = Cluster(home / "postgres", postgres_settings)
     cluster.start()
     try:
         url = f"{cluster.url}/postgres"
-        if keys.exists():
+        if keys_file.exists():
             with Database.connect(url) as database:
                 database.migrate()
         else:
             prepare(home, SHAPE, url, QUICK_HASHER)
-            create_key_file(keys)
-        changed = {
+            create_key_file(keys_file)
+
+        overrides = {
             "SUYTON_DATABASE_URL": url,
-            "SUYTON_PAYLOAD_KEYS_FILE": str(keys),
+            "SUYTON_PAYLOAD_KEYS_FILE": str(keys_file),
             "SUYTON_PROVINCE_OVERLAY": "",
             "SUYTON_METRICS_ADDRESS": f"127.0.0.1:{find_free_port()}",
         }
-        yield Installation(home, cluster, settings(home) | changed)
+        yield Installation(home, cluster, settings(home) | overrides)
     finally:
         cluster.stop()
