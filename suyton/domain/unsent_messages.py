@@ -12,7 +12,7 @@ from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.nomination.list_acts import AddressedAct, ListAct
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import IN_ROUND_STAGES, NominationStage
 from suyton.domain.round import outcomes as round_outcomes
 from suyton.domain.round.ballot import SlateExclusion, find_ballot_exclusion_reason
 from suyton.domain.round.bloc_round import BlocRound, list_unwithdrawn_candidates
@@ -20,10 +20,8 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.signals import ListChange
 from suyton.domain.sitting import outcomes as sitting_outcomes
-from suyton.domain.sitting.procedure import SittingStage
+from suyton.domain.sitting.procedure import COUNTED_STAGES, SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
-
-_BLOC_STAGES = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.ACCLAIMED}
 
 
 def list_unsent_acts_of_round(
@@ -59,7 +57,7 @@ def list_unsent_acts_of_round(
             yield from _list_acts_for_non_candidate(round_, case, rulebook)
 
     if round_.is_closed:
-        waiting_cases = [case for case in nominations if (case.returned_from or case.stage) in _BLOC_STAGES]
+        waiting_cases = [case for case in nominations if (case.returned_from or case.stage) in IN_ROUND_STAGES]
         yield from round_outcomes.list_acts_on_report(round_, waiting_cases)
 
 
@@ -110,7 +108,7 @@ def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]
 
     if sitting.stage is SittingStage.CANCELLED:
         acts += sitting_outcomes.list_acts_on_cancellation(sitting, sitting.reason)
-    elif sitting.tally and sitting.stage in {SittingStage.TIED, SittingStage.CONCLUDED}:
+    elif sitting.tally and sitting.stage in COUNTED_STAGES:
         acts += sitting_outcomes.list_acts_on_count(sitting, sitting.tally)
     elif sitting.postponed_in_revision == sitting.revision:
         acts += sitting_outcomes.list_acts_on_postponement(sitting, sitting.reason)

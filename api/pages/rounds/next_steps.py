@@ -13,7 +13,7 @@ from suyton.domain.round.bloc_round import (
     BlocRound,
 )
 from suyton.domain.round.paper_vote import list_replaceable_counts
-from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.round.procedure import STAGES_WITH_RESULT, RoundAct, RoundStage
 from suyton.domain.round.requests import EnterPaperCount
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import (
@@ -46,7 +46,7 @@ def find_next_step(ctx: PageContext, round_: BlocRound) -> RoundLink | None:
     fresh_ballot_tasks = [task for task in ctx.user_tasks if (task.act, task.scope_id) == (FRESH_BALLOT_ACT, scope_id)]
     # An invitation to propose holds up nobody, so it takes its turn among the other tasks.
     tasks = [task for task in ctx.user_tasks if task.subject == round_.chain and task.act != NominationAct.PROPOSE]
-    if fresh_ballot_tasks and round_.stage in {RoundStage.COUNTED, RoundStage.REPORTED}:
+    if fresh_ballot_tasks and round_.stage in STAGES_WITH_RESULT:
         tasks = fresh_ballot_tasks
 
     task = min(

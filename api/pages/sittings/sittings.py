@@ -30,10 +30,7 @@ from api.web.templating import build_case_url
 from suyton.adapters.persistence.case_queries import BallotView
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import vote_entitlement
-from suyton.domain.sitting.procedure import PROCEDURE, SittingAct, SittingStage
-from suyton.domain.sitting.sitting import (
-    COUNTED_STAGES,
-)
+from suyton.domain.sitting.procedure import COUNTED_STAGES, PROCEDURE, SittingAct, SittingStage
 from suyton.domain.sitting.state import Sitting, build_role_scopes
 
 router = APIRouter(prefix="/sittings", route_class=SnapshotRoute)

@@ -17,9 +17,8 @@ from suyton.domain.ballot.published import Revealing
 from suyton.domain.errors import Unknown
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import vote_entitlement
-from suyton.domain.sitting.procedure import SittingAct
+from suyton.domain.sitting.procedure import COUNTED_STAGES, SittingAct
 from suyton.domain.sitting.sitting import (
-    COUNTED_STAGES,
     hide_uncounted_opinions,
 )
 from suyton.domain.sitting.state import Sitting

@@ -20,7 +20,7 @@ from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.decision import Decision, check_actor_is_signer
-from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE, DecisionStage
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentReference
@@ -36,7 +36,6 @@ MAX_WRONG_SECRETS = 3
 LOCKOUT_SECONDS = 300.0
 """The wait between tries after `MAX_WRONG_SECRETS` failures, because hardware tokens lock up."""
 
-_STAGES_BEFORE_ISSUE = {DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED}
 
 log = logging.getLogger("suyton.signing")
 
@@ -102,7 +101,7 @@ class SigningActs:
                 is_signed_file = isinstance(request, Sign) and request.document is not None
                 if is_signed_file and decision.signer_name != self._find_signer_name(decision):
                     raise errors.DocumentNotPrepared(title=decision.title)
-            if isinstance(request, Prepare | Sign | Number | Issue) and decision.stage in _STAGES_BEFORE_ISSUE:
+            if isinstance(request, Prepare | Sign | Number | Issue) and decision.stage in STAGES_BEFORE_ISSUE:
                 self._run_final_check(decision)  # now, so that no signature or number is wasted
         except errors.DomainError:
             _choose_first_step(request, decision).require_permission(decision, now)  # before revealing anything

@@ -32,7 +32,7 @@ from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.documents import DocumentKind, DraftPaper
 from suyton.domain.errors import DocumentUnavailable, PrizeUncertain
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import NOT_AWARDED_STAGES, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.minutes import LineMinutes, build_round_minutes, build_sitting_minutes
 from suyton.papers.certificate import build_certificate_pages
@@ -88,15 +88,6 @@ DRAFT_PAPERS = (DecisionPaper.DRAFT, DecisionPaper.PRINTED_DRAFT)
 _CERTIFICATES = frozenset({DecisionPaper.CERTIFICATE, DecisionPaper.CERTIFICATE_OVERPRINT})
 
 _KINDS_WITH_CERTIFICATES = frozenset({DecisionKind.GRANT, DecisionKind.CORRECT})
-
-_NOT_AWARDED_STAGES = frozenset(
-    {
-        NominationStage.NOT_ACCLAIMED,
-        NominationStage.REFUSED,
-        NominationStage.NOT_RECOMMENDED,
-        NominationStage.NOT_GRANTED,
-    }
-)
 
 
 def list_renderable_decision_papers(sources: PaperSources, decision: Decision) -> tuple[DecisionPaper, ...]:
@@ -159,7 +150,7 @@ def list_result_notices(visibility: Visibility, nomination: Nomination) -> tuple
         return ()
     if nomination.stage is NominationStage.AWARDED and nomination.decision_id:
         return (NoticePaper.NOTICE_OF_AWARD,)
-    return (NoticePaper.NOTICE_OF_NON_AWARD,) if nomination.stage in _NOT_AWARDED_STAGES else ()
+    return (NoticePaper.NOTICE_OF_NON_AWARD,) if nomination.stage in NOT_AWARDED_STAGES else ()
 
 
 def render_decision_pdf(

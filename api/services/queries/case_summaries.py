@@ -22,7 +22,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, OPEN_STAGES_PAST_APPRAISAL, NominationStage
 from suyton.domain.nomination.summary import (
     CITATION_TAGS,
     AwardGrant,
@@ -39,20 +39,10 @@ from suyton.domain.nomination.summary import (
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.minutes import LineMinutes, build_round_minutes, build_sitting_minutes
-from suyton.domain.sitting.sitting import COUNTED_STAGES
+from suyton.domain.sitting.procedure import COUNTED_STAGES
 from suyton.domain.sitting.state import Sitting
 from suyton.papers.merits import format_appraised_citation
 from suyton.ports import Rulebooks
-
-_APPRAISED_STAGES = frozenset(
-    {
-        NominationStage.AWAITING_COUNCIL,
-        NominationStage.IN_COUNCIL,
-        NominationStage.AWAITING_OPINIONS,
-        NominationStage.AWAITING_DECISION,
-        NominationStage.IN_SIGNING,
-    }
-)
 
 
 def load_case_summaries(
@@ -117,7 +107,7 @@ def load_summaries_for_today(
 ) -> dict[str, CaseSummary]:
     """Load the summaries, and for the central offices check the appraised cases against today's records."""
     summaries = load_case_summaries(database.case_queries, rulebooks, reader.visibility, cases)
-    findings = load_findings(database, reader, (case for case in cases if case.stage in _APPRAISED_STAGES))
+    findings = load_findings(database, reader, (case for case in cases if case.stage in OPEN_STAGES_PAST_APPRAISAL))
     return {case_id: replace(summary, unmet=findings.get(case_id, ())) for case_id, summary in summaries.items()}
 
 

@@ -9,12 +9,13 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import iterate_all_items
-from suyton.adapters.rules.retention import GRANTED_STAGES, load_retention_periods
+from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import ONCE_GRANTED_STAGES
 from suyton.domain.units.province_settings import Handover
 from suyton.ports import Rulebooks
 
@@ -26,7 +27,7 @@ def list_permanent_dossiers(database: Database, rulebooks: Rulebooks, province_i
     visibility = queries.get_provincial_staff_visibility(province_id)
     decision_filter = DecisionFilter(stage=DecisionStage.ISSUED, dated_in=year, visible_to=visibility)
     nomination_filter = NominationFilter(
-        stages=GRANTED_STAGES, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=visibility
+        stages=ONCE_GRANTED_STAGES, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=visibility
     )
 
     decisions = iterate_all_items(partial(queries.list_decisions, filters=decision_filter))

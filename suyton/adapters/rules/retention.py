@@ -10,11 +10,8 @@ from suyton.adapters.rules.provision import read_citation
 from suyton.adapters.toml_reader import Section
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import ONCE_GRANTED_STAGES
 from suyton.domain.rules.terms import LAST_STATION_BY_AUTHORITY, Citation
-
-GRANTED_STAGES = (NominationStage.AWARDED, NominationStage.FORWARDED, NominationStage.CANCELLED)
-"""Stages of closed cases that a decision granted or forwarded, even if it was later cancelled."""
 
 
 @dataclass(frozen=True)
@@ -30,7 +27,7 @@ class Retention:
     def compute_last_retention_day(self, case: Nomination, decided_by: str) -> date | None:
         """Return the last day of a dossier's retention period, or None if it must be retained permanently."""
         years = self.years[decided_by]
-        if not years and case.stage not in GRANTED_STAGES:
+        if not years and case.stage not in ONCE_GRANTED_STAGES:
             years = self.years["chairman"]
         # The date of a decision is typed in, so a wrong one must not shorten the period.
         closed_at = max(case.stage_since, case.decided_at or case.stage_since)

@@ -23,7 +23,7 @@ from suyton.domain.decision.procedure import ISSUED_ON_PAPER, DecisionStage
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, GRANTED_STAGES, NominationStage
 from suyton.domain.rules.terms import BaseWage
 from suyton.domain.task import Task
 
@@ -163,7 +163,7 @@ def verify_cases_match_decision(
 ) -> Iterator[Violation]:
     if decision.stage is not DecisionStage.ISSUED:
         for case in cases:
-            if case.decision_id == decision.id and case.stage in {NominationStage.AWARDED, NominationStage.FORWARDED}:
+            if case.decision_id == decision.id and case.stage in GRANTED_STAGES:
                 detail = f"it is {case.stage}, but {decision.chain} is {decision.stage}"
                 yield _build_mismatch_violation(case, detail, remedies.RESEND, decision.chain)
     elif decision.kind is DecisionKind.GRANT:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.procedure import ENDED_EARLY_STAGES, DecisionStage
 from suyton.domain.notices import Addressee, Notice, announce
 from suyton.domain.procedure import Step
 
@@ -14,7 +14,7 @@ def announce_decision(before: Decision, step: Step[Decision]) -> Iterator[Notice
     after = step.state
     entry = step.entry
     facts = {"title": step.state.title}
-    is_over = after.stage in {DecisionStage.SENT_BACK, DecisionStage.LAPSED} and not after.is_taken_back
+    is_over = after.stage in ENDED_EARLY_STAGES and not after.is_taken_back
     is_reassigned = after.stage is DecisionStage.IN_SIGNING and after.signer_id != before.signer_id
     is_ended_by_another = is_over and before.signer_id != entry.account_id
 

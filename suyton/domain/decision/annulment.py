@@ -11,7 +11,7 @@ from datetime import datetime
 from suyton.domain import errors
 from suyton.domain.decision.decision import AnnulledEntry, Decision, DecisionKind, check_all_at_stage
 from suyton.domain.decision.issue import with_signer
-from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.procedure import ENDED_EARLY_STAGES
 from suyton.domain.nomination.limits import signing_deadline
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -62,7 +62,7 @@ def check_entry_annullable(issued: Decision, nominations: Iterable[Nomination], 
     """
     recipient_ids = {recipient.nomination_id for recipient in issued.standing}
     for change in changes:
-        is_dropped = change.stage in {DecisionStage.SENT_BACK, DecisionStage.LAPSED}
+        is_dropped = change.stage in ENDED_EARLY_STAGES
         is_later = change.issued_at is None or change.issued_at > issued.stage_since
         if is_later and not is_dropped and recipient_ids & {recipient.nomination_id for recipient in change.standing}:
             raise errors.ChangedSinceEntry(title=change.number or change.title)

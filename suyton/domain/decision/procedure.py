@@ -54,6 +54,9 @@ class DecisionAct(StrEnum):
 _SIGNER_ROLES = (Role.VICE_CHAIRMAN, Role.CHAIRMAN)
 OFFICE_ROLES = (Role.RECORDS_CLERK, Role.STANDING_OFFICER)
 """The roles that prepare a file for a signer and hand it in once it is signed."""
+STAGES_BEFORE_ISSUE = (DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED)
+STAGES_AWAITING_SEAL = frozenset({DecisionStage.SIGNED, DecisionStage.NUMBERED})
+ENDED_EARLY_STAGES = frozenset({DecisionStage.SENT_BACK, DecisionStage.LAPSED})
 SIGNED_STAGES = frozenset({DecisionStage.SIGNED, DecisionStage.NUMBERED, DecisionStage.ISSUED})
 
 

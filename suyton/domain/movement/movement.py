@@ -46,6 +46,7 @@ class MovementAct(StrEnum):
     REMOVE_ALLOWANCE = "remove_movement_allowance"
 
 
+_STAGES_AFTER_LAUNCH = {MovementStage.LAUNCHED, MovementStage.REVIEWED}
 _STANDING = (Role.STANDING_OFFICER,)
 
 # fmt: off
@@ -57,11 +58,11 @@ PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
             tag="standing:movement:launched", departure=USUAL,
         ),
         define_transition(
-            MovementAct.CORRECT, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, by=_STANDING,
+            MovementAct.CORRECT, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
             tag="standing:movement:corrected", undone_by=MovementAct.CORRECT, departure=CORRECTION,
         ),
         define_transition(
-            MovementAct.SET_LAST_DAY, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, by=_STANDING,
+            MovementAct.SET_LAST_DAY, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
             tag="standing:movement:last_day_set", undone_by=MovementAct.SET_LAST_DAY, departure=USUAL,
         ),
         define_transition(
@@ -73,16 +74,16 @@ PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
             tag="unit:movement:reported", undone_by=MovementAct.REPORT, departure=USUAL,
         ),
         define_transition(
-            MovementAct.REVIEW, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, to=MovementStage.REVIEWED,
+            MovementAct.REVIEW, at=_STAGES_AFTER_LAUNCH, to=MovementStage.REVIEWED,
             by=_STANDING,
             tag="standing:movement:reviewed", undone_by=MovementAct.REVIEW, departure=USUAL,
         ),
         define_transition(
-            MovementAct.SET_ALLOWANCE, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, by=_STANDING,
+            MovementAct.SET_ALLOWANCE, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
             tag="standing:movement:allowance_set", undone_by=MovementAct.REMOVE_ALLOWANCE, departure=USUAL,
         ),
         define_transition(
-            MovementAct.REMOVE_ALLOWANCE, at={MovementStage.LAUNCHED, MovementStage.REVIEWED}, by=_STANDING,
+            MovementAct.REMOVE_ALLOWANCE, at=_STAGES_AFTER_LAUNCH, by=_STANDING,
             tag="standing:movement:allowance_removed", needs_reason=True, undone_by=MovementAct.SET_ALLOWANCE,
             departure=USUAL,
         ),

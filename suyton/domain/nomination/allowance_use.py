@@ -18,11 +18,11 @@ from suyton.domain.procedure import Step
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
-DECIDED_STAGES = frozenset(
+STAGES_ON_DECISION = frozenset(
     {NominationStage.IN_SIGNING, NominationStage.AWARDED, NominationStage.FORWARDED, NominationStage.NOT_GRANTED}
 )
 """Stages after the last check. A nomination that the province has forwarded keeps its place, whatever the answer."""
-_RECOMMENDED = DECIDED_STAGES | {NominationStage.AWAITING_OPINIONS, NominationStage.AWAITING_DECISION}
+_RECOMMENDED = STAGES_ON_DECISION | {NominationStage.AWAITING_OPINIONS, NominationStage.AWAITING_DECISION}
 _APPRAISED = _RECOMMENDED | {NominationStage.AWAITING_COUNCIL, NominationStage.IN_COUNCIL}
 _ENDORSED = _APPRAISED | {NominationStage.ACCLAIMED, NominationStage.IN_APPRAISAL, NominationStage.RETURNED}
 LIVE_STAGES = _ENDORSED | {
@@ -246,10 +246,10 @@ def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools
     after = step.state
     claim_before = AllowanceClaim.from_nomination(before) if before else None
     claim_after = AllowanceClaim.from_nomination(after)
-    was_cleared = before is not None and before.stage in DECIDED_STAGES
+    was_cleared = before is not None and before.stage in STAGES_ON_DECISION
     loses_reason = before is not None and before.allowance_reason is not None and after.allowance_reason is None
     checks_all = step.entry.tag in _APPRAISAL_TAGS or (
-        after.stage in DECIDED_STAGES and (loses_reason or not was_cleared)
+        after.stage in STAGES_ON_DECISION and (loses_reason or not was_cleared)
     )
 
     for pool in pools:

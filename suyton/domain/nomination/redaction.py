@@ -16,7 +16,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
 from suyton.domain.record.record import RecordedHold
 
-_BLOC_STAGES = {
+_STAGES_SHOWN_TO_BLOC = {
     NominationStage.IN_BLOC,
     NominationStage.IN_BALLOT,
     NominationStage.ACCLAIMED,
@@ -29,7 +29,8 @@ _UNREDACTED_TAGS = {row.tag for row in PROCEDURE.transitions if row.bloc_may_rea
 
 def redact_for_other_units(case: Nomination, agency_ids: Collection[str] = ()) -> Nomination:
     """Redact a case for other units: hide what offices above the bloc wrote, except consultations of ``agency_ids``."""
-    is_reason_visible = (case.returned_from or case.stage) in _BLOC_STAGES and case.outcome not in _HOLD_OUTCOMES
+    stage = case.returned_from or case.stage
+    is_reason_visible = stage in _STAGES_SHOWN_TO_BLOC and case.outcome not in _HOLD_OUTCOMES
     visible_fields = {"reason": case.reason, "outcome": case.outcome} if is_reason_visible else {}
     return reset_undisclosed_fields(
         case,

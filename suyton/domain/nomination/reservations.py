@@ -5,19 +5,14 @@ from dataclasses import dataclass
 
 from suyton.domain import errors
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
+from suyton.domain.nomination.procedure import (
+    CLOSED_STAGES,
+    STAGES_PAST_APPRAISAL,
+    NominationStage,
+)
 from suyton.domain.record.periods import AchievementPeriod
 
-RESERVING_STAGES = frozenset(
-    {
-        NominationStage.AWAITING_COUNCIL,
-        NominationStage.IN_COUNCIL,
-        NominationStage.AWAITING_OPINIONS,
-        NominationStage.AWAITING_DECISION,
-        NominationStage.IN_SIGNING,
-    }
-    | {NominationStage.AWARDED, NominationStage.FORWARDED}
-)
+RESERVING_STAGES = STAGES_PAST_APPRAISAL
 """Stages in which a case reserves its achievement, year and initiatives; a forwarded one is undecided."""
 
 RELEASING_STAGES = (CLOSED_STAGES - RESERVING_STAGES) | {NominationStage.IN_RECOVERY}

@@ -81,29 +81,29 @@ def _build_award_family_key(award: str) -> str:
 _build_award_key = lru_cache(1024)(canonicalize_award_name)
 
 
-def is_same_award(one: Honour, other: Honour) -> bool:
+def is_same_award(honour: Honour, other: Honour) -> bool:
     """Return whether two honours with equal `build_fact_key` are one award: same decision, or no differing detail."""
     if (
-        one.decided_on
+        honour.decided_on
         and other.decided_on
-        and one.decided_on != other.decided_on
-        and not _have_same_decision_number(one, other)
+        and honour.decided_on != other.decided_on
+        and not _have_same_decision_number(honour, other)
     ):
         return False
 
-    has_same_name = _build_award_key(one.award_id) == _build_award_key(other.award_id)
-    if _split_number(one.decision_number)[0] and _split_number(other.decision_number)[0]:
+    has_same_name = _build_award_key(honour.award_id) == _build_award_key(other.award_id)
+    if _split_number(honour.decision_number)[0] and _split_number(other.decision_number)[0]:
         # Two orders of one decision differ by name, unless one has only the id that all orders share.
-        is_named_alike = has_same_name or build_fact_key(one) in {one.award_id, other.award_id}
-        return is_named_alike and _have_same_decision_number(one, other) and _share_year(one, other)
+        is_named_alike = has_same_name or build_fact_key(honour) in {honour.award_id, other.award_id}
+        return is_named_alike and _have_same_decision_number(honour, other) and _share_year(honour, other)
 
-    achievement_ids = {one.achievement_id, other.achievement_id} - {""}
-    is_imported = bool(one.imported_from or other.imported_from)  # a list seldom says for what an award was given
+    achievement_ids = {honour.achievement_id, other.achievement_id} - {""}
+    is_imported = bool(honour.imported_from or other.imported_from)  # a list seldom says for what an award was given
     return (
         has_same_name
-        and one.year == other.year
+        and honour.year == other.year
         and len(achievement_ids) < 2
-        and (one.kind is other.kind or is_imported)
+        and (honour.kind is other.kind or is_imported)
     )
 
 

@@ -12,7 +12,7 @@ from suyton.domain.errors import NotAuthorised, ScoresSettled
 from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.limits import start_stage_clock
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
 from suyton.domain.round.bloc_round import (
     BlocRound,
     LateInvitation,
@@ -27,8 +27,6 @@ from suyton.domain.round.bloc_round import (
 from suyton.domain.round.places import count_free_places, list_places
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.rules.rulebook import CandidateRule, Rulebook
-
-_SIGNED_STAGES = {NominationStage.AWARDED, NominationStage.FORWARDED}
 
 
 def list_contenders(nominations: Iterable[Nomination], rulebook: Rulebook) -> tuple[Nomination, ...]:
@@ -79,7 +77,7 @@ def do_endings_change_lead(
     """
     round_today = round_.with_endings(endings)
     contenders = list_contenders(nominations, rulebook)
-    if round_today == round_ or any(case.stage in _SIGNED_STAGES for case in contenders):
+    if round_today == round_ or any(case.stage in GRANTED_STAGES for case in contenders):
         return False
 
     running_cases = [case for case in contenders if not case.is_closed and _may_stand(round_, case, rulebook)]

@@ -56,6 +56,7 @@ _LEADERS = (Role.BLOC_LEADER, Role.BLOC_DEPUTY)
 _COUNTERS = (*_LEADERS, Role.STANDING_OFFICER)
 _BEFORE_VOTE = {RoundStage.ADOPTED, RoundStage.TIED, RoundStage.COUNTED, RoundStage.REPORTED}
 """Stages in which a vote can be due. A count from paper never replaces a ballot that is open here."""
+STAGES_WITH_RESULT = frozenset({RoundStage.COUNTED, RoundStage.REPORTED})
 STAGES_BEFORE_ADOPTION = {RoundStage.LAUNCHED, RoundStage.SCORING}
 
 SCORES_ADOPTED = "bloc:score:adopted"

@@ -20,7 +20,7 @@ from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, start_of_day
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import NOT_AWARDED_STAGES, NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.ports import PortalUnavailable
 from suyton.settings import Settings
@@ -38,12 +38,7 @@ STATUSES: Mapping[NominationStage, str] = {
     NominationStage.RETURNED: "5",
     NominationStage.WITHDRAWN: "7",
     **dict.fromkeys(
-        (
-            NominationStage.NOT_ACCLAIMED,
-            NominationStage.REFUSED,
-            NominationStage.NOT_RECOMMENDED,
-            NominationStage.NOT_GRANTED,
-        ),
+        NOT_AWARDED_STAGES,
         "8",
     ),
     NominationStage.FORWARDED: "9",

@@ -21,7 +21,7 @@ from suyton.adapters.persistence.tables.cases import (
 )
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.calendar import to_local_date
-from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE
 from suyton.domain.departures import ExceptionKind
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.task import Task
@@ -140,7 +140,7 @@ def _read_nomination_spans(session: Session, scope: SearchScope, period_end: dat
 
 _DEADLINE_FIELD_BY_STAGE = {
     RoundStage.SCORING.value: "scores_due_at",
-    **{stage.value: "due_at" for stage in (DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED)},
+    **{stage.value: "due_at" for stage in STAGES_BEFORE_ISSUE},
 }
 """The stages of rounds and decisions that have a deadline, and the field of the state that holds it."""
 

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.domain.decision import citing
 from suyton.domain.decision.decision import Decision, DecisionKind
-from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
+from suyton.domain.decision.procedure import SIGNED_STAGES, STAGES_BEFORE_ISSUE, DecisionStage
 from suyton.domain.errors import AlreadyCancelled, DocumentNotPrepared, DossierDestroyed, GrantChanged
 from suyton.domain.nomination.nomination import Nomination
 
@@ -26,7 +26,7 @@ def refresh_cited_grant_details(session: Session, change: Decision) -> Decision:
 
 
 def lock_unissued_grant_changes(session: Session, grant_id: str) -> Sequence[Decision]:
-    stages = DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED
+    stages = STAGES_BEFORE_ISSUE
     is_unissued = DecisionRow.stage.in_(stages)
     query = select(DecisionRow.state).where(DecisionRow.refers_to == grant_id, is_unissued)
     return session.scalars(query.order_by(DecisionRow.id).with_for_update()).all()

@@ -12,7 +12,7 @@ from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.authority import Role
 from suyton.domain.final_check.repeats import list_competing_cases
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.linked_records import LinkedRecords
@@ -23,7 +23,7 @@ from suyton.ports import Notice
 def list_live_cases(session: Session, person: LinkedRecords, *where: ColumnElement[bool]) -> list[Nomination]:
     """List a person's open, forwarded and awarded cases, oldest first."""
     row = NominationRow
-    is_live = or_(~row.is_closed, row.stage.in_((NominationStage.AWARDED, NominationStage.FORWARDED)))
+    is_live = or_(~row.is_closed, row.stage.in_(GRANTED_STAGES))
     return [*read_cases_of_people(session, [person], is_live, row.stage != NominationStage.IN_RECOVERY, *where)[0]]
 
 
