@@ -42,9 +42,9 @@ def test_making_a_key_twice_gives_the_same(keys, tmp_path):
 
 def test_workers_that_race_agree_on_one_key(tmp_path):
     workers = [FolderKeys(tmp_path / "ballot-keys") for _ in range(16)]
-    made, errors = run_concurrently([partial(worker.make, BALLOT) for worker in workers])
+    public_keys, errors = run_concurrently([partial(worker.make, BALLOT) for worker in workers])
     assert errors == []
-    assert len(set(made)) == 1
+    assert len(set(public_keys)) == 1
     assert [file.name for file in (tmp_path / "ballot-keys").iterdir()] == [f"{BALLOT}.key"]
 
 

@@ -89,7 +89,7 @@ def counts(draw: Any) -> PublishedCount:
     # Some voters are units that stand, as in a bloc.
     roll = tuple(Voter(f"u{place}", f"Đơn vị {place}") for place in range(voters))
     held = replace(ballot(voters), slate=slate, rules=rules, voter_role=role, roll=roll)
-    names = [one.nomination_id for one in slate]
+    names = [candidate.nomination_id for candidate in slate]
     whole = st.fixed_dictionaries({name: st.sampled_from(Choice) for name in names})
     papers = [
         PublishedBallotPaper({name: choice[name] for name in names if name not in own})

@@ -49,8 +49,8 @@ def bucket(bucket_service: str) -> Iterator[S3Store]:
     client = boto3.client("s3", endpoint_url=bucket_service, region_name="us-east-1")
     client.create_bucket(Bucket=BUCKET)
     yield S3Store(f"s3://{BUCKET}/tinh", 2, endpoint=bucket_service, region="us-east-1")
-    for one in client.list_objects_v2(Bucket=BUCKET).get("Contents", []):
-        client.delete_object(Bucket=BUCKET, Key=one["Key"])
+    for s3_object in client.list_objects_v2(Bucket=BUCKET).get("Contents", []):
+        client.delete_object(Bucket=BUCKET, Key=s3_object["Key"])
     client.delete_bucket(Bucket=BUCKET)
 
 
@@ -59,8 +59,8 @@ def store(request: pytest.FixtureRequest, tmp_path: Path) -> DocumentStore:
     """Return an empty document store: once a folder, and once a bucket."""
     if request.param == "folder":
         return FolderStore(tmp_path / "documents", 2)
-    found: DocumentStore = request.getfixturevalue("bucket")
-    return found
+    bucket_store: DocumentStore = request.getfixturevalue("bucket")
+    return bucket_store
 
 
 def read(store: DocumentStore, sha256: str) -> bytes:

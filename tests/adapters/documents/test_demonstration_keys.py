@@ -39,11 +39,11 @@ def test_every_certificate_says_that_it_is_a_demonstration(folders):
         assert opened.cert is not None
         certificate = opened.cert.certificate
         certificate.verify_directly_issued_by(root)
-        found = read_x509_certificate(build_certificate_path(keys, holder))
-        assert found.fingerprint
-        assert MARK in found.subject
-        assert name in found.subject
-        assert MARK in found.issuer
+        parsed_certificate = read_x509_certificate(build_certificate_path(keys, holder))
+        assert parsed_certificate.fingerprint
+        assert MARK in parsed_certificate.subject
+        assert name in parsed_certificate.subject
+        assert MARK in parsed_certificate.issuer
 
 
 def test_nobody_else_on_the_machine_reads_a_key(folders):

@@ -41,8 +41,8 @@ CONTENT_BY_KIND: dict[DocumentKind, Content] = {
 def read_paragraphs(written: bytes) -> Iterator[str]:
     """The text of every paragraph, those in tables too."""
     document = docx.Document(io.BytesIO(written))
-    for found in document.element.body.iter(docx.oxml.ns.qn("w:p")):
-        text = "".join(one.text or "" for one in found.iter(docx.oxml.ns.qn("w:t")))
+    for paragraph in document.element.body.iter(docx.oxml.ns.qn("w:p")):
+        text = "".join(text_node.text or "" for text_node in paragraph.iter(docx.oxml.ns.qn("w:t")))
         if text:
             yield text
 
@@ -65,8 +65,8 @@ def write_own_template(folder: Path, *paragraphs: str) -> WordDraftRenderer:
 
 @pytest.mark.parametrize("kind", CONTENT_BY_KIND)
 def test_a_draft_has_the_same_text_as_the_paper(kind):
-    found = list(read_paragraphs(WordDraftRenderer().render_draft(kind, CONTENT_BY_KIND[kind])))
-    assert not [line for line in found if "{" in line or "Undefined" in line]
+    paragraphs = list(read_paragraphs(WordDraftRenderer().render_draft(kind, CONTENT_BY_KIND[kind])))
+    assert not [line for line in paragraphs if "{" in line or "Undefined" in line]
     texts = {
         LETTER: (
             "UBND TỈNH BẮC KẠN",
@@ -84,7 +84,7 @@ def test_a_draft_has_the_same_text_as_the_paper(kind):
             "Trần Thị Mẫu",
         ),
     }
-    assert set(texts[kind]) - set(found) == set()
+    assert set(texts[kind]) - set(paragraphs) == set()
 
 
 @pytest.mark.parametrize("kind", CONTENT_BY_KIND)
@@ -133,17 +133,17 @@ def test_a_template_that_asks_as_the_page_says_gets_what_the_page_shows(tmp_path
         for part in field.written.splitlines():
             document.add_paragraph(part)
     document.save(str(tmp_path / f"{kind.value}.docx"))
-    found = list(read_paragraphs(WordDraftRenderer(tmp_path).render_draft(kind, CONTENT_BY_KIND[kind])))
+    paragraphs = list(read_paragraphs(WordDraftRenderer(tmp_path).render_draft(kind, CONTENT_BY_KIND[kind])))
     for field in fields:
-        after = found[found.index(f"{field.path}=") + 1 :]
+        after = paragraphs[paragraphs.index(f"{field.path}=") + 1 :]
         assert not field.example or after[0] == field.example.replace(" / ", " ")
 
 
 def test_user_input_is_rendered_as_text_and_never_as_markup(tmp_path):
     drafts = write_own_template(tmp_path, "{{ summary }}")
     for words in (AS_MARKUP, "{{ title }} {% raw %} <w:p> & <b>", "Quye\u0302\u0301t đi\u0323nh"):
-        found = list(read_paragraphs(drafts.render_draft(LETTER, {**CONTENT_BY_KIND[LETTER], "summary": words})))
-        assert found == [unicodedata.normalize("NFC", words)]
+        paragraphs = list(read_paragraphs(drafts.render_draft(LETTER, {**CONTENT_BY_KIND[LETTER], "summary": words})))
+        assert paragraphs == [unicodedata.normalize("NFC", words)]
 
 
 def test_characters_that_a_file_cannot_hold_are_left_out(tmp_path):
@@ -214,10 +214,10 @@ def test_a_template_is_tied_to_nothing_outside_it(kind):
     document: Any = docx.Document()
     document.add_paragraph("{{ summary }}")
     document.part.relate_to("https://elsewhere.example/x", f"{RELATION}/{kind}", is_external=True)
-    made = io.BytesIO()
-    document.save(made)
+    template_file = io.BytesIO()
+    document.save(template_file)
     with pytest.raises(TemplateFailed) as refusal:
-        WordDraftRenderer().render_draft(LETTER, CONTENT_BY_KIND[LETTER], made.getvalue())
+        WordDraftRenderer().render_draft(LETTER, CONTENT_BY_KIND[LETTER], template_file.getvalue())
     assert kind in refusal.value.facts["problem"]
 
 
@@ -234,9 +234,9 @@ def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read():
     dated = document.add_paragraph()._p
     dated.extend(parse_xml(f"<w:p {space}>{field.format(space)}</w:p>"))
     document.part.relate_to("file:///C:/Normal.dotm", f"{RELATION}/attachedTemplate", is_external=True)
-    made = io.BytesIO()
-    document.save(made)
-    draft = WordDraftRenderer().render_draft(LETTER, CONTENT_BY_KIND[LETTER], made.getvalue())
+    template_file = io.BytesIO()
+    document.save(template_file)
+    draft = WordDraftRenderer().render_draft(LETTER, CONTENT_BY_KIND[LETTER], template_file.getvalue())
     assert list(read_paragraphs(draft)) == [CONTENT_BY_KIND[LETTER]["summary"], "24/12/2026, mẫu"]  # 24/12/2026, sample
 
 

@@ -120,13 +120,13 @@ def test_a_paper_looks_like_its_approved_picture(name):
 @pytest.mark.parametrize("name", EARLIER)
 @each_reader
 def test_the_text_of_a_paper_can_be_extracted(name, read):
-    found = read(sample_pdf(name))
-    assert not [words for words in TOLD[name] if strip_whitespace(words) not in found]
-    assert not [words for words in UNTOLD.get(name, ()) if strip_whitespace(words) in found]
+    text = read(sample_pdf(name))
+    assert not [words for words in TOLD[name] if strip_whitespace(words) not in text]
+    assert not [words for words in UNTOLD.get(name, ()) if strip_whitespace(words) in text]
 
 
 @pytest.mark.parametrize("name", ["submission_letter", "achievement_report", "council_minutes"])
 def test_user_input_is_rendered_as_text_and_never_as_markup(name):
     kind, content = EARLIER[name]
-    said = {**content, "summary": AS_MARKUP, "differing": [{"name": "", "on": "", "text": AS_MARKUP}]}
-    assert strip_whitespace(AS_MARKUP) in extract_text_with_pypdf(render_paper(said, kind).pdf)
+    content_with_markup = {**content, "summary": AS_MARKUP, "differing": [{"name": "", "on": "", "text": AS_MARKUP}]}
+    assert strip_whitespace(AS_MARKUP) in extract_text_with_pypdf(render_paper(content_with_markup, kind).pdf)

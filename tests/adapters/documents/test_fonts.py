@@ -35,12 +35,12 @@ def install_fake_times_font(folder: Path) -> None:
 
 
 def list_font_faces(pdf: bytes) -> set[str]:
-    found = {
+    font_names = {
         str(face.get_object()["/BaseFont"])
         for page in pypdf.PdfReader(io.BytesIO(pdf)).pages
         for face in page["/Resources"]["/Font"].values()  # type: ignore[index]
     }
-    return {name.partition("+")[2].split("-")[0] for name in found}
+    return {name.partition("+")[2].split("-")[0] for name in font_names}
 
 
 def test_an_installed_times_is_used_only_if_system_fonts_are_enabled(tmp_path, monkeypatch):
@@ -63,7 +63,7 @@ def test_an_installed_liberation_never_takes_the_place_of_ours(tmp_path, monkeyp
     """Releases before 2 have no Vietnamese letters; some systems still install one."""
     copytree(BUNDLED_FONTS_DIR, tmp_path / ".fonts")
     monkeypatch.setenv("HOME", str(tmp_path))
-    files = {one.path for one in load_fonts().fonts() if one.family == "Liberation Serif"}
+    files = {font.path for font in load_fonts().fonts() if font.family == "Liberation Serif"}
     assert {Path(file).parent for file in files} == {BUNDLED_FONTS_DIR}
     rendered = TypstRenderer().render(DocumentKind.DECISION, build_paper_content(GRANT), SIGNED_AT)
     assert "LibertinusSerif" not in list_font_faces(rendered.pdf)

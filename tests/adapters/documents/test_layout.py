@@ -87,9 +87,9 @@ def measure_sample(name: str) -> list[Page]:
 
 def measure_pages(pdf: bytes) -> list[Page]:
     document = pypdfium2.PdfDocument(pdf)
-    found = [Page(page.get_width() / MM, page.get_height() / MM, tuple(extract_glyphs(page))) for page in document]
+    pages = [Page(page.get_width() / MM, page.get_height() / MM, tuple(extract_glyphs(page))) for page in document]
     document.close()
-    return found
+    return pages
 
 
 @pytest.mark.parametrize("name", PORTRAIT)
@@ -194,9 +194,9 @@ LONG_UNIT = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
 @pytest.mark.parametrize("unit", ["Sở Y tế", LONG_UNIT])
 def test_no_page_of_a_decision_is_left_half_empty_before_its_end(unit):
     """Up to the ten names that the text itself lists."""
-    one = GRANT.recipients[1]
+    recipient = GRANT.recipients[1]
     for names in range(1, 11):
-        named = replace(GRANT, recipients=(replace(one, unit_name=unit),) * names)
+        named = replace(GRANT, recipients=(replace(recipient, unit_name=unit),) * names)
         pages = measure_pages(render_paper(build_paper_content(named)).pdf)
         assert pages[-1].find_glyphs("Điều 4."), "the signature stands alone"  # Article 4
         for page in pages[:-1]:

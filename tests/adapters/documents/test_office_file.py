@@ -35,31 +35,33 @@ def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_da
     while day < date(2028, 1, 1):
         named = office.list_legal_basis_texts(day)
         kinds = ("Luật Tổ chức chính quyền", "Luật Thi đua", "Nghị định")
-        found = [[one for one in named if one.startswith(f"Căn cứ {kind}")] for kind in kinds]
-        assert [len(one) for one in found] == [1, 1, 1], day
+        bases_per_kind = [[basis for basis in named if basis.startswith(f"Căn cứ {kind}")] for kind in kinds]
+        assert [len(bases) for bases in bases_per_kind] == [1, 1, 1], day
         assert len(named) == 3 + (day >= date(2026, 10, 1)), day  # and the Ministry's circular
         day += timedelta(days=1)
 
 
 def test_only_the_legal_bases_of_october_2026_are_unconfirmed():
-    open_ones = [one for one in read_office_file("bac-kan").bases if not one.confirmed]
-    assert {one.valid_from for one in open_ones} == {date(2026, 10, 1)}
-    texts = " ".join(one.text for one in open_ones)
-    assert all(one in texts for one in ("23 tháng 4 năm 2026", "368/2026/NĐ-CP", "25/2026/TT-BNV"))  # 23 April 2026
+    unconfirmed_bases = [basis for basis in read_office_file("bac-kan").bases if not basis.confirmed]
+    assert {basis.valid_from for basis in unconfirmed_bases} == {date(2026, 10, 1)}
+    texts = " ".join(basis.text for basis in unconfirmed_bases)
+    assert all(
+        phrase in texts for phrase in ("23 tháng 4 năm 2026", "368/2026/NĐ-CP", "25/2026/TT-BNV")
+    )  # 23 April 2026
 
 
 @each_province
 def test_circular_25_is_cited_as_of_1_october_2026_and_unconfirmed(province):
-    (circular,) = [one for one in read_office_file(province).bases if "25/2026/TT-BNV" in one.text]
+    (circular,) = [basis for basis in read_office_file(province).bases if "25/2026/TT-BNV" in basis.text]
     assert "25/2026/TT-BNV ngày 01 tháng 10 năm 2026" in circular.text
     assert not circular.confirmed
 
 
 def test_a_basis_of_a_provinces_own_without_a_source_counts_as_unconfirmed(tmp_path):
     lines = SHIPPED_OFFICE_FILE.splitlines(keepends=True)
-    remaining = [one for one in lines if not one.startswith(("source =", "confirmed ="))]
+    remaining = [line for line in lines if not line.startswith(("source =", "confirmed ="))]
     write_own_office_file(tmp_path, "".join(remaining))
-    assert not any(one.confirmed or one.source for one in read_office_file("bac-kan", tmp_path).bases)
+    assert not any(basis.confirmed or basis.source for basis in read_office_file("bac-kan", tmp_path).bases)
 
 
 def test_a_provinces_own_office_comes_before_ours(tmp_path):
@@ -171,7 +173,7 @@ def test_a_province_adds_bases_of_its_own_and_leaves_others_out():
     }
     # In English: pursuant to Decision
     assert office.list_legal_basis_texts(today)[-1].startswith("Căn cứ Quyết định"), "laws come first"
-    assert [one.confirmed for one in office.bases if one.source == "Công báo"] == [True]  # the gazette
+    assert [basis.confirmed for basis in office.bases if basis.source == "Công báo"] == [True]  # the gazette
 
 
 def test_only_overrides_are_stored_so_that_the_rest_follows_the_file():
@@ -191,7 +193,11 @@ def test_only_overrides_are_stored_so_that_the_rest_follows_the_file():
         (OwnOffice(committee_symbol="UBND/QĐ"), SymbolFaulty, "committee_symbol"),
         # In English: pursuant to X
         (OwnOffice(bases=(OwnBasis("Căn cứ X", date(2025, 1, 1), date(2024, 1, 1)),)), PeriodReversed, ""),
-        (OwnOffice(left_out=tuple(one.text for one in read_office_file("bac-kan").bases)), BasesMissing, "left_out"),
+        (
+            OwnOffice(left_out=tuple(basis.text for basis in read_office_file("bac-kan").bases)),
+            BasesMissing,
+            "left_out",
+        ),
     ],
 )
 def test_office_settings_that_cannot_be_printed_are_refused(own, refusal, field):

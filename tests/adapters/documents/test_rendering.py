@@ -59,7 +59,9 @@ def test_every_face_is_in_the_file():
     read = pypdf.PdfReader(io.BytesIO(render_paper(DECISION).pdf))
     resources: list[Any] = [page["/Resources"] for page in read.pages]
     faces = [
-        face.get_object()["/DescendantFonts"][0].get_object() for one in resources for face in one["/Font"].values()
+        face.get_object()["/DescendantFonts"][0].get_object()
+        for resource in resources
+        for face in resource["/Font"].values()
     ]
     assert {str(face["/BaseFont"]).split("+")[1].split("-")[0] for face in faces} == {"LiberationSerif"}
     assert all("/FontFile2" in face["/FontDescriptor"].get_object() for face in faces)
@@ -85,8 +87,8 @@ def test_an_annex_bears_the_number_and_day_of_its_decision():
     filled = FIELDS.fill_number_and_date(
         FIELDS.add_empty_fields(rendered), "2051/QĐ-UBND", "Bắc Kạn, ngày 05 tháng 01 năm 2024"
     )
-    given = pypdf.PdfReader(io.BytesIO(filled)).get_form_text_fields()
-    assert given == {
+    field_values = pypdf.PdfReader(io.BytesIO(filled)).get_form_text_fields()
+    assert field_values == {
         "Number": "2051/QĐ-UBND",
         "Date": "Bắc Kạn, ngày 05 tháng 01 năm 2024",  # Bắc Kạn, 5 January 2024
         "AnnexNumber": "2051/QĐ-UBND",

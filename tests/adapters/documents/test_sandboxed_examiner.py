@@ -13,9 +13,9 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture
 def file(tmp_path: Path) -> Path:
-    found = tmp_path / "x.pdf"
-    found.write_bytes(b"%PDF-1.7\n%%EOF\n")
-    return found
+    path = tmp_path / "x.pdf"
+    path.write_bytes(b"%PDF-1.7\n%%EOF\n")
+    return path
 
 
 def test_a_file_that_is_no_pdf_is_reported_as_a_finding(file):

@@ -51,10 +51,10 @@ def test_a_file_over_the_limit_leaves_nothing(store, tmp_path):
 def test_a_stream_that_breaks_leaves_nothing(store, tmp_path):
     class Broken(io.BytesIO):
         def read(self, size: int | None = -1, /) -> bytes:
-            found = super().read(size)
-            if not found:
+            chunk = super().read(size)
+            if not chunk:
                 raise ConnectionResetError
-            return found
+            return chunk
 
     with pytest.raises(ConnectionResetError):
         store.put(Broken(CONTENT), "text/plain", "a", "other")

@@ -76,7 +76,7 @@ async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joi
     extension = {"until": format_days_ahead(days=6), "reason": "Chờ ông An"}
     answer = await leader.post_act("/rounds/2024.vhxh/scoring-extension", extension)
     lines = [json.loads(line) for line in capfd.readouterr().err.splitlines()]
-    (line,) = [one for one in lines if one["event"] == "request.answered"]
+    (line,) = [record for record in lines if record["event"] == "request.answered"]
     assert line["request"] == answer.headers["x-request-id"]
     assert (line["case"], line["status"]) == ("round:2024.vhxh", answer.status_code)
     assert line["code"] == answer.json()["code"]

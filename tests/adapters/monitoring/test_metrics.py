@@ -42,7 +42,7 @@ def test_every_metric_that_is_queried_is_served_with_its_labels(watched):
         served[family.name] = set()  # one of which there is none today
         for sample in family.samples:
             served.setdefault(sample.name, set()).update(sample.labels)
-    queried = {found for query in list_queries() for found in NAMED.findall(query)}
+    queried = {metric for query in list_queries() for metric in NAMED.findall(query)}
     assert len(queried) > 20
     for name, selector in queried:
         assert name in served
@@ -51,7 +51,7 @@ def test_every_metric_that_is_queried_is_served_with_its_labels(watched):
 
 def test_alerts_know_the_troubles_that_there_are():
     wording = tomllib.loads((ROOT / "suyton/wording/en/operation/condition.toml").read_text("utf-8"))
-    [kinds] = [found for one in list_queries() for found in re.findall(r'kind=~"(.+?)"', one)]
+    [kinds] = [pattern for query in list_queries() for pattern in re.findall(r'kind=~"(.+?)"', query)]
     assert set(kinds.split("|")) <= set(wording["condition"])
 
 
@@ -104,7 +104,7 @@ def test_temporals_metrics_are_read_past_an_outgoing_proxy(monkeypatch):
     with serve_text("temporal_num_pollers 1\n") as address, reserve_closed_address() as proxy:
         monkeypatch.setenv("http_proxy", f"http://{proxy}")
         monkeypatch.setenv("no_proxy", "")
-        assert [one.name for one in TemporalMetrics(address).collect()] == ["temporal_num_pollers"]
+        assert [metric.name for metric in TemporalMetrics(address).collect()] == ["temporal_num_pollers"]
 
 
 def test_the_alert_on_failed_replays_leaves_going_back_to_the_upgrade_page():

@@ -35,8 +35,8 @@ def sample_database(database: Database) -> Database:
 
 
 def list_unit_ids(database: Database, **filters: object) -> list[str]:
-    found = database.case_queries.list_nominations(NominationFilter(**filters))  # type: ignore[arg-type]
-    return [item.unit_id for item in found.items]
+    page = database.case_queries.list_nominations(NominationFilter(**filters))  # type: ignore[arg-type]
+    return [case.unit_id for case in page.items]
 
 
 def test_nominations_are_filtered_by_each_field(sample_database):
@@ -82,11 +82,11 @@ def test_paging_shows_every_nomination_once(sample_database, limit):
 
 def test_nominations_are_found_by_their_ids_in_one_query(sample_database):
     listed = sample_database.case_queries.list_nominations(NominationFilter(year=2024)).items
-    ids = [one.id for one in listed]
+    ids = [case.id for case in listed]
     with capture_statements(sample_database.engine) as statements:
-        found = sample_database.case_queries.find_nominations_by_id([*ids, "none"])
-    assert found == {one.id: one for one in listed}
-    assert len(found) > 1
+        cases_by_id = sample_database.case_queries.find_nominations_by_id([*ids, "none"])
+    assert cases_by_id == {case.id: case for case in listed}
+    assert len(cases_by_id) > 1
     assert len(statements) == 1
     assert sample_database.case_queries.find_nominations_by_id([]) == {}
 
@@ -100,8 +100,8 @@ def test_a_cursor_from_elsewhere_is_invalid(sample_database, cursor):
 
 
 def _list_keys(database: Database, **filters: object) -> list[tuple[str, str]]:
-    found = database.case_queries.list_audit_entries(HistoryFilter(**filters))  # type: ignore[arg-type]
-    return [(hashed.entry.account_id, hashed.entry.key) for hashed in found.items]
+    page = database.case_queries.list_audit_entries(HistoryFilter(**filters))  # type: ignore[arg-type]
+    return [(hashed.entry.account_id, hashed.entry.key) for hashed in page.items]
 
 
 def test_history_is_filtered_by_each_field(sample_database):
@@ -179,10 +179,10 @@ def test_rounds_are_filtered_and_paged(database):
     for year in (2022, 2023, 2024):
         database.cases.record_round(samples.build_open_round_step(year))
     first = database.case_queries.list_rounds(limit=2)
-    assert [found.year for found in first.items] == [2024, 2023]
+    assert [round_.year for round_ in first.items] == [2024, 2023]
     rest = database.case_queries.list_rounds(cursor=first.next_cursor, limit=2)
-    assert [found.year for found in rest.items] == [2022]
-    assert [found.year for found in database.case_queries.list_rounds(year=2023).items] == [2023]
+    assert [round_.year for round_ in rest.items] == [2022]
+    assert [round_.year for round_ in database.case_queries.list_rounds(year=2023).items] == [2023]
     assert len(database.case_queries.list_rounds(bloc_id="vhxh").items) == 3
     assert database.case_queries.list_rounds(bloc_id="x").items == ()
 
@@ -235,8 +235,8 @@ def test_a_decision_is_listed_under_the_award_year_of_its_nominations(database):
             samples.alter_step(samples.build_draft_step((case,), decision_id), refers_to=refers_to)
         )
     listed = {
-        one: set(_list_ids(database.case_queries.list_decisions(filters=DecisionFilter(year=one))))
-        for one in (year - 1, year)
+        award_year: set(_list_ids(database.case_queries.list_decisions(filters=DecisionFilter(year=award_year))))
+        for award_year in (year - 1, year)
     }
     assert listed == {year - 1: {"granted", "correction"}, year: {"sent-back"}}
 
@@ -249,10 +249,10 @@ def test_pages_of_an_award_year_merge_its_nominations_with_its_decisions(sample_
     sample_database.cases.record_decision(samples.build_draft_step((case,), "granted"))
     read = partial(sample_database.case_queries.list_audit_entries, oldest_first=oldest_first)
     chains = ("nomination:2023.", case.chain, "decision:granted")
-    expected = [one for one in read(HistoryFilter()).items if one.entry.chain.startswith(chains)]
-    assert {one.entry.chain.partition(":")[0] for one in expected} == {"nomination", "decision"}
+    expected = [link for link in read(HistoryFilter()).items if link.entry.chain.startswith(chains)]
+    assert {link.entry.chain.partition(":")[0] for link in expected} == {"nomination", "decision"}
     pages = list(iterate_pages(partial(read, HistoryFilter(award_year=2023), limit=2)))
-    assert [one for page in pages for one in page] == expected
+    assert [link for page in pages for link in page] == expected
     assert {len(page) for page in pages[:-1]} == {2}
 
 

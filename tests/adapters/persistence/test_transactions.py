@@ -62,7 +62,7 @@ def test_a_write_within_a_snapshot_is_seen_at_once(database):
         before = database.accounts.list_accounts()
         new = Account("moi", "moi", "Người mới")
         database.accounts.save_account(new, None)
-        assert database.accounts.list_accounts() == tuple(sorted((*before, new), key=lambda one: one.id))
+        assert database.accounts.list_accounts() == tuple(sorted((*before, new), key=lambda account: account.id))
 
 
 def test_a_failed_query_leaves_the_snapshot_usable(database):

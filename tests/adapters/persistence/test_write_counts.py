@@ -27,8 +27,8 @@ def count(database, write, *given):
 
 def build_notices_to(*units):
     return [
-        Notice(key=f"k:{one}", role=Role.UNIT_OFFICER, scope_id=one, subject="round:r", code="code", at=NOW)
-        for one in units
+        Notice(key=f"k:{unit_id}", role=Role.UNIT_OFFICER, scope_id=unit_id, subject="round:r", code="code", at=NOW)
+        for unit_id in units
     ]
 
 
@@ -53,7 +53,7 @@ def test_a_step_updates_only_the_columns_that_change(database):
     case = samples.propose(database)
     with capture_statements(database.engine) as sent:
         samples.send_back(database, case)
-    (update,) = (one for one in sent if one.startswith("UPDATE nominations"))
+    (update,) = (statement for statement in sent if statement.startswith("UPDATE nominations"))
     assert "stage=" in update
     assert "unit_id=" not in update
 

@@ -28,7 +28,7 @@ def test_an_allowance_in_a_file_reaches_the_rulebook_and_is_described(tmp_path):
     (allowance,) = packs.packs()[-1].award(MERIT).allowances
     assert (allowance.id, allowance.award_id, allowance.number) == ("communes", MERIT, 0)
     assert allowance.is_within_movement
-    stated = next(one for one in packs.list_editions()[-1].provisions if one.key == "communes")
+    stated = next(provision for provision in packs.list_editions()[-1].provisions if provision.key == "communes")
     assert format_provision(Wording.load(), "en", stated).startswith(
         "All recipients: at most 0 for each proposing unit;"
     )

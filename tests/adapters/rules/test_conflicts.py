@@ -83,7 +83,7 @@ QUOTA = "bloc_ballot.quota = { value = 3}"
 )
 def test_a_file_with_conflicting_rules_loads_and_each_conflict_is_named_once(tmp_path, award_id, rules, variants):
     conflicts = load_rules(tmp_path, award_id, *rules).list_conflicts(TODAY, {"vhxh"})
-    assert [one.facts["variant"] for one in conflicts] == variants
+    assert [conflict.facts["variant"] for conflict in conflicts] == variants
 
 
 @pytest.mark.parametrize("measure", ["attested", "share"])

@@ -42,7 +42,7 @@ def test_stricter_defaults_reach_the_awards_that_have_values_in_the_pack(tmp_pat
 def test_a_value_that_the_file_sets_for_an_award_goes_before_its_default(tmp_path):
     own = f'award.{MERIT}.bloc_ballot.threshold = {{ value = "1/3"}}'
     rulebook = load_newest(tmp_path, 'default.bloc_ballot.threshold = { value = "4/5"}', own)
-    assert [rulebook.award(one).bloc_ballot.threshold for one in (FLAG, MERIT)] == [Ratio(4, 5), Ratio(1, 3)]
+    assert [rulebook.award(award_id).bloc_ballot.threshold for award_id in (FLAG, MERIT)] == [Ratio(4, 5), Ratio(1, 3)]
 
 
 def test_looser_defaults_change_no_national_award(tmp_path):
@@ -77,7 +77,7 @@ def test_bac_ninh_gives_certificates_the_quorum_of_its_regulation():
 
 def test_a_file_whose_defaults_change_nothing_keeps_its_editions(tmp_path):
     packs = load_file(tmp_path, write_rules('default.bloc_ballot.threshold = { value = "1/2"}'))
-    assert [one.pack_id for one in packs.packs()] == [one.pack_id for one in RulePacks.load(overlay="").packs()]
+    assert [pack.pack_id for pack in packs.packs()] == [pack.pack_id for pack in RulePacks.load(overlay="").packs()]
 
 
 def test_a_rule_by_page_for_all_awards_still_replaces_the_files_default(tmp_path):

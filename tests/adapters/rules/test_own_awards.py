@@ -50,7 +50,7 @@ def rulebook():
 
 def test_a_file_adds_an_award_to_every_pack_and_names_the_medal(tmp_path):
     packs = load_file(tmp_path, FILE).packs()
-    assert all(one.award("citizen").is_own for one in packs)
+    assert all(pack.award("citizen").is_own for pack in packs)
     assert calculate_prize(packs[-1].award("citizen"), PERSON, packs[-1], TODAY) == 5_000_000
     assert packs[-1].award("commemorative_medal").name_en == "Kỷ niệm chương “Vì Sơn Hà”"  # a commemorative medal
 
@@ -130,7 +130,7 @@ CLEAN = (Attestation(2026, "never_disciplined"),)
 def test_each_condition_is_judged_over_a_whole_life(rulebook, record, claim, code):
     subject = SubjectRecord("p", PERSON, "P", "u", **{"attestations": CLEAN} | record)
     verdict = judge_eligibility(subject, Claim(CITIZEN.id, 2026, **{"is_foreigner": True} | claim), rulebook)
-    assert [one.code for one in verdict.findings if one.answer != "eligible"] == [code] * bool(code)
+    assert [finding.code for finding in verdict.findings if finding.answer != "eligible"] == [code] * bool(code)
 
 
 @pytest.mark.parametrize(
@@ -151,4 +151,6 @@ def test_a_second_grant_of_a_once_only_award_is_a_violation_of_the_later_case():
     repeats = [Repeat(Repeated.AWARD, Progress.GRANTED, "b")]
     day = timedelta(days=1)
     assert not list(verify_awarded_once(case, repeats, {"b": case.stage_since + day}))
-    assert [one.invariant for one in verify_awarded_once(case, repeats, {"b": case.stage_since - day})] == ["once_only"]
+    assert [violation.invariant for violation in verify_awarded_once(case, repeats, {"b": case.stage_since - day})] == [
+        "once_only"
+    ]

@@ -46,8 +46,8 @@ def build_own_rule(name: str, *value: str, award_id: str = "") -> OwnRule:
 
 def build_own_rules(*rules: OwnRule | OwnDay) -> OwnRules:
     own = OwnRules()
-    for one in rules:
-        own = own.with_override(one)
+    for rule in rules:
+        own = own.with_override(rule)
     return own
 
 
@@ -61,15 +61,18 @@ def build_latest_pack_with(*rules: OwnRule | OwnDay) -> Rulebook:
 
 @pytest.mark.parametrize("known", SETTABLE_RULES.values(), ids=lambda known: known.rule)
 def test_a_packs_values_can_be_entered_as_a_provinces_own_rules(known):
-    by_path = {one.path: one for one in LATEST.provisions}
+    by_path = {provision.path: provision for provision in LATEST.provisions}
     awards = list_awards_for_rule(known, (*LATEST.award_ids, "own"), by_path, ["own"]) if known.is_set_per_award else ()
-    found = {build_rule_path(known.rule, one): one for one in (*awards, *[""] * known.can_be_set_for_all_awards)}
-    found |= {} if known.is_set_per_award else {known.rule: ""}
-    for path, award_id in found.items():
+    award_ids_by_path = {
+        build_rule_path(known.rule, award_id): award_id
+        for award_id in (*awards, *[""] * known.can_be_set_for_all_awards)
+    }
+    award_ids_by_path |= {} if known.is_set_per_award else {known.rule: ""}
+    for path, award_id in award_ids_by_path.items():
         if there := by_path.get(path):
             again = describe_rule_without_citation(known.rule, award_id, format_as_form_values(known, there))
             assert (again.path, again.code, again.facts) == (path, there.code, there.facts)
-    assert found
+    assert award_ids_by_path
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -85,18 +88,18 @@ def test_every_rule_and_each_of_its_values_has_words(language):
 
 def test_a_rule_for_all_awards_holds_for_each_unless_the_state_asks_for_more():
     rulebook = build_latest_pack_with(build_own_rule("council_ballot.threshold", "4/5"))
-    shares = {one.id: one.council_ballot.threshold for one in rulebook.awards}
+    shares = {award.id: award.council_ballot.threshold for award in rulebook.awards}
     assert shares[MERIT] == shares[FLAG] == Ratio(4, 5)
     assert shares[FIGHTER] == Ratio(9, 10)
 
 
 def test_one_award_may_have_a_rule_of_its_own_in_whatever_order_they_are_set():
-    one = build_own_rule("council_ballot.quorum", "4/5", award_id=FLAG)
-    every = build_own_rule("council_ballot.quorum", "3/4")
-    for rules in ((one, every), (every, one)):
+    flag_rule = build_own_rule("council_ballot.quorum", "4/5", award_id=FLAG)
+    general_rule = build_own_rule("council_ballot.quorum", "3/4")
+    for rules in ((flag_rule, general_rule), (general_rule, flag_rule)):
         rulebook = build_latest_pack_with(*rules)
-        found = [rulebook.award(award).council_ballot.quorum for award in (FLAG, MERIT)]
-        assert found == [Ratio(4, 5), Ratio(3, 4)]
+        quorums = [rulebook.award(award).council_ballot.quorum for award in (FLAG, MERIT)]
+        assert quorums == [Ratio(4, 5), Ratio(3, 4)]
 
 
 def test_the_extra_value_of_an_own_rule_applies_together_with_that_rule():
@@ -133,7 +136,7 @@ def test_the_extra_value_of_an_own_rule_applies_together_with_that_rule():
         (build_own_rule("route.sudden", "appraisal", "decision", award_id=FLAG), AwardUnknown),
         (build_own_rule("decided_by", "chairman", award_id=FLAG), Unknown),
     ],
-    ids=lambda one: one.key if isinstance(one, OwnRule) else "",
+    ids=lambda parameter: parameter.key if isinstance(parameter, OwnRule) else "",
 )
 def test_a_rule_that_the_state_does_not_allow_is_refused_by_its_kind(wrong, refusal):
     with pytest.raises(refusal):
@@ -163,23 +166,25 @@ def test_a_rule_that_a_newer_law_forbids_is_skipped_and_reported_and_blocks_noth
 
 def test_the_same_rules_are_the_same_edition_and_none_of_ones_own_is_the_states():
     first = build_own_rule("council_ballot.quorum", "3/4")
-    names = [one.id for one in preview_own_rules(first).list_editions()]
-    assert names == [one.id for one in preview_own_rules(first).list_editions()]
-    assert set(names).isdisjoint(one.id for one in PACKS.list_editions())
+    names = [edition.id for edition in preview_own_rules(first).list_editions()]
+    assert names == [edition.id for edition in preview_own_rules(first).list_editions()]
+    assert set(names).isdisjoint(edition.id for edition in PACKS.list_editions())
     elsewhere = replace(first, citation=Citation("Quy chế", confirmed=False))
     cited = preview_own_rules(elsewhere).list_editions()
-    assert [one.id for one in cited] == names, "they may share a list"
+    assert [edition.id for edition in cited] == names, "they may share a list"
     assert cited[-1].sha256 != preview_own_rules(first).list_editions()[-1].sha256
     day = OwnDay(date(2027, 6, 11), is_worked=False, occasion="Lễ", citation=SOURCE)
-    assert [one.id for one in preview_own_rules(day).list_editions()] == [one.id for one in PACKS.list_editions()]
+    assert [edition.id for edition in preview_own_rules(day).list_editions()] == [
+        edition.id for edition in PACKS.list_editions()
+    ]
 
 
 def test_a_change_names_its_source_and_who_says_so():
     after = preview_own_rules(build_own_rule("limit.signing_limit_working_days", "3")).list_editions()[-1]
-    (found,) = list_edition_differences(LATEST, after)
-    assert found.after is not None
-    assert (found.after.source, found.after.confirmed) == (SOURCE.source, True)
-    assert found.after.origin is Origin.PAGE
+    (difference,) = list_edition_differences(LATEST, after)
+    assert difference.after is not None
+    assert (difference.after.source, difference.after.confirmed) == (SOURCE.source, True)
+    assert difference.after.origin is Origin.PAGE
 
 
 def test_a_day_of_the_provinces_own_takes_precedence():
@@ -190,20 +195,20 @@ def test_a_day_of_the_provinces_own_takes_precedence():
         OwnDay(sunday, is_worked=True, occasion="Làm bù", citation=SOURCE),
     )
     rulebook = build_latest_pack_with(*days)
-    assert [is_working_day(one, rulebook) for one in (friday, sunday)] == [False, True]
-    assert [is_working_day(one, PACKS.packs()[-1]) for one in (friday, sunday)] == [True, False]
+    assert [is_working_day(day, rulebook) for day in (friday, sunday)] == [False, True]
+    assert [is_working_day(day, PACKS.packs()[-1]) for day in (friday, sunday)] == [True, False]
 
 
 def test_setting_the_same_again_says_so():
-    one = build_own_rule("council_ballot.quorum", "3/4")
+    rule = build_own_rule("council_ballot.quorum", "3/4")
     with pytest.raises(RuleAlreadySet):
-        build_own_rules(one, one)
+        build_own_rules(rule, rule)
 
 
 def test_another_way_asks_for_the_papers_that_the_old_one_did():
     ours = build_own_rule("route.sudden", "appraisal", "council", "decision", award_id=MERIT)
     before, after = (
-        next(one for one in packs.packs()[-1].award(MERIT).routes if one.kind == "sudden")
+        next(route for route in packs.packs()[-1].award(MERIT).routes if route.kind == "sudden")
         for packs in (PACKS, preview_own_rules(ours))
     )
     assert after.stations == ours.value != before.stations
@@ -218,7 +223,7 @@ def test_a_prize_is_written_with_a_comma_or_a_point():
 
 def test_a_prize_of_ones_own_goes_with_the_same_order():
     rulebook = build_latest_pack_with(build_own_rule("prize.collective", "20; 15; 9", award_id="state_order"))
-    order = next(one for one in rulebook.award("state_order").orders if one.endswith("Lao động” hạng Nhất"))
+    order = next(name for name in rulebook.award("state_order").orders if name.endswith("Lao động” hạng Nhất"))
     unit = SubjectKind.COLLECTIVE
     assert calculate_prize(rulebook.award("state_order"), unit, rulebook, TODAY, order) == 50_600_000
 
@@ -230,12 +235,15 @@ def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition(
 
     own = build_own_rules(wage("2.750.000", "2027-07-01"), wage("3000000", "2028-07-01"))
     packs = PACKS.proposed("", own, TODAY)
-    paid = [one.vnd for one in packs.packs()[-1].base_wages]
+    paid = [base_wage.vnd for base_wage in packs.packs()[-1].base_wages]
     assert paid == [1_490_000, 1_800_000, 2_340_000, 2_530_000, 2_750_000, 3_000_000]
-    editions = [(one.id, one.sha256) for one in packs.list_editions()]
-    assert editions == [(one.id, one.sha256) for one in PACKS.list_editions()], "they may share a list"
+    editions = [(edition.id, edition.sha256) for edition in packs.list_editions()]
+    assert editions == [(edition.id, edition.sha256) for edition in PACKS.list_editions()], "they may share a list"
     after = own.without_override(own.get_rule("money.base_wage.2027-07-01", ""))
-    assert [one.vnd for one in PACKS.apply_province_rules(after).packs()[-1].base_wages] == [*paid[:4], paid[5]]
+    assert [base_wage.vnd for base_wage in PACKS.apply_province_rules(after).packs()[-1].base_wages] == [
+        *paid[:4],
+        paid[5],
+    ]
     for wrong in (wage("2,75", "2027-07-01"), wage("2750000", "1/7/2027"), wage("2750000", "")):
         with pytest.raises(RuleValueWrong):
             preview_own_rules(wrong)
@@ -259,8 +267,8 @@ def test_a_year_that_ended_is_worked_on_first_until_a_day_that_the_province_sets
     packs = preview_own_rules(build_own_rule("policy.last_year_until", "28/2", "1"))
     assert packs.list_open_award_years(date(2027, 2, 28)) == (2026, 2027)
     assert packs.list_open_award_years(date(2027, 3, 1)) == (2027,)
-    editions = [(one.id, one.sha256) for one in packs.list_editions()]
-    assert editions == [(one.id, one.sha256) for one in PACKS.list_editions()], "they may share a list"
+    editions = [(edition.id, edition.sha256) for edition in packs.list_editions()]
+    assert editions == [(edition.id, edition.sha256) for edition in PACKS.list_editions()], "they may share a list"
 
 
 def test_the_maximum_score_is_listed_last_with_the_scales_of_the_blocs():

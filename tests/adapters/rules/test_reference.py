@@ -38,13 +38,13 @@ def find_table(path):
 
 @pytest.mark.slow
 def test_the_parser_asks_for_the_keys_of_the_reference_and_no_others(monkeypatch):
-    asked = {}
+    requested_keys = {}
 
     def record(method):
         def ask(section, name, *arguments):
             if not section.file.startswith("calendar/"):
                 table = find_table(section.path)
-                asked.setdefault(id(table), (table, set()))[1].add(name)
+                requested_keys.setdefault(id(table), (table, set()))[1].add(name)
             return method(section, name, *arguments)
 
         return ask
@@ -53,11 +53,11 @@ def test_the_parser_asks_for_the_keys_of_the_reference_and_no_others(monkeypatch
         monkeypatch.setattr(Section, method, record(getattr(Section, method)))
     for file in (
         "son-ha",
-        *(str(FILES / f"{one}.toml") for one in ("bac-ninh", "hung-yen", "ha-noi-honorary-citizen")),
+        *(str(FILES / f"{name}.toml") for name in ("bac-ninh", "hung-yen", "ha-noi-honorary-citizen")),
     ):
         RulePacks.load(BUILT_IN_RULES_DIR, file)
 
-    titled = {table.title: (set(table.all_keys), names) for table, names in asked.values() if table.title}
+    titled = {table.title: (set(table.all_keys), names) for table, names in requested_keys.values() if table.title}
     assert len(titled) >= 15
     for title, (listed, names) in titled.items():
         # The parser reads ballots and policies by the keys that are there, so it does not ask for the others.

@@ -52,11 +52,11 @@ def test_the_calendar_reaches_beyond_the_years_whose_swaps_are_known(packs):
     assert calendar.years[-1] == 2030
     assert calendar.days_worked == WORKED
     assert date(2029, 2, 13) in calendar.days_off, "Tết of 2029"
-    assert all(one.citation.source for one in calendar.announced)
+    assert all(announcement.citation.source for announcement in calendar.announced)
 
 
 def test_a_province_has_days_of_its_own_and_its_neighbour_has_not():
-    theirs, ours = (RulePacks.load(overlay=one).packs()[-1] for one in ("son-ha", "bac-kan"))
+    theirs, ours = (RulePacks.load(overlay=overlay).packs()[-1] for overlay in ("son-ha", "bac-kan"))
     assert not is_working_day(FOUNDING, theirs)
     assert is_working_day(FOUNDING + timedelta(days=1), theirs)
     assert is_working_day(FOUNDING, ours)

@@ -22,27 +22,29 @@ CALLED_OTHERWISE = {"route", "prize", "ground", "requirement", "base_wage", "unc
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-@pytest.mark.parametrize("edition", [*EDITIONS, *ELSEWHERE], ids=lambda one: one.id)
+@pytest.mark.parametrize("edition", [*EDITIONS, *ELSEWHERE], ids=lambda edition: edition.id)
 def test_each_provision_is_described_with_its_own_facts_and_has_a_name(edition, language):
-    for one in edition.provisions:
-        assert "{" not in WORDING.format_message(language, f"provision.{one.code}", **dict(one.facts)), one
-        if one.provision_topic not in CALLED_OTHERWISE and not one.path.startswith("money."):
-            assert WORDING.has_message(language, f"rule_name.{one.key}"), one.path
+    for provision in edition.provisions:
+        assert "{" not in WORDING.format_message(language, f"provision.{provision.code}", **dict(provision.facts)), (
+            provision
+        )
+        if provision.provision_topic not in CALLED_OTHERWISE and not provision.path.startswith("money."):
+            assert WORDING.has_message(language, f"rule_name.{provision.key}"), provision.path
 
 
-@pytest.mark.parametrize("edition", EDITIONS, ids=lambda one: one.id)
+@pytest.mark.parametrize("edition", EDITIONS, ids=lambda edition: edition.id)
 def test_an_edition_is_the_one_that_judges_cases(edition):
-    rulebook = next(one for one in PACKS.packs() if one.pack_id == edition.id)
+    rulebook = next(pack for pack in PACKS.packs() if pack.pack_id == edition.id)
     assert rulebook.pack_sha256 == edition.sha256
     assert tuple(award.id for award in rulebook.awards) == edition.award_ids
 
 
-@pytest.mark.parametrize("edition", EDITIONS, ids=lambda one: one.id)
+@pytest.mark.parametrize("edition", EDITIONS, ids=lambda edition: edition.id)
 def test_an_award_is_shown_with_what_holds_by_default_and_nothing_twice(edition):
     for award_id in edition.award_ids:
-        found = [one.path_without_prefix for one in edition.list_award_provisions(award_id)]
-        assert len(found) == len(set(found))
-        assert {"decided_by", "dossier", "council_ballot.threshold", "bloc_ballot.quorum"} <= set(found)
+        paths = [provision.path_without_prefix for provision in edition.list_award_provisions(award_id)]
+        assert len(paths) == len(set(paths))
+        assert {"decided_by", "dossier", "council_ballot.threshold", "bloc_ballot.quorum"} <= set(paths)
 
 
 def test_an_edition_or_award_that_is_not_there_is_unknown():
@@ -53,13 +55,13 @@ def test_an_edition_or_award_that_is_not_there_is_unknown():
 
 
 def test_packs_differ_by_content_and_not_by_source():
-    borrowed = tuple(replace(one, its_own=False, note="moved") for one in OLD.provisions)
+    borrowed = tuple(replace(provision, its_own=False, note="moved") for provision in OLD.provisions)
     assert list_edition_differences(OLD, replace(OLD, provisions=borrowed)) == ()
     first = OLD.provisions[0]
     other = replace(first, facts=(("value", "99"),))
     changed = replace(OLD, provisions=(other, *OLD.provisions[1:]))
-    (found,) = list_edition_differences(OLD, changed)
-    assert (found.path, found.before, found.after) == (first.path, first, other)
+    (difference,) = list_edition_differences(OLD, changed)
+    assert (difference.path, difference.before, difference.after) == (first.path, first, other)
 
 
 def test_a_provision_of_only_one_pack_is_compared_with_nothing():
@@ -73,8 +75,8 @@ def test_a_provision_of_only_one_pack_is_compared_with_nothing():
 def test_a_check_names_its_text_and_says_whether_that_was_amended_since():
     def describe(pack, path):
         edition, _ = RulePacks.load().read("", pack)
-        (found,) = (one for one in edition.provisions if one.path == f"award.{path}")
-        return found.checked_against, found.is_text_amended
+        (provision,) = (candidate for candidate in edition.provisions if candidate.path == f"award.{path}")
+        return provision.checked_against, provision.is_text_amended
 
     law = "Luật 06/2022/QH15"
     assert describe("2025-07", "provincial_emulation_flag.decided_by") == (law, False)

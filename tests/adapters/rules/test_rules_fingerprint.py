@@ -71,6 +71,6 @@ def test_a_field_that_a_term_gets_later_counts_only_once_it_is_set(term):
 
 
 def test_a_note_or_a_file_is_not_hashed_but_a_phrase_is():
-    found = Provision(value=1, citation=SOURCE, phrase="phrase", note="note", file="file")
-    assert hash_with(replace(found, note="", file="")) == hash_with(found)
-    assert hash_with(replace(found, phrase="")) != hash_with(found)
+    provision = Provision(value=1, citation=SOURCE, phrase="phrase", note="note", file="file")
+    assert hash_with(replace(provision, note="", file="")) == hash_with(provision)
+    assert hash_with(replace(provision, phrase="")) != hash_with(provision)

@@ -163,7 +163,7 @@ def test_a_day_that_no_pack_covers_has_no_rules(packs):
 
 
 def test_a_second_province_overrides_quorum_route_cut_off_and_limits():
-    ours, theirs = (RulePacks.load(overlay=one).select_rulebook_for_year(2024) for one in ("bac-kan", "son-ha"))
+    ours, theirs = (RulePacks.load(overlay=overlay).select_rulebook_for_year(2024) for overlay in ("bac-kan", "son-ha"))
     assert ours.award(FLAG).council_ballot.quorum == Ratio(4, 5)
     assert theirs.award(FLAG).council_ballot.quorum == Ratio(3, 4)
     assert Station.COUNCIL in ours.award(CERTIFICATE).route(CommendationKind.MERIT)

@@ -33,9 +33,9 @@ def test_a_clause_cited_from_the_law_says_what_the_pack_quotes(source, phrase):
 def test_every_order_and_medal_of_the_law_can_be_asked_for():
     lists = "\n".join(read_cited_text(f"{LAW} Điều {article} khoản 2") for article in (33, 54))
     listed = [
-        f"{name} {one}".strip()
+        f"{name} {class_name}".strip()
         for name, classes in re.findall(r"\) (“.+?”)(.*)[;.]", lists)
-        for one in re.findall(r"hạng \w+", classes) or [""]
+        for class_name in re.findall(r"hạng \w+", classes) or [""]
     ]
     assert len(listed) == 26
     for rulebook in load_rule_packs().packs()[1:]:

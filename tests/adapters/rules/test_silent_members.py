@@ -30,7 +30,7 @@ def load_from_page():
 
 def count_with_three_silent(rulebook, *award_ids):
     case = build_sitting(SittingStage.VOTING)
-    agenda = tuple(replace(case.agenda[0], nomination_id=one, award_id=one) for one in award_ids)
+    agenda = tuple(replace(case.agenda[0], nomination_id=award_id, award_id=award_id) for award_id in award_ids)
     present = tuple(seat.account_id for seat in case.seats[:12])
     return count_electorate(replace(case, agenda=agenda, present=present), rulebook)
 
@@ -39,16 +39,16 @@ def count_with_three_silent(rulebook, *award_ids):
 def test_an_agenda_with_a_flag_or_a_fighter_is_counted_over_all_members(load):
     rulebook = load()
     agendas = ([FLAG], [FIGHTER], [MERIT, FLAG], [MERIT])
-    assert [count_with_three_silent(rulebook, *one) for one in agendas] == [15, 15, 15, 12]
+    assert [count_with_three_silent(rulebook, *agenda) for agenda in agendas] == [15, 15, 15, 12]
 
 
 def test_an_older_case_keeps_its_count_and_shares_no_sitting_that_would_change_it():
     new = load_from_file()
-    old = new.with_awards(replace(one, counts_all_members=None) for one in new.awards)
+    old = new.with_awards(replace(award, counts_all_members=None) for award in new.awards)
     assert count_with_three_silent(old, FLAG) == 12
 
     def can_share(*cases):
-        return not any(sharing.list_sitting_refusals(CaseRules(*one) for one in cases))
+        return not any(sharing.list_sitting_refusals(CaseRules(*case) for case in cases))
 
     assert can_share((new, MERIT), (new, FLAG))
     assert can_share((old, FLAG), (old, MERIT), (new, MERIT))

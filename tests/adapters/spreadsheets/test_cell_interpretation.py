@@ -26,14 +26,14 @@ def parse_sheets(kind, book, **answers):
 
 def build_births(births, number_format):
     # In English: LĐTT: Advanced Worker
-    book = build_workbook(["Họ và tên", "Ngày sinh", "Đề nghị"], *(["Lê Văn An", one, "LĐTT"] for one in births))
+    book = build_workbook(["Họ và tên", "Ngày sinh", "Đề nghị"], *(["Lê Văn An", birth, "LĐTT"] for birth in births))
     for (cell,) in book.active.iter_rows(min_row=2, min_col=2, max_col=2):
         cell.number_format = number_format
     return book
 
 
 def list_date_questions(filled):
-    return [one.text for one in filled.questions if one.field in {"day_order", "birth"}]
+    return [question.text for question in filled.questions if question.field in {"day_order", "birth"}]
 
 
 @pytest.mark.parametrize(
@@ -46,12 +46,14 @@ def list_date_questions(filled):
 )
 def test_a_column_that_can_be_read_in_two_ways_is_asked_about_once(births, number_format):
     book = build_births(births, number_format)
-    asked = "Ngày sinh: 03/04/1985"
+    question_text = "Ngày sinh: 03/04/1985"
     filled = parse_sheets("proposals", book)
-    assert [(one.text, one.value) for one in filled.questions if one.field == "day_order"] == [(asked, "")]
+    assert [(question.text, question.value) for question in filled.questions if question.field == "day_order"] == [
+        (question_text, "")
+    ]
     assert [fault.place for fault in filled.rows[0].faults] == ["Sheet!B2"]
     day_first, month_first = (
-        parse_sheets("proposals", book, day_order={asked: one}) for one in ("day_first", "month_first")
+        parse_sheets("proposals", book, day_order={question_text: order}) for order in ("day_first", "month_first")
     )
     assert pick_fields(day_first, "birth")[:2] == ["03/04/1985", "01/02/1990"]
     assert pick_fields(month_first, "birth")[:2] == ["04/03/1985", "02/01/1990"]
@@ -60,11 +62,13 @@ def test_a_column_that_can_be_read_in_two_ways_is_asked_about_once(births, numbe
 @pytest.mark.parametrize("number_format", ["mm/dd/yyyy", "m/d/yy"])
 def test_real_dates_that_are_shown_with_the_month_first_are_guessed_to_be_as_they_are_stored(number_format):
     book = build_births([date(1985, 3, 4), date(1990, 1, 2)], number_format)
-    asked = "Ngày sinh: 03/04/1985"
+    question_text = "Ngày sinh: 03/04/1985"
     filled = parse_sheets("proposals", book)
-    assert [(one.text, one.guess) for one in filled.questions if one.field == "day_order"] == [(asked, "month_first")]
+    assert [(question.text, question.guess) for question in filled.questions if question.field == "day_order"] == [
+        (question_text, "month_first")
+    ]
     assert pick_fields(filled, "birth") == ["04/03/1985", "02/01/1990"]
-    assert pick_fields(parse_sheets("proposals", book, day_order={asked: "day_first"}), "birth") == [
+    assert pick_fields(parse_sheets("proposals", book, day_order={question_text: "day_first"}), "birth") == [
         "03/04/1985",
         "01/02/1990",
     ]
@@ -72,8 +76,8 @@ def test_real_dates_that_are_shown_with_the_month_first_are_guessed_to_be_as_the
 
 def test_the_dates_of_a_mixed_column_can_be_answered_one_by_one():
     book = build_births(["03/04/1985", "25/11/1979", "11/25/1979"], "@")
-    asked = list_date_questions(parse_sheets("proposals", book, day_order={"Ngày sinh: 03/04/1985": "each_date"}))
-    assert "03/04/1985 (d/m?)" in asked
+    questions = list_date_questions(parse_sheets("proposals", book, day_order={"Ngày sinh: 03/04/1985": "each_date"}))
+    assert "03/04/1985 (d/m?)" in questions
     assert (
         pick_fields(parse_sheets("proposals", book, birth={"03/04/1985 (d/m?)": "04/03/1985"}), "birth")[0]
         == "04/03/1985"
@@ -97,7 +101,7 @@ def test_a_stored_date_whose_order_the_sheet_shows_needs_no_answer(other, number
 def test_the_order_is_a_guess_if_no_date_in_excels_default_format_tells_it():
     book = build_births([date(1985, 3, 4), date(1990, 1, 2)], EXCELS_DEFAULT)
     filled = parse_sheets("proposals", book)
-    [question] = (one for one in filled.questions if one.field == "day_order")
+    [question] = (question for question in filled.questions if question.field == "day_order")
     assert (question.guess, pick_fields(filled, "birth")) == ("day_first", ["04/03/1985", "02/01/1990"])
     assert [error for entry in filled.rows for error in entry.faults] == []
     answered = parse_sheets("proposals", book, day_order={question.text: "month_first"})
@@ -118,12 +122,12 @@ def test_the_order_of_a_date_in_an_ods_file_is_that_of_its_text(shown, style):
 )
 def test_dates_typed_into_an_american_excel_are_read_as_they_were_meant(days, number_format):
     meant = [date(1979, 11, 25), *days]
-    stored = [date(one.year, one.day, one.month) if one.day <= 12 else f"{one:%d/%m/%Y}" for one in meant]
+    stored = [date(day.year, day.day, day.month) if day.day <= 12 else f"{day:%d/%m/%Y}" for day in meant]
     book = build_births(stored, number_format)
-    asked = list_date_questions(parse_sheets("proposals", book))
-    assert len(asked) <= 1
-    filled = parse_sheets("proposals", book, day_order=dict.fromkeys(asked, "day_first"))
-    assert pick_fields(filled, "birth") == [f"{one:%d/%m/%Y}" for one in meant]
+    questions = list_date_questions(parse_sheets("proposals", book))
+    assert len(questions) <= 1
+    filled = parse_sheets("proposals", book, day_order=dict.fromkeys(questions, "day_first"))
+    assert pick_fields(filled, "birth") == [f"{day:%d/%m/%Y}" for day in meant]
 
 
 @pytest.mark.slow
@@ -159,7 +163,7 @@ def test_an_empty_cell_is_empty_or_a_guess_and_never_a_guess_in_a_column_that_re
     above = ""
     for bloc, entry in zip(blocs, filled.rows, strict=True):
         above = bloc or (above if len(set(written)) == len(written) else "")
-        guesses = [one.guess for one in entry.questions if one.field == "bloc"]
+        guesses = [question.guess for question in entry.questions if question.field == "bloc"]
         assert (entry.values["bloc"], guesses) == (above, [above] if above and not bloc else [])
 
 

@@ -61,15 +61,15 @@ def test_a_list_filled_before_its_choices_were_renamed_is_still_read(offered):
 
 
 def test_the_wording_has_the_current_label_of_each_renamed_choice_and_not_its_old_one():
-    said = {sentence for language in LANGUAGES for sentence in WORDING.sentences[language].values()}
-    assert set(RENAMED.values()) <= said
-    assert said.isdisjoint(RENAMED)
+    sentences = {sentence for language in LANGUAGES for sentence in WORDING.sentences[language].values()}
+    assert set(RENAMED.values()) <= sentences
+    assert sentences.isdisjoint(RENAMED)
 
 
 def test_a_word_that_was_never_a_choice_is_named_by_its_cell():
-    asked = build_choice_column("Auditor", "role.auditor")
+    column = build_choice_column("Auditor", "role.auditor")
     filled = build_import_template_xlsx(
-        ("List", "Options"), hint="", columns=[asked], rows=[{"asked": "Người kiểm tra sổ"}]
+        ("List", "Options"), hint="", columns=[column], rows=[{"asked": "Người kiểm tra sổ"}]
     )
-    (row,) = entry_reading.parse_spreadsheet(BytesIO(filled), SpreadsheetFormat([asked])).rows
-    assert [(one.place, one.sentence) for one in row.faults] == [("List!A4", "cell_fault.no_choice")]
+    (row,) = entry_reading.parse_spreadsheet(BytesIO(filled), SpreadsheetFormat([column])).rows
+    assert [(fault.place, fault.sentence) for fault in row.faults] == [("List!A4", "cell_fault.no_choice")]

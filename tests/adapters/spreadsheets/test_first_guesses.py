@@ -157,8 +157,8 @@ def test_an_award_is_known_with_its_giver_or_asked_about(text, award):
 def test_a_post_and_a_workplace_give_the_occupation(post, workplace, occupation):
     text = f"Họ tên|Chức vụ|Đơn vị công tác|Danh hiệu\nLê Văn An|{post}|{workplace}|LĐTT"  # LĐTT: Advanced Worker
     [row] = parse_book("proposals", build_book(text)).rows
-    found = [row.values[name] for name in ("post", "address", "occupation")]
-    assert found == [post, workplace, occupation]
+    values = [row.values[name] for name in ("post", "address", "occupation")]
+    assert values == [post, workplace, occupation]
 
 
 def test_groups_and_names_tell_collectives_from_people():
@@ -220,8 +220,8 @@ def test_hidden_and_struck_rows_are_skipped_until_they_are_ticked():
 def test_corrected_headings_and_answers_serve_for_the_next_list():
     text = "Bảng kê|năm 2026\nNgười|Mục xin\nLê Văn An|Loại A\nLê Văn Ba|Loại A\nLê Văn Tư|Loại B"
     table = TableMapping(header_row=2, columns={"B": "award_id"})
-    asked = parse_book("proposals", build_book(text), SpreadsheetMapping((table,))).questions
-    assert [(one.text, one.rows) for one in asked if one.text] == [("Loại A", 2), ("Loại B", 1)]
+    questions = parse_book("proposals", build_book(text), SpreadsheetMapping((table,))).questions
+    assert [(question.text, question.rows) for question in questions if question.text] == [("Loại A", 2), ("Loại B", 1)]
     answers = {"award_id": {"Loại A": WORKER, "Loại B": "-"}, "summary": {"": "Tốt"}}
     filled = parse_book("proposals", build_book(text), SpreadsheetMapping((table,), answers))
     assert pick_fields(filled, "award_id summary") == [f"{WORKER}|Tốt"] * 2  # good
@@ -302,7 +302,7 @@ def test_a_role_and_its_unit_stand_in_one_column_or_in_two():
 def test_the_clerk_of_a_department_is_not_made_the_clerk_of_the_province(cells):
     filled = parse_book("people", build_book(f"Họ tên|Đơn vị|Vai trò\nHà Thị Tư|{cells}"))
     # In English: records clerk, health department
-    assert [(one.text, one.value) for one in filled.questions] == [("Văn thư, Sở Y tế", "")]
+    assert [(question.text, question.value) for question in filled.questions] == [("Văn thư, Sở Y tế", "")]
 
 
 def test_a_school_list_gives_its_award_in_the_title_and_withdraws_in_a_remark():

@@ -25,5 +25,5 @@ def test_a_vietnamese_excel_finds_its_columns_and_programs_find_commas():
     for separator in ";,":
         out = BytesIO()
         write_csv(out, title="", headings=("Đơn vị", "Điểm"), rows=[("Sở Y tế", 98)], separator=separator)
-        said = f"Đơn vị{separator}Điểm\r\nSở Y tế{separator}98\r\n"
-        assert out.getvalue() == said.encode("utf-8-sig")
+        expected_text = f"Đơn vị{separator}Điểm\r\nSở Y tế{separator}98\r\n"
+        assert out.getvalue() == expected_text.encode("utf-8-sig")

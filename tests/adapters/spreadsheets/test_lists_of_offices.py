@@ -52,7 +52,7 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
         second.append([1, "Ma Văn Tú", "“Lao động tiên tiến”", "Đỡ đẻ 12 ca"])
 
     filled = parse_list(build_workbook_file(fill))
-    assert [(*one.values.values(), one.faults) for one in filled.rows] == [
+    assert [(*row.values.values(), row.faults) for row in filled.rows] == [
         ("Nguyễn Thị Lan", "advanced_worker", "Mổ 300 ca", []),  # 300 operations
         ("Trần Văn Bình", "advanced_worker", "Trực 40 đêm", []),  # 40 night shifts
         ("Lê Thị Hoa", "grassroots_emulation_fighter", "Hai sáng kiến", []),  # two initiatives
@@ -77,7 +77,7 @@ def test_totals_notes_and_signatures_below_a_list_of_units_are_skipped():
         UNITS,
     )
     # In English: a power corporation; the provincial police
-    assert [one.values["name"] for one in filled.rows] == ["Sở Y tế", "Tổng công ty Điện lực", "Công an tỉnh"]
+    assert [row.values["name"] for row in filled.rows] == ["Sở Y tế", "Tổng công ty Điện lực", "Công an tỉnh"]
     assert len(list_skipped(filled)) == 3
 
 
@@ -100,7 +100,7 @@ def test_a_cell_is_what_a_person_sees():
         page["C7"].font = Font(name=".VnTime")
 
     rows = parse_list(build_workbook_file(fill)).rows
-    assert [one.values["deed"] for one in rows[:6]] == [
+    assert [row.values["deed"] for row in rows[:6]] == [
         "01/07/2026",
         "98,5%",
         "17,3",
@@ -108,13 +108,13 @@ def test_a_cell_is_what_a_person_sees():
         "Dòng một\nDòng hai",  # line one, line two
         "Hoàn thành",  # completed
     ]
-    assert [one.faults[0].sentence for one in rows[6:]] == ["cell_fault.error", "cell_fault.formula"]
+    assert [row.faults[0].sentence for row in rows[6:]] == ["cell_fault.error", "cell_fault.formula"]
 
 
 def build_opendocument() -> bytes:
     """As LibreOffice writes it: what is alike once, a million empty rows at the end."""
     names = " ".join(
-        f'xmlns:{one}="urn:oasis:names:tc:opendocument:xmlns:{one}:1.0"' for one in ("office", "table", "text")
+        f'xmlns:{prefix}="urn:oasis:names:tc:opendocument:xmlns:{prefix}:1.0"' for prefix in ("office", "table", "text")
     )
 
     def cell(text: str, more: str = "") -> str:
@@ -161,7 +161,7 @@ def test_other_formats_say_the_same(content):
 
 def test_a_workbook_of_excel_97_is_read_with_its_fonts_merged_cells_and_formats():
     old = (Path(__file__).parent / "files" / "excel-97.xls").read_bytes()
-    assert [(*one.values.values(),) for one in parse_list(old).rows] == [
+    assert [(*row.values.values(),) for row in parse_list(old).rows] == [
         ("Nguyễn Thị Lan", "advanced_worker", "01/07/2026"),
         ("Trần Văn Bình", "advanced_worker", "98%"),
         ("Lê Thị Hoa", "advanced_worker", "17,3"),
@@ -189,5 +189,5 @@ def test_the_error_for_a_missing_value_names_the_column_that_the_list_lacks():
 
 def test_a_name_is_one_line_and_a_number_alone_is_nobody():
     filled = parse_list(build_table_file(["TT", "Tên đơn vị"], [1, "Sở Khoa học\nvà Công nghệ"], [2], ["Hết"]), UNITS)
-    assert [one.values["name"] for one in filled.rows] == ["Sở Khoa học và Công nghệ"]
+    assert [row.values["name"] for row in filled.rows] == ["Sở Khoa học và Công nghệ"]
     assert list_skipped(filled) == ["Hết"]  # the end

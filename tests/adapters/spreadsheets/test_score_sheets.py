@@ -32,9 +32,9 @@ from tests.domain.score_tables import SCORE_TABLE, build_sheet
 
 SENTENCES = Wording.load().sentences["vi"]
 LABELS = {
-    key.removeprefix(prefix): said
+    key.removeprefix(prefix): sentence
     for prefix in ("sheet_file.", "criterion_kind.")
-    for key, said in SENTENCES.items()
+    for key, sentence in SENTENCES.items()
     if key.startswith(prefix)
 }
 EMPTY = SheetToFill("2024.vhxh", "so-y-te", SCORE_TABLE)
@@ -52,9 +52,9 @@ def list_faults(content: bytes, wanted: SheetToFill = EMPTY) -> list[tuple[str, 
     """Where and what, of every fault."""
     with pytest.raises(SheetFileFaulty) as faulty:
         parse_sheet_file(content, wanted)
-    told = json.loads(faulty.value.facts["cells"])
-    assert faulty.value.facts["count"] == str(len(told))
-    return [(one["place"], one["sentence"].partition(".")[2]) for one in told]
+    faults = json.loads(faulty.value.facts["cells"])
+    assert faulty.value.facts["count"] == str(len(faults))
+    return [(fault["place"], fault["sentence"].partition(".")[2]) for fault in faults]
 
 
 def build_edited_file(change: Callable[[Workbook], Any]) -> bytes:
@@ -81,12 +81,12 @@ filled = st.tuples(
     *(
         st.builds(
             SheetLine,
-            st.just(one.code),
-            st.decimals(0, one.maximum, places=SCORE_TABLE.decimals),
+            st.just(criterion.code),
+            st.decimals(0, criterion.maximum, places=SCORE_TABLE.decimals),
             texts,
             st.lists(papers, max_size=2).map(tuple),
         )
-        for one in SCORE_TABLE.criteria
+        for criterion in SCORE_TABLE.criteria
     )
 )
 
@@ -155,8 +155,8 @@ def put(**cells: object) -> Callable[[Workbook], None]:
     ],
 )
 def test_every_fault_is_named_by_its_cell(cells, expected):
-    found = list_faults(build_edited_file(put(**cells)))
-    assert [(where.removeprefix("Phiếu chấm!"), what) for where, what in found] == expected
+    faults = list_faults(build_edited_file(put(**cells)))
+    assert [(where.removeprefix("Phiếu chấm!"), what) for where, what in faults] == expected
 
 
 def test_a_number_written_as_text_with_a_decimal_comma_is_read():

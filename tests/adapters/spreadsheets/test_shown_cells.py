@@ -44,7 +44,7 @@ def test_hidden_columns_are_known():
     book.active.column_dimensions.group("B", "C", hidden=True)
     columns = '<table:table-column table:number-columns-repeated="2" table:visibility="collapse"/>'
     files = save_workbook(book), build_ods(columns + build_ods_row("a"))
-    assert [read_worksheets_of_any_format(one)[0].hidden_columns for one in files] == [{2, 3}, {1}]
+    assert [read_worksheets_of_any_format(file)[0].hidden_columns for file in files] == [{2, 3}, {1}]
 
 
 def test_a_row_without_height_is_hidden():

@@ -27,8 +27,8 @@ class FetchingService:
     def fetch(self, *issued, everything=True):
         """Return the failure of each kind of source."""
         fetcher = RevocationFetcher(self.trust, self.store)
-        asyncio.run(fetcher.refresh_revocation_data([one.pem for one in issued], everything=everything))
-        return {one.kind: one.failure for one in self.store.list_sources()}
+        asyncio.run(fetcher.refresh_revocation_data([certificate.pem for certificate in issued], everything=everything))
+        return {source.kind: source.failure for source in self.store.list_sources()}
 
     def judge(self, issued, at=None):
         """Return ``good`` if the certificate is valid at this time, or else the cause of its refusal."""

@@ -24,8 +24,12 @@ from suyton.ports.documents import SEAL, SIGNATURE, SignatureSpec
 from tests.papers.samples import GRANT, build_paper_content
 from tests.support.papers.pki import Authority, IssuedCertificate, write_keys, write_trust
 
-CHAIRMAN, SEAL_HOLDER, SECRET = "chu-tich", "seal:bac-kan", "mật khẩu 2024"
-"""The holders of the signer's key and of the province's seal, and the password of both keys."""
+CHAIRMAN = "chu-tich"
+"""The holder of the signer's key."""
+SEAL_HOLDER = "seal:bac-kan"
+"""The holder of the province's seal."""
+SECRET = "mật khẩu 2024"
+"""The password of both keys."""
 ON_TOKEN = "pho-chu-tich"
 """The holder of a key on a hardware token."""
 SIGNED_AT = datetime(2024, 1, 5, 2, 30, tzinfo=UTC)

@@ -46,5 +46,7 @@ def run_pdfsig(pdf: bytes, folder: Path) -> dict[str, str]:
     file = folder / "paper.pdf"
     file.write_bytes(pdf)
     process = subprocess.run(["pdfsig", "-nocert", str(file)], capture_output=True, text=True, check=False).stdout
-    each = re.finditer(r"Signature Field Name: (?P<field>.+)\n(?:.+\n)*?.*Signature Validation: (?P<says>.+)", process)
-    return {one["field"]: one["says"] for one in each}
+    matches = re.finditer(
+        r"Signature Field Name: (?P<field>.+)\n(?:.+\n)*?.*Signature Validation: (?P<says>.+)", process
+    )
+    return {match["field"]: match["says"] for match in matches}

@@ -143,8 +143,8 @@ def test_fonts_are_embedded_for_every_appearance(kit_with_pictures):
 
 def list_unembedded_fonts(pdf: bytes) -> set[str]:
     lacking: set[str] = set()
-    for thing in PdfReader(BytesIO(pdf)).pages:
-        for widget in thing.get("/Annots", ()):
+    for page in PdfReader(BytesIO(pdf)).pages:
+        for widget in page.get("/Annots", ()):
             appearance = widget.get_object().get("/AP", {}).get("/N")
             fonts = appearance["/Resources"].get("/Font", {}) if appearance else {}
             for font in fonts.values():

@@ -38,7 +38,7 @@ def find_cause(issued, folder, crls=()):
     with pytest.raises(CertificateUntrusted) as refusal:
         check(issued, folder, crls)
     facts = refusal.value.facts
-    assert all(Wording.load().has_message(one, f"distrust.{facts['cause']}") for one in LANGUAGES)
+    assert all(Wording.load().has_message(language, f"distrust.{facts['cause']}") for language in LANGUAGES)
     return facts["cause"], facts["authority"]
 
 

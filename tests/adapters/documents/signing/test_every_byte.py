@@ -49,19 +49,19 @@ def change_byte(pdf: bytes, position: int, chance: random.Random) -> bytes:
     """Another byte in that place; within the signature another digit of its hexadecimal form."""
     start, end = find_signature_span(pdf)
     choices = b"0123456789ABCDEF" if start <= position < end else bytes(range(256))
-    byte = chance.choice([one for one in choices if one != pdf[position]])
+    byte = chance.choice([choice for choice in choices if choice != pdf[position]])
     return pdf[:position] + bytes([byte]) + pdf[position + 1 :]
 
 
 def goes_unnoticed(desk: SigningKit, good: Examination, altered: bytes) -> bool:
-    found = desk.checker.examine(altered)
-    assert found.sha256 != good.sha256
-    return without_hashes(found) == without_hashes(good)
+    examination = desk.checker.examine(altered)
+    assert examination.sha256 != good.sha256
+    return without_hashes(examination) == without_hashes(good)
 
 
 def without_hashes(examined: Examination) -> Examination:
     """Return the findings on the signatures, without what identifies the file."""
-    signatures = tuple(replace(one, sha256="") for one in examined.signatures)
+    signatures = tuple(replace(signature, sha256="") for signature in examined.signatures)
     return replace(examined, sha256="", signatures=signatures)
 
 
@@ -96,7 +96,7 @@ def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(kit):
 
 def locate_meaningless_bytes(desk: SigningKit, contents: bytes) -> set[int]:
     """Locate the authorities' certificates and the bytes before the first certificate."""
-    others = [one.public_bytes(Encoding.DER) for one in desk.chairman.chain]
+    others = [certificate.public_bytes(Encoding.DER) for certificate in desk.chairman.chain]
     places = [contents.index(der) for der in others]
     own = contents.index(desk.chairman.der)
     free = set(range(min(*places, own)))
@@ -132,19 +132,19 @@ def test_a_signature_in_lower_case_hex_digits_is_still_the_same_signature(kit):
 
 @pytest.mark.parametrize("end", [0, 1, 100, 5000, -1, -2000, -6000])
 def test_a_file_cut_short_is_never_good(kit, end):
-    found = kit.checker.examine(kit.signed[:end])
-    assert not any(one.fault == "" and found.whole for one in found.signatures)
+    examination = kit.checker.examine(kit.signed[:end])
+    assert not any(signature.fault == "" and examination.whole for signature in examination.signatures)
 
 
 @pytest.mark.parametrize("foreign", [b"", b"%PDF-1.7", b"PK\x03\x04", b"\x00" * 5000, b"%PDF-1.7\n" + b"<<" * 5000])
 def test_a_file_that_is_no_pdf_is_reported_as_a_finding(kit, foreign):
-    found = kit.checker.examine(foreign)
-    assert (found.readable, found.signatures, found.whole) == (False, (), False)
+    examination = kit.checker.examine(foreign)
+    assert (examination.readable, examination.signatures, examination.whole) == (False, (), False)
 
 
 def test_a_pdf_without_a_signature_is_readable_and_holds_none(kit):
-    found = kit.checker.examine(kit.paper)
-    assert (found.readable, found.signatures, found.whole) == (True, (), False)
+    examination = kit.checker.examine(kit.paper)
+    assert (examination.readable, examination.signatures, examination.whole) == (True, (), False)
 
 
 def test_a_file_with_more_signatures_than_any_paper_is_not_worked_through(kit, monkeypatch):

@@ -60,7 +60,9 @@ def test_one_working_download_source_is_enough(online, database, tmp_path, issue
     assert service.judge(issued) == "list_missing"
     assert service.fetch(issued) == {broken: "http_status", working: None}
     assert service.judge(issued) == "good"
-    assert not any(one.needs_issuer_or_fresh_crl(datetime.now(UTC)) for one in iter_authorities(service.trust))
+    assert not any(
+        authority.needs_issuer_or_fresh_crl(datetime.now(UTC)) for authority in iter_authorities(service.trust)
+    )
 
     online.authority.revoke(issued, SIGNED_AT)
     service.fetch(issued)
@@ -116,7 +118,7 @@ def test_while_the_server_is_down_the_last_answer_counts_until_it_expires(sqlite
         online.replies["/crl"] = 404, b""
         service.fetch(issued)
     assert service.fetch(issued) == {"crl": "unreachable", "ocsp": "unreachable"}
-    assert [bool(one.succeeded_at) for one in service.store.list_sources()] == [False, True]
+    assert [bool(source.succeeded_at) for source in service.store.list_sources()] == [False, True]
     assert service.judge(issued) == "good"
     assert service.judge(issued, datetime.now(UTC) + 2 * HOUR) == "list_missing"
 

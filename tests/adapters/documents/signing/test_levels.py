@@ -62,10 +62,10 @@ def test_person_and_office_sign_at_every_level_with_an_attested_time(kit, author
     numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
     sealed = signer.sign(numbered, SignatureSpec(SEAL_HOLDER, SEAL, SIGNED_AT), SECRET)
     kit.checker.check_added(numbered, sealed, SEAL, (kit.office.fingerprint,))
-    found = kit.checker.examine(sealed)
-    assert found.whole
-    assert [one.level for one in found.signatures] == [level.upper()] * 2
-    assert [one.fault for one in found.signatures] == ["", ""]
+    examination = kit.checker.examine(sealed)
+    assert examination.whole
+    assert [signature.level for signature in examination.signatures] == [level.upper()] * 2
+    assert [signature.fault for signature in examination.signatures] == ["", ""]
 
 
 def test_a_level_that_needs_a_time_stamp_needs_its_authority(kit):

@@ -85,11 +85,11 @@ def test_number_and_date_are_read_on_the_page(kit):
 def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(kit):
     proof = "c2sp.org/tlog-proof@v1\nindex 0\n\nthidua.example.vn/log\n1\n\n— thidua.example.vn/log x\n"
     sealed = kit.sign_as(SEAL_HOLDER, FIELDS.fill_number_and_date(kit.signed, NUMBER_GIVEN, DATE_LINE, proof))
-    found = kit.checker.examine(sealed)
-    assert found.proof == proof
-    assert found.whole
-    assert [one.fault for one in found.signatures] == ["", ""]
-    assert found.signatures[0].sha256 == sha256(kit.signed).hexdigest()
+    examination = kit.checker.examine(sealed)
+    assert examination.proof == proof
+    assert examination.whole
+    assert [signature.fault for signature in examination.signatures] == ["", ""]
+    assert examination.signatures[0].sha256 == sha256(kit.signed).hexdigest()
     assert (PdfReader(BytesIO(sealed)).get_fields() or {})["Proof"]["/V"] == proof
     assert _read_text(sealed) == _read_text(kit.sealed)
 
@@ -106,25 +106,25 @@ def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(kit):
     fields = PdfReader(BytesIO(numbered)).get_fields() or {}
     assert fields["AnnexNumber"]["/V"] == NUMBER_GIVEN
     assert fields["AnnexDate"]["/V"] == "ngày 05 tháng 01 năm 2024"  # 5 January 2024
-    found = kit.checker.examine(kit.sign_as(SEAL_HOLDER, numbered))
-    assert [one.fault for one in found.signatures] == ["", ""]
+    examination = kit.checker.examine(kit.sign_as(SEAL_HOLDER, numbered))
+    assert [signature.fault for signature in examination.signatures] == ["", ""]
 
 
 def test_both_signatures_stand_and_the_seal_covers_the_whole_file(kit):
-    found = kit.checker.examine(kit.sealed)
-    assert found.whole
-    assert [one.field for one in found.signatures] == [SIGNATURE, SEAL]
+    examination = kit.checker.examine(kit.sealed)
+    assert examination.whole
+    assert [signature.field for signature in examination.signatures] == [SIGNATURE, SEAL]
     # In English: People's Committee of Bắc Kạn
-    assert [one.subject for one in found.signatures] == ["Nông Văn A", "Ủy ban nhân dân tỉnh Bắc Kạn"]
-    assert all(one.intact and one.valid and one.trusted for one in found.signatures)
-    assert all(one.covers_file and one.fault == "" for one in found.signatures)
-    assert all(one.level == "B-B" and not one.time_attested for one in found.signatures)
+    assert [signature.subject for signature in examination.signatures] == ["Nông Văn A", "Ủy ban nhân dân tỉnh Bắc Kạn"]
+    assert all(signature.intact and signature.valid and signature.trusted for signature in examination.signatures)
+    assert all(signature.covers_file and signature.fault == "" for signature in examination.signatures)
+    assert all(signature.level == "B-B" and not signature.time_attested for signature in examination.signatures)
 
 
 def test_between_number_and_seal_the_signature_stands_and_the_file_is_not_whole(kit):
-    found = kit.checker.examine(kit.numbered)
-    assert [one.fault for one in found.signatures] == [""]
-    assert not found.whole
+    examination = kit.checker.examine(kit.numbered)
+    assert [signature.fault for signature in examination.signatures] == [""]
+    assert not examination.whole
 
 
 def test_a_number_filled_in_again_after_the_seal_is_found(kit):
@@ -147,10 +147,10 @@ def test_a_pdf_that_was_not_prepared_is_not_signed(kit):
 def _read_text(pdf: bytes) -> str:
     """Return the page's text, including that of its fields' appearances."""
     reader = PdfReader(BytesIO(pdf))
-    found = []
+    texts = []
     for page in reader.pages:
-        found.append(page.extract_text())
+        texts.append(page.extract_text())
         for widget in page.get("/Annots", ()):
             appearance = widget.get_object()["/AP"]["/N"]
-            found.append(page.extract_xform_text(appearance))
-    return "\n".join(found)
+            texts.append(page.extract_xform_text(appearance))
+    return "\n".join(texts)

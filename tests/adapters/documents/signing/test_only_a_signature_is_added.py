@@ -47,7 +47,7 @@ def test_a_signature_made_with_other_software_is_as_good(kit, subfilter):
     assert kit.check(signed).trusted
     numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
     sealed = kit.sign_as(SEAL_HOLDER, numbered)
-    assert [one.fault for one in kit.checker.examine(sealed).signatures] == ["", ""]
+    assert [signature.fault for signature in kit.checker.examine(sealed).signatures] == ["", ""]
 
 
 def test_a_field_of_its_own_will_do_where_nothing_is_rendered_elsewhere(kit):
@@ -69,7 +69,7 @@ def test_a_tool_may_put_its_box_wherever_nothing_is_hidden(kit, place):
     sealed = sign_in_added_field(kit, numbered, replace(FREE, left=100), "Signature2")
     mine = (kit.chairman.fingerprint,)
     assert kit.checker.check_added(numbered, sealed, SEAL, mine).field == "Signature2"
-    assert [one.fault for one in kit.checker.examine(sealed).signatures] == ["", ""]
+    assert [signature.fault for signature in kit.checker.examine(sealed).signatures] == ["", ""]
 
 
 @pytest.mark.parametrize(

@@ -27,7 +27,7 @@ from tests.support.papers.softhsm import PIN
 def test_all_readers_agree_at_every_level(kit, level, tmp_path):
     sealed = sign_and_seal_at(kit, level)
     ours = kit.checker.examine(sealed)
-    assert [(one.fault, one.level) for one in ours.signatures] == [("", level.upper())] * 2
+    assert [(signature.fault, signature.level) for signature in ours.signatures] == [("", level.upper())] * 2
     # An archive's proofs of time are in fields of their own, and beyond pdfsig.
     poppler = run_pdfsig(sealed, tmp_path)
     assert (poppler[SIGNATURE], poppler[SEAL]) == (GOOD, GOOD)
@@ -47,11 +47,11 @@ def test_all_readers_agree_at_every_level(kit, level, tmp_path):
 def test_all_readers_agree_on_a_key_on_a_token(kit, tokens, on_token, tmp_path):
     signed = kit.sign_as_any_holder(str(on_token), kit.paper, PIN)
     assert run_pdfsig(signed, tmp_path) == {SIGNATURE: GOOD}
-    assert [one.fault for one in kit.checker.examine(signed).signatures] == [""]
+    assert [signature.fault for signature in kit.checker.examine(signed).signatures] == [""]
 
 
 @needs_pdfsig
 def test_all_readers_agree_on_an_altered_file(kit, tmp_path):
     altered = kit.sealed.replace(b"/MediaBox", b"/MediaBoX", 1)
     assert GOOD not in run_pdfsig(altered, tmp_path).values()
-    assert not any(one.intact for one in kit.checker.examine(altered).signatures)
+    assert not any(signature.intact for signature in kit.checker.examine(altered).signatures)

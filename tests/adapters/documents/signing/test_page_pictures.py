@@ -14,7 +14,7 @@ from tests.adapters.documents.signing.kit import DATE_LINE, NUMBER_GIVEN, catch_
 
 
 def test_every_page_is_described_with_its_number_its_date_and_its_seal(kit):
-    before, after = (" ".join(one.text for one in extract_page_texts(pdf)) for pdf in (kit.paper, kit.sealed))
+    before, after = (" ".join(page.text for page in extract_page_texts(pdf)) for pdf in (kit.paper, kit.sealed))
     assert "QUYẾT ĐỊNH" in before  # decision
     assert NUMBER_GIVEN not in before
     assert NUMBER_GIVEN in after

@@ -33,7 +33,7 @@ def with_an_unknown_kind_of_signature(pdf):
 )
 def test_a_refusal_names_and_logs_its_cause(kit, caplog, damage, code, logged):
     assert catch_refusal_code(lambda: kit.check(damage(kit.signed))) == code
-    (record,) = (one for one in caplog.records if one.name == "suyton.signing")
+    (record,) = (log_record for log_record in caplog.records if log_record.name == "suyton.signing")
     assert (record.levelname, record.getMessage()) == ("WARNING", f"signed_file.refused {code}")
     assert logged in record.cause
 

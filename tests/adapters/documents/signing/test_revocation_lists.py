@@ -25,9 +25,9 @@ def parsed(monkeypatch):
     parse = revocation_lists._parse_crl
 
     def counting(der):
-        found = parse(der)
-        sizes.append(len(found.entries))
-        return found
+        crl = parse(der)
+        sizes.append(len(crl.entries))
+        return crl
 
     monkeypatch.setattr(revocation_lists, "_parse_crl", counting)
     return sizes

@@ -110,8 +110,8 @@ def test_only_the_right_delta_list_lifts_a_hold(authority, service):
     silent = authority.build_delta_crl(THIRD)
     authority.revoke(issued, SECOND, HOLD)
     install_revocation_lists(service, base=authority.build_crl(SECOND))
-    for one in authority, namesake:
-        one.revoke(issued, SECOND, "remove_from_crl")
+    for issuer in authority, namesake:
+        issuer.revoke(issued, SECOND, "remove_from_crl")
     for delta in (
         silent,
         authority.build_delta_crl(FIRST),
@@ -150,8 +150,8 @@ def test_a_fetched_revocation_outlasts_its_entry_unless_it_was_a_hold(online, se
     authority = online.authority
     online.replies |= {"/crl": (404, b""), "/ocsp": (404, b"")}
     authority.revoke(issued, SIGNED_AT, reason)
-    made = {"/crl": authority.build_crl(datetime.now(UTC) - HOUR), "/ocsp": online.answer(issued, HOUR / 2)}
-    online.replies[source] = 200, made[source]
+    bodies_by_path = {"/crl": authority.build_crl(datetime.now(UTC) - HOUR), "/ocsp": online.answer(issued, HOUR / 2)}
+    online.replies[source] = 200, bodies_by_path[source]
     service.fetch(issued)
     assert service.judge(issued) == REVOKED
 

@@ -53,7 +53,7 @@ def check_seal(desk, numbered, sealed):
 
 
 def signature_errors(desk, pdf):
-    return [one.fault for one in desk.checker.examine(pdf).signatures]
+    return [signature.fault for signature in desk.checker.examine(pdf).signatures]
 
 
 @pytest.mark.parametrize("place", [FREE, PLACES[SEAL]], ids=["elsewhere", "on the prepared place"])
@@ -149,9 +149,9 @@ def test_an_unused_object_number_may_be_freed_but_no_object(kit):
 def test_a_document_hashed_with_sha1_is_refused_for_that_and_not_called_altered(kit):
     signed = sign_with_other_software(kit, kit.paper, SIGNATURE, digest="sha1")
     assert catch_refusal_code(lambda: kit.check(signed)) == "weak_digest"
-    (found,) = kit.checker.examine(signed).signatures
-    assert (found.fault, found.valid) == ("weak_digest", False)
-    assert (found.intact, found.trusted, found.covers_file) == (True, True, True)
+    (signature,) = kit.checker.examine(signed).signatures
+    assert (signature.fault, signature.valid) == ("weak_digest", False)
+    assert (signature.intact, signature.trusted, signature.covers_file) == (True, True, True)
 
 
 def test_no_seal_is_accepted_over_a_signature_that_is_no_longer_valid(own_kit):

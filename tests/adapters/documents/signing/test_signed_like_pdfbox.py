@@ -49,7 +49,7 @@ def test_a_certification_with_indirect_references_is_accepted_numbered_and_seale
     signed = certify_with_indirect_references(kit, monkeypatch)
     assert kit.check(signed).trusted
     sealed = kit.sign_as(SEAL_HOLDER, FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE))
-    assert [one.fault for one in kit.checker.examine(sealed).signatures] == ["", ""]
+    assert [signature.fault for signature in kit.checker.examine(sealed).signatures] == ["", ""]
 
 
 def test_such_a_reference_may_not_replace_an_object_of_the_paper(kit, monkeypatch):

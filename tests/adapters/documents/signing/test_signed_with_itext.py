@@ -24,13 +24,12 @@ from tests.support.papers.pki import build_government_chain, write_trust
 
 pytestmark = [needs_itext, pytest.mark.exhaustive]
 
-KEY, FIELD, ON_PLACE, ELSEWHERE, INVISIBLE = WAYS = (
-    "key in the service",
-    "prepared field",
-    "own box on the prepared place",
-    "own box elsewhere",
-    "invisible",
-)
+KEY = "key in the service"
+FIELD = "prepared field"
+ON_PLACE = "own box on the prepared place"
+ELSEWHERE = "own box elsewhere"
+INVISIBLE = "invisible"
+WAYS = (KEY, FIELD, ON_PLACE, ELSEWHERE, INVISIBLE)
 SIGNATURES = [(KEY, 0), *((way, level) for way in WAYS[1:] for level in (0, 2, 3))]
 """How the person signs, and at which DocMDP level they certify."""
 
@@ -76,9 +75,9 @@ class ITextSigner:
         return FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATE_LINE)
 
     def assert_valid(self, sealed):
-        found = self.kit.checker.examine(sealed)
-        assert found.whole
-        assert [(one.fingerprint, one.fault) for one in found.signatures] == [
+        examination = self.kit.checker.examine(sealed)
+        assert examination.whole
+        assert [(signature.fingerprint, signature.fault) for signature in examination.signatures] == [
             (key.fingerprint, "") for key in self.keys.values()
         ]
 
@@ -124,7 +123,7 @@ def test_a_seal_may_not_certify_a_signed_file(itext_signer, certify):
 
 def test_a_seal_may_certify_the_test_page_where_it_is_the_first_signature(itext_signer):
     sealed = itext_signer.hand_in(itext_signer.kit.paper, SEAL, ON_PLACE, certify=2)
-    assert [one.fault for one in itext_signer.kit.checker.examine(sealed).signatures] == [""]
+    assert [signature.fault for signature in itext_signer.kit.checker.examine(sealed).signatures] == [""]
 
 
 @pytest.mark.parametrize("field", [SIGNATURE, SEAL])

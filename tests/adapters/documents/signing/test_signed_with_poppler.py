@@ -36,8 +36,8 @@ def test_poppler_and_a_key_in_the_service_sign_one_paper(kit, by_poppler):
     numbered = FIELDS.fill_number_and_date(
         hand_in(kit.paper, SIGNATURE, CHAIRMAN, kit.chairman), NUMBER_GIVEN, DATE_LINE
     )
-    found = kit.checker.examine(hand_in(numbered, SEAL, SEAL_HOLDER, kit.office))
-    assert (found.whole, [one.fault for one in found.signatures]) == (True, ["", ""])
+    examination = kit.checker.examine(hand_in(numbered, SEAL, SEAL_HOLDER, kit.office))
+    assert (examination.whole, [signature.fault for signature in examination.signatures]) == (True, ["", ""])
 
 
 def test_filling_the_gap_in_a_paper_of_a_released_version_is_not_called_an_alteration(kit):

@@ -44,7 +44,7 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
 
     own = kit.authority.own.der, kit.authority.build_crl()
     for number, content in enumerate((*own, kit.root.own.der)):
-        lacking = {one.name: one.certified_by for one in iter_authorities(trust)}
+        lacking = {authority.name: authority.certified_by for authority in iter_authorities(trust)}
         assert lacking == ({"CA thử nghiệm": "CA gốc thử nghiệm"} if number else {})  # test CA; test root CA
         place = split_authority_file(content, "x")[0].place
         named[place] = store.put(BytesIO(content), "application/octet-stream", "x", "authority")

@@ -17,7 +17,7 @@ from tests.support.papers.plain_papers import build_plain_pdf
 def join_into_scan(*contents):
     """Return the scan of these files, which all claim to be PDFs, and its bytes."""
     store = HeldFiles()
-    files = [store.put(BytesIO(one), "application/pdf", "trang.jpg", "scan") for one in contents]
+    files = [store.put(BytesIO(content), "application/pdf", "trang.jpg", "scan") for content in contents]
     scan = ScanReader(store).read_scan(files)
     with store.open(scan.document.sha256) as content:
         return scan, content.read()
@@ -33,7 +33,8 @@ def test_a_pdf_is_stored_as_it_is():
 @pytest.mark.slow
 def test_photos_become_the_upright_pages_of_one_pdf_without_the_cameras_notes():
     exif = Image.Exif()
-    exif[0x0112], exif[0x010F] = 6, "CameraMaker"  # held sideways
+    exif[0x0112] = 6  # held sideways
+    exif[0x010F] = "CameraMaker"
     photos = (
         build_photo(size=(800, 600), colour="black", exif=exif),
         build_photo("PNG", size=(800, 600), colour="black"),

@@ -18,7 +18,7 @@ def test_honours_are_counted_by_sort_and_year(database):
     database.cases.record_nomination(samples.build_proposal_step("u3"))
     samples.store_nomination(database, NominationStage.FORWARDED, "u4")
     figures = database.case_queries.compute_statistics(NominationFilter(year=2023), NOW)
-    assert [(one.unit_id, one.bloc_id, one.cases) for one in figures.honoured] == [("u1", "vhxh", 1), ("u2", "vhxh", 1)]
+    assert [(row.unit_id, row.bloc_id, row.cases) for row in figures.honoured] == [("u1", "vhxh", 1), ("u2", "vhxh", 1)]
     assert figures.years == {2023: 2, 2022: 1}
     of_u2 = NominationFilter(visible_to=Visibility(everything=False, unit_ids=("u2",)))
     assert database.case_queries.compute_statistics(of_u2, NOW).years == {2023: 1}
@@ -26,15 +26,20 @@ def test_honours_are_counted_by_sort_and_year(database):
 
 def test_prizes_are_summed_for_the_matching_recipients_of_readable_decisions(database):
     cases = tuple(
-        samples.store_nomination(database, NominationStage.AWAITING_DECISION, one, decision_id="d-1") for one in "abc"
+        samples.store_nomination(database, NominationStage.AWAITING_DECISION, unit_id, decision_id="d-1")
+        for unit_id in "abc"
     )
     step = samples.build_draft_step(cases)
-    priced = (replace(one, prize_vnd=10**place) for place, one in enumerate(step.state.recipients))
+    priced = (replace(recipient, prize_vnd=10**place) for place, recipient in enumerate(step.state.recipients))
     database.cases.record_decision(replace(step, state=with_recipients(step.state, priced)))
     queries = database.case_queries
     of_b = NominationFilter(unit_id="b")
     assert queries.map_prizes(of_b) == {cases[1].id: 10}
-    assert [queries.sum_prizes(one) for one in (NominationFilter(), of_b, NominationFilter(year=1999))] == [111, 10, 0]
+    assert [queries.sum_prizes(filters) for filters in (NominationFilter(), of_b, NominationFilter(year=1999))] == [
+        111,
+        10,
+        0,
+    ]
     as_unit = NominationFilter(visible_to=Visibility(everything=False, unit_ids=("a", "b", "c")))
     assert (queries.sum_prizes(as_unit), queries.map_prizes(as_unit)) == (0, {}), "a unit cannot read a draft"
 
@@ -47,7 +52,7 @@ def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
     (waiting,) = figures.open
     assert (waiting.under_a_month, waiting.under_three, waiting.longer) == (1, 1, 1)
     assert waiting.oldest == NOW - timedelta(days=100)
-    late = {one.first: one.late for one in figures.late if one.late}
+    late = {month.first: month.late for month in figures.late if month.late}
     assert late == {date(2022, 12, 1): 1, date(2023, 9, 1): 1, date(2023, 10, 1): 1}
     assert len(figures.late) == 12
 
@@ -70,14 +75,14 @@ def test_what_a_province_has_on_hand_is_counted(database):
     database.cases.record_round(samples.build_open_round_step())
     awaiting_council = samples.store_nomination(database, NominationStage.AWAITING_COUNCIL, "u5")
     database.cases.record_sitting(samples.build_convene_step((awaiting_council,)))
-    found = database.case_queries.collect_metrics(add_to_now(days=6))
-    assert found.cases == {
+    metrics = database.case_queries.collect_metrics(add_to_now(days=6))
+    assert metrics.cases == {
         ("nomination", "in_bloc"): 2,
         ("nomination", "returned"): 1,
         ("nomination", "awaiting_council"): 1,
         ("round", "scoring"): 1,
         ("sitting", "convened"): 1,
     }
-    assert found.overdue == {("nomination",): 1, ("sitting",): 1}
-    assert found.tasks[("unit_officer",)] == 1 + 3  # the returned one, and three units' sheets
-    assert found.unsignalled_votes == 0
+    assert metrics.overdue == {("nomination",): 1, ("sitting",): 1}
+    assert metrics.tasks[("unit_officer",)] == 1 + 3  # the returned one, and three units' sheets
+    assert metrics.unsignalled_votes == 0

@@ -114,8 +114,8 @@ def test_a_token_works_until_it_expires_or_is_revoked(database_with_account):
     credentials = database_with_account.credentials
     secret, token = credentials.issue_token("ban-dan-toc", "máy", NOW, add_to_now(days=1))
     lasting, other = credentials.issue_token("ban-dan-toc", "khác", add_to_now(hours=1), None)
-    found = database_with_account.callers.authenticate_by_token(secret, NOW)
-    assert (found.account, found.token) == (ACCOUNT, token)
+    caller = database_with_account.callers.authenticate_by_token(secret, NOW)
+    assert (caller.account, caller.token) == (ACCOUNT, token)
     assert database_with_account.callers.authenticate_by_token(secret, add_to_now(days=1)) is None
     assert database_with_account.callers.authenticate_by_token(lasting, add_to_now(days=999)).token == other
     assert credentials.list_api_tokens("ban-dan-toc") == (other, token)

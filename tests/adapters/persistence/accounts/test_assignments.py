@@ -58,11 +58,11 @@ def test_no_account_may_bear_the_name_of_the_process(database):
 
 
 def test_both_acts_are_in_the_audit_log_with_the_signer(database):
-    given = database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
+    assignment_receipt = database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "give", NOW)
     assert database.accounts.list_signing_assignments("bac-kan") == (ASSIGNMENT,)
     ended = database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("end", CHAIRMAN, add_to_now(hours=1)))
     chain = database.case_queries.list_chain_entries(f"assignment:{ASSIGNMENT.id}")
-    assert [hashed.hash for hashed in chain] == [given.hash, ended.hash]
+    assert [hashed.hash for hashed in chain] == [assignment_receipt.hash, ended.hash]
     assert [hashed.entry.tag for hashed in chain] == ["chairman:assignment:given", "chairman:assignment:revoked"]
     assert {hashed.entry.facts["signer"] for hashed in chain} == {SIGNER.account_id}
 
@@ -90,13 +90,13 @@ def test_nobody_but_the_chairman_of_the_province_assigns_or_revokes(database):
 def test_a_revocation_ends_the_signers_overlapping_assignments(database):
     periods = {"a1": (0, 10), "live": (0, 30), "inside": (5, 8), "after": (10, 20)}
     for name, (start, end) in periods.items():
-        one = replace(ASSIGNMENT, id=name, valid_from=add_to_now(days=start), valid_to=add_to_now(days=end))
-        database.accounts.record_signing_assignment(one, CHAIRMAN, name, NOW)
+        assignment = replace(ASSIGNMENT, id=name, valid_from=add_to_now(days=start), valid_to=add_to_now(days=end))
+        database.accounts.record_signing_assignment(assignment, CHAIRMAN, name, NOW)
     now = add_to_now(hours=1)
     receipts = {
         database.accounts.revoke_assignment(ASSIGNMENT.id, build_revocation("end", CHAIRMAN, now)).hash for _ in "12"
     }
-    ends = {one.id: one.valid_to for one in database.accounts.list_signing_assignments("bac-kan")}
+    ends = {assignment.id: assignment.valid_to for assignment in database.accounts.list_signing_assignments("bac-kan")}
     assert ends == {"a1": now, "live": now, "inside": now, "after": add_to_now(days=20)}
     assert database.cases.assignment_for(SIGNER.account_id, "bac-kan", now) is None
     assert (len(receipts), len(database.case_queries.list_chain_entries("assignment:live"))) == (1, 2)

@@ -14,20 +14,22 @@ def test_every_account_is_identified_in_one_query(database):
     set_up_province(database)
     accounts = database.accounts
     accounts.save_account(Account("no-role", "no-role", "Người mới"), None)
-    provinces = {one.id: one for one in database.case_queries.list_provinces()}
+    provinces = {province.id: province for province in database.case_queries.list_provinces()}
     roles = set()
     for account in accounts.list_accounts():
         token, _ = database.credentials.issue_token(account.id, "test", NOW, None)
         cookie, _ = database.credentials.create_session(account.id, NOW, add_to_now(hours=1))
         with capture_statements(database.engine) as sent:
-            found = (
+            callers = (
                 database.callers.authenticate_by_token(token, NOW),
                 database.callers.authenticate_by_session(cookie, NOW),
             )
         assert len(sent) == 2
         expected = account, accounts.get_actor(account.id), provinces, False
-        assert [(x.account, x.actor, x.provinces, x.has_key) for x in found] == [expected] * 2
-        roles |= {one.role for one in found[0].actor.appointments}
+        assert [(caller.account, caller.actor, caller.provinces, caller.has_key) for caller in callers] == [
+            expected
+        ] * 2
+        roles |= {appointment.role for appointment in callers[0].actor.appointments}
     assert {Role.BLOC_LEADER, Role.BLOC_DEPUTY, Role.CHAIRMAN} <= roles
 
 
@@ -41,4 +43,4 @@ def test_a_merger_counts_from_the_next_request(database):
     after = database.callers.authenticate_by_token(token, NOW).actor
     assert after == database.accounts.get_actor("so-y-te")
     gained = set(after.appointments) - set(before.appointments)
-    assert "ban-dan-toc" in {one.scope_id for one in gained}
+    assert "ban-dan-toc" in {appointment.scope_id for appointment in gained}

@@ -27,8 +27,11 @@ def test_a_later_form_draft_replaces_the_earlier_one(database):
     form_drafts = database.form_drafts
     form_drafts.save_draft(draft())
     form_drafts.save_draft(draft(text="Thiếu biên bản", saved_at=NOW + timedelta(minutes=1)))
-    (found,) = form_drafts.list_drafts("so-y-te", NOW, "/nominations/a")
-    assert (found.typed, found.papers) == ((("reason", "Thiếu biên bản"),), (PAPER,))  # the minutes are missing
+    (form_draft,) = form_drafts.list_drafts("so-y-te", NOW, "/nominations/a")
+    assert (form_draft.typed, form_draft.papers) == (
+        (("reason", "Thiếu biên bản"),),
+        (PAPER,),
+    )  # the minutes are missing
 
 
 def test_each_sees_their_own_the_latest_first(database):
@@ -36,9 +39,12 @@ def test_each_sees_their_own_the_latest_first(database):
     form_drafts.save_draft(draft())
     form_drafts.save_draft(draft("/nominations/b", saved_at=NOW + timedelta(hours=1)))
     form_drafts.save_draft(draft(account_id="so-tu-phap"))
-    assert [one.place for one in form_drafts.list_drafts("so-y-te", NOW)] == ["/nominations/b", "/nominations/a"]
+    assert [form_draft.place for form_draft in form_drafts.list_drafts("so-y-te", NOW)] == [
+        "/nominations/b",
+        "/nominations/a",
+    ]
     form_drafts.delete_draft("so-y-te", "/nominations/b", "resubmit")
-    assert [one.place for one in form_drafts.list_drafts("so-y-te", NOW)] == ["/nominations/a"]
+    assert [form_draft.place for form_draft in form_drafts.list_drafts("so-y-te", NOW)] == ["/nominations/a"]
 
 
 def test_an_expired_draft_is_neither_listed_nor_stored(database):
@@ -56,7 +62,7 @@ def test_of_very_many_the_oldest_go(database):
     for number in range(MAX_DRAFTS_PER_ACCOUNT + 2):
         form_drafts.save_draft(draft(f"/nominations/{number}", saved_at=NOW + timedelta(minutes=number)))
     newest = [f"/nominations/{number}" for number in reversed(range(2, MAX_DRAFTS_PER_ACCOUNT + 2))]
-    assert [one.place for one in form_drafts.list_drafts("so-y-te", NOW)] == newest
+    assert [form_draft.place for form_draft in form_drafts.list_drafts("so-y-te", NOW)] == newest
     assert len(form_drafts.list_drafts("so-tu-phap", NOW)) == 1
 
 
@@ -81,4 +87,6 @@ def test_a_tab_replaces_only_what_it_loaded_and_its_own_earlier_saves(database):
     form_drafts.delete_draft(
         "so-y-te", "/nominations/a", "resubmit", DraftEdit(nothing, DraftRevision("a", save_number=4))
     )
-    assert [one.revision for one in form_drafts.list_drafts("so-y-te", NOW)] == [DraftRevision("b", save_number=1)]
+    assert [form_draft.revision for form_draft in form_drafts.list_drafts("so-y-te", NOW)] == [
+        DraftRevision("b", save_number=1)
+    ]

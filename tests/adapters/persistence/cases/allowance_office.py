@@ -92,7 +92,7 @@ class AllowanceOffice(Registrar):
             f"{YEAR}.", unit_id, award_id, self.now, **person | known | pack_of(self.rulebook) | fields
         )
         draft = self.database.cases.nomination(draft.id) or draft
-        dossier = tuple(replace(PAPER, kind=one) for one in rule.papers(kind, draft.ground_id))
+        dossier = tuple(replace(PAPER, kind=paper_kind) for paper_kind in rule.papers(kind, draft.ground_id))
         request = Propose(self.actor(unit_id), "Thành tích", dossier, allowance_reason=reason)
         return request.validate_and_apply(draft, self.build_act(request.actor), self.rulebook)
 
@@ -132,14 +132,16 @@ class AllowanceOffice(Registrar):
 
     def list_used_and_allowed(self, case):
         """Return how many places are used and how many exist, for each allowance of the nomination."""
-        return [(one.used, one.size) for one in self.database.allowances.list_uses([case])[case.id]]
+        return [(use.used, use.size) for use in self.database.allowances.list_uses([case])[case.id]]
 
     def list_excesses(self):
         """Return the id of each nomination that exceeds an allowance, with the reason given for it."""
-        found = self.database.excesses.list_cases_over_allowance(YEAR)
-        return [(one.case.id, one.case.allowance_reason and one.case.allowance_reason.text) for one in found]
+        excesses = self.database.excesses.list_cases_over_allowance(YEAR)
+        return [
+            (excess.case.id, excess.case.allowance_reason and excess.case.allowance_reason.text) for excess in excesses
+        ]
 
     def list_violations(self):
         """Return the subjects that violate the invariant `WITHIN_ALLOWANCE`."""
-        found = self.database.consistency.find_violations()
-        return [one.subject for one in found if one.invariant is Invariant.WITHIN_ALLOWANCE]
+        violations = self.database.consistency.find_violations()
+        return [violation.subject for violation in violations if violation.invariant is Invariant.WITHIN_ALLOWANCE]

@@ -285,7 +285,7 @@ def test_a_cancellation_cannot_be_annulled_once_another_case_has_the_place(allow
 
 def test_no_allowance_of_a_pack_can_refuse_an_act():
     rules = (award for pack in RulePacks.load().packs() for award in pack.awards)
-    assert {one.if_exceeded for award in rules for one in award.list_allowances()} == {IfExceeded.WARN}
+    assert {allowance.if_exceeded for award in rules for allowance in award.list_allowances()} == {IfExceeded.WARN}
 
 
 def test_a_units_reason_does_not_stand_for_the_offices(allowance_office):

@@ -291,7 +291,7 @@ def test_a_voter_who_has_voted_cannot_be_taken_off_the_roll_nor_the_ballot_calle
     late = replace(BALLOT, roll=(*others, Voter("late", "Late")))
     for _ in range(2):  # the same again changes nothing
         box.change_roll(late, "k", NOW)
-    assert [one.id for one in box.turnout(BALLOT.id).awaited] == [one.id for one in late.roll]
+    assert [voter.id for voter in box.turnout(BALLOT.id).awaited] == [voter.id for voter in late.roll]
     box.cast(BALLOT.id, build_officer("late"), YES, "late:k", NOW)
     with pytest.raises(AlreadyVoted):
         box.change_roll(replace(BALLOT, roll=(first, *others)), "k2", NOW)

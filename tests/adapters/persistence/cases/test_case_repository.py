@@ -108,8 +108,8 @@ def test_a_score_is_found_in_the_history_of_its_unit(database):
     scored = samples.build_scoring_step(opened.state, "u1", "98.5", "score")
     named = replace(scored, entry=replace(scored.entry, facts={"unit": "u1", "score": "98.5"}))
     database.cases.record_round(named)
-    found = database.case_queries.list_audit_entries(HistoryFilter(unit_id="u1")).items
-    assert [hashed.entry.key for hashed in found] == ["score"]
+    entries = database.case_queries.list_audit_entries(HistoryFilter(unit_id="u1")).items
+    assert [hashed.entry.key for hashed in entries] == ["score"]
 
 
 def test_questions_about_what_is_not_there(database):
@@ -125,8 +125,8 @@ def test_nominations_are_returned_in_the_order_requested(database):
         database.cases.record_nomination(step)
     ids = [step.state.id for step in steps]
     requested = [ids[2], ids[0]]
-    assert [found.id for found in database.cases.load_nominations(requested)] == requested
-    assert [found.id for found in database.cases.nominations_of_round("2023.vhxh")] == ids
+    assert [case.id for case in database.cases.load_nominations(requested)] == requested
+    assert [case.id for case in database.cases.nominations_of_round("2023.vhxh")] == ids
     assert database.cases.nominations_of_round("2024.vhxh") == ()
 
 

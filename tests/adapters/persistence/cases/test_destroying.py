@@ -68,7 +68,7 @@ def test_a_dossier_is_not_destroyed_while_a_complaint_is_open_or_upheld_without_
     contested = apply_with_key(case, Complain(samples.build_officer(case.unit_id), "Sai họ tên"), "complain").state
     chair = build_person("chu-tich", (Role.CHAIRMAN, case.province_id))
     upheld, dismissed = (
-        apply_with_key(contested, AnswerComplaint(chair, one, "Đã xem"), "k").state for one in (True, False)
+        apply_with_key(contested, AnswerComplaint(chair, is_upheld, "Đã xem"), "k").state for is_upheld in (True, False)
     )
     for unsettled in (contested, upheld):
         with pytest.raises(ComplaintUnsettled):
@@ -78,7 +78,7 @@ def test_a_dossier_is_not_destroyed_while_a_complaint_is_open_or_upheld_without_
 
 def test_only_what_was_granted_above_the_province_is_retained_for_ever():
     granted, refused = (
-        samples.build_step_to_stage(one).state for one in (NominationStage.FORWARDED, NominationStage.REFUSED)
+        samples.build_step_to_stage(stage).state for stage in (NominationStage.FORWARDED, NominationStage.REFUSED)
     )
     assert load_retention_periods().compute_last_retention_day(granted, "president") is None
     assert load_retention_periods().compute_last_retention_day(refused, "president") == date(2043, 12, 31)

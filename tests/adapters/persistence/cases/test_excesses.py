@@ -29,12 +29,12 @@ def allowance_office(database):
 def list_excesses(allowance_office, reader=EVERYTHING, unit_id=""):
     """Read the exceptions one to a page, as pairs of nominee and reason."""
     filters = ExceptionFilter(YEAR, datetime.now(UTC), reader, unit_id)
-    found = allowance_office.database.exceptions.find_procedure_departures(filters, [OVER])
-    pages = [found.load_page(None, limit=1)]
+    departures = allowance_office.database.exceptions.find_procedure_departures(filters, [OVER])
+    pages = [departures.load_page(None, limit=1)]
     while pages[-1].next_cursor:
-        pages.append(found.load_page(None, pages[-1].next_cursor, 1))
-    rows = [(one.name, one.reason) for page in pages for one in page.items]
-    assert found.count_by_kind()[OVER] == len(rows)
+        pages.append(departures.load_page(None, pages[-1].next_cursor, 1))
+    rows = [(departure.name, departure.reason) for page in pages for departure in page.items]
+    assert departures.count_by_kind()[OVER] == len(rows)
     return rows
 
 
@@ -69,7 +69,9 @@ def test_verify_finds_a_wrong_row_and_the_repair_mends_it(allowance_office):
     run_sql(allowance_office.database, "DELETE FROM excesses")
     assert list_excesses(allowance_office) == []
     (violation,) = (
-        one for one in allowance_office.database.consistency.find_violations() if "stored excesses" in one.detail
+        violation
+        for violation in allowance_office.database.consistency.find_violations()
+        if "stored excesses" in violation.detail
     )
     allowance_office.database.data_repairs.repair_violation(violation, datetime.now(UTC))
     assert list_excesses(allowance_office) == [("binh", "")]

@@ -27,7 +27,7 @@ class Bloc:
 
     def __init__(self, database):
         self.there = there = replace(Registrar.begin(database), keeps_messages=True)
-        awards = (replace(one, bloc_ballot=replace(one.bloc_ballot, quota=None)) for one in there.rulebook.awards)
+        awards = (replace(award, bloc_ballot=replace(award.bloc_ballot, quota=None)) for award in there.rulebook.awards)
         there.rulebook = replace(there.rulebook, awards=tuple(awards))
         self.records = database.case_queries
         self.messages = database.messages
@@ -38,7 +38,7 @@ class Bloc:
 
     @property
     def cases(self):
-        return [self.records.get_nomination(one) for one in self.ids]
+        return [self.records.get_nomination(case_id) for case_id in self.ids]
 
     def open_ballot(self):
         return self.there.open_bloc_ballot(self.records.get_round(self.adopted.id), self.leader, self.cases)
@@ -57,15 +57,15 @@ class Bloc:
         return seen
 
     def progress(self, case):
-        found = self.records.get_nomination_update_progress(case.chain)
-        return found.placed, found.total
+        progress = self.records.get_nomination_update_progress(case.chain)
+        return progress.placed, progress.total
 
     def bring_to_council(self):
         self.take_all(round_ := self.open_ballot())
         self.there.cast_bloc_votes(round_, self.units)
         self.take_all(round_ := self.there.count_bloc_ballot(round_))
         self.take_all(self.there.record_request(round_, ReportRound(self.there.actor(self.leader), (MINUTES,))))
-        return [self.there.appraise(one) for one in self.cases]
+        return [self.there.appraise(case) for case in self.cases]
 
     def withdraw(self, case, key="withdrawal"):
         request = Withdraw(self.there.actor(case.unit_id), "Rút")
@@ -87,11 +87,11 @@ def test_the_progress_of_a_list_is_the_number_of_its_messages_that_were_taken(bl
     before = there.record_request(sitting, Postpone(secretary, there.now + timedelta(days=2), "Bận"))
     assert bloc.take_all(before) == [(0, 1), (1, 1)]
     added = there.record_request(before, AddItems(secretary, tuple(bloc.ids[1:]), tuple(cases[1:])))
-    assert [bloc.messages.count_awaited("", [one]) for one in bloc.ids] == [0, 2, 2]
+    assert [bloc.messages.count_awaited("", [case_id]) for case_id in bloc.ids] == [0, 2, 2]
     assert bloc.take_all(added) == [(1, 3), (2, 3), (3, 3)]
     undone = there.record_request(added, TakeBackSittingAct(secretary, before=before))
     assert bloc.take_all(undone) == [(1, 3), (1, 2), (1, 1)]
-    assert [one.stage for one in bloc.cases] == ["in_council", "awaiting_council", "awaiting_council"]
+    assert [case.stage for case in bloc.cases] == ["in_council", "awaiting_council", "awaiting_council"]
     assert read_column(there.database, "SELECT id FROM messages") == []
 
 
@@ -155,7 +155,7 @@ def test_a_withdrawal_takes_the_place_of_the_release_from_its_draft(bloc):
     bloc.take_all(sitting := there.record_sitting("s-1", cases))
     sitting = there.record_attendance(sitting)
     there.open_sitting_ballot(sitting)
-    there.cast_yes_votes(sitting.ballot_id, sitting.agenda, [one.id for one in sitting.roll])
+    there.cast_yes_votes(sitting.ballot_id, sitting.agenda, [voter.id for voter in sitting.roll])
     bloc.take_all(there.conclude(sitting, there.close_and_tally(sitting.ballot_id)))
     bloc.take_all(draft := there.draft_decision("d-1", tuple(bloc.cases)))
     for key, name in zip(("withdrawal", "lost"), bloc.ids, strict=False):
@@ -164,4 +164,4 @@ def test_a_withdrawal_takes_the_place_of_the_release_from_its_draft(bloc):
         )
     bloc.withdraw(bloc.cases[0])
     bloc.take_all(draft)
-    assert [one.stage for one in bloc.cases] == ["withdrawn", "awaiting_decision", "in_signing"]
+    assert [case.stage for case in bloc.cases] == ["withdrawn", "awaiting_decision", "in_signing"]

@@ -16,7 +16,10 @@ def test_a_case_on_a_linked_record_is_seen_and_a_namesakes_is_not(sqlite_databas
     set_up_province(sqlite_database)
     person = {"subject_kind": SubjectKind.INDIVIDUAL, "subject_name": "Lê Thị Hạnh", "is_once_only": True}
     stage = NominationStage.IN_APPRAISAL
-    case, _ = [store_nomination(sqlite_database, stage, id=f"n-{one}", subject_id=one, **person) for one in "ab"]
+    case, _ = [
+        store_nomination(sqlite_database, stage, id=f"n-{subject_id}", subject_id=subject_id, **person)
+        for subject_id in "ab"
+    ]
     question = build_evidence_query(case)
     assert sqlite_database.subject_records.evidence(question).parallel_stages == ()
     with sqlite_database.engine.begin() as connection:

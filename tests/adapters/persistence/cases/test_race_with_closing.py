@@ -27,7 +27,7 @@ RULE = AwardBallotRule(samples.FLAG, replace(samples.RULE, quorum=Ratio(0, 1)))
 BALLOT = replace(samples.unit_ballot(voters=800), rules=(RULE,))
 NAMES = tuple(candidate.nomination_id for candidate in BALLOT.slate)
 PATIENCE_SECONDS = 100
-PAPERS = tuple(dict(zip(NAMES, said, strict=True)) for said in product(Choice, repeat=len(NAMES)))
+PAPERS = tuple(dict(zip(NAMES, choices, strict=True)) for choices in product(Choice, repeat=len(NAMES)))
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,7 @@ def build_requests() -> list[Sent]:
     by_lot = random.Random(4)
     first = [Sent(voter.id, f"{voter.id}:1", by_lot.choice(PAPERS)) for voter in BALLOT.roll]
     again = first[:100]
-    second = [Sent(one.voter_id, f"{one.voter_id}:2", by_lot.choice(PAPERS)) for one in first[50:150]]
+    second = [Sent(request.voter_id, f"{request.voter_id}:2", by_lot.choice(PAPERS)) for request in first[50:150]]
     sent = [*first, *again, *second]
     by_lot.shuffle(sent)
     return sent
@@ -77,8 +77,8 @@ def services(database_url: str, ballot_keys: FolderKeys) -> Iterator[tuple[Datab
     In production, a caller that waits too long for a connection is asked to retry. Here nobody retries.
     """
     connected = partial(Database.connect, database_url, ballot_keys=ballot_keys, wait_seconds=PATIENCE_SECONDS)
-    with connected() as one, connected() as other:
-        yield one, other
+    with connected() as first_database, connected() as second_database:
+        yield first_database, second_database
 
 
 @pytest.fixture
@@ -97,11 +97,11 @@ def raced(services: tuple[Database, Database]) -> Race:
 def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal(services, raced):
     database, _ = services
     assert_everyone_got_one_answer(raced)
-    refusals = [one for answers in raced.refused.values() for one in answers]
-    assert any(isinstance(one, BallotClosed) for one in refusals)  # the closing came in between
+    refusals = [refusal for answers in raced.refused.values() for refusal in answers]
+    assert any(isinstance(refusal, BallotClosed) for refusal in refusals)  # the closing came in between
     in_box = database.ballot_box.papers(BALLOT.id).sealed
     published = count_ballot(database)
-    receipts = {receipt.paper: receipt for given in raced.given.values() for receipt in given}
+    receipts = {receipt.paper: receipt for request_receipts in raced.given.values() for receipt in request_receipts}
     marked = database.ballot_box.turnout(BALLOT.id)
     casts = [
         hashed
@@ -113,7 +113,7 @@ def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal
     assert {voter.id for voter in BALLOT.roll} - {voter.id for voter in marked.awaited} == {
         receipt.voter_id for receipt in receipts.values()
     }
-    assert [(one.sequence, one.hash) for one in casts] == sorted(
+    assert [(cast.sequence, cast.hash) for cast in casts] == sorted(
         (receipt.sequence, receipt.hash) for receipt in receipts.values()
     )
     assert list(database.case_queries.find_broken_audit_links()) == []
@@ -122,10 +122,10 @@ def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal
 
 def assert_everyone_got_one_answer(raced: Race) -> None:
     """A receipt or a refusal for each request, never two papers for a voter, never neither."""
-    answers = Counter({sent: len(got) for sent, got in raced.given.items()})
-    answers.update({sent: len(got) for sent, got in raced.refused.items()})
+    answers = Counter({sent: len(receipts) for sent, receipts in raced.given.items()})
+    answers.update({sent: len(refusals) for sent, refusals in raced.refused.items()})
     assert answers == Counter(build_requests())
-    assert all(len(set(got)) == 1 for got in raced.given.values())
+    assert all(len(set(receipts)) == 1 for receipts in raced.given.values())
     voters = [sent.voter_id for sent in raced.given]
     assert len(voters) == len(set(voters))
     for sent, refusals in raced.refused.items():

@@ -44,7 +44,7 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
     person(database, UNIT, "thuy")
     confirm(database, "thuy", UNIT)
     case = person(database, NEXT, "thuy-2", subject_name="Vũ Thị Thủy")
-    assert [one.id for one in database.subject_records.list_nominee_namesakes(case)] == ["thuy"]
+    assert [namesake.id for namesake in database.subject_records.list_nominee_namesakes(case)] == ["thuy"]
 
     records = database.subject_records
     with pytest.raises(NotAuthorised):
@@ -54,8 +54,8 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
     receipt = records.carry("thuy", NEXT, STANDING_OFFICER, "k", NOW)
     assert records.carry("thuy", NEXT, STANDING_OFFICER, "k", NOW) == receipt
     judged = database.subject_records.evidence(build_evidence_query(case)).record
-    assert [one.year for one in judged.honours] == [2022, 2021]
-    assert [one.id for one in judged.initiatives] == ["sk-1"]
+    assert [honour.year for honour in judged.honours] == [2022, 2021]
+    assert [initiative.id for initiative in judged.initiatives] == ["sk-1"]
     assert records.list_nominee_namesakes(case) == []
     with pytest.raises(RecordNotMovable):
         records.carry("thuy", NEXT, STANDING_OFFICER, "again", NOW)
@@ -92,7 +92,7 @@ def test_one_collective_put_forward_by_two_bodies_is_seen(database):
     first = centre(UNIT, "Trung tâm Ứng dụng khoa học – công nghệ")
     second = centre(NEXT, "Trung tâm ứng dụng Khoa học - Công nghệ")
     for case, other in ((first, second), (second, first)):
-        assert [one.id for one in database.subject_records.list_nominee_namesakes(case)] == [other.subject_id]
+        assert [namesake.id for namesake in database.subject_records.list_nominee_namesakes(case)] == [other.subject_id]
 
 
 def test_candidates_are_found_by_name_within_their_unit(database):

@@ -25,7 +25,9 @@ def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
     assert database.case_queries.get_round(round_.id) == filled.state
     (sheet,) = filled.sheets
     assert database.case_queries.get_score_sheets_by_hash(filled.state) == {sheet.sha256: sheet}
-    (entry,) = [one.entry for one in database.case_queries.list_chain_entries(round_.chain) if one.entry.key == "self"]
+    (entry,) = [
+        link.entry for link in database.case_queries.list_chain_entries(round_.chain) if link.entry.key == "self"
+    ]
     assert entry.facts["sheet_sha256"] == sheet.sha256
     assert database.case_queries.get_round(round_.id).table == replace(FIVE_CRITERIA_TABLE, version=1)
 

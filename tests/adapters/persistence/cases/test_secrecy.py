@@ -94,8 +94,8 @@ def test_every_encrypted_paper_is_as_long_as_the_next(database):
 
 def _read_encrypted_papers(database: Database) -> dict[str, bytes]:
     with database.engine.connect() as connection:
-        found = connection.execute(text("SELECT id, sealed FROM ballot_papers"))
-        return {row[0]: bytes(row[1]) for row in found}
+        rows = connection.execute(text("SELECT id, sealed FROM ballot_papers"))
+        return {row[0]: bytes(row[1]) for row in rows}
 
 
 def test_a_paper_is_stored_under_the_hash_that_its_voters_receipt_names(database):

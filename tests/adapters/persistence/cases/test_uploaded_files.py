@@ -34,11 +34,11 @@ def test_a_file_counts_for_its_sender_until_a_case_names_it(database):
 
 
 def test_a_case_that_names_a_file_is_found_by_it(database):
-    one = build_proposal_step()
-    other = build_proposal_step("so-y-te")
-    for step in (one, other, one):
+    proposal = build_proposal_step()
+    other_proposal = build_proposal_step("so-y-te")
+    for step in (proposal, other_proposal, proposal):
         database.cases.record_nomination(step)
-    chains = (one.state.chain, other.state.chain)
+    chains = (proposal.state.chain, other_proposal.state.chain)
     assert database.uploads.list_referring_chains(PAPER.sha256) == chains
     assert database.uploads.list_referring_chains("0" * 64) == ()
 

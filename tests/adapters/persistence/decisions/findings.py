@@ -15,4 +15,6 @@ def read_unmet_conditions(people_office, case):
 
 def list_final_check_codes(people_office, case):
     """List the codes of what the final check finds about this case."""
-    return [one.code for one in people_office.database.final_checks.map_findings([case], people_office.now)[case.id]]
+    return [
+        finding.code for finding in people_office.database.final_checks.map_findings([case], people_office.now)[case.id]
+    ]

@@ -122,9 +122,9 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
 def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     step = _prepare_cancellation(database, "c-1", DecisionKind.CANCEL)
-    (found,) = database.case_queries.list_decision_changes("d-old")
-    assert (found.id, found.kind, found.ground) == ("c-1", step.state.kind, step.state.ground)
-    assert found.explanation == "Kết luận"  # conclusion
+    (change,) = database.case_queries.list_decision_changes("d-old")
+    assert (change.id, change.kind, change.ground) == ("c-1", step.state.kind, step.state.ground)
+    assert change.explanation == "Kết luận"  # conclusion
     assert database.case_queries.list_decision_changes("c-1") == ()
 
 

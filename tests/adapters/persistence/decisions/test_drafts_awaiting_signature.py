@@ -15,7 +15,7 @@ from tests.support.people import ADMINISTRATOR
 
 
 def list_awaited_acts(database: Database) -> list[tuple[str, Role]]:
-    return [(one.act, one.role) for one in database.case_queries.list_case_tasks("decision:d-1")]
+    return [(task.act, task.role) for task in database.case_queries.list_case_tasks("decision:d-1")]
 
 
 def record_draft(database: Database) -> None:

@@ -81,11 +81,13 @@ def test_a_join_names_two_cases_for_one_deed_and_only_one_is_drafted(people_offi
     people_office.join("a", "b")
     records = people_office.database.subject_records
     conflicts = records.list_case_conflicts(records.file("a").linked)
-    assert [(case.id, one.code) for case, one in conflicts] == [(one.id, "repeat.achievement_pending") for one in cases]
+    assert [(case.id, finding.code) for case, finding in conflicts] == [
+        (case.id, "repeat.achievement_pending") for case in cases
+    ]
     notices = people_office.database.case_queries.list_notices(
         people_office.actor("so-noi-vu"), people_office.now
     ).items
-    assert [one.facts["count"] for one in notices if one.code == "cases_conflict"] == ["2"]
+    assert [notice.facts["count"] for notice in notices if notice.code == "cases_conflict"] == ["2"]
     with pytest.raises(AwardRepeated):
         people_office.draft_decision_for(*cases)
     people_office.draft_decision_for(cases[1])
@@ -102,7 +104,8 @@ def test_one_decision_does_not_name_a_person_twice(people_office):
 
 def test_of_two_drafts_for_one_person_the_first_to_be_signed_goes_on(people_office):
     first, second = (
-        people_office.draft_decision_for(people_office.propose_and_appraise(one, is_once_only=True)) for one in "ab"
+        people_office.draft_decision_for(people_office.propose_and_appraise(record_id, is_once_only=True))
+        for record_id in "ab"
     )
     people_office.join("a", "b")
     numbered = people_office.sign_and_number(second)
@@ -121,7 +124,7 @@ def test_an_import_after_the_number_stops_the_issue(people_office):
 
 
 def test_a_cancellation_is_not_annulled_if_that_would_restore_a_second_award(people_office):
-    first, second = (people_office.propose_and_appraise(one, is_once_only=True) for one in "ab")
+    first, second = (people_office.propose_and_appraise(record_id, is_once_only=True) for record_id in "ab")
     people_office.join("a", "b")
     cancellation = people_office.cancel(people_office.grant_award(first, number=1), number=2)
     people_office.grant_award(second, number=3)
@@ -130,7 +133,9 @@ def test_a_cancellation_is_not_annulled_if_that_would_restore_a_second_award(peo
 
 
 def test_a_paper_that_was_signed_is_entered_and_says_what_spoke_against_it(people_office):
-    first, second = (people_office.draft_decision_for(people_office.propose_and_appraise(one, "flood")) for one in "ab")
+    first, second = (
+        people_office.draft_decision_for(people_office.propose_and_appraise(record_id, "flood")) for record_id in "ab"
+    )
     people_office.join("a", "b")
     (usual,) = people_office.signal_award(people_office.issue_on_paper(first, number=1))
     (repeated,) = people_office.signal_award(people_office.issue_on_paper(second, number=2))
@@ -162,8 +167,10 @@ def test_a_deed_with_a_longer_name_than_a_rewarded_one_is_shown_and_noted(people
 @pytest.mark.parametrize(("day", "codes"), [(date(YEAR, 1, 1), ["year.just_begun"]), (date(YEAR, 4, 1), [])])
 def test_merit_of_a_year_that_has_just_begun_is_questioned(people_office, day, codes):
     case = replace(people_office.propose("a"), kind=CommendationKind.MERIT, achieved_to=date(YEAR, 12, 31))
-    found = people_office.database.final_checks.map_findings([case], datetime.combine(day, time(0, 10), HANOI))[case.id]
-    assert [one.code for one in found if one.rule_id == "year"] == codes
+    findings = people_office.database.final_checks.map_findings([case], datetime.combine(day, time(0, 10), HANOI))[
+        case.id
+    ]
+    assert [finding.code for finding in findings if finding.rule_id == "year"] == codes
 
 
 def test_a_measure_that_the_cases_rules_do_not_judge_is_shown(people_office):
@@ -198,8 +205,8 @@ def test_a_namesake_who_was_rewarded_for_the_deed_leaves_the_verdict_open(people
         case = people_office.propose(record_id, "flood", unit_id="ban-dan-toc", birth=birth)
         evidence = people_office.database.subject_records.evidence(build_evidence_query(case))
         return {
-            one.code
-            for one in judge_nomination_eligibility(
+            finding.code
+            for finding in judge_nomination_eligibility(
                 case, evidence, people_office.rulebook, people_office.now
             ).verdict.findings
         }
@@ -214,11 +221,13 @@ def draft_title(people_office, record_id, prize_vnd=5):
 
 
 def test_titles_of_one_day_pay_a_person_once_whenever_the_records_are_joined(people_office):
-    first, second = (people_office.sign_and_number(draft_title(people_office, one)) for one in "ab")
+    first, second = (people_office.sign_and_number(draft_title(people_office, record_id)) for record_id in "ab")
     third = draft_title(people_office, "c")
     people_office.join("a", "b")
     people_office.join("c", "a")
-    assert [one.prize_vnd for one in people_office.database.cases.recipients_on(third, first.signed_at)] == [0]
+    assert [
+        recipient.prize_vnd for recipient in people_office.database.cases.recipients_on(third, first.signed_at)
+    ] == [0]
     people_office.record_and_reload(people_office.build_issue(first))
     with pytest.raises(PrizeAlreadyPaid):
         people_office.record_and_reload(people_office.build_issue(second))
@@ -245,16 +254,18 @@ def test_two_titles_are_not_each_reduced_for_the_other(people_office):
     people_office.join("a", "b")
     lower = people_office.sign_decision(lower)
     higher = people_office.sign_decision(deduct_other_title_prizes(higher, {higher.recipients[0].nomination_id: 5}))
-    assert [one.prize_vnd for one in people_office.database.cases.recipients_on(lower, higher.signed_at)] == [5]
+    assert [
+        recipient.prize_vnd for recipient in people_office.database.cases.recipients_on(lower, higher.signed_at)
+    ] == [5]
 
 
 def test_a_signed_title_shows_that_its_prize_has_become_wrong(people_office):
     def list_codes_of(decision):
         case = people_office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
-        found = people_office.database.final_checks.map_findings([case], people_office.now, [decision])[case.id]
-        return [one.code for one in found if "prize" in one.code]
+        findings = people_office.database.final_checks.map_findings([case], people_office.now, [decision])[case.id]
+        return [finding.code for finding in findings if "prize" in finding.code]
 
-    first, second = (people_office.sign_decision(draft_title(people_office, one)) for one in "ab")
+    first, second = (people_office.sign_decision(draft_title(people_office, record_id)) for record_id in "ab")
     reduced = draft_title(people_office, "c")
     people_office.join("c", "a")
     reduced = people_office.sign_decision(deduct_other_title_prizes(reduced, {reduced.recipients[0].nomination_id: 5}))
@@ -289,7 +300,7 @@ def test_the_signer_learns_what_speaks_against_the_award_on_a_namesakes_record(p
 
 
 def test_a_sheet_that_was_signed_with_the_full_prize_is_entered_and_noted(people_office):
-    first, second = (draft_title(people_office, one) for one in "ab")
+    first, second = (draft_title(people_office, record_id) for record_id in "ab")
     people_office.database.paper_entries.record_print(second, people_office.now, shows_version=True)
     people_office.signal_award(people_office.issue_on_paper(first, number=1))
     people_office.join("a", "b")
@@ -310,9 +321,9 @@ def test_a_forbidden_draft_is_not_printed_for_signing(people_office):
 def test_two_prizes_that_turn_out_to_be_one_persons_are_reported(people_office):
     issued = [
         people_office.record_and_reload(
-            people_office.build_issue(people_office.sign_and_number(draft_title(people_office, one)))
+            people_office.build_issue(people_office.sign_and_number(draft_title(people_office, record_id)))
         )
-        for one in "ab"
+        for record_id in "ab"
     ]
     assert people_office.list_violations(Invariant.MONEY_FOLLOWS_DATE) == []
     people_office.join("a", "b")
@@ -320,7 +331,7 @@ def test_two_prizes_that_turn_out_to_be_one_persons_are_reported(people_office):
 
 
 def test_a_wrong_deduction_is_reported_until_its_award_is_cancelled(people_office):
-    first, second = (draft_title(people_office, one) for one in "ab")
+    first, second = (draft_title(people_office, record_id) for record_id in "ab")
     people_office.join("a", "b")
     people_office.signal_award(people_office.issue_on_paper(first, number=1))
     reduced = people_office.issue_on_paper(
@@ -374,7 +385,7 @@ def test_only_a_units_own_awards_use_its_allowance(people_office, body, used):
     people_office.set_allowance_rule(PRAISE, per=AllowanceScope.UNIT, number=2)
     people_office.import_facts(Honour(PRAISE, YEAR, decided_by=body), name=OTHER_NAME)
     case = people_office.propose("a", award_id=PRAISE)
-    assert [one.used for one in people_office.database.allowances.list_uses([case])[case.id]] == [used]
+    assert [use.used for use in people_office.database.allowances.list_uses([case])[case.id]] == [used]
 
 
 @pytest.fixture
@@ -385,8 +396,8 @@ def postgres_office(postgres_url):
 
 def race_to_issue(people_office, numbered):
     record = people_office.database.cases.record_decision
-    issued, refusals = run_concurrently([partial(record, people_office.build_issue(one)) for one in numbered])
-    return len(issued), [type(one) for one in refusals]
+    issued, refusals = run_concurrently([partial(record, people_office.build_issue(decision)) for decision in numbered])
+    return len(issued), [type(refusal) for refusal in refusals]
 
 
 @needs_postgresql
@@ -394,9 +405,9 @@ def test_of_several_issues_for_one_person_at_once_one_succeeds(postgres_office):
     people_office = postgres_office
     numbered = [
         people_office.sign_and_number(
-            people_office.draft_decision_for(people_office.propose_and_appraise(one, is_once_only=True))
+            people_office.draft_decision_for(people_office.propose_and_appraise(record_id, is_once_only=True))
         )
-        for one in "abcd"
+        for record_id in "abcd"
     ]
     for duplicate_id in "bcd":
         people_office.join("a", duplicate_id)
@@ -408,8 +419,8 @@ def test_of_several_issues_for_the_last_place_at_once_one_succeeds(postgres_offi
     people_office = postgres_office
     people_office.set_allowance_rule(MERIT, per=AllowanceScope.YEAR, number=3)
     numbered = [
-        people_office.sign_and_number(people_office.draft_decision_for(people_office.propose_and_appraise(one)))
-        for one in "abc"
+        people_office.sign_and_number(people_office.draft_decision_for(people_office.propose_and_appraise(record_id)))
+        for record_id in "abc"
     ]
     for name in (OTHER_NAME, "Hà Văn Dũng"):
         people_office.import_facts(Honour(MERIT, YEAR), name=name)
@@ -419,7 +430,7 @@ def test_of_several_issues_for_the_last_place_at_once_one_succeeds(postgres_offi
 @needs_postgresql
 def test_of_several_appraisals_of_one_deed_on_linked_records_at_once_one_succeeds(postgres_office):
     people_office = postgres_office
-    cases = [people_office.propose(one, "flood") for one in "abcd"]
+    cases = [people_office.propose(record_id, "flood") for record_id in "abcd"]
     for duplicate_id in "bcd":
         people_office.join("a", duplicate_id)
     acts = [people_office.build_act(people_office.actor("so-noi-vu")) for _ in cases]
@@ -429,7 +440,7 @@ def test_of_several_appraisals_of_one_deed_on_linked_records_at_once_one_succeed
             for pair in zip(cases, [NominationAct.PASS_APPRAISAL] * 4, acts, strict=True)
         ]
     )
-    assert (len(passed), [type(one) for one in refusals]) == (1, [AchievementRewarded] * 3)
+    assert (len(passed), [type(refusal) for refusal in refusals]) == (1, [AchievementRewarded] * 3)
 
 
 def describe(refusal):

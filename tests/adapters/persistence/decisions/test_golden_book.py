@@ -70,13 +70,13 @@ def on_paper(database, name, names, number, typed=None, on=TODAY):
 
 
 def annul(database, issued):
-    recipients = tuple(replace(one, golden_number=0) for one in issued.recipients)
+    recipients = tuple(replace(recipient, golden_number=0) for recipient in issued.recipients)
     back = {"stage": DecisionStage.IN_SIGNING, "number": "", "dated_on": None, "is_on_paper": False}
     return record_decision(database, build_next_step(database, issued, recipients=recipients, **back))
 
 
 def list_golden_numbers(decision):
-    return [one.golden_number for one in apply_later_decisions(decision, changes=()).standing]
+    return [recipient.golden_number for recipient in apply_later_decisions(decision, changes=()).standing]
 
 
 def peek_golden_book_number(database):
@@ -107,7 +107,10 @@ def test_certificates_of_an_earlier_version_keep_their_numbers(database, monkeyp
         old = [record_decision(database, build_numbering_step(database, name, n)) for name, n in (("a", 3), ("b", 2))]
     assert peek_golden_book_number(database) == 4
     assert list_golden_numbers(record_decision(database, build_numbering_step(database, "c", names=2))) == [4, 5]
-    assert [list_golden_numbers(database.case_queries.get_decision(one.id)) for one in old] == [[1, 2, 3], [1, 2]]
+    assert [list_golden_numbers(database.case_queries.get_decision(decision.id)) for decision in old] == [
+        [1, 2, 3],
+        [1, 2],
+    ]
 
 
 def test_a_typed_number_is_used_unless_a_certificate_has_it(database):

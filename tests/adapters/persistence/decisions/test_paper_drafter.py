@@ -38,8 +38,8 @@ def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
             database.cases.record_decision(samples.apply_with_key(draft, entry, "enter"))
         return Wording.load().format_message("en", "error.drafter_cannot_issue", **refused.value.facts)
 
-    for one, name in ((drafter, "Soạn Thảo"), (CLERK, "Triệu Thị Nga")):
-        database.accounts.save_account(Account(one.account_id, one.account_id, name), None)
+    for actor, name in ((drafter, "Soạn Thảo"), (CLERK, "Triệu Thị Nga")):
+        database.accounts.save_account(Account(actor.account_id, actor.account_id, name), None)
     database.accounts.add_appointment(drafter.account_id, *drafter.appointments)
     assert "Ask the administrator" in refusal()
     database.accounts.add_appointment(CLERK.account_id, *CLERK.appointments)
@@ -98,7 +98,7 @@ def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(
         return record(samples.apply_with_key(case, request, key, later)).decision
 
     changed = do(draft, WordMerit(STANDING_OFFICER, "Đã có thành tích khác"), "reword")
-    old_day, new_day = (one.astimezone(HANOI).date() for one in (NOW, later))
+    old_day, new_day = (moment.astimezone(HANOI).date() for moment in (NOW, later))
     entry = IssueOnPaper(
         actor=CLERK, number=7, signed_on=old_day, signer_id="", scan=PAPER, signer=None, assignment=ASSIGNMENT
     )
@@ -117,7 +117,7 @@ def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(
 def test_a_draft_by_a_substitute_is_also_the_absent_persons(database, absent, refusal):
     database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     listed = samples.store_nomination(database, NominationStage.AWAITING_DECISION)
-    held = tuple(replace(one, in_place_of=absent.account_id) for one in STANDING_OFFICER.appointments)
+    held = tuple(replace(appointment, in_place_of=absent.account_id) for appointment in STANDING_OFFICER.appointments)
     drafting = samples.apply_with_key(
         samples.new_decision((listed,)), Draft(replace(STANDING_OFFICER, appointments=held)), "draft"
     )

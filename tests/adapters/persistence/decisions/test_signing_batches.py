@@ -72,9 +72,9 @@ def test_the_latest_batches_of_an_account_come_first_and_no_other_s(database):
     for hours, sending in enumerate(("a", "b", "c")):
         database.signing_batches.begin_batch(make_batch(sending, hours=hours))
     database.signing_batches.begin_batch(replace(make_batch("d", hours=9), account_id="pho-chu-tich"))
-    found = database.signing_batches.list_latest_batches("chu-tich", 2)
-    assert [one.begun_at for one in found] == [add_to_now(hours=2), add_to_now(hours=1)]
-    assert found[0].items == make_batch("c").items
+    batches = database.signing_batches.list_latest_batches("chu-tich", 2)
+    assert [batch.begun_at for batch in batches] == [add_to_now(hours=2), add_to_now(hours=1)]
+    assert batches[0].items == make_batch("c").items
 
 
 def test_a_batch_that_was_never_begun_is_unknown(database):

@@ -34,13 +34,13 @@ def services(postgres_url: str) -> Iterator[tuple[Transactions, ...]]:
 @pytest.mark.exhaustive
 def test_ten_thousand_numbers_leave_no_gap_and_no_twin(services):
     def take(thread: int) -> list[int]:
-        given = []
+        taken_numbers = []
         for place in range(thread, WANTED, THREADS):
             if place % SPOILT_EACH == 0:
                 with pytest.raises(StaleRevision):
                     _spoil(services[thread % 2], f"spoilt-{place}")
-            given.append(_give(services[thread % 2], f"d-{place}"))
-        return given
+            taken_numbers.append(_give(services[thread % 2], f"d-{place}"))
+        return taken_numbers
 
     done, errors = run_concurrently([partial(take, thread) for thread in range(THREADS)])
     assert errors == []

@@ -57,7 +57,7 @@ def judge(people_office, case):
 
 
 def needs_remark_on_namesake(people_office, case):
-    return any(one.code == "one_reward.namesake" for one in judge(people_office, case).findings)
+    return any(finding.code == "one_reward.namesake" for finding in judge(people_office, case).findings)
 
 
 def build_achievement_dates(month, day):
@@ -71,10 +71,10 @@ def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(peo
     assert needs_remark_on_namesake(people_office, first)
     assert needs_remark_on_namesake(people_office, second)
     cases = people_office.appraise(first), people_office.appraise(second)
-    assert [list_final_check_codes(people_office, one) for one in cases] == [["namesake.achievement_pending"]] * 2
+    assert [list_final_check_codes(people_office, case) for case in cases] == [["namesake.achievement_pending"]] * 2
     draft = people_office.draft_decision_for(*cases)
-    in_draft = [people_office.database.case_queries.get_nomination(one.id) for one in cases]
-    assert [list_final_check_codes(people_office, one) for one in in_draft] == [["namesake.achievement_pending"]] * 2
+    in_draft = [people_office.database.case_queries.get_nomination(case.id) for case in cases]
+    assert [list_final_check_codes(people_office, case) for case in in_draft] == [["namesake.achievement_pending"]] * 2
     awarded = people_office.signal_award(people_office.issue_on_paper(draft, number=1))
     assert "namesake.achievement_pending" in read_unmet_conditions(people_office, awarded[0])
     assert "namesake.achievement_granted" in read_unmet_conditions(people_office, awarded[1])
@@ -84,7 +84,7 @@ def test_two_units_that_propose_one_name_for_one_deed_are_seen_at_every_step(peo
 def test_a_namesake_needs_a_remark_but_refuses_nothing_under_the_strictest_rules(people_office):
     people_office.propose("a", "flood")
     verdict = judge(people_office, people_office.propose("b", "flood", unit_id=OTHER_UNIT))
-    verdict = replace(verdict, findings=tuple(one for one in verdict.findings if not one.ground_id))
+    verdict = replace(verdict, findings=tuple(finding for finding in verdict.findings if not finding.ground_id))
     strict = replace(people_office.rulebook, unproven=Unproven.REFUSE)
     with pytest.raises(PassUnexplained, match=r"one_reward\.namesake"):
         appraisal.check_eligible_to_pass_appraisal(verdict, strict, reason_for_passing="")
@@ -225,7 +225,7 @@ def test_discipline_that_began_after_the_awards_year_is_shown_while_it_lasts(peo
 def test_an_unconfirmed_measure_is_shown_until_it_is_struck(people_office, fact, code):
     case = people_office.propose("a")
     fact_id = people_office.declare("a", fact)
-    assert [one.code for one in people_office.database.final_checks.list_doubts(case, people_office.now)] == [code]
+    assert [doubt.code for doubt in people_office.database.final_checks.list_doubts(case, people_office.now)] == [code]
     people_office.database.subject_records.strike("a", fact_id, "Khai nhầm", *people_office.stamp)
     assert list_final_check_codes(people_office, case) == []
 
@@ -242,13 +242,13 @@ def test_a_draft_title_warns_of_the_persons_other_printed_title_until_that_is_en
 
     def is_warned(decision):
         case = people_office.database.case_queries.get_nomination(decision.recipients[0].nomination_id)
-        found = people_office.database.final_checks.map_findings([case], people_office.now, [decision])[case.id]
-        return "repeat.prize_printed" in [one.code for one in found]
+        findings = people_office.database.final_checks.map_findings([case], people_office.now, [decision])[case.id]
+        return "repeat.prize_printed" in [finding.code for finding in findings]
 
     people_office.database.paper_entries.record_print(certificate, people_office.now, shows_version=True)
     assert not is_warned(second)
     people_office.database.paper_entries.record_print(first, people_office.now, shows_version=True)
-    assert [is_warned(one) for one in (first, second, certificate)] == [False, True, False]
+    assert [is_warned(decision) for decision in (first, second, certificate)] == [False, True, False]
     people_office.issue_on_paper(first, number=1)
     assert not is_warned(second)
 
@@ -289,7 +289,7 @@ def test_a_correction_that_reveals_a_namesakes_award_for_the_deed_says_so(people
         people_office.propose_and_appraise("a", "flood", subject_name="Lê Thị Hạn"), number=2
     )
     doubts = people_office.database.final_checks.map_renaming_doubts({case.id: NAME})[case.id]
-    assert [one.code for one in doubts] == ["namesake.achievement_granted"]
+    assert [doubt.code for doubt in doubts] == ["namesake.achievement_granted"]
 
 
 @pytest.mark.slow
@@ -301,7 +301,9 @@ def test_verify_reports_the_awards_that_a_release_made_without_these_warnings(pe
     held, beside_hold = (
         people_office.propose_and_appraise("c", deed, subject_name="Vũ Văn Cường") for deed in ("fire", "storm")
     )
-    disciplined, later = (people_office.propose_and_appraise(one, subject_name=f"Hà Văn {one.upper()}") for one in "de")
+    disciplined, later = (
+        people_office.propose_and_appraise(record_id, subject_name=f"Hà Văn {record_id.upper()}") for record_id in "de"
+    )
     people_office.record_request(
         held, OpenHold(people_office.actor("so-noi-vu"), HoldCause.INVESTIGATION, "Đang điều tra")
     )
@@ -329,6 +331,8 @@ def test_a_correction_to_a_colleagues_name_is_noted_or_reported(sqlite_database,
     with as_released() if is_released else nullcontext():
         awards.correct(grant, colleague)
     facts = sqlite_database.case_queries.list_chain_entries(case.chain)[-1].entry.facts
-    found = sqlite_database.consistency.find_violations(timedelta())
+    violations = sqlite_database.consistency.find_violations(timedelta())
     assert (UNMET_CONDITIONS_FACT in facts) is not is_released
-    assert [one.subject for one in found if one.invariant is Invariant.NOTHING_UNSEEN] == [case.chain] * is_released
+    assert [violation.subject for violation in violations if violation.invariant is Invariant.NOTHING_UNSEEN] == [
+        case.chain
+    ] * is_released

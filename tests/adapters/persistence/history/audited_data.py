@@ -48,7 +48,7 @@ def fill(database: Database) -> None:
     reviewed = samples.store_nomination(database, NominationStage.AWAITING_DECISION, "so-y-te")
     database.cases.record_decision(samples.build_draft_step((reviewed,)))
     database.ballot_box.open(BALLOT, "open", NOW)
-    yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
+    yes = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slate}
     database.ballot_box.cast(BALLOT.id, build_officer("u1"), yes, "cast", NOW)
     database.subject_records.declare(UNIT, "f1", EXCELLENT, None, unit, "fact", NOW)
     database.subject_records.confirm(UNIT, "f1", STANDING_OFFICER, "confirm", NOW)
@@ -76,5 +76,5 @@ def list_broken_chains(database: Database) -> list[str]:
     return [link.chain for link in database.case_queries.find_broken_audit_links()]
 
 
-FIRST, SECOND = (f"(SELECT entry_id FROM audit_places WHERE place = {one})" for one in (1, 2))
+FIRST, SECOND = (f"(SELECT entry_id FROM audit_places WHERE place = {place})" for place in (1, 2))
 EDITED = f"UPDATE audit_entries SET account_name = 'Người khác' WHERE id = {SECOND}"

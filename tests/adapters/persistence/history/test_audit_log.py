@@ -74,5 +74,5 @@ BROKEN = {
 @pytest.mark.parametrize(("statement", "place"), BROKEN.values(), ids=BROKEN)
 def test_tampering_is_found_at_its_place(with_three_entries, statement, place):
     tamper_with_database(with_three_entries, statement, chain=CHAIN)
-    found = list(with_three_entries.case_queries.find_broken_audit_links())
-    assert [(link.chain, link.sequence) for link in found] == [(CHAIN, place)]
+    broken_links = list(with_three_entries.case_queries.find_broken_audit_links())
+    assert [(link.chain, link.sequence) for link in broken_links] == [(CHAIN, place)]

@@ -26,10 +26,10 @@ def test_positions_have_no_gap_under_concurrent_writes_and_reads(database):
     assert errors == []
     assert database.audit_order.assign_and_get_last_position() == 2 * len(UNITS)
     placed = database.audit_order.list_entries_after(0, 100)
-    assert [one.place for one in placed] == list(range(1, 2 * len(UNITS) + 1))
+    assert [placed_entry.place for placed_entry in placed] == list(range(1, 2 * len(UNITS) + 1))
     sequences = defaultdict(list)
-    for one in placed:
-        sequences[one.sealed.entry.chain].append(one.sealed.sequence)
+    for placed_entry in placed:
+        sequences[placed_entry.sealed.entry.chain].append(placed_entry.sealed.sequence)
     assert list(sequences.values()) == [[1, 2]] * len(UNITS)
 
 

@@ -34,16 +34,27 @@ def write(database):
         with Transactions(database.engine).open_write_session() as session:
             head = lock_audit_chain(session, draft.chain)
             for tag, facts in entries:
-                clerk = "van-thu", "Vũ Thị Mai", "records_clerk", "bac-kan"
-                entry = Entry(draft.chain, f"k{head.length}", tag, NOW, *clerk, "", "", facts=facts)
+                entry = Entry(
+                    chain=draft.chain,
+                    key=f"k{head.length}",
+                    tag=tag,
+                    at=NOW,
+                    account_id="van-thu",
+                    account_name="Vũ Thị Mai",
+                    role="records_clerk",
+                    scope_id="bac-kan",
+                    stage_from="",
+                    stage_to="",
+                    facts=facts,
+                )
                 append_audit_entry(session, head, entry, NO_FILTER_KEYS)
 
     return append
 
 
 def list_signature_statuses(database, **filters):
-    found = database.case_queries.list_audit_entries(HistoryFilter(**filters), oldest_first=True).items
-    return [(one.signature.account_id, one.signature.status) for one in found if one.signature]
+    entries = database.case_queries.list_audit_entries(HistoryFilter(**filters), oldest_first=True).items
+    return [(entry.signature.account_id, entry.signature.status) for entry in entries if entry.signature]
 
 
 @pytest.mark.parametrize("tag", [SIGNED_FILE_HANDED_IN, ISSUED_ON_PAPER])
@@ -87,6 +98,6 @@ def test_an_earlier_number_finds_its_decision_for_those_who_may_read_it(database
     write((ENTRY_CORRECTED, VICE | {"number_before": "07/QĐ-UBND", "number": "08/QĐ-UBND"}))
     numbered = database.case_queries.find_decisions_by_number
     for typed in ("7/qd-ubnd", "07/QĐ-UBND", "7"):
-        assert [one.id for one in numbered(typed, EVERYTHING)] == ["d-1"]
+        assert [decision.id for decision in numbered(typed, EVERYTHING)] == ["d-1"]
     assert numbered("7/TTr-UBND", EVERYTHING) == numbered("70", EVERYTHING) == ()
     assert numbered("7", Visibility(everything=False)) == ()

@@ -77,7 +77,7 @@ def test_every_field_of_a_value_comes_back_as_it_was(name, database):
 
 
 STATES = sorted(
-    (one.class_ for one in Base.registry.mappers if issubclass(one.class_, StateRow)),
+    (mapper.class_ for mapper in Base.registry.mappers if issubclass(mapper.class_, StateRow)),
     key=lambda kind: kind.__name__,  # every process of a test run must know them in one order
 )
 

@@ -31,9 +31,9 @@ def logged(database: Database) -> Database:
 
 
 def sign_checkpoint(database: Database) -> Checkpoint:
-    found = database.transparency_log.sign_checkpoint_if_log_grew()
-    assert found is not None
-    return found
+    checkpoint = database.transparency_log.sign_checkpoint_if_log_grew()
+    assert checkpoint is not None
+    return checkpoint
 
 
 def propose(database: Database, *units: str) -> None:
@@ -48,9 +48,9 @@ def test_an_entry_is_proved_by_the_logs_public_key_alone(logged):
     sign_checkpoint(logged)
     assert logged.transparency_log.proof(DECISION, PAPER.sha256) == proof  # whenever one asks
     read = Proof.parse_unverified(str(proof))
-    found = read.verify_inclusion([KEY.public_key])
-    assert logged.audit_order.list_entries_after(found.place - 1, 1)[0].sealed.entry.chain == DECISION
-    assert (found.log, found.at, found.seen) == (KEY.name, NOW, {})
+    inclusion = read.verify_inclusion([KEY.public_key])
+    assert logged.audit_order.list_entries_after(inclusion.place - 1, 1)[0].sealed.entry.chain == DECISION
+    assert (inclusion.log, inclusion.at, inclusion.seen) == (KEY.name, NOW, {})
     assert read.refers_to_file({PAPER.sha256})
     assert not read.refers_to_file({"ef" * 32})
     for other in (SigningKey.generate_key(KEY.name, LOG), SigningKey.generate_key("other.example", LOG)):

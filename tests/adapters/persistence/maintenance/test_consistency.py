@@ -48,7 +48,9 @@ def awards(database):
 
 def summarise_violations(awards):
     """List each violation in the database as its invariant, its subject and its remedy."""
-    return [(one.invariant, one.subject, one.repair) for one in list_violations(awards.database)]
+    return [
+        (violation.invariant, violation.subject, violation.repair) for violation in list_violations(awards.database)
+    ]
 
 
 def repair_all_violations(awards):
@@ -75,7 +77,8 @@ def read_stored_honour(awards):
 def set_honour(awards, standing, **content):
     def change(session):
         row = session.get_one(FactRow, "h-n1")
-        row.standing, row.content = standing, row.content | content
+        row.standing = standing
+        row.content = row.content | content
 
     awards.write(RECORD, change)
 
@@ -111,7 +114,7 @@ def test_an_honour_gets_the_standing_number_and_day_of_its_case(awards, standing
     assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, CASE, remedies.REPAIR_DATA)]
     repair_all_violations(awards)
     assert read_stored_honour(awards) == right
-    tags = [one.entry.tag for one in awards.database.case_queries.list_chain_entries(RECORD)]
+    tags = [link.entry.tag for link in awards.database.case_queries.list_chain_entries(RECORD)]
     assert tags.count("process:record:repaired") == 1
 
 
@@ -133,7 +136,7 @@ def test_an_honour_that_no_decision_cancelled_is_struck_and_a_cancelled_one_stay
 
     awards.cancel(awards.grant("n2"))
     awards.rewrite("nomination:n2", stage=NominationStage.AWAITING_DECISION, decision_id="")
-    assert [one for one in summarise_violations(awards) if one[0] is Invariant.ONE_SOURCE] == []
+    assert [violation for violation in summarise_violations(awards) if violation[0] is Invariant.ONE_SOURCE] == []
 
 
 @pytest.mark.parametrize("wrong", [MISSPELT, ""])
@@ -182,12 +185,12 @@ def test_a_case_gets_the_numbers_of_its_grant_and_cancellation(awards):
 
 def test_a_case_that_missed_a_signal_names_the_decision_to_send_it_again(awards):
     def senders():
-        return {(one.repair, one.sender) for one in list_violations(awards.database)}
+        return {(violation.repair, violation.sender) for violation in list_violations(awards.database)}
 
     cancellation = awards.cancel(awards.grant(), is_heard=False)
     assert senders() == {(remedies.RESEND, cancellation.chain)}
     unheard = awards.grant("n2", number=10, is_heard=False)
-    assert senders() == {(remedies.RESEND, one.chain) for one in (cancellation, unheard)}
+    assert senders() == {(remedies.RESEND, decision.chain) for decision in (cancellation, unheard)}
 
 
 def test_an_award_whose_entry_was_annulled_is_listed(awards):
@@ -201,7 +204,7 @@ def test_a_signal_that_is_still_on_its_way_is_no_violation(awards):
 
     def by_night():
         listed = awards.database.consistency.find_violations()
-        return [one for one in listed if one.subject == CASE]
+        return [violation for violation in listed if violation.subject == CASE]
 
     assert by_night()
     awards.rewrite(grant.chain, {"at": datetime.now(UTC) - timedelta(minutes=1)})
@@ -268,8 +271,8 @@ def test_a_wage_entered_after_the_signature_changes_nothing(awards):
 
 def test_only_what_another_title_paid_is_deducted(awards):
     grant = awards.grant()
-    (one,) = grant.recipients
-    deducted = replace(one, prize_vnd=0, paid_before_vnd=one.prize_vnd)
+    (recipient,) = grant.recipients
+    deducted = replace(recipient, prize_vnd=0, paid_before_vnd=recipient.prize_vnd)
     changed = {"is_title": True, "numbers_before": (grant.number,)}
     awards.rewrite(grant.chain, recipients=(deducted,), total_vnd=0, **changed)
     assert summarise_violations(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REVIEW)]
@@ -283,7 +286,9 @@ def test_a_number_given_twice_is_listed_across_pages(awards, monkeypatch):
     second = awards.grant("n2", number=8)
     golden = replace(second.recipients[0], golden_number=first.recipients[0].golden_number)
     awards.rewrite(second.chain, number=first.number, recipients=(golden,))
-    assert [one[1:] for one in summarise_violations(awards) if one[0] is Invariant.UNIQUE_NUMBERS] == [
+    assert [
+        violation[1:] for violation in summarise_violations(awards) if violation[0] is Invariant.UNIQUE_NUMBERS
+    ] == [
         (second.chain, remedies.CORRECT_ENTRY),
         (second.chain, remedies.REVIEW),
     ]
@@ -344,7 +349,7 @@ def test_a_count_above_the_electorate_is_listed(awards, yes, is_listed):
     awards.rewrite(sitting.chain, tally=tally)
     round_ = samples.alter_step(samples.build_open_round_step(), scores=samples.new_round(units=5).scores, tally=tally)
     awards.database.cases.record_round(round_)
-    listed = [(Invariant.ONE_VOICE, one, remedies.REVIEW) for one in (round_.state.chain, sitting.chain)]
+    listed = [(Invariant.ONE_VOICE, chain, remedies.REVIEW) for chain in (round_.state.chain, sitting.chain)]
     assert summarise_violations(awards) == (listed if is_listed else [])
 
 
@@ -421,7 +426,7 @@ def test_an_agency_that_is_consulted_by_letter_needs_no_account(awards):
         letter="12/SNV",
     )
     awards.propose(consultations=(letter,))
-    subjects = [one.subject for one in awards.database.consistency.find_violations()]
+    subjects = [violation.subject for violation in awards.database.consistency.find_violations()]
     assert subjects == ["role:standing_officer/so-noi-vu"]
 
 

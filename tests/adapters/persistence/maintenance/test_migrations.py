@@ -147,7 +147,7 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
 
         def list_numbers(wanted: NominationFilter) -> dict[str, str]:
             lines = database.case_queries.list_nomination_rows(wanted).items
-            return {one.unit_id: one.decision_number for one in lines}
+            return {line.unit_id: line.decision_number for line in lines}
 
         that_day = samples.NOW.astimezone(HANOI).date()
         assert list_numbers(NominationFilter()) == {"u1": "", "u2": ""}
@@ -187,10 +187,10 @@ def test_units_are_settled_where_their_blocs_are(blank_url):
     with Database.connect(blank_url) as old:
         migrate_schema(old.engine, "0002")
         with old.engine.begin() as connection:
-            for name, given in rows.items():
+            for name, values in rows.items():
                 table = Table(name, MetaData(), autoload_with=connection)
                 blank: dict[str, object] = dict.fromkeys(table.c.keys(), "")
-                connection.execute(insert(table).values(blank | given))
+                connection.execute(insert(table).values(blank | values))
         old.migrate()
         assert old.case_queries.list_round_ids_of_units_or_blocs(["so-y-te"]) == {"2023.vhxh"}
         assert old.case_queries.get_province_of_unit("so-y-te").id == "bac-kan"
@@ -227,7 +227,11 @@ def test_migrating_mends_the_name_key_of_a_record_that_an_old_worker_added(datab
 @needs_postgresql
 def test_every_fact_that_makes_an_exception_has_an_index(postgres_url):
     facts = [fact for rule in EXCEPTION_RULES.values() for fact in rule.facts]
-    facts += [one.fact for _, one in DECLARED_DEPARTURES if one.fact and not (one.values or one.is_listed_with_case)]
+    facts += [
+        departure.fact
+        for _, departure in DECLARED_DEPARTURES
+        if departure.fact and not (departure.values or departure.is_listed_with_case)
+    ]
     with Database.connect(postgres_url) as database, database.engine.begin() as connection:
         connection.exec_driver_sql("SET LOCAL enable_seqscan = off")
         for fact in facts:

@@ -47,7 +47,7 @@ def test_bodies_are_stored_as_they_were_set_up_however_often(database):
     assert queries.list_blocs() == (BLOC,)
     assert queries.get_bloc("vhxh") == BLOC
     assert queries.get_bloc_year("vhxh", 2023) == YEAR
-    assert [found.year for found in queries.list_bloc_years("vhxh")] == [2024, 2023]
+    assert [bloc_year.year for bloc_year in queries.list_bloc_years("vhxh")] == [2024, 2023]
     assert queries.get_council("hoi-dong-tdkt") == COUNCIL
 
 

@@ -230,7 +230,9 @@ def test_a_merged_units_award_is_printed_under_the_unit_that_carries_on(province
 def test_a_change_that_is_still_ahead_leaves_the_name_as_it_is(province_database):
     province_database.units.rename_unit("ban-dan-toc", NEXT_YEARS_NAME, STANDING_OFFICER, "k", NOW)
     issued = sign_decision_on(province_database, datetime(2024, 1, 9, 16, tzinfo=UTC))
-    assert [(one.unit_name, one.name_at_achievement) for one in issued.recipients] == [("Ban Dân tộc", "")]
+    assert [(recipient.unit_name, recipient.name_at_achievement) for recipient in issued.recipients] == [
+        ("Ban Dân tộc", "")
+    ]
     assert set(province_database.case_queries.list_chain_entries(issued.chain)[-2].entry.facts) == {"sha256"}
 
 

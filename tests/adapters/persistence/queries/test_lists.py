@@ -49,8 +49,8 @@ def test_a_line_says_of_a_case_what_its_state_says(database_with_returns):
     assert database_with_returns.case_queries.find_nomination_rows_by_id([], EVERYTHING) == {}
     some = database_with_returns.case_queries.list_nomination_rows(NominationFilter(), limit=2).items
     assert database_with_returns.case_queries.find_nomination_rows_by_id(
-        [*(one.id for one in some), "x"], EVERYTHING
-    ) == {one.id: one for one in some}
+        [*(row.id for row in some), "x"], EVERYTHING
+    ) == {row.id: row for row in some}
 
 
 @pytest.mark.parametrize(
@@ -68,8 +68,8 @@ def test_a_list_is_sorted_and_paged_both_ways(database_with_returns, order, unit
 
 
 def _join_unit_ids(database: Database, filters: NominationFilter) -> str:
-    found = database.case_queries.list_nomination_rows(filters, CaseOrder.NAME).items
-    return "".join(line.unit_id[1:] for line in found)
+    lines = database.case_queries.list_nomination_rows(filters, CaseOrder.NAME).items
+    return "".join(line.unit_id[1:] for line in lines)
 
 
 def _withdraw(database: Database, unit_id: str) -> None:
@@ -126,7 +126,7 @@ def test_names_are_sorted_as_in_a_vietnamese_dictionary():
     assert sorted(set(units), key=vietnamese_sort_key) == units
     people = ["Trần Văn An", "Lê Văn Anh", "Đỗ Ánh", "Nguyễn Thị Ân", "Lê Bình", "Hoàng Văn Đạt"]
     people += ["Bà Lý Ngọc Hà", "Nguyễn Văn Hà (1985)", "Trần Thị Hà", "Lê Thị Hạ", "Phạm Văn Hạ"]
-    by_given_name = sorted(set(people), key=lambda one: vietnamese_sort_key(one, is_person=True))
+    by_given_name = sorted(set(people), key=lambda name: vietnamese_sort_key(name, is_person=True))
     assert by_given_name == people
 
 
@@ -135,7 +135,7 @@ def test_a_persons_tasks_are_counted_by_what_they_are_on(database_with_returns):
     counts = database_with_returns.case_queries.count_tasks_by_case_type(
         build_officer("u2"), NOW + timedelta(days=1, hours=1)
     )
-    assert {case_type: (one.tasks, one.late) for case_type, one in counts.items()} == {
+    assert {case_type: (count.tasks, count.late) for case_type, count in counts.items()} == {
         "nomination": (1, 1),
         "round": (1, 0),
     }

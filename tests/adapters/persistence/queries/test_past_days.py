@@ -76,14 +76,14 @@ def _record_daily_acts(chance: Random) -> Iterator[tuple[int, str, Do]]:
 def _read_lists(database: Database, day: date | None) -> list[object]:
     """Return all lists and statistics, now or as of a day."""
     queries = database.case_queries
-    found: list[object] = []
-    for filters, order in zip((replace(one, on=day) for one in FILTERS), cycle(CaseOrder)):
-        found.append([replace(one, reason="") for one in queries.list_nomination_rows(filters, order).items])
-        found.append(queries.count_cases_by_facet(filters, Facet.AWARD))
-        found.append(queries.count_cases_by_stage(filters, NOW))
-        found.append(queries.compute_statistics(filters, NOW))
-        found.append([_without_unversioned(one) for one in queries.list_nominations(filters).items])
-    return found
+    results: list[object] = []
+    for filters, order in zip((replace(base_filter, on=day) for base_filter in FILTERS), cycle(CaseOrder)):
+        results.append([replace(row, reason="") for row in queries.list_nomination_rows(filters, order).items])
+        results.append(queries.count_cases_by_facet(filters, Facet.AWARD))
+        results.append(queries.count_cases_by_stage(filters, NOW))
+        results.append(queries.compute_statistics(filters, NOW))
+        results.append([_without_unversioned(case) for case in queries.list_nominations(filters).items])
+    return results
 
 
 def _without_unversioned(case: Nomination) -> Nomination:
@@ -136,8 +136,12 @@ def _read_cases(queries: CaseQueries) -> list[object]:
         queries.list_decisions(),
         queries.list_decision_rows(DecisionFilter(stage=DecisionStage.IN_SIGNING)),
         queries.list_decision_rows(DecisionFilter(visible_to=elsewhere)),
-        [queries.list_chain_entries(one) for one in chains],
-        [queries.list_case_tasks(one) for one in chains if queries.list_chain_entries(one) and "ballot" not in one],
+        [queries.list_chain_entries(chain) for chain in chains],
+        [
+            queries.list_case_tasks(chain)
+            for chain in chains
+            if queries.list_chain_entries(chain) and "ballot" not in chain
+        ],
     ]
 
 
@@ -158,7 +162,7 @@ def test_rounds_sittings_and_decisions_are_read_in_full_as_of_a_day(database):
     for drafted in (samples.build_draft_step((case,)), samples.build_prepare_step(submitted)):
         submitted = repository.record_decision(samples.redate_step(drafted, add_to_now(days=1))).decision
     box.open(BALLOT, "open", add_to_now(days=1))
-    yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
+    yes = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slate}
     box.cast(BALLOT.id, build_officer("u1"), yes, "cast-1", add_to_now(days=1))
     snapshots.append(_read_cases(queries))
 

@@ -44,7 +44,7 @@ def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(d
 
 
 def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itself(database):
-    listed = tuple(store_nomination(database, NominationStage.AWAITING_COUNCIL, one) for one in ("u1", "u2"))
+    listed = tuple(store_nomination(database, NominationStage.AWAITING_COUNCIL, unit_id) for unit_id in ("u1", "u2"))
     step = build_convene_step(listed)
     database.cases.record_sitting(step)
     ballot = replace(unit_ballot(ballot_id="s-1.i1"), owner=step.state.chain)
@@ -67,7 +67,7 @@ def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itsel
         database.cases.record_sitting(Step(state, replace(step.entry, key=f"k{revision}")))
         return database.progress.is_count_due(state.chain)
 
-    first, second = (ItemVote(one.id, ballot.id, NOW, is_closed=True) for one in listed)
+    first, second = (ItemVote(case.id, ballot.id, NOW, is_closed=True) for case in listed)
     assert is_moving(replace(first, is_closed=False)), "the end of its vote is about to be written"
     assert not is_moving(first)
     assert not is_moving(), "the item was set aside during its vote"

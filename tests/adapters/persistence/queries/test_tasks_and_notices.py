@@ -44,7 +44,9 @@ def test_a_task_that_stays_open_keeps_its_start_and_takes_the_new_deadline(datab
         samples.build_scoring_step(opened.state, "u1", "90", "k2"), stage_since=add_to_now(days=1)
     )
     database.cases.record_round(scored)
-    tasks = [one for one in database.case_queries.list_case_tasks(opened.state.chain) if one.act == "submit_self_score"]
+    tasks = [
+        task for task in database.case_queries.list_case_tasks(opened.state.chain) if task.act == "submit_self_score"
+    ]
     assert [(task.scope_id, task.since) for task in tasks] == [("u0", NOW), ("u2", NOW)]
     assert {task.until for task in tasks} == {scored.state.scores_due_at} != {opened.state.scores_due_at}
 
@@ -100,8 +102,8 @@ def test_tasks_for_the_same_acts_as_a_cases_own_are_found_in_other_cases_too(dat
         returned.append(samples.send_back(database, proposed.state).chain)
 
     def list_cases_with_same_acts(*cases: str) -> list[str]:
-        found = database.case_queries.list_tasks_for_same_acts(cases, build_officer("u1"), NOW)
-        return sorted(task.subject for task in found)
+        tasks = database.case_queries.list_tasks_for_same_acts(cases, build_officer("u1"), NOW)
+        return sorted(task.subject for task in tasks)
 
     assert list_cases_with_same_acts(returned[0]) == returned
     assert list_cases_with_same_acts(opened.state.chain) == [opened.state.chain]

@@ -41,8 +41,8 @@ def database_with_tasks(database: Database) -> Database:
 
 
 def join_unit_ids(database: Database, filters: TodoCategory = TodoCategory(), **options: object) -> str:
-    found = database.case_queries.list_todos(STANDING_OFFICER, NOW, filters, **options)  # type: ignore[arg-type]
-    return "".join(one.case.unit_id[1:] for one in found if one.case)
+    todos = database.case_queries.list_todos(STANDING_OFFICER, NOW, filters, **options)  # type: ignore[arg-type]
+    return "".join(todo.case.unit_id[1:] for todo in todos if todo.case)
 
 
 def test_a_queue_is_narrowed_sorted_and_paged(database_with_tasks):
@@ -76,4 +76,4 @@ def test_parts_of_a_queue_are_counted(database_with_tasks):
         TodoCategory("place_on_agenda", FLAG, is_unassigned=True): 1,
     }
     late = TodoCategory(is_late=True)
-    assert [one.is_asked for one in sorts if one.matches_filter(late)] == [True]
+    assert [category.is_asked for category in sorts if category.matches_filter(late)] == [True]

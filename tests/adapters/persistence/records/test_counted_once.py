@@ -50,7 +50,9 @@ def test_each_period_is_rewarded_once(people_office, kind):
     people_office.grant_award(people_office.appraise(propose_period(people_office, 2024, 2024, kind=kind)), number=1)
     for number, year in enumerate((2025, 2023), 2):
         judged = judge(people_office, case := propose_period(people_office, year, year, kind=kind))
-        assert {one.answer for one in judged.verdict.findings if one.rule_id == "one_reward"} == {Answer.ELIGIBLE}
+        assert {finding.answer for finding in judged.verdict.findings if finding.rule_id == "one_reward"} == {
+            Answer.ELIGIBLE
+        }
         assert judged.evidence.achievement_used_by == ""
         people_office.grant_award(people_office.appraise(case), number)
     assert people_office.list_violations(Invariant.ONCE_ONLY) == []
@@ -71,7 +73,7 @@ def test_each_period_is_reserved_by_itself(database):
 
 def test_a_join_finds_only_the_cases_whose_periods_overlap(people_office):
     periods = (2023, 2023, "a"), (2025, 2025, "a"), (2024, 2025, "b")
-    _, second, third = (people_office.appraise(propose_period(people_office, *one)) for one in periods)
+    _, second, third = (people_office.appraise(propose_period(people_office, *period)) for period in periods)
     people_office.join("a", "b")
     records = people_office.database.subject_records
     assert {case.id for case, _ in records.list_case_conflicts(records.file("a").linked)} == {second.id, third.id}
@@ -165,7 +167,7 @@ def test_verify_finds_initiatives_that_an_earlier_version_counted_twice(earlier_
     for record_id in "ab":
         add_inventor(people_office, record_id, **{f"{record_id}{number}": "provincial" for number in (1, 2)})
     cases = [pass_as_released(people_office, propose_merit(people_office, record_id)) for record_id in "ab"]
-    assert [one.counted_initiatives for one in cases] == [(), ()]
+    assert [case.counted_initiatives for case in cases] == [(), ()]
     assert people_office.list_violations(Invariant.ONCE_ONLY) == []
     pass_as_judged(people_office, propose_merit(people_office, "a", FIGHTER, initiatives=("a1",)))
     again = pass_as_released(people_office, propose_merit(people_office, "b", year=2026))

@@ -121,9 +121,11 @@ def test_an_award_that_another_unit_proposed_is_on_the_home_units_record(databas
     database.cases.record_nomination(step)
     subjects = database.subject_records.list_distinct_subjects([UNIT, case.home_unit_id], with_people=True)
     records = database.subject_records.read_records(subjects)
-    assert [(one.unit_id, one.subject_id) for one in records if one.honours] == [("so-y-te", subject_id)]
+    assert [
+        (subject_record.unit_id, subject_record.subject_id) for subject_record in records if subject_record.honours
+    ] == [("so-y-te", subject_id)]
     database.cases.record_nomination(apply_cancellation(step.state))
-    codes = {one.code for one in database.case_queries.list_notices(samples.build_officer("so-y-te"), NOW).items}
+    codes = {notice.code for notice in database.case_queries.list_notices(samples.build_officer("so-y-te"), NOW).items}
     assert {"awarded_through_other_unit", "award_through_other_unit_ended"} <= codes
 
 
@@ -280,7 +282,7 @@ def test_two_subjects_may_be_rewarded_for_one_deed_that_they_did_together(databa
     for case in cases:
         record_passed_appraisal(database, case)
     stored = [database.case_queries.get_nomination(case.id) for case in cases]
-    assert [(one.stage, one.achievement_id) for one in stored] == [(NominationStage.AWAITING_COUNCIL, "lu-2023")] * 2
+    assert [(case.stage, case.achievement_id) for case in stored] == [(NominationStage.AWAITING_COUNCIL, "lu-2023")] * 2
 
 
 def test_of_two_cases_appraised_at_once_with_one_initiative_one_passes(database):

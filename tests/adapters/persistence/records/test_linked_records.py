@@ -54,10 +54,10 @@ def list_linked_ids(people_office, record_id):
 
 def match(people_office, unit_id, birth=""):
     identity = SubjectIdentity(unit_id, SubjectKind.INDIVIDUAL, NAME, workplace="", birth=birth)
-    found = match_identity(
+    identity_match = match_identity(
         identity, people_office.database.subject_records.load_candidates([identity]).list_for(identity)
     )
-    return found.outcome, [one.id for one in found.records]
+    return identity_match.outcome, [record.id for record in identity_match.records]
 
 
 def test_a_second_move_continues_the_newest_record(people_office):
@@ -78,14 +78,14 @@ def test_somebody_who_returns_to_a_unit_is_one_person_there(people_office):
     assert list_linked_ids(people_office, "a") == (back, at_b, "a")
     assert match(people_office, UNIT) == (MatchOutcome.SAME, [back])
     listed = people_office.database.subject_records.list_distinct_subjects([UNIT], with_people=True)
-    assert [one.id for one in listed] == [back]
+    assert [subject.id for subject in listed] == [back]
     units = people_office.database.case_queries.get_unit_histories()
     today = people_office.now.date()
     for unit_id, ids in ((UNIT, [back]), (B, [])):
         nominable = list_nominable_subjects(
             people_office.database, EVERYTHING, units, [unit_id], today, with_people=True
         )
-        assert [one.id for one in nominable if one.id != unit_id] == ids
+        assert [subject.id for subject in nominable if subject.id != unit_id] == ids
 
 
 def test_two_pairs_of_records_can_be_joined_and_parted_again(people_office):
@@ -158,7 +158,9 @@ def test_a_declared_fact_does_not_displace_an_imported_one(people_office):
     declared = people_office.declare("a", Honour(MERIT, 2019))
     people_office.declare("a", Rating(2019, RatingLevel.GOOD))
     people_office.import_facts(Honour(MERIT, 2019), Rating(2019, RatingLevel.EXCELLENT))
-    assert [one.level for one in people_office.database.subject_records.record("a").ratings] == [RatingLevel.EXCELLENT]
+    assert [rating.level for rating in people_office.database.subject_records.record("a").ratings] == [
+        RatingLevel.EXCELLENT
+    ]
     assert people_office.list_awards("a") == [(2019, "")]
     people_office.database.subject_records.confirm("a", declared, *people_office.stamp)
     assert people_office.list_awards("a") == [(2019, "")]
@@ -181,12 +183,12 @@ def test_an_award_that_was_imported_twice_counts_once_after_a_join_and_is_struck
     for workplace in ("Phòng A", "Phòng B"):
         people_office.import_facts(Honour(PRAISE, YEAR, decision_number="5"), workplace=workplace)
     records = people_office.database.subject_records
-    first, second = (one.id for one in records.subjects_of(UNIT)[1:])
+    first, second = (subject.id for subject in records.subjects_of(UNIT)[1:])
     people_office.join(first, second)
     assert people_office.database.history_imports.count_imported_awards(YEAR, Visibility(everything=True)) == {
         PRAISE: 1
     }
-    assert [one.count for one in records.record(UNIT).member_honours] == [1]
+    assert [honour.count for honour in records.record(UNIT).member_honours] == [1]
     people_office.propose("c", award_id=PRAISE, subject_name="Vũ Văn Cường")
     (fact,) = records.file(first).facts
     records.strike(first, fact.id, "Ghi nhầm", *people_office.stamp)
@@ -211,7 +213,8 @@ def list_usable_scopes(people_office):
     record = people_office.database.subject_records.record("a")
     assert record.initiatives
     return sorted(
-        one.scope for one in ClaimFacts(record, Claim(MERIT, YEAR), people_office.rulebook).list_usable_initiatives()
+        initiative.scope
+        for initiative in ClaimFacts(record, Claim(MERIT, YEAR), people_office.rulebook).list_usable_initiatives()
     )
 
 
@@ -281,7 +284,9 @@ def test_a_row_that_is_kept_apart_does_not_take_the_id_of_an_earlier_one(people_
         people_office.propose(record_id)
     people_office.import_facts(Honour(MERIT, 2018))
     (first,) = (
-        one.id for one in people_office.database.subject_records.subjects_of(UNIT) if one.id.startswith("listed-")
+        subject.id
+        for subject in people_office.database.subject_records.subjects_of(UNIT)
+        if subject.id.startswith("listed-")
     )
     people_office.propose("c", birth="1980-05-06")
     people_office.join(first, "c")
@@ -341,8 +346,8 @@ def test_the_history_tells_no_unit_of_a_disciplinary_measure_unlogged(people_off
 
     def list_kinds(visibility):
         return {
-            one.entry.facts.get("fact_kind")
-            for one in people_office.database.case_queries.list_chain_entries("subject:a", visibility)
+            link.entry.facts.get("fact_kind")
+            for link in people_office.database.case_queries.list_chain_entries("subject:a", visibility)
         }
 
     assert "discipline" in list_kinds(Visibility(everything=True)) - list_kinds(

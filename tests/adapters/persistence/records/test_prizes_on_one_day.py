@@ -19,8 +19,8 @@ def draft_title_with_prize(database: Database, name: str, prize: int, year: int 
     """The draft that gives one unit a title with so much money."""
     case = samples.store_nomination(database, NominationStage.AWAITING_DECISION, id=name, year=year)
     draft = samples.build_draft_step((case,), name)
-    (one,) = draft.state.recipients
-    names = (replace(one, prize_vnd=prize),)
+    (recipient,) = draft.state.recipients
+    names = (replace(recipient, prize_vnd=prize),)
     return samples.alter_step(draft, is_title=True, recipients=names)
 
 
@@ -30,8 +30,8 @@ def test_the_second_title_brings_only_what_it_brings_more(database, year, later,
     database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     other = database.cases.record_decision(draft_title_with_prize(database, "other", prize=5, year=year)).decision
     database.cases.record_decision(to_be_signed(database, draft_title_with_prize(database, "flag", prize=8)))
-    found = database.cases.recipients_on(other, NOW + timedelta(days=later))
-    assert [one.prize_vnd for one in found] == [left]
+    recipients = database.cases.recipients_on(other, NOW + timedelta(days=later))
+    assert [recipient.prize_vnd for recipient in recipients] == [left]
 
 
 def test_a_paper_that_pays_twice_is_not_signed(database):
@@ -61,4 +61,4 @@ def test_a_cancelled_title_takes_nothing_off_another(database):
     )
     issue(database, cancelling)
     again = database.cases.record_decision(draft_title_with_prize(database, "again", prize=8)).decision
-    assert [one.prize_vnd for one in database.cases.recipients_on(again, NOW)] == [8]
+    assert [recipient.prize_vnd for recipient in database.cases.recipients_on(again, NOW)] == [8]

@@ -27,7 +27,7 @@ def awards(database):
 
 
 def summarise_violations(awards):
-    return [(one.invariant, one.subject) for one in list_violations(awards.database)]
+    return [(violation.invariant, violation.subject) for violation in list_violations(awards.database)]
 
 
 def is_accepted(awards, name, **fields):
@@ -100,5 +100,5 @@ def test_an_award_under_a_name_that_was_corrected_before_is_listed(awards):
 def test_a_case_on_the_record_of_another_person_keeps_its_name_and_is_listed(awards):
     awards.grant()
     draft = draft_of(awards.propose("n2", subject_name=OTHER), number=10)
-    assert [one.name for one in awards.database.cases.recipients_on(draft, NOW)] == [OTHER]
+    assert [recipient.name for recipient in awards.database.cases.recipients_on(draft, NOW)] == [OTHER]
     assert summarise_violations(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]

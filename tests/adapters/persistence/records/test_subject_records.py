@@ -59,7 +59,7 @@ def test_each_act_delivered_twice_is_done_once(database):
         closed = records.close_year(UNIT, 2022, STANDING_OFFICER, "k4", add_to_now(hours=3))
     chain = database.case_queries.list_chain_entries(CHAIN)
     receipts = declared, confirmed, struck, closed
-    assert [one.hash for one in chain] == [one.hash for one in receipts]
+    assert [link.hash for link in chain] == [receipt.hash for receipt in receipts]
     assert records.record(UNIT).ratings == ()
     assert records.record(UNIT).known_years == {2022}
     assert list(database.case_queries.find_broken_audit_links()) == []

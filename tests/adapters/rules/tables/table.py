@@ -82,14 +82,14 @@ class GroundRow:
 @cache
 def awards() -> tuple[tuple[str, str, Table], ...]:
     """Pack, award and table, of every award of every pack."""
-    found = []
+    award_tables = []
     for file in sorted(HERE.glob("*.toml")):
         if file.name == "overlays.toml":
             continue
         for award_id, table in tomllib.loads(file.read_text("utf-8")).items():
             for pack_id in table.get("packs", SINCE_2024).split():
-                found.append((pack_id, award_id, table))
-    return tuple(found)
+                award_tables.append((pack_id, award_id, table))
+    return tuple(award_tables)
 
 
 @cache
@@ -108,7 +108,7 @@ def get_rulebook(pack_id: str, overlay: str = "") -> Rulebook:
 @cache
 def _load_rulebooks(overlay: str) -> dict[str, Rulebook]:
     packs = RulePacks.load(overlay=overlay)
-    return {pack.id: one for pack, one in zip(packs.list_source_packs(), packs.packs(), strict=True)}
+    return {pack.id: rulebook for pack, rulebook in zip(packs.list_source_packs(), packs.packs(), strict=True)}
 
 
 def rows() -> Iterator[GroundRow]:
@@ -161,7 +161,7 @@ def apply_row_changes(facts: Iterable[str], row: str) -> Words:
         if word.startswith("-"):
             remaining.remove(word[1:])
             continue
-        remaining = [one for one in remaining if _about(one) != _about(word)] + [word]
+        remaining = [fact for fact in remaining if _about(fact) != _about(word)] + [word]
     return tuple(remaining)
 
 
@@ -177,14 +177,14 @@ def _about(word: str) -> str:
 
 def build_row_claim(row: GroundRow, kind: str, facts: Words, *, naming_ground: bool) -> Claim:
     """The claim that the facts go with."""
-    given = {one.partition("=")[0]: one.partition("=")[2] for one in facts}
-    movement = given.get("movement")
+    values_by_name = {fact.partition("=")[0]: fact.partition("=")[2] for fact in facts}
+    movement = values_by_name.get("movement")
     return Claim(
         row.award_id,
         YEAR,
         CommendationKind(kind),
         row.ground_id if naming_ground else "",
-        leads_bloc=given["leads"] != "no" if "leads" in given else None,
+        leads_bloc=values_by_name["leads"] != "no" if "leads" in values_by_name else None,
         movement_years=int(movement) if movement else None,
     )
 
@@ -211,8 +211,8 @@ def _with(record: SubjectRecord, word: str, name: str) -> SubjectRecord:
         case "holds":
             return replace(record, honours=(*record.honours, Honour(what, year)))
         case "initiative":
-            made = Initiative(name, name, what, date(year, 6, 1))
-            return replace(record, initiatives=(*record.initiatives, made))
+            initiative = Initiative(name, name, what, date(year, 6, 1))
+            return replace(record, initiatives=(*record.initiatives, initiative))
         case "share":
             over, _, under = much.partition("/")
             share = Share(year, what, Ratio(int(over), int(under)))

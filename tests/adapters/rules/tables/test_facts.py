@@ -50,9 +50,9 @@ def judge_row(
 def test_the_facts_of_a_ground_suffice_for_each_kind_and_subject(row):
     for kind in row.kinds:
         for subject in row.subjects:
-            found = judge_row(row, row.facts, kind=kind, subject=subject, naming_ground=False)
-            assert found.answer is Answer.ELIGIBLE, (kind, subject)
-            assert found.ground_id == row.ground_id, (kind, subject)
+            verdict = judge_row(row, row.facts, kind=kind, subject=subject, naming_ground=False)
+            assert verdict.answer is Answer.ELIGIBLE, (kind, subject)
+            assert verdict.ground_id == row.ground_id, (kind, subject)
 
 
 @every_row
@@ -70,7 +70,7 @@ def test_each_fact_listed_against_a_ground_makes_the_subject_ineligible(row):
 @every_row
 def test_no_fact_of_a_ground_may_be_missing(row):
     for fact in row.facts:
-        rest = tuple(one for one in row.facts if one != fact)
+        rest = tuple(other_fact for other_fact in row.facts if other_fact != fact)
         expected = Answer.CANNOT_TELL if fact.partition("=")[0] in OF_THE_CLAIM else Answer.NOT_ELIGIBLE
         assert judge_row(row, rest).answer is expected, fact
 
@@ -78,10 +78,10 @@ def test_no_fact_of_a_ground_may_be_missing(row):
 @every_row
 def test_a_fact_that_may_still_come_leaves_the_answer_open(row):
     for fact in row.facts:
-        rest = tuple(one for one in row.facts if one != fact)
-        found = judge_row(row, rest, known=frozenset())
-        assert found.answer is Answer.CANNOT_TELL, fact
-        assert any(one.would_change for one in found.findings), fact
+        rest = tuple(other_fact for other_fact in row.facts if other_fact != fact)
+        verdict = judge_row(row, rest, known=frozenset())
+        assert verdict.answer is Answer.CANNOT_TELL, fact
+        assert any(finding.would_change for finding in verdict.findings), fact
 
 
 @pytest.mark.slow
@@ -100,7 +100,7 @@ def test_every_award_of_every_pack_has_a_table():
     assert len(named) == len(awards())
     packs = {pack_id for pack_id, _ in named}
     assert packs == {"2017-10", "2024-01", "2025-07", "2026-10"}
-    assert named == {(pack_id, one.id) for pack_id in packs for one in get_rulebook(pack_id).awards}
+    assert named == {(pack_id, award.id) for pack_id in packs for award in get_rulebook(pack_id).awards}
 
 
 def test_every_ground_has_a_row_for_and_a_row_against():
@@ -117,7 +117,7 @@ def test_every_ground_has_a_row_for_and_a_row_against():
 @pytest.mark.slow
 @every_row
 def test_no_condition_of_a_ground_could_be_dropped_from_a_pack_unseen(row):
-    grounds = {one.id: one for one in get_rulebook(row.pack_id).award(row.award_id).grounds}
+    grounds = {ground.id: ground for ground in get_rulebook(row.pack_id).award(row.award_id).grounds}
     if row.ground_id in grounds:
         for condition in grounds[row.ground_id].conditions:
             assert _missed(row, condition.id), condition.id
@@ -134,7 +134,7 @@ def _missed(row: GroundRow, condition_id: str) -> bool:
     """Whether some facts that stand against the ground would do without this condition."""
     rulebook = get_rulebook(row.pack_id)
     award = _without(rulebook.award(row.award_id), row.ground_id, condition_id)
-    lacking = [tuple(one for one in row.facts if one != fact) for fact in row.facts]
+    lacking = [tuple(other_fact for other_fact in row.facts if other_fact != fact) for fact in row.facts]
     lacking += [apply_row_changes(row.facts, other) for other in row.against]
     return any(
         judge_eligibility(
@@ -149,12 +149,13 @@ def _missed(row: GroundRow, condition_id: str) -> bool:
 
 def _without(award: AwardRule, ground_id: str, condition_id: str) -> AwardRule:
     def left(conditions: tuple[Condition, ...]) -> tuple[Condition, ...]:
-        return tuple(one for one in conditions if one.id != condition_id)
+        return tuple(condition for condition in conditions if condition.id != condition_id)
 
     return replace(
         award,
         requirements=left(award.requirements),
         grounds=tuple(
-            replace(one, conditions=left(one.conditions)) if one.id == ground_id else one for one in award.grounds
+            replace(ground, conditions=left(ground.conditions)) if ground.id == ground_id else ground
+            for ground in award.grounds
         ),
     )

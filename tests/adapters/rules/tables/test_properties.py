@@ -118,7 +118,7 @@ def _allowed(case: Nomination, what: NominationAct) -> bool:
 def _onward(case: Nomination) -> Nomination:
     """The next stage of a case to which nothing happens: there is one way, and it is given."""
     last = A.FORWARD if case.route[-1] is Station.FORWARDING else A.AWARD
-    (what,) = [one for one in (*FORWARD, last) if _allowed(case, one)]
+    (what,) = [act for act in (*FORWARD, last) if _allowed(case, act)]
     return _done(case, what)
 
 
@@ -174,7 +174,7 @@ ROWS_OF = {
 }
 
 
-@pytest.mark.parametrize(("pack_id", "award_id"), ROWS_OF, ids=["/".join(one) for one in ROWS_OF])
+@pytest.mark.parametrize(("pack_id", "award_id"), ROWS_OF, ids=["/".join(pack_and_award) for pack_and_award in ROWS_OF])
 @given(data=st.data())
 @settings(max_examples=30)
 def test_another_qualifying_year_never_makes_a_claim_worse(pack_id, award_id, data):
@@ -204,8 +204,11 @@ def test_another_qualifying_year_never_makes_a_claim_worse(pack_id, award_id, da
 
 def _honours(award: AwardRule) -> set[str]:
     """Return the honours that the award builds on, and the award itself."""
-    conditions = [*award.requirements, *(one for ground in award.grounds for one in ground.conditions)]
+    conditions = [*award.requirements, *(condition for ground in award.grounds for condition in ground.conditions)]
     required = {
-        what for one in conditions if one.measure in {Measure.HONOUR, Measure.RATING_OR_HONOUR} for what in one.any_of
+        what
+        for condition in conditions
+        if condition.measure in {Measure.HONOUR, Measure.RATING_OR_HONOUR}
+        for what in condition.any_of
     }
     return {award.id, *required} - {level.value for level in RatingLevel}

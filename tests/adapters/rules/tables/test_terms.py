@@ -14,7 +14,7 @@ ELECTORATES = (10, 15, 17)
 WAGE_DAY = date(2024, 7, 1)
 """From this day on the base wage is 2,340,000 VND, at which the tables give the amounts."""
 
-of_every_award = check_each_row({f"{one[0]}/{one[1]}": one for one in awards()})
+of_every_award = check_each_row({f"{row[0]}/{row[1]}": row for row in awards()})
 
 
 def _name(route: Route) -> str:
@@ -74,7 +74,7 @@ def test_each_award_has_the_prize_money_of_its_table(pack_id, award_id, table):
     prizes = {prize.subject.value: prize.multiple for prize in get_award(pack_id, award_id).prizes}
     assert set(prizes) == set(table["prizes"])
     if prizes:
-        (wage,) = (one.vnd for one in rulebook.base_wages if one.valid_from == WAGE_DAY)
+        (wage,) = (base_wage.vnd for base_wage in rulebook.base_wages if base_wage.valid_from == WAGE_DAY)
         amounts = {subject: multiple * Decimal(wage) for subject, multiple in prizes.items()}
         assert amounts == table["prizes"]
 
@@ -97,7 +97,7 @@ def test_a_ground_asks_for_these_papers_besides_the_dossier(row):
 
 
 @check_each_row(
-    {f"{pack_id}+{one[0]}/{one[1]}": (pack_id, *one) for pack_id in SINCE_2024.split() for one in overlays()}
+    {f"{pack_id}+{row[0]}/{row[1]}": (pack_id, *row) for pack_id in SINCE_2024.split() for row in overlays()}
 )
 def test_a_province_sets_its_own(pack_id, overlay, award_id, table):
     plain = get_award(pack_id, award_id)
