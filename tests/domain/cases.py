@@ -32,10 +32,17 @@ NOW = datetime(2023, 12, 27, 7, 0, tzinfo=UTC)
 
 HOUR = timedelta(hours=1)
 DAY = timedelta(days=1)
-PROVINCE, BODY, COUNCIL, BLOC = "bac-kan", "so-noi-vu", "hoi-dong-tdkt", "vhxh"
-"""The ids of the province, its standing body, its council and the bloc."""
-LEADER_UNIT, DEPUTY_UNIT, UNIT, OTHER_UNIT = ("so-giao-duc", "so-khoa-hoc", "ban-dan-toc", "so-y-te")
-"""The bloc's four units: its leader, its deputy, the unit that is usually nominated, and one more."""
+PROVINCE = "bac-kan"
+BODY = "so-noi-vu"
+"""The id of the province's standing body."""
+COUNCIL = "hoi-dong-tdkt"
+BLOC = "vhxh"
+LEADER_UNIT = "so-giao-duc"
+DEPUTY_UNIT = "so-khoa-hoc"
+UNIT = "ban-dan-toc"
+"""The unit that is usually nominated."""
+OTHER_UNIT = "so-y-te"
+"""The last of the bloc's four units."""
 AGENCY = "cong-an-tinh"
 """The provincial police, an agency that is consulted about nominations."""
 UNITS = (LEADER_UNIT, DEPUTY_UNIT, UNIT, OTHER_UNIT)
@@ -202,7 +209,10 @@ def build_ballot(
 def tally_of(box: Ballot, cast: int, votes: Sequence[int], ranking: Ranking = ()) -> Tally:
     """The count of so many papers: of them this many say yes to each candidate, the others no."""
     papers = [
-        {one.nomination_id: Choice.YES if voter < yes else Choice.NO for one, yes in zip(box.slate, votes, strict=True)}
+        {
+            candidate.nomination_id: Choice.YES if voter < yes else Choice.NO
+            for candidate, yes in zip(box.slate, votes, strict=True)
+        }
         for voter in range(cast)
     ]
     return tally_ballot(box, papers, ranking)

@@ -30,8 +30,10 @@ from suyton.domain.rules.terms import (
 from tests.domain import cases
 
 YEAR = 2024
-BADGE, TITLE = "badge", "title"
-"""The award that is claimed, and one that it may build on."""
+BADGE = "badge"
+"""The award that is claimed."""
+TITLE = "title"
+"""An award that the claimed one may build on."""
 
 ELIGIBLE = Answer.ELIGIBLE
 NOT_ELIGIBLE = Answer.NOT_ELIGIBLE
@@ -54,8 +56,8 @@ def source(text: str) -> Citation:
 
 def build_condition(measure: Measure, *any_of: str, **terms: object) -> Condition:
     """Build a condition on this measure, with any further terms."""
-    made = Condition(measure.value, measure, source(f"Art. {measure.value}"), any_of)
-    return replace(made, **terms)  # type: ignore[arg-type]
+    condition = Condition(measure.value, measure, source(f"Art. {measure.value}"), any_of)
+    return replace(condition, **terms)  # type: ignore[arg-type]
 
 
 def build_ground(
@@ -85,14 +87,14 @@ def build_badge_rule(
 
 def rules(award: AwardRule, general: Iterable[GeneralRuleId] = ALL_GENERAL) -> Rulebook:
     """Build a rulebook with this one award and these general rules."""
-    made = tuple(GeneralRule(one, source(f"Art. {one.value}")) for one in general)
-    return replace(cases.build_rulebook(award), general=made)
+    general_rules = tuple(GeneralRule(rule_id, source(f"Art. {rule_id.value}")) for rule_id in general)
+    return replace(cases.build_rulebook(award), general=general_rules)
 
 
 def build_record(kind: SubjectKind = PERSON, known: Iterable[int] = (), **facts: object) -> SubjectRecord:
     """Build a nominee's record with these facts, which is complete for the ``known`` years."""
-    made = SubjectRecord(subject_id="p1", kind=kind, name="Hoàng Thị A", unit_id="u1", known_years=frozenset(known))
-    return replace(made, **facts)  # type: ignore[arg-type]
+    record = SubjectRecord(subject_id="p1", kind=kind, name="Hoàng Thị A", unit_id="u1", known_years=frozenset(known))
+    return replace(record, **facts)  # type: ignore[arg-type]
 
 
 def build_ratings(**levels: RatingLevel) -> tuple[Rating, ...]:

@@ -45,7 +45,9 @@ def paper_error(paper: Paper, voter: str, slate: Slate, rules: Mapping[str, Hand
         if not own and not rules[award].marked and nomination not in paper:
             return "incomplete"
     for award, rule in rules.items():
-        supported = [one for one, choice in paper.items() if choice == "yes" and slate[one][1] == award]
+        supported = [
+            candidate for candidate, choice in paper.items() if choice == "yes" and slate[candidate][1] == award
+        ]
         if rule.limit is not None and len(supported) > rule.limit:
             return "many"
     return ""
@@ -69,7 +71,7 @@ def results_of(
 def _passes(name: str, yes: int, units: Sequence[str], slate: Slate, rules: Mapping[str, HandRule]) -> bool:
     unit, award = slate[name]
     rule = rules[award]
-    counted_on = [one for one in units if not (rule.recusal == "drops" and one == unit)]
+    counted_on = [voter for voter in units if not (rule.recusal == "drops" and voter == unit)]
     needed = rule.share * len(counted_on)
     return yes > 0 and (yes > needed if rule.more_than else yes >= needed)
 
@@ -85,16 +87,16 @@ def _placed(
     rule = rules[slate[name][1]]
     if rule.quota is None:
         return "carried"
-    rivals = [one for one in passed if slate[one][1] == slate[name][1] and one != name]
+    rivals = [rival for rival in passed if slate[rival][1] == slate[name][1] and rival != name]
     ranked = rule.tie == "ranking"
 
-    def beats(one: str, other: str) -> bool:
-        if votes[one] != votes[other]:
-            return votes[one] > votes[other]
-        return ranked and rank[one] < rank[other]
+    def beats(candidate: str, other: str) -> bool:
+        if votes[candidate] != votes[other]:
+            return votes[candidate] > votes[other]
+        return ranked and rank[candidate] < rank[other]
 
-    ahead = sum(beats(one, name) for one in rivals)
-    level = sum(not beats(one, name) and not beats(name, one) for one in rivals)
+    ahead = sum(beats(rival, name) for rival in rivals)
+    level = sum(not beats(rival, name) and not beats(name, rival) for rival in rivals)
     if ahead >= rule.quota:
         return "over_quota"
     if ahead + level < rule.quota:

@@ -38,8 +38,8 @@ def build_sheet(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | N
     """Build a sheet with these points, and evidence wherever it could be required."""
     reason_by_code = reasons or {}
     return tuple(
-        SheetLine(code, Decimal(given), reason_by_code.get(code, ""), (build_document("evidence"),))
-        for code, given in points.items()
+        SheetLine(code, Decimal(score), reason_by_code.get(code, ""), (build_document("evidence"),))
+        for code, score in points.items()
     )
 
 

@@ -53,8 +53,8 @@ def build_chain(length: int) -> list[SealedEntry]:
 
 
 def find_broken_sequence(links: list[SealedEntry]) -> int | None:
-    found = find_first_broken_link(CHAIN, links)
-    return None if found is None else found.sequence
+    broken_link = find_first_broken_link(CHAIN, links)
+    return None if broken_link is None else broken_link.sequence
 
 
 def test_an_untouched_chain_holds():
@@ -144,9 +144,11 @@ def test_an_entry_taken_out_shows_at_the_gap(length, data):
 @given(st.integers(2, 8), st.data())
 def test_two_entries_swapped_show_at_the_first_of_them(length, data):
     links = build_chain(length)
-    one, other = sorted(data.draw(st.lists(st.integers(0, length - 1), min_size=2, max_size=2, unique=True)))
-    links[one], links[other] = links[other], links[one]
-    assert find_broken_sequence(links) == one + 1
+    first_index, second_index = sorted(
+        data.draw(st.lists(st.integers(0, length - 1), min_size=2, max_size=2, unique=True))
+    )
+    links[first_index], links[second_index] = links[second_index], links[first_index]
+    assert find_broken_sequence(links) == first_index + 1
 
 
 def test_two_entries_swapped_and_renumbered_show_too():
@@ -156,9 +158,9 @@ def test_two_entries_swapped_and_renumbered_show_too():
 
 
 def test_a_whole_chain_cannot_be_passed_off_as_anothers():
-    found = find_first_broken_link("nomination:n9", build_chain(length=3))
-    assert found is not None
-    assert (found.sequence, found.fault) == (1, f"it belongs to {CHAIN}")
+    broken_link = find_first_broken_link("nomination:n9", build_chain(length=3))
+    assert broken_link is not None
+    assert (broken_link.sequence, broken_link.fault) == (1, f"it belongs to {CHAIN}")
 
 
 def test_the_same_instant_in_another_zone_hashes_the_same():
@@ -175,10 +177,10 @@ def test_a_time_without_a_zone_is_not_hashed():
 
 
 def test_fields_cannot_be_shifted_into_one_another():
-    one = replace(build_entry(number=1), account_id="ab", account_name="c")
-    other = replace(build_entry(number=1), account_id="a", account_name="bc")
-    assert compute_entry_hash(GENESIS_HASH, sequence=1, entry=one) != compute_entry_hash(
-        GENESIS_HASH, sequence=1, entry=other
+    entry = replace(build_entry(number=1), account_id="ab", account_name="c")
+    shifted_entry = replace(build_entry(number=1), account_id="a", account_name="bc")
+    assert compute_entry_hash(GENESIS_HASH, sequence=1, entry=entry) != compute_entry_hash(
+        GENESIS_HASH, sequence=1, entry=shifted_entry
     )
 
 
@@ -194,9 +196,9 @@ def test_fields_cannot_be_shifted_into_one_another():
 def test_the_hash_itself_cannot_be_touched_and_the_error_is_named(forged, fault):
     links = build_chain(length=3)
     links[1] = replace(links[1], **forged)
-    found = find_first_broken_link(CHAIN, links)
-    assert found is not None
-    assert (found.sequence, found.fault) == (2, fault)
+    broken_link = find_first_broken_link(CHAIN, links)
+    assert broken_link is not None
+    assert (broken_link.sequence, broken_link.fault) == (2, fault)
 
 
 def test_the_place_is_part_of_the_seal():

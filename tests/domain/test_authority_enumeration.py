@@ -79,9 +79,9 @@ def test_an_act_that_must_be_explained_is_refused_without_a_reason(noun, role):
             if leave.needs_reason:
                 for nothing in ("", " \n"):
                     with pytest.raises(ReasonMissing):
-                        procedure.permit(*arguments, nothing)
+                        procedure.permit(*arguments, reason=nothing)
             else:
-                procedure.permit(*arguments, "")
+                procedure.permit(*arguments, reason="")
 
 
 WITHOUT_POWER = {

@@ -32,7 +32,7 @@ def build_hanoi_time(year: int, month: int, day: int, hour: int = 9) -> datetime
     ids=["next day", "weekend", "New Year", "Tết", "Tết and a weekend", "from a Saturday"],
 )
 def test_a_limit_ends_at_close_of_business_of_its_last_working_day(start, days, end):
-    assert deadline_in_working_days(start, days, RULES) == build_hanoi_time(*end, 17)
+    assert deadline_in_working_days(start, days, RULES) == build_hanoi_time(*end, hour=17)
 
 
 def test_the_day_is_the_one_in_hanoi_not_in_greenwich():

@@ -33,10 +33,10 @@ ANYONE = Anyone("x", "Người")
 def on_every_route() -> tuple[tuple[Nomination, Rulebook], ...]:
     """One case for each award and route that a pack has."""
     return tuple(
-        (replace(cases.build_nomination(), award_id=rule.id, kind=one.kind, route=one.stations), rules)
+        (replace(cases.build_nomination(), award_id=rule.id, kind=route.kind, route=route.stations), rules)
         for rules in RulePacks.load().packs()
         for rule in rules.awards
-        for one in rule.routes
+        for route in rule.routes
     )
 
 
@@ -55,10 +55,10 @@ def assert_done_or_refused(stage: object, doing: Any) -> None:
         raise AssertionError(f"at {stage}: {error!r}") from error
 
 
-REQUESTS = (Propose(ANYONE), *(build_request(one, ANYONE) for one in list_acts("nomination")))
+REQUESTS = (Propose(ANYONE), *(build_request(request_type, ANYONE) for request_type in list_acts("nomination")))
 
 
-@pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: get_request_name(type(one)))
+@pytest.mark.parametrize("request_", REQUESTS, ids=lambda request: get_request_name(type(request)))
 def test_what_people_do_to_a_nomination_is_done_or_refused(request_):
     for case, rules in list_cases_at_every_stage():
         assert_done_or_refused((case.award_id, case.kind, case.stage), partial(apply_request, case, request_, rules))
@@ -75,7 +75,9 @@ def test_what_lists_do_to_a_nomination_is_done_or_refused(what):
 
 
 def test_a_letter_of_praise_is_for_its_unit_and_not_for_appraisal():
-    letters = [one for one in on_every_route() if one[0].award_id == "letter_of_praise"]
+    letters = [
+        case_and_rules for case_and_rules in on_every_route() if case_and_rules[0].award_id == "letter_of_praise"
+    ]
     for case, rules in letters:
         at = replace(case, stage=NominationStage.AWAITING_UNIT_DECISION)
         with pytest.raises(DomainError) as refusal:

@@ -46,8 +46,8 @@ def test_keyboards_and_courtesy_make_nobody_else(typed, name):
 
 
 def test_names_that_differ_in_an_accent_or_a_word_are_different_names():
-    for one, other in (("Hoàng Thị Lan", "Hoàng Thị Lân"), ("Xã Đông Sơn", "Xã Đồng Sơn")):
-        assert not is_same_name(one, other)
+    for name, other_name in (("Hoàng Thị Lan", "Hoàng Thị Lân"), ("Xã Đông Sơn", "Xã Đồng Sơn")):
+        assert not is_same_name(name, other_name)
     assert not is_same_name("Ông Bình", "Bình")
     long = "Thành tích xuất sắc trong phong trào thi đua cứu hộ, cứu nạn sau bão số 3 tại xã "
     codes = {slugify_name(name) for name in (long + "A", long + "B", "洪水", "地震", "")}

@@ -41,18 +41,18 @@ def comes_to_an_end(province: ProvinceAtWork) -> None:
     for _ in range(TASKS_AT_MOST):
         province.deliver_all_signals()
         province.has_waited()
-        still = [one for one in province.cases.values() if not one.is_closed]
-        if not still:
+        open_cases = [case for case in province.cases.values() if not case.is_closed]
+        if not open_cases:
             return
         # An agency may have nobody who answers.
         tasks = [task for task in province.tasks() if task.role is not Role.AGENCY_OFFICER]
         tasks.sort(key=lambda task: task.act == "correct")  # it stays until its draft is issued, so that comes first
-        assert any(province.does(task) for task in tasks), describe_waiting(still, tasks)
-    raise AssertionError(describe_waiting(still, tasks))
+        assert any(province.does(task) for task in tasks), describe_waiting(open_cases, tasks)
+    raise AssertionError(describe_waiting(open_cases, tasks))
 
 
 def describe_waiting(still: list[Nomination], tasks: object) -> str:
-    return f"{[(one.stage, one.outcome, one.holds) for one in still]} wait for {tasks}"
+    return f"{[(case.stage, case.outcome, case.holds) for case in still]} wait for {tasks}"
 
 
 class ACaseOnItsWay(RuleBasedStateMachine):
@@ -105,30 +105,30 @@ class ACaseOnItsWay(RuleBasedStateMachine):
 
     @rule(data=st.data(), what=st.sampled_from(["set_aside", "postpone", "call_off", "meet"]))
     def the_council_acts(self, data: st.DataObject, what: str) -> None:
-        called = [one for one in self.province.sittings.values() if one.stage is SittingStage.CONVENED]
+        called = [sitting for sitting in self.province.sittings.values() if sitting.stage is SittingStage.CONVENED]
         if not called:
             return
-        one = data.draw(st.sampled_from(called))
-        if what == "set_aside" and one.agenda:
+        sitting = data.draw(st.sampled_from(called))
+        if what == "set_aside" and sitting.agenda:
             way = data.draw(st.sampled_from(Aside))
-            item = data.draw(st.sampled_from(one.agenda))
+            item = data.draw(st.sampled_from(sitting.agenda))
             request = SetAsideItem(SECRETARY, item.nomination_id, way, "Chờ xác minh")
-            self.tries("set_aside", one, request)
+            self.tries("set_aside", sitting, request)
         elif what == "meet":
-            self.tries("meet", one, data.draw(st.sampled_from(Choice)))
+            self.tries("meet", sitting, data.draw(st.sampled_from(Choice)))
         elif what != "set_aside":
-            self.tries(what, one)
+            self.tries(what, sitting)
 
     @rule(data=st.data(), what=st.sampled_from(ON_A_DRAFT))
     def the_signer_or_the_clerk_acts(self, data: st.DataObject, what: str) -> None:
-        open_ = [one for one in self.province.decisions.values() if not one.is_closed]
+        open_ = [decision for decision in self.province.decisions.values() if not decision.is_closed]
         if not open_:
             return
-        one = data.draw(st.sampled_from(open_))
+        decision = data.draw(st.sampled_from(open_))
         if what == "leave_out":
-            self.tries(what, one, data.draw(st.sampled_from(one.recipients)).nomination_id)
+            self.tries(what, decision, data.draw(st.sampled_from(decision.recipients)).nomination_id)
         else:
-            self.tries(what, one)
+            self.tries(what, decision)
 
     @precondition(lambda self: self.issued())
     @rule(data=st.data(), what=st.sampled_from(ON_AN_ISSUED_DECISION))
@@ -144,7 +144,7 @@ class ACaseOnItsWay(RuleBasedStateMachine):
             self.tries("enter_sheet", self.province.decisions[draft_id])
 
     def issued(self):
-        return [one for one in self.province.decisions.values() if one.stage is DecisionStage.ISSUED]
+        return [decision for decision in self.province.decisions.values() if decision.stage is DecisionStage.ISSUED]
 
     @invariant()
     def an_entry_says_what_its_print_said(self) -> None:
@@ -154,7 +154,7 @@ class ACaseOnItsWay(RuleBasedStateMachine):
 
     @invariant()
     def a_recovery_rests_on_an_issued_cancellation(self) -> None:
-        numbers = {one.number for one in self.issued() if one.kind is DecisionKind.CANCEL}
+        numbers = {decision.number for decision in self.issued() if decision.kind is DecisionKind.CANCEL}
         for case in self.province.cases.values():
             if case.stage is NominationStage.IN_RECOVERY and not self.province.words:
                 assert case.recovery.cancelled_by in numbers
@@ -204,7 +204,7 @@ class ADraftOnPaper(ACaseOnItsWay):
         while not province.decisions:
             assert province.does(province.tasks()[0])
             province.deliver_all_signals()
-            while waiting := [one for one in province.tasks() if one.act == "pass_appraisal"]:
+            while waiting := [task for task in province.tasks() if task.act == "pass_appraisal"]:
                 assert province.does(waiting[0])
         (draft,) = province.decisions.values()
         province.print_draft(draft)

@@ -75,17 +75,17 @@ def test_a_decision_pays_each_kind_of_nominee_by_the_rules_of_its_own_cases():
     cases = [CaseRules(OLD, MERIT, TEAM), CaseRules(correct_pack(prizes=list_prizes(person=5, team=6)), MERIT, PERSON)]
     sharing.check_can_share_decision(cases)
     prizes = sharing.build_decision_rulebook(cases).award(MERIT).prizes
-    assert {one.subject: one.multiple for one in prizes} == {TEAM: 2, PERSON: 5}
+    assert {prize.subject: prize.multiple for prize in prizes} == {TEAM: 2, PERSON: 5}
 
 
 def test_a_case_that_is_refused_fixes_no_rule_for_later_ones():
     stricter = correct_pack(council_ballot=build_ballot_rule(Ratio(4, 5)))
     odd = CaseRules(replace(stricter, stand_ins=StandIns.ALLOWED), MERIT)
     refusals = sharing.list_sitting_refusals([CaseRules(OLD, FLAG), odd, CaseRules(OLD, MERIT)])
-    assert [bool(one) for one in refusals] == [False, True, False]
+    assert [bool(refusal) for refusal in refusals] == [False, True, False]
 
 
 def test_equal_shares_part_no_cases_however_they_are_written():
     shares = Ratio(9, 10), Ratio(18, 20), Ratio(9, 10, more_than=True)
-    cases = [CaseRules(correct_pack(council_ballot=build_ballot_rule(one)), MERIT) for one in shares]
-    assert [one is None for one in sharing.list_sitting_refusals(cases)] == [True, True, False]
+    cases = [CaseRules(correct_pack(council_ballot=build_ballot_rule(share)), MERIT) for share in shares]
+    assert [refusal is None for refusal in sharing.list_sitting_refusals(cases)] == [True, True, False]

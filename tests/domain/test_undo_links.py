@@ -39,7 +39,7 @@ def map_undone_to_undo(acts):
         )
         entries.append(SealedEntry(sequence, previous_hash="", hash="", entry=entry))
     links = UndoLinks(entries)
-    return {one.sequence: undo.sequence for one in entries if (undo := links.get_link(one).undone_by)}
+    return {entry.sequence: undo.sequence for entry in entries if (undo := links.get_link(entry).undone_by)}
 
 
 @pytest.mark.parametrize(

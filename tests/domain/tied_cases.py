@@ -28,7 +28,7 @@ def build_tie_rule(times: int, tie: TieRule = TieRule.CASTING) -> BallotRule:
 
 def count_first_ballot(rule: BallotRule, votes: Mapping[str, int] = B_AND_C_TIED) -> Tally:
     box = build_ballot(SLATE, electorate=ELECTORATE, rules={MERIT: rule})
-    return tally_of(box, ELECTORATE, [votes[one] for one in (A, B, C, D)])
+    return tally_of(box, ELECTORATE, [votes[case_id] for case_id in (A, B, C, D)])
 
 
 def build_second_count(

@@ -159,9 +159,9 @@ def elections(draw: st.DrawFn) -> tuple[Candidate, ...]:
 def votes(draw: st.DrawFn) -> tuple[tuple[Candidate, ...], int, list[Choices]]:
     slate = draw(elections())
     electorate = draw(st.integers(1, 12))
-    names = [item.nomination_id for item in slate]
-    one = st.fixed_dictionaries(dict.fromkeys(names, choices))
-    return slate, electorate, draw(st.lists(one, max_size=electorate))
+    names = [candidate.nomination_id for candidate in slate]
+    paper_strategy = st.fixed_dictionaries(dict.fromkeys(names, choices))
+    return slate, electorate, draw(st.lists(paper_strategy, max_size=electorate))
 
 
 shares = st.sampled_from(SHARES[:4])

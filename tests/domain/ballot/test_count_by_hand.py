@@ -74,7 +74,7 @@ def elections(draw: st.DrawFn) -> Election:
         rules={award: draw(rules()) for award in (FLAG, MERIT)},
         roll=tuple(Voter(unit, unit) for unit in units),
     )
-    rank = {one.nomination_id: draw(st.integers(0, 2)) for one in slate}
+    rank = {candidate.nomination_id: draw(st.integers(0, 2)) for candidate in slate}
     return Election(box, tuple(draw(wishes(box, voter)) for voter in box.roll), rank)
 
 
@@ -84,11 +84,11 @@ def wishes(draw: st.DrawFn, box: Ballot, voter: Voter) -> Choices:
     careful = draw(st.integers(0, 5)) > 0
     own = list_recused_nominations(box.slate, box.rules, voter) if careful else ()
     choices: dict[str, Choice] = {}
-    for one in box.slate:
-        marked = box.rule(one.award_id).form is PaperForm.CHOOSE
+    for candidate in box.slate:
+        marked = box.rule(candidate.award_id).form is PaperForm.CHOOSE
         allowed = [Choice.YES, Choice.NO] if marked and careful else list(Choice)
-        if one.nomination_id not in own and (careful or draw(st.booleans())):
-            choices[one.nomination_id] = draw(st.sampled_from(allowed))
+        if candidate.nomination_id not in own and (careful or draw(st.booleans())):
+            choices[candidate.nomination_id] = draw(st.sampled_from(allowed))
     return choices
 
 
@@ -113,13 +113,13 @@ def copied(box: Ballot) -> dict[str, HandRule]:
 
 
 def standing(slate: Sequence[Candidate]) -> dict[str, tuple[str, str]]:
-    return {one.nomination_id: (one.unit_id, one.award_id) for one in slate}
+    return {candidate.nomination_id: (candidate.unit_id, candidate.award_id) for candidate in slate}
 
 
 def cast(election: Election, box: Ballot) -> list[Choices]:
     """Return the papers that are valid by an independent reading of the rules."""
     papers: list[Choices] = []
-    names = {one.nomination_id for one in box.slate}
+    names = {candidate.nomination_id for candidate in box.slate}
     for voter, wish in zip(box.roll, election.wishes, strict=True):
         choices = {name: choice for name, choice in wish.items() if name in names}
         paper = accepted(box, voter, choices)
@@ -139,7 +139,7 @@ def accepted(box: Ballot, voter: Voter, choices: Choices) -> Choices | None:
 
 
 def list_ranking(election: Election) -> list[list[str]]:
-    return [[name for name, place in election.rank.items() if place == one] for one in range(3)]
+    return [[name for name, place in election.rank.items() if place == rank] for rank in range(3)]
 
 
 def map_results(tally: Tally) -> dict[str, tuple[int, str]]:
@@ -170,7 +170,7 @@ def test_what_is_published_counts_to_the_same_and_holds_no_paper_that_lacks_a_li
     published = build_published_count(box, hashes, tuple(map(PublishedBallotPaper, papers)), opinions=(), ranking=order)
     assert verify_published_count(published).discrepancies == ()
     assert recount_published_votes(published) == published.tally
-    whole = {one.nomination_id for one in box.slate}
+    whole = {candidate.nomination_id for candidate in box.slate}
     assert all(set(paper.choices) == whole for paper in published.papers)
     assert bool(published.papers) == bool(papers and not published.lines)
 
@@ -193,16 +193,16 @@ def tied_elections(draw: st.DrawFn) -> Election:
     first_is_ahead = draw(st.booleans())
 
     def wish(place: int, voter: Voter) -> Choices:
-        against = {one.nomination_id for one in slate[1:]} if first_is_ahead and not place else ()
+        against = {candidate.nomination_id for candidate in slate[1:]} if first_is_ahead and not place else ()
         own = list_recused_nominations(slate, box.rules, voter)
         return {
-            one.nomination_id: Choice.NO if one.nomination_id in against else Choice.YES
-            for one in slate
-            if one.nomination_id not in own
+            candidate.nomination_id: Choice.NO if candidate.nomination_id in against else Choice.YES
+            for candidate in slate
+            if candidate.nomination_id not in own
         }
 
     papers = tuple(wish(place, voter) for place, voter in enumerate(box.roll))
-    return Election(box, papers, {one.nomination_id: 0 for one in slate})
+    return Election(box, papers, {candidate.nomination_id: 0 for candidate in slate})
 
 
 @st.composite
@@ -212,9 +212,9 @@ def wishes_again(draw: st.DrawFn, box: Ballot) -> tuple[Choices, ...]:
     coming = draw(st.integers(0, len(box.roll)))
     return tuple(
         {
-            one.nomination_id: alike or draw(st.sampled_from(Choice))
-            for one in box.slate
-            if one.nomination_id not in list_recused_nominations(box.slate, box.rules, voter)
+            candidate.nomination_id: alike or draw(st.sampled_from(Choice))
+            for candidate in box.slate
+            if candidate.nomination_id not in list_recused_nominations(box.slate, box.rules, voter)
         }
         if place < coming
         else {}
@@ -245,8 +245,8 @@ def test_second_ballots_come_out_as_by_hand_until_no_more_are_left(election, dat
         assert again.rules[0].rule.second_ballots == allowed - held - 1
         papers = cast(next_election, again)
         expected = map_results(tally) | {
-            name: found if found[1] != "quorum_missed" else (map_results(tally)[name][0], _left(again, name))
-            for name, found in count_by_hand(next_election, again, papers).items()
+            name: result if result[1] != "quorum_missed" else (map_results(tally)[name][0], _left(again, name))
+            for name, result in count_by_hand(next_election, again, papers).items()
         }
         tally = ties.merge_second_ballot(second, tally_ballot(again, papers, order))
         assert map_results(tally) == expected

@@ -35,7 +35,7 @@ BALLOT = paper_vote.build_paper_ballot(CONFIRMED, COUNT, build_rulebook())
 
 
 def with_rule(**terms):
-    return replace(BALLOT, rules=tuple(replace(one, rule=replace(one.rule, **terms)) for one in BALLOT.rules))
+    return replace(BALLOT, rules=tuple(replace(line, rule=replace(line.rule, **terms)) for line in BALLOT.rules))
 
 
 def test_the_tally_is_that_of_the_same_votes_in_a_box():
@@ -87,7 +87,7 @@ def test_a_place_that_an_allowance_lost_before_the_confirmation_is_not_given():
 
 def test_a_correction_keeps_the_scan_and_must_be_read_before_it_is_confirmed():
     corrected = apply_request(ENTERED, replace(ENTRY, votes=(PaperVotes(ITEM_ID, yes=15),), minutes=None)).state
-    assert [one.minutes for one in corrected.paper_counts] == [ENTRY.minutes]
+    assert [count.minutes for count in corrected.paper_counts] == [ENTRY.minutes]
     with pytest.raises(errors.CaseChanged):
         apply_request(corrected, ConfirmPaperCount(STANDING_OFFICER, COUNT.ballot_id))
 

@@ -24,10 +24,10 @@ YES_ONCE = {HEALTH: Choice.YES, CULTURE: Choice.NO}
 
 def list_recount_faults(count: PublishedCount) -> set[str]:
     """What does not hold: the codes of findings, and candidates whose line differs."""
-    found = verify_published_count(count)
-    wrong = {one.code for one in found.findings if not one.holds}
-    differing = {line.counted.nomination_id for line in found.lines if not line.holds}
-    assert found.discrepancy_count == len(wrong) + len(differing)
+    recount = verify_published_count(count)
+    wrong = {finding.code for finding in recount.findings if not finding.holds}
+    differing = {line.counted.nomination_id for line in recount.lines if not line.holds}
+    assert recount.discrepancy_count == len(wrong) + len(differing)
     return wrong | differing
 
 
@@ -153,7 +153,7 @@ def test_one_vote_changed_on_any_paper_is_always_found(letters, flipped):
         return
     place = flipped.draw(st.integers(0, len(marks) - 1))
     was = true.papers[place].choices[HEALTH]
-    now = flipped.draw(st.sampled_from([one for one in Choice if one is not was]))
+    now = flipped.draw(st.sampled_from([choice for choice in Choice if choice is not was]))
     papers = list(true.papers)
     papers[place] = PublishedBallotPaper({**papers[place].choices, HEALTH: now})
     assert HEALTH in list_recount_faults(replace(true, papers=tuple(papers)))

@@ -56,7 +56,7 @@ LEADER = build_actor(Role.BLOC_LEADER)
 
 def count_second_ballot(second: SecondBallot, votes: Mapping[str, int]) -> Tally:
     """The whole count once the second ballot is in."""
-    in_order = [votes[one.nomination_id] for one in second.slate]
+    in_order = [votes[candidate.nomination_id] for candidate in second.slate]
     return ties.merge_second_ballot(second, build_second_count(second, "b2", in_order))
 
 
@@ -76,7 +76,7 @@ def test_a_tie_leads_to_a_second_ballot_first_if_the_pack_allows_one():
 def test_only_those_tied_stand_and_for_the_places_left():
     rule = replace(build_tie_rule(times=2), form=PaperForm.CHOOSE, choose_at_most=2)
     second = call_second_ballot(count_first_ballot(rule), rule)
-    assert [one.nomination_id for one in second.slate] == [B, C]
+    assert [candidate.nomination_id for candidate in second.slate] == [B, C]
     (line,) = second.rules
     assert (line.rule.quota, line.rule.choose_at_most, line.rule.second_ballots) == (1, 1, 1)
 
@@ -130,7 +130,7 @@ def test_whoever_withdrew_is_left_off_and_has_lost_the_tie():
         rule, votes={A: 9, B: 7, C: 7, D: 7}
     )  # A takes one of the two places; B, C and D tie for the other
     second = call_second_ballot(tied, rule, withdrawn=[C])
-    assert [one.nomination_id for one in second.slate] == [B, D]
+    assert [candidate.nomination_id for candidate in second.slate] == [B, D]
     only_d = replace(second, slate=second.slate[1:])  # B withdraws before the count
     assert list_results(count_second_ballot(only_d, votes={D: 8})) == ["carried", "tie_lost", "tie_lost", "carried"]
 
@@ -150,7 +150,7 @@ def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
     box = build_ballot(slate, electorate=ELECTORATE, rules=rules)
     tied = tally_of(box, ELECTORATE, votes=(6, 6, 7, 7))
     second = ties.build_next_second_ballot(tied, slate, rules, previous=None)
-    assert [one.nomination_id for one in second.slate] == [B, C]
+    assert [candidate.nomination_id for candidate in second.slate] == [B, C]
     assert list_results(count_second_ballot(second, votes={B: 6, C: 2})) == [
         "tie_open",
         "tie_open",
@@ -229,7 +229,7 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
         assert [task.act for task in year.list_open_tasks(after.state)] == ["hold_second_ballot"]
         signals = dict(outcomes.list_acts_on_count(after.state, count_first_ballot(build_tie_rule(times=1))))
         assert [*signals] == [B, C]
-        assert {(one.act, one.outcome, one.reason) for one in signals.values()} == {
+        assert {(signal.act, signal.outcome, signal.reason) for signal in signals.values()} == {
             ("note_tie", "ballot_without_quorum", "too few")
         }
         tied = after.state

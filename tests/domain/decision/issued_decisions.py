@@ -20,5 +20,5 @@ FIRST, SECOND = ISSUED.recipients
 
 def build_changing_decision(kind: DecisionKind, *names: str, stage: DecisionStage = DecisionStage.ISSUED) -> Decision:
     """Build a decision of this kind that names the given nominations of `ISSUED`."""
-    named = tuple(one for one in ISSUED.recipients if one.nomination_id in names)
+    named = tuple(recipient for recipient in ISSUED.recipients if recipient.nomination_id in names)
     return replace(ISSUED, id=f"d-{kind}", kind=kind, recipients=named, number="9/QĐ-UBND", stage=stage)

@@ -42,8 +42,8 @@ def build_ended_unit(unit_id: str, day: date, into: str = "") -> UnitHistory:
 
 
 def build_unit_histories(*ends: UnitHistory) -> UnitHistories:
-    every = {one: UnitHistory(one, one) for one in "abcd"}
-    return UnitHistories(every | {one.unit_id: one for one in ends})
+    histories = {unit_id: UnitHistory(unit_id, unit_id) for unit_id in "abcd"}
+    return UnitHistories(histories | {history.unit_id: history for history in ends})
 
 
 def build_officer_appointment(unit_id: str, until: datetime | None = None) -> Appointment:
@@ -67,7 +67,10 @@ def test_a_chain_of_mergers_is_followed_from_its_last_day():
     units = build_unit_histories(
         build_ended_unit("a", date(2024, 1, 1), "b"), build_ended_unit("b", date(2025, 1, 1), "c")
     )
-    since = {one.scope_id: one.valid_from for one in derive_merged_unit_roles([build_officer_appointment("c")], units)}
+    since = {
+        appointment.scope_id: appointment.valid_from
+        for appointment in derive_merged_unit_roles([build_officer_appointment("c")], units)
+    }
     assert since == dict.fromkeys(("a", "b"), datetime(2024, 12, 31, 17, tzinfo=UTC))
 
 

@@ -22,9 +22,9 @@ BATCH = signing_batch.create_signing_batch("b-1", "chu-tich", BatchAct.SIGN, ("d
 def test_the_list_is_done_in_its_order_and_each_decision_once():
     batch = BATCH
     order = []
-    while (one := signing_batch.find_next_decision_in_batch(batch)) is not None:
-        order.append(one)
-        batch = signing_batch.mark_decision_done_in_batch(batch, one, LATER)
+    while (decision_id := signing_batch.find_next_decision_in_batch(batch)) is not None:
+        order.append(decision_id)
+        batch = signing_batch.mark_decision_done_in_batch(batch, decision_id, LATER)
     assert order == ["d-1", "d-2", "d-3"]
     assert signing_batch.end_batch(batch, LATER).get_status_at(LATER) is SigningBatchStatus.FINISHED
 
@@ -89,4 +89,4 @@ def test_only_the_same_confirmation_is_the_same_request():
         signing_batch.create_signing_batch("b-1", "chu-tich", BatchAct.SIGN, ids, AT, publish=True),
         signing_batch.create_signing_batch("b-1", "chu-tich", BatchAct.SIGN, ids[:2], AT),
     )
-    assert not any(one.is_same_request_as(BATCH) for one in others)
+    assert not any(batch.is_same_request_as(BATCH) for batch in others)

@@ -57,14 +57,14 @@ def test_each_ground_of_refusal_is_an_outcome_of_its_own(ground):
 
 def test_a_complaint_is_answered_once_and_leaves_the_result_and_its_reason():
     case = replace(build_nomination(NominationStage.REFUSED), reason="not enough", outcome="refused")
-    made = apply_request(case, Complain(UNIT, "we have enough"), RULES).state
-    assert (made.stage, made.reason, made.outcome) == ("refused", "not enough", "refused")
-    assert made.complaint is not None
-    assert made.complaint.due_at is not None
-    assert made.complaint.outcome is Outcome.COMPLAINT_MADE
+    contested_case = apply_request(case, Complain(UNIT, "we have enough"), RULES).state
+    assert (contested_case.stage, contested_case.reason, contested_case.outcome) == ("refused", "not enough", "refused")
+    assert contested_case.complaint is not None
+    assert contested_case.complaint.due_at is not None
+    assert contested_case.complaint.outcome is Outcome.COMPLAINT_MADE
     with pytest.raises(StepNotNeeded):
-        apply_request(made, Complain(UNIT, "again"), RULES)
-    answered = apply_request(made, AnswerComplaint(OFFICE, upheld=False, reason="it is not")).state
+        apply_request(contested_case, Complain(UNIT, "again"), RULES)
+    answered = apply_request(contested_case, AnswerComplaint(OFFICE, upheld=False, reason="it is not")).state
     assert answered.complaint is not None
     assert (answered.complaint.upheld, answered.complaint.answer) == (False, "it is not")
     assert (answered.stage, answered.reason) == ("refused", "not enough")
@@ -79,7 +79,7 @@ def test_complaints_corrections_and_recoveries_have_days_and_not_working_days():
     rules = load_rule_packs().select_rulebook_for_year(2026)
     begun = datetime(2026, 1, 19, 2, tzinfo=UTC)
     due = [complaint_answer_deadline(begun, rules), artefact_exchange_deadline(begun, rules)]
-    assert [one and one.date() for one in due] == [date(2026, 2, 23), date(2026, 2, 3)]
+    assert [deadline and deadline.date() for deadline in due] == [date(2026, 2, 23), date(2026, 2, 3)]
     of_older_case = replace(rules, limits_end_on_working_days=False)
     assert complaint_answer_deadline(begun, of_older_case).date() == date(2026, 2, 18)
     own = replace(rules, limits={**rules.limits, "complaint_limit_working_days": Limit(value=5, citation=SOURCE)})
@@ -140,10 +140,10 @@ def test_a_units_decision_is_not_dated_after_the_day_in_vietnam():
 
 
 def test_each_turn_of_a_complaint_has_its_code_in_the_history():
-    made = apply_request(build_nomination(NominationStage.REFUSED), Complain(UNIT, "we have enough"), RULES)
-    assert made.entry.facts == {"outcome": "complaint_made"}
+    complaint_step = apply_request(build_nomination(NominationStage.REFUSED), Complain(UNIT, "we have enough"), RULES)
+    assert complaint_step.entry.facts == {"outcome": "complaint_made"}
     for upheld, code in ((True, "complaint_upheld"), (False, "complaint_rejected")):
-        entry = apply_request(made.state, AnswerComplaint(OFFICE, upheld, "seen again")).entry
+        entry = apply_request(complaint_step.state, AnswerComplaint(OFFICE, upheld, "seen again")).entry
         assert (entry.tag, entry.facts) == ("standing:complaint:answered", {"outcome": code})
 
 

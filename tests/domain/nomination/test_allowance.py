@@ -41,7 +41,7 @@ def build_allowance(**terms):
     ],
 )
 def test_a_share_is_rounded_as_its_rule_says(share, base, sizes):
-    assert tuple(build_allowance(share=share, rounding=one).compute_size(base) for one in Rounding) == sizes
+    assert tuple(build_allowance(share=share, rounding=rounding).compute_size(base) for rounding in Rounding) == sizes
     assert build_allowance(share=share).compute_size(base) == sizes[0]
 
 
@@ -77,7 +77,7 @@ def test_a_unit_gets_the_general_allowances_and_those_that_name_it_most_closely(
     ]
 
     def select(unit_id, kind):
-        return [one.id for one in select_allowances_for_unit(rules, unit_id, kind)]
+        return [allowance.id for allowance in select_allowances_for_unit(rules, unit_id, kind)]
 
     assert select("capital", UnitKind.COMMUNE) == ["all", "named"]
     assert select("village", UnitKind.COMMUNE) == ["all", "communes"]
@@ -96,7 +96,7 @@ def test_a_ballots_quota_is_read_as_an_allowance():
     rule = replace(
         build_award_rule(MERIT), bloc_ballot=build_ballot_rule(quota=2), council_ballot=build_ballot_rule(quota=7)
     )
-    assert [(one.per, one.number) for one in rule.list_allowances()] == [("bloc", 2), ("sitting", 7)]
+    assert [(allowance.per, allowance.number) for allowance in rule.list_allowances()] == [("bloc", 2), ("sitting", 7)]
 
 
 def test_a_case_holds_its_place_at_every_stage_under_way():

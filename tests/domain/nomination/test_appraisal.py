@@ -82,7 +82,7 @@ def test_only_the_nearest_ground_and_the_general_rules_are_mentioned():
     case = replace(CASE, achievement_id="lu")
     rewarded = replace(CLOSED, honours=(Honour("title", CASE.year, achievement_id="lu", nomination_id="n-0"),))
     failing = list_decisive_findings(judge_case(rewarded, case).verdict, Answer.NOT_ELIGIBLE)
-    assert [one.ground_id for one in failing] == ["", "by_rating"]
+    assert [finding.ground_id for finding in failing] == ["", "by_rating"]
 
 
 def test_a_refusal_on_standards_names_the_achievement_rewarded_before():

@@ -50,39 +50,39 @@ def build_ended_nomination(stage: NominationStage) -> Nomination:
 
 @pytest.mark.parametrize(("stage", "decider", "back_at", "task"), ENDED)
 def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(stage, decider, back_at, task):
-    made = apply_request(build_ended_nomination(stage), of_nomination.Complain(UNIT, "we have enough")).state
-    assert (made.outcome, made.reason) == ("as it ended", "and why")
+    contested_case = apply_request(build_ended_nomination(stage), of_nomination.Complain(UNIT, "we have enough")).state
+    assert (contested_case.outcome, contested_case.reason) == ("as it ended", "and why")
     answering = {
         who
         for who in (OFFICE, SECRETARY, CHAIRMAN)
-        if of_nomination.AnswerComplaint in list_possible_requests(made, who, NOW)
+        if of_nomination.AnswerComplaint in list_possible_requests(contested_case, who, NOW)
     }
     assert answering == {decider}
-    (asked,) = list_open_tasks(made)
-    assert (asked.act, asked.role) == ("answer_complaint", decider.appointments[0].role)
+    (answer_task,) = list_open_tasks(contested_case)
+    assert (answer_task.act, answer_task.role) == ("answer_complaint", decider.appointments[0].role)
     for who in (OFFICE, SECRETARY, CHAIRMAN):
         answer = of_nomination.AnswerComplaint(who, upheld=True, reason="you are right")
         if who is not decider:
             with pytest.raises(NotAuthorised):
-                answer.check_before_accepting(made, NOW)
+                answer.check_before_accepting(contested_case, NOW)
             continue
-        answer.check_before_accepting(made, NOW)
-        after = apply_request(made, answer).state
+        answer.check_before_accepting(contested_case, NOW)
+        after = apply_request(contested_case, answer).state
         assert after.stage is back_at
-        assert [one.act for one in list_open_tasks(after)] == [task]
-        rejected = apply_request(made, of_nomination.AnswerComplaint(who, upheld=False, reason="no")).state
+        assert [open_task.act for open_task in list_open_tasks(after)] == [task]
+        rejected = apply_request(contested_case, of_nomination.AnswerComplaint(who, upheld=False, reason="no")).state
         assert (rejected.stage, list_open_tasks(rejected)) == (stage, ())
         assert (rejected.outcome, rejected.reason) == ("as it ended", "and why")
 
 
 def test_a_case_taken_up_again_is_judged_afresh_in_its_time():
     held = apply_request(build_nomination(S.IN_APPRAISAL), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")).state
-    found = apply_request(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "a fault")).state
-    refused = apply_request(found, of_nomination.Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
-    made = apply_request(refused, of_nomination.Complain(UNIT, "it was somebody else")).state
+    case_with_fault = apply_request(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "a fault")).state
+    refused = apply_request(case_with_fault, of_nomination.Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
+    contested_case = apply_request(refused, of_nomination.Complain(UNIT, "it was somebody else")).state
     four_weeks_later = NOW + 28 * DAY
     again = apply_request(
-        made, of_nomination.AnswerComplaint(OFFICE, upheld=True, reason="it was"), at=four_weeks_later
+        contested_case, of_nomination.AnswerComplaint(OFFICE, upheld=True, reason="it was"), at=four_weeks_later
     ).state
     assert (again.outcome, again.reason, again.is_held) == ("complaint_upheld", "it was", False)
     assert again.due_at.date() == (four_weeks_later + 28 * DAY).date(), "the full 20 working days run again"
@@ -90,8 +90,10 @@ def test_a_case_taken_up_again_is_judged_afresh_in_its_time():
 
 
 def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
-    made = apply_request(build_ended_nomination(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
-    upheld = apply_request(made, of_nomination.AnswerComplaint(CHAIRMAN, upheld=True, reason="it is")).state
+    contested_case = apply_request(
+        build_ended_nomination(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")
+    ).state
+    upheld = apply_request(contested_case, of_nomination.AnswerComplaint(CHAIRMAN, upheld=True, reason="it is")).state
     facts = {"name": "Ban Dân tộc tỉnh"}
     list_act = ListAct(NominationAct.CORRECT, "decision:d-2", "k1", facts=facts, decision_number="2")
     corrected = record_act_from_other_case(upheld, list_act, build_act(SYSTEM_ACTOR, "a slip"), build_rulebook()).state
@@ -111,9 +113,11 @@ def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
 
 
 def test_an_upheld_complaint_about_an_award_leaves_its_later_cancellation():
-    made = apply_request(build_ended_nomination(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
-    cancelled = replace(made, stage=S.CANCELLED, stage_since=NOW + DAY)
-    of_earlier_version = replace(cancelled, complaint=replace(made.complaint, about=""))
+    contested_case = apply_request(
+        build_ended_nomination(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")
+    ).state
+    cancelled = replace(contested_case, stage=S.CANCELLED, stage_since=NOW + DAY)
+    of_earlier_version = replace(cancelled, complaint=replace(contested_case.complaint, about=""))
     for case in (cancelled, of_earlier_version):
         after = apply_request(case, of_nomination.AnswerComplaint(CHAIRMAN, upheld=True, reason="it is")).state
         assert (after.stage, list_open_tasks(after)) == (S.CANCELLED, ())
@@ -127,7 +131,7 @@ def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry
     for what, owed in ((NominationAct.CORRECT, []), (NominationAct.UNDO_CORRECTION, ["correct"])):
         list_act = ListAct(what, "decision:d-2", what, facts={"name": "", "number": "2"})
         case = record_act_from_other_case(case, list_act, build_act(SYSTEM_ACTOR, "a slip"), build_rulebook()).state
-        assert [one.act for one in list_open_tasks(case)] == owed
+        assert [task.act for task in list_open_tasks(case)] == owed
 
 
 @pytest.mark.parametrize(

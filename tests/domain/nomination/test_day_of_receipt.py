@@ -18,8 +18,8 @@ from tests.fixtures.province import load_rule_packs
 def test_a_dossier_is_in_time_on_its_last_day_and_late_on_the_next():
     rules = build_rulebook(
         *(
-            replace(one, cut_off=CutOff(month=3, day=31, years_later=0, citation=one.citation))
-            for one in build_rulebook().awards
+            replace(award, cut_off=CutOff(month=3, day=31, years_later=0, citation=award.citation))
+            for award in build_rulebook().awards
         )
     )
     case = record_dossier_arrival(build_nomination(NominationStage.IN_APPRAISAL), rules, NOW)

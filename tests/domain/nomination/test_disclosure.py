@@ -38,7 +38,7 @@ REQUESTS_IN_ORDER = (
 
 
 def test_lists_store_the_history_of_the_fields_that_declare_it():
-    versioned = {name for name, one in DISCLOSURES.items() if one.past is Past.IN_LISTS}
+    versioned = {name for name, disclosure in DISCLOSURES.items() if disclosure.past is Past.IN_LISTS}
     assert versioned <= {column.key for column in NominationHistoryRow.__table__.columns}
 
 
@@ -48,10 +48,10 @@ def test_a_past_day_shows_the_case_as_it_was():
     for day, request in enumerate(REQUESTS_IN_ORDER):
         steps.append(apply_request(case, request, at=NOW + day * DAY))
         case = steps[-1].state
-    of_lists = [name for name, one in DISCLOSURES.items() if one.past is Past.IN_LISTS]
+    of_lists = [name for name, disclosure in DISCLOSURES.items() if disclosure.past is Past.IN_LISTS]
     for then in steps:
         now = replace(case, **{name: getattr(then.state, name) for name in of_lists})
-        rewound = rewind_nomination(now, [one.entry for one in steps], then.entry.at)
+        rewound = rewind_nomination(now, [step.entry for step in steps], then.entry.at)
         assert rewound == reset_undisclosed_fields(then.state, lambda field: field.past is Past.FORGOTTEN)
 
 

@@ -69,29 +69,29 @@ def list_codes(found: Explanation, *parts: str) -> list[str]:
 
 
 def test_a_case_in_the_bloc_waits_for_its_leader_and_says_by_which_share_it_will_be_carried():
-    found = explain_case(build_nomination(S.IN_BLOC))
-    assert list_standings(found) == [HERE, TO_COME, TO_COME, TO_COME]
-    assert [(one.act, one.role) for one in found.awaited] == [("open_ballot", Role.BLOC_LEADER)]
-    vote = found.route[0].rules[1]
+    explanation = explain_case(build_nomination(S.IN_BLOC))
+    assert list_standings(explanation) == [HERE, TO_COME, TO_COME, TO_COME]
+    assert [(task.act, task.role) for task in explanation.awaited] == [("open_ballot", Role.BLOC_LEADER)]
+    vote = explanation.route[0].rules[1]
     assert (vote.code, dict(vote.facts)["threshold"]) == ("vote_secret", "1/2")
-    assert dict(found.ahead[0].facts) == {"station": Station.APPRAISAL}
+    assert dict(explanation.ahead[0].facts) == {"station": Station.APPRAISAL}
 
 
 def test_a_case_in_appraisal_says_until_when_and_by_which_article():
     case = replace(build_nomination(S.IN_APPRAISAL), due_at=NOW + DAY, due_because="Art. of appraisal")
-    found = explain_case(case)
-    assert list_standings(found) == [DONE, HERE, TO_COME, TO_COME]
-    (one,) = found.awaited
-    assert (one.act, one.until, one.late) == ("pass_appraisal", NOW + DAY, False)
-    assert (one.source, one.confirmed) == ("Art. of appraisal", True)
-    assert list_codes(found, "clocks") == ["clock_runs"]
+    explanation = explain_case(case)
+    assert list_standings(explanation) == [DONE, HERE, TO_COME, TO_COME]
+    (task,) = explanation.awaited
+    assert (task.act, task.until, task.late) == ("pass_appraisal", NOW + DAY, False)
+    assert (task.source, task.confirmed) == ("Art. of appraisal", True)
+    assert list_codes(explanation, "clocks") == ["clock_runs"]
 
 
 def test_an_expired_limit_is_reported_as_expired():
     case = replace(build_nomination(S.IN_APPRAISAL), due_at=NOW - DAY, due_because="Art. of appraisal")
-    found = explain_case(case)
-    assert found.awaited[0].late
-    assert list_codes(found, "clocks") == ["clock_overdue"]
+    explanation = explain_case(case)
+    assert explanation.awaited[0].late
+    assert list_codes(explanation, "clocks") == ["clock_overdue"]
 
 
 def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands():
@@ -102,21 +102,21 @@ def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands():
         due_at=NOW + DAY,
         due_because="made for a test",
     )
-    found = explain_case(case)
-    assert list_standings(found) == [DONE, HERE, TO_COME, TO_COME]
+    explanation = explain_case(case)
+    assert list_standings(explanation) == [DONE, HERE, TO_COME, TO_COME]
     # In English: a confirmation is missing
-    assert dict(found.stopped[0].facts) == {"by": "standing_officer", "reason": "Thiếu xác nhận"}
-    assert [(one.act, one.scope_id) for one in found.awaited] == [("resubmit", UNIT)]
-    assert list_codes(found, "clocks", "ahead") == ["clock_runs", "clock_stopped_returned", "back_to"]
+    assert dict(explanation.stopped[0].facts) == {"by": "standing_officer", "reason": "Thiếu xác nhận"}
+    assert [(task.act, task.scope_id) for task in explanation.awaited] == [("resubmit", UNIT)]
+    assert list_codes(explanation, "clocks", "ahead") == ["clock_runs", "clock_stopped_returned", "back_to"]
 
 
 def test_a_held_case_names_the_matter_its_rule_and_the_days_left():
     hold = Hold("h1", HoldCause.PRESS, NOW, "Báo nêu")
     case = replace(build_nomination(S.IN_APPRAISAL), holds=(hold,), clock_left=7, due_because="Art. of appraisal")
-    found = explain_case(case)
-    assert [(line.code, line.source) for line in found.stopped] == [("held", "Art. of holds")]
-    assert [(line.code, dict(line.facts)) for line in found.clocks] == [("clock_stopped", {"days": "7"})]
-    assert found.awaited[0].act == "close_hold"
+    explanation = explain_case(case)
+    assert [(line.code, line.source) for line in explanation.stopped] == [("held", "Art. of holds")]
+    assert [(line.code, dict(line.facts)) for line in explanation.clocks] == [("clock_stopped", {"days": "7"})]
+    assert explanation.awaited[0].act == "close_hold"
 
 
 def test_an_open_consultation_is_awaited_by_the_limit_on_opinions():
@@ -124,16 +124,16 @@ def test_an_open_consultation_is_awaited_by_the_limit_on_opinions():
         id="c1", agency_id="cong-an-tinh", agency_name="Công an", question="Ý kiến?", asked_at=NOW, due_at=NOW + DAY
     )
     silent = replace(consultation, id="c2", answer=AgencyAnswer.SILENT)
-    found = explain_case(replace(build_nomination(S.IN_APPRAISAL), consultations=(consultation, silent)))
-    assert list_codes(found, "stopped") == ["agency_awaited", "agency_silent"]
-    asking = [one for one in found.awaited if one.act == "answer_consultation"]
-    assert {one.source for one in asking} == {"Art. of opinions"}
+    explanation = explain_case(replace(build_nomination(S.IN_APPRAISAL), consultations=(consultation, silent)))
+    assert list_codes(explanation, "stopped") == ["agency_awaited", "agency_silent"]
+    asking = [task for task in explanation.awaited if task.act == "answer_consultation"]
+    assert {task.source for task in asking} == {"Art. of opinions"}
 
 
 def test_a_late_case_names_the_last_day_and_who_may_let_it_in():
     late = Lateness(NOW - DAY, NOW)
-    found = explain_case(replace(build_nomination(S.IN_APPRAISAL), lateness=late))
-    (line,) = found.stopped
+    explanation = explain_case(replace(build_nomination(S.IN_APPRAISAL), lateness=late))
+    (line,) = explanation.stopped
     assert (line.code, line.source, line.confirmed) == ("late", "Art. of the last day", False)
     assert dict(line.facts)["role"] == "chairman"
     waived = replace(late, waived_by="Chủ tịch")
@@ -142,22 +142,22 @@ def test_a_late_case_names_the_last_day_and_who_may_let_it_in():
 
 @pytest.mark.parametrize(("stage", "expected"), [(S.IN_COUNCIL, "cast"), (S.IN_SIGNING, "sign"), (S.IN_BALLOT, "cast")])
 def test_before_a_body_the_body_is_awaited(stage, expected):
-    assert [one.act for one in explain_case(build_nomination(stage)).awaited] == [expected]
+    assert [task.act for task in explain_case(build_nomination(stage)).awaited] == [expected]
 
 
 def test_an_awarded_case_has_walked_its_whole_route():
-    found = explain_case(replace(build_nomination(S.AWARDED), outcome="awarded", decided_at=NOW))
-    assert set(list_standings(found)) == {DONE}
-    assert found.outcome is not None
-    assert (found.outcome.code, found.awaited) == ("ended_as", ())
-    assert list_codes(found, "dates") == ["achieved_year", "not_received", "decided"]
+    explanation = explain_case(replace(build_nomination(S.AWARDED), outcome="awarded", decided_at=NOW))
+    assert set(list_standings(explanation)) == {DONE}
+    assert explanation.outcome is not None
+    assert (explanation.outcome.code, explanation.awaited) == ("ended_as", ())
+    assert list_codes(explanation, "dates") == ["achieved_year", "not_received", "decided"]
 
 
 def test_a_refused_case_ended_where_the_audit_log_says_it_was():
-    found = explain_case(build_nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
+    explanation = explain_case(build_nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
     ended = StationStatus.ENDED_HERE
     beyond = StationStatus.NOT_REACHED
-    assert list_standings(found) == [DONE, DONE, ended, beyond]
+    assert list_standings(explanation) == [DONE, DONE, ended, beyond]
 
 
 def entry(before: str, after: str, at: datetime = NOW) -> Entry:
@@ -214,11 +214,11 @@ def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(route, s
         holds=(Hold("h1", HoldCause.PRESS, NOW, "a matter"),) if held else (),
         due_at=NOW + timedelta(days=days),
     )
-    found = explain_case(case)
-    assert found.awaited or found.outcome
-    assert [stop.station for stop in found.route] == list(route)
-    assert all(stop.rules for stop in found.route)
-    assert not [sentence for sentence in format_explanation(found) if "{" in sentence]
+    explanation = explain_case(case)
+    assert explanation.awaited or explanation.outcome
+    assert [stop.station for stop in explanation.route] == list(route)
+    assert all(stop.rules for stop in explanation.route)
+    assert not [sentence for sentence in format_explanation(explanation) if "{" in sentence]
 
 
 @pytest.mark.parametrize(
@@ -245,8 +245,8 @@ def test_the_decision_is_expected_after_the_limits_of_all_remaining_steps():
     book = replace(RULEBOOK, limits={"decision_limit_working_days": Limit(value=10, citation=APPRAISING)})
     case = replace(build_nomination(S.IN_APPRAISAL), route=(Station.APPRAISAL, Station.DECISION), due_at=NOW + DAY)
     last = deadline_in_working_days(NOW + DAY, 10 + book.signing_limit_working_days.value, book)
-    found = forecast_decision(case, book, NOW)
-    assert (found.code, dict(found.facts)) == ("decision_by", {"day": to_local_date(last).isoformat()})
+    forecast = forecast_decision(case, book, NOW)
+    assert (forecast.code, dict(forecast.facts)) == ("decision_by", {"day": to_local_date(last).isoformat()})
     assert forecast_decision(case, book, NOW + 100 * DAY).code == "decision_by", "a late step moves the day"
     assert forecast_decision(replace(case, stage=S.IN_SIGNING), book, NOW + 100 * DAY).code == "decision_overdue"
     assert forecast_decision(case, RULEBOOK, NOW).code == "decision_after.draft"
@@ -254,9 +254,11 @@ def test_the_decision_is_expected_after_the_limits_of_all_remaining_steps():
 
 def test_every_open_case_on_every_route_says_when_its_decision_comes_or_on_what_that_depends():
     awards = load_rule_packs().select_rulebook_for_year(2024).awards
-    for route in {one for award in awards for kind in CommendationKind for one in award.ways(kind).values()}:
+    for route in {stations for award in awards for kind in CommendationKind for stations in award.ways(kind).values()}:
         for stage in (stage for stage, stations in STATIONS_BY_STAGE.items() if stations & {*route}):
             case = replace(build_nomination(stage), route=route)
-            found = forecast_decision(case, RULEBOOK, NOW)
-            assert (found is None) is case.is_closed
-            assert found is None or all(WORDING.has_message(one, f"explanation.{found.code}") for one in LANGUAGES)
+            forecast = forecast_decision(case, RULEBOOK, NOW)
+            assert (forecast is None) is case.is_closed
+            assert forecast is None or all(
+                WORDING.has_message(language, f"explanation.{forecast.code}") for language in LANGUAGES
+            )

@@ -31,7 +31,7 @@ def list_unmet(record):
     verdict = judge_nomination_eligibility(CASE, Evidence(RECORD), RULES, NOW).verdict
     assert verdict.answer is Answer.CANNOT_TELL  # a condition was open at the appraisal already
     evidence = FinalEvidence(record, appraisal_facts=build_verdict_audit_facts(verdict, "Hà"))
-    return sorted(one.code for one in FinalCheck(CASE, evidence, RULES).list_findings(NOW))
+    return sorted(finding.code for finding in FinalCheck(CASE, evidence, RULES).list_findings(NOW))
 
 
 def test_a_condition_that_was_open_at_the_appraisal_hides_none_that_was_proven():

@@ -131,21 +131,23 @@ def test_a_case_that_is_withdrawn_from_a_draft_names_no_decision():
 
 def test_a_consultation_lapses_with_its_case_and_gets_a_new_deadline_when_the_case_goes_on():
     refused = apply_requests(consult(), requests.Refuse(STANDING_OFFICER, "Thiếu giấy tờ", RefusalGround.DOSSIER))
-    assert [one.answer for one in refused.consultations] == ["lapsed"]
-    (asked,) = apply_requests(
+    assert [consultation.answer for consultation in refused.consultations] == ["lapsed"]
+    (consultation,) = apply_requests(
         refused, requests.Resubmit(UNIT_OFFICER, remark="Đã bổ sung"), at=MONTH_LATER
     ).open_consultations
-    assert (asked.id, asked.answer) == ("c1", "pending")
-    assert asked.due_at > MONTH_LATER
+    assert (consultation.id, consultation.answer) == ("c1", "pending")
+    assert consultation.due_at > MONTH_LATER
 
 
 @pytest.mark.parametrize(("at", "keeps_deadline"), [(NOW + DAY, True), (MONTH_LATER, False)])
 def test_an_undone_refusal_gives_an_agency_its_deadline_back_unless_that_has_passed(at, keeps_deadline):
     asking = consult()
     refused = apply_requests(asking, requests.Refuse(STANDING_OFFICER, "Nhầm"))
-    (asked,) = apply_requests(refused, requests.TakeBack(STANDING_OFFICER, before=asking), at=at).open_consultations
-    assert asked.due_at > at
-    assert (asked == asking.consultations[0]) is keeps_deadline
+    (consultation,) = apply_requests(
+        refused, requests.TakeBack(STANDING_OFFICER, before=asking), at=at
+    ).open_consultations
+    assert consultation.due_at > at
+    assert (consultation == asking.consultations[0]) is keeps_deadline
 
 
 def test_an_objection_outlasts_a_withdrawal():
@@ -158,7 +160,7 @@ def test_an_objection_outlasts_a_withdrawal():
     again = apply_requests(
         carry_over_from_withdrawn_case(DRAFT, withdrawn), requests.Propose(UNIT_OFFICER, summary="", dossier=DOSSIER)
     )
-    assert [one.text for one in again.publication.open_objections] == ["Sai số liệu"]  # wrong figures
+    assert [objection.text for objection in again.publication.open_objections] == ["Sai số liệu"]  # wrong figures
     assert again.publication.until is None
 
 
@@ -214,7 +216,7 @@ def test_whoever_was_to_answer_a_complaint_hears_that_it_was_undone():
     notices = NominationNotices(contested, NOW, Role.CHAIRMAN, contested).list_for_act(
         undo, apply_requests(contested, undo)
     )
-    assert [(one.code, one.role) for one in notices] == [("act_taken_back", Role.STANDING_OFFICER)]
+    assert [(notice.code, notice.role) for notice in notices] == [("act_taken_back", Role.STANDING_OFFICER)]
 
 
 def test_an_undone_convening_names_the_earlier_sitting_again():

@@ -210,8 +210,8 @@ def test_only_the_work_of_a_year_can_be_late():
 
 def test_a_dossier_on_the_last_day_is_in_time():
     rule = replace(build_award_rule(FLAG), cut_off=CutOff(month=12, day=27, years_later=0, citation=SOURCE))
-    found = record_dossier_arrival(build_case_in_appraisal(), build_rulebook(rule), NOW)
-    assert (found.received_at, found.lateness) == (NOW, None)
+    case = record_dossier_arrival(build_case_in_appraisal(), build_rulebook(rule), NOW)
+    assert (case.received_at, case.lateness) == (NOW, None)
 
 
 def test_a_case_whose_year_contradicts_its_dates_does_not_pass():
@@ -225,7 +225,7 @@ def test_a_case_whose_year_contradicts_its_dates_does_not_pass():
 def test_an_appraisal_by_an_officer_of_the_nominating_unit_says_so():
     both = replace(STANDING_OFFICER, appointments=(*STANDING_OFFICER.appointments, *UNIT_OFFICER.appointments))
     facts = [
-        apply_request(build_case_in_appraisal(), of_nomination.PassAppraisal(one)).entry.facts.get("own_unit")
-        for one in (STANDING_OFFICER, both)
+        apply_request(build_case_in_appraisal(), of_nomination.PassAppraisal(officer)).entry.facts.get("own_unit")
+        for officer in (STANDING_OFFICER, both)
     ]
     assert facts == [None, build_case_in_appraisal().unit_name]

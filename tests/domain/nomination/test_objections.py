@@ -16,7 +16,7 @@ from tests.domain.cases import NOW, apply_request, build_actor, build_nomination
 
 STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
 LATER = NOW + timedelta(days=30)
-ASKING = build_rulebook(*(replace(one, publication=10) for one in build_rulebook().awards))
+ASKING = build_rulebook(*(replace(award, publication=10) for award in build_rulebook().awards))
 WAITING = record_dossier_arrival(build_nomination(NominationStage.IN_APPRAISAL), ASKING, NOW)
 PUBLISHED = apply_request(WAITING, InviteObjections(STANDING_OFFICER), ASKING).state
 

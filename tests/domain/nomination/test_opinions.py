@@ -26,7 +26,9 @@ from tests.domain.cases import (
 
 STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)
 BODIES = (("Party",), ("Police", "Foreign affairs"))
-RULES = build_rulebook(*(replace(one, opinions=BODIES, publication_after_council=7) for one in build_rulebook().awards))
+RULES = build_rulebook(
+    *(replace(award, opinions=BODIES, publication_after_council=7) for award in build_rulebook().awards)
+)
 LATER = NOW + timedelta(days=30)
 
 
@@ -48,7 +50,9 @@ def answer(case, *bodies, agrees=True):
 
 
 def list_awaited(case):
-    return [one.agency_name for one in case.open_consultations], [task.act for task in list_open_tasks(case)]
+    return [consultation.agency_name for consultation in case.open_consultations], [
+        task.act for task in list_open_tasks(case)
+    ]
 
 
 WAITING = recommend(build_nomination())
@@ -96,11 +100,11 @@ def test_a_body_that_objects_holds_the_case_and_is_asked_again_once_the_hold_is_
 
 
 def test_asking_a_body_again_replaces_its_opinion():
-    asked = apply_as_office(
+    case = apply_as_office(
         answer(WAITING, "Party", "Police", "Foreign affairs"), requests.Consult, "Party", "Slip", "Party", "1"
     )
     with pytest.raises(errors.OpinionRequired):
-        apply_as_office(asked, requests.CloseConsultation, "c4", "No answer")
+        apply_as_office(case, requests.CloseConsultation, "c4", "No answer")
 
 
 def test_a_returned_dossier_passes_the_appraisal_again_and_needs_new_opinions():

@@ -90,7 +90,7 @@ records = st.builds(
     st.frozensets(years),
     few(st.builds(Rating, years, st.sampled_from(RatingLevel))),
     few(honours),
-    st.lists(initiatives, max_size=4, unique_by=lambda one: one.id).map(tuple),
+    st.lists(initiatives, max_size=4, unique_by=lambda initiative: initiative.id).map(tuple),
     few(st.builds(Discipline, st.sampled_from(("warning", "reprimand")), days, ends, of_member=st.booleans())).filter(
         lambda found: len(found) < 2
     ),

@@ -54,12 +54,12 @@ AN_INITIATIVE = build_badge_rule(build_condition(Measure.INITIATIVE, "grassroots
     ],
 )
 def test_a_hold_blocks_from_its_first_day_until_it_is_closed(since, to, on, expected):
-    given = build_record(holds=(RecordedHold("inspection", since, to),))
-    found = judge_claim(OPEN_TO_ALL, given, build_claim(on=on))
-    assert found.answer is expected
+    record = build_record(holds=(RecordedHold("inspection", since, to),))
+    verdict = judge_claim(OPEN_TO_ALL, record, build_claim(on=on))
+    assert verdict.answer is expected
     if expected is NOT_ELIGIBLE:
-        assert get_finding(found, "hold").would_change == ("hold_closed:inspection",)
-        assert get_finding(found, "hold").used == ("hold inspection since 2024-03-01",)
+        assert get_finding(verdict, "hold").would_change == ("hold_closed:inspection",)
+        assert get_finding(verdict, "hold").used == ("hold inspection since 2024-03-01",)
 
 
 @pytest.mark.parametrize(
@@ -73,27 +73,27 @@ def test_a_hold_blocks_from_its_first_day_until_it_is_closed(since, to, on, expe
     ],
 )
 def test_a_year_that_a_disciplinary_period_reaches_does_not_count(since, to, expected):
-    given = build_record(disciplines=(Discipline("warning", since, to),))
-    assert judge_claim(OPEN_TO_ALL, given).answer is expected
+    record = build_record(disciplines=(Discipline("warning", since, to),))
+    assert judge_claim(OPEN_TO_ALL, record).answer is expected
 
 
 def test_a_disciplinary_period_breaks_a_chain_of_years():
     over = (Discipline("warning", date(2023, 2, 1), date(2023, 8, 1)),)
-    given = build_record(honours=build_titles(2023, 2024), disciplines=over)
-    found = judge_claim(TWO_TITLES, given)
-    assert found.answer is NOT_ELIGIBLE
-    assert get_finding(found, "discipline_period").answer is ELIGIBLE
-    assert get_finding(found, "honour").would_change == ("discipline:2023",)
+    record = build_record(honours=build_titles(2023, 2024), disciplines=over)
+    verdict = judge_claim(TWO_TITLES, record)
+    assert verdict.answer is NOT_ELIGIBLE
+    assert get_finding(verdict, "discipline_period").answer is ELIGIBLE
+    assert get_finding(verdict, "honour").would_change == ("discipline:2023",)
     without = tuple(rule for rule in GeneralRuleId if rule is not GeneralRuleId.DISCIPLINE_PERIOD)
-    assert judge_claim(TWO_TITLES, given, general=without).answer is ELIGIBLE
+    assert judge_claim(TWO_TITLES, record, general=without).answer is ELIGIBLE
 
 
 def test_an_initiative_of_a_year_under_discipline_does_not_count():
     award = build_badge_rule(build_condition(Measure.INITIATIVE, "grassroots", years=2))
     over = (Discipline("warning", date(2023, 2, 1), date(2023, 8, 1)),)
-    given = build_record(known=DECADE, initiatives=(build_initiative("a", year=2023),))
-    assert judge_claim(award, given).answer is ELIGIBLE
-    assert judge_claim(award, replace(given, disciplines=over)).answer is NOT_ELIGIBLE
+    record = build_record(known=DECADE, initiatives=(build_initiative("a", year=2023),))
+    assert judge_claim(award, record).answer is ELIGIBLE
+    assert judge_claim(award, replace(record, disciplines=over)).answer is NOT_ELIGIBLE
 
 
 def test_the_discipline_of_a_member_does_not_bar_the_years_of_the_collective():
@@ -104,9 +104,9 @@ def test_the_discipline_of_a_member_does_not_bar_the_years_of_the_collective():
 def test_an_achievement_is_rewarded_once_unless_the_reward_was_cancelled():
     reward = Honour("letter", 2024, SUDDEN, achievement_id="flood", nomination_id="n1")
     claimed = build_claim(achievement_id="flood")
-    found = judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), claimed)
-    assert found.answer is NOT_ELIGIBLE
-    assert get_finding(found, "one_reward").would_change == ("achievement", "cancellation:letter:2024")
+    verdict = judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), claimed)
+    assert verdict.answer is NOT_ELIGIBLE
+    assert get_finding(verdict, "one_reward").would_change == ("achievement", "cancellation:letter:2024")
     cancelled = build_record(honours=(replace(reward, cancelled=True),))
     assert judge_claim(OPEN_TO_ALL, cancelled, claimed).answer is ELIGIBLE
     another = build_claim(achievement_id="drought")
@@ -117,11 +117,11 @@ def test_an_achievement_is_rewarded_once_unless_the_reward_was_cancelled():
 
 def test_a_deed_under_another_name_is_shown_to_whoever_judges():
     reward = Honour("letter", YEAR, SUDDEN, achievement_id="lu", achievement_name="Chống lũ")
-    found = get_finding(
+    finding = get_finding(
         judge_claim(OPEN_TO_ALL, build_record(honours=(reward,)), build_claim(achievement_id="flood")), "one_reward"
     )
-    assert (found.answer, found.code) == (ELIGIBLE, "one_reward.others")
-    assert dict(found.facts)["others"] == "Chống lũ"  # fighting the flood
+    assert (finding.answer, finding.code) == (ELIGIBLE, "one_reward.others")
+    assert dict(finding.facts)["others"] == "Chống lũ"  # fighting the flood
 
 
 FLAG = "provincial_emulation_flag"
@@ -134,12 +134,12 @@ def test_a_form_rewards_a_year_once_and_a_title_may_stand_beside_it():
 
     def judged(award: str, honour: Honour) -> Finding:
         asks = Claim(award, YEAR, nomination_id="n2")
-        found = judge_eligibility(build_record(COLLECTIVE, honours=(honour,)), asks, PACK)
-        return get_finding(found, "one_reward_a_year")
+        verdict = judge_eligibility(build_record(COLLECTIVE, honours=(honour,)), asks, PACK)
+        return get_finding(verdict, "one_reward_a_year")
 
-    found = judged(CERTIFICATE, honour)
-    assert found.answer is NOT_ELIGIBLE
-    assert found.would_change == (f"cancellation:{CERTIFICATE}:{YEAR}",)
+    finding = judged(CERTIFICATE, honour)
+    assert finding.answer is NOT_ELIGIBLE
+    assert finding.would_change == (f"cancellation:{CERTIFICATE}:{YEAR}",)
     for had, claimed in ((FLAG, CERTIFICATE), (CERTIFICATE, FLAG)):
         beside = judged(claimed, replace(honour, award_id=had))
         assert (beside.answer, beside.code) == (ELIGIBLE, "one_reward_a_year.others")
@@ -166,10 +166,10 @@ def test_an_initiative_serves_again_from_title_to_title_alone(had, asked, expect
     """Also where the case that used it reserved it, as those of before did."""
     served = Honour(had, YEAR - 1, initiatives=("a",), nomination_id="n1")
     spent = build_initiative("a", "provincial", YEAR - 1)
-    for made in (spent, replace(spent, used_for="n1"), replace(spent, used_for=had)):
-        given = build_record(known=DECADE, initiatives=(made,), honours=(served,))
-        found = judge_eligibility(given, Claim(asked, YEAR), PACK)
-        is_left_out = get_finding(found, "initiative_once").code == "initiative_once.left_out"
+    for initiative in (spent, replace(spent, used_for="n1"), replace(spent, used_for=had)):
+        record = build_record(known=DECADE, initiatives=(initiative,), honours=(served,))
+        verdict = judge_eligibility(record, Claim(asked, YEAR), PACK)
+        is_left_out = get_finding(verdict, "initiative_once").code == "initiative_once.left_out"
         assert is_left_out is (expected is NOT_ELIGIBLE)
 
 
@@ -184,13 +184,13 @@ def test_an_initiative_serves_again_from_title_to_title_alone(had, asked, expect
     ],
 )
 def test_achievements_count_from_the_end_of_a_disciplinary_period(since, to, expected):
-    given = build_record(disciplines=(Discipline("reprimand", since, to),))
-    found = get_finding(judge_eligibility(given, Claim(CERTIFICATE, YEAR), PACK), "discipline_period")
-    assert found.answer is expected
+    record = build_record(disciplines=(Discipline("reprimand", since, to),))
+    finding = get_finding(judge_eligibility(record, Claim(CERTIFICATE, YEAR), PACK), "discipline_period")
+    assert finding.answer is expected
     if expected is CANNOT_TELL:
-        (needed_change,) = found.would_change
+        (needed_change,) = finding.would_change
         attestation = Attestation(YEAR, needed_change.split(":")[1], evidence="ab")
-        after = judge_eligibility(replace(given, attestations=(attestation,)), Claim(CERTIFICATE, YEAR), PACK)
+        after = judge_eligibility(replace(record, attestations=(attestation,)), Claim(CERTIFICATE, YEAR), PACK)
         assert get_finding(after, "discipline_period").answer is ELIGIBLE
 
 
@@ -198,47 +198,47 @@ def test_a_year_that_was_counted_for_the_same_certificate_is_for_people_to_judge
     excellent = build_ratings(y2022=EXCELLENT, y2023=EXCELLENT, y2024=EXCELLENT)
     asks = Claim(CERTIFICATE, YEAR, ground_id="person_two_years")
     for year, expected in ((YEAR - 1, CANNOT_TELL), (YEAR - 2, ELIGIBLE)):
-        given = build_record(known=DECADE, ratings=excellent, honours=(Honour(CERTIFICATE, year),))
-        found = [
+        record = build_record(known=DECADE, ratings=excellent, honours=(Honour(CERTIFICATE, year),))
+        answers = [
             finding.answer
-            for finding in judge_eligibility(given, asks, PACK).findings
+            for finding in judge_eligibility(record, asks, PACK).findings
             if finding.rule_id == "years_once"
         ]
-        assert found == ([CANNOT_TELL] if expected is CANNOT_TELL else [])
+        assert answers == ([CANNOT_TELL] if expected is CANNOT_TELL else [])
 
 
 def test_a_claim_that_names_no_achievement_says_so():
     unnamed = build_record(honours=(Honour("letter", 2024, SUDDEN),))
-    found = get_finding(judge_claim(OPEN_TO_ALL, unnamed), "one_reward")
-    assert (found.answer, found.code) == (ELIGIBLE, "one_reward.unnamed")
+    finding = get_finding(judge_claim(OPEN_TO_ALL, unnamed), "one_reward")
+    assert (finding.answer, finding.code) == (ELIGIBLE, "one_reward.unnamed")
 
 
 def test_sudden_honours_do_not_carry_a_merit_award():
-    given = build_record(known=DECADE, honours=build_titles(2023) + build_titles(2024, kind=SUDDEN))
-    found = judge_claim(TWO_TITLES, given)
-    assert found.answer is NOT_ELIGIBLE
-    finding = get_finding(found, "no_sudden_toward_merit")
+    record = build_record(known=DECADE, honours=build_titles(2023) + build_titles(2024, kind=SUDDEN))
+    verdict = judge_claim(TWO_TITLES, record)
+    assert verdict.answer is NOT_ELIGIBLE
+    finding = get_finding(verdict, "no_sudden_toward_merit")
     assert finding.code == "no_sudden_toward_merit.left_out"
     assert finding.used == ("honour 2024: title (sudden)",)
-    assert judge_claim(TWO_TITLES, given, build_claim(kind=SUDDEN)).answer is ELIGIBLE
-    assert judge_claim(TWO_TITLES, given, general=()).answer is ELIGIBLE
+    assert judge_claim(TWO_TITLES, record, build_claim(kind=SUDDEN)).answer is ELIGIBLE
+    assert judge_claim(TWO_TITLES, record, general=()).answer is ELIGIBLE
 
 
 def test_a_cancelled_honour_counts_for_nothing():
     held, struck = build_titles(2023, 2024)
-    given = build_record(known=DECADE, honours=(held, replace(struck, cancelled=True)))
-    assert judge_claim(TWO_TITLES, given).answer is NOT_ELIGIBLE
+    record = build_record(known=DECADE, honours=(held, replace(struck, cancelled=True)))
+    assert judge_claim(TWO_TITLES, record).answer is NOT_ELIGIBLE
 
 
 def test_an_initiative_is_used_once():
     spare = build_initiative("a")
     subject_record = build_record(known=DECADE, initiatives=(replace(spare, used_for="n1"),))
     rewarded = build_record(known=DECADE, initiatives=(spare,), honours=(Honour("letter", 2024, initiatives=("a",)),))
-    for given in (subject_record, rewarded):
-        found = judge_claim(AN_INITIATIVE, given)
-        assert found.answer is NOT_ELIGIBLE
-        assert get_finding(found, "initiative_once").facts == (("initiatives", "a"),)
-        assert judge_claim(AN_INITIATIVE, given, general=()).answer is ELIGIBLE
+    for record in (subject_record, rewarded):
+        verdict = judge_claim(AN_INITIATIVE, record)
+        assert verdict.answer is NOT_ELIGIBLE
+        assert get_finding(verdict, "initiative_once").facts == (("initiatives", "a"),)
+        assert judge_claim(AN_INITIATIVE, record, general=()).answer is ELIGIBLE
     assert judge_claim(AN_INITIATIVE, subject_record, build_claim(nomination_id="n1")).answer is ELIGIBLE
 
 
@@ -258,40 +258,40 @@ def test_two_initiatives_are_one_only_if_they_share_a_name(names, expected):
 def test_a_claim_that_names_an_initiative_gets_the_scope_that_another_unit_recorded():
     award = build_badge_rule(build_condition(Measure.INITIATIVE, "provincial"))
     entries = build_initiative("a"), replace(build_initiative("a", "provincial"), id="b"), build_initiative("c")
-    given = build_record(known=DECADE, initiatives=entries)
-    assert judge_claim(award, given, build_claim(initiatives=("a",))).answer is ELIGIBLE
-    assert judge_claim(award, given, build_claim(initiatives=("c",))).answer is NOT_ELIGIBLE
+    record = build_record(known=DECADE, initiatives=entries)
+    assert judge_claim(award, record, build_claim(initiatives=("a",))).answer is ELIGIBLE
+    assert judge_claim(award, record, build_claim(initiatives=("c",))).answer is NOT_ELIGIBLE
 
 
 def test_the_honour_that_came_of_a_nomination_does_not_take_its_own_initiative():
-    given = build_record(
+    record = build_record(
         known=DECADE,
         initiatives=(build_initiative("a"),),
         honours=(Honour("letter", 2024, initiatives=("a",), nomination_id="n1"),),
     )
-    assert judge_claim(AN_INITIATIVE, given, build_claim(nomination_id="n1")).answer is ELIGIBLE
-    assert judge_claim(AN_INITIATIVE, given, build_claim(nomination_id="n2")).answer is NOT_ELIGIBLE
+    assert judge_claim(AN_INITIATIVE, record, build_claim(nomination_id="n1")).answer is ELIGIBLE
+    assert judge_claim(AN_INITIATIVE, record, build_claim(nomination_id="n2")).answer is NOT_ELIGIBLE
 
 
 def test_the_subjects_own_period_is_not_reported_as_somebody_disciplined_in_the_year():
     award = build_badge_rule(build_condition(Measure.NO_DISCIPLINE, "warning"))
     over = (Discipline("warning", date(2023, 2, 1), date(2024, 2, 1)),)
-    found = judge_claim(award, build_record(known=DECADE, disciplines=over))
-    assert get_finding(found, "discipline_period").answer is NOT_ELIGIBLE
-    assert get_finding(found, "no_discipline").answer is ELIGIBLE
+    verdict = judge_claim(award, build_record(known=DECADE, disciplines=over))
+    assert get_finding(verdict, "discipline_period").answer is NOT_ELIGIBLE
+    assert get_finding(verdict, "no_discipline").answer is ELIGIBLE
 
 
 def test_a_cancelled_honour_gives_its_initiative_back():
     struck = Honour("letter", 2024, initiatives=("a",), cancelled=True)
-    given = build_record(initiatives=(build_initiative("a"),), honours=(struck,))
-    assert judge_claim(AN_INITIATIVE, given).answer is ELIGIBLE
+    record = build_record(initiatives=(build_initiative("a"),), honours=(struck,))
+    assert judge_claim(AN_INITIATIVE, record).answer is ELIGIBLE
 
 
 def test_an_award_for_others_is_refused_and_nothing_filed_changes_that():
-    found = judge_claim(build_badge_rule(subjects=(COLLECTIVE,)), build_record(PERSON, known=DECADE))
-    assert found.answer is NOT_ELIGIBLE
-    assert found.findings[0].code == "subject.not_eligible"
-    assert found.findings[0].would_change == ()
+    verdict = judge_claim(build_badge_rule(subjects=(COLLECTIVE,)), build_record(PERSON, known=DECADE))
+    assert verdict.answer is NOT_ELIGIBLE
+    assert verdict.findings[0].code == "subject.not_eligible"
+    assert verdict.findings[0].would_change == ()
 
 
 GROUNDS = build_badge_rule(
@@ -324,8 +324,8 @@ GROUNDS = build_badge_rule(
     ],
 )
 def test_the_claimed_ground_or_the_best_of_all_decides(given, asked, expected, ground_id):
-    found = judge_claim(GROUNDS, given, asked)  # type: ignore[arg-type]
-    assert (found.answer, found.ground_id) == (expected, ground_id)
+    verdict = judge_claim(GROUNDS, given, asked)  # type: ignore[arg-type]
+    assert (verdict.answer, verdict.ground_id) == (expected, ground_id)
 
 
 def test_a_ground_that_may_still_hold_comes_before_one_that_fails():
@@ -337,8 +337,8 @@ def test_a_ground_that_may_still_hold_comes_before_one_that_fails():
             ),
         )
     )
-    found = judge_claim(award, build_record(ratings=build_ratings(y2024=GOOD)))
-    assert (found.answer, found.ground_id) == (CANNOT_TELL, "open")
+    verdict = judge_claim(award, build_record(ratings=build_ratings(y2024=GOOD)))
+    assert (verdict.answer, verdict.ground_id) == (CANNOT_TELL, "open")
 
 
 def test_among_grounds_that_fail_the_one_that_misses_least_is_named():
@@ -346,20 +346,22 @@ def test_among_grounds_that_fail_the_one_that_misses_least_is_named():
     award = build_badge_rule(
         grounds=(build_ground("far", build_condition(Measure.HONOUR, TITLE), rating), build_ground("near", rating))
     )
-    found = judge_claim(award, build_record(known=DECADE))
-    assert (found.answer, found.ground_id) == (NOT_ELIGIBLE, "near")
+    verdict = judge_claim(award, build_record(known=DECADE))
+    assert (verdict.answer, verdict.ground_id) == (NOT_ELIGIBLE, "near")
 
 
 def test_an_award_without_a_ground_of_the_kind_is_refused():
     award = build_badge_rule(grounds=(build_ground("by_rating", build_condition(Measure.RATING, "excellent")),))
-    found = judge_claim(award, build_record(ratings=build_ratings(y2024=EXCELLENT)), build_claim(kind=SUDDEN))
-    assert (found.answer, found.findings[-1].code) == (NOT_ELIGIBLE, "ground_none.not_eligible")
+    verdict = judge_claim(award, build_record(ratings=build_ratings(y2024=EXCELLENT)), build_claim(kind=SUDDEN))
+    assert (verdict.answer, verdict.findings[-1].code) == (NOT_ELIGIBLE, "ground_none.not_eligible")
 
 
 def test_findings_follow_the_order_of_the_rules():
     award = replace(GROUNDS, requirements=(build_condition(Measure.LEADS_BLOC),))
-    found = [(finding.rule_id, finding.ground_id) for finding in judge_claim(award, build_record()).findings]
-    assert found == [
+    rules_and_grounds = [
+        (finding.rule_id, finding.ground_id) for finding in judge_claim(award, build_record()).findings
+    ]
+    assert rules_and_grounds == [
         ("subject", ""),
         *((rule.value, "") for rule in GENERAL_RULE_JUDGES),
         ("leads_bloc", ""),

@@ -136,9 +136,9 @@ TABLE = [
     ids=[f"{number}-{row[0].measure.value}-{row[2].value}" for number, row in enumerate(TABLE)],
 )
 def test_a_requirement_is_answered_from_the_recorded_facts(required, given, expected):
-    found = judge_claim(build_badge_rule(required), given)  # type: ignore[arg-type]
-    assert found.answer is expected
-    assert get_finding(found, found.findings[-1].rule_id).answer is expected
+    verdict = judge_claim(build_badge_rule(required), given)  # type: ignore[arg-type]
+    assert verdict.answer is expected
+    assert get_finding(verdict, verdict.findings[-1].rule_id).answer is expected
 
 
 @pytest.mark.parametrize(
@@ -165,20 +165,20 @@ def test_each_measure_and_each_general_rule_has_its_function():
 
 
 def test_a_finding_gives_source_facts_and_what_would_change_it():
-    found = get_finding(
+    finding = get_finding(
         judge_claim(build_badge_rule(TWO_EXCELLENT), build_record(ratings=build_ratings(y2024=EXCELLENT))), "rating"
     )
-    assert (found.source, found.confirmed) == ("Art. rating", True)
-    assert found.code == "rating.cannot_tell"
-    assert found.used == ("rating 2024: excellent",)
-    assert found.would_change == ("rating:2023",)
-    assert ("unknown", "2023") in found.facts
-    assert ("years", "2023, 2024") in found.facts
+    assert (finding.source, finding.confirmed) == ("Art. rating", True)
+    assert finding.code == "rating.cannot_tell"
+    assert finding.used == ("rating 2024: excellent",)
+    assert finding.would_change == ("rating:2023",)
+    assert ("unknown", "2023") in finding.facts
+    assert ("years", "2023, 2024") in finding.facts
 
 
 def test_missing_proof_names_the_paper_that_the_condition_asks_for():
-    found = get_finding(judge_claim(build_badge_rule(PROVEN), build_record()), "attested")
-    assert found.would_change == (f"attestation:movement_result:{YEAR}", "paper:movement_report")
+    finding = get_finding(judge_claim(build_badge_rule(PROVEN), build_record()), "attested")
+    assert finding.would_change == (f"attestation:movement_result:{YEAR}", "paper:movement_report")
 
 
 def test_a_claim_that_names_initiatives_rests_on_those_alone():
@@ -190,6 +190,6 @@ def test_a_claim_that_names_initiatives_rests_on_those_alone():
 
 def test_an_initiative_counts_from_the_day_of_its_recognition():
     award = build_badge_rule(build_condition(Measure.INITIATIVE, "grassroots"))
-    given = build_record(initiatives=(build_initiative("a"),))
-    assert judge_claim(award, given, build_claim(on=date(YEAR, 5, 31))).answer is CANNOT_TELL
-    assert judge_claim(award, given, build_claim(on=date(YEAR, 6, 1))).answer is ELIGIBLE
+    record = build_record(initiatives=(build_initiative("a"),))
+    assert judge_claim(award, record, build_claim(on=date(YEAR, 5, 31))).answer is CANNOT_TELL
+    assert judge_claim(award, record, build_claim(on=date(YEAR, 6, 1))).answer is ELIGIBLE

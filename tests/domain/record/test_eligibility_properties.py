@@ -93,5 +93,5 @@ def test_every_finding_that_does_not_hold_names_what_would_change_it(record, cla
 @pytest.mark.slow
 @given(records, claims)
 def test_a_cancelled_honour_is_as_if_it_were_never_given(record, claim):
-    standing = tuple(one for one in record.honours if not one.cancelled)
+    standing = tuple(honour for honour in record.honours if not honour.cancelled)
     assert judge_claim(BADGE_RULE, replace(record, honours=standing), claim) == judge_claim(BADGE_RULE, record, claim)

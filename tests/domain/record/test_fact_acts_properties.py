@@ -50,4 +50,4 @@ def test_the_record_holds_exactly_what_was_confirmed_and_never_struck(given_cont
     record = build_subject_record(SUBJECT, facts, known_years=(), nomination_by_initiative={})
     on_record = [*record.ratings, *record.disciplines, *record.initiatives]
     assert sorted(map(repr, on_record)) == sorted(repr(given_contents[place]) for place in counted)
-    assert {one.id for one in facts if one.standing is FactStanding.CONFIRMED} == {f"f{place}" for place in counted}
+    assert {fact.id for fact in facts if fact.standing is FactStanding.CONFIRMED} == {f"f{place}" for place in counted}

@@ -12,7 +12,7 @@ SUDDEN = CommendationKind.SUDDEN
 
 
 @pytest.mark.parametrize(
-    ("kind", "one", "other", "is_separate"),
+    ("kind", "first_text", "second_text", "is_separate"),
     [
         (MOVEMENT, "2025 2025-01-01 2025-12-31", "2026 2026-01-01 2026-12-31", True),
         (MOVEMENT, "2025 2025-01-01 2025-06-30", "2025 2025-07-01 2025-12-31", True),
@@ -30,9 +30,9 @@ SUDDEN = CommendationKind.SUDDEN
         (SUDDEN, "2025 2025-01-01 2025-12-31", "2026 2026-05-20 2026-05-20", True),
     ],
 )
-def test_periods_are_separate_only_if_their_dates_show_it(kind, one, other, is_separate):
+def test_periods_are_separate_only_if_their_dates_show_it(kind, first_text, second_text, is_separate):
     first, second = (
         AchievementPeriod(kind, int(year), *map(date.fromisoformat, days))
-        for year, *days in (one.split(), other.split())
+        for year, *days in (first_text.split(), second_text.split())
     )
     assert first.is_separate_from(second) is second.is_separate_from(first) is is_separate

@@ -16,8 +16,8 @@ IN_PROVINCE = (build_initiative("sk-1", "provincial", 2023),)
 
 def list_awards_in_reach(given: SubjectRecord) -> dict[str, tuple[str, ...]]:
     """Each award within reach, with what lacks."""
-    found = FINDER.list_prospects(given)
-    return {one.award_id: one.lacking for one in found}
+    prospects = FINDER.list_prospects(given)
+    return {prospect.award_id: prospect.lacking for prospect in prospects}
 
 
 @pytest.mark.parametrize(
@@ -64,16 +64,16 @@ THRICE = (Honour(GRASSROOTS, 2021), *TWICE)
     ],
 )
 def test_a_required_earlier_award_is_named_or_the_suggestion_is_left_out(honours, lacking):
-    found = list_awards_in_reach(
+    gaps_by_award_id = list_awards_in_reach(
         replace(build_record(ratings=GOOD_YEARS, honours=honours), known_years=frozenset(range(2014, 2024)))
     )
-    assert found.get(PRIME_MINISTER) == lacking
-    assert ORDER not in found
+    assert gaps_by_award_id.get(PRIME_MINISTER) == lacking
+    assert ORDER not in gaps_by_award_id
 
 
 def test_a_suggestion_names_what_its_own_year_must_still_bring():
-    (found,) = FINDER.list_prospects(build_record(COLLECTIVE, ratings=build_ratings(y2023=EXCELLENT)))
-    assert found.to_come == (
+    (prospect,) = FINDER.list_prospects(build_record(COLLECTIVE, ratings=build_ratings(y2023=EXCELLENT)))
+    assert prospect.to_come == (
         ("rating:2024", "honour:excellent_labour_collective:2024"),
         *((f"attestation:{what}:2024",) for what in ("well_run", "conduct", "unity")),
     )

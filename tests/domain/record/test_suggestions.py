@@ -11,7 +11,7 @@ from tests.domain.record.real_awards import CERTIFICATE, FIGHTER, GRASSROOTS, RU
 
 
 def suggest(given, kind=CommendationKind.MERIT, rules=RULES):
-    claims = [(Claim(one.id, 2024, kind, on=date(2024, 12, 1)), rules) for one in rules.awards if one.ways(kind)]
+    claims = [(Claim(award.id, 2024, kind, on=date(2024, 12, 1)), rules) for award in rules.awards if award.ways(kind)]
     return {fit.claim.award_id: fit for fit in suggest_awards(given, claims)}
 
 

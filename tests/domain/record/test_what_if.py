@@ -41,10 +41,10 @@ EVENING = NOON.replace(hour=12)
 
 
 def test_the_papers_are_those_of_the_dossier_and_of_the_claimed_ground():
-    found = preview_route_and_eligibility(UNIT, CLAIM, RULEBOOK, NOON)
-    assert found.papers == ("submission_letter", "achievement_report", "service_record")
-    assert found.route[-1].station is Station.DECISION
-    assert found.pack_id == RULEBOOK.pack_id
+    preview = preview_route_and_eligibility(UNIT, CLAIM, RULEBOOK, NOON)
+    assert preview.papers == ("submission_letter", "achievement_report", "service_record")
+    assert preview.route[-1].station is Station.DECISION
+    assert preview.pack_id == RULEBOOK.pack_id
 
 
 def test_a_dossier_is_late_from_the_close_of_business_of_its_last_day():
@@ -74,10 +74,10 @@ def test_a_kind_of_commendation_without_a_route_is_refused():
 
 
 def test_facts_by_hand_are_supposed_on_top_of_the_stored_record():
-    kept = Rating(YEAR - 1, RatingLevel.EXCELLENT)
+    stored_rating = Rating(YEAR - 1, RatingLevel.EXCELLENT)
     supposed = Rating(YEAR, RatingLevel.EXCELLENT)
-    stored = build_record(COLLECTIVE, ratings=(kept,), known=frozenset({YEAR - 1}))
+    stored = build_record(COLLECTIVE, ratings=(stored_rating,), known=frozenset({YEAR - 1}))
     both = with_hypothetical_facts(stored, build_record(COLLECTIVE, ratings=(supposed,), known=frozenset({YEAR})))
-    assert both.ratings == (kept, supposed)
+    assert both.ratings == (stored_rating, supposed)
     assert both.known_years == {YEAR - 1, YEAR}
     assert (both.subject_id, both.unit_id) == (stored.subject_id, stored.unit_id)

@@ -53,7 +53,10 @@ def build_nomination_of(unit: str, stage: NominationStage = S.IN_BLOC) -> Nomina
 def count_votes(round_: BlocRound, papers: int = 4, *, against: str = "") -> BlocRound:
     """The round once so many have voted, all for everybody but one."""
     box = round_ballot.build_bloc_ballot(round_, RULEBOOK)
-    paper = {one.nomination_id: Choice.NO if one.nomination_id == against else Choice.YES for one in box.slate}
+    paper = {
+        candidate.nomination_id: Choice.NO if candidate.nomination_id == against else Choice.YES
+        for candidate in box.slate
+    }
     tally = tally_ballot(box, [paper] * papers)
     return year.record_ballot_tally(round_, tally, build_act(SYSTEM_ACTOR, "too few")).state
 
@@ -78,8 +81,10 @@ def _heed(case: Nomination, body: ListAct) -> Nomination:
 
 
 def uphold_complaint(case: Nomination) -> Nomination:
-    made = apply_request(case, Complain(build_actor(Role.UNIT_OFFICER, case.unit_id), "a stranger voted")).state
-    return apply_request(made, AnswerComplaint(STANDING_OFFICER, upheld=True, reason="so it was")).state
+    contested_case = apply_request(
+        case, Complain(build_actor(Role.UNIT_OFFICER, case.unit_id), "a stranger voted")
+    ).state
+    return apply_request(contested_case, AnswerComplaint(STANDING_OFFICER, upheld=True, reason="so it was")).state
 
 
 BACK = uphold_complaint(build_nomination_of(UNIT, S.NOT_ACCLAIMED))
@@ -101,7 +106,7 @@ def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported):
     assert (task.role, task.scope_id) == (Role.BLOC_LEADER, "vhxh/2023")
     again = open_ballot(reported, BACK, build_nomination_of(OTHER_UNIT, S.IN_APPRAISAL))
     assert again.stage is R.BALLOTING
-    assert [one.nomination_id for one in round_ballot.build_bloc_ballot(again, RULEBOOK).slate] == [BACK.id]
+    assert [candidate.nomination_id for candidate in round_ballot.build_bloc_ballot(again, RULEBOOK).slate] == [BACK.id]
     on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
     assert on_it.stage is S.IN_BALLOT
 
@@ -111,7 +116,7 @@ def test_the_result_of_a_fresh_ballot_joins_the_first_and_goes_up_in_a_second_re
     on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
     voted = count_votes(again)
     assert voted.tally
-    assert [(one.nomination_id, one.result, one.ballot_id) for one in voted.tally.lines] == [
+    assert [(line.nomination_id, line.result, line.ballot_id) for line in voted.tally.lines] == [
         (f"n-{UNIT}", "carried", again.ballot_id),
         (f"n-{OTHER_UNIT}", "carried", ""),
     ]

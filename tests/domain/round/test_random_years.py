@@ -26,7 +26,9 @@ AFTER_ENDORSEMENT = {S.ACCLAIMED, S.IN_APPRAISAL}
 
 def copy_bloc(bloc):
     twin = copy(bloc)
-    twin.cases, twin.endings, twin.notices = dict(bloc.cases), dict(bloc.endings), []
+    twin.cases = dict(bloc.cases)
+    twin.endings = dict(bloc.endings)
+    twin.notices = []
     return twin
 
 
@@ -40,7 +42,7 @@ def choose_among_tied(bloc):
     free = count_free_places(bloc.round, bloc_places := bloc.places)
     tied = []
     for award in free:
-        tied += [one.line.nomination_id for one in bloc_places if one.is_tied and one.line.award_id == award][
+        tied += [place.line.nomination_id for place in bloc_places if place.is_tied and place.line.award_id == award][
             : free[award]
         ]
     return tied
@@ -55,12 +57,12 @@ def choose_move(bloc, random):
     unit = random.choice(UNITS)
     names = sorted(bloc.cases)
     name = random.choice(names)
-    votes = {one: random.choice((1, 3, 4, 4, 4)) for one in names}
+    votes = {case_id: random.choice((1, 3, 4, 4, 4)) for case_id in names}
     moves = [
         ("correct", unit, random.choice(SCORES)),
         ("correct", unit, random.choice(SCORES)),
         ("propose", unit, random.choice((FLAG, MERIT))),
-        *(("propose", one.unit_id) for one in bloc.round.invited),
+        *(("propose", invitation.unit_id) for invitation in bloc.round.invited),
         ("withdraw", name),
         ("uphold", name),
         *([("dissolve", unit)] if not bloc.endings else []),
@@ -93,7 +95,7 @@ def check_new_leader_can_stand(bloc, before):
 
 
 def check_only_leaders_endorsed(bloc, before):
-    for case in (one for one in bloc.nominations if one.award_id == FLAG and one.stage in AFTER_ENDORSEMENT):
+    for case in (case for case in bloc.nominations if case.award_id == FLAG and case.stage in AFTER_ENDORSEMENT):
         assert leads(bloc, case.unit_id) or case.is_held
 
 
@@ -104,13 +106,15 @@ def check_nobody_stays_in_ended_ballot(bloc, before):
 
 def check_minutes_name_the_winners(bloc, before):
     if bloc.round.result and bloc.round.stage in {RoundStage.COUNTED, RoundStage.REPORTED}:
-        winners = (one for one in bloc.nominations if one.stage in AFTER_ENDORSEMENT)
-        endorsed = {(one.unit_id, one.award_id) for one in winners if one.award_id == MERIT or leads(bloc, one.unit_id)}
+        winners = (case for case in bloc.nominations if case.stage in AFTER_ENDORSEMENT)
+        endorsed = {
+            (case.unit_id, case.award_id) for case in winners if case.award_id == MERIT or leads(bloc, case.unit_id)
+        }
         minutes = bloc.minutes()
-        assert {(one["name"], one["award"]) for one in minutes["acclaimed"]} == endorsed
+        assert {(line["name"], line["award"]) for line in minutes["acclaimed"]} == endorsed
         counts = Counter(award for _, award in endorsed)
         # In English: exceeds
-        assert (counts[FLAG] > 1 or counts[MERIT] > 2) == any("vượt" in one for one in minutes["place_notes"])
+        assert (counts[FLAG] > 1 or counts[MERIT] > 2) == any("vượt" in note for note in minutes["place_notes"])
 
 
 def check_turnout_agrees_with_rows(bloc, before):

@@ -70,10 +70,13 @@ def test_equal_totals_are_parted_as_the_pack_says(rules, places):
 
 
 def test_a_bonus_breaks_a_tie_only_as_far_as_it_counts():
-    one = build_score_line("a", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "1"})
-    more = build_score_line("b", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "3"})
-    assert (one.final_score, more.final_score) == (Decimal("95.0"), Decimal("95.0"))
-    assert scores.rank_units_with_tie_break((one, more), SCORE_TABLE, BONUS) == {"a": 1, "b": 1}
+    small_bonus_line = build_score_line("a", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "1"})
+    large_bonus_line = build_score_line("b", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "3"})
+    assert (small_bonus_line.final_score, large_bonus_line.final_score) == (Decimal("95.0"), Decimal("95.0"))
+    assert scores.rank_units_with_tie_break((small_bonus_line, large_bonus_line), SCORE_TABLE, BONUS) == {
+        "a": 1,
+        "b": 1,
+    }
 
 
 def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
@@ -88,7 +91,7 @@ def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
 
 
 points = st.fixed_dictionaries(
-    {one.code: st.decimals(0, one.maximum, places=0).map(str) for one in SCORE_TABLE.criteria}
+    {criterion.code: st.decimals(0, criterion.maximum, places=0).map(str) for criterion in SCORE_TABLE.criteria}
 )
 RULES = st.sampled_from([SHARED, BONUS, GROUP_II])
 
@@ -96,16 +99,16 @@ RULES = st.sampled_from([SHARED, BONUS, GROUP_II])
 @pytest.mark.slow
 @given(st.lists(points, min_size=1, max_size=8), RULES)
 def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(given_, rules):
-    lines = assign_places(rules, *(build_score_line(f"u{n}", one) for n, one in enumerate(given_)))
+    lines = assign_places(rules, *(build_score_line(f"u{n}", unit_points) for n, unit_points in enumerate(given_)))
     assert sorted(line.place for line in lines)[0] == 1
-    for one in lines:
-        better = [other for other in lines if other.place < one.place]
-        assert len(better) == one.place - 1
+    for score_line in lines:
+        better = [other for other in lines if other.place < score_line.place]
+        assert len(better) == score_line.place - 1
         for other in lines:
-            assert one.final_score is not None
+            assert score_line.final_score is not None
             assert other.final_score is not None
-            if one.final_score > other.final_score:
-                assert one.place < other.place
+            if score_line.final_score > other.final_score:
+                assert score_line.place < other.place
     assert [line.place for line in sort_by_adopted_score(lines)] == sorted(line.place for line in lines)
     assert sum(map(len, group_units_by_rank(lines))) == len(lines)
 
@@ -113,7 +116,7 @@ def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(given_, ru
 @pytest.mark.slow
 @given(st.lists(points, min_size=2, max_size=8), RULES, st.randoms())
 def test_the_order_in_which_the_bloc_lists_its_units_decides_nothing(given_, rules, random):
-    lines = [build_score_line(f"u{n}", one) for n, one in enumerate(given_)]
+    lines = [build_score_line(f"u{n}", unit_points) for n, unit_points in enumerate(given_)]
     before = scores.rank_units_with_tie_break(lines, SCORE_TABLE, rules)
     random.shuffle(lines)  # type: ignore[attr-defined]
     assert scores.rank_units_with_tie_break(lines, SCORE_TABLE, rules) == before

@@ -100,7 +100,7 @@ def test_invalid_points_are_refused_and_never_rounded(given_):
 
 
 def test_bonuses_and_deductions_left_out_count_nothing():
-    assert [line.code for line in build_complete_sheet()] == [one.code for one in SCORE_TABLE.criteria]
+    assert [line.code for line in build_complete_sheet()] == [criterion.code for criterion in SCORE_TABLE.criteria]
     assert total_of(build_complete_sheet()) == 100
 
 
@@ -134,18 +134,18 @@ def test_each_change_has_its_reason_beside_its_criterion():
 
 
 def test_the_hash_of_a_sheet_covers_all_its_content():
-    one = score_table.ScoreSheet(score_table.SheetKind.SELF, "a", "a", table_version=1, lines=build_complete_sheet())
-    same = replace(one, lines=build_complete_sheet({"II.1": "19.50"} | FULL))
-    assert one.sha256 == same.sha256
+    sheet = score_table.ScoreSheet(score_table.SheetKind.SELF, "a", "a", table_version=1, lines=build_complete_sheet())
+    same = replace(sheet, lines=build_complete_sheet({"II.1": "19.50"} | FULL))
+    assert sheet.sha256 == same.sha256
     others = [
-        replace(one, unit_id="b"),
-        replace(one, kind=score_table.SheetKind.CROSS),
-        replace(one, table_version=2),
-        replace(one, lines=(replace(one.lines[0], reason="vì"), *one.lines[1:])),
-        replace(one, lines=(replace(one.lines[0], evidence=()), *one.lines[1:])),
-        replace(one, lines=(replace(one.lines[0], points=Decimal("59.9")), *one.lines[1:])),
+        replace(sheet, unit_id="b"),
+        replace(sheet, kind=score_table.SheetKind.CROSS),
+        replace(sheet, table_version=2),
+        replace(sheet, lines=(replace(sheet.lines[0], reason="vì"), *sheet.lines[1:])),
+        replace(sheet, lines=(replace(sheet.lines[0], evidence=()), *sheet.lines[1:])),
+        replace(sheet, lines=(replace(sheet.lines[0], points=Decimal("59.9")), *sheet.lines[1:])),
     ]
-    assert len({sheet_.sha256 for sheet_ in (one, *others)}) == 1 + len(others)
+    assert len({sheet_.sha256 for sheet_ in (sheet, *others)}) == 1 + len(others)
 
 
 def tables() -> st.SearchStrategy[ScoreTable]:
@@ -171,7 +171,8 @@ def tables() -> st.SearchStrategy[ScoreTable]:
 def draw_table_and_sheet(draw: st.DrawFn) -> tuple[ScoreTable, tuple[SheetLine, ...]]:
     table = draw(tables())
     lines = tuple(
-        SheetLine(one.code, draw(st.decimals(0, one.maximum, places=table.decimals))) for one in table.criteria
+        SheetLine(criterion.code, draw(st.decimals(0, criterion.maximum, places=table.decimals)))
+        for criterion in table.criteria
     )
     return table, lines
 
@@ -180,15 +181,15 @@ def draw_table_and_sheet(draw: st.DrawFn) -> tuple[ScoreTable, tuple[SheetLine, 
 @given(draw_table_and_sheet())
 def test_the_total_is_the_sum_by_kind(drawn):
     table, lines = drawn
-    kind_of = {one.code: one.kind for one in table.criteria}
+    kind_of = {criterion.code: criterion.kind for criterion in table.criteria}
     cents = dict.fromkeys(CriterionKind, 0)
     for line in lines:
         cents[kind_of[line.code]] += int(line.points * 10)
     bonus = min(cents[CriterionKind.BONUS], int(table.bonus_maximum * 10))
     expected = max(0, cents[CriterionKind.POINTS] + bonus - cents[CriterionKind.DEDUCTION])
-    found = total_of(score_table.validate_and_fill_sheet(table, lines), table)
-    assert found * 10 == expected
-    assert found <= table.total_maximum
+    total = total_of(score_table.validate_and_fill_sheet(table, lines), table)
+    assert total * 10 == expected
+    assert total <= table.total_maximum
 
 
 @pytest.mark.slow

@@ -54,8 +54,8 @@ def build_opinion_entry(member_id: str, scan: str = "a") -> RecordOpinion:
 def map_unanswered_by_member(case: Sitting) -> dict[str, list[str]]:
     return {
         task.account_id: [
-            one.nomination_id
-            for one in vote_entitlement.list_items_owed_written_opinion(case, case.seat_of(task.account_id))
+            item.nomination_id
+            for item in vote_entitlement.list_items_owed_written_opinion(case, case.seat_of(task.account_id))
         ]
         for task in list_open_tasks(case)
         if task.act == "give_opinion"
@@ -71,7 +71,7 @@ def test_who_leaves_answers_the_later_items_and_who_comes_late_the_earlier():
     assert vote_entitlement.list_accounts_with_opinion(case, FIRST) == (M13, M14, M15)
     assert vote_entitlement.list_accounts_with_opinion(case, SECOND) == (M12, M15)
     ballot = build_item_ballot(case, case.item_votes[0], build_rulebook())
-    assert tuple(one.id for one in ballot.roll) == list_member_ids(count=12)
+    assert tuple(voter.id for voter in ballot.roll) == list_member_ids(count=12)
 
 
 def test_who_voted_on_every_item_and_leaves_is_not_asked():
@@ -100,7 +100,7 @@ def test_who_comes_late_answers_and_then_leaves_is_asked_about_the_rest():
     assert map_unanswered_by_member(case)[M13] == [SECOND]
     assert M13 not in map_unanswered_by_member(correct_presence(case, *list_member_ids(count=13)))
     case = give_written_opinion(case, number=13)
-    assert [list(one.choices) for one in case.opinions] == [[FIRST], [SECOND]]
+    assert [list(opinion.choices) for opinion in case.opinions] == [[FIRST], [SECOND]]
     with pytest.raises(errors.AlreadyVoted):
         correct_presence(case, *list_member_ids(count=13))
 
@@ -136,14 +136,14 @@ def test_a_sitting_corrected_by_an_earlier_release_awaits_the_same_members_and_c
 
 
 def list_notified(before: Sitting, request) -> list[tuple[str, str]]:
-    return [(one.code, one.account_id) for one in announce_sitting(before, apply_request(before, request))]
+    return [(notice.code, notice.account_id) for notice in announce_sitting(before, apply_request(before, request))]
 
 
 def test_a_members_own_answer_replaces_the_entered_one_and_is_final():
     entered = apply_request(VOTING, build_opinion_entry(M13)).state
     assert list_notified(entered, GiveOpinion(build_council_member(13), EVERY_YES)) == []
     case = give_written_opinion(entered, number=13, choice=Choice.NO)
-    assert [(one.paper, one.agreed) for one in case.opinions] == [(None, frozenset())]
+    assert [(opinion.paper, opinion.agreed) for opinion in case.opinions] == [(None, frozenset())]
     with pytest.raises(errors.AlreadyVoted):
         apply_request(case, build_opinion_entry(M13))
     with pytest.raises(errors.NoOpinionEntered):
@@ -152,12 +152,12 @@ def test_a_members_own_answer_replaces_the_entered_one_and_is_final():
 
 def test_any_entered_opinion_can_be_removed_and_its_member_is_notified_of_both():
     assert list_notified(VOTING, build_opinion_entry(M13)) == [("opinion_entered", M13)]
-    one = apply_request(VOTING, build_opinion_entry(M13)).state
-    both = apply_request(one, build_opinion_entry(M14, "b")).state
+    sitting_with_opinion = apply_request(VOTING, build_opinion_entry(M13)).state
+    both = apply_request(sitting_with_opinion, build_opinion_entry(M14, "b")).state
     removal = RemoveOpinion(SECRETARY, M13, "wrong member")
     assert list_notified(both, removal) == [("opinion_removed", M13)]
     assert list(map_unanswered_by_member(apply_request(both, removal).state)) == [M13, M15]
-    assert list_notified(both, TakeBackSittingAct(SECRETARY, before=one)) == [("opinion_removed", M14)]
+    assert list_notified(both, TakeBackSittingAct(SECRETARY, before=sitting_with_opinion)) == [("opinion_removed", M14)]
 
 
 def test_a_member_who_comes_votes_in_place_of_the_entered_opinion():

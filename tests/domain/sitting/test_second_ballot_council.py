@@ -52,7 +52,7 @@ def build_tied_sitting() -> Sitting:
     """The chair and eleven others are there; one of the absent has answered in writing."""
     first_seat, *others = VOTING.seats
     voting = replace(VOTING, agenda=SLATE, seats=(replace(first_seat, post="chair"), *others))
-    whole = {one.nomination_id: Choice.YES for one in SLATE}
+    whole = {candidate.nomination_id: Choice.YES for candidate in SLATE}
     voting = apply_request(voting, of_sitting.GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
     return council.record_sitting_tally(
         voting, count_first_ballot(build_tie_rule(times=1)), build_act(SYSTEM_ACTOR)
@@ -80,19 +80,19 @@ def test_exactly_those_who_may_settle_a_tie_have_its_task_whatever_becomes_of_th
     tied = build_tied_sitting()
     seats = (*tied.seats, Seat("uy-vien-16", "Newcomer", "member"))
     people = {
-        one.account_id: one for one in map(build_council_member, (1, 2, 13, 16))
+        member.account_id: member for member in map(build_council_member, (1, 2, 13, 16))
     }  # two attended, one was absent, one is new
     for chair, vice_chair, leaver in product(people, repeat=3):
         posts = Council(tied.council_id, name="", province_id="", founding_decision="", seats=seats).with_posts(
             "", chair, [vice_chair], ()
         )
-        today = replace(posts, seats=tuple(one for one in posts.seats if one.account_id != leaver))
+        today = replace(posts, seats=tuple(seat for seat in posts.seats if seat.account_id != leaver))
         allowed = set()
         for actor in people.values():
             with suppress(errors.NotInTheChair):
                 apply_request(tied, of_sitting.HoldSecondBallot(actor, NOW + DAY, council=today), COUNCIL_BOOK)
                 allowed.add(("hold_second_ballot", actor.account_id))
-        assert {(one.act, one.account_id) for one in council.list_open_tasks(tied, today)} == (
+        assert {(task.act, task.account_id) for task in council.list_open_tasks(tied, today)} == (
             allowed or {("cancel", "")}
         )
 
@@ -138,7 +138,7 @@ def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
     assert (void.stage, void.tally, void.opinions) == (SittingStage.TIED, build_tied_sitting().tally, ())
     assert [task.act for task in council.list_open_tasks(void)] == ["hold_second_ballot"]
     signals = outcomes.list_acts_on_count(void, count_first_ballot(build_tie_rule(times=1)))
-    assert [(name, one.act) for name, one in signals] == [(B, "note_tie"), (C, "note_tie")]
+    assert [(name, signal.act) for name, signal in signals] == [(B, "note_tie"), (C, "note_tie")]
     once_more = hold_second_ballot(void)
     assert once_more.ballot_id == f"{void.id}.again2"
     assert len(once_more.first_opinions) == 1

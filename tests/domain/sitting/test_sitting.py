@@ -196,11 +196,11 @@ def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
 
 
 def test_the_audit_entry_of_a_written_opinion_does_not_reveal_its_votes():
-    given = apply_request(
+    step = apply_request(
         VOTING, of_sitting.GiveOpinion(build_council_member(13), EVERY_YES, "in writing"), COUNCIL_RULES
     )
-    assert given.entry.facts == {}
-    assert given.entry.reason == ""
+    assert step.entry.facts == {}
+    assert step.entry.reason == ""
 
 
 def test_a_sitting_in_its_vote_cannot_be_called_off_or_moved():

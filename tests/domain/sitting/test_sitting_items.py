@@ -124,7 +124,7 @@ def test_ending_a_vote_that_has_ended_says_so():
 def test_items_that_were_not_reached_are_put_off_together():
     case = close_item(open_item(BY_ITEM, FIRST))
     step = sitting_items.postpone_unreached_items(case, build_act(SYSTEM_ACTOR, "out of time"))
-    assert [one.item.nomination_id for one in step.state.set_aside] == [SECOND]
+    assert [aside.item.nomination_id for aside in step.state.set_aside] == [SECOND]
     assert [item.nomination_id for item in step.state.agenda] == [FIRST]
 
 

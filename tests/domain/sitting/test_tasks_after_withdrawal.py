@@ -29,14 +29,14 @@ def build_tied_sitting(votes):
 
 
 def withdraw(sitting, *nomination_ids):
-    for one in nomination_ids:
+    for nomination_id in nomination_ids:
         act = build_act(SYSTEM_ACTOR, "Withdrawn")
-        sitting = record_withdrawal(sitting, one, act, is_counting=False, rulebook=RULES).state
+        sitting = record_withdrawal(sitting, nomination_id, act, is_counting=False, rulebook=RULES).state
     return sitting
 
 
 def enter_paper_count(sitting, *nomination_ids):
-    votes = tuple(PaperVotes(one, yes=15) for one in nomination_ids)
+    votes = tuple(PaperVotes(nomination_id, yes=15) for nomination_id in nomination_ids)
     request = requests.EnterPaperCount(
         SECRETARY,
         NOW,

@@ -21,7 +21,7 @@ INTO = UnitEnding(MERGED_ON, "1683/NQ-UBTVQH15", "thai-nguyen")
 
 
 def build_histories(*histories: UnitHistory) -> UnitHistories:
-    return UnitHistories({one.unit_id: one for one in histories})
+    return UnitHistories({history.unit_id: history for history in histories})
 
 
 def build_lettered_units(letters: str) -> UnitHistories:
@@ -165,8 +165,8 @@ def done(known: UnitHistories, request: tuple[str, str, str, date]) -> UnitHisto
 @given(st.lists(ACTS, max_size=25), DAYS)
 def test_whatever_is_entered_every_unit_has_a_name_and_a_chain_that_ends(wanted, day):
     known = build_lettered_units("abcde")
-    for one in wanted:
-        known = done(known, one)
+    for change in wanted:
+        known = done(known, change)
     for unit_id, unit in known.by_id.items():
         assert unit.name_on(day) in {unit_id, *(name.name for name in unit.names)}
         carrying = known.resolve_active_unit_id(unit_id, day)

@@ -54,7 +54,7 @@ def test_an_award_on_record_is_not_added_again(on_record, standing, listed, is_n
     fact = RecordedFact(
         id="f", subject_id=LAN.id, content=on_record, standing=FactStanding(standing), declared_by="process"
     )
-    assert any(one.facts for one in plan([HistoryRow(LISTED, (listed,))], [LAN], fact).changes) is is_new
+    assert any(change.facts for change in plan([HistoryRow(LISTED, (listed,))], [LAN], fact).changes) is is_new
 
 
 def test_an_award_of_this_service_makes_no_record_for_a_possible_namesake():
@@ -80,13 +80,13 @@ def test_namesakes_are_kept_apart_and_listed_once(births, records):
     imported = replace(MERIT, imported_from="9f")
     facts = [
         RecordedFact(
-            id="f", subject_id=one.subject.id, content=imported, standing=FactStanding.CONFIRMED, declared_by="x"
+            id="f", subject_id=change.subject.id, content=imported, standing=FactStanding.CONFIRMED, declared_by="x"
         )
-        for one in first.changes
+        for change in first.changes
     ]
-    again = plan(rows, [*records, *(one.subject for one in first.changes)], *facts)
+    again = plan(rows, [*records, *(change.subject for change in first.changes)], *facts)
     assert again.new_record_count == 0
-    assert not any(one.facts or one.copies for one in again.changes)
+    assert not any(change.facts or change.copies for change in again.changes)
 
 
 @pytest.mark.parametrize(("first", "last"), [(2020, None), (None, 2020), (2021, 2020), (2020, 2026), (2000, 2025)])
