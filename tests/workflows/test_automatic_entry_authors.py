@@ -14,17 +14,17 @@ pytestmark = pytest.mark.slow
 def map_causes(office: Office, nomination: str) -> dict[str, Cause | None]:
     """Return the cause of each act on the nomination, by its tag."""
     entries = office.database.case_queries.list_chain_entries(f"nomination:{nomination}")
-    return {one.entry.tag: one.caused_by for one in entries}
+    return {link.entry.tag: link.caused_by for link in entries}
 
 
 async def test_counts_and_signature_are_reported_with_their_people(dev_server, database):
     async with run_office(dev_server, database) as office:
         nomination = await office.create_nomination_at("awaiting_decision")
         decision = await office.grant_award(nomination)
-        found = map_causes(office, nomination)
+        causes_by_tag = map_causes(office, nomination)
 
     def told(tag: str) -> tuple[str, int | None, int | None]:
-        cause = found[tag]
+        cause = causes_by_tag[tag]
         assert cause is not None
         return cause.name, cause.yes, cause.of
 
@@ -33,7 +33,7 @@ async def test_counts_and_signature_are_reported_with_their_people(dev_server, d
     assert told("council:nomination:listed") == (office.secretary.name, None, None)
     assert told("council:nomination:recommended") == (office.members[0].name, 15, 15)
     assert told("decision:nomination:listed") == (office.standing.name, None, None)
-    signed = found["decision:nomination:awarded"]
+    signed = causes_by_tag["decision:nomination:awarded"]
     assert signed is not None
     assert (signed.name, signed.capacity) == (office.signer.name, "for_the_chairman")
     assert signed.number == office.get_decision(decision).number

@@ -36,10 +36,10 @@ async def test_a_ballot_in_which_a_member_would_count_twice_is_held_again(office
     await office.record_presence(sitting, office.members[:14])
     await office.cast_votes(office.members[:14], [nomination])
     with monkeypatch.context() as patch:
-        voters = tuple(one.account_id for one in office.members[1:])
+        voters = tuple(member.account_id for member in office.members[1:])
         patch.setattr(office.database.ballot_box, "list_voters", lambda _: voters)
         await office.give_opinion(sitting, office.members[14], {nomination: Choice.YES})
-        await wait_until(lambda: office.get_sitting(sitting), lambda one: one.stage == "convened")
+        await wait_until(lambda: office.get_sitting(sitting), lambda state: state.stage == "convened")
     assert office.get_sitting(sitting).tally is None
     assert (await office.count_notices(office.standing))["too_many_votes"] == 1
     await office.recommend_in_council(nomination)

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.slow
 async def list_notice_facts(office, code, fact):
     """List one fact of each notice of this code that the unit has, sorted."""
     page = office.database.case_queries.list_notices(office.officer(FIRST_UNIT), await office.now(), limit=200)
-    return sorted(one.facts[fact] for one in page.items if one.code == code)
+    return sorted(notice.facts[fact] for notice in page.items if notice.code == code)
 
 
 async def test_a_second_refusal_is_announced_with_its_reason(office):

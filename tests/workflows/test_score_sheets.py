@@ -42,9 +42,11 @@ async def test_sixty_criteria_of_twelve_units_keep_the_state_small(office):
     office.units = tuple(f"don-vi-{number}" for number in range(UNITS))
     await office.open_round()
     await adopt_table(office, LARGE)
-    filled = tuple(SheetLine(one.code, Decimal("1.5"), reason="", evidence=(PROOF,)) for one in LARGE.criteria)
+    filled = tuple(
+        SheetLine(criterion.code, Decimal("1.5"), reason="", evidence=(PROOF,)) for criterion in LARGE.criteria
+    )
     why = "Minh chứng chưa đủ theo hướng dẫn của khối"
-    checked = tuple(SheetLine(one.code, Decimal("1.4"), why) for one in LARGE.criteria)
+    checked = tuple(SheetLine(criterion.code, Decimal("1.4"), why) for criterion in LARGE.criteria)
     for unit in office.units:
         await office.send_update(
             office.round_chain, SubmitSelfSheet(office.officer(unit), unit, table_version=1, lines=filled)

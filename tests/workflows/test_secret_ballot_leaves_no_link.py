@@ -40,7 +40,8 @@ from tests.support.waiting import wait_until
 pytestmark = [pytest.mark.slow, pytest.mark.longest]
 
 KEYS = PayloadKeys({"k1": b"1" * 32})
-VOTERS, BALLOTS = 5, 120
+VOTERS = 5
+BALLOTS = 120
 """A place that chance alone leaves out: once in ten billion runs."""
 ALLOWED_TEXT = b"'yes', 'no' or 'abstain'"
 """Every choice there is, as whoever sent another word is told."""
@@ -57,8 +58,8 @@ class StoredData:
 
     def lines(self, *without: str) -> list[bytes]:
         """All of it in lines, without some tables or places."""
-        every = self.tables | self.elsewhere
-        return [line for name, found in every.items() if name not in without for line in found]
+        lines_by_place = self.tables | self.elsewhere
+        return [line for name, lines in lines_by_place.items() if name not in without for line in lines]
 
 
 @dataclass
@@ -99,7 +100,7 @@ class Polling:
             {
                 "files": dumps.read_database_files(self.database.engine),
                 "histories": await dumps.events(self.office.client, chains, AesGcmCodec(KEYS)),
-                "logs": [formatter.format(one).encode() for one in self.caplog.records],
+                "logs": [formatter.format(record).encode() for record in self.caplog.records],
                 "traces": [span.to_json(None).encode() for span in self.spans.get_finished_spans()],
                 "printed": self.printed,
                 "answers": self.answers,
@@ -228,7 +229,7 @@ async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_vote
     (row,) = counted.tables["ballot_counts"]
     assert row == b"|".join((polling.ballot_id.encode(), count_file.serialize_published_count(published).encode()))
     assert not verify_published_count(published).discrepancy_count
-    assert {frozenset(one.choices.items()) for one in published.papers} == {
+    assert {frozenset(paper.choices.items()) for paper in published.papers} == {
         frozenset(choices.items()) for choices in papers.values()
     }
 
@@ -239,8 +240,8 @@ def check_silent(lines: list[bytes], revealing: set[bytes]) -> None:
     stripped = (line.replace(ALLOWED_TEXT, b"") for line in lines)
     assert [line[:300] for line in stripped if dumps.A_CHOICE.search(line)] == []
     whole = b"".join(set(lines))
-    found = [form for form in revealing if form in whole]
-    assert [line[:300] for line in lines if any(form in line for form in found)] == []
+    leaked_forms = [form for form in revealing if form in whole]
+    assert [line[:300] for line in lines if any(form in line for form in leaked_forms)] == []
 
 
 CHOICES: Choices = {"2023.a": Choice.YES, "2023.b": Choice.ABSTAIN, "2023.c": Choice.NO}
@@ -274,7 +275,7 @@ def test_over_many_ballots_a_voters_paper_comes_out_at_every_position(sqlite_dat
     position_pairs: set[tuple[int, int]] = set()
     for number in range(BALLOTS):
         ballot = samples.unit_ballot(VOTERS, f"2023.vhxh.b{number}")
-        slate = [one.nomination_id for one in ballot.slate]
+        slate = [candidate.nomination_id for candidate in ballot.slate]
         box.open(ballot, "open", samples.NOW)
         votes = [dict(zip(slate, pattern, strict=True)) for pattern in patterns[:VOTERS]]
         receipts = [
@@ -283,7 +284,7 @@ def test_over_many_ballots_a_voters_paper_comes_out_at_every_position(sqlite_dat
         ]
         box.close(ballot.id, "close", samples.NOW)
         opened = box.papers(ballot.id)
-        places = [[one.choices for one in opened.papers].index(choices) for choices in votes]
+        places = [[paper.choices for paper in opened.papers].index(choices) for choices in votes]
         met |= set(enumerate(places))
         position_pairs |= {
             (opened.sealed.index(receipt.paper), place) for receipt, place in zip(receipts, places, strict=True)

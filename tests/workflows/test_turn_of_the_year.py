@@ -38,11 +38,14 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
         assert decision.number == "01/QĐ-UBND"
         assert queries.peek_next_decision_number(decision, new_year.year) == "02/QĐ-UBND"
         assert queries.peek_next_decision_number(decision, new_years_eve.year) == "01/QĐ-UBND"
-        found = [
-            {one.id for one in queries.list_decisions(filters=DecisionFilter(dated_in=year)).items}
+        ids_per_year = [
+            {
+                listed_decision.id
+                for listed_decision in queries.list_decisions(filters=DecisionFilter(dated_in=year)).items
+            }
             for year in (new_years_eve.year, new_year.year)
         ]
-        assert found == [set(), {decision_id}]
+        assert ids_per_year == [set(), {decision_id}]
 
         certificate = build_certificate_pages(decision, OFFICE_FILE, office.rulebook, get_decision_date(decision))
         money = build_prize_money_table(
@@ -58,7 +61,7 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
             queries.count_by_report_category(NominationFilter(decided=get_reporting_period(year)))
             for year in (new_years_eve.year, new_year.year)
         ]
-        assert [sum(one.values()) for one in counted] == [0, 1]
+        assert [sum(counts.values()) for counts in counted] == [0, 1]
         assert queries.compute_statistics(NominationFilter(), datetime.now(UTC)).years == {case.year: 1}
 
 

@@ -41,9 +41,9 @@ async def test_a_new_installation_verifies_its_audit_log_by_itself(sqlite_databa
         client = server.client
         await asyncio.gather(register_attributes_and_schedules(client), register_attributes_and_schedules(client))
         async with build_worker(client, sqlite_database, build_plain_paperwork()):
-            found, *_ = await wait_until(sqlite_database.verifications.list_latest_results)
-        assert (found.chains, found.broken) == (2, 1)
-        assert [link.chain for link in found.links] == [changed]
+            result, *_ = await wait_until(sqlite_database.verifications.list_latest_results)
+        assert (result.chains, result.broken) == (2, 1)
+        assert [link.chain for link in result.links] == [changed]
         schedule = client.get_schedule_handle(VERIFICATION)
         await schedule.pause()
         await register_attributes_and_schedules(client)
@@ -52,7 +52,11 @@ async def test_a_new_installation_verifies_its_audit_log_by_itself(sqlite_databa
 
 async def test_a_schedule_that_does_not_answer_is_replaced_and_stays_paused():
     async def list_paused():
-        return [one.id async for one in await client.list_schedules() if one.schedule and one.schedule.state.paused]
+        return [
+            listing.id
+            async for listing in await client.list_schedules()
+            if listing.schedule and listing.schedule.state.paused
+        ]
 
     async with running_dev_server() as server:
         client = server.client
@@ -77,4 +81,4 @@ async def test_a_walk_that_was_ended_is_not_made_again(database):
     database.cases.record_round(samples.build_open_round_step(2024))
     assert await ActivityEnvironment().run(activities.verify_audit_log, "run-1") == first
     assert (await ActivityEnvironment().run(activities.verify_audit_log, "run-2")).chains == 3
-    assert [one.id for one in database.verifications.list_latest_results(5)] == ["run-2", "run-1"]
+    assert [result.id for result in database.verifications.list_latest_results(5)] == ["run-2", "run-1"]

@@ -28,7 +28,7 @@ async def test_a_text_and_a_time_that_cannot_be_stored_do_not_stop_the_case(dev_
             await office.send_update(office.round_chain, extension)
         plain = SubmitSelfScore(office.officer(FIRST_UNIT), FIRST_UNIT, Decimal(98), "Đủ")
         await office.send_update(office.round_chain, plain)
-        scores = {one.unit_id: one.self_score for one in office.round.scores}
+        scores = {line.unit_id: line.self_score for line in office.round.scores}
         assert scores[FIRST_UNIT] == Decimal(98)
 
 

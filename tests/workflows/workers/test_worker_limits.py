@@ -36,5 +36,5 @@ async def test_32_cases_at_once_take_turns_and_are_all_answered(dev_server, sqli
             at_once = len(waiting)
         finally:
             released.set()
-        assert {office.get_stage(one) for one in await proposing} == {"in_appraisal"}
+        assert {office.get_stage(case_id) for case_id in await proposing} == {"in_appraisal"}
     assert at_once <= WORKFLOW_TASKS

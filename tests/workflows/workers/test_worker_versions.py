@@ -65,12 +65,12 @@ async def test_a_running_case_goes_on_with_the_version_that_is_current(sqlite_da
                 await are(client, {"1": False, "2": True})
                 await office.score_units()
         case = client.get_workflow_handle(f"round:{office.round_id}")
-        found = (await case.describe()).raw_description.workflow_execution_info.versioning_info
-        assert found.deployment_version.build_id == "2"
+        versioning = (await case.describe()).raw_description.workflow_execution_info.versioning_info
+        assert versioning.deployment_version.build_id == "2"
 
 
 async def test_a_history_names_the_release_that_ran_it(office):
     nomination = await office.create_nomination_at("in_appraisal")
     history = await office.client.get_workflow_handle(f"nomination:{nomination}").fetch_history()
-    tasks = [one.workflow_task_completed_event_attributes for one in history.events]
-    assert {one.worker_version.build_id or one.binary_checksum for one in tasks if one.identity} == {VERSION}
+    tasks = [event.workflow_task_completed_event_attributes for event in history.events]
+    assert {task.worker_version.build_id or task.binary_checksum for task in tasks if task.identity} == {VERSION}

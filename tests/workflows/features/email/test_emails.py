@@ -166,9 +166,9 @@ def test_one_persons_bad_address_blocks_nobody_elses_email(demo_database, mailbo
     for login, address in addresses.items():
         opt_in_and_notify(demo_database, login, address)
     assert SmtpMailer(demo_database, PUBLIC, mailbox).deliver(date(2026, 3, 5)) == 1, "only the accepted one counts"
-    assert [one["To"] for one in received.letters] == ["lan@example.vn"]
-    refusals = [demo_database.emails.list_sent_emails(one)[0].refusal for one in addresses]
-    assert [one[:3] for one in refusals] == ["552", "553", "553", ""]
+    assert [letter["To"] for letter in received.letters] == ["lan@example.vn"]
+    refusals = [demo_database.emails.list_sent_emails(account_id)[0].refusal for account_id in addresses]
+    assert [refusal[:3] for refusal in refusals] == ["552", "553", "553", ""]
 
 
 def test_an_email_that_was_deferred_is_tried_again_the_same_day(demo_database, mailbox, received):
@@ -215,7 +215,7 @@ def test_a_task_that_recurs_the_same_day_gets_an_email_of_its_own(demo_database,
     for hours in (2, 1):
         await_dossier(demo_database, "a", datetime.now(UTC) - timedelta(hours=hours))
         assert (post.hurry(THURSDAY), post.hurry(THURSDAY)) == (1, 0)
-    assert len({one["Message-ID"] for one in received.letters}) == 2
+    assert len({letter["Message-ID"] for letter in received.letters}) == 2
 
 
 def test_more_tasks_than_an_email_names_are_reported_once(demo_database):
