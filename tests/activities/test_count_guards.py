@@ -14,7 +14,7 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, build_officer
 
 BALLOT = samples.unit_ballot()
-PAPER = {one.nomination_id: Choice.NO for one in BALLOT.slate}
+PAPER = {candidate.nomination_id: Choice.NO for candidate in BALLOT.slate}
 WANTED = BallotCount(BALLOT, opinions=(), ranking=(), key="count", at=NOW)
 
 
