@@ -40,10 +40,10 @@ class Source:
 @cache
 def list_sources(*tops: str) -> tuple[Source, ...]:
     """All Python files under the given folders (or the files themselves)."""
-    found = [
+    paths = [
         path for top in tops for path in ([ROOT / top] if top.endswith(".py") else sorted((ROOT / top).rglob("*.py")))
     ]
-    return tuple(_read(path) for path in found if path.exists())
+    return tuple(_read(path) for path in paths if path.exists())
 
 
 @cache

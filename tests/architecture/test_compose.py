@@ -111,9 +111,11 @@ def test_the_health_check_of_the_api_bypasses_an_outgoing_proxy():
 
 def test_one_service_builds_the_image_and_none_pulls_it():
     """Parallel builds of one tag fail, and the name in a public registry is not ours."""
-    ours = {name: one for name, one in load_compose()["services"].items() if one["image"].startswith("suyton:")}
-    assert [name for name, one in ours.items() if "build" in one] == ["api"]
-    assert {one["pull_policy"] for one in ours.values()} == {"never"}
+    ours = {
+        name: service for name, service in load_compose()["services"].items() if service["image"].startswith("suyton:")
+    }
+    assert [name for name, service in ours.items() if "build" in service] == ["api"]
+    assert {service["pull_policy"] for service in ours.values()} == {"never"}
 
 
 def test_backups_expire_after_thirty_days():
@@ -125,7 +127,7 @@ def test_backups_expire_after_thirty_days():
 def test_the_number_of_workers_and_the_port_are_read_from_dot_env():
     services = load_compose()["services"]
     assert fill(services["worker"]["deploy"]["replicas"], {"WORKERS": "3"}) == "3"
-    assert [fill(one) for one in services["api"]["ports"]] == ["127.0.0.1:8080:8080"]
+    assert [fill(port) for port in services["api"]["ports"]] == ["127.0.0.1:8080:8080"]
     assert fill(services["api"]["ports"][0], {"API_ADDRESS": "10.0.0.2:81"}) == "10.0.0.2:81:8080"
 
 
@@ -153,7 +155,7 @@ def test_keys_and_certificates_lie_where_every_process_finds_them():
     services = load_compose()["services"]
     for name in ("migrate", "worker", "api", "backup"):
         assert "./config:/etc/suyton:ro" in services[name]["volumes"]
-    keys = [name for name, one in services.items() if "signing-keys" in str(one.get("volumes"))]
+    keys = [name for name, service in services.items() if "signing-keys" in str(service.get("volumes"))]
     assert keys == ["api"]
 
 
@@ -213,7 +215,7 @@ def test_every_stated_default_is_the_settings_own_and_the_handbook_omits_none():
     defaults = Settings.read(needed)
     stated = list(list_stated_defaults())
     assert [(name, value) for name, value in stated if Settings.read(needed | {name: value}) != defaults] == []
-    with_default = {to_env_var_name(one.name) for one in fields(Settings) if getattr(defaults, one.name)}
+    with_default = {to_env_var_name(field.name) for field in fields(Settings) if getattr(defaults, field.name)}
     assert with_default - needed.keys() <= {name for name, _ in stated}
 
 

@@ -45,7 +45,7 @@ def test_a_second_run_changes_nothing(checkout):
     assert len({value for name, value in settings.items() if name.endswith("_DB_PASSWORD") and len(value) == 32}) == 3
     assert (settings["SUYTON_PUBLIC_URL"], settings["SUYTON_PAYLOAD_KEYS_FILE"]) == (URL, "/etc/suyton/payload.keys")
     assert (checkout / ".env").stat().st_mode & 0o777 == 0o600
-    assert all((checkout / one).is_dir() for one in ("backups", "signing-keys", "config/trust/roots"))
+    assert all((checkout / folder).is_dir() for folder in ("backups", "signing-keys", "config/trust/roots"))
 
     again = set_up(checkout, "https://other.example.vn")
     assert (again.returncode, "set already" in again.stderr) == (0, True)

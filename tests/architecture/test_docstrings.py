@@ -17,7 +17,7 @@ OF_OTHER_SOFTWARE = {"AlertExceedsMax", "SimpleSigner", "_x000D_", "cosigned_mes
 
 def list_docstrings(source):
     values = (node.value for node in source.walk() if isinstance(node, ast.Expr))
-    return [one for one in values if isinstance(one, ast.Constant) and isinstance(one.value, str)]
+    return [node for node in values if isinstance(node, ast.Constant) and isinstance(node.value, str)]
 
 
 def list_citations():
@@ -43,22 +43,24 @@ def test_every_cited_name_stands_in_the_code():
         word for file in (ROOT / "suyton").rglob("*.toml") for word in re.findall(r"\w+", file.read_text("utf-8"))
     }
     words |= {f"SUYTON_{word.upper()}" for word in words} | OF_OTHER_SOFTWARE
-    assert [one for one in list_citations() if CODE_NAME.fullmatch(one[1]) and one[1] not in words] == []
+    assert [
+        citation for citation in list_citations() if CODE_NAME.fullmatch(citation[1]) and citation[1] not in words
+    ] == []
 
 
 def test_every_cited_member_belongs_to_its_class():
     members = defaultdict(set)
     for node in (node for source in list_sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.ClassDef)):
-        for one in node.body:
-            targets = getattr(one, "targets", [getattr(one, "target", one)])
+        for statement in node.body:
+            targets = getattr(statement, "targets", [getattr(statement, "target", statement)])
             members[node.name] |= {getattr(target, "name", getattr(target, "id", "")) for target in targets}
     cited = [(place, *name.split(".")) for place, name in list_citations() if name.count(".") == 1]
     assert [(place, owner, name) for place, owner, name in cited if name not in members.get(owner, {name})] == []
 
 
 def test_every_cited_file_exists():
-    paths = [f"/{one.path}" for one in list_sources(*EVERYTHING)] + [
-        one.as_posix() for one in (ROOT / "docs").rglob("*")
+    paths = [f"/{source.path}" for source in list_sources(*EVERYTHING)] + [
+        path.as_posix() for path in (ROOT / "docs").rglob("*")
     ]
-    cited = [one for one in list_citations() if one[1].endswith((".py", ".md"))]
+    cited = [citation for citation in list_citations() if citation[1].endswith((".py", ".md"))]
     assert [(place, name) for place, name in cited if not any(path.endswith(f"/{name}") for path in paths)] == []

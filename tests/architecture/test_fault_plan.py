@@ -30,7 +30,7 @@ def test_within_an_hour_everything_goes_wrong_never_twice_at_once_and_is_well_at
     assert max(fault.at + fault.seconds for fault in faults) <= HOUR * 60
     for target in {fault.target for fault in faults}:
         in_turn = pairwise(fault for fault in faults if fault.target == target)
-        assert all(one.at + one.seconds < other.at for one, other in in_turn)
+        assert all(fault.at + fault.seconds < next_fault.at for fault, next_fault in in_turn)
 
 
 def test_the_examiner_shares_no_code_with_the_service():
@@ -39,7 +39,7 @@ def test_the_examiner_shares_no_code_with_the_service():
         str(name).partition(".")[0]
         for node in checker.walk()
         if isinstance(node, ast.Import | ast.ImportFrom)
-        for name in (getattr(node, "module", None), *(one.name for one in node.names))
+        for name in (getattr(node, "module", None), *(alias.name for alias in node.names))
     }
     assert imported.isdisjoint({"worker", "bench", "tests", *PRODUCT})
 
@@ -87,8 +87,19 @@ def evidence(tmp_path: Path) -> Evidence:
 def _entry(chain: str) -> Entry:
     at = datetime(2026, 12, 18, tzinfo=UTC)
     paper = DocumentReference(SUM, len(PAPER), "text/plain")
-    who = ("u", "Unit", "unit_officer", "u")
-    entry = Entry(chain, "u:1", "unit:case:done", at, *who, "", "", attachments=(paper,))
+    entry = Entry(
+        chain=chain,
+        key="u:1",
+        tag="unit:case:done",
+        at=at,
+        account_id="u",
+        account_name="Unit",
+        role="unit_officer",
+        scope_id="u",
+        stage_from="",
+        stage_to="",
+        attachments=(paper,),
+    )
     return with_personal_data_hash(entry, "5a17")
 
 

@@ -27,7 +27,7 @@ def test_the_import_contracts_hold(capsys, monkeypatch):
 
 
 def list_package_names(requirements):
-    return {re.split(r"[^\w.-]", one)[0].lower().replace("_", "-") for one in requirements}
+    return {re.split(r"[^\w.-]", requirement)[0].lower().replace("_", "-") for requirement in requirements}
 
 
 def test_what_product_and_benchmarks_import_is_declared_as_a_dependency():
@@ -41,7 +41,7 @@ def test_what_product_and_benchmarks_import_is_declared_as_a_dependency():
         for source in list_sources(*PRODUCT, "bench", "tests/factories")
         for node in source.walk()
         if isinstance(node, ast.Import | ast.ImportFrom)
-        for name in (getattr(node, "module", "") or one.name for one in node.names)
+        for name in (getattr(node, "module", "") or alias.name for alias in node.names)
         if name.partition(".")[0] not in allowed
         if source.path.startswith(PRODUCT) or not name.startswith("tests.factories")
     }
@@ -56,7 +56,7 @@ def test_production_gets_every_dependency_and_no_installation_tool():
 def test_the_opentelemetry_packages_are_pinned_to_the_matching_set_in_the_lock():
     """Their newest versions do not match on every day, and the pip of Python 3.11 then gives up."""
     locked = set(re.findall(r"^\S+", (ROOT / "requirements.lock").read_text("utf-8"), re.M))
-    assert {one for one in PROJECT["dependencies"] if one.startswith("opentelemetry")} <= locked
+    assert {requirement for requirement in PROJECT["dependencies"] if requirement.startswith("opentelemetry")} <= locked
 
 
 def test_every_folder_of_python_is_a_package():
@@ -71,7 +71,9 @@ def test_every_folder_of_python_is_a_package():
 
 
 def test_only_the_tests_of_the_benchmarks_import_them():
-    importing = [one.path for one in list_sources("tests") if re.search(r"^\s*(from|import) bench\b", one.text, re.M)]
+    importing = [
+        source.path for source in list_sources("tests") if re.search(r"^\s*(from|import) bench\b", source.text, re.M)
+    ]
     assert [path for path in importing if not path.startswith("tests/bench/")] == []
 
 
@@ -79,9 +81,11 @@ def test_only_the_web_modules_of_a_feature_import_the_web_layer():
     """All others are services, for which the contracts have no pattern."""
     web = re.compile(r"(routes|pages|schemas|forms|preview_table|flow|queries|downloads|package)$")
     graph = grimp.build_graph("api", include_external_packages=True, cache_dir=None)
-    services = [one for one in graph.find_descendants("api.features") if not web.search(one)]
+    services = [module for module in graph.find_descendants("api.features") if not web.search(module)]
     above = ("fastapi", "starlette", "api.web", "api.schemas", "api.pages", "api.routes")
-    assert not {one: used for one in services for used in graph.find_upstream_modules(one) if used.startswith(above)}
+    assert not {
+        module: used for module in services for used in graph.find_upstream_modules(module) if used.startswith(above)
+    }
 
 
 def test_no_module_imports_a_test_file():

@@ -67,15 +67,17 @@ def test_tests_are_sentences():
 def test_no_test_is_skipped_or_expected_to_fail():
     """What cannot run here is deselected by name in the make target, never skipped in silence."""
     marks = {"skip", "skipif", "xfail", "importorskip"}
-    found = [
+    places = [
         source.place(node)
         for source in list_sources("tests")
         for node in source.walk()
         if isinstance(node, ast.Attribute) and node.attr in marks
     ]
-    assert not found
+    assert not places
 
 
 def test_no_folder_has_more_than_thirty_modules():
-    counts = Counter(PurePosixPath(one.path).parent for one in list_sources(*EVERYTHING) if MIGRATIONS not in one.path)
+    counts = Counter(
+        PurePosixPath(source.path).parent for source in list_sources(*EVERYTHING) if MIGRATIONS not in source.path
+    )
     assert {folder: count for folder, count in counts.items() if count > 30} == {}

@@ -41,13 +41,13 @@ IMPURE_CALLS = {
 
 
 def list_imported_modules(source: Source) -> set[str]:
-    found: set[str] = set()
+    modules: set[str] = set()
     for node in source.walk():
         if isinstance(node, ast.Import):
-            found |= {alias.name for alias in node.names}
+            modules |= {alias.name for alias in node.names}
         elif isinstance(node, ast.ImportFrom) and node.module:
-            found.add(node.module)
-    return found
+            modules.add(node.module)
+    return modules
 
 
 def get_called_name(node: ast.AST) -> str:
@@ -58,7 +58,7 @@ def get_called_name(node: ast.AST) -> str:
 @pytest.mark.parametrize("place", ["workflows", "suyton/domain", "suyton/papers"])
 def test_decisions_use_no_clock_no_dice_and_no_disk(place):
     """A workflow is replayed and must decide the same again; the domain is given its time."""
-    found = {
+    impure_names_by_path = {
         source.path: impure
         for source in list_sources(place)
         if (
@@ -66,7 +66,7 @@ def test_decisions_use_no_clock_no_dice_and_no_disk(place):
             | {get_called_name(node) for node in source.walk() if get_called_name(node) in IMPURE_CALLS}
         )
     }
-    assert not found
+    assert not impure_names_by_path
 
 
 def iterates_over_a_set(node: ast.AST) -> bool:
@@ -77,8 +77,8 @@ def iterates_over_a_set(node: ast.AST) -> bool:
 
 
 def test_no_workflow_loops_over_a_set():
-    found = [source.path for source in list_sources("workflows") for node in source.walk() if iterates_over_a_set(node)]
-    assert not found
+    paths = [source.path for source in list_sources("workflows") for node in source.walk() if iterates_over_a_set(node)]
+    assert not paths
 
 
 CHANGING = {"add", "append", "clear", "discard", "extend", "insert", "pop", "popitem", "remove"}
@@ -110,7 +110,7 @@ def list_module_variables(source: Source) -> set[str]:
 @pytest.mark.parametrize("place", ["workflows", "suyton/domain"])
 def test_no_case_leaves_anything_behind_for_the_next(place):
     """All workflows of a worker share its modules: what one changed there, another would read."""
-    found = [
+    mutations = [
         f"{source.place(inner)}: {name}"
         for source in list_sources(place)
         for function in source.walk()
@@ -121,17 +121,17 @@ def test_no_case_leaves_anything_behind_for_the_next(place):
         if isinstance(inner, ast.stmt | ast.expr)
         for name in list_mutated_names(inner) & list_module_variables(source)
     ]
-    assert not found
+    assert not mutations
 
 
 def test_the_domain_holds_no_floating_number():
-    found = [
+    places = [
         source.place(node)
         for source in list_sources("suyton/domain")
         for node in source.walk()
         if isinstance(node, ast.Constant) and isinstance(node.value, float)
     ]
-    assert not found
+    assert not places
 
 
 RULES_OF_THE_PACKS = {"Ratio", "BallotRule", "AwardRule", "Limit", "Rulebook", "Citation"}
@@ -139,7 +139,7 @@ RULES_OF_THE_PACKS = {"Ratio", "BallotRule", "AwardRule", "Limit", "Rulebook", "
 
 def test_no_rule_is_written_in_code():
     """Thresholds, quotas and limits come from rule packs; only their loader builds them."""
-    found = [
+    places = [
         source.place(node)
         for source in list_sources(*PRODUCT)
         if not source.path.startswith("suyton/adapters/rules/")
@@ -151,7 +151,7 @@ def test_no_rule_is_written_in_code():
             for argument in (*node.args, *(keyword.value for keyword in node.keywords))
         )
     ]
-    assert not found
+    assert not places
 
 
 def test_only_the_rules_know_the_package_of_holidays():

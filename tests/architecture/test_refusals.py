@@ -60,7 +60,7 @@ def test_each_kind_of_thing_that_can_be_not_found_has_a_display_name():
         for source in list_sources(*PRODUCT)
         for call in source.walk()
         if isinstance(call, ast.Call)
-        for noun in (*call.args[1:2], *(one.value for one in call.keywords if one.arg == "noun"))
+        for noun in (*call.args[1:2], *(keyword.value for keyword in call.keywords if keyword.arg == "noun"))
         if isinstance(noun, ast.Constant)
         and ast.unparse(call.func).split(".")[-1] in {"Unknown", "require_found", "check_visible"}
     }

@@ -35,7 +35,7 @@ def get_defined_name(node: ast.AST) -> str | None:
 def list_aliases(source: Source) -> Iterator[tuple[ast.ClassDef | None, ast.stmt]]:
     """Yield the class, if any, and the statement of each definition between the heading and the end of its scope."""
     lines = source.text.splitlines()
-    for scope in (source.tree, *(one for one in source.tree.body if isinstance(one, ast.ClassDef))):
+    for scope in (source.tree, *(node for node in source.tree.body if isinstance(node, ast.ClassDef))):
         end = getattr(scope, "lineno", 0)
         is_below_heading = False
         for statement in scope.body:
@@ -46,14 +46,18 @@ def list_aliases(source: Source) -> Iterator[tuple[ast.ClassDef | None, ast.stmt
 
 
 def test_the_product_uses_no_released_name_of_a_class_or_function():
-    released = {get_defined_name(one) for source in WITH_ALIASES for owner, one in list_aliases(source) if not owner}
+    released = {
+        get_defined_name(alias) for source in WITH_ALIASES for owner, alias in list_aliases(source) if not owner
+    }
     assert {"BodyAct", "RegisterActivities", "acts_of"} <= released
     used = []
     for source in list_sources(*PRODUCT):
         for node in source.walk():
             match node:
                 case ast.ImportFrom(module=module, names=names):
-                    used += [f"{source.place(node)} {one.name}" for one in names if HOMONYMS.get(one.name) == module]
+                    used += [
+                        f"{source.place(node)} {alias.name}" for alias in names if HOMONYMS.get(alias.name) == module
+                    ]
                 case ast.alias(name=name) | ast.Attribute(attr=name) if name in released and name not in HOMONYMS:
                     used.append(f"{source.place(node)} {name}")
                 case ast.Name(id=name, ctx=ast.Load()) if name in released and source in WITH_ALIASES:
@@ -63,16 +67,24 @@ def test_the_product_uses_no_released_name_of_a_class_or_function():
 
 def test_the_product_uses_no_released_name_of_a_member():
     """A name that another class has too, such as `step`, counts only on a variable that is named after its owner."""
-    aliases = {one: owner.name for source in WITH_ALIASES for owner, one in list_aliases(source) if owner}
-    released = {get_defined_name(one) for one in aliases}
+    aliases = {alias: owner.name for source in WITH_ALIASES for owner, alias in list_aliases(source) if owner}
+    released = {get_defined_name(alias) for alias in aliases}
     assert {"call_off_box", "register", "with_content_sum"} <= released
     classes = (node for source in list_sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.ClassDef))
-    current = {get_defined_name(one) for cls in classes for one in cls.body if one not in aliases} | LIBRARY_METHODS
+    current = {
+        get_defined_name(statement) for cls in classes for statement in cls.body if statement not in aliases
+    } | LIBRARY_METHODS
     attributes = (
         node for source in list_sources(*PRODUCT) for node in source.walk() if isinstance(node, ast.Attribute)
     )
-    current |= {one.attr for one in attributes if isinstance(one.ctx, ast.Store) and ast.unparse(one.value) == "self"}
-    on_owner = {(OWNER_VARIABLES.get(owner, owner.lower()), get_defined_name(one)) for one, owner in aliases.items()}
+    current |= {
+        attribute.attr
+        for attribute in attributes
+        if isinstance(attribute.ctx, ast.Store) and ast.unparse(attribute.value) == "self"
+    }
+    on_owner = {
+        (OWNER_VARIABLES.get(owner, owner.lower()), get_defined_name(alias)) for alias, owner in aliases.items()
+    }
     used = [
         f"{source.place(node)} {ast.unparse(node)}"
         for source in list_sources(*PRODUCT)

@@ -16,8 +16,8 @@ COMPARING = {
 
 
 def list_calls(source, name):
-    found = (node for node in source.walk() if isinstance(node, ast.Call))
-    return [call for call in found if ast.unparse(call.func) == name]
+    calls = (node for node in source.walk() if isinstance(node, ast.Call))
+    return [call for call in calls if ast.unparse(call.func) == name]
 
 
 def test_a_review_is_shown_only_where_its_hash_is_compared():

@@ -67,7 +67,7 @@ def run_install(tmp_path):
 def test_a_first_installation_has_private_settings_and_is_not_overwritten_while_in_use(run_install, tmp_path):
     assert run_install().returncode == 0
     assert (tmp_path / "etc/suyton/env").stat().st_mode & 0o777 == 0o600
-    assert len([one for one in (tmp_path / "etc/systemd/system").rglob("*") if one.is_file()]) == len(UNITS)
+    assert len([path for path in (tmp_path / "etc/systemd/system").rglob("*") if path.is_file()]) == len(UNITS)
     assert b"is in use" in run_install().stderr
 
 

@@ -49,23 +49,23 @@ def test_no_package_index_is_named(tracked_texts, host):
 
 
 def test_no_path_of_a_machine_is_named(tracked_texts):
-    found = [
+    places = [
         f"{name}:{number}"
         for name, text in tracked_texts
         if name != "tests/architecture/test_tracked_files.py"
         for number, words in enumerate(text.splitlines(), start=1)
         if OF_A_MACHINE.search(words)
     ]
-    assert not found
+    assert not places
 
 
 @pytest.mark.slow
 def test_nothing_is_left_to_do_in_a_comment(tracked_texts):
-    found = [
+    places = [
         f"{name}:{number}"
         for name, text in tracked_texts
         if name.endswith(".py")
         for number, words in enumerate(text.splitlines(), start=1)
         if LOOSE_ENDS.search(words)
     ]
-    assert not found
+    assert not places
