@@ -78,7 +78,7 @@ def test_reads_are_not_counted_as_writes():
 
 
 def test_players_wait_for_events_that_exist():
-    known = {one for types in EVENT_TYPES.values() for one in types}
+    known = {event_type for types in EVENT_TYPES.values() for event_type in types}
     assert set(LEFT_BY.values()) <= known
 
 
