@@ -33,14 +33,18 @@ SENT_FORMATS = {"date": "dt.date | str", "date-time": "dt.datetime | str", "bina
 def render_stubs(document: Json) -> str:
     types = TypeRenderer(document["components"]["schemas"])
     groups = defaultdict[str, list[str]](list)
-    for spec in (one for path in document["paths"].values() for one in path.values()):
+    for spec in (operation for path in document["paths"].values() for operation in path.values()):
         group, _, name = spec["operationId"].partition("-")
         signature = f"({', '.join(list_parameters(spec, types))}) -> {render_result(spec, types)}"
         groups[group].append(f"    def {name}{signature}: {json.dumps(spec['summary'], ensure_ascii=False)}")
     lines = [HEADER, *(line for _, line in sorted(types.definitions.items()))]
     for group, methods in sorted(groups.items()):
         lines += ["", f"class {to_class_name(group)}Operations:", *sorted(methods)]
-    lines += ["", "class OperationGroups:", *(f"    {one}: {to_class_name(one)}Operations" for one in sorted(groups))]
+    lines += [
+        "",
+        "class OperationGroups:",
+        *(f"    {group}: {to_class_name(group)}Operations" for group in sorted(groups)),
+    ]
     return "\n".join(lines) + "\n"
 
 
@@ -50,7 +54,7 @@ def to_class_name(name: str) -> str:
 
 
 def join_union(types: Iterable[str]) -> str:
-    return " | ".join(sorted(dict.fromkeys(types), key=lambda one: one == "None"))
+    return " | ".join(sorted(dict.fromkeys(types), key=lambda type_name: type_name == "None"))
 
 
 class TypeRenderer:
@@ -70,13 +74,15 @@ class TypeRenderer:
             return self._define(schema["$ref"].rpartition("/")[2], is_sent=is_sent)
         if variants := schema.get("anyOf") or schema.get("oneOf"):
             if "enum" in self.resolve(variants[0]):  # with the open string, a misspelt code would pass
-                variants = [one for one in variants if one.get("type") != "string"]
-            return join_union(self.render(one, is_sent=is_sent, field=field) for one in variants)
+                variants = [variant for variant in variants if variant.get("type") != "string"]
+            return join_union(self.render(variant, is_sent=is_sent, field=field) for variant in variants)
         if "enum" in schema or "const" in schema:
             return f"Literal{schema.get('enum') or [schema['const']]}"
         if schema.get("type") == "array":
             items = schema.get("prefixItems") or [schema.get("items", {})]
-            item = join_union(self.render(one, is_sent=is_sent, field=field.removesuffix("s")) for one in items)
+            item = join_union(
+                self.render(item_schema, is_sent=is_sent, field=field.removesuffix("s")) for item_schema in items
+            )
             return f"{'Many' if is_sent else 'list'}[{item}]"
         if schema.get("type") == "object":
             values = schema.get("additionalProperties")
@@ -104,8 +110,8 @@ class TypeRenderer:
         if "properties" not in schema:
             return f"{name}: TypeAlias = {self.render(schema, is_sent=is_sent)}"
         fields = []
-        for field, one in schema["properties"].items():
-            kind = self.render(one, is_sent=is_sent, field=field)
+        for field, field_schema in schema["properties"].items():
+            kind = self.render(field_schema, is_sent=is_sent, field=field)
             is_optional = field not in schema.get("required", ())
             fields.append(f"{field}: NotRequired[{kind}]" if is_optional else f"{field}: {kind}")
         return f"class {name}({base}): {'; '.join(fields) or '...'}"
@@ -115,26 +121,32 @@ def list_parameters(spec: Json, types: TypeRenderer) -> list[str]:
     """List the parameters of the function that `suyton.client.operations` builds for the operation."""
 
     def render(name: str, schemas: list[Json], is_required: bool) -> str:
-        kind = join_union(types.render(one, is_sent=True, field=name) for one in schemas)
+        kind = join_union(types.render(schema, is_sent=True, field=name) for schema in schemas)
         return f"{name}: {kind}{'' if is_required else ' = ...'}"
 
     def render_those_in(place: str) -> list[str]:
-        return [render(one["name"], [one["schema"]], one["required"]) for one in parameters if one["in"] == place]
+        return [
+            render(parameter["name"], [parameter["schema"]], parameter["required"])
+            for parameter in parameters
+            if parameter["in"] == place
+        ]
 
     parameters: list[Json] = spec.get("parameters", [])
     body = next(iter(spec.get("requestBody", {}).get("content", {}).values()), {"schema": {}})["schema"]
-    variants = [types.resolve(one) for one in body.get("oneOf", [body])]
+    variants = [types.resolve(schema) for schema in body.get("oneOf", [body])]
     keywords = [
-        render(name, [one["properties"][name] for one in variants], name in variants[0].get("required", ()))
+        render(name, [variant["properties"][name] for variant in variants], name in variants[0].get("required", ()))
         for name in variants[0].get("properties", ())
     ]
-    keywords += render_those_in("query") + ["key: str | None = ..." for one in parameters if one["name"] == KEY]
+    keywords += render_those_in("query") + [
+        "key: str | None = ..." for parameter in parameters if parameter["name"] == KEY
+    ]
     return ["self", *render_those_in("path"), *(["*", *keywords] if keywords else [])]
 
 
 def render_result(spec: Json, types: TypeRenderer) -> str:
     results = []
-    for response in (one for status, one in spec["responses"].items() if status.startswith("2")):
+    for response in (response for status, response in spec["responses"].items() if status.startswith("2")):
         schema = response.get("content", {}).get("application/json", {}).get("schema")
         if schema is None:
             results.append("bytes")

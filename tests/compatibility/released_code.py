@@ -62,4 +62,4 @@ def run_released(checkout: Path, *arguments: str | Path) -> subprocess.Completed
 def mark_all_but_latest(values):
     """Make parameters of one value for each release, oldest first. Only the latest is tested for each commit."""
     *older, latest = values
-    return [*(pytest.param(one, marks=pytest.mark.exhaustive) for one in older), latest]
+    return [*(pytest.param(value, marks=pytest.mark.exhaustive) for value in older), latest]

@@ -121,16 +121,16 @@ class Users:
         others = (claim for claim in claims(staff.awards.values()) if not claim.units_alone)
         dossiers = draw_dossiers(1, DOSSIERS + len(LATE_NOMINEES), others, sorted(staff.round_of), read_subjects())
         dossiers = dossiers[:DOSSIERS]
-        praise = next(one for one in dossiers if one.claim.award_id == "letter_of_praise")
+        praise = next(dossier for dossier in dossiers if dossier.claim.award_id == "letter_of_praise")
         self._late_dossiers = [
             replace(praise, number=number, subject_name=name) for number, name in enumerate(LATE_NOMINEES, DOSSIERS)
         ]
-        fighter = next(one for one in dossiers if one.claim.award_id == FIGHTER)
+        fighter = next(dossier for dossier in dossiers if dossier.claim.award_id == FIGHTER)
         early, self._late_twin = (
             replace(fighter, number=number, subject_name=name) for number, name in enumerate(TWINS, 100)
         )
         staff.twins.append(propose(staff, early))
-        merit = next(one for one in dossiers if one.claim.award_id == MERIT)
+        merit = next(dossier for dossier in dossiers if dossier.claim.award_id == MERIT)
         dossiers += [replace(merit, unit_id=unit) for units in members.values() for unit in list(units)[:2]]
         for dossier in dict.fromkeys(dossiers):
             propose(staff, dossier)

@@ -64,7 +64,7 @@ RENAMED = {
 
 def build_adapter(*bases, **methods):
     """Build a program's own adapter, which has only these methods."""
-    return type("Own", bases, {name: staticmethod(one) for name, one in methods.items()})()
+    return type("Own", bases, {name: staticmethod(method) for name, method in methods.items()})()
 
 
 class SignerOfWishes(PlainSigner):
@@ -85,7 +85,7 @@ def test_a_subclass_that_defines_one_name_answers_to_both(port, adapter):
             for name in pair:
                 mixin = type("Mixin", (), {name: staticmethod(lambda: "own")})
                 for own in (type("Own", (base,), {name: vars(mixin)[name]}), type("Own", (mixin, base), {})):
-                    assert [getattr(own, one)() for one in pair] == ["own", "own"], (base, name)
+                    assert [getattr(own, method_name)() for method_name in pair] == ["own", "own"], (base, name)
 
 
 def test_an_override_under_the_released_name_can_call_the_method_that_it_overrides():
@@ -148,8 +148,8 @@ async def test_the_service_selects_rules_from_a_programs_own_rulebooks(sqlite_da
         client=await connect(NO_SERVER, lazy=True),
     )
     rulebooks = app.state.container.rulebooks
-    for found in (rulebooks.in_force("bac-kan"), rulebooks.proposed("bac-kan", None, None)):
-        assert found.select_rulebook_for_year(2025) == packs.select_rulebook_for_year(2025)
+    for province_packs in (rulebooks.in_force("bac-kan"), rulebooks.proposed("bac-kan", None, None)):
+        assert province_packs.select_rulebook_for_year(2025) == packs.select_rulebook_for_year(2025)
 
 
 @pytest.mark.parametrize("bases", [(), (CaseRepository,)], ids=["duck-typed", "subclass"])

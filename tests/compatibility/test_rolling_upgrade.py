@@ -140,7 +140,9 @@ VERSIONS_AND_PACKS = {
 @pytest.mark.parametrize("version", mark_all_but_latest(VERSIONS_AND_PACKS))
 def test_cases_at_every_stage_finish_across_a_rolling_upgrade(version, postgres_server, tmp_path):
     reported_version, pack_id = VERSIONS_AND_PACKS[version]
-    environs = {one: build_release_environment(check_out_release(one, tmp_path)) for one in {"1.0.0", version}}
+    environs = {
+        release: build_release_environment(check_out_release(release, tmp_path)) for release in {"1.0.0", version}
+    }
     released = environs[version]
     users = environs["1.0.0"]
     is_pack_corrected = pack_id not in {pack.pack_id for pack in RulePacks.load(overlay="").packs()}
@@ -189,7 +191,7 @@ def test_cases_at_every_stage_finish_across_a_rolling_upgrade(version, postgres_
                 run_command(service, "migrate")
                 assert list_tables_with_stale_rows(database_url) == []
                 twins = play("share_sitting_and_decision")
-                counts = [len({one[name] for one in twins}) for name in ("pack_id", "sitting_id", "decision_id")]
+                counts = [len({twin[name] for twin in twins}) for name in ("pack_id", "sitting_id", "decision_id")]
                 assert counts == [2 if is_pack_corrected else 1, 1, 1]
                 stages = play("finish_every_case")
                 run_command(service, "verify")

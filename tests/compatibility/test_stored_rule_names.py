@@ -46,7 +46,7 @@ def judge_movement_condition(packs, **attested):
     facts = tuple(Attestation(2026, name, holds, "a" * 64) for name, holds in attested.items())
     record = SubjectRecord("xa", SubjectKind.COLLECTIVE, "Xã", "xa", attestations=facts, known_years=frozenset({2026}))
     verdict = judge_eligibility(record, Claim(COMMUNE, 2026, on=date(2026, 12, 1)), packs.packs()[-1])
-    (finding,) = (one for one in verdict.findings if one.rule_id in {OLD_NAME, NEW_NAME})
+    (finding,) = (finding for finding in verdict.findings if finding.rule_id in {OLD_NAME, NEW_NAME})
     return finding.answer
 
 
@@ -69,9 +69,11 @@ def test_an_overlay_overrides_the_condition_by_either_name(tmp_path, name):
     packs = load_override(tmp_path, name, name)
     national = RulePacks.load(overlay="").packs()[-1].award(COMMUNE)
     requirements = packs.packs()[-1].award(COMMUNE).requirements
-    assert [one.id for one in requirements] == [one.id for one in national.requirements]
+    assert [condition.id for condition in requirements] == [condition.id for condition in national.requirements]
     # In English: the province's regulation, Article 7
-    assert [one.any_of for one in requirements if one.citation.source == "Quy chế của tỉnh Điều 7"] == [(name,)]
+    assert [
+        condition.any_of for condition in requirements if condition.citation.source == "Quy chế của tỉnh Điều 7"
+    ] == [(name,)]
     assert judge_movement_condition(packs, **{OLD_NAME: True}) is Answer.ELIGIBLE
 
 

@@ -105,6 +105,6 @@ def test_a_dry_run_lists_what_verify_would_report_of_open_cases(database_file, c
         connection.execute(f"UPDATE nominations SET state = {change} WHERE id = ?", [case_id])
     before = dump(database_file)
     assert run(["migrate", "--dry-run"]) == 0
-    (line,) = (one for one in capsys.readouterr().out.splitlines() if "counts in 2019" in one)
+    (line,) = (line for line in capsys.readouterr().out.splitlines() if "counts in 2019" in line)
     assert case_id in line
     assert dump(database_file) == before
