@@ -173,7 +173,7 @@ BETWEEN = [
 def test_a_log_of_a_billion_leaves_is_checked_as_it_is_served():
     old, before = EARLIER
     size, root = ARGON
-    path = [decode_base64_or_empty(one) for one in BETWEEN]
+    path = [decode_base64_or_empty(encoded_hash) for encoded_hash in BETWEEN]
     check_consistency_proof(old, decode_base64_or_empty(before), size, decode_base64_or_empty(root), path)
     with pytest.raises(ProofFault):
         check_consistency_proof(old, decode_base64_or_empty(before), size, decode_base64_or_empty(root), path[::-1])
