@@ -12,4 +12,4 @@ WORDING = Wording.load()
 @pytest.mark.parametrize("language", LANGUAGES)
 @pytest.mark.parametrize(("vocabulary", "terms"), [("paper_form", PaperForm), ("recusal", Recusal), ("leak", Leak)])
 def test_every_term_has_its_words(language, vocabulary, terms):
-    assert all(WORDING.has_message(language, f"{vocabulary}.{one.value}") for one in terms)
+    assert all(WORDING.has_message(language, f"{vocabulary}.{term.value}") for term in terms)

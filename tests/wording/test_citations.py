@@ -16,9 +16,9 @@ VIETNAMESE = re.compile(r"[àáâãèéêìíòóôõùúýăđĩũơư\u1ea0-\u
 @pytest.mark.parametrize("province", ["bac-kan", "son-ha"])
 def test_every_source_is_cited_in_english(province):
     editions = RulePacks.load(overlay=province).list_editions()
-    sources = {one.source for edition in editions for one in edition.provisions}
+    sources = {provision.source for edition in editions for provision in edition.provisions}
     citations = {WORDING.translate_citation("en", source) for source in sources}
-    assert not [one for one in citations if VIETNAMESE.search(NAMES.sub("", one))]
+    assert not [citation for citation in citations if VIETNAMESE.search(NAMES.sub("", citation))]
 
 
 @pytest.mark.parametrize(

@@ -32,9 +32,9 @@ def test_every_notice_says_a_whole_sentence():
 
 
 def test_a_consulted_agency_is_told_neither_the_reason_of_a_hold_nor_the_answer_to_a_complaint():
-    notices = [one for one in nomination_notices() if one.role is Role.AGENCY_OFFICER]
-    assert {"agency_asked", "nomination_reminder"} <= {one.code for one in notices}
-    assert [one.code for one in notices if {CASE.reason, CASE.complaint.answer} & {*one.facts.values()}] == []
+    notices = [notice for notice in nomination_notices() if notice.role is Role.AGENCY_OFFICER]
+    assert {"agency_asked", "nomination_reminder"} <= {notice.code for notice in notices}
+    assert [notice.code for notice in notices if {CASE.reason, CASE.complaint.answer} & {*notice.facts.values()}] == []
 
 
 def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
@@ -46,10 +46,10 @@ def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
             "vi",
             "notice.nomination_awarded",
             **Notice(
-                "k", Role.UNIT_OFFICER, UNIT, subject="", code="nomination_awarded", at=NOW, facts=one
+                "k", Role.UNIT_OFFICER, UNIT, subject="", code="nomination_awarded", at=NOW, facts=notice_facts
             ).message_facts,
         )
-        for one in (whole, facts)
+        for notice_facts in (whole, facts)
     ]
     assert f"được truy tặng {order} theo" in messages[0]  # is posthumously granted
     # In English: is granted state_order under

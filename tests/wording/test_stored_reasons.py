@@ -28,7 +28,7 @@ FACTS = {
 
 
 @pytest.mark.parametrize(
-    ("code", "text"), [*incidents.STORED_REASONS.items(), *choice.STORED_REASONS.items()], ids=lambda one: one[:20]
+    ("code", "text"), [*incidents.STORED_REASONS.items(), *choice.STORED_REASONS.items()], ids=lambda text: text[:20]
 )
 def test_every_text_that_a_case_stores_exists_in_both_languages(code, text):
     written = text.format(**FACTS)
@@ -41,8 +41,8 @@ def test_every_text_that_a_case_stores_exists_in_both_languages(code, text):
 
 @pytest.mark.parametrize("module", [incidents, choice])
 def test_no_text_that_a_case_stores_is_forgotten(module):
-    public = {name: one for name, one in vars(module).items() if name[0].isalpha()}
-    written = {name for name, one in public.items() if isinstance(one, str)}
+    public = {name: value for name, value in vars(module).items() if name[0].isalpha()}
+    written = {name for name, value in public.items() if isinstance(value, str)}
     assert written
     assert {public[name] for name in written} <= set(module.STORED_REASONS.values())
 

@@ -33,8 +33,8 @@ both_languages = pytest.mark.parametrize("language", LANGUAGES)
 
 def placeholders(sentence: str) -> set[tuple[str, str]]:
     """Return the placeholders and their formats, ignoring plurals and digit grouping."""
-    found = ((name, spec or "") for _, name, spec, _ in string.Formatter().parse(sentence) if name)
-    return {(name, "" if "|" in spec or spec == "number" else spec) for name, spec in found}
+    fields = ((name, spec or "") for _, name, spec, _ in string.Formatter().parse(sentence) if name)
+    return {(name, "" if "|" in spec or spec == "number" else spec) for name, spec in fields}
 
 
 def find_missing_keys(language: Language, keys: set[str]) -> set[str]:
@@ -76,7 +76,7 @@ def test_every_stage_has_a_name_for_the_office_and_one_for_the_unit(language):
 @both_languages
 def test_every_act_role_choice_and_result_has_a_name(language):
     required = {f"act.{act.value}" for acts in ACTS for act in acts} | {"act.cast"}
-    required |= {f"invariant.{one.value}" for one in Invariant}
+    required |= {f"invariant.{invariant.value}" for invariant in Invariant}
     required |= {f"role.{role.value}" for role in Role}
     required |= {f"choice.{choice.value}" for choice in Choice}
     required |= {f"result.{result.value}" for result in LineResult}
@@ -93,7 +93,7 @@ def test_every_act_in_the_audit_log_has_a_name(language):
 
 def list_conditions(award: AwardRule) -> list[Condition]:
     """All that an award asks for, on every ground."""
-    return [*award.requirements, *(one for ground in award.grounds for one in ground.conditions)]
+    return [*award.requirements, *(condition for ground in award.grounds for condition in ground.conditions)]
 
 
 @both_languages
@@ -111,7 +111,12 @@ def test_every_paper_that_a_pack_asks_for_has_a_name(language):
 def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language):
     all_conditions = [condition for award in ALL_AWARD_RULES for condition in list_conditions(award)]
     named = {Measure.ATTESTED: "attestation", Measure.SHARE: "counted_share"}
-    keys = {f"{named[one.measure]}.{code}" for one in all_conditions if one.measure in named for code in one.any_of}
+    keys = {
+        f"{named[condition.measure]}.{code}"
+        for condition in all_conditions
+        if condition.measure in named
+        for code in condition.any_of
+    }
     assert len(keys) > len(named)
     assert find_missing_keys(language, keys) == set()
 

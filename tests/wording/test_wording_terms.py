@@ -103,17 +103,17 @@ UNDERSTOOD = ("deed_asked.", "exception_asked.", "noun_asked.", "search_words.")
 @cache
 def user_facing_texts(language: Language) -> dict[str, str]:
     """Return the texts that people read, in lower case, by key or file."""
-    found = {
+    texts_by_place = {
         key: _without_facts(sentence)
         for key, sentence in Wording.load().sentences[language].items()
         if not key.startswith(UNDERSTOOD)
     }
     if language == "vi":
         papers = [*PACKAGE.glob("adapters/documents/templates/*.typ"), *PACKAGE.glob("papers/**/*.*")]
-        found |= {one.name: one.read_text("utf-8") for one in papers if one.suffix != ".pyc"}
+        texts_by_place |= {path.name: path.read_text("utf-8") for path in papers if path.suffix != ".pyc"}
         drafts = PACKAGE.glob("adapters/documents/drafts/*.docx")
-        found |= {one.name: _text_of(one) for one in drafts}
-    return {place: text.casefold() for place, text in found.items()}
+        texts_by_place |= {path.name: _text_of(path) for path in drafts}
+    return {place: text.casefold() for place, text in texts_by_place.items()}
 
 
 def _without_facts(sentence: str) -> str:
@@ -143,7 +143,7 @@ NAMES = [
 ]
 
 
-@pytest.mark.parametrize(("language", "name", "better"), NAMES, ids=lambda one: str(one))
+@pytest.mark.parametrize(("language", "name", "better"), NAMES, ids=lambda parameter: str(parameter))
 def test_nothing_is_called_by_a_name_that_misleads(language, name, better):
     word = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")
     places = [place for place, text in user_facing_texts(language).items() if word.search(_without_quotes(text))]
