@@ -31,15 +31,17 @@ def populated(
     template_province: tuple[Path, Registrar], tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Registrar]:
     """Yield a province with the cases of tests/seed-data.md, shared by the tests of one file."""
-    with copy_province(*template_province, tmp_path_factory.mktemp("populated") / "province") as registrar:
+    folder, template_registrar = template_province
+    with copy_province(folder, template_registrar, tmp_path_factory.mktemp("populated") / "province") as registrar:
         yield registrar
 
 
 @pytest.fixture
 def registrar(template_province: tuple[Path, Registrar], tmp_path: Path) -> Iterator[Registrar]:
     """Yield the same province as ``populated``, but for one test alone."""
-    with copy_province(*template_province, tmp_path / "province") as own:
-        yield own
+    folder, template_registrar = template_province
+    with copy_province(folder, template_registrar, tmp_path / "province") as own_registrar:
+        yield own_registrar
 
 
 @pytest.fixture(scope="module")

@@ -33,8 +33,10 @@ FLAG = f"{ROUND}.ban-dan-toc.provincial_emulation_flag"
 AWARDED = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 APPRAISED = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 MOVEMENT = "/movements/chuyen-doi-so-2026-2030"
-SOON, SOON_UTC = "2030-01-05T17:00", datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
-"""A moment as it is typed in Vietnam, and as it is meant."""
+SOON = "2030-01-05T17:00"
+"""A moment as it is typed in Vietnam."""
+SOON_UTC = datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
+"""The same moment in UTC."""
 ME = Actor("", "")
 """Whoever has signed in."""
 

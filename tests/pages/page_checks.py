@@ -189,7 +189,7 @@ def check_page_is_whole(page: PageRead, url: str) -> None:
     assert page.title.removesuffix("– Suy Tôn").strip(), f"{url} has no title"
     assert len(page.headings) == 1, f"{url} has headings {page.headings}"
     assert page.headings[0].strip(), f"{url} has an empty heading"
-    doubled = {one for one in page.ids if page.ids.count(one) > 1}
+    doubled = {html_id for html_id in page.ids if page.ids.count(html_id) > 1}
     assert not doubled, f"{url} uses ids twice: {doubled}"
     assert not page.unlabelled, f"{url} has fields without a name: {page.unlabelled}"
     assert not UNFILLED.search(page.text), f"{url}: {UNFILLED.findall(page.text)}"

@@ -80,8 +80,8 @@ class PageRead:
 
     def form(self, act: str) -> FormRead:
         """The one form of the page that does ``act``."""
-        (found,) = [form for form in self.forms if form.fields.get("act") == [act]]
-        return found
+        (act_form,) = [form for form in self.forms if form.fields.get("act") == [act]]
+        return act_form
 
 
 def read_page(html: str) -> PageRead:
@@ -157,16 +157,16 @@ class _Reader(HTMLParser):
         return end  # nobody asks in which line something stands
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = {name: value or "" for name, value in attrs}
-        if "id" in given:
-            self.page.ids.append(given["id"])
-        if tag == "a" and "href" in given:  # not one inside a drawn paper
-            self.page.links.append(given["href"])
-        if tag == "label" and "for" in given:
-            self.page.labelled.add(given["for"])
+        attributes = {name: value or "" for name, value in attrs}
+        if "id" in attributes:
+            self.page.ids.append(attributes["id"])
+        if tag == "a" and "href" in attributes:  # not one inside a drawn paper
+            self.page.links.append(attributes["href"])
+        if tag == "label" and "for" in attributes:
+            self.page.labelled.add(attributes["for"])
         if tag == "h1":
             self.page.headings.append("")
-        self._part_of_form(tag, given)
+        self._part_of_form(tag, attributes)
         if tag not in VOID:
             self.open_tags.append(tag)
 

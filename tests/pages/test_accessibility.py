@@ -54,7 +54,7 @@ def populated(tmp_path_factory):
 @pytest.mark.parametrize("language", LANGUAGES)
 async def test_pages_are_accessible_in_every_display_mode(browser, site, login, language):
     # Another language changes nothing but how long words are.
-    found = []
+    violations = []
     look = find_violations if language == "vi" else find_layout_faults
     async with open_window(browser, site, script=True) as page:
         await page.context.add_cookies([{"name": "language", "value": language, "url": site}])
@@ -62,34 +62,34 @@ async def test_pages_are_accessible_in_every_display_mode(browser, site, login, 
             await sign_in_browser(page, login)
         for url in PAGES[login]:
             await page.goto(url)
-            found += [f"{url}: {violation}" for violation in await look(page)]
-    assert not found, "\n".join(found)
+            violations += [f"{url}: {violation}" for violation in await look(page)]
+    assert not violations, "\n".join(violations)
 
 
 async def find_violations(page: Page) -> list[str]:
     """Return what automated checks find wrong with the page, in every display mode."""
-    found = await find_layout_faults(page)
+    violations = await find_layout_faults(page)
     await page.evaluate(AXE_SCRIPT)
     for width in WIDTHS[:2]:
         await page.set_viewport_size({"width": width, "height": 900})
         # Another theme has other colours, and all else as it was.
         for theme, rules in THEMES.items():
             await page.emulate_media(color_scheme=theme)
-            found += [
+            violations += [
                 f"{theme} {width}: {rule['id']}: {node['html'][:120]}"
                 for rule in await page.evaluate(VIOLATIONS, rules)
                 for node in rule["nodes"]
             ]
-    return found
+    return violations
 
 
 async def find_layout_faults(page: Page) -> list[str]:
     """Return what overflows, overlaps or has collapsed, at each width."""
-    found = []
+    faults = []
     for width in WIDTHS:
         await page.set_viewport_size({"width": width, "height": 900})
-        found += [f"{width}: {one}" for one in await page.evaluate(LAYOUT_FAULTS)]
-    return found
+        faults += [f"{width}: {fault}" for fault in await page.evaluate(LAYOUT_FAULTS)]
+    return faults
 
 
 @pytest.mark.parametrize(

@@ -57,11 +57,11 @@ def find_years(found: list[str]) -> list[int]:
 async def test_a_unit_is_offered_both_years(visitor):
     await sign_in(visitor, MEMBERS[0])
     for url in ("/proposals", "/proposals/list", "/prospects"):
-        links = [one for one in (await open_page(visitor, url)).links if "year=" in one]
+        links = [link for link in (await open_page(visitor, url)).links if "year=" in link]
         assert find_years(links)[:2] == [ENDED, RUNS], url
     assert f"năm {ENDED}" in (await open_page(visitor, "/prospects")).text  # "year"
     forms = (await open_page(visitor, "/what-if")).forms
-    (form,) = (one for one in forms if "award_id" in one.fields)
+    (form,) = (form for form in forms if "award_id" in form.fields)
     assert form.value("year") == str(ENDED)
 
 

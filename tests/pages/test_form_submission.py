@@ -223,7 +223,7 @@ async def test_a_field_for_several_files_offers_and_keeps_them_all(recording_vis
     )
     files = [("paper:appraisal", (name, build_plain_pdf(name), "application/pdf")) for name in ("a.pdf", "b.pdf")]
     await submit_form(recording_visitor, form, {"remark": "Đã đối chiếu"}, files)
-    assert [one.name for one in recorded.last[-1].papers] == ["a.pdf", "b.pdf"]
+    assert [paper.name for paper in recorded.last[-1].papers] == ["a.pdf", "b.pdf"]
 
 
 async def test_an_act_that_asks_for_no_papers_takes_none(recording_visitor, recorded):
@@ -264,26 +264,34 @@ async def test_each_form_without_a_request_class_calls_its_service_method(
 ):
     answer = await submit_form(recording_visitor, (await open_as(recording_visitor, login, page)).form(act), typed)
     assert answer.status_code == 303, answer.text
-    name, *given = asked
-    assert recorded.last == (name, login, *given)
+    name, *arguments = asked
+    assert recorded.last == (name, login, *arguments)
 
 
 async def test_the_chairman_assigns_a_vice_chairman_and_ends_the_assignment(visitor, populated):
     page = await open_as(visitor, "chu-tich", "/assignments")
-    before = {one.id for one in populated.database.accounts.list_signing_assignments("bac-kan")}
+    before = {assignment.id for assignment in populated.database.accounts.list_signing_assignments("bac-kan")}
     form = page.form("assign")
     typed = {"signer": "bac-kan/pho-chu-tich", "valid_from": SOON}
     for _ in range(2):
         answer = await submit_form(visitor, form, typed)
         assert answer.status_code == 303
-    (given,) = [one for one in populated.database.accounts.list_signing_assignments("bac-kan") if one.id not in before]
-    assert (given.signer_id, given.valid_from, given.valid_to) == ("pho-chu-tich", SOON_UTC, None)
+    (new_assignment,) = [
+        assignment
+        for assignment in populated.database.accounts.list_signing_assignments("bac-kan")
+        if assignment.id not in before
+    ]
+    assert (new_assignment.signer_id, new_assignment.valid_from, new_assignment.valid_to) == (
+        "pho-chu-tich",
+        SOON_UTC,
+        None,
+    )
 
     page = await open_page(visitor, "/assignments")
-    (revocation,) = [form for form in page.forms if given.id in form.action]
+    (revocation,) = [form for form in page.forms if new_assignment.id in form.action]
     assert (await submit_form(visitor, revocation, {"reason": "Đi học dài hạn"})).status_code == 303
     page = await open_page(visitor, "/assignments")
-    assert [form for form in page.forms if given.id in form.action] == []
+    assert [form for form in page.forms if new_assignment.id in form.action] == []
 
 
 async def test_nobody_but_the_chairman_is_offered_to_assign(recording_visitor):

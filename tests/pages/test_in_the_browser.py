@@ -165,6 +165,6 @@ async def test_the_dossier_begins_in_the_upper_half_of_a_laptops_screen_beside_t
         assert (await page.locator(".desk > :last-child").bounding_box())["y"] < 768 / 2
         assert await page.locator(".acts details[open]").count() == 0, "no verdict is preselected"
         verdicts = ("pass_appraisal", "return_for_supplement", "refuse")
-        boxes = [await page.locator(f".act:has(#{one}) > summary").bounding_box() for one in verdicts]
+        boxes = [await page.locator(f".act:has(#{act}) > summary").bounding_box() for act in verdicts]
     edges = sorted(box["y"] + box["height"] for box in boxes)
     assert edges[-1] <= 768

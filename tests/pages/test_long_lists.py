@@ -79,7 +79,7 @@ async def test_a_form_takes_as_many_names_as_the_api_does(recording_visitor, rec
 async def test_a_round_shows_all_its_nominations(registrar, visitor):
     proposed = add_people(registrar, NominationStage.IN_BLOC)
     page = await open_as(visitor, "pho-khoi", "/rounds/2024.vhxh")
-    assert {f"/nominations/{one}" for one in proposed} <= {*page.links}
+    assert {f"/nominations/{case_id}" for case_id in proposed} <= {*page.links}
 
 
 async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_after(registrar, visitor):

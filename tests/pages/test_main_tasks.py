@@ -97,7 +97,7 @@ async def propose_people(live_service: Service, unit: str, kind: str, names: Seq
         body |= {"achieved_from": f"{YEAR - 5}-01-01", "achieved_to": f"{YEAR}-01-01"}
         body |= {"dossier": [*papers, *([confirmed.json()] if kind == "sudden" else ())]}
         people = [{"subject_name": name, "subject_id": f"{unit}-{make_unique_key()}"} for name in names]
-        return [await officer.open_case("/nominations", body | one) for one in people]
+        return [await officer.open_case("/nominations", body | person) for person in people]
 
 
 async def pass_appraisal(live_service: Service, unit: str, kind: str, name: str) -> str:
@@ -215,7 +215,7 @@ async def test_a_unit_enters_one_decision_for_all_its_nominees_in_2_clicks(brows
     fields = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
     async with open_api_client(live_service, "so-khoa-hoc") as unit:
         fields |= {"dossier": await unit.upload_dossier()}
-        cases = [await unit.open_case("/nominations", fields | {"subject_name": one}) for one in PEOPLE[:3]]
+        cases = [await unit.open_case("/nominations", fields | {"subject_name": name}) for name in PEOPLE[:3]]
     async with open_browser_as(browser, live_service.base_url, "so-khoa-hoc") as officer:
         mouse = Mouse(officer)
         await mouse.click(officer.page.locator('main a[href*="act=record_unit_decision"]'))
@@ -226,8 +226,8 @@ async def test_a_unit_enters_one_decision_for_all_its_nominees_in_2_clicks(brows
         await mouse.click(form.locator("button.main"))
         await officer.assert_sees("3 xong")
     assert mouse.clicks == 2
-    found = {live_service.database.case_queries.get_nomination(case).decision_number for case in cases}
-    assert found == {"12/QĐ-SKHCN"}
+    decision_numbers = {live_service.database.case_queries.get_nomination(case).decision_number for case in cases}
+    assert decision_numbers == {"12/QĐ-SKHCN"}
 
 
 async def test_a_decision_is_read_and_signed_in_2_clicks(browser, live_service):
@@ -300,7 +300,7 @@ async def test_a_clerks_hour_takes_five_clicks_a_dossier(browser, live_service):
     assert mouse.clicks == 5 * len(cases) + 4
     stages = [live_service.database.case_queries.get_nomination(case).stage for case in cases]
     assert sorted(map(str, set(stages))) == ["in_council", "returned"]
-    assert sum(one is NominationStage.RETURNED for one in stages) == RETURNED
+    assert sum(stage is NominationStage.RETURNED for stage in stages) == RETURNED
 
 
 async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(browser, live_service):
@@ -323,7 +323,7 @@ async def test_a_dossier_is_passed_with_a_remark_in_3_clicks_or_2_and_a_key(brow
         await mouse.click(clerk.page.locator("#pass_appraisal button.main"))
     assert mouse.clicks == 2 + 3
     passed = map(live_service.database.case_queries.get_nomination, cases)
-    assert NominationStage.IN_APPRAISAL not in {one.stage for one in passed}
+    assert NominationStage.IN_APPRAISAL not in {nomination.stage for nomination in passed}
 
 
 async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(browser, live_service):

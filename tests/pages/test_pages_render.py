@@ -57,7 +57,7 @@ async def test_every_linked_page_is_well_formed(visitor, login, language):
         assert f'<html lang="{language}">' in answer.text, url
         page = read_page(answer.text)
         check_page_is_whole(page, url)
-        waiting.extend(one for one in own_pages(page) if not narrows_again(url, one))
+        waiting.extend(link for link in own_pages(page) if not narrows_again(url, link))
     assert len(seen) > len(STARTS)
 
 

@@ -171,16 +171,16 @@ async def facts_of(page: Page, language: Language, pdf: bytes) -> tuple[str, lis
     text = await read(page)
     known = "same" if verify_page_text(language, "same") in text else "other"
     assert (read_verdict(language, "other") in text) is (known == "other")
-    found = []
-    for one in await page.locator("section[aria-labelledby=file] ul").all():
-        lines = [line.strip("✓✗ ") for line in await one.locator("li").all_inner_texts()]
+    signature_facts = []
+    for fact_list in await page.locator("section[aria-labelledby=file] ul").all():
+        lines = [line.strip("✓✗ ") for line in await fact_list.locator("li").all_inner_texts()]
         labelled = zip(lines, (*FACTS, COVERS), strict=True)
-        found.append(tuple(_holds(language, line, fact) for line, fact in labelled))
-    return known, found
+        signature_facts.append(tuple(_holds(language, line, fact) for line, fact in labelled))
+    return known, signature_facts
 
 
 def _holds(language: Language, line: str, fact: tuple[str, str]) -> bool:
     """Return whether the line states the fact or its opposite; ``fact`` has the keys of both texts."""
-    yes, no = (verify_page_text(language, one) for one in fact)
+    yes, no = (verify_page_text(language, key) for key in fact)
     assert line in {yes, no}
     return line == yes

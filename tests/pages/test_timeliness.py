@@ -25,13 +25,15 @@ APPRAISAL = NominationStage.IN_APPRAISAL
 
 
 def test_a_stage_that_exceeds_its_limit_is_late_unless_the_case_was_held(populated):
-    came, soon, late = (datetime(2026, *day, 3, tzinfo=UTC) for day in ((6, 1), (6, 8), (7, 13)))
+    came = datetime(2026, 6, 1, 3, tzinfo=UTC)
+    soon = datetime(2026, 6, 8, 3, tzinfo=UTC)
+    late = datetime(2026, 7, 13, 3, tzinfo=UTC)
     case = replace(
         populated.database.case_queries.get_nomination(AWARDED), achieved_to=date(2026, 5, 30), decided_at=None
     )
     held = replace(case, holds=(Hold(id="h1", cause=HoldCause.COMPLAINT, opened_at=soon, reason="", closed_at=late),))
     ends = (case, soon), (case, soon), (case, late), (held, late), (case, soon)
-    ways = [(one, [(APPRAISAL, came), (NominationStage.AWARDED, end)]) for one, end in ends]
+    ways = [(nomination, [(APPRAISAL, came), (NominationStage.AWARDED, end)]) for nomination, end in ends]
     timed = measure_award_processing_times(SUDDEN, ways, lambda _: populated.rulebook)
     assert (timed.days, timed.longest) == (9, 44)
     assert timed.stages == (StageTime(APPRAISAL, 5, (20,), stays=4, late=1),)
@@ -40,8 +42,8 @@ def test_a_stage_that_exceeds_its_limit_is_late_unless_the_case_was_held(populat
 async def test_only_visible_cases_are_timed(visitor):
     for login, timed in (("so-noi-vu", [1]), ("so-tai-chinh", [])):
         timeliness = await (await sign_in_client(visitor, login)).read("/statistics/timeliness", year=2023)
-        assert [one["cases"] for one in timeliness["kinds"]] == timed
-        assert any("vhxh" in one["id"] for one in timeliness["longest"]) == bool(timed)
+        assert [kind["cases"] for kind in timeliness["kinds"]] == timed
+        assert any("vhxh" in case["id"] for case in timeliness["longest"]) == bool(timed)
 
 
 async def test_a_sudden_deed_is_listed_first_even_if_due_last_and_not_the_newest(populated, visitor, monkeypatch):

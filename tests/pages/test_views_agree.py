@@ -45,15 +45,15 @@ def test_statistics_credit_the_units_successor_at_the_time_of_the_decision(regis
     for unit_id in ("", "ban-dan-toc", "so-y-te", "so-van-hoa"):
         figures = registrar.database.case_queries.compute_statistics(NominationFilter(unit_id=unit_id), registrar.now)
         expected = [(credited, 1)] if unit_id in {"", credited} else []
-        assert [(one.unit_id, one.cases) for one in figures.honoured] == expected
+        assert [(row.unit_id, row.cases) for row in figures.honoured] == expected
         assert sum(figures.years.values()) == len(expected)
 
 
 async def test_the_list_behind_a_successors_figure_has_the_award(visitor, populated):
     merge(populated, "ban-dan-toc", "so-y-te", 0)
     page = await open_as(visitor, "so-noi-vu", "/statistics?bloc_id=vhxh")
-    (link,) = [one for one in page.links if "unit_id=so-y-te" in one]
-    assert any(AWARDED in one for one in (await open_page(visitor, link)).links)
+    (link,) = [link for link in page.links if "unit_id=so-y-te" in link]
+    assert any(AWARDED in url for url in (await open_page(visitor, link)).links)
 
 
 async def test_the_list_of_decisions_cites_the_grants_current_number(visitor, populated):
@@ -63,7 +63,7 @@ async def test_the_list_of_decisions_cites_the_grants_current_number(visitor, po
         outdated = replace(draft, refers_to_number="99/QĐ-UBND")
         connection.execute(update(DecisionRow).filter_by(id=draft.id).values(state=outdated))
     standing_body = await sign_in_client(visitor, "so-noi-vu")
-    (listed,) = [one for one in await standing_body.read_list("/decisions") if one["id"] == draft.id]
+    (listed,) = [decision for decision in await standing_body.read_list("/decisions") if decision["id"] == draft.id]
     assert listed["refers_to_number"] == queries.get_decision("d-0").number
     assert listed | {"next_acts": []} == await standing_body.read(f"/decisions/{draft.id}") | {"next_acts": []}
 

@@ -81,10 +81,10 @@ async def visitor(populated: Registrar, own: Path, tmp_path: Path) -> AsyncItera
 )
 async def test_a_template_that_fails_is_named_with_its_line_and_field(visitor, address, page, template, line, problem):
     answer = await visitor.get(f"{API}/{address}")
-    told = answer.json()
-    assert (answer.status_code, told["code"]) == (409, "template_failed")
-    assert (told["facts"]["template"], told["facts"]["line"]) == (template, line)
-    assert problem in told["facts"]["problem"]
+    error_body = answer.json()
+    assert (answer.status_code, error_body["code"]) == (409, "template_failed")
+    assert (error_body["facts"]["template"], error_body["facts"]["line"]) == (template, line)
+    assert problem in error_body["facts"]["problem"]
     page_response = await visitor.get(f"/{page}")
     assert page_response.status_code == 409
     assert template in read_page(page_response.text).text

@@ -67,8 +67,8 @@ async def person(browser: Browser, site: str) -> AsyncIterator[Person]:
     async with open_window(browser, site, script=True) as page:
         device = await page.context.new_cdp_session(page)
         await device.send("WebAuthn.enable")
-        made = await device.send("WebAuthn.addVirtualAuthenticator", {"options": DEVICE})
-        person = Person(page, device, made["authenticatorId"])
+        authenticator = await device.send("WebAuthn.addVirtualAuthenticator", {"options": DEVICE})
+        person = Person(page, device, authenticator["authenticatorId"])
         await person.sign_in()
         await page.wait_for_url("**/tasks")
         await page.goto("/account/keys/new")

@@ -72,7 +72,7 @@ async def test_the_leaving_page_counts_tasks_and_names_no_nominee(visitor, popul
     page = await visitor.get("/people/so-noi-vu/leaving")
     rows = page.text.partition('<td class="within">')[2].partition("</td>")[0]
     assert sum(map(int, re.findall(r"\((\d+)\)", rows))) == len(tasks) > 0
-    assert not [one.title for one in tasks if one.title and one.title in rows]
+    assert not [task.title for task in tasks if task.title and task.title in rows]
 
 
 async def test_the_leaving_page_lists_what_waits_in_each_office(visitor):
@@ -122,7 +122,7 @@ async def test_people_get_all_that_is_stored_about_them_and_nothing_of_others(vi
     assert exported["person"]["login"] == "so-y-te"
     assert exported["letters_to"]["address"] == "lan@example.vn"
     assert exported["acts"]
-    assert {one["entry"]["account_id"] for one in exported["acts"]} == {"so-y-te"}
+    assert {act["entry"]["account_id"] for act in exported["acts"]} == {"so-y-te"}
     assert "password" not in str(exported).replace("has_password", "")
 
 

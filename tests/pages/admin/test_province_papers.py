@@ -72,5 +72,5 @@ async def test_other_central_roles_read_what_is_printed_on_papers(site, login):
 async def test_a_unit_cannot_open_the_office_details(site):
     async with httpx.AsyncClient(base_url=site) as visitor:
         await sign_in(visitor, "so-y-te")
-        for part in ("office", "templates", "numbers", *(f"drafts/{one}" for one in DraftPaper)):
+        for part in ("office", "templates", "numbers", *(f"drafts/{paper}" for paper in DraftPaper)):
             assert (await visitor.get(f"{PAGE}/{part}")).status_code == 404

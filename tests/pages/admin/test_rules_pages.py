@@ -17,8 +17,8 @@ OVERVIEW_URLS = ["/rules", "/rules/diff"]
 UNVERSIONED_URL = "/rules/2024-01/awards/provincial_emulation_flag"  # as cases of the pack's first version name it
 PACK_AND_AWARD_URLS = [
     UNVERSIONED_URL,
-    *(f"/rules/{one.id}" for one in EDITIONS),
-    *(f"/rules/{one.id}/awards/{award_id}" for one in EDITIONS for award_id in one.award_ids),
+    *(f"/rules/{edition.id}" for edition in EDITIONS),
+    *(f"/rules/{edition.id}/awards/{award_id}" for edition in EDITIONS for award_id in edition.award_ids),
 ]
 
 
@@ -33,11 +33,11 @@ async def test_every_award_of_every_pack_has_a_whole_page(visitor, language):
 async def test_every_award_of_every_pack_answers_as_json(visitor):
     await sign_in(visitor, "ban-dan-toc")
     listed = (await visitor.get("/api/v1/rules")).json()["items"]
-    assert [one["id"] for one in listed] == [one.id for one in EDITIONS]
+    assert [pack["id"] for pack in listed] == [edition.id for edition in EDITIONS]
     for url in PACK_AND_AWARD_URLS:
         answer = await visitor.get(f"/api/v1{url}")
         assert answer.status_code == 200, url
-        assert all(one["source"] for one in answer.json()["provisions"]), url
+        assert all(provision["source"] for provision in answer.json()["provisions"]), url
 
 
 async def test_a_provision_shows_its_source_and_is_marked_as_unchecked(visitor):
@@ -46,10 +46,10 @@ async def test_a_provision_shows_its_source_and_is_marked_as_unchecked(visitor):
     page = (await visitor.get(url)).text
     assert "chưa đối chiếu văn bản" in page  # "not checked against the text"
     assert "Luật 06/2022/QH15" in page
-    found = (await visitor.get(f"/api/v1{url}")).json()
-    collective = next(one for one in found["prizes"] if one["subject"] == "collective")
+    award = (await visitor.get(f"/api/v1{url}")).json()
+    collective = next(prize for prize in award["prizes"] if prize["subject"] == "collective")
     assert collective["amount_vnd"] > 0
-    assert {one["confirmed"] for one in found["provisions"]} == {True, False}
+    assert {provision["confirmed"] for provision in award["provisions"]} == {True, False}
 
 
 async def test_the_rules_are_for_those_who_are_signed_in(visitor):
@@ -71,9 +71,9 @@ async def test_two_packs_are_compared_provision_by_provision(visitor):
     same = {"a": EDITIONS[1].id, "b": EDITIONS[1].id}
     assert (await visitor.get("/api/v1/rules/diff", params=same)).json()["items"] == []
     other = {"a": EDITIONS[0].id, "b": EDITIONS[1].id}
-    found = (await visitor.get("/api/v1/rules/diff", params=other)).json()["items"]
-    assert any(one["before"] is None for one in found), "a provision that only the later pack has"
-    assert all(one["before"] != one["after"] for one in found)
+    changes = (await visitor.get("/api/v1/rules/diff", params=other)).json()["items"]
+    assert any(change["before"] is None for change in changes), "a provision that only the later pack has"
+    assert all(change["before"] != change["after"] for change in changes)
 
 
 async def test_whoever_administers_the_province_is_offered_its_own_rules_and_nobody_else(visitor):

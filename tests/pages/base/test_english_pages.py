@@ -38,15 +38,15 @@ async def test_an_english_page_has_no_vietnamese_interface_text(visitor, populat
     if login != "-":
         await sign_in(visitor, login)
     user_texts = _stored_user_texts(populated.database)
-    found = []
+    faults = []
     for url in PAGES[login]:
         if url in ON_PAPERS:
             continue
         page = _Reader()
         page.feed((await visitor.get(url, follow_redirects=True)).text)
         left = (SYMBOL.sub("", user_texts.sub("", " ".join(text.split()))) for text in page.texts)
-        found += [f"{url}: {text}" for text in left if VIETNAMESE.search(text)]
-    assert not found, "\n".join(found)
+        faults += [f"{url}: {text}" for text in left if VIETNAMESE.search(text)]
+    assert not faults, "\n".join(faults)
 
 
 def _stored_user_texts(database: Database) -> re.Pattern[str]:
@@ -55,8 +55,8 @@ def _stored_user_texts(database: Database) -> re.Pattern[str]:
     with database.engine.connect() as connection:
         tables.reflect(connection)
         cells = [cell for table in tables.sorted_tables for row in connection.execute(select(table)) for cell in row]
-    texts = {one for cell in cells for one in _texts(cell) if VIETNAMESE.search(one)}
-    known = {" ".join(one.split()) for one in texts if not parse_system_written_reason(one)} | NAMES
+    texts = {text for cell in cells for text in _texts(cell) if VIETNAMESE.search(text)}
+    known = {" ".join(text.split()) for text in texts if not parse_system_written_reason(text)} | NAMES
     return re.compile("|".join(map(re.escape, sorted(known, key=len, reverse=True))))
 
 
@@ -65,11 +65,11 @@ def _texts(cell: object) -> Iterator[str]:
         case str():
             yield cell
         case dict():
-            for one in cell.values():
-                yield from _texts(one)
+            for value in cell.values():
+                yield from _texts(value)
         case list():
-            for one in cell:
-                yield from _texts(one)
+            for value in cell:
+                yield from _texts(value)
 
 
 class _Reader(HTMLParser):

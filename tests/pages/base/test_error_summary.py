@@ -36,19 +36,19 @@ async def test_an_empty_nomination_of_a_person_names_each_missing_field(recordin
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("login", [one for one in PAGES if one != "-"])
+@pytest.mark.parametrize("login", [login for login in PAGES if login != "-"])
 async def test_no_form_that_is_sent_empty_gets_an_error_without_a_label(recording_visitor, login):
-    nameless = [Wording.load().format_message("vi", f"fault.{one}") for one in NAMELESS_FAULTS]
+    nameless = [Wording.load().format_message("vi", f"fault.{fault}") for fault in NAMELESS_FAULTS]
     await sign_in(recording_visitor, login)
     unnamed = []
     for url in PAGES[login]:
         html = (await recording_visitor.get(url, follow_redirects=True)).text
         never_empty = set(re.findall(r'(?:type="hidden"|<select id="\w+")\s+name="([^"]+)"', html))
-        for form in (one for one in read_page(html).forms if one.method == "post" and "act" in one.fields):
+        for form in (form for form in read_page(html).forms if form.method == "post" and "act" in form.fields):
             empty = {name: values for name, values in form.untouched.items() if name in never_empty}
             answer = await recording_visitor.post(form.action, data=empty)
             if answer.status_code == 422:
                 sentence, lines = read_summary(answer.text)
-                unnamed += [(url, form.value("act"), one) for one in nameless if one in sentence]
-                unnamed += [(url, one, "no such field") for one in lines.keys() - read_page(answer.text).ids]
+                unnamed += [(url, form.value("act"), message) for message in nameless if message in sentence]
+                unnamed += [(url, field_id, "no such field") for field_id in lines.keys() - read_page(answer.text).ids]
     assert unnamed == []

@@ -96,12 +96,12 @@ def test_a_form_without_the_sessions_csrf_token_is_refused():
 
 
 def test_an_unprintable_character_is_refused_and_located():
-    given = build_form(csrf="abc", reason="Chậm\0 một báo cáo\r\n\tvà hai")
+    form = build_form(csrf="abc", reason="Chậm\0 một báo cáo\r\n\tvà hai")
     with pytest.raises(FormError) as error:
-        given.check_csrf_and_text_limits("abc")
+        form.check_csrf_and_text_limits("abc")
     assert error.value.code == "text_unprintable"
-    assert given.get_text("reason") == "Chậm� một báo cáo\r\n\tvà hai"
-    assert given.get_all_values("reason") == ("Chậm� một báo cáo\r\n\tvà hai",)
+    assert form.get_text("reason") == "Chậm� một báo cáo\r\n\tvà hai"
+    assert form.get_all_values("reason") == ("Chậm� một báo cáo\r\n\tvà hai",)
 
 
 @pytest.mark.parametrize("typed", ["", "2024.5", "9" * 16, "9" * 5_000])

@@ -23,7 +23,7 @@ def build_for(*roles):
 
 
 def list_addresses(items):
-    return [one.address for one in items]
+    return [item.address for item in items]
 
 
 @pytest.mark.parametrize("role", Role)

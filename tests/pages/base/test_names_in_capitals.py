@@ -54,8 +54,8 @@ async def test_a_list_names_each_cell_if_capitals_are_not_converted(recording_vi
     form = (await open_as(recording_visitor, "quan-tri", "/lists/people")).form("enter_people")
     workbook = load_workbook(BytesIO((await recording_visitor.get("/lists/people.xlsx")).content))
     page = workbook.worksheets[0]
-    # In English: "Unit officer, Ethnic Affairs"
-    page["A4"], page["C4"] = "TRẦN THỊ BÌNH", page["C4"].value or "Cán bộ đơn vị, Ban Dân tộc"
+    page["A4"] = "TRẦN THỊ BÌNH"
+    page["C4"] = page["C4"].value or "Cán bộ đơn vị, Ban Dân tộc"  # "Unit officer, Ethnic Affairs"
     sent = {"paper:people_list": ("people.xlsx", save_to_bytes(workbook))}
     answer = await submit_form(recording_visitor, form, {"fix_capitals.guess": "yes"}, sent)
     assert answer.status_code == 422

@@ -83,11 +83,11 @@ async def test_a_merger_is_reviewed_again_if_its_successor_was_renamed(visitor, 
 
 
 async def test_an_appointment_is_reviewed_again_if_the_office_has_a_new_holder(visitor, populated, today):
-    given = {"office": "chairman/bac-kan", "begins_on": str(today + timedelta(30))}
-    reviewed = await open_review_form(visitor, "quan-tri", "/people/uy-vien-02", "appoint", review="", **given)
+    appointment = {"office": "chairman/bac-kan", "begins_on": str(today + timedelta(30))}
+    reviewed = await open_review_form(visitor, "quan-tri", "/people/uy-vien-02", "appoint", review="", **appointment)
     admin = await sign_in_client(visitor, "quan-tri")
     sooner = {"begins_on": str(today + timedelta(20)), "replaces": "chu-tich"}
-    await admin.post_act_ok("/people/so-van-hoa/offices", given | sooner)
+    await admin.post_act_ok("/people/so-van-hoa/offices", appointment | sooner)
     assert populated.actor("so-van-hoa").name in await confirm_after_change(visitor, reviewed)
 
 
@@ -98,7 +98,7 @@ async def test_a_proposal_is_reviewed_again_if_its_unit_was_renamed(recording_vi
     typed |= {"subject_kind": "individual", "ground_id": "person_sudden"}
     typed |= {"subject_name": "Hoàng Thị Lan", "occupation": "worker"}
     lacking = read_page((await submit_proposal_form(recording_visitor, form, typed)).text).links
-    papers = [one.removeprefix("#propose-") for one in lacking if "#propose-paper:" in one]
+    papers = [link.removeprefix("#propose-") for link in lacking if "#propose-paper:" in link]
     files = dict.fromkeys(papers, ("a.pdf", build_plain_pdf(), "application/pdf"))
     reviewed = read_page((await submit_proposal_form(recording_visitor, form, typed, files)).text).form("propose")
     standing_body = populated.actor("so-noi-vu")
@@ -122,8 +122,8 @@ async def test_changes_to_a_decision_are_reviewed_again_if_a_name_was_corrected(
 async def test_a_dismissal_is_refused_if_the_account_got_another_role_after_the_review(visitor, populated, today):
     form = (await open_as(visitor, "quan-tri", "/people/so-tu-phap/leaving")).form("dismiss_person")
     admin = await sign_in_client(visitor, "quan-tri")
-    given = {"office": "records_clerk/bac-kan", "begins_on": str(today)}
-    await admin.post_act_ok("/people/so-tu-phap/offices", given)
+    appointment = {"office": "records_clerk/bac-kan", "begins_on": str(today)}
+    await admin.post_act_ok("/people/so-tu-phap/offices", appointment)
     leaving = {"last_day": str(today + timedelta(9)), "reason": "Nghỉ hưu"}
     refused = await send(visitor, form, **leaving)
     assert refused.status_code == 409

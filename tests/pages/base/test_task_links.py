@@ -48,7 +48,7 @@ async def test_once_the_bloc_has_a_table_a_unit_is_led_to_its_sheet(visitor):
 async def test_a_name_in_the_queue_opens_its_case_and_the_button_names_the_task(visitor, populated):
     await sign_in(visitor, "so-noi-vu")
     tasks = populated.database.case_queries.list_user_tasks(populated.actor("so-noi-vu"), populated.now)
-    task = next(one for one in tasks if one.act == "place_on_agenda")
+    task = next(task for task in tasks if task.act == "place_on_agenda")
     html = (await visitor.get("/tasks", params={"act": task.act}, headers={"Accept-Language": "en"})).text
     assert f'<th scope="row"><a href="{build_case_url(task.subject)}">' in html
     assert "Open the case" not in html

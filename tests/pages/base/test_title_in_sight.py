@@ -26,7 +26,7 @@ SAME_PAGE = ("table", "peek")
 
 def test_a_link_to_another_page_has_a_fragment_only_to_unfold_an_act():
     wording = Wording.load()
-    found = [
+    stray_fragments = [
         f"{path.relative_to(ROOT)}: #{fragment}"
         for pattern in ("*.html", "*.py")
         for path in (ROOT / "api").rglob(pattern)
@@ -34,7 +34,7 @@ def test_a_link_to_another_page_has_a_fragment_only_to_unfold_an_act():
         if not (wording.has_message("vi", f"act.{fragment}") or VARIABLE_ACT.fullmatch(fragment))
         and not fragment.startswith((*CITED_PLACES, *SAME_PAGE))
     ]
-    assert found == []
+    assert stray_fragments == []
 
 
 IS_IN_SIGHT = """element => {

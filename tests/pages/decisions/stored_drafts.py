@@ -23,8 +23,10 @@ def change_state(registrar, row_type, case_id, **changes):
 
 
 HUONG = "Nguyễn Thị Hương"
-FLOOD, HOUSING = "Đã cứu người trong lũ", "Đã xóa 150 nhà tạm"
-"""Two citations: "saved people in a flood" and "replaced 150 makeshift houses"."""
+FLOOD = "Đã cứu người trong lũ"
+"""A citation: "saved people in a flood"."""
+HOUSING = "Đã xóa 150 nhà tạm"
+"""A citation: "replaced 150 makeshift houses"."""
 
 
 def store_draft(registrar, decision_id, people):
@@ -48,7 +50,7 @@ def store_draft(registrar, decision_id, people):
     for case in cases:
         registrar.database.cases.record_nomination(Step(case, replace(entry, chain=case.chain)))
     recipients = tuple(
-        replace(one, merit=merit) for one, (*_, merit) in zip(build_recipients(cases), people, strict=True)
+        replace(recipient, merit=merit) for recipient, (*_, merit) in zip(build_recipients(cases), people, strict=True)
     )
     blank = blank_decision(
         decision_id, MERIT, "Tặng Bằng khen", registrar.now, recipients=recipients,

@@ -30,8 +30,10 @@ from tests.support.waiting import wait_until
 pytestmark = [pytest.mark.exhaustive, pytest.mark.longest]
 
 WHY = {"reason": "Ghi nhầm dự thảo"}
-PRIZE, EARLIER_PRIZE = 4_130_000, 3_000_000
-"""1.5 times the two base wages below, rounded up to ten thousand."""
+PRIZE = 4_130_000
+"""1.5 times the later base wage below, rounded up to ten thousand."""
+EARLIER_PRIZE = 3_000_000
+"""The same for the earlier base wage."""
 
 
 @pytest.fixture(scope="module")
@@ -259,7 +261,7 @@ async def test_an_entry_on_the_wrong_draft_is_annulled_and_both_drafts_are_then_
     assert (await check_file(paper_office, build_plain_pdf("mười")))["is_replaced"]
     assert "entry_annulled" in await paper_office.notices(paper_office.standing, wrong)
     read_notices = lambda: paper_office.unit.read_list("/notices")  # noqa: E731
-    await wait_until(read_notices, lambda found: "decision_entry_annulled" in {one["code"] for one in found})
+    await wait_until(read_notices, lambda notices: "decision_entry_annulled" in {notice["code"] for notice in notices})
 
     assert (await paper_office.enter(right, scan=scan, number=10)).status_code == 200
     freed = (await paper_office.clerk.read(right))["recipients"][0]["golden_number"]
@@ -301,7 +303,7 @@ async def test_a_corrected_name_reaches_other_drafts_and_the_record_takes_nobody
     case = await wait_until(
         lambda: paper_office.unit.read(f"/nominations/{first}"), lambda found: found["subject_name"] == "Hà Thị Sáo"
     )
-    assert [one["name"] for one in (await paper_office.issue(later))["recipients"]] == ["Hà Thị Sáo"]
+    assert [recipient["name"] for recipient in (await paper_office.issue(later))["recipients"]] == ["Hà Thị Sáo"]
     await paper_office.wait_for_stage("awarded", second)
     assert (await paper_office.unit.read(f"/nominations/{second}"))["subject_name"] == "Hà Thị Sáo"
 
@@ -386,8 +388,8 @@ async def test_a_correction_and_a_cancellation_entered_by_mistake_are_undone(pap
     await paper_office.wait_for_stage("in_recovery", case)
 
     async def list_exceptions(kind, chain):
-        found = await paper_office.standing.read_list("/exceptions", kind=kind)
-        return [(one["entry"]["entry"]["tag"], bool(one["undone_by"])) for one in found if one["chain"] == chain]
+        exceptions = await paper_office.standing.read_list("/exceptions", kind=kind)
+        return [(row["entry"]["entry"]["tag"], bool(row["undone_by"])) for row in exceptions if row["chain"] == chain]
 
     assert await list_exceptions("corrected", f"nomination:{case}") == [
         ("decision:nomination:cancelled", False),
@@ -437,9 +439,11 @@ async def test_corrections_apply_in_the_order_of_issue_and_each_names_the_replac
     here = f"/nominations/{case}"
 
     async def wait_for(name, post):
-        name_and_post = lambda found: (found["subject_name"], found["particulars"]["post"])  # noqa: E731
-        found = await wait_until(lambda: paper_office.unit.read(here), lambda one: name_and_post(one) == (name, post))
-        record = await paper_office.unit.read(f"/subjects/{found['subject_id']}")
+        name_and_post = lambda case: (case["subject_name"], case["particulars"]["post"])  # noqa: E731
+        corrected_case = await wait_until(
+            lambda: paper_office.unit.read(here), lambda case: name_and_post(case) == (name, post)
+        )
+        record = await paper_office.unit.read(f"/subjects/{corrected_case['subject_id']}")
         assert name in repr(record)
         assert name in read_pdf_text((await paper_office.clerk.get(f"{grant}/drawn/money_table")).content)
 

@@ -62,20 +62,20 @@ async def test_a_ballot_paper_states_its_limits_and_keeps_its_marks_when_refused
     form = read_page(text).form("cast")
     flags = {f"choice:{unit}.{FLAG}": "no" for unit in UNITS}
     marks = {f"choice:{unit}.{MERIT}": "yes" for unit in UNITS}
-    given = {name: values[0] for name, values in form.fields.items() if "choice" not in name}
-    refused = await visitor.post(form.action, data=given | flags | marks)
+    fields = {name: values[0] for name, values in form.fields.items() if "choice" not in name}
+    refused = await visitor.post(form.action, data=fields | flags | marks)
     assert refused.status_code == 422
     assert "chỉ được chọn nhiều nhất 2" in refused.text  # "choose at most 2"
     assert refused.text.count("checked") == 6
     again = read_page(refused.text).form("cast")
-    given |= {"key": again.value("key")}
+    fields |= {"key": again.value("key")}
     marks.popitem()
     greedy = flags | {f"choice:{unit}.{FLAG}": "yes" for unit in UNITS[:2]}
-    refused = await visitor.post(form.action, data=given | greedy | marks)
+    refused = await visitor.post(form.action, data=fields | greedy | marks)
     assert "chỉ được chọn nhiều nhất 1" in refused.text  # "choose at most 1"
     assert populated.database.ballot_box.turnout(BALLOT).cast == 0
-    given |= {"key": read_page(refused.text).form("cast").value("key")}
-    answer = await visitor.post(form.action, data=given | flags | marks)
+    fields |= {"key": read_page(refused.text).form("cast").value("key")}
+    answer = await visitor.post(form.action, data=fields | flags | marks)
     assert answer.status_code == 303
     populated.database.ballot_box.close(BALLOT, "close", populated.now)
     (paper,) = populated.database.ballot_box.papers(BALLOT).papers
@@ -87,11 +87,11 @@ async def test_a_ballot_paper_sent_without_its_review_comes_back_filled_in(visit
     """Enter in a field presses the form's first button, which does not cast the paper."""
     page = "/ballots/2024.kinh-te.b1"
     form = (await open_as(visitor, "so-cong-thuong", page)).form("cast")
-    given = {name: form.value(name) for name in ("csrf", "act", "key")}
+    fields = {name: form.value(name) for name in ("csrf", "act", "key")}
     (candidate,) = populated.database.case_queries.get_round("2024.kinh-te").slate
     choices = {f"choice:{candidate.nomination_id}": "abstain"}
     before = populated.database.ballot_box.turnout(page.rpartition("/")[2])
-    answer = await visitor.post(form.action, data=given | choices | {"unread": "yes"})
+    answer = await visitor.post(form.action, data=fields | choices | {"unread": "yes"})
     assert answer.status_code == 422
     assert "Phiếu chưa vào hòm" in answer.text  # "The paper is not in the box"
     assert answer.text.count("checked") == 1
@@ -101,8 +101,8 @@ async def test_a_ballot_paper_sent_without_its_review_comes_back_filled_in(visit
 
 async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, populated):
     form = (await open_as(visitor, "so-cong-thuong", "/ballots/2024.kinh-te.b1")).form("cast")
-    given = {name: form.value(name) for name in ("csrf", "act", "key")}
-    answer = await visitor.post(form.action, data=given)
+    fields = {name: form.value(name) for name in ("csrf", "act", "key")}
+    answer = await visitor.post(form.action, data=fields)
     (candidate,) = populated.database.case_queries.get_round("2024.kinh-te").slate
     assert answer.status_code == 422
     assert f"{candidate.unit_name}: Hãy chọn một ý kiến." in answer.text  # "Choose an answer"
@@ -121,7 +121,7 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_that_ballot_and_no
     recording_visitor, populated, recorded
 ):
     round_ = populated.database.case_queries.get_round("2024.kinh-te")
-    rivals = (Candidate(f"n-{one.unit_id}", one.unit_id, one.unit_name, MERIT) for one in round_.scores[-2:])
+    rivals = (Candidate(f"n-{score.unit_id}", score.unit_id, score.unit_name, MERIT) for score in round_.scores[-2:])
     round_ = replace(round_, slate=(*round_.slate, *rivals))  # three for two places
     again = _to_be_voted_on_again(round_.slate)
     populated.record_and_reload(bloc_round.record_ballot_tally(round_, again, populated.build_act(SYSTEM_ACTOR)))
@@ -157,8 +157,8 @@ def _to_be_voted_on_again(items: tuple[Candidate, ...]) -> Tally:
     """Build a count in which these nominations are tied and need a second ballot."""
     lines = (
         TallyLine(
-            nomination_id=one.nomination_id,
-            unit_name=one.unit_name,
+            nomination_id=candidate.nomination_id,
+            unit_name=candidate.unit_name,
             award_id=MERIT,
             yes=5,
             no=0,
@@ -166,6 +166,6 @@ def _to_be_voted_on_again(items: tuple[Candidate, ...]) -> Tally:
             needed=1,
             result=LineResult.TIE_AGAIN,
         )
-        for one in items
+        for candidate in items
     )
     return Tally(ballot_id="b", electorate=5, cast=5, quorum_needed=1, quorum_met=True, lines=tuple(lines))

@@ -44,7 +44,7 @@ async def test_papers_are_ticked_signed_in_part_and_issued_on_one_confirmation_e
         await clerk.page.wait_for_url("**/signing/*")
         await clerk.assert_sees("Đã ban hành", "/QĐ-UBND", "Đã xong")  # "Issued"
     issued = service_after_story.database.case_queries.find_decisions_by_id([first, last]).values()
-    assert {(one.stage, one.is_public) for one in issued} == {(DecisionStage.ISSUED, False)}
+    assert {(decision.stage, decision.is_public) for decision in issued} == {(DecisionStage.ISSUED, False)}
 
 
 async def review_all(person: BrowserUser) -> None:

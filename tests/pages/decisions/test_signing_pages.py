@@ -55,7 +55,7 @@ async def test_a_batch_is_reviewed_with_ticks_that_a_refusal_keeps(recording_vis
     page = await open_as(recording_visitor, "pho-chu-tich", "/signing")
     assert "Ký cả 2, xem lại trước 7.590.000 đ" in page.words  # "Sign both, review first"
     form = (await open_page(recording_visitor, "/signing/all?act=sign")).form("sign")
-    listed = {one.partition(":")[0]: one for one in form.untouched["listed"]}
+    listed = {value.partition(":")[0]: value for value in form.untouched["listed"]}
     assert listed.keys() == {"d-1", "d-7"}
     answer = await submit_form(recording_visitor, form, {"listed": listed["d-7"], "secret": ""})
     assert answer.status_code == 422
@@ -121,7 +121,7 @@ async def test_the_page_of_a_running_batch_refreshes_and_that_of_an_ended_batch_
     await sign_in(recording_visitor, "pho-chu-tich")
     running = await recording_visitor.get("/signing/running")
     assert running.headers["refresh"] == "2"
-    offered = [one.fields["act"] for one in read_page(running.text).forms if "act" in one.fields]
+    offered = [form.fields["act"] for form in read_page(running.text).forms if "act" in form.fields]
     assert offered == [["stop"]]
     ended = await recording_visitor.get("/signing/ended")
     assert "refresh" not in ended.headers

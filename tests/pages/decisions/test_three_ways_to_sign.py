@@ -62,8 +62,8 @@ PEOPLE = {
     AUDITOR: ("Trịnh Văn Sơn", f"auditor/{PROVINCE}"),
     OFFICER: ("Phan Thanh Tùng", f"standing_officer/{PROVINCE}-thuong-truc"),
     SECRETARY: ("Đặng Thu Hà", f"council_secretary/{COUNCIL}"),
-    **{one: (f"Ủy viên {one[-1]}", f"council_member/{COUNCIL}") for one in MEMBERS},
-    **{one: (f"Cán bộ {name}", f"unit_officer/{one}") for one, name in UNITS.items()},
+    **{login: (f"Ủy viên {login[-1]}", f"council_member/{COUNCIL}") for login in MEMBERS},
+    **{unit_id: (f"Cán bộ {name}", f"unit_officer/{unit_id}") for unit_id, name in UNITS.items()},
 }
 PASSWORD = "con mèo ngủ trên mái nhà"
 PIN = "mã của khóa"
@@ -112,12 +112,12 @@ class Province:
 
     async def wait_for(self, stage: str, *nominations: str) -> None:
         """Wait until the workflows have brought these nominations to a stage."""
-        for one in nominations:
+        for nomination_id in nominations:
             for _ in range(600):
-                if (found := (await self.read(AUDITOR, f"/nominations/{one}"))["stage"]) == stage:
+                if (current_stage := (await self.read(AUDITOR, f"/nominations/{nomination_id}"))["stage"]) == stage:
                     break
                 await asyncio.sleep(0.1)
-            assert found == stage
+            assert current_stage == stage
 
     async def sign_in(self, login: str) -> None:
         answer = await self.browser.post("/sign-in", data={"login": login, "password": PASSWORD})
@@ -182,9 +182,9 @@ async def set_up(province: Province) -> None:
 
 async def enter_certificates(province: Province, root: Authority, issuer: Authority) -> dict[str, IssuedCertificate]:
     """Trust a chain, and bind a certificate each to the signer and the seal; return them by field."""
-    for number, one in enumerate((root, issuer)):
-        await enter_authority_file(province, f"ca-{number}.cer", one.own.der)
-        await enter_authority_file(province, f"ca-{number}.crl", one.build_crl())
+    for number, authority in enumerate((root, issuer)):
+        await enter_authority_file(province, f"ca-{number}.cer", authority.own.der)
+        await enter_authority_file(province, f"ca-{number}.crl", authority.build_crl())
     keys = {SIGNATURE: issuer.issue(PEOPLE[SIGNER][0], "rsa"), SEAL: issuer.issue("Ủy ban nhân dân tỉnh Sơn Hà", "rsa")}
     for holder, key in zip((SIGNER, seal_holder_id(PROVINCE)), keys.values(), strict=True):
         bound = {"holder": holder, "certificate": key.pem.decode()}
@@ -228,8 +228,8 @@ async def pass_bloc(province: Province, units: tuple[str, ...]) -> list[str]:
 
 
 async def pass_council(province: Province, nominations: list[str]) -> None:
-    for one in nominations:
-        await province.post_act_ok(OFFICER, f"/nominations/{one}/appraisal", {"remark": "Đủ điều kiện."})
+    for nomination_id in nominations:
+        await province.post_act_ok(OFFICER, f"/nominations/{nomination_id}/appraisal", {"remark": "Đủ điều kiện."})
     await province.wait_for("awaiting_council", *nominations)
     calling = {"council_id": COUNCIL, "meets_at": format_days_ahead(0.001), "nomination_ids": nominations}
     path = f"/sittings/{await province.post_act_ok(SECRETARY, '/sittings', calling)}"
@@ -293,7 +293,7 @@ def read_print(pdf: bytes) -> tuple[str, list[str], str]:
     """Read the signer, the honoured units and the total prize from a decision's printed text."""
     text = text_of(pdf)
     (signer,) = (name for name, _ in PEOPLE.values() if name in text)
-    total = max(re.findall(r"(\d[\d.]*) đồng", text), key=lambda one: int(one.replace(".", "")))
+    total = max(re.findall(r"(\d[\d.]*) đồng", text), key=lambda amount: int(amount.replace(".", "")))
     return signer, units_in(text), total
 
 
@@ -302,7 +302,16 @@ def read_sealed(pdf: bytes, keys: dict[str, IssuedCertificate]) -> Paper:
     fields = PdfReader(BytesIO(pdf)).get_fields() or {}
     day, month, year = map(int, re.findall(r"\d+", fields[DATE]["/V"]))
     signatures = tuple(key.fingerprint for key in keys.values())
-    return Paper(pdf, fields[NUMBER]["/V"], date(year, month, day), *read_print(pdf), signatures)
+    signer, units, total = read_print(pdf)
+    return Paper(
+        file=pdf,
+        number=fields[NUMBER]["/V"],
+        day=date(year, month, day),
+        signer=signer,
+        units=units,
+        total=total,
+        signatures=signatures,
+    )
 
 
 def read_words(page: httpx.Response) -> str:
@@ -320,11 +329,13 @@ async def check_verification_matches_paper(province: Province, decision: str, pa
     by_file = (await verify_file(province, f"{API}/verify", paper.file)).json()
     assert by_file["stage"] == "issued"
     signatures = by_file["examination"]["signatures"]
-    assert [(one["fingerprint"], one["fault"]) for one in signatures] == [(one, "") for one in paper.signatures]
-    for found in (await province.api.get(API + url)).json(), by_file["standing"]:
-        assert (found["number"], found["dated_on"]) == (paper.number, str(paper.day))
-        assert (found["signer_name"], found["recipients"]) == (paper.signer, paper.units)
-        assert found["sha256"] == sha256(paper.file).hexdigest()
+    assert [(signature["fingerprint"], signature["fault"]) for signature in signatures] == [
+        (fingerprint, "") for fingerprint in paper.signatures
+    ]
+    for standing in (await province.api.get(API + url)).json(), by_file["standing"]:
+        assert (standing["number"], standing["dated_on"]) == (paper.number, str(paper.day))
+        assert (standing["signer_name"], standing["recipients"]) == (paper.signer, paper.units)
+        assert standing["sha256"] == sha256(paper.file).hexdigest()
     for page in await province.api.get(url), await verify_file(province, "/verify", paper.file):
         text = read_words(page)
         assert "do tỉnh ban hành và còn hiệu lực" in text  # "issued by the province and in force"
@@ -444,13 +455,13 @@ async def test_signed_on_paper_with_a_withdrawal_between_print_and_entry(provinc
     clerk = await province.person(CLERK)
 
     async def sign_by_hand(printed: bytes) -> Json:
-        uploads = [await clerk.upload("trang.jpg", "paper_original", one) for one in photograph(printed)]
-        return {"number": 41, "signed_on": str(today()), "photos": [one.json() for one in uploads]}
+        uploads = [await clerk.upload("trang.jpg", "paper_original", photo) for photo in photograph(printed)]
+        return {"number": 41, "signed_on": str(today()), "photos": [upload.json() for upload in uploads]}
 
     first_print = await province.download(CLERK, f"{decision}/drawn/printed_draft")
     assert read_print(first_print)[1] == ["Sở Y tế", "Sở Xây dựng"]
     recipients = (await province.read(CLERK, decision))["recipients"]
-    (leaving,) = (one["nomination_id"] for one in recipients if one["unit_id"] == "so-xay-dung")
+    (leaving,) = (recipient["nomination_id"] for recipient in recipients if recipient["unit_id"] == "so-xay-dung")
     await province.post_act_ok("so-xay-dung", f"/nominations/{leaving}/withdrawal", {"reason": "Xin rút."})
     refusal = await province.post_act(CLERK, f"{decision}/paper-original", await sign_by_hand(first_print))
     assert read_problem(refusal) == (409, "draft_changed")

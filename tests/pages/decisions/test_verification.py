@@ -73,7 +73,7 @@ async def test_a_form_without_a_file_says_what_is_missing(visitor):
 
 async def test_what_was_published_is_listed_and_nothing_else(visitor):
     listed = (await visitor.get(f"{API}/published")).json()["items"]
-    assert [one["code"] for one in listed] == [ISSUED]
+    assert [decision["code"] for decision in listed] == [ISSUED]
     page = await open_page(visitor, "/published")
     assert f"/verify/{ISSUED}" in page.links
     assert (await visitor.get(f"{API}/published/{DRAFT}/paper")).status_code == 404

@@ -18,11 +18,11 @@ from suyton.domain.nomination.incidents import (
 from suyton.wording import LANGUAGES, Wording
 
 CODES = (
-    *(("cause", one) for one in HoldCause),
-    *(("conclusion", one) for one in HoldConclusion),
-    *(("ground", one) for one in (*RefusalGround, *CancellationGround)),
-    *(("answer", one) for one in AgencyAnswer),
-    *(("outcome", one) for one in Outcome),
+    *(("cause", cause) for cause in HoldCause),
+    *(("conclusion", conclusion) for conclusion in HoldConclusion),
+    *(("ground", ground) for ground in (*RefusalGround, *CancellationGround)),
+    *(("answer", answer) for answer in AgencyAnswer),
+    *(("outcome", outcome) for outcome in Outcome),
 )
 
 
@@ -31,7 +31,8 @@ CODES = (
 def test_a_code_in_the_audit_log_is_displayed_in_words(name, code, language):
     words: Any = PageFormatter()
     words.container = SimpleNamespace(wording=Wording.load())
-    words.language, words.now = language, datetime.now(UTC)
+    words.language = language
+    words.now = datetime.now(UTC)
     words.name_lookup = SimpleNamespace(names_by_account_id={}, get_unit_name=str)
     assert words.format_audit_fact_value(name, code.value) != code.value
 

@@ -82,7 +82,9 @@ async def test_both_sort_orders_give_the_same_rows(visitor):
 async def test_the_entries_of_the_page_are_exported_as_csv_and_xlsx(visitor):
     await sign_in(visitor, "kiem-toan")
     params = {"unit_id": "ban-dan-toc", "year": "2023", "act": "signed"}
-    who, act, case = "Vi Thị Hoài An", "Ký văn bản", "Quyết định 01/QĐ-UBND"  # "Signed"
+    who = "Vi Thị Hoài An"
+    act = "Ký văn bản"  # "Signed"
+    case = "Quyết định 01/QĐ-UBND"
     page = await open_page(visitor, "/history", params)
     assert re.search(f"{who} thay mặt .* {act}{case}", page.words)  # "on behalf of"
     assert " 1 việc, " in page.words  # "1 act"
@@ -109,8 +111,8 @@ async def test_a_decision_is_found_by_its_printed_number(visitor):
     assert url["chain"][0].startswith("decision:")
     assert "Vi Thị Hoài An" in page
     for typed in ("Số: 01/QĐ-UBND", "quyết định số 01/qd-ubnd"):  # "No.: 01", "decision no. 01"
-        found = await visitor.get("/search", params={"q": typed})
-        assert found.headers["location"] == f"/decisions/{url['chain'][0].partition(':')[2]}"
+        response = await visitor.get("/search", params={"q": typed})
+        assert response.headers["location"] == f"/decisions/{url['chain'][0].partition(':')[2]}"
 
 
 @pytest.mark.parametrize(
@@ -190,7 +192,10 @@ async def test_asking_who_got_the_most_counts_joined_records_together_and_each_a
     people_office.import_facts(Honour(MERIT, 2017), Honour(MERIT, 2018), name="Vũ Văn Cường")
     records = populated.database.subject_records
     first, second = (
-        one.id for unit in ("so-y-te", "ban-dan-toc") for one in records.subjects_of(unit) if one.name == NAME
+        subject.id
+        for unit in ("so-y-te", "ban-dan-toc")
+        for subject in records.subjects_of(unit)
+        if subject.name == NAME
     )
     people_office.join(first, second)
     await sign_in(visitor, "kiem-toan")
@@ -247,10 +252,10 @@ async def test_the_answer_names_the_act_that_the_question_asks_about(visitor, qu
 async def test_a_year_among_the_decisions_is_the_award_year(visitor, populated):
     await sign_in(visitor, "kiem-toan")
     drafted_in = populated.database.case_queries.get_decision("d-0").dated_on.year
-    found = [
-        "/decisions/d-0" in (await open_page(visitor, f"/decisions?year={one}")).links for one in (2023, drafted_in)
+    is_listed = [
+        "/decisions/d-0" in (await open_page(visitor, f"/decisions?year={year}")).links for year in (2023, drafted_in)
     ]
-    assert found == [True, False]
+    assert is_listed == [True, False]
 
 
 async def test_nobody_is_named_as_having_refused_what_a_vote_decided(visitor):

@@ -88,28 +88,36 @@ def find_link(response, words):
 )
 async def test_a_search_lists_its_unused_words_above_the_results(visitor, text, path, filters, unused):
     await sign_in(visitor, "kiem-toan")
-    found = await search_history(visitor, text)
-    assert (found.url.path, read_filters(found), read_unused_words(found)) == (path, dict(parse_qsl(filters)), unused)
+    response = await search_history(visitor, text)
+    assert (response.url.path, read_filters(response), read_unused_words(response)) == (
+        path,
+        dict(parse_qsl(filters)),
+        unused,
+    )
 
 
 async def test_results_for_an_unknown_nominee_do_not_read_as_an_answer(visitor):
     await sign_in(visitor, "kiem-toan")
     assert 'class="answer"' in (await search_history(visitor, "Ai ký năm 2023?")).text  # "Who signed in 2023?"
     # In English: "Who signed for Nguyễn Văn Bình in 2023?"
-    found = await search_history(visitor, "Ai ký cho Nguyễn Văn Bình năm 2023?")
-    assert 'class="answer"' not in found.text
+    response = await search_history(visitor, "Ai ký cho Nguyễn Văn Bình năm 2023?")
+    assert 'class="answer"' not in response.text
     assert 'class="card"' not in (await search_history(visitor, "Who approved the Department of Health?")).text
-    assert "Quyết định 01/QĐ-UBND" in found.text
-    assert find_link(found, "Tìm “Nguyễn Văn Bình").startswith("/search?q=")
+    assert "Quyết định 01/QĐ-UBND" in response.text
+    assert find_link(response, "Tìm “Nguyễn Văn Bình").startswith("/search?q=")
 
 
 async def test_the_awards_of_a_period_are_counted_by_the_day_of_their_decision(visitor, populated):
     day = to_local_date(populated.database.case_queries.get_nomination(AWARDED).decided_at)
     await sign_in(visitor, "kiem-toan")
-    found = [
-        (await search_history(visitor, f"How many awards on {one:%d/%m/%Y}?")) for one in (day, day - timedelta(days=1))
+    responses = [
+        (await search_history(visitor, f"How many awards on {asked_day:%d/%m/%Y}?"))
+        for asked_day in (day, day - timedelta(days=1))
     ]
-    assert [(one.url.path, AWARDED in one.text) for one in found] == [("/nominations", True), ("/nominations", False)]
+    assert [(response.url.path, AWARDED in response.text) for response in responses] == [
+        ("/nominations", True),
+        ("/nominations", False),
+    ]
 
 
 async def test_asking_who_was_awarded_gives_the_recipients_and_not_the_signer(visitor):
@@ -136,9 +144,9 @@ async def test_the_statistics_do_not_take_the_search_for_a_filter(visitor):
 async def test_each_filter_of_a_search_can_be_removed(visitor):
     await sign_in(visitor, "kiem-toan")
     # In English: "Who signed for Ethnic Affairs from … to … xyz"
-    found = await search_history(visitor, "Ai ký cho Ban Dân tộc từ 1/3/2023 đến 31/5/2023 xyz")
+    response = await search_history(visitor, "Ai ký cho Ban Dân tộc từ 1/3/2023 đến 31/5/2023 xyz")
     remaining = [
-        set(dict(parse_qsl(find_link(found, words).partition("?")[2])))
+        set(dict(parse_qsl(find_link(response, words).partition("?")[2])))
         for words in ("Đơn vị: Ban Dân tộc", "Việc: Ký", "01/03/2023 – 31/05/2023")  # "Unit: Ethnic Affairs"
     ]
     assert remaining == [{"about", "since", "until"}, {"unit_id", "since", "until"}, {"unit_id", "about"}]
@@ -160,10 +168,10 @@ async def test_a_recent_period_is_the_same_filter_in_both_languages_and_by_one_c
 async def test_a_year_without_signatures_lists_none_and_links_to_the_award_year(visitor):
     await sign_in(visitor, "kiem-toan")
     # In English: "Who signed from 1/1/2023 to 31/12/2023?"
-    found = await search_history(visitor, "Ai ký từ 1/1/2023 đến 31/12/2023?")
-    assert "Quyết định 01/QĐ-UBND" not in found.text
+    response = await search_history(visitor, "Ai ký từ 1/1/2023 đến 31/12/2023?")
+    assert "Quyết định 01/QĐ-UBND" not in response.text
     # In English: "See the cases for the year 2023"
-    assert "Quyết định 01/QĐ-UBND" in (await visitor.get(find_link(found, "Xem hồ sơ xét cho năm 2023"))).text
+    assert "Quyết định 01/QĐ-UBND" in (await visitor.get(find_link(response, "Xem hồ sơ xét cho năm 2023"))).text
 
 
 @pytest.mark.parametrize(
@@ -180,11 +188,11 @@ async def test_a_year_without_signatures_lists_none_and_links_to_the_award_year(
 )
 async def test_a_negated_question_is_declined_and_offers_two_alternative_searches(visitor, text, negated, opposite):
     await sign_in(visitor, "kiem-toan")
-    found = await search_history(visitor, text)
-    assert f"không tìm được theo “{negated}”" in found.text  # "cannot search by"
-    assert "<table" not in found.text
+    response = await search_history(visitor, text)
+    assert f"không tìm được theo “{negated}”" in response.text  # "cannot search by"
+    assert "<table" not in response.text
     # In English: "Search for the opposite", "See the cases"
-    assert (find_link(found, "Tìm điều ngược lại"), find_link(found, "Xem các hồ sơ")) == (
+    assert (find_link(response, "Tìm điều ngược lại"), find_link(response, "Xem các hồ sơ")) == (
         opposite,
         "/nominations?year=2023",
     )
@@ -197,37 +205,37 @@ async def test_a_negated_question_is_declined_and_offers_two_alternative_searche
 )
 async def test_a_why_question_leads_to_the_explanation_of_the_named_case(visitor, text):
     await sign_in(visitor, "kiem-toan")
-    found = await search_history(visitor, text)
-    case = find_link(found, "Sở Y tế: ?\\w+")
+    response = await search_history(visitor, text)
+    case = find_link(response, "Sở Y tế: ?\\w+")
     explanation = re.search(r'id="why">.*?<li>(.*?)</li>', (await visitor.get(f"{case}/history")).text, re.S)[1]
-    assert explanation in found.text
+    assert explanation in response.text
     assert explanation not in (await search_history(visitor, "Sở Y tế 2023")).text
-    assert read_unused_words(found) == []
+    assert read_unused_words(response) == []
 
 
 # In English: "What did Vi Thị Hoài An do?"
 @pytest.mark.parametrize("text", ["What did Vi Thị Hoài An sign?", "Vi Thị Hoài An đã làm gì?"])
 async def test_an_official_is_found_by_name_under_all_their_accounts(visitor, text):
     await sign_in(visitor, "kiem-toan")
-    found = await search_history(visitor, text)
-    assert (read_filters(found)["person"], read_unused_words(found)) == ("Vi Thị Hoài An", [])
-    assert "Quyết định 01/QĐ-UBND" in found.text
-    assert "Đặng Thu Trà" not in found.text.partition("<table")[2]
+    response = await search_history(visitor, text)
+    assert (read_filters(response)["person"], read_unused_words(response)) == ("Vi Thị Hoài An", [])
+    assert "Quyết định 01/QĐ-UBND" in response.text
+    assert "Đặng Thu Trà" not in response.text.partition("<table")[2]
 
 
 async def test_unused_words_suggest_the_kind_of_entry_that_has_them(visitor):
     await sign_in(visitor, "kiem-toan")
-    found = await search_history(visitor, "Which nominations were rejected by the council?")
+    response = await search_history(visitor, "Which nominations were rejected by the council?")
     # In English: "Not recommended by the council"
-    narrowed = await visitor.get(find_link(found, "Hội đồng không đề nghị khen thưởng"))
+    narrowed = await visitor.get(find_link(response, "Hội đồng không đề nghị khen thưởng"))
     assert read_filters(narrowed) == {"act": "refused", "tag": "council:nomination:not_recommended"}
 
 
 async def test_the_question_parameter_of_an_older_url_runs_a_search(visitor):
     await sign_in(visitor, "kiem-toan")
     # In English: "Who signed hastily?"
-    found = await visitor.get("/history", params={"question": "Ai ký vội?"}, follow_redirects=True)
-    assert (read_filters(found), read_unused_words(found)) == ({"act": "signed"}, ["vội"])  # "hastily"
+    response = await visitor.get("/history", params={"question": "Ai ký vội?"}, follow_redirects=True)
+    assert (read_filters(response), read_unused_words(response)) == ({"act": "signed"}, ["vội"])  # "hastily"
 
 
 @pytest.mark.parametrize(
@@ -241,9 +249,9 @@ async def test_the_question_parameter_of_an_older_url_runs_a_search(visitor):
 )
 async def test_a_partly_understood_search_gets_the_matching_exceptions_and_no_summary(visitor, text, url):
     await sign_in(visitor, "kiem-toan")
-    found = await search_history(visitor, text)
-    assert 'class="card"' not in found.text
-    assert url in read_page(found.text).links, read_unused_words(found)
+    response = await search_history(visitor, text)
+    assert 'class="card"' not in response.text
+    assert url in read_page(response.text).links, read_unused_words(response)
 
     await sign_in(visitor, "so-y-te")
     assert "/exceptions" not in (await search_history(visitor, text)).text

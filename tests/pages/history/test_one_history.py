@@ -29,24 +29,24 @@ CLERK = "Triệu Thị Nga"
 async def read_steps(visitor, login, url):
     await sign_in(visitor, login)
     timeline = (await visitor.get(url)).text.partition('<ol class="timeline">')[2].partition("</ol>")[0]
-    return [read_page(f"<li{one}").words for one in timeline.split("<li")[1:]]
+    return [read_page(f"<li{step_html}").words for step_html in timeline.split("<li")[1:]]
 
 
 async def test_the_signature_and_the_seal_are_two_steps(visitor, populated):
     chain = populated.database.case_queries.list_chain_entries("decision:d-0")
-    at = {one.entry.tag: one.entry.at for one in chain}
+    at = {line.entry.tag: line.entry.at for line in chain}
     issued_at = at["clerk:decision:issued"]
     signed_at = issued_at - timedelta(minutes=8)
     with open_without_audit_triggers(populated.database) as connection:
         connection.execute(update(EntryRow).filter_by(tag="signer:decision:signed").values(at=signed_at))
     for login in ("kiem-toan", "ban-dan-toc"):
         steps = await read_steps(visitor, login, AWARDED)
-        (signed,) = (one for one in steps if SIGNER in one)
+        (signed,) = (step for step in steps if SIGNER in step)
         assert f"{signed_at.astimezone(HANOI):%H:%M}" in signed
         assert any(
             # In English: "issued"
-            CLERK in one and "ban hành" in one and f"{issued_at.astimezone(HANOI):%H:%M}" in one
-            for one in steps
+            CLERK in step and "ban hành" in step and f"{issued_at.astimezone(HANOI):%H:%M}" in step
+            for step in steps
         )
 
 
@@ -64,18 +64,18 @@ async def test_a_confirmation_is_named_only_to_those_who_may_read_the_record(vis
         records.confirm("so-van-hoa", name, officer, f"confirm-{name}", now)
     for login in ("kiem-toan", "so-van-hoa"):
         # In English: "confirmed"
-        (confirmed,) = (one for one in await read_steps(visitor, login, IN_APPRAISAL) if "xác nhận" in one)
+        (confirmed,) = (step for step in await read_steps(visitor, login, IN_APPRAISAL) if "xác nhận" in step)
         assert officer.name in confirmed
         assert "2023: nội bộ đoàn kết" in confirmed  # "2023: internal unity"
     others = await read_steps(visitor, "so-y-te", IN_APPRAISAL)
     assert others
-    assert not any("xác nhận" in one for one in others)
+    assert not any("xác nhận" in step for step in others)
 
 
 async def test_a_unit_sees_no_step_of_a_decision_that_is_not_issued(visitor):
     steps = await read_steps(visitor, "so-giao-duc", f"/nominations/2023.vhxh.so-giao-duc.{MERIT}/history")
     assert steps
-    assert not any(SIGNER in one for one in steps)
+    assert not any(SIGNER in step for step in steps)
 
 
 async def test_the_audit_log_has_one_row_for_the_votes_of_a_ballot_unless_votes_are_asked_for(visitor):

@@ -59,9 +59,9 @@ async def test_a_list_of_a_past_day_names_its_day_and_offers_no_act(visitor, the
 
 async def test_a_figure_of_a_day_opens_the_list_of_that_day(visitor, then):
     page = await open_as(visitor, "kiem-toan", f"/statistics?on={then}")
-    behind = [one for one in page.links if one.startswith("/nominations?")]
+    behind = [link for link in page.links if link.startswith("/nominations?")]
     assert behind
-    assert [one for one in behind if f"on={then}" not in one] == []
+    assert [link for link in behind if f"on={then}" not in link] == []
 
 
 async def test_a_case_on_a_past_day_shows_its_stages_and_history_and_offers_no_act(visitor, then, before):
@@ -82,7 +82,7 @@ async def test_api_clients_query_a_past_day_with_their_visibility_of_today(visit
     url = "/api/v1/nominations"
     every = (await visitor.get(url)).json()["items"]
     past = (await visitor.get(url, params={"on": then})).json()["items"]
-    assert {one["id"]: one["stage"] for one in past} == {one["id"]: one["stage"] for one in every}
+    assert {case["id"]: case["stage"] for case in past} == {case["id"]: case["stage"] for case in every}
     assert (await visitor.get(url, params={"on": before})).json()["items"] == []
     assert (await visitor.get(url, params={"on": "hôm qua"})).status_code == 422  # "yesterday"
     await sign_in(visitor, "so-tai-chinh")
@@ -112,7 +112,7 @@ async def test_a_round_a_sitting_and_a_decision_on_a_past_day_omit_later_events(
         assert (await visitor.get(url, params={"on": before})).status_code == 404
     for collection in ("sittings", "decisions"):
         listed = await open_page(visitor, f"/{collection}?on={then}")
-        assert [one for one in listed.links if one.startswith(f"/{collection}/") and then not in one] == []
+        assert [link for link in listed.links if link.startswith(f"/{collection}/") and then not in link] == []
     answer = await visitor.get("/api/v1/decisions/d-1", params={"on": then})
     assert answer.json()["stage"] == "in_signing"
 
@@ -142,8 +142,8 @@ async def test_a_letter_on_a_past_day_does_not_show_the_answer_that_came_since(v
 
 async def test_a_unit_sees_only_the_decisions_that_were_issued_by_that_day(visitor, populated, then):
     await sign_in(visitor, "so-tai-chinh")
-    every = (await visitor.get("/api/v1/decisions", params={"on": then})).json()["items"]
-    assert {one["stage"] for one in every} == {"issued"}
+    decisions = (await visitor.get("/api/v1/decisions", params={"on": then})).json()["items"]
+    assert {decision["stage"] for decision in decisions} == {"issued"}
     assert (await visitor.get(f"/decisions/d-1?on={then}")).status_code == 404
 
 

@@ -55,9 +55,9 @@ def test_only_suyton_serve_declares_a_demonstration_and_only_for_its_own_provinc
     }
     assert declaring == {"suyton/cli/serve.py"}
     assert describe_demonstration("", "", populated.database) is None
-    assert {describe_demonstration(one, "", populated.database).password for one in DEMO_PROVINCE_FILES} == {
-        keys.PASSWORD
-    }
+    assert {
+        describe_demonstration(province_id, "", populated.database).password for province_id in DEMO_PROVINCE_FILES
+    } == {keys.PASSWORD}
 
 
 @pytest.mark.usefixtures("demonstration")
@@ -67,8 +67,8 @@ async def test_each_button_of_the_front_page_signs_in_as_its_role(visitor):
     assert "Ký" in page.words.partition("Phó Chủ tịch")[2]  # "Sign", "Vice-Chairman"
     # In English: "propose an award of … for a unit"
     assert re.search(r"đề nghị khen thưởng năm \d{4} cho một đơn vị", page.words), "the tour names its own year"
-    buttons = [one for one in page.forms if one.action == "/sign-in"]
-    assert len({one.value("login") for one in buttons}) == 8
+    buttons = [form for form in page.forms if form.action == "/sign-in"]
+    assert len({button.value("login") for button in buttons}) == 8
     for button in buttons:
         answer = await visitor.post("/sign-in", data=button.given, follow_redirects=True)
         assert (answer.status_code, answer.url.path) == (200, "/tasks")

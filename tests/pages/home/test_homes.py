@@ -51,9 +51,9 @@ async def test_the_queue_is_filtered_by_its_url_and_shows_the_selected_case(visi
     whole = (await open_as(visitor, "so-noi-vu", "/tasks")).words
     assert "Xác nhận thông tin" in whole  # "Confirm a fact"
     narrowed = f"/tasks?act=pass_appraisal&case=nomination:{IN_APPRAISAL}"
-    one = (await open_page(visitor, narrowed)).words
-    side_panel = one[one.rindex("Đang chờ") :]  # "Waiting"
-    assert "Sở Văn hóa" in one
+    narrowed_words = (await open_page(visitor, narrowed)).words
+    side_panel = narrowed_words[narrowed_words.rindex("Đang chờ") :]  # "Waiting"
+    assert "Sở Văn hóa" in narrowed_words
     assert "1 giấy tờ" in side_panel  # "1 paper"
     assert len(re.findall("Chọn Sở", (await visitor.get("/tasks?act=pass_appraisal")).text)) == 1
 
@@ -82,7 +82,7 @@ async def test_a_renamed_units_cases_are_found_by_every_name(registrar, tmp_path
 async def test_choices_stand_in_the_order_of_the_alphabet(visitor):
     await sign_in(visitor, "so-noi-vu")
     blocs = re.findall(r"Khối thi đua ([^<\n]+)", (await visitor.get("/nominations")).text)
-    choices = [one.strip() for one in blocs if one.strip()]
+    choices = [name.strip() for name in blocs if name.strip()]
     # In English: "Economy", "Internal affairs", "Culture and society"
     assert choices == ["Kinh tế", "Nội chính", "Văn hóa - Xã hội"]
 
@@ -100,9 +100,9 @@ async def test_a_file_holds_exactly_what_the_list_shows(visitor):
 async def test_a_units_search_finds_no_hidden_case(visitor):
     await sign_in(visitor, "so-cong-thuong")
     assert "Ban Dân tộc" not in (await visitor.get("/nominations.csv")).text
-    found = (await open_page(visitor, "/search?q=ban+dan+toc")).words
-    assert "Đề nghị 3" not in found  # "Nominations 3"
-    assert "Đơn vị 1" in found  # "Units 1"
+    words = (await open_page(visitor, "/search?q=ban+dan+toc")).words
+    assert "Đề nghị 3" not in words  # "Nominations 3"
+    assert "Đơn vị 1" in words  # "Units 1"
 
 
 async def test_searching_for_a_decisions_number_opens_that_decision(visitor):
@@ -123,7 +123,7 @@ async def test_a_mistyped_url_offers_the_existing_pages(visitor):
 async def test_a_page_is_bookmarked_under_a_name_with_a_count_and_dropped_again(visitor):
     await sign_in(visitor, "kiem-toan")
     url = "/nominations?only=open&award_id=provincial_emulation_flag"
-    form = next(one for one in (await open_page(visitor, url)).forms if one.action == "/links")
+    form = next(form for form in (await open_page(visitor, url)).forms if form.action == "/links")
     sent = {name: form.value(name) for name in ("csrf", "key", "address")}
     assert "Lưu trang này" not in (await visitor.get(url)).text.partition('<details class="me">')[0]  # "Save this page"
     saved = await visitor.post("/links", data={**sent, "name": "Cờ đang xét"})  # "Flags under review"
@@ -175,24 +175,24 @@ async def test_a_case_that_waits_for_an_agency_is_no_task_of_the_standing_body(v
     assert "Chờ Sở Công Thương cho ý kiến" in page  # "Waiting for the opinion of Industry and Trade"
     assert "Mở việc gấp nhất" not in page  # "Open the most urgent task"
     tasks = (await visitor.get("/api/v1/tasks")).json()["items"]
-    assert [one["awaits"] for one in tasks if one["awaits"]] == [["so-cong-thuong"]]
+    assert [task["awaits"] for task in tasks if task["awaits"]] == [["so-cong-thuong"]]
     assert tasks[-1]["subject"] == case.chain
 
 
 async def test_the_secretary_sees_a_coming_sitting_but_gets_its_task_only_on_its_day(visitor, registrar):
     queries = registrar.database.case_queries
     secretary = registrar.actor("thu-ky")
-    sitting = next(one for one in queries.list_open_sittings(EVERYTHING) if one.stage == "convened")
+    sitting = next(sitting for sitting in queries.list_open_sittings(EVERYTHING) if sitting.stage == "convened")
     for days_before, has_task in ((2, False), (0, True)):
         tasks = queries.list_user_tasks(secretary, sitting.meets_at - timedelta(days=days_before))
-        assert (sitting.chain in {one.subject for one in tasks}) is has_task
+        assert (sitting.chain in {task.subject for task in tasks}) is has_task
     assert f"/sittings/{sitting.id}" in (await open_as(visitor, "thu-ky", "/tasks")).links
 
 
 async def test_the_standing_body_is_led_to_a_bloc_that_has_no_members_for_the_year(visitor):
     for login, count in (("so-noi-vu", 1), ("thu-ky", 0)):
         links = (await open_as(visitor, login, "/tasks")).links
-        found = [one for one in links if re.fullmatch(r"/blocs/vhxh\?year=\d{4}#rotate_bloc", one)]
-        assert len(found) == count
-        for url in found:
+        rotation_urls = [link for link in links if re.fullmatch(r"/blocs/vhxh\?year=\d{4}#rotate_bloc", link)]
+        assert len(rotation_urls) == count
+        for url in rotation_urls:
             assert (await open_page(visitor, url)).form("rotate_bloc").value("year") in url

@@ -29,10 +29,13 @@ async def test_swagger_ui_lists_the_ordinary_route_first_and_then_every_operatio
     route, every = [(await client_without_temporal.get(f"/docs/{name}.json")).json() for name in ("route", "all")]
     validate(route)
     shown = [
-        [one["operationId"] for one in list_operations(route) if tag["name"] in one["tags"]] for tag in route["tags"]
+        [operation["operationId"] for operation in list_operations(route) if tag["name"] in operation["tags"]]
+        for tag in route["tags"]
     ]
     assert shown == [[step.operation_id for step in steps] for steps in ROUTE_SECTIONS.values()]
-    assert {"nominations-list", "nominations-overview", "events-list"} <= {one for some in shown for one in some}
+    assert {"nominations-list", "nominations-overview", "events-list"} <= {
+        operation_id for section in shown for operation_id in section
+    }
     published = (await client_without_temporal.get("/openapi.json", follow_redirects=True)).json()
     assert every["paths"].keys() == published["paths"].keys()
     assert TOKEN_PATH not in json.dumps(published), "the published document must stay as it is"
@@ -40,7 +43,7 @@ async def test_swagger_ui_lists_the_ordinary_route_first_and_then_every_operatio
 
 async def test_every_operation_has_one_of_the_listed_tags_and_no_tag_is_empty(client_without_temporal):
     document = (await client_without_temporal.get("/docs/all.json")).json()
-    used = {tuple(one["tags"]) for one in list_operations(document)}
+    used = {tuple(operation["tags"]) for operation in list_operations(document)}
     assert used == {(tag["name"],) for tag in document["tags"]}
 
 
@@ -55,9 +58,10 @@ async def test_an_older_url_of_the_manual_redirects_to_swagger_ui(client_without
 async def test_each_example_of_the_route_fits_its_schema(client_without_temporal):
     document = (await client_without_temporal.get("/docs/route.json")).json()
     bodies = [
-        one.get("requestBody", {}).get("content", {}).get("application/json", {}) for one in list_operations(document)
+        operation.get("requestBody", {}).get("content", {}).get("application/json", {})
+        for operation in list_operations(document)
     ]
-    with_example = [one for one in bodies if "example" in one]
+    with_example = [body for body in bodies if "example" in body]
     assert len(with_example) > 10
     for body in with_example:
         Draft202012Validator(body["schema"] | {"components": document["components"]}).validate(body["example"])
@@ -65,7 +69,7 @@ async def test_each_example_of_the_route_fits_its_schema(client_without_temporal
 
 async def test_the_page_has_the_strict_content_policy_of_all_others(client_without_temporal):
     docs, other = [
-        (await client_without_temporal.get(one)).headers["content-security-policy"] for one in ("/docs", "/sign-in")
+        (await client_without_temporal.get(url)).headers["content-security-policy"] for url in ("/docs", "/sign-in")
     ]
     assert docs == other
 
@@ -77,7 +81,7 @@ async def test_swagger_uis_sign_in_needs_the_password_and_gives_an_expiring_toke
     tokens = (await client_without_temporal.get(f"{API}/tokens", headers={"Authorization": f"Bearer {token}"})).json()[
         "items"
     ]
-    assert [one["expires_at"] is not None for one in tokens if one["name"] == "Swagger UI"] == [True]
+    assert [token["expires_at"] is not None for token in tokens if token["name"] == "Swagger UI"] == [True]
 
 
 async def open_operation(page, operation_id):
@@ -107,7 +111,7 @@ async def test_a_developer_signs_in_proposes_and_reads_the_summary_without_a_net
         await page.get_by_label("password:").fill("wrong")
         await page.locator(".modal-btn.authorize").first.click()
         await page.get_by_text(Wording.load().format_message("vi", "problem.sign_in_refused")).last.wait_for()
-        problems.remove(next(one for one in problems if "401" in one))
+        problems.remove(next(problem for problem in problems if "401" in problem))
         await page.get_by_label("password:").fill(PASSWORD)
         await page.locator(".modal-btn.authorize").first.click()
         await page.get_by_text("Logout", exact=True).last.wait_for()

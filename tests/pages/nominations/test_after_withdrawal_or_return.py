@@ -39,7 +39,7 @@ async def withdraw(visitor, path):
 
 async def test_a_withdrawal_after_the_blocs_vote_can_be_undone_until_the_bloc_reports(anonymous_client, visitor):
     case = await create_nomination_at(anonymous_client, "in_bloc")
-    unit, other = [await sign_in_client(anonymous_client, one) for one in (UNIT, DEPUTY)]
+    unit, other = [await sign_in_client(anonymous_client, login) for login in (UNIT, DEPUTY)]
     proposal = {"award_id": case["award_id"], "round_id": case["round_id"]}
     other_id = await other.open_case("/nominations", proposal | {"dossier": await other.upload_dossier()})
     await advance_nomination(anonymous_client, case["id"], "acclaimed")
@@ -78,7 +78,7 @@ async def test_the_office_ends_a_returned_dossier_on_its_page(anonymous_client, 
 async def test_each_new_draft_prints_the_citation_that_was_entered_last(anonymous_client, visitor):
     case = await create_nomination_at(anonymous_client, "in_signing")
     standing_body, unit, signer = [
-        await sign_in_client(anonymous_client, one) for one in (STANDING_BODY, UNIT, "chu-tich")
+        await sign_in_client(anonymous_client, login) for login in (STANDING_BODY, UNIT, "chu-tich")
     ]
     path = f"/nominations/{case['id']}"
 
@@ -108,11 +108,11 @@ async def test_each_new_draft_prints_the_citation_that_was_entered_last(anonymou
 
 async def test_the_standing_body_is_notified_when_a_received_dossier_is_withdrawn_and_restored(anonymous_client):
     case = await create_nomination_at(anonymous_client, "in_appraisal")
-    standing_body, unit = [await sign_in_client(anonymous_client, one) for one in (STANDING_BODY, UNIT)]
+    standing_body, unit = [await sign_in_client(anonymous_client, login) for login in (STANDING_BODY, UNIT)]
     await unit.post_act_ok(f"/nominations/{case['id']}/withdrawal", {"reason": "Nhầm"})
     assert (await send_with_retries(unit, f"/nominations/{case['id']}/taking-back", {})).is_success
     notices = await standing_body.read_list("/notices")
-    assert [one["code"] for one in notices[:2]] == ["act_taken_back", "nomination_withdrawn"]
+    assert [notice["code"] for notice in notices[:2]] == ["act_taken_back", "nomination_withdrawn"]
 
 
 async def test_the_review_of_a_hold_says_that_the_case_leaves_its_draft(anonymous_client, visitor):

@@ -30,8 +30,8 @@ LATENCY_SECONDS = 2
 def list_drafts(populated):
     """Start without drafts, and return a function that lists the unit's."""
     drafts = populated.database.form_drafts
-    for one in drafts.list_drafts(UNIT, datetime.now(UTC)):
-        drafts.delete_draft(UNIT, one.place, one.act)
+    for draft in drafts.list_drafts(UNIT, datetime.now(UTC)):
+        drafts.delete_draft(UNIT, draft.place, draft.act)
     return lambda: drafts.list_drafts(UNIT, datetime.now(UTC))
 
 
@@ -54,7 +54,9 @@ async def wait_for_status(page: Page, text: str) -> None:
 
 
 async def choose_files(page: Page, field: str, **contents: bytes) -> None:
-    files = [{"name": f"{name}.pdf", "mimeType": "application/pdf", "buffer": one} for name, one in contents.items()]
+    files = [
+        {"name": f"{name}.pdf", "mimeType": "application/pdf", "buffer": content} for name, content in contents.items()
+    ]
     await page.locator(f'[name="{field}"]').set_input_files(files)  # type: ignore[arg-type]
 
 
@@ -99,7 +101,7 @@ async def test_offline_the_page_says_so_warns_before_leaving_and_saves_later(pag
     await page.context.set_offline(False)
     await wait_for_status(page, "Đã lưu nháp")
     (draft,) = list_drafts()
-    assert (dict(draft.typed)["summary"], [one.name for one in draft.papers]) == ("Bản sau", ["report.pdf"])
+    assert (dict(draft.typed)["summary"], [paper.name for paper in draft.papers]) == ("Bản sau", ["report.pdf"])
 
 
 @pytest.mark.exhaustive
@@ -154,7 +156,7 @@ async def test_files_are_saved_when_chosen_and_a_refused_one_drops_no_other(page
     await choose_files(page, REPORT, second=build_plain_pdf() + b"\n", third=build_plain_pdf() + b"\n\n")
     await page.get_by_label("second.pdf").uncheck()
     await wait_for_status(page, "Đã lưu nháp")
-    assert [one.name for one in list_drafts()[0].papers] == ["first.pdf", "third.pdf"]
+    assert [paper.name for paper in list_drafts()[0].papers] == ["first.pdf", "third.pdf"]
     await page.reload()
     await expect(page.locator("#papers [name=kept]")).to_have_count(2)
 
@@ -165,7 +167,7 @@ async def test_two_forms_without_a_nominee_have_a_draft_each(visitor, list_draft
     forms = {name: (await open_page(visitor, FORM)).form("propose") for name in ("Khoa Nhi", "Khoa Sản")}
     for name, form in forms.items():
         await submit_form(visitor, form, {"subject_name": name, "review": "look"})
-    reopened = [(await open_page(visitor, one.place)).form("propose") for one in list_drafts()]
+    reopened = [(await open_page(visitor, draft.place)).form("propose") for draft in list_drafts()]
     assert {form.value("subject_name") for form in reopened} == set(forms)
 
 
@@ -181,8 +183,8 @@ async def test_a_draft_that_an_earlier_release_saved_without_an_id_is_restored(v
 @pytest.mark.slow
 async def test_a_returned_dossier_keeps_its_good_files_and_refuses_an_older_tab(visitor, populated):
     case = populated.record_proposal(populated.database.case_queries.get_round("2024.vhxh"), "so-y-te", MERIT)
-    asked = tuple(field.removeprefix("paper:") for field in (LETTER, REPORT))
-    populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu số liệu", asked))
+    paper_kinds = tuple(field.removeprefix("paper:") for field in (LETTER, REPORT))
+    populated.record_request(case, ReturnForSupplement(populated.actor("pho-khoi"), "Thiếu số liệu", paper_kinds))
     url = f"/nominations/{case.id}"
     await sign_in(visitor, "so-y-te")
     older, newer = [(await open_page(visitor, url)).form("resubmit") for _ in range(2)]

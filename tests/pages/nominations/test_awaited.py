@@ -44,7 +44,7 @@ OPEN = {
 def cases(populated: Registrar) -> dict[NominationStage, str]:
     """A nomination at each of them."""
     return {
-        **{one.stage: one.id for one in _further(populated)},
+        **{case.stage: case.id for case in _further(populated)},
         _S.IN_BLOC: f"2024.vhxh.ban-dan-toc.{FLAG}",
         _S.IN_BALLOT: f"2024.kinh-te.so-xay-dung.{MERIT}",
         _S.IN_APPRAISAL: f"2023.vhxh.so-van-hoa.{MERIT}",
@@ -58,21 +58,30 @@ def cases(populated: Registrar) -> dict[NominationStage, str]:
 def _further(registrar: Registrar) -> list[Nomination]:
     """Those that the filled province has at no other place."""
     units = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
-    registrar.database.organisation.save_bloc_year(BlocYear("kinh-te", 2023, *units[:2], units))
-    balloting, slated = registrar.put_to_vote("kinh-te", 2023, units[0], [(one, MERIT) for one in units])
+    leader_id, deputy_id = units[:2]
+    registrar.database.organisation.save_bloc_year(
+        BlocYear(
+            bloc_id="kinh-te", year=2023, leader_unit_id=leader_id, deputy_unit_id=deputy_id, member_unit_ids=units
+        )
+    )
+    balloting, slated = registrar.put_to_vote("kinh-te", 2023, units[0], [(unit_id, MERIT) for unit_id in units])
     registrar.cast_bloc_votes(balloting, units)
     registrar.count_bloc_ballot(balloting)
-    acclaimed, another, third = (registrar.record_system_acts(one, _A.ACCLAIM) for one in slated)
+    acclaimed, another, third = (registrar.record_system_acts(case, _A.ACCLAIM) for case in slated)
     appraised = registrar.appraise(registrar.record_system_acts(another, _A.REPORT))
     recommended = registrar.record_system_acts(appraised, _A.PLACE_ON_AGENDA, _A.RECOMMEND)
     awarded = replace(third, stage=_S.AWARDED)
     alone = replace(third, id="alone", route=(Station.UNIT_DECISION,), stage=_S.NEW, revision=0)
     lost = replace(third, id="lost", stage=_S.NOT_ACCLAIMED, revision=0)
-    made = registrar.record_request(lost, Complain(registrar.actor(lost.unit_id), "Kiểm phiếu sai"))
-    asked = replace(third, id="asked", route=(Station.COUNCIL, Station.OPINIONS), stage=_S.IN_COUNCIL, revision=0)
+    case_in_complaint = registrar.record_request(lost, Complain(registrar.actor(lost.unit_id), "Kiểm phiếu sai"))
+    case_needing_opinions = replace(
+        third, id="asked", route=(Station.COUNCIL, Station.OPINIONS), stage=_S.IN_COUNCIL, revision=0
+    )
     return [
-        registrar.record_system_acts(asked, _A.RECOMMEND),
-        registrar.record_request(made, AnswerComplaint(registrar.actor("so-noi-vu"), upheld=True, reason="Đúng")),
+        registrar.record_system_acts(case_needing_opinions, _A.RECOMMEND),
+        registrar.record_request(
+            case_in_complaint, AnswerComplaint(registrar.actor("so-noi-vu"), upheld=True, reason="Đúng")
+        ),
         acclaimed,
         recommended,
         registrar.record_system_acts(awarded, _A.CANCEL),
@@ -90,13 +99,13 @@ async def test_somebody_is_awaited_at_every_stage(visitor, cases, stage):
     where = f"/nominations/{cases[stage]}"
     assert (await auditor.read(where))["stage"] == stage
     awaited = await auditor.read_list(f"{where}/awaited")
-    assert OPEN[stage] in {one["act"] for one in awaited}
+    assert OPEN[stage] in {task["act"] for task in awaited}
 
 
 async def test_only_the_central_bodies_see_who_of_the_council_has_yet_to_vote(visitor, cases):
     path = f"/nominations/{cases[_S.IN_COUNCIL]}/awaited"
     for login in ("so-noi-vu", "thu-ky", "chu-tich", "kiem-toan"):
         awaited = await (await sign_in_client(visitor, login)).read_list(path)
-        assert ("cast", "council_member") in {(one["act"], one["role"]) for one in awaited}, login
+        assert ("cast", "council_member") in {(task["act"], task["role"]) for task in awaited}, login
     proposing_unit = await sign_in_client(visitor, "ban-dan-toc")
     assert await proposing_unit.read_list(path) == []

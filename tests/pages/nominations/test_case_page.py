@@ -44,7 +44,7 @@ async def test_the_unit_reads_why_its_case_was_returned_and_gets_a_link_to_corre
 async def test_each_part_of_a_case_has_its_url(visitor, part, expected):
     page = read_page(await read_html_as(visitor, "kiem-toan", f"{AWARDED}/{part}"))
     assert f"{AWARDED}/{part}" in page.links
-    assert [one for one in expected if one not in page.text] == []
+    assert [text for text in expected if text not in page.text] == []
 
 
 async def test_only_the_central_bodies_read_the_councils_count(visitor):
@@ -65,15 +65,15 @@ async def test_an_uploaded_file_is_shown_as_a_rendered_picture_and_served_only_a
     seen = await visitor.get(f"/papers/{paper.sha256}?page=1")
     assert seen.headers["content-type"] == "image/png"
     assert (await visitor.get(f"/papers/{paper.sha256}?page=2")).status_code == 404
-    given = await visitor.get(f"/papers/{paper.sha256}")
-    assert given.headers["content-disposition"].startswith("attachment")
+    download = await visitor.get(f"/papers/{paper.sha256}")
+    assert download.headers["content-disposition"].startswith("attachment")
     await sign_in(visitor, "so-cong-thuong")
     assert (await visitor.get(f"/papers/{paper.sha256}?page=1")).status_code == 404
 
 
 async def test_a_paper_that_cannot_be_opened_leaves_the_page_whole(visitor):
     page = read_page(await read_html_as(visitor, "so-noi-vu", RETURNED))
-    handed_in = next(one for one in page.links if one.startswith(f"{RETURNED}?paper=abab"))
+    handed_in = next(link for link in page.links if link.startswith(f"{RETURNED}?paper=abab"))
     # In English: "cannot be opened for viewing"
     assert "không mở được để xem" in await read_html_as(visitor, "so-noi-vu", handed_in)
 
@@ -122,7 +122,7 @@ async def test_a_case_page_claims_nothing_that_is_not_recorded(visitor):
     await sign_in(visitor, "so-van-hoa")
     html = (await visitor.get(f"{url}/eligibility")).text
     # In English: "an inspection or a verification"
-    hold = next(one for one in html.split("<li>") if "thanh tra hay xác minh" in one)
+    hold = next(line for line in html.split("<li>") if "thanh tra hay xác minh" in line)
     assert "không ghi nhận" in hold  # "not recorded"
     assert "#i-yes" not in hold
     assert re.search(r"<strong>Thẩm định</strong><span[^>]*>hạn \d", html)  # "Appraisal, due …"

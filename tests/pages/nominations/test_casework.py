@@ -43,14 +43,14 @@ async def colleague(client, admin):
 
 
 async def list_ids(caller, whose):
-    return [one["id"] for one in await caller.read_list("/nominations", officer=whose)]
+    return [case["id"] for case in await caller.read_list("/nominations", officer=whose)]
 
 
 def list_notice_codes(registrar, login):
     notices = registrar.database.case_queries.list_notices(
         registrar.actor(login), registrar.now + timedelta(days=1)
     ).items
-    return [one.code for one in notices if one.code.startswith("dossier_")]
+    return [notice.code for notice in notices if notice.code.startswith("dossier_")]
 
 
 async def test_a_dossier_is_given_taken_over_and_released(registrar, standing_body, colleague):
@@ -67,7 +67,7 @@ async def test_a_dossier_is_given_taken_over_and_released(registrar, standing_bo
     await standing_body.post_act_ok(f"{CASE}/officer-release", {})
     assert CASE_ID in await list_ids(standing_body, "unassigned")
     history = await standing_body.read_list(f"{CASE}/officer/history")
-    assert [one["entry"]["facts"].get("officer") for one in history] == [COLLEAGUE, "so-noi-vu", None]
+    assert [line["entry"]["facts"].get("officer") for line in history] == [COLLEAGUE, "so-noi-vu", None]
     # Stale forms and undo go by the case's own revision and entries.
     assert (await standing_body.read(CASE), await standing_body.read(f"{CASE}/history")) == before
     assert list(registrar.database.case_queries.find_broken_audit_links()) == []

@@ -35,8 +35,8 @@ def propose(registrar, unit, year, summary, *papers):
 
 
 def list_copies(registrar, case):
-    found = registrar.database.duplicate_dossiers.list_possible_copies(case, EVERYTHING)
-    return {(one.case.unit_id, one.case.year, one.has_same_report, one.has_same_summary) for one in found}
+    copies = registrar.database.duplicate_dossiers.list_possible_copies(case, EVERYTHING)
+    return {(copy.case.unit_id, copy.case.year, copy.has_same_report, copy.has_same_summary) for copy in copies}
 
 
 def test_copies_are_found_in_other_units_and_earlier_years(registrar):

@@ -33,8 +33,8 @@ async def test_a_returned_case_shows_its_deadline_and_that_the_review_clock_is_p
 async def test_the_api_returns_the_clause_too(visitor):
     await sign_in(visitor, "so-noi-vu")
     tasks = (await visitor.get("/api/v1/tasks")).json()["items"]
-    appraising = next(one for one in tasks if one["act"] == "pass_appraisal")
+    appraising = next(task for task in tasks if task["act"] == "pass_appraisal")
     assert (appraising["because"], appraising["late"]) == (APPRAISAL, False)
     where = appraising["subject"].partition(":")[2]
     awaited = (await visitor.get(f"/api/v1/nominations/{where}/awaited")).json()["items"]
-    assert [one["because"] for one in awaited] == [APPRAISAL]
+    assert [task["because"] for task in awaited] == [APPRAISAL]

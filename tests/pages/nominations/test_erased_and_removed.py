@@ -27,7 +27,7 @@ async def nominate_person(client, stage, **fields):
 
 
 def make_name():
-    return "".join(chr(ord("a") + ord(one) % 26) for one in make_unique_key()[-8:]).title()
+    return "".join(chr(ord("a") + ord(character) % 26) for character in make_unique_key()[-8:]).title()
 
 
 async def return_dossier(client, case):
@@ -52,7 +52,7 @@ async def returned(anonymous_client, unit):
 
 def identify(case, kind):
     """Return the value by which the form names the dossier's first file of this kind."""
-    return next(f"{kind}:{one['sha256']}" for one in case["dossier"] if one["kind"] == kind)
+    return next(f"{kind}:{paper['sha256']}" for paper in case["dossier"] if paper["kind"] == kind)
 
 
 async def test_fields_that_the_unit_empties_on_the_page_are_empty_on_the_case_and_the_record(
@@ -82,7 +82,7 @@ async def test_a_third_other_document_joins_the_first_two_and_each_can_be_remove
     third = {"paper:other": ("khac-3.pdf", build_plain_pdf("khac 3"), "application/pdf")}
     data = drop_file_fields(form.untouched) | {"remove": identify(await unit.read(returned), "other")}
     assert (await anonymous_client.post(form.action, data=data, files=third)).status_code == 303
-    assert "khac-1.pdf" not in [one["name"] for one in (await unit.read(returned))["dossier"]]
+    assert "khac-1.pdf" not in [paper["name"] for paper in (await unit.read(returned))["dossier"]]
     for tab in ("", "/history"):
         assert "Tệp đã gỡ" in (await open_page(anonymous_client, returned + tab)).words  # "File removed"
     await return_dossier(anonymous_client, await unit.read(returned))

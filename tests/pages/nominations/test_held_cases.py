@@ -15,7 +15,8 @@ pytestmark = pytest.mark.slow
 CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 PAGE = f"/nominations/{CASE}"
 JSON = f"/api/v1/nominations/{CASE}"
-WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"  # "Some matters are being verified"
+WHY = "Đang xác minh một số nội dung"  # "Some matters are being verified"
+NOTE = "Đơn của bà Hoa"
 
 
 async def test_the_unit_reads_the_reason_of_a_hold_but_not_the_denunciation(populated, visitor):
@@ -29,6 +30,6 @@ async def test_the_unit_reads_the_reason_of_a_hold_but_not_the_denunciation(popu
         assert WHY in read_page(pages[0]).text
         assert "Kết luận việc tạm dừng" in read_page(pages[0]).text  # "The hold ended"
         assert "đang thẩm định" not in read_page(pages[0]).text  # "in appraisal"
-        assert all(("tố cáo" in one) is is_central for one in pages)  # "denunciation"
-        for one in answers:
-            assert ('"complaint"' in one.replace('"complaint":', "")) is is_central, one
+        assert all(("tố cáo" in page) is is_central for page in pages)  # "denunciation"
+        for answer in answers:
+            assert ('"complaint"' in answer.replace('"complaint":', "")) is is_central, answer

@@ -58,7 +58,7 @@ async def test_the_case_opens_on_the_new_report_and_counts_no_earlier_version(vi
     # In English: "To add: Achievement report", "Achievement report (new)"
     for text in ("Thiếu số liệu", "Cần bổ sung: Báo cáo thành tích", "Đã thêm số liệu", "Báo cáo thành tích (mới)"):
         assert text in page.words
-    assert f"Giấy tờ {len({one.kind for one in case.dossier})}" in page.words  # "Papers"
+    assert f"Giấy tờ {len({paper.kind for paper in case.dossier})}" in page.words  # "Papers"
     earlier = f"/nominations/{case.id}?paper={files['old'].sha256[:12]}"
     assert earlier in page.links
     assert "The old file" in (await open_as(visitor, "pho-khoi", earlier)).words

@@ -23,7 +23,7 @@ REPORT = f"/api/v1/nominations/{AWARDED}/papers/achievement_report"
 
 async def test_the_report_for_an_award_does_not_list_that_award_as_received(visitor, populated):
     held = populated.database.subject_records.record("ban-dan-toc").honours
-    assert [one.decision_number for one in held] == ["01/QĐ-UBND"]
+    assert [honour.decision_number for honour in held] == ["01/QĐ-UBND"]
     await sign_in(visitor, "kiem-toan")
     rendered = pypdf.PdfReader(io.BytesIO((await visitor.get(REPORT)).content))
     assert "01/QĐ-UBND" not in " ".join(page.extract_text() for page in rendered.pages)
@@ -44,7 +44,7 @@ async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, po
     populated.record_nomination_act(returned, NominationAct.RESUBMIT, sent, dossier=dossier)
     page = await open_as(visitor, "so-noi-vu", f"/nominations/{returned.id}")
     assert sentence in page.text
-    opened = [one for one in page.links if "?paper=" in one]
+    opened = [link for link in page.links if "?paper=" in link]
     assert opened[0].endswith(f"?paper={report.sha256[:12]}")
 
 

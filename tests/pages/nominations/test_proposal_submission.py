@@ -68,7 +68,7 @@ async def test_everything_missing_is_reported_at_once_and_the_proposal_is_review
     person = {"subject_kind": "individual", "ground_id": "person_sudden", "review": "first"}
     refused = read_page((await submit_proposal_form(recording_visitor, form, {**person, "subject_name": ""})).text)
     lacking = {"subject_name", "occupation", "achievement", "summary"}
-    assert {f"#propose-{one}" for one in lacking} <= set(refused.links)
+    assert {f"#propose-{field}" for field in lacking} <= set(refused.links)
 
     person |= {"subject_name": "Hoàng Thị Lan", "occupation": "worker"}
     person |= {"achievement": "Chống lũ", "summary": "Cứu người"}
@@ -135,7 +135,7 @@ async def test_a_persons_yearly_merit_skips_the_blocs_ballot(recording_visitor, 
     await sign_in(recording_visitor, "so-y-te")
     params = {"unit_id": "so-y-te", "award_id": "provincial_certificate_of_merit"}
     in_bloc = await recording_visitor.get("/rounds/2024.vhxh/proposal", params=params)
-    (link,) = [one for one in read_page(in_bloc.text).links if "kind=merit" in one]
+    (link,) = [link for link in read_page(in_bloc.text).links if "kind=merit" in link]
     form = (await open_page(recording_visitor, link)).form("propose")
     person = {"subject_kind": "individual", "occupation": "worker", "summary": "Giỏi"}
     assert (
@@ -158,9 +158,12 @@ async def test_a_namesake_at_another_workplace_is_asked_about(recording_visitor,
     assert recorded.last[2].subject_id == "lan"
 
     typed |= {"address": "Trạm Hai", "birth": "8/3/1985"}
-    asked = await submit_proposal_form(recording_visitor, form, typed)
-    assert (asked.status_code, "Hãy chọn đúng đối tượng" in asked.text) == (422, True)  # "Choose the right nominee"
-    [new_id] = re.findall(r'<option value="(\w+)" *>Đối tượng khác', asked.text)  # "Somebody else"
+    response = await submit_proposal_form(recording_visitor, form, typed)
+    assert (response.status_code, "Hãy chọn đúng đối tượng" in response.text) == (
+        422,
+        True,
+    )  # "Choose the right nominee"
+    [new_id] = re.findall(r'<option value="(\w+)" *>Đối tượng khác', response.text)  # "Somebody else"
     for answer in ("lan", new_id):
         assert (await submit_proposal_form(recording_visitor, form, {**typed, "same_as": answer})).status_code == 303
         sent = recorded.last[2]

@@ -24,14 +24,14 @@ async def test_every_case_explains_itself_on_a_page(visitor, populated, language
     visitor.cookies.set("language", language)
     await sign_in(visitor, "so-noi-vu")
     cases = (await visitor.get("/api/v1/nominations")).json()["items"]
-    assert {one["stage"] for one in cases} > {"returned", "awarded", "in_ballot", "in_signing"}
-    for one in cases:
-        page = await visitor.get(f"/nominations/{one['id']}/history")
-        assert page.status_code == 200, one["id"]
+    assert {case["stage"] for case in cases} > {"returned", "awarded", "in_ballot", "in_signing"}
+    for case in cases:
+        page = await visitor.get(f"/nominations/{case['id']}/history")
+        assert page.status_code == 200, case["id"]
         assert "explanation." not in page.text
-        found = (await visitor.get(f"/api/v1/nominations/{one['id']}/explain")).json()
-        assert found["awaited"] or found["outcome"], one["stage"]
-        assert found["stage"] == NominationStage(one["stage"])
+        explanation = (await visitor.get(f"/api/v1/nominations/{case['id']}/explain")).json()
+        assert explanation["awaited"] or explanation["outcome"], case["stage"]
+        assert explanation["stage"] == NominationStage(case["stage"])
 
 
 async def test_the_unit_reads_why_its_case_is_in_the_bloc(visitor):
@@ -67,7 +67,7 @@ async def test_a_case_names_whose_paper_or_opinion_is_awaited(visitor, populated
     await sign_in(visitor, "so-noi-vu")
     cases = (await visitor.get("/api/v1/nominations")).json()["items"]
     for stage, act in (("in_council", "Cho ý kiến"), ("in_ballot", "Bỏ phiếu")):  # "Give an opinion", "Vote"
-        case = next(one["id"] for one in cases if one["stage"] == stage)
+        case = next(nomination["id"] for nomination in cases if nomination["stage"] == stage)
         page_html = (await visitor.get(f"/nominations/{case}{tail}")).text
         assert f"Việc của họ: {act}" in page_html, stage  # "Their task:"
 

@@ -70,11 +70,11 @@ class Filled:
 def list_actions(url: str, page: PageRead) -> Iterator[Action]:
     """Yield each form's main button, and its buttons that lead to another route."""
     for form in page.forms:
-        buttons = [one for one in form.controls if one.type == "submit" and form.method == "post"]
-        own = [one for one in buttons if "formaction" not in one.attributes]
-        main = [one for one in own if "main" in one.attributes.get("class", "").split()]
-        without_main = [one for one in own if one.name != "review"] or own
-        elsewhere = [one for one in buttons if "formaction" in one.attributes and one.name != "review"]
+        buttons = [control for control in form.controls if control.type == "submit" and form.method == "post"]
+        own_buttons = [button for button in buttons if "formaction" not in button.attributes]
+        main = [button for button in own_buttons if "main" in button.attributes.get("class", "").split()]
+        without_main = [button for button in own_buttons if button.name != "review"] or own_buttons
+        elsewhere = [button for button in buttons if "formaction" in button.attributes and button.name != "review"]
         yield from (Action(url, form, button) for button in (*(main or without_main)[:1], *elsewhere))
 
 
@@ -85,13 +85,13 @@ async def complete(browser: httpx.AsyncClient, action: Action) -> tuple[str, Ent
     for _ in range(MAX_PAGES):
         filled = fill_in(action, answered)
         entered += filled.entered
-        answered |= {one.name for one in action.form.controls if one.type != "hidden"}
+        answered |= {control.name for control in action.form.controls if control.type != "hidden"}
         sends_files = action.form.attributes.get("enctype") == "multipart/form-data"
         answer = await browser.post(action.target, data=filled.data, files=filled.files if sends_files else None)
         if answer.status_code == 303:
             return answer.headers["location"], entered
         offered = list_actions(action.target, read_page(answer.text)) if answer.status_code == 200 else ()
-        following = next((one for one in offered if one.form.attributes.get("id")), None)
+        following = next((next_action for next_action in offered if next_action.form.attributes.get("id")), None)
         if following is None:
             break
         action = following
@@ -103,7 +103,7 @@ async def complete(browser: httpx.AsyncClient, action: Action) -> tuple[str, Ent
 
 async def complete_form(browser: httpx.AsyncClient, url: str, name: str) -> tuple[str, Entered]:
     """Open a page, and complete its first form of this name."""
-    actions = [one for one in list_actions(url, await open_page(browser, url)) if one.name == name]
+    actions = [action for action in list_actions(url, await open_page(browser, url)) if action.name == name]
     assert actions, f"{url} does not offer {name}"
     return await complete(browser, actions[0])
 
@@ -125,19 +125,29 @@ def fill_in(action: Action, answered: frozenset[str] | set[str] = frozenset()) -
                 filled.files.append((name, ("giay-to.pdf", content)))
                 filled.entered.append((name, sha256(content).hexdigest()))
             continue
-        shown = [one.value for one in controls if type_ not in {"checkbox", "radio"} or "checked" in one.attributes]
+        shown = [
+            control.value
+            for control in controls
+            if type_ not in {"checkbox", "radio"} or "checked" in control.attributes
+        ]
         values = shown if answer is KEEP else _enter(answer, controls, shown, position)
         filled.data.setdefault(name, []).extend(values)
         if type_ != "password" and len(_list_options(controls) if type_ == "select" else ()) != 1:
-            new = (one for one in values if one not in {*shown, *YES_OR_NO})
-            filled.entered += [(name, part) for one in new for part in _spell_as_stored(one, type_)]
-    kept = [one for one in filled.entered if not any(fnmatchcase(f"{form_name} {one[0]}", to) for to in NOT_STORED)]
-    return replace(filled, entered=kept)
+            new = (value for value in values if value not in {*shown, *YES_OR_NO})
+            filled.entered += [(name, part) for value in new for part in _spell_as_stored(value, type_)]
+    stored_fields = [
+        field
+        for field in filled.entered
+        if not any(fnmatchcase(f"{form_name} {field[0]}", pattern) for pattern in NOT_STORED)
+    ]
+    return replace(filled, entered=stored_fields)
 
 
 def _find_answer(action: Action, field_name: str) -> Answer | None:
     for forms, answers in ANSWERS.items():
-        if any(fnmatchcase(own, one) for own in (action.name, action.route) for one in forms.split()):
+        if any(
+            fnmatchcase(name, form_pattern) for name in (action.name, action.route) for form_pattern in forms.split()
+        ):
             for pattern, answer in answers.items():
                 if fnmatchcase(field_name, pattern):
                     return answer
@@ -145,7 +155,7 @@ def _find_answer(action: Action, field_name: str) -> Answer | None:
 
 
 def _list_options(controls: list[Control]) -> list[str]:
-    return [value for one in controls for value in one.options or [one.value] if value]
+    return [value for control in controls for value in control.options or [control.value] if value]
 
 
 def _enter(answer: Answer | None, controls: list[Control], shown: list[str], position: int) -> list[str]:
@@ -154,13 +164,17 @@ def _enter(answer: Answer | None, controls: list[Control], shown: list[str], pos
     if answer is None and controls[0].type == "checkbox":
         return options
     if answer is None and controls[0].type in {"radio", "select"}:
-        return [one for one in options if one not in shown][:1] or shown
+        return [option for option in options if option not in shown][:1] or shown
     if answer is None:
-        return [_invent_text(one, position) for one in controls]
-    found = (
-        options[answer] if isinstance(answer, int | slice) else answer(next(_numbers)) if callable(answer) else answer
-    )
-    return [found] if isinstance(found, str) else found
+        return [_invent_text(control, position) for control in controls]
+
+    if isinstance(answer, int | slice):
+        choice = options[answer]
+    elif callable(answer):
+        choice = answer(next(_numbers))
+    else:
+        choice = answer
+    return [choice] if isinstance(choice, str) else choice
 
 
 def _invent_text(control: Control, position: int) -> str:

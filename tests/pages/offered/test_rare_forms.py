@@ -75,7 +75,7 @@ async def test_the_auditor_starts_a_check_from_the_home_page(visitor, monkeypatc
 
 @pytest.mark.completes("/verify", status=200)
 async def test_anybody_checks_a_file(visitor):
-    (form,) = [one for one in (await open_page(visitor, "/verify")).forms if "file" in one.fields]
+    (form,) = [form for form in (await open_page(visitor, "/verify")).forms if "file" in form.fields]
     answer = await visitor.post(form.action, files={"file": ("quyet-dinh.pdf", build_plain_pdf())})
     assert read_page(answer.text).words != (await open_page(visitor, "/verify")).words
 
@@ -172,5 +172,7 @@ async def test_a_downloaded_sheet_is_read_back_into_its_form(visitor):
     form = page.form("read_sheet")
     file = await visitor.get(f"{url}/file")
     answer = await visitor.post(form.action, data=form.untouched, files={"file": ("phieu.xlsx", file.content)})
-    read, shown = (one.form("submit_self_sheet").value("points:I.1") for one in (read_page(answer.text), page))
+    read, shown = (
+        sheet_page.form("submit_self_sheet").value("points:I.1") for sheet_page in (read_page(answer.text), page)
+    )
     assert read == shown != ""

@@ -89,8 +89,8 @@ async def test_a_page_of_suggestions_ends_early_rather_than_judge_a_whole_unit(s
 @pytest.mark.parametrize("award_id", ["", TITLE])
 async def test_the_order_follows_joined_records_cancellations_and_awards_kept_by_name(standing_body, award_id):
     last = {
-        one["subject_id"]: one["last"]
-        for one in await standing_body.read_list("/honours", unit_id=UNIT, award_id=award_id)
+        row["subject_id"]: row["last"]
+        for row in await standing_body.read_list("/honours", unit_id=UNIT, award_id=award_id)
     }
     assert [*last.values()] == sorted(last.values())
     assert [last.get(id_) for id_ in ("p000", "p002", "p003", "p006")] == [None, YEAR - 1, YEAR - 2, YEAR - 1]
@@ -107,7 +107,7 @@ async def test_a_cursor_that_was_not_given_out_is_refused(standing_body, path, c
 
 @pytest.mark.parametrize("path", ["/prospects", "/honours"])
 async def test_a_page_shows_a_hundred_rows_and_leads_to_the_rest(visitor, standing_body, path):
-    listed = [f"/subjects/{one['subject_id']}" for one in await standing_body.read_list(path, unit_id=UNIT)]
+    listed = [f"/subjects/{row['subject_id']}" for row in await standing_body.read_list(path, unit_id=UNIT)]
     await sign_in(visitor, "so-noi-vu")
     first = await open_page(visitor, f"{path}?unit_id={UNIT}")
     (further,) = (link for link in first.links if "cursor=" in link)
@@ -133,4 +133,4 @@ async def test_no_statement_has_a_parameter_for_each_record(populated, standing_
 def test_the_honoured_members_of_a_unit_are_counted_once_each(populated):
     counted = populated.database.subject_records.record(UNIT).member_honours
     # Of 54, one has the title by its name and one lost it; the joined records count as one person.
-    assert {one.year: one.count for one in counted if one.award_id == TITLE}[YEAR - 1] == 52
+    assert {honour.year: honour.count for honour in counted if honour.award_id == TITLE}[YEAR - 1] == 52

@@ -33,7 +33,9 @@ async def test_a_unit_sees_its_declared_facts_and_may_only_declare_more(visitor)
 async def test_the_standing_body_is_offered_forms_to_confirm_and_strike_facts_and_close_a_year(visitor):
     page = await open_as(visitor, "so-noi-vu", RECORD)
     acts = {form.action.removeprefix(RECORD) for form in list_confirm_and_strike_forms(page)}
-    confirmed, declared = "/facts/f-0", "/facts/f-2"  # f-1 is struck, so it has no form
+    # f-1 is struck, so it has no form.
+    confirmed = "/facts/f-0"
+    declared = "/facts/f-2"
     assert acts == {f"{declared}/confirm", f"{declared}/strike", f"{confirmed}/strike"}
     assert f"{RECORD}/closed-years" in {form.action for form in page.forms}
 

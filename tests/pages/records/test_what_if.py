@@ -54,13 +54,13 @@ async def query_api(visitor: httpx.AsyncClient, body: Json) -> httpx.Response:
 
 async def test_a_claim_whose_facts_all_hold_is_eligible_and_names_its_pack_ground_and_papers(visitor, populated):
     before = populated.database.case_queries.count_audit_chains()
-    found = (await query_api(visitor, BODY)).json()
-    assert found["verdict"]["answer"] == "eligible"
-    assert found["pack_id"] == load_rule_packs().select_rulebook_for_year(2024).pack_id
-    assert "2024" in found["chosen_because"]
-    assert [stop["station"] for stop in found["route"]][-1] == "decision"
-    assert "achievement_report" in found["papers"]
-    assert found["cut_off"]["code"].startswith("cut_off")
+    assessment = (await query_api(visitor, BODY)).json()
+    assert assessment["verdict"]["answer"] == "eligible"
+    assert assessment["pack_id"] == load_rule_packs().select_rulebook_for_year(2024).pack_id
+    assert "2024" in assessment["chosen_because"]
+    assert [stop["station"] for stop in assessment["route"]][-1] == "decision"
+    assert "achievement_report" in assessment["papers"]
+    assert assessment["cut_off"]["code"].startswith("cut_off")
     assert populated.database.case_queries.count_audit_chains() == before
 
 
@@ -68,9 +68,9 @@ async def test_a_missing_fact_leaves_the_verdict_open_and_is_named(visitor):
     body = {**BODY, "facts": {**FACTS, "ratings": FACTS["ratings"][:1]}}
     verdict = (await query_api(visitor, body)).json()["verdict"]
     assert verdict["answer"] == "cannot_tell"
-    open_ = [one for one in verdict["findings"] if one["answer"] == "cannot_tell"]
-    assert any("rating:2024" in one["would_change"] for one in open_)
-    assert all(one["source"] for one in verdict["findings"])
+    open_ = [finding for finding in verdict["findings"] if finding["answer"] == "cannot_tell"]
+    assert any("rating:2024" in finding["would_change"] for finding in open_)
+    assert all(finding["source"] for finding in verdict["findings"])
 
 
 async def test_a_contrary_fact_makes_the_claim_ineligible(visitor):
@@ -117,7 +117,7 @@ def read_verdict(page: httpx.Response) -> str:
     """The verdict as its heading says it."""
     heading = page.text.partition('<h2 id="answer">')[2].partition("</h2>")[0]
     language: Language = "en" if '<html lang="en">' in page.text else "vi"
-    return next(one for one in Answer if heading.endswith(WORDING.get_label(language, "answer", one)))
+    return next(answer for answer in Answer if heading.endswith(WORDING.get_label(language, "answer", answer)))
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])

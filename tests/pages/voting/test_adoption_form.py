@@ -59,7 +59,9 @@ async def test_a_refused_grid_keeps_what_was_typed_and_has_each_error_at_its_fie
     page = read_page(answer.text)
     assert (answer.status_code, bool(recorded.last)) == (422, False)
     assert typed.items() <= page.form("adopt_scores").given.items()
-    assert {one for one in page.ids if one.endswith("-wrong")} == {f"adopt_scores-{one}-wrong" for one in wrong}
+    assert {html_id for html_id in page.ids if html_id.endswith("-wrong")} == {
+        f"adopt_scores-{field}-wrong" for field in wrong
+    }
 
 
 async def test_typing_the_standing_points_needs_no_reason(recording_visitor, recorded):
@@ -76,34 +78,34 @@ async def test_typing_the_standing_points_needs_no_reason(recording_visitor, rec
 async def test_the_totals_and_ranks_follow_what_is_typed(recording_visitor):
     form = (await open_as(recording_visitor, LEADER_LOGIN, FORM_URL)).form("adopt_scores")
     typed = form.given | {f"points:{UNIT_WITH_FILLED_SHEET}:I.1": "59", f"points:{UNIT_WITHOUT_SHEET}:I.1": "61"}
-    found = (await recording_visitor.post(f"/rounds/{ROUND_WITH_TABLE}/scores/sum", data=typed)).json()
+    sums = (await recording_visitor.post(f"/rounds/{ROUND_WITH_TABLE}/scores/sum", data=typed)).json()
     assert [
-        found[name]
+        sums[name]
         for name in (
             f"total:{UNIT_WITH_FILLED_SHEET}",
             f"rank:{UNIT_WITH_FILLED_SHEET}",
             f"rank:{UNIT_WITH_CHECKED_SHEET}",
         )
     ] == ["100", "1", "2"]
-    assert found["faults"] == {f"points:{UNIT_WITHOUT_SHEET}:I.1": "Hãy nhập từ 0 đến 60."}  # "Enter 0 to 60."
+    assert sums["faults"] == {f"points:{UNIT_WITHOUT_SHEET}:I.1": "Hãy nhập từ 0 đến 60."}  # "Enter 0 to 60."
 
 
 @pytest.mark.parametrize("points", ["188", "-1"])
 async def test_a_unit_with_an_invalid_cell_has_no_total_and_no_rank(recording_visitor, points):
     form = (await open_as(recording_visitor, LEADER_LOGIN, FORM_URL)).form("adopt_scores")
     cell = f"points:{UNIT_WITH_FILLED_SHEET}:I.2"
-    found = (
+    sums = (
         await recording_visitor.post(f"/rounds/{ROUND_WITH_TABLE}/scores/sum", data=form.given | {cell: points})
     ).json()
     assert [
-        found[name]
+        sums[name]
         for name in (
             f"total:{UNIT_WITH_FILLED_SHEET}",
             f"rank:{UNIT_WITH_FILLED_SHEET}",
             f"rank:{UNIT_WITH_CHECKED_SHEET}",
         )
     ] == ["–", "–", "1"]
-    assert [*found["faults"]] == [cell]
+    assert [*sums["faults"]] == [cell]
 
 
 def test_a_unit_is_told_its_one_reason_once():
@@ -116,4 +118,6 @@ async def test_a_round_without_a_table_ticks_no_table_and_counts_no_differences(
     visitor.cookies.set(LANGUAGE_COOKIE, "en")
     # missing=1 offers the adoption although scores are missing
     words = (await open_page(visitor, "/rounds/2024.vhxh/scores?missing=1")).words
-    assert [one for one in ("Score table", "0 differences", "Adopt the scores") if one in words] == ["Adopt the scores"]
+    assert [text for text in ("Score table", "0 differences", "Adopt the scores") if text in words] == [
+        "Adopt the scores"
+    ]

@@ -24,7 +24,7 @@ HERE = "/rounds/2022.noi-chinh/criteria"
 
 def lines(points, reason=""):
     """Build a sheet's lines from the points on the criteria A, B and C."""
-    return tuple(SheetLine(one, Decimal(n), reason) for one, n in zip("ABC", points, strict=True))
+    return tuple(SheetLine(code, Decimal(score), reason) for code, score in zip("ABC", points, strict=True))
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -39,7 +39,7 @@ def adopted(populated):
     )
     leader = there.actor(first)
     round_ = there.open_round("noi-chinh", 2022, first)
-    criteria = tuple(Criterion(one.code, one.code, "", one.points) for one in lines((60, 30, 10)))
+    criteria = tuple(Criterion(line.code, line.code, "", line.points) for line in lines((60, 30, 10)))
     for act in (
         AdoptScoreTable(leader, criteria, 0, Decimal(0)),
         *(SubmitSelfSheet(there.actor(unit), unit, 1, lines(own)) for unit, own in POINTS.items()),
@@ -56,10 +56,10 @@ def adopted(populated):
 
 async def test_the_review_shows_each_criterions_effect_on_the_scores(visitor):
     parting, argued, alike = await (await sign_in_client(visitor, "thanh-tra")).read(HERE)
-    assert [one["advice"] for one in (parting, argued, alike)] == ["keep", "change", "drop"]
+    assert [criterion["advice"] for criterion in (parting, argued, alike)] == ["keep", "change", "drop"]
     assert (parting["lowest"], parting["highest"], alike["moves"]) == ("40", "55", [])
-    assert [(one["place"], one["without"]) for one in parting["moves"]] == [(1, 3), (3, 1)]
-    texts = [one["text"] for one in argued["checked_otherwise"] + argued["argued"]]
+    assert [(move["place"], move["without"]) for move in parting["moves"]] == [(1, 3), (3, 1)]
+    texts = [remark["text"] for remark in argued["checked_otherwise"] + argued["argued"]]
     assert texts == ["Nộp chậm", "Đã được gia hạn"]
     assert read_problem(await (await sign_in_client(visitor, "so-y-te")).get(HERE)) == (404, "unknown")
 

@@ -32,7 +32,7 @@ async def tab(ballot_app, browser):
 
 async def read_marks(page):
     await page.locator("button.rest").wait_for(state="attached")  # the scripts have run
-    return [await one.get_attribute("value") for one in await page.locator(".pick :checked").all()]
+    return [await mark.get_attribute("value") for mark in await page.locator(".pick :checked").all()]
 
 
 async def test_a_ballot_paper_cannot_be_sent_while_a_line_is_blank(ballot_app, tab):

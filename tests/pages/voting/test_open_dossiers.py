@@ -125,11 +125,13 @@ async def test_voting_despite_an_open_dossier_is_an_exception_and_the_unit_is_no
     page = await open_as(visitor, "kiem-toan", "/exceptions?kind=skipped")
     assert f"không được đưa lên phiếu: {cases[1].unit_name}" in page.words  # "is not put on the ballot"
     assert reason in page.words
-    (told,) = (
-        one for one in RoundNotices(round_, registrar.now).list_for_act(opening, opened) if one.code == "ballot_missed"
+    (missed_notice,) = (
+        notice
+        for notice in RoundNotices(round_, registrar.now).list_for_act(opening, opened)
+        if notice.code == "ballot_missed"
     )
-    assert told.scope_id == "so-van-hoa"
-    assert tell(told).endswith(f"Reason: {reason}" if reason else "when the bloc reports.")
+    assert missed_notice.scope_id == "so-van-hoa"
+    assert tell(missed_notice).endswith(f"Reason: {reason}" if reason else "when the bloc reports.")
 
 
 async def test_the_unit_sees_no_supplement_deadline_after_the_vote(registrar, round_, cases, visitor):
@@ -156,7 +158,9 @@ async def test_a_vote_on_paper_has_the_same_warning_reason_and_notice(
     entry = replace(recorded.last[1], nominations=cases, minutes=MINUTES)
     step = entry.validate_and_apply(round_, registrar.build_act(entry.actor, entry.reason_given), registrar.rulebook)
     assert (step.entry.facts["open_dossiers"], step.entry.reason) == (cases[1].id, "Đã họp")
-    assert "ballot_missed" in {one.code for one in RoundNotices(round_, registrar.now).list_for_act(entry, step.state)}
+    assert "ballot_missed" in {
+        notice.code for notice in RoundNotices(round_, registrar.now).list_for_act(entry, step.state)
+    }
 
 
 async def test_a_vote_on_every_dossier_is_no_exception(registrar, round_, cases, visitor):

@@ -122,9 +122,9 @@ async def test_an_uploaded_score_sheet_fills_the_form_and_is_sent_only_on_submis
     assert [paper.kind for paper in request.lines[0].evidence] == ["evidence:I.1"]
 
 
-def _in_order(given: tuple[SheetLine, ...]) -> list[SheetLine]:
-    by_code = {line.code: line for line in given}
-    return [by_code[one.code] for one in FIVE_CRITERIA_TABLE.criteria]
+def _in_order(sheet_lines: tuple[SheetLine, ...]) -> list[SheetLine]:
+    by_code = {line.code: line for line in sheet_lines}
+    return [by_code[criterion.code] for criterion in FIVE_CRITERIA_TABLE.criteria]
 
 
 async def test_an_unreadable_missing_or_forged_upload_is_refused_and_fills_nothing(recording_visitor):
@@ -147,7 +147,7 @@ async def test_an_unreadable_missing_or_forged_upload_is_refused_and_fills_nothi
 
 async def test_the_leaders_links_are_in_the_order_of_the_work(visitor):
     links = (await open_as(visitor, "pho-khoi", "/rounds/2024.vhxh")).links
-    steps = [links.index(f"/rounds/2024.vhxh/{one}") for one in ("score-table", "checks", "proposal")]
+    steps = [links.index(f"/rounds/2024.vhxh/{part}") for part in ("score-table", "checks", "proposal")]
     assert steps == sorted(steps)
 
 
@@ -161,7 +161,7 @@ async def test_while_scores_are_awaited_adopting_is_offered_only_on_request(visi
     page = await open_as(visitor, LEADER_LOGIN, f"/rounds/{ROUND}/scores")
     # the checker's reason: "One target was late"
     assert ("adopt_scores" in page.acts, "Một chỉ tiêu chậm" in page.words) == (False, True)
-    (link,) = (one for one in page.links if "missing=" in one)
+    (link,) = (link for link in page.links if "missing=" in link)
     assert "adopt_scores" in (await open_page(visitor, link)).acts
 
 

@@ -89,7 +89,7 @@ def test_a_score_table_is_read_in_the_blocs_own_layout(way):
             code="III.1", name="Có sáng kiến", group="Điểm thưởng", maximum=Decimal(3), kind=CriterionKind.BONUS
         ),  # "Bonus"
     ]
-    assert [one.why for one in read.passed] == ["grade", "grade", "part_points", "total"]
+    assert [row.why for row in read.passed] == ["grade", "grade", "part_points", "total"]
 
 
 @pytest.mark.parametrize(

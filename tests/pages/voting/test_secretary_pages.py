@@ -31,7 +31,7 @@ def change_sitting(populated, sitting_id, key, **changes):
 
 async def test_the_last_minutes_are_of_the_sitting_that_ended_last(visitor, populated):
     sittings = populated.database.case_queries.list_sittings().items
-    concluded = [one.id for one in sittings if one.stage is SittingStage.CONCLUDED]
+    concluded = [sitting.id for sitting in sittings if sitting.stage is SittingStage.CONCLUDED]
     assert len(concluded) > 1
     for days, sitting_id in enumerate(concluded, 1):
         change_sitting(populated, sitting_id, "ended", stage_since=populated.now + timedelta(days=days))
@@ -63,8 +63,16 @@ async def test_a_new_sitting_is_offered_at_a_round_time(visitor, populated):
 async def test_the_notice_of_a_count_names_its_sitting(visitor, populated):
     sitting = populated.database.case_queries.get_sitting("s-0")
     facts = build_sitting_notice_facts(sitting)
-    member = Role.COUNCIL_MEMBER, sitting.council_id
-    populated.database.cases.notify(Notice("n", *member, sitting.chain, "vote_counted", populated.now, facts=facts))
+    notice = Notice(
+        key="n",
+        role=Role.COUNCIL_MEMBER,
+        scope_id=sitting.council_id,
+        subject=sitting.chain,
+        code="vote_counted",
+        at=populated.now,
+        facts=facts,
+    )
+    populated.database.cases.notify(notice)
     title = Wording.load().format_message("vi", "page.history.sitting", time=sitting.meets_at)
     assert title in (await open_as(visitor, "uy-vien-01", "/notices")).words
 

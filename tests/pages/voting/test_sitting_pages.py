@@ -158,6 +158,6 @@ async def test_a_sitting_is_titled_by_its_time_and_its_groups_have_no_numbers(vi
     await sign_in(visitor, "thu-ky")
     html = (await visitor.get(f"/sittings/{sitting_id}")).text
     assert re.search(r"<h1>Phiên họp ngày [^<]*\d:\d\d[^<]*</h1>", html)  # "Sitting of …"
-    groups = [re.sub("<.*?>", "", one) for one in re.findall('scope="rowgroup".*?>(.*?)</th>', html, re.DOTALL)]
+    groups = [re.sub("<.*?>", "", heading) for heading in re.findall('scope="rowgroup".*?>(.*?)</th>', html, re.DOTALL)]
     assert groups
     assert not re.search(r"\d", "".join(groups))

@@ -84,12 +84,12 @@ async def test_no_answer_holds_a_choice_or_a_partial_total_while_the_box_is_open
     answer = await visitor.get(f"/api/v1{path}")
     assert answer.status_code == 200, answer.text
     items = answer.json().get("items", [answer.json()])
-    uncounted = [one for one in items if one.get("stage") not in COUNTED]
+    uncounted = [case for case in items if case.get("stage") not in COUNTED]
     assert uncounted
-    for one in uncounted:
-        assert not one.get("tally")
+    for case in uncounted:
+        assert not case.get("tally")
         # A text in quotes is a key or a value; of an answer without a tally neither is a choice.
-        assert not set(re.findall(r'"([^"]*)"', json.dumps(one))) & {*Choice}
+        assert not set(re.findall(r'"([^"]*)"', json.dumps(case))) & {*Choice}
 
 
 async def test_a_sitting_voted_item_by_item_leads_to_the_count_of_each(visitor):

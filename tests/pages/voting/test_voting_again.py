@@ -33,7 +33,7 @@ REPORTED = "/rounds/2023.vhxh"
 def void_ballot(registrar: Registrar, round_: BlocRound) -> BlocRound:
     """One unit alone has voted."""
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
-    tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}])
+    tally = tally_ballot(box, [{candidate.nomination_id: Choice.YES for candidate in box.slate}])
     act = registrar.build_act(SYSTEM_ACTOR, incidents.format_quorum_missed_reason(tally))
     return registrar.record_and_reload(bloc_round.record_ballot_tally(round_, tally, act))
 
@@ -43,11 +43,11 @@ async def test_the_leader_repeats_a_second_ballot_that_missed_its_quorum(recordi
     leader = populated.actor("so-tai-chinh")
     round_ = registrar.database.case_queries.get_round("2024.kinh-te")
     box = round_ballot.build_bloc_ballot(round_, registrar.rulebook)
-    tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}] * 4)
-    one = replace(tally.lines[0], result=LineResult.TIE_AGAIN)
+    tally = tally_ballot(box, [{candidate.nomination_id: Choice.YES for candidate in box.slate}] * 4)
+    tied_line = replace(tally.lines[0], result=LineResult.TIE_AGAIN)
     rivals = [registrar.record_proposal(round_, unit_id, MERIT) for unit_id in ("so-cong-thuong", "so-tai-chinh")]
-    rival_lines = [replace(one, nomination_id=rival.id, unit_name=rival.unit_name) for rival in rivals]
-    tied = replace(tally, lines=(one, *rival_lines))
+    rival_lines = [replace(tied_line, nomination_id=rival.id, unit_name=rival.unit_name) for rival in rivals]
+    tied = replace(tally, lines=(tied_line, *rival_lines))
     slate = (*round_.slate, *map(decision.build_ballot_candidate, rivals))
     round_ = replace(round_, slate=slate, quotas=(bloc_round.Quota(MERIT, 2),))  # three for two places
     round_ = registrar.record_and_reload(
@@ -76,9 +76,11 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(rec
     round_ = registrar.database.case_queries.get_round("2023.vhxh")
     lost = registrar.record_proposal(round_, "so-khoa-hoc", FLAG)
     lost = registrar.record_system_acts(lost, NominationAct.NOT_ACCLAIM)
-    made = registrar.record_request(lost, Complain(registrar.actor("so-khoa-hoc"), "Kiểm phiếu sai"))
+    case_in_complaint = registrar.record_request(lost, Complain(registrar.actor("so-khoa-hoc"), "Kiểm phiếu sai"))
     standing_body = registrar.actor("so-noi-vu")
-    back = registrar.record_request(made, AnswerComplaint(standing_body, upheld=True, reason="Đúng là sai"))
+    back = registrar.record_request(
+        case_in_complaint, AnswerComplaint(standing_body, upheld=True, reason="Đúng là sai")
+    )
     home = (await recording_visitor.get("/tasks")).text
     assert f'href="{REPORTED}"' in home
     assert "Bỏ phiếu bổ sung" in home  # "Supplementary ballot"
@@ -90,9 +92,9 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(rec
     assert recorded.last is not None
     case_id, request = recorded.last
     assert (case_id, type(request)) == ("2023.vhxh", of_round.OpenBallot)
-    asked = replace(of_round.OpenBallot(leader, SOON_UTC), nominations=(back,))
+    opening_request = replace(of_round.OpenBallot(leader, SOON_UTC), nominations=(back,))
     opened = registrar.record_and_reload(
-        asked.validate_and_apply(round_, registrar.build_act(leader), registrar.rulebook)
+        opening_request.validate_and_apply(round_, registrar.build_act(leader), registrar.rulebook)
     )
     for suffix in ("", "/ballots", "/papers", "/history"):
         assert (await recording_visitor.get(f"{REPORTED}{suffix}")).status_code == 200

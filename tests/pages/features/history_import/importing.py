@@ -47,7 +47,9 @@ class HistoryImporter:
 
     def find_hue(self):
         """Find the record of Nông Thị Huệ, born in 1985, whom the sample lists name."""
-        return next(one for one in self.database.subject_records.subjects_of("so-y-te") if one.birth == "1985")
+        return next(
+            subject for subject in self.database.subject_records.subjects_of("so-y-te") if subject.birth == "1985"
+        )
 
     def assert_log_is_intact(self):
         assert list(self.database.verifications.verify_log_and_record_heads(self.store)) == []

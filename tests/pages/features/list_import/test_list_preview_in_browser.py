@@ -15,7 +15,11 @@ from tests.support.not_run import needs_chromium
 
 pytestmark = [pytest.mark.exhaustive, needs_chromium]
 
-POSTS = ["Công chức Tư pháp - Hộ tịch"] * 5 + ["Giáo viên Trường Mầm non"] * 4 + [f"Trưởng thôn {one}" for one in "ABC"]
+POSTS = (
+    ["Công chức Tư pháp - Hộ tịch"] * 5
+    + ["Giáo viên Trường Mầm non"] * 4
+    + [f"Trưởng thôn {letter}" for letter in "ABC"]
+)
 AWARDS = ["Bằng khen của Chủ tịch UBND tỉnh", "Bằng khen của Chủ tịch UBND tỉnh", "Lao động tiên tiến"] * 4
 NAMES = ["An", "Bích", "Cường", "Dung", "Đức", "Én", "Giáp", "Hoa", "Khánh", "Lan", "Minh", "Nga"]
 SUMMARY = "Hoàn thành xuất sắc nhiệm vụ; giải quyết 100 hồ sơ đúng hạn."

@@ -60,7 +60,7 @@ def write_forty_people(page: Worksheet) -> None:
 async def preview_list(clerk: httpx.AsyncClient, content: bytes, *papers: str, address: str = LIST) -> PageRead:
     """Upload a list with papers of these kinds, and return the preview page."""
     form = (await open_page(clerk, address)).form("propose")
-    files = {f"paper:{one}": (f"{one}.pdf", build_plain_pdf(), "application/pdf") for one in papers}
+    files = {f"paper:{kind}": (f"{kind}.pdf", build_plain_pdf(), "application/pdf") for kind in papers}
     files["paper:proposal_list"] = ("danh-sach.xlsx", content, XLSX)
     # review=first asks for the review page, and sends no act
     data = drop_file_fields(form.fields) | {"review": "first"}
@@ -80,7 +80,7 @@ async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_o
     results = {(await recording_visitor.post("/proposals/list", data=data)).headers["location"] for _ in "12"}
     assert sorted(recorded.sent) == sorted(NAMES)
     assert len(recorded.keys) == len(set(recorded.keys)) == len(NAMES)
-    assert {one.kind for one in recorded.sent[NAMES[0]][4]} == set(papers)
+    assert {paper.kind for paper in recorded.sent[NAMES[0]][4]} == set(papers)
     assert recorded.sent[NAMES[0]][2].particulars == Particulars(Honorific.MS, "Trưởng phòng")
     assert recorded.sent[NAMES[1]][2].particulars == Particulars()
     assert "40 xong" in (await recording_visitor.get(results.pop())).text
@@ -146,7 +146,7 @@ async def test_a_units_row_enters_the_blocs_open_round_and_a_persons_row_does_no
     shown = await preview_list(recording_visitor, content, *papers, address=f"{LIST}&year=2024")
     await recording_visitor.post("/proposals/list", data=drop_file_fields(shown.form("propose").untouched))
     candidatures = [arguments[2] for arguments in recorded.sent.values()]
-    round_ids = {one.subject_name or one.unit_id: one.round_id for one in candidatures}
+    round_ids = {candidature.subject_name or candidature.unit_id: candidature.round_id for candidature in candidatures}
     assert round_ids == {"Nông Thị Huệ": "", "so-y-te": "2024.vhxh"}
 
 

@@ -83,18 +83,18 @@ def record_exceptions(registrar, round_):
 
 
 def list_late(registrar, now, *, year=YEAR, visibility=EVERYTHING, unit_id=""):
-    found = find_procedure_departures(registrar.database, ExceptionFilter(year, now, visibility, unit_id))
-    return found.load_page(ExceptionKind.LATE, limit=500).items
+    departures = find_procedure_departures(registrar.database, ExceptionFilter(year, now, visibility, unit_id))
+    return departures.load_page(ExceptionKind.LATE, limit=500).items
 
 
 def map_missed_deadlines(late):
-    return {one.chain.split(".")[2]: one for one in late if one.due_at == build_time_in_march(10, 17)}
+    return {step.chain.split(".")[2]: step for step in late if step.due_at == build_time_in_march(10, 17)}
 
 
 def test_a_step_is_late_if_done_or_still_open_after_its_deadline(populated):
     assert map_missed_deadlines(list_late(populated, build_time_in_march(10, 12))) == {}
     missed = map_missed_deadlines(list_late(populated, build_time_in_march(20)))
-    ends = {unit: one.ended_on for unit, one in missed.items()}
+    ends = {unit: step.ended_on for unit, step in missed.items()}
     assert ends == {UNDONE: build_time_in_march(13).date(), AFTER_HOURS: build_time_in_march(10).date(), OVERDUE: None}
     assert [task.act for task in missed[OVERDUE].awaited] == ["pass_appraisal"]
     assert missed[UNDONE].stage == "in_appraisal"
@@ -109,10 +109,14 @@ def test_postgresql_finds_the_same_late_steps(postgres_url, tmp_path):
             registrar, build_time_in_march(20), visibility=Visibility(everything=False, province_ids=("bac-kan",))
         )
         assert set(map_missed_deadlines(late)) == {UNDONE, AFTER_HOURS, OVERDUE}
-        found = find_procedure_departures(database, ExceptionFilter(YEAR, build_time_in_march(20), EVERYTHING))
-        acts = [(one.kind, bool(one.undone_by)) for one in found.load_page(None).items if one.entry]
+        departures = find_procedure_departures(database, ExceptionFilter(YEAR, build_time_in_march(20), EVERYTHING))
+        acts = [
+            (departure.kind, bool(departure.undone_by))
+            for departure in departures.load_page(None).items
+            if departure.entry
+        ]
         assert acts == [("undone", False), ("substitute", True), ("against_record", True), ("undone", False)]
-        assert [one.source for one in late].count("late_dossier") == 1
+        assert [step.source for step in late].count("late_dossier") == 1
 
 
 def test_only_what_is_still_overdue_is_carried_into_the_next_year(populated):
@@ -121,8 +125,8 @@ def test_only_what_is_still_overdue_is_carried_into_the_next_year(populated):
 
 
 def test_a_late_dossier_names_the_officer_who_accepted_the_delay(populated):
-    (one,) = (one for one in list_late(populated, build_time_in_march(20)) if one.source == "late_dossier")
-    assert (one.at, one.due_at, one.by, one.reason) == (
+    (late_dossier,) = (step for step in list_late(populated, build_time_in_march(20)) if step.source == "late_dossier")
+    assert (late_dossier.at, late_dossier.due_at, late_dossier.by, late_dossier.reason) == (
         build_time_in_march(2),
         build_time_in_march(1),
         populated.actor("chu-tich").name,
@@ -135,12 +139,12 @@ def test_a_decision_that_was_signed_late_is_listed(registrar):
     registrar.now = draft.due_at + timedelta(days=8)  # the registrar acts five days before
     signed_at = registrar.sign_decision(draft).signed_at
     year = draft.due_at.astimezone(HANOI).year
-    (one,) = (
-        one
-        for one in list_late(registrar, registrar.now, year=year)
-        if (one.chain, one.stage) == (draft.chain, draft.stage)
+    (late_signing,) = (
+        step
+        for step in list_late(registrar, registrar.now, year=year)
+        if (step.chain, step.stage) == (draft.chain, draft.stage)
     )
-    assert (one.due_at, one.ended_on) == (draft.due_at, signed_at.astimezone(HANOI).date())
+    assert (late_signing.due_at, late_signing.ended_on) == (draft.due_at, signed_at.astimezone(HANOI).date())
 
 
 def test_a_reader_sees_only_their_province_even_with_a_unit_in_another(populated):
@@ -150,25 +154,27 @@ def test_a_reader_sees_only_their_province_even_with_a_unit_in_another(populated
     )
     elsewhere = Visibility(everything=False, unit_ids=(UNDONE,), round_ids=("2023.vhxh",), province_ids=("cao-bang",))
     for unit_id in ("", IN_TIME):
-        found = find_procedure_departures(
+        departures = find_procedure_departures(
             populated.database, ExceptionFilter(YEAR, build_time_in_march(20), elsewhere, unit_id)
         )
-        assert not any(found.count_by_kind().values())
+        assert not any(departures.count_by_kind().values())
     assert set(map_missed_deadlines(list_late(populated, build_time_in_march(20), unit_id=OVERDUE))) == {OVERDUE}
 
 
 def test_pages_hold_every_exception_once_and_cost_the_same_number_of_queries(populated):
-    found = find_procedure_departures(populated.database, ExceptionFilter(YEAR, build_time_in_march(20), EVERYTHING))
+    departures = find_procedure_departures(
+        populated.database, ExceptionFilter(YEAR, build_time_in_march(20), EVERYTHING)
+    )
     with capture_statements(populated.database.engine) as for_all:
-        whole = found.load_page(None, limit=500).items
+        whole = departures.load_page(None, limit=500).items
     with capture_statements(populated.database.engine) as for_one:
-        page = found.load_page(None, limit=1)
+        page = departures.load_page(None, limit=1)
     paged = list(page.items)
     while page.next_cursor:
-        page = found.load_page(None, page.next_cursor, 2)
+        page = departures.load_page(None, page.next_cursor, 2)
         paged += page.items
     assert paged == list(whole)
-    assert len(whole) == sum(found.count_by_kind().values())
+    assert len(whole) == sum(departures.count_by_kind().values())
     assert len(for_all) == len(for_one)
 
 
@@ -195,7 +201,7 @@ async def test_page_export_and_api_say_what_was_undone_and_by_whom(visitor, popu
         assert f"Việc bị rút lại: Thẩm định không đạt, do {name} làm" in text  # "Undone act: Failed appraisal, by"
         assert "Bấm nhầm" in text
     items = (await visitor.get(f"/api/v1/exceptions{query}")).json()["items"]
-    assert [one["undoes"]["tag"] for one in items] == ["standing:nomination:appraised", "standing:nomination:refused"]
+    assert [row["undoes"]["tag"] for row in items] == ["standing:nomination:appraised", "standing:nomination:refused"]
     assert len(export.splitlines()) == 1 + len(items)
     counts = (await visitor.get(f"/api/v1/exceptions/counts?year={YEAR}")).json()["counts"]
     assert (counts["undone"], counts["against_record"], counts["substitute"]) == (2, 1, 1)
@@ -259,8 +265,12 @@ def split_url(url):
 @pytest.mark.parametrize(("login", "answers"), [("kiem-toan", ANSWERS), ("so-y-te", UNIT_ANSWERS)])
 async def test_a_question_leads_to_the_page_with_its_answer(visitor, login, answers):
     await sign_in(visitor, login)
-    found = {one: (await visitor.get("/history", params={"q": one})).headers["location"] for one in answers}
-    assert {one: split_url(url) for one, url in found.items()} == {one: split_url(url) for one, url in answers.items()}
+    urls_by_question = {
+        question: (await visitor.get("/history", params={"q": question})).headers["location"] for question in answers
+    }
+    assert {question: split_url(url) for question, url in urls_by_question.items()} == {
+        question: split_url(url) for question, url in answers.items()
+    }
 
 
 async def test_a_period_lists_only_the_exceptions_of_its_days(visitor):
@@ -281,10 +291,10 @@ async def test_an_english_question_is_understood_on_a_vietnamese_page(visitor):
 async def test_a_council_member_reads_only_entries_that_the_audit_log_shows_them(visitor):
     await sign_in(visitor, "uy-vien-01")
     items = (await visitor.get(f"/api/v1/exceptions?year={YEAR}")).json()["items"]
-    assert any(one["entry"] for one in items)
-    for one in items:
-        log = (await visitor.get("/api/v1/history", params={"chain": one["chain"]})).json()["items"]
-        assert one["entry"] in log if one["entry"] else log
+    assert any(row["entry"] for row in items)
+    for row in items:
+        log = (await visitor.get("/api/v1/history", params={"chain": row["chain"]})).json()["items"]
+        assert row["entry"] in log if row["entry"] else log
 
 
 async def test_the_auditors_home_leads_to_the_exceptions(visitor):
@@ -312,14 +322,14 @@ def test_an_act_is_listed_under_its_declared_kinds_of_exception(registrar, tag, 
         case, replace(registrar.build_act(request.actor, "Rút"), at=build_time_in_march(1)), registrar.rulebook
     )
     registrar.record_and_reload(replace(step, entry=replace(step.entry, tag=tag, stage_from=stage, facts=facts)))
-    found = (
+    departures = (
         find_procedure_departures(registrar.database, ExceptionFilter(YEAR, build_time_in_march(2), EVERYTHING))
         .load_page(None)
         .items
     )
-    listed = [one for one in found if one.entry]
-    assert {one.kind for one in listed} == kinds
-    assert all(one.details == facts and one.name == case.honoured_name for one in listed)
+    listed = [departure for departure in departures if departure.entry]
+    assert {departure.kind for departure in listed} == kinds
+    assert all(departure.details == facts and departure.name == case.honoured_name for departure in listed)
 
 
 def test_a_movements_name_is_read_for_its_row(populated):

@@ -64,9 +64,9 @@ async def test_a_unit_sees_the_awards_within_reach_and_what_is_missing(visitor):
 async def test_the_api_returns_the_same_prospects(visitor):
     await sign_in(visitor, UNIT)
     response = await visitor.get("/api/v1/prospects", params={"year": YEAR})
-    found = response.json()["items"]
-    assert {one["unit_id"] for one in found} == {UNIT}
-    lacking = {one["award_id"]: one["lacking"] for one in found if one["subject_id"] == PERSON}
+    prospects = response.json()["items"]
+    assert {prospect["unit_id"] for prospect in prospects} == {UNIT}
+    lacking = {prospect["award_id"]: prospect["lacking"] for prospect in prospects if prospect["subject_id"] == PERSON}
     assert lacking["provincial_emulation_fighter"] == ["initiative:provincial", "initiative:national"]
     await sign_in(visitor, "so-cong-thuong")
     answer = await visitor.get("/api/v1/prospects", params={"unit_id": UNIT})
@@ -124,10 +124,10 @@ async def test_honours_stay_listed_after_a_merger(registrar, tmp_path):
         )
         assert PERSON in repr(await standing_body.read_list("/honours", unit_id=UNIT))
         officer = await sign_in_client(client, successor)
-        awards = {one["subject_id"]: one["awards"] for one in await officer.read_list("/honours")}
+        awards = {row["subject_id"]: row["awards"] for row in await officer.read_list("/honours")}
         assert f"{YEAR - 1}" in awards[PERSON]
         assert [f"{YEAR - ago}" in awards[UNIT] for ago in (5, 4)] == [True, False]
         assert [f"{YEAR - ago}" in awards[successor] for ago in (5, 4)] == [False, True]
-        assert {UNIT, PERSON} == {one["subject_id"] for one in due}
-        due = {one["subject_id"] for one in await officer.read_list("/prospects")}
+        assert {UNIT, PERSON} == {prospect["subject_id"] for prospect in due}
+        due = {prospect["subject_id"] for prospect in await officer.read_list("/prospects")}
         assert due & {UNIT, PERSON} == {PERSON}

@@ -48,7 +48,8 @@ async def test_every_figure_links_to_its_cases(visitor):
     ],
 )
 async def test_the_table_of_movements_counts_a_movement_and_a_blocs_year(visitor, year, row, name):
-    table, launched_by_province = "0601", 3  # the ministry's code of the table, and its column
+    table = "0601"  # the ministry's code of the table
+    launched_by_province = 3  # a column of that table
     await sign_in(visitor, "so-noi-vu")
     page = (await visitor.get(f"/statistics/tables/{table}?year={year}")).text
     figures = re.findall(r'<a href="(/movements\?counted=[^"]+)"[^>]*>(\d+)</a>', page)
@@ -108,15 +109,18 @@ async def test_a_unit_has_no_table_of_the_province(visitor):
 @pytest.mark.parametrize("code", load_yearly_report_layouts())
 def test_every_award_of_a_table_is_one_of_the_rules(code):
     known = {award.id for pack in load_rule_packs().packs() for award in pack.awards}
-    assert {one for column in load_yearly_report_layouts()[code].columns for one in column.award_id} <= known
+    assert {award_id for column in load_yearly_report_layouts()[code].columns for award_id in column.award_id} <= known
 
 
 @pytest.mark.parametrize("code", ["0602", "0603"])
 @pytest.mark.parametrize(("without_occupation", "last_totals"), [(8, ["1", "8"]), (0, ["1"])])
 def test_the_rows_by_occupation_add_up_to_the_individuals(code, without_occupation, last_totals):
     table = load_yearly_report_layouts()[code]
-    people = (table.columns[0].award_id[0], CommendationKind.MERIT, SubjectKind.INDIVIDUAL)
-    counts = {HonourCategory(*people, Occupation.WORKER): 1, HonourCategory(*people, None): without_occupation}
+    award_id = table.columns[0].award_id[0]
+    counts = {
+        HonourCategory(award_id, CommendationKind.MERIT, SubjectKind.INDIVIDUAL, Occupation.WORKER): 1,
+        HonourCategory(award_id, CommendationKind.MERIT, SubjectKind.INDIVIDUAL, None): without_occupation,
+    }
     rows = build_yearly_table_paper(table, counts, year=2023, office=OFFICE_FILE, counted_on=ON)["rows"]
 
     names = [row["name"] for row in rows]
