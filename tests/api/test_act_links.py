@@ -22,7 +22,7 @@ from tests.domain.case_types import CASE_TYPES
 from tests.factories.act_samples import prepare_case
 
 TYPES_WITH_TASKS = ("nomination", "round", "sitting", "decision", "exemplar", "subscription")
-CHAINS = {"round": "round:2023.vhxh"} | {one: f"{one}:x" for one in TYPES_WITH_TASKS if one != "round"}
+CHAINS = {"round": "round:2023.vhxh"} | {noun: f"{noun}:x" for noun in TYPES_WITH_TASKS if noun != "round"}
 STEPS_OF_PEOPLE = [
     NextStep(CHAINS[noun], row.act, role, "so-y-te")
     for noun in TYPES_WITH_TASKS
@@ -77,14 +77,15 @@ def build_cases_that_call_for(step):
 
 @pytest.mark.parametrize("noun", [*TYPES_WITH_TASKS, "subject", "ballot"])
 def test_every_act_that_a_person_can_be_asked_for_has_a_link(noun):
-    steps = [one for one in (*STEPS_OF_PEOPLE, *STEPS_ON_OTHER_CASES) if one.chain.startswith(noun)]
-    for step, case in [(one, case) for one in steps for case in build_cases_that_call_for(one)]:
+    steps = [step for step in (*STEPS_OF_PEOPLE, *STEPS_ON_OTHER_CASES) if step.chain.startswith(noun)]
+    steps_with_cases = [(step, case) for step in steps for case in build_cases_that_call_for(step)]
+    for step, case in steps_with_cases:
         links = build_links(case)
         hrefs = list(links.list_hrefs(step))
         assert hrefs, step
         for href in hrefs:
             name = find_route_name({"method": "POST", "href": href})
-            assert name == step.act or step.act not in {one.act for one in REQUESTS} or noun != "nomination"
+            assert name == step.act or step.act not in {request.act for request in REQUESTS} or noun != "nomination"
 
 
 @pytest.mark.parametrize("case", [replace(cases.build_round(), paper_counts=PENDING), replace(ENTERED, ballot_id="b1")])

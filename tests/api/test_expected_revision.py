@@ -53,7 +53,7 @@ async def test_an_undo_left_open_does_not_take_back_a_later_act(anonymous_client
     passing = (await open_page(anonymous_client, f"/nominations/{case}")).form("pass_appraisal")
     receipt = read_page((await submit_and_follow(anonymous_client, passing, **PASSED)).text).form("take_back")
     recent = (await open_page(anonymous_client, "/recent")).forms
-    (listed,) = [one for one in recent if f"/{case}/acts/" in one.action]
+    (listed,) = [form for form in recent if f"/{case}/acts/" in form.action]
     await colleague.post_act_ok(f"/nominations/{case}/refusal", WHY)
     for undo in (receipt, listed):
         answer = await submit_and_follow(anonymous_client, undo)
@@ -80,13 +80,13 @@ async def test_the_undo_of_a_batch_leaves_what_a_colleague_did(anonymous_client,
     done = await submit_and_follow(
         anonymous_client, await review_many(anonymous_client, "pass_appraisal", cases), **PASSED
     )
-    (link,) = [one for one in read_page(done.text).links if one.startswith("/many?act=take_back")]
+    (link,) = [link for link in read_page(done.text).links if link.startswith("/many?act=take_back")]
     await colleague.post_act_ok(f"/nominations/{cases[0]}/refusal", WHY)
     undo = (await open_page(anonymous_client, link)).form("take_back")
     assert set(undo.fields["nomination_id"]) == set(cases[1:])
     await colleague.post_act_ok(f"/nominations/{cases[1]}/return", WHY)
     assert "1 xong, 1 chưa được" in (await submit_and_follow(anonymous_client, undo)).text  # "1 done, 1 failed"
-    assert [read_stage(service, one) for one in cases] == ["refused", "returned", "in_appraisal"]
+    assert [read_stage(service, case_id) for case_id in cases] == ["refused", "returned", "in_appraisal"]
 
 
 async def test_a_dossier_sent_again_during_a_review_does_not_pass(anonymous_client, colleague, service):
@@ -126,8 +126,8 @@ async def test_the_api_takes_a_revision_and_notifies_whose_act_is_undone(anonymo
 
     await standing_body.post_act_ok(f"/nominations/{case}/return", WHY)
     await standing_body.post_act_ok(f"/nominations/{case}/taking-back", {})
-    notices = [one for one in await standing_body.read_list("/notices") if one["subject"].endswith(case)]
-    assert [one["code"] for one in notices].count("your_act_undone") == 1
+    notices = [notice for notice in await standing_body.read_list("/notices") if notice["subject"].endswith(case)]
+    assert [notice["code"] for notice in notices].count("your_act_undone") == 1
 
 
 async def test_the_button_that_stays_on_the_case_names_its_act(anonymous_client):

@@ -25,7 +25,7 @@ async def test_the_standing_body_launches_a_movement_and_units_join_it(
     assert read_problem(await standing_body.post_act("/movements", LAUNCH)) == (409, "wrong_stage")
     for notified in ("ban-dan-toc", "so-y-te"):
         notices = await (await sign_in_client(client_without_temporal, notified)).read_list("/notices")
-        assert [one["code"] for one in notices] == ["movement_launched"], "each unit, once"
+        assert [notice["code"] for notice in notices] == ["movement_launched"], "each unit, once"
 
     assert read_problem(await standing_body.post_act(f"{HERE}/registrations", AIMS)) == (403, "not_authorised")
     await unit.post_act_ok(f"{HERE}/registrations", AIMS)

@@ -71,7 +71,7 @@ class Operation:
     def required_parameters(self) -> set[str]:
         """The headers and query parameters that are described as required."""
         parameters = self.spec.get("parameters", ())
-        return {one["name"] for one in parameters if one["required"] and one["in"] != "path"}
+        return {parameter["name"] for parameter in parameters if parameter["required"] and parameter["in"] != "path"}
 
     @property
     def body(self) -> Json:
@@ -86,16 +86,16 @@ class Operation:
         example: Json = self.body.get("examples", [{}])[0]
         return example
 
-    def schema(self, one: Json) -> Json:
-        found: Json = self.schemas[one["$ref"].rpartition("/")[2]] if "$ref" in one else one
-        return found
+    def schema(self, spec: Json) -> Json:
+        resolved_schema: Json = self.schemas[spec["$ref"].rpartition("/")[2]] if "$ref" in spec else spec
+        return resolved_schema
 
     def example_url(self) -> str:
         """The URL with an existing case's ids if there are any, and the first of each choice."""
         path = self.path
-        for one in self.spec.get("parameters", ()):
-            chosen = self.schema(one["schema"]).get("enum", ["none"])[0]
-            path = path.replace(f"{{{one['name']}}}", str(self.ids.get(one["name"], chosen)))
+        for parameter in self.spec.get("parameters", ()):
+            chosen = self.schema(parameter["schema"]).get("enum", ["none"])[0]
+            path = path.replace(f"{{{parameter['name']}}}", str(self.ids.get(parameter["name"], chosen)))
         return path
 
     async def call(self, caller: ApiClient, body: Json, *, without: str = "") -> httpx.Response:
@@ -179,48 +179,48 @@ async def operations(caller: ApiClient, service_after_story: Service) -> list[Op
         "a": case.pack_id,
         "b": case.pack_id,
     }
-    found = [
+    all_operations = [
         Operation(method, path, spec, document, ids)
         for path, methods in document["paths"].items()
         for method, spec in methods.items()
         if path != EVENT_STREAM
     ]
-    return sorted(found, key=lambda one: one.method != "get")
+    return sorted(all_operations, key=lambda operation: operation.method != "get")
 
 
 async def test_a_request_without_a_required_field_or_parameter_is_refused(caller, operations):
-    for one in operations:
-        for name in {*one.required_parameters, *one.body.get("required", ())}:
-            body = {field: value for field, value in one.example.items() if field != name}
-            answer = await one.call(caller, body, without=name)
+    for operation in operations:
+        for name in {*operation.required_parameters, *operation.body.get("required", ())}:
+            body = {field: value for field, value in operation.example.items() if field != name}
+            answer = await operation.call(caller, body, without=name)
             problem = answer.json()
             expected = "idempotency_key_missing" if name == KEY else "request_invalid"
-            assert problem["code"] == expected, f"{one.name} without {name}"
-            assert name in problem["detail"], f"{one.name} without {name}"
-            one.assert_as_described(answer)
+            assert problem["code"] == expected, f"{operation.name} without {name}"
+            assert name in problem["detail"], f"{operation.name} without {name}"
+            operation.assert_as_described(answer)
 
 
 async def test_a_body_with_only_its_required_fields_is_not_refused_as_incomplete(caller, operations):
-    for one in operations:
-        either = one.body.get("if", {})  # the first of two fields, of which one is needed
-        needed = {*one.body.get("required", ()), *either.get("required", ())} & one.example.keys()
-        minimal_body = {name: one.example[name] for name in needed}
-        if not one.body:
+    for operation in operations:
+        either = operation.body.get("if", {})  # the first of two fields, of which one is needed
+        needed = {*operation.body.get("required", ()), *either.get("required", ())} & operation.example.keys()
+        minimal_body = {name: operation.example[name] for name in needed}
+        if not operation.body:
             continue
-        if one.name.endswith("adoption"):  # the round's scores are adopted, and correcting them needs a reason
+        if operation.name.endswith("adoption"):  # the round's scores are adopted, and correcting them needs a reason
             minimal_body["reason"] = "Cộng nhầm"
-        answer = await one.call(caller, minimal_body)
+        answer = await operation.call(caller, minimal_body)
         code = "" if answer.is_success else answer.json()["code"]
-        assert code not in MISSING_INPUT_CODES, f"{one.name}: {answer.text}"
+        assert code not in MISSING_INPUT_CODES, f"{operation.name}: {answer.text}"
 
 
 async def test_an_unknown_cursor_and_an_oversized_sign_in_are_answered_as_described(caller, operations):
     long = {"Content-Type": "application/json"}
-    for one in operations:
-        if "cursor" in {parameter["name"] for parameter in one.spec.get("parameters", ())}:
+    for operation in operations:
+        if "cursor" in {parameter["name"] for parameter in operation.spec.get("parameters", ())}:
             lost = {"cursor": "none"}
-            one.assert_as_described(await caller.client.get(one.path, params=lost, headers=caller.headers))
-    (session,) = [one for one in operations if one.spec["operationId"] == "sign_in-open_session"]
+            operation.assert_as_described(await caller.client.get(operation.path, params=lost, headers=caller.headers))
+    (session,) = [operation for operation in operations if operation.spec["operationId"] == "sign_in-open_session"]
     sent = await caller.client.post(session.path, content=b" " * 2**21, headers=long)
     assert sent.status_code == 413
     session.assert_as_described(sent)
@@ -229,13 +229,13 @@ async def test_an_unknown_cursor_and_an_oversized_sign_in_are_answered_as_descri
 async def test_every_operation_answers_its_example_as_described(caller, operations):
     admin = await sign_in_client(caller.client, "quan-tri")
     done = set()
-    for one in operations:
+    for operation in operations:
         for who in (caller, admin):
-            answer = await one.call(who, one.example)
-            one.assert_as_described(answer)
+            answer = await operation.call(who, operation.example)
+            operation.assert_as_described(answer)
             if answer.is_success:
-                done.add(one.name)
+                done.add(operation.name)
                 break
-    reading = {one.name for one in operations if one.method == "get"}
+    reading = {operation.name for operation in operations if operation.method == "get"}
     assert {name.partition(API)[2] for name in reading - done} == WITHOUT_SEED_DATA | NEED_TEMPORAL
     assert len(done - reading) > 15, "else no receipt was looked at"

@@ -54,8 +54,8 @@ def add_cases(database: Database, numbers: range) -> None:
                 NominationStage.AWAITING_DECISION,
             )
         )
-        for one in (appraised, council, signing):
-            repository.record_nomination(one)
+        for step in (appraised, council, signing):
+            repository.record_nomination(step)
         repository.record_sitting(judged(samples.build_convene_step((council.state,), f"s-{number}")))
         repository.record_decision(samples.build_draft_step((signing.state,), f"d-{number}"))
 
@@ -79,9 +79,9 @@ async def test_a_list_of_thirty_rows_runs_no_more_statements_than_a_list_of_one(
                 with capture_statements(sqlite_database.engine) as sent:
                     assert (await caller.get(path)).status_code == 200, path
                 if login != "so-y-te" and not path.startswith("/api/"):  # a unit's bloc is looked up by itself
-                    requests = [one for one in sent if "FROM provinces" in one or "JOIN provinces" in one]
+                    requests = [sql for sql in sent if "FROM provinces" in sql or "JOIN provinces" in sql]
                     # What one province says of its papers is read whenever a paper is drawn.
-                    assert sum("own_papers" not in one for one in requests) == 1, path
+                    assert sum("own_papers" not in sql for sql in requests) == 1, path
                 counts.setdefault(path, []).append(len(sent))
     assert {path: many for path, (few, many) in counts.items() if many > few} == {}
     assert max(many - FOR_SIGNERS_CARD.get(path, 0) for path, (_, many) in counts.items()) <= MOST, counts

@@ -44,11 +44,11 @@ async def test_many_acts_are_taken_back_together(anonymous_client, service):
     while "refresh" in done.headers:
         done = await anonymous_client.get(done.url)
     results = read_page(done.text)
-    (way_back,) = [one for one in results.links if one.startswith("/many?act=take_back")]
+    (way_back,) = [link for link in results.links if link.startswith("/many?act=take_back")]
     assert done.url.path in (await open_page(anonymous_client, "/recent")).links
     review = (await open_page(anonymous_client, way_back)).form("take_back")
     await anonymous_client.post(review.action, data=review.fields, follow_redirects=True)
-    assert {read_stage(service, one) for one in cases} == {"in_appraisal"}
+    assert {read_stage(service, case_id) for case_id in cases} == {"in_appraisal"}
 
 
 async def test_a_reason_that_the_user_wrote_recently_is_offered_as_a_choice(anonymous_client, service):
@@ -67,7 +67,7 @@ async def test_a_mistaken_act_is_found_among_the_recent_acts_and_undone_there(an
     await sign_in(anonymous_client, "so-noi-vu")
     await send_return(anonymous_client, case, {"reason": "Thiếu biên bản"})  # reads the receipt
     recent = (await anonymous_client.get("/recent")).text
-    (way_back,) = [one for one in read_page(recent).forms if f"/{case}/acts/" in one.action]
+    (way_back,) = [form for form in read_page(recent).forms if f"/{case}/acts/" in form.action]
     undone = {**way_back.fields, "onward": "/recent"}
     after = await anonymous_client.post(way_back.action, data=undone, follow_redirects=True)
     assert after.url.path == "/recent"

@@ -29,7 +29,7 @@ async def test_an_unprintable_name_is_refused_in_every_kind_of_input(standing_bo
             ("Ban\r\nMới", "name_has_line_break"),
             (f"Ban Đắk Lắk – Ŏ {number}", None),
         ):
-            sent = {field: typed if one == "?" else one for field, one in body.items()}
+            sent = {field: typed if value == "?" else value for field, value in body.items()}
             answer = await caller.post_act(path, sent)
             if refusal:
                 assert read_problem(answer) == (422, refusal), (path, typed)

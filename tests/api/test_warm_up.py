@@ -30,6 +30,6 @@ def test_a_template_is_compiled_again_after_a_change_or_without_a_cache(tmp_path
         environment = Environment(loader=DictLoader({"page": source}), bytecode_cache=cache)
         return environment.get_template("page").render()
 
-    assert [render(said, tmp_path) for said in ("một", "một", "hai")] == ["một", "một", "hai"]
+    assert [render(text, tmp_path) for text in ("một", "một", "hai")] == ["một", "một", "hai"]
     assert len(list(tmp_path.iterdir())) == 1
     assert render("ba", tmp_path / "nowhere") == "ba"

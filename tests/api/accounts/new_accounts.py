@@ -14,8 +14,8 @@ async def create_service_account(client: httpx.AsyncClient, login: str, office: 
     person = {"login": login, "name": "Phần mềm quản lý cán bộ", "office": office}
     await admin.post_act_ok("/people", person | {"begins_on": today}, 201)
     link = (await admin.read(f"/people/{login}/link"))["address"]
-    given = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **fields})
-    assert given.status_code == 201, given.text
+    response = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **fields})
+    assert response.status_code == 201, response.text
     again = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "khác"})
     assert read_problem(again) == (409, "link_used")
-    return ApiClient(client, given.json()["token"])
+    return ApiClient(client, response.json()["token"])

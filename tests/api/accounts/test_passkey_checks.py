@@ -115,15 +115,15 @@ def asks_for_key(answer: httpx.Response) -> bool:
 @pytest.mark.slow
 @pytest.mark.parametrize("noun", PLACES)
 async def test_a_binding_act_requires_the_passkey_on_its_page_and_in_the_api(session_user, noun):
-    acts = [one for one in list_acts(noun) if one not in SHEET_REQUESTS]
+    acts = [act for act in list_acts(noun) if act not in SHEET_REQUESTS]
     binds = acts[0].procedure.binds
     for ago, is_required, some in ((31, binds, acts), (1, False, acts[:1])):
         session_user.age_passkey_check(timedelta(minutes=ago))
-        for one in some:
-            by_api = await session_user.post_act(PLACES[noun][0] + one.endpoint.path, dict(one.example))
-            by_hand = await session_user.send(page_of(one), one.example)
+        for act in some:
+            by_api = await session_user.post_act(PLACES[noun][0] + act.endpoint.path, dict(act.example))
+            by_hand = await session_user.send(page_of(act), act.example)
             answers = asks_for_key(by_api), asks_for_key(by_hand)
-            assert answers == (is_required, is_required), (get_request_name(one), by_api.text)
+            assert answers == (is_required, is_required), (get_request_name(act), by_api.text)
 
 
 async def test_a_password_link_is_shown_only_to_an_administrator_who_passes_the_passkey_check(session_user):
@@ -157,8 +157,8 @@ async def test_adding_the_first_passkey_requires_the_password_and_ends_password_
 ):
     before = await sign_in_client(client_without_temporal, ADMIN_CREDENTIALS["login"])
     opened = await client_without_temporal.post(f"{API}/session", json=ADMIN_CREDENTIALS)
-    made = SimpleNamespace(credential_id=b"1", credential_public_key=b"", sign_count=0)
-    monkeypatch.setattr(webauthn, "verify_registration_response", lambda **_: made)
+    registration = SimpleNamespace(credential_id=b"1", credential_public_key=b"", sign_count=0)
+    monkeypatch.setattr(webauthn, "verify_registration_response", lambda **_: registration)
     typed = {"csrf": opened.json()["csrf"], "name": "Điện thoại", "credential": "{}"}
     for secret, status in (("", 422), ("đoán", 422), (PASSWORD, 303)):
         await client_without_temporal.get("/account/keys/new")

@@ -100,7 +100,7 @@ async def test_roles_are_granted_and_ended_and_a_dismissed_user_cannot_act(clien
     assert read_problem(await admin.post_act(f"{LAN_PATH}/offices", clerk)) == (409, "wrong_stage")
     assert (await admin.post_act(f"{LAN_PATH}/return", WHY)).json()["stage"] == "at_work"
     people = await admin.read_list("/people")
-    (lan,) = (one for one in people if one["id"] == LAN["login"])
+    (lan,) = (person for person in people if person["id"] == LAN["login"])
     assert not lan["has_password"]
 
 
@@ -122,8 +122,8 @@ async def test_a_user_with_a_leaving_date_hands_each_role_to_a_successor(admin, 
         actor = sqlite_database.accounts.get_actor(account_id)
         return actor.holds(Role.UNIT_OFFICER, "ban-dan-toc", at)
 
-    assert [holds(one, now) for one in (LAN["login"], "van-thu")] == [True, False]
-    assert [holds(one, after) for one in (LAN["login"], "van-thu")] == [False, True]
+    assert [holds(login, now) for login in (LAN["login"], "van-thu")] == [True, False]
+    assert [holds(login, after) for login in (LAN["login"], "van-thu")] == [False, True]
     assert sqlite_database.people.get_person(LAN["login"]).closes_at == start_of_day(last + timedelta(1))
     assert list(sqlite_database.case_queries.find_broken_audit_links()) == []
     assert (await admin.post_act(f"{LAN_PATH}/return", WHY)).is_success
@@ -217,7 +217,7 @@ async def test_a_name_that_nobody_can_read_is_refused(standing_body, admin):
             await standing_body.post_act("/blocs", {"name": name}),
             await standing_body.post_act("/units", {"name": name, "decision_number": "1"}),
         ]
-        assert [read_problem(one) for one in answers] == [(422, "request_invalid")] * 3
+        assert [read_problem(answer) for answer in answers] == [(422, "request_invalid")] * 3
     await admin.post_act_ok("/people/van-thu/name", {"name": " Lan\u202e "})
     people = await admin.read_list("/people")
-    assert "Lan" in {one["name"] for one in people}
+    assert "Lan" in {person["name"] for person in people}

@@ -26,7 +26,7 @@ async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(c
     assert "httponly" in opened.headers["set-cookie"].lower()
     me = (await client_without_temporal.get(f"{API}/me")).json()
     assert me["account"]["login"] == "chu-tich"
-    assert [one["role"] for one in me["appointments"]] == ["chairman"]
+    assert [appointment["role"] for appointment in me["appointments"]] == ["chairman"]
     headers = {"Idempotency-Key": make_unique_key()}
     url = f"{API}/assignments"
     bare = await client_without_temporal.post(url, json=ASSIGNMENT, headers=headers)
@@ -67,7 +67,7 @@ async def test_a_wrong_login_and_a_wrong_password_are_answered_alike(client_with
 async def test_a_token_admits_an_api_client_until_it_is_revoked(client_without_temporal):
     unit = await sign_in_client(client_without_temporal, "ban-dan-toc")
     known = await unit.read_list("/tokens")
-    assert [one["name"] for one in known] == ["test"]
+    assert [token["name"] for token in known] == ["test"]
     assert "token" not in known[0]
     url = f"{API}/tokens/{known[0]['id']}"
     given_back = await client_without_temporal.delete(url, headers=unit.headers)
@@ -127,8 +127,8 @@ async def test_a_slow_password_check_blocks_no_other_request(client_without_temp
         assert over.wait(60)
 
     monkeypatch.setattr(Credentials, "authenticate_by_password", slowly)
-    many = [open_client_from(f"198.51.100.{one}", client_without_temporal) for one in range(60)]
-    tries = [asyncio.create_task(send_wrong_passwords(one)) for one in many]
+    many = [open_client_from(f"198.51.100.{number}", client_without_temporal) for number in range(60)]
+    tries = [asyncio.create_task(send_wrong_passwords(client)) for client in many]
     try:
         async with asyncio.timeout(30):
             while len(checked) < 2:  # noqa: ASYNC110 (a thread appends)
@@ -147,8 +147,8 @@ async def test_guessing_from_one_address_does_not_lock_out_other_addresses(clien
 
 
 async def test_the_addresses_of_one_ipv6_subnet_share_one_limit_on_guesses(client_without_temporal):
-    neighbours = [open_client_from(f"2001:db8::{one:x}", client_without_temporal) for one in range(HEARD + 1)]
-    statuses = [await send_wrong_passwords(one) for one in neighbours]
+    neighbours = [open_client_from(f"2001:db8::{number:x}", client_without_temporal) for number in range(HEARD + 1)]
+    statuses = [await send_wrong_passwords(client) for client in neighbours]
     assert statuses == [{401: 1}] * HEARD + [{429: 1}]
 
 
@@ -156,8 +156,8 @@ async def test_the_addresses_of_one_ipv6_subnet_share_one_limit_on_guesses(clien
 async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in(client_without_temporal):
     own = open_client_from("203.0.113.1", client_without_temporal)
     assert (await own.post("/sign-in", data=UNIT)).status_code == 303
-    many = [open_client_from(f"198.51.100.{one}", client_without_temporal) for one in range(12)]
-    statuses = sum([await send_wrong_passwords(one, HEARD) for one in many], Counter[int]())
+    many = [open_client_from(f"198.51.100.{number}", client_without_temporal) for number in range(12)]
+    statuses = sum([await send_wrong_passwords(client, HEARD) for client in many], Counter[int]())
     assert statuses == {401: 40, 429: 12 * HEARD - 40}
     unknown_browser = open_client_from("203.0.113.1", client_without_temporal)
     assert (await unknown_browser.post("/sign-in", data=UNIT)).status_code == 429
@@ -169,17 +169,17 @@ async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in
 async def test_a_known_browser_is_trusted_only_for_its_own_account(client_without_temporal):
     assert (await client_without_temporal.post("/sign-in", data=UNIT)).status_code == 303
     chairman = {"login": "chu-tich", "password": "no"}
-    for one in range(5):
-        far = open_client_from(f"198.51.100.{one}", client_without_temporal)
+    for number in range(5):
+        far = open_client_from(f"198.51.100.{number}", client_without_temporal)
         for _ in range(HEARD):
             assert (await far.post(f"{API}/session", json=chairman)).status_code == 401
     assert (await client_without_temporal.post(f"{API}/session", json=chairman)).status_code == 429
 
 
 async def test_one_address_cannot_guess_the_passwords_of_many_accounts(client_without_temporal):
-    names = [{"login": f"nobody-{one}", "password": "no"} for one in range(41)]
-    answers = [await client_without_temporal.post(f"{API}/session", json=one) for one in names]
-    assert [one.status_code for one in answers] == [401] * 40 + [429]
+    names = [{"login": f"nobody-{number}", "password": "no"} for number in range(41)]
+    answers = [await client_without_temporal.post(f"{API}/session", json=body) for body in names]
+    assert [answer.status_code for answer in answers] == [401] * 40 + [429]
 
 
 async def test_another_site_cannot_use_up_a_browsers_guesses(client_without_temporal):
@@ -194,8 +194,8 @@ async def test_a_refused_sign_in_is_logged_with_its_account_and_without_what_was
     caplog.set_level("INFO")
     await send_wrong_passwords(client_without_temporal)
     await client_without_temporal.post("/sign-in", data={"login": "my-password", "password": "no"})
-    refused = [one for one in caplog.records if one.message == "sign_in.refused"]
-    logged = [(vars(one)["account"], vars(one)["address"]) for one in refused]
+    refused = [record for record in caplog.records if record.message == "sign_in.refused"]
+    logged = [(vars(record)["account"], vars(record)["address"]) for record in refused]
     assert logged == [("ban-dan-toc", "127.0.0.1"), ("unknown", "127.0.0.1")]
     assert "my-password" not in caplog.text
 

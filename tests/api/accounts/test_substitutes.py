@@ -51,13 +51,13 @@ async def test_a_substitute_acts_under_both_names_until_the_absent_person_return
 async def test_a_present_or_former_substitute_enters_their_own_absence_in_their_own_role(
     client_without_temporal, auditor
 ):
-    absent, other = [await sign_in_client(client_without_temporal, one) for one in ("so-giao-duc", "so-y-te")]
+    absent, other = [await sign_in_client(client_without_temporal, login) for login in ("so-giao-duc", "so-y-te")]
     await absent.post_act_ok("/people/so-giao-duc/absences", ABSENCE)
     await other.post_act_ok("/people/so-y-te/absences", ABSENCE | {"substitute": "ban-dan-toc"})
     await absent.post_act_ok("/people/so-giao-duc/absences/end", {})
     await other.post_act_ok("/people/so-y-te/absences/end", {})
-    entries = [one["entry"] for one in await auditor.read_list("/history", chain="account:so-y-te")]
-    assert [one["facts"].get("in_place_of") for one in entries if ":absence:" in one["tag"]] == [None, None]
+    entries = [line["entry"] for line in await auditor.read_list("/history", chain="account:so-y-te")]
+    assert [entry["facts"].get("in_place_of") for entry in entries if ":absence:" in entry["tag"]] == [None, None]
 
 
 async def test_a_substitute_gains_neither_roles_that_the_absent_person_lacks_nor_personal_duties(
@@ -69,16 +69,16 @@ async def test_a_substitute_gains_neither_roles_that_the_absent_person_lacks_nor
     await admin.post_act_ok("/people/van-thu/absences", ABSENCE)
     other = await sign_in_client(client_without_temporal, "so-y-te")
     lent = {"role": "records_clerk", "scope_id": "bac-kan", "in_place_of": "van-thu"}
-    assert any(lent.items() <= one.items() for one in await fetch_appointments(other))
+    assert any(lent.items() <= appointment.items() for appointment in await fetch_appointments(other))
 
     handed_on = ABSENCE | {"substitute": "ban-dan-toc"}
     await other.post_act_ok("/people/so-y-te/absences", handed_on)
     third = await fetch_appointments(await sign_in_client(client_without_temporal, "ban-dan-toc"))
-    assert "records_clerk" not in {one["role"] for one in third}, "what is lent is not lent on"
+    assert "records_clerk" not in {appointment["role"] for appointment in third}, "what is lent is not lent on"
 
     leaves = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
     await admin.post_act_ok("/people/van-thu/relief", leaves)
-    assert "records_clerk" not in {one["role"] for one in await fetch_appointments(other)}
+    assert "records_clerk" not in {appointment["role"] for appointment in await fetch_appointments(other)}
 
 
 async def test_only_oneself_and_the_administrator_enter_an_absence(client_without_temporal, admin):
@@ -96,14 +96,14 @@ def build_period(first: int, last: int) -> Json:
 
 def is_clerk(database, account_id: str, *days_ahead: int) -> list[bool]:
     actor = database.accounts.get_actor(account_id)
-    moments = (max(start_of_day(TODAY + timedelta(one)), datetime.now(UTC)) for one in days_ahead)
+    moments = (max(start_of_day(TODAY + timedelta(days)), datetime.now(UTC)) for days in days_ahead)
     return [actor.holds(Role.RECORDS_CLERK, "bac-kan", at) for at in moments]
 
 
 async def test_the_administrator_cannot_name_themselves_as_a_substitute(admin):
     refused = await admin.post_act("/people/van-thu/absences", ABSENCE | {"substitute": "quan-tri"})
     assert read_problem(refused) == (403, "own_substitute")
-    assert {one["role"] for one in await fetch_appointments(admin)} == {"administrator"}
+    assert {appointment["role"] for appointment in await fetch_appointments(admin)} == {"administrator"}
 
 
 async def test_nobody_names_the_administrator_as_their_substitute(standing_body):
@@ -116,10 +116,10 @@ async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts
 ):
     await admin.post_act_ok_twice("/people/so-noi-vu/absences", ABSENCE)
     other = await sign_in_client(client_without_temporal, "so-y-te")
-    assert [one["code"] for one in await other.read_list("/notices")] == ["named_substitute"]
+    assert [notice["code"] for notice in await other.read_list("/notices")] == ["named_substitute"]
     for name in ("Chuyển đổi số", "Cải cách hành chính"):
         await other.post_act_ok("/movements", MOVEMENT | {"name": name}, 201)
-    notices = [one["code"] for one in await standing_body.read_list("/notices")]
+    notices = [notice["code"] for notice in await standing_body.read_list("/notices")]
     assert notices == ["acted_in_your_place", "substitute_named"]
 
 
@@ -132,7 +132,7 @@ async def test_a_substitute_is_told_when_the_duty_is_cut_short(client_without_te
     await admin.post_act_ok("/people/so-noi-vu/absences", ABSENCE)
     await admin.post_act_ok_twice(f"/people/so-noi-vu/{act}", body)
     notices = await (await sign_in_client(client_without_temporal, "so-y-te")).read_list("/notices")
-    assert [one["code"] for one in notices] == ["stand_in_duty_cut", "named_substitute"]
+    assert [notice["code"] for notice in notices] == ["stand_in_duty_cut", "named_substitute"]
 
 
 @pytest.mark.slow
@@ -179,7 +179,7 @@ async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_of
     unit = "unit_officer/ban-dan-toc"
     await admin.post_act_ok("/people", {"login": "lan", "name": "Lan", "office": clerk} | build_period(0, 30), 201)
     await admin.post_act_ok("/people/lan/offices", {"office": unit, "begins_on": f"{TODAY}"})
-    successors = [{"office": one, "account_id": "so-y-te"} for one in (clerk, unit)]
+    successors = [{"office": office, "account_id": "so-y-te"} for office in (clerk, unit)]
 
     def leaves(days_ahead: int) -> Json:
         return {"reason": "Nghỉ hưu", "last_day": f"{TODAY + timedelta(days_ahead)}"}

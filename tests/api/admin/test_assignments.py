@@ -46,9 +46,9 @@ async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(client_w
     elsewhere = await chairman.post_act("/assignments", ASSIGNMENT_BODY | {"signer_id": "lan"})
     assert read_problem(elsewhere) == (404, "unknown"), "as if there were no such account"
     before = len(await chairman.read_list("/assignments"))
-    given = await chairman.post_act_ok_twice("/assignments", ASSIGNMENT_BODY, 201)
+    receipt = await chairman.post_act_ok_twice("/assignments", ASSIGNMENT_BODY, 201)
     assert len(await chairman.read_list("/assignments")) == before + 1
-    path = f"/assignments/{given['chain'].removeprefix('assignment:')}/revocation"
+    path = f"/assignments/{receipt['chain'].removeprefix('assignment:')}/revocation"
     why = {"reason": "Đi học dài hạn"}
     other = await sign_in_client(client_without_temporal, "pho-chu-tich")
     assert read_problem(await other.post_act(path, why)) == (403, "not_authorised")
@@ -74,7 +74,7 @@ async def upload_assignment_paper(clerk, days, content="phân công"):
 
 
 async def find_assignment(reader, id_):
-    return next(one for one in await reader.read_list("/assignments") if one["id"] == id_)
+    return next(assignment for assignment in await reader.read_list("/assignments") if assignment["id"] == id_)
 
 
 def revoke_earlier(database, id_, days):
@@ -134,8 +134,8 @@ async def test_an_entry_starts_on_the_day_of_its_paper_by_default(client_without
     chairman = await sign_in_client(client_without_temporal, "chu-tich")
     before = datetime.now(UTC)
     receipt = await chairman.post_act_ok_twice("/assignments", signer, 201)
-    given = await find_assignment(chairman, receipt["chain"].removeprefix("assignment:"))
-    assert datetime.fromisoformat(given["valid_from"]) >= before
+    own_assignment = await find_assignment(chairman, receipt["chain"].removeprefix("assignment:"))
+    assert datetime.fromisoformat(own_assignment["valid_from"]) >= before
 
 
 async def test_the_offices_form_starts_on_the_day_of_the_paper_too(client_without_temporal, sqlite_database):
@@ -144,9 +144,11 @@ async def test_the_offices_form_starts_on_the_day_of_the_paper_too(client_withou
     typed = {"signer": "bac-kan/pho-chu-tich", "number": "15/QĐ-UBND", "decided_on": str(day)}
     sent = {**form.untouched, **typed}
     assert (await client_without_temporal.post(form.action, data=sent)).status_code == 422
-    scan = [("paper:assignment_scan", ("a.jpg", build_photo(colour=one))) for one in ("white", "grey")]
+    scan = [("paper:assignment_scan", ("a.jpg", build_photo(colour=colour))) for colour in ("white", "grey")]
     assert (await client_without_temporal.post(form.action, data=sent, files=scan)).status_code == 303
-    (entered,) = [one for one in sqlite_database.accounts.list_signing_assignments("bac-kan") if one.paper]
+    (entered,) = [
+        assignment for assignment in sqlite_database.accounts.list_signing_assignments("bac-kan") if assignment.paper
+    ]
     assert entered.valid_from == datetime.fromisoformat(f"{day}T00:00+07:00")
     stored = await client_without_temporal.get(f"{API}/documents/{entered.paper.scan.sha256}")
     assert len(PdfDocument(stored.content)) == 2
@@ -158,7 +160,7 @@ async def test_the_scan_is_a_pdf_or_photos_turned_into_one(clerk):
 
     paper = await upload_assignment_paper(clerk, -5) | {"scan": await upload("quet.txt", b"x")}
     assert read_problem(await clerk.post_act("/assignments", ASSIGNMENT_BODY | {"paper": paper})) == (422, "not_a_scan")
-    photos = [await upload(f"{one}.jpg", build_photo(colour=one)) for one in ("white", "grey")]
+    photos = [await upload(f"{colour}.jpg", build_photo(colour=colour)) for colour in ("white", "grey")]
     body = ASSIGNMENT_BODY | {"paper": paper | {"scan": None, "photos": photos}}
     receipt = await clerk.post_act_ok_twice("/assignments", body, 201)
     scan = (await find_assignment(clerk, receipt["chain"].removeprefix("assignment:")))["paper"]["scan"]
@@ -198,15 +200,15 @@ async def test_the_office_may_enter_again_an_assignment_that_the_office_ended(cl
 
 
 async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_does(client_without_temporal, clerk):
-    given = await clerk.post_act_ok_twice(
+    receipt = await clerk.post_act_ok_twice(
         "/assignments", ASSIGNMENT_BODY | {"paper": await upload_assignment_paper(clerk, -5)}, 201
     )
-    id_ = given["chain"].removeprefix("assignment:")
+    id_ = receipt["chain"].removeprefix("assignment:")
     await clerk.post_act_ok_twice(f"/assignments/{id_}/revocation", {"reason": "Hết đợt công tác"})
     both = ["assignment_ended", "assignment_entered"]
     for login, codes in (("chu-tich", both), ("pho-chu-tich", both), ("ban-dan-toc", [])):
         notices = await (await sign_in_client(client_without_temporal, login)).read_list("/notices")
-        assert [one["code"] for one in notices if one["subject"] == given["chain"]] == codes
+        assert [notice["code"] for notice in notices if notice["subject"] == receipt["chain"]] == codes
     page = await open_as(client_without_temporal, "chu-tich", "/notices")
     assert "Vi Thị Hoài An được phân công ký thay" in page.text  # "… is assigned to sign on behalf"
     assert f"/assignments#{id_}" in page.links
@@ -220,7 +222,7 @@ async def test_the_chairman_voids_a_false_entry_whose_period_is_over(client_with
     }
     id_ = await clerk.open_case("/assignments", body)
     page = await open_as(client_without_temporal, "chu-tich", "/assignments")
-    (form,) = [one for one in page.forms if id_ in one.action]
+    (form,) = [form for form in page.forms if id_ in form.action]
     voided = await submit_form(client_without_temporal, form, {"reason": "Tôi không ký", "from_start": "yes"})
     assert voided.status_code == 303
     client_without_temporal.cookies.clear()

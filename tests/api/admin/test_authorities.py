@@ -42,7 +42,7 @@ async def link_certificate(admin, issued):
 def places(sqlite_database):
     """Return a function that lists the stored names of the uploaded files in a folder."""
     return lambda folder: [
-        one for one in sqlite_database.province_settings.list_uploaded_files() if one.startswith(folder)
+        name for name in sqlite_database.province_settings.list_uploaded_files() if name.startswith(folder)
     ]
 
 
@@ -70,7 +70,7 @@ async def test_a_renewed_authoritys_list_leaves_the_old_keys_list_in_use(admin, 
         REVOKED,
         2,
     )
-    listed = [one["revocations_from"] for one in await admin.read_list("/certificates/authorities")]
+    listed = [row["revocations_from"] for row in await admin.read_list("/certificates/authorities")]
     assert sorted(map(datetime.fromisoformat, filter(None, listed))) == [SECOND, THIRD]
 
 
@@ -175,7 +175,7 @@ async def test_each_authority_of_a_bundle_is_filed_by_itself(admin, places, form
         f"roots/{root.own.fingerprint[:16]}.cer",
     ]
     listed = await admin.read_list("/certificates/authorities")
-    assert {one["name"]: one["certified_by"] for one in listed} == {"Gốc": "", "CA": ""}
+    assert {row["name"]: row["certified_by"] for row in listed} == {"Gốc": "", "CA": ""}
     await upload_authorities(admin, below.build_crl())
     assert await link_certificate(admin, issued) == "good"
 
@@ -259,12 +259,13 @@ async def test_an_authority_under_which_nobody_can_sign_is_listed_with_the_cause
     expired = Authority(authority.issue("D", valid_to=FIRST, is_ca=True))
     authority.revoke(revoked.own, VALID_FROM)
     await upload_authorities(
-        admin, *(file for one in (authority, revoked, below, expired) for file in (one.own.der, one.build_crl()))
+        admin,
+        *(file for issuer in (authority, revoked, below, expired) for file in (issuer.own.der, issuer.build_crl())),
     )
     await upload_authorities(
         admin, halved.own.der, halved.build_crl(FIRST, VALID_TO, x509.FreshestCRL(name_points("ldap:///delta")))
     )
-    problems = {one["name"]: one["problem"] for one in await admin.read_list("/certificates/authorities")}
+    problems = {row["name"]: row["problem"] for row in await admin.read_list("/certificates/authorities")}
     assert problems == {"Gốc": "", "A": "revoked", "B": "delta_missing", "C": "revoked", "D": "expired"}
     page = await open_as(admin.client, "quan-tri", "/provinces/bac-kan/authorities")
     assert page.words.count("đã bị thu hồi hoặc tạm dừng") == 2  # "has been revoked or suspended"

@@ -82,7 +82,7 @@ async def test_a_movement_is_found_under_its_corrected_name_and_dates(standing_b
 
     (shown,) = await standing_body.read_list("/movements")
     assert shown.items() >= CORRECTION.items()
-    (task,) = [one for one in await standing_body.read_list("/tasks") if one["act"] == "review_movement"]
+    (task,) = [task for task in await standing_body.read_list("/tasks") if task["act"] == "review_movement"]
     assert (task["title"], task["until"][:10]) == (CORRECTION["name"], CORRECTION["ends_on"])
     url = (
         f"/proposals?unit_id=so-y-te&award_id=provincial_certificate_of_merit&kind=movement&achievement={shown['name']}"

@@ -57,7 +57,7 @@ async def test_a_years_closed_cases_are_packed_verified_and_handed_to_the_archiv
     clerk = await sign_in_client(client_without_temporal, "van-thu")
 
     awaited = await clerk.read_list(ARCHIVE, year=2025)
-    assert [one["chain"] for one in awaited] == [decision.chain, case.chain]
+    assert [row["chain"] for row in awaited] == [decision.chain, case.chain]
     assert "achievement_report" in awaited[1]["lacks"]
     for unauthorized in (unit, admin):  # an administrator keeps accounts, and reads no dossier
         for path in (ARCHIVE, f"{ARCHIVE}/package"):
@@ -73,8 +73,8 @@ async def test_a_years_closed_cases_are_packed_verified_and_handed_to_the_archiv
     title = f"Bằng khen của Thủ tướng Chính phủ: {case.title}"  # "The Prime Minister's certificate of merit"
     assert line[titles["Tiêu đề hồ sơ"]] == title  # "Title"
     with (folder / "data" / str(line[titles["Tệp tin hồ sơ"]])).open("rb") as file:
-        found = verify_case_file(file, [LOG_KEYS.own.public_key])
-    assert {entry.content["chain"] for _, entry in found.lines} == {case.chain}
+        verification = verify_case_file(file, [LOG_KEYS.own.public_key])
+    assert {entry.content["chain"] for _, entry in verification.lines} == {case.chain}
 
     receipt = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-03-02"}
     receipt |= {"not_taken": [decision.id]}

@@ -58,7 +58,7 @@ async def test_an_award_is_created_and_changed_on_the_rules_page(client_without_
     assert "chỉ đối chiếu với bản trước sửa đổi" in rules  # "checked only against the text before its amendment"
     shown = (await open_page(browser, f"/rules/2026-10/awards/{AWARD}")).words
     # In English: "Never received before"
-    assert all(one in shown for one in (NAME, "30.000.000", "Chưa từng được tặng", TYPED["standards"]))
+    assert all(text in shown for text in (NAME, "30.000.000", "Chưa từng được tặng", TYPED["standards"]))
     assert NAME in (await open_as(browser, "so-y-te", "/proposals")).words
     assert (await browser.get("/rules/own-award")).status_code == 404
 
@@ -85,12 +85,12 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
         logins = ("quan-tri", "so-y-te", "so-noi-vu", "chu-tich", "van-thu")
-        admin, unit, standing_body, signer, clerk = [await sign_in_client(client, one) for one in logins]
+        admin, unit, standing_body, signer, clerk = [await sign_in_client(client, login) for login in logins]
         await save_award(browser, "/rules/own-award", TYPED)
         year = datetime.now(HANOI).year
         proposal = {"award_id": AWARD, "subject_name": "Lê Thị Hạnh", "dossier": await unit.upload_dossier()}
-        ids = [await unit.open_case("/nominations", proposal | {"year": one}) for one in (year, year - 1)]
-        first, second = (f"/nominations/{one}" for one in ids)
+        ids = [await unit.open_case("/nominations", proposal | {"year": award_year}) for award_year in (year, year - 1)]
+        first, second = (f"/nominations/{case_id}" for case_id in ids)
         # In English: "has another open nomination"
         assert "đang có đề nghị khác" in (await standing_body.get(f"{second}/eligibility")).text
         passing = {"remark": "Đủ hồ sơ"}

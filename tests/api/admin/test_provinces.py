@@ -61,19 +61,21 @@ async def test_council_posts_go_to_members_and_are_lost_with_the_seat(admin):
     assert read_problem(await admin.post_act(COUNCIL, outsider)) == (422, "not_a_council_member")
     await admin.post_act_ok(COUNCIL, POSTS)
     seats = (await admin.read("/councils/hoi-dong-tdkt"))["seats"]
-    assert [(one["account_id"], one["post"]) for one in seats[:2]] == [
+    assert [(seat["account_id"], seat["post"]) for seat in seats[:2]] == [
         ("uy-vien-03", "chair"),
         ("uy-vien-01", "vice_chair"),
     ]
-    assert [one["account_id"] for one in seats if one["on_committee"]] == ["uy-vien-03"]
+    assert [seat["account_id"] for seat in seats if seat["on_committee"]] == ["uy-vien-03"]
     leaves = {"office": "council_member/hoi-dong-tdkt", "reason": "Nghỉ hưu"}
     await admin.post_act_ok("/people/uy-vien-03/relief", leaves)
     left = (await admin.read("/councils/hoi-dong-tdkt"))["seats"]
-    assert "uy-vien-03" not in {one["account_id"] for one in left}
+    assert "uy-vien-03" not in {seat["account_id"] for seat in left}
     assert len(left) == len(seats) - 1
 
 
-OFFICE_PATH, TEMPLATES_PATH, NUMBERS_PATH = (f"/provinces/bac-kan/{one}" for one in ("office", "templates", "numbers"))
+OFFICE_PATH, TEMPLATES_PATH, NUMBERS_PATH = (
+    f"/provinces/bac-kan/{part}" for part in ("office", "templates", "numbers")
+)
 NAMED = {"standing_name": "Ban Thi đua - Khen thưởng"}
 CONTINUED = {"symbol": "QĐ-UBND", "number": 948, "reason": "Sổ giấy đã đến số 947"}
 ACTS: dict[str, Json] = {OFFICE_PATH: NAMED, f"{TEMPLATES_PATH}/end": {"draft": "decision"}, NUMBERS_PATH: CONTINUED}
@@ -98,13 +100,13 @@ async def test_decision_numbers_continue_from_the_paper_register(admin, sqlite_d
     assert read_problem(await admin.post_act(NUMBERS_PATH, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
     await admin.post_act_ok(NUMBERS_PATH, CONTINUED)
     assert await admin.read(NUMBERS_PATH) == {"QĐ-UBND": 948, "TTr-UBND": 1, "Sổ vàng": 1}  # "Golden book"
-    given = NumberSeries("bac-kan", datetime.now(HANOI).year, "QĐ-UBND")
+    series = NumberSeries("bac-kan", datetime.now(HANOI).year, "QĐ-UBND")
     with Transactions(sqlite_database.engine).open_write_session() as session:
-        assert [allocate_number(session, given, one) for one in ("d-1", "d-2")] == [948, 949]
+        assert [allocate_number(session, series, decision_id) for decision_id in ("d-1", "d-2")] == [948, 949]
     assert read_problem(await admin.post_act(NUMBERS_PATH, CONTINUED)) == (409, "number_taken")
     await admin.post_act_ok(NUMBERS_PATH, CONTINUED | {"number": 947})
     with Transactions(sqlite_database.engine).open_write_session() as session:
-        assert [allocate_number(session, given, one) for one in ("d-3", "d-4")] == [947, 950]
+        assert [allocate_number(session, series, decision_id) for decision_id in ("d-3", "d-4")] == [947, 950]
 
 
 @pytest.mark.parametrize(
@@ -123,11 +125,11 @@ async def test_other_roles_cannot_change_office_details_and_the_clerk_changes_on
 
 
 async def test_drafts_are_made_from_the_provinces_own_template(admin):
-    made = BytesIO()
+    template_file = BytesIO()
     document = Document()
     document.add_paragraph("Mẫu của tỉnh: {{ summary }}")
-    document.save(made)
-    stored = await admin.upload("mau.docx", "draft_template", made.getvalue())
+    document.save(template_file)
+    stored = await admin.upload("mau.docx", "draft_template", template_file.getvalue())
     body = {"draft": "submission_letter", "template": stored.json()}
     await admin.post_act_ok(TEMPLATES_PATH, body)
     # A decision has no summary: the same file is no template for it.

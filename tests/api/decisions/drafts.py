@@ -12,11 +12,11 @@ async def submit_drafts(caller: httpx.AsyncClient, *signers: str) -> list[str]:
     """
     standing_body = await sign_in_client(caller, "so-noi-vu")
     items = await standing_body.read_list("/decisions")
-    granted = [one for one in items if one["stage"] == "issued" and one["kind"] == "grant"]
+    granted = [decision for decision in items if decision["stage"] == "issued" and decision["kind"] == "grant"]
     awards = [
-        (one["id"], recipient["nomination_id"])
-        for one in reversed(granted)
-        for recipient in one["recipients"]
+        (decision["id"], recipient["nomination_id"])
+        for decision in reversed(granted)
+        for recipient in decision["recipients"]
         if recipient["nomination_id"].startswith("2023.") and not recipient["struck"]
     ]
     ids = []

@@ -24,8 +24,12 @@ MISPRINT = {"title": "Sửa đổi", "reason": "In sai tên"}
 async def find_issued_grant(office: ApiClient) -> dict[str, Any]:
     """Find a digitally signed grant to a unit, as the story has. Other tests add other decisions."""
     items = await office.read_list("/decisions")
-    grants = (one for one in items if (one["stage"], one["kind"], one["is_on_paper"]) == ("issued", "grant", False))
-    return next(one for one in grants if not one["recipients"][0]["name"])
+    grants = (
+        decision
+        for decision in items
+        if (decision["stage"], decision["kind"], decision["is_on_paper"]) == ("issued", "grant", False)
+    )
+    return next(grant for grant in grants if not grant["recipients"][0]["name"])
 
 
 async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_granted(

@@ -28,8 +28,8 @@ async def test_of_fifty_concurrent_file_checks_few_run_and_the_others_must_retry
         return Examination("", readable=False)
 
     monkeypatch.setattr(SandboxedExaminer, "examine_signatures", slowly)
-    senders = [open_client_from(f"198.51.100.{one}", client_without_temporal) for one in range(50)]
-    sent = [asyncio.create_task(one.post(f"{API}/verify", files=FILE)) for one in senders]
+    senders = [open_client_from(f"198.51.100.{number}", client_without_temporal) for number in range(50)]
+    sent = [asyncio.create_task(sender.post(f"{API}/verify", files=FILE)) for sender in senders]
     try:
         for _ in range(MAX_CONCURRENT):
             await asyncio.to_thread(examined.acquire)
@@ -48,6 +48,6 @@ async def test_of_fifty_concurrent_file_checks_few_run_and_the_others_must_retry
         assert (await client_without_temporal.get("/sign-in")).status_code == 200
     finally:
         over.set()
-    answers = [(await one).status_code for one in sent]
+    answers = [(await task).status_code for task in sent]
     assert sorted(answers) == [200] * MAX_CONCURRENT + [503] * (50 - MAX_CONCURRENT)
     assert (await client_without_temporal.post("/verify", files=FILE)).status_code == 200

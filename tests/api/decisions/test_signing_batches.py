@@ -51,7 +51,7 @@ async def run_batch(person: ApiClient, body: Json) -> Json:
 
 
 def list_item_results(batch: Json) -> list[tuple[str, str]]:
-    return [(one["standing"], one["error"]) for one in batch["items"]]
+    return [(batch_item["standing"], batch_item["error"]) for batch_item in batch["items"]]
 
 
 async def test_a_batch_is_signed_and_issued_and_a_refusal_affects_only_its_own_decision(
@@ -66,10 +66,10 @@ async def test_a_batch_is_signed_and_issued_and_a_refusal_affects_only_its_own_d
     assert (await chairman.read(f"/decisions/{other}"))["stage"] == "in_signing"
     batch = await run_batch(clerk, build_batch_body([last, other, first], "issue", publish=True))
     assert list_item_results(batch) == [("done", ""), ("failed", "wrong_stage"), ("done", "")]
-    stored = [await clerk.read(f"/decisions/{one}") for one in (last, first)]
-    numbers = [int(one["number"].partition("/")[0]) for one in stored]
+    stored = [await clerk.read(f"/decisions/{decision_id}") for decision_id in (last, first)]
+    numbers = [int(decision["number"].partition("/")[0]) for decision in stored]
     assert numbers[1] == numbers[0] + 1
-    assert all(one["published_at"] for one in stored)
+    assert all(decision["published_at"] for decision in stored)
 
 
 async def test_recent_steps_name_a_decision_that_was_signed_in_a_batch(service_after_story, anonymous_client):
@@ -77,7 +77,7 @@ async def test_recent_steps_name_a_decision_that_was_signed_in_a_batch(service_a
     await run_batch(await sign_in_client(anonymous_client, "chu-tich"), build_batch_body([draft]))
     links = (await open_as(anonymous_client, "chu-tich", "/recent")).links
     assert f"/decisions/{draft}" in links
-    assert [one for one in links if one.startswith("/many")] == []
+    assert [link for link in links if link.startswith("/many")] == []
 
 
 async def test_sending_back_is_an_exception_only_after_the_signature(service_after_story, anonymous_client):
@@ -87,7 +87,7 @@ async def test_sending_back_is_an_exception_only_after_the_signature(service_aft
     await run_batch(chairman, build_batch_body([signed]))
     for draft in (signed, unsigned):
         await chairman.post_act_ok(f"/decisions/{draft}/sending-back", {"reason": "Ký nhầm"})
-    listed = {one["chain"] for one in await auditor.read_list("/exceptions?kind=corrected")}
+    listed = {exception["chain"] for exception in await auditor.read_list("/exceptions?kind=corrected")}
     assert listed & {f"decision:{signed}", f"decision:{unsigned}"} == {f"decision:{signed}"}
 
 

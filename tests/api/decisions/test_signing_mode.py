@@ -87,20 +87,20 @@ class Province:
         return {"number": int(make_unique_key()[-5:]) + 1000, "signed_on": today, "scan": scan}
 
     async def listed(self, login, path, draft):
-        every = await (await sign_in_client(self.api, login)).read_list(path)
-        return [one for one in every if one["subject"] == f"decision:{draft.rpartition('/')[2]}"]
+        rows = await (await sign_in_client(self.api, login)).read_list(path)
+        return [row for row in rows if row["subject"] == f"decision:{draft.rpartition('/')[2]}"]
 
     async def tasks(self, login, draft):
-        return [one["act"] for one in await self.listed(login, "/tasks", draft)]
+        return [task["act"] for task in await self.listed(login, "/tasks", draft)]
 
     async def page(self, login, path):
         return await open_as(self.browser, login, path)
 
     async def asks_for_a_pin(self, login, *paths):
         await self.page(login, "/tasks")
-        answers = [await self.browser.get(one, follow_redirects=True) for one in paths]
-        assert {one.status_code for one in answers} == {200}
-        return any('type="password"' in one.text or "PIN" in one.text for one in answers)
+        answers = [await self.browser.get(path, follow_redirects=True) for path in paths]
+        assert {answer.status_code for answer in answers} == {200}
+        return any('type="password"' in answer.text or "PIN" in answer.text for answer in answers)
 
 
 @pytest.fixture
@@ -126,7 +126,7 @@ def no_keys(live_service):
 
 
 def list_acts_on_page(page):
-    return {one.value("act") for one in page.forms if "act" in one.fields}
+    return {form.value("act") for form in page.forms if "act" in form.fields}
 
 
 async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificates(client_without_temporal):
@@ -134,12 +134,12 @@ async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificate
     assert "Hãy chọn ký số, ký trên giấy hay cả hai" in home.text  # "Choose digital signing, paper or both"
     # In English: "Digital signatures of the signer and the office", "Certificate issuers"
     certificates = "Chữ ký số của người ký và của cơ quan", "Nơi cấp chứng thư"
-    assert all(one in home.text for one in certificates)
+    assert all(text in home.text for text in certificates)
     form = (await open_as(client_without_temporal, "quan-tri", MODE)).form("choose_signing_mode")
     assert (await submit_form(client_without_temporal, form, {"signing_mode": "paper"})).status_code == 303
     home = await open_as(client_without_temporal, "quan-tri", "/tasks")
     assert "Hãy chọn ký số" not in home.text  # "Choose digital signing"
-    assert not any(one in home.text for one in certificates)
+    assert not any(text in home.text for text in certificates)
     history = await open_as(client_without_temporal, "quan-tri", "/provinces/bac-kan")
     assert "Chọn cách ký quyết định" in history.text  # "Chose how decisions are signed"
 
@@ -217,7 +217,7 @@ async def test_a_province_that_signs_digitally_refuses_a_paper_signature_on_a_ne
     assert "issue_on_paper" not in list_acts_on_page(page)
     assert "chưa ký số được" in page.text  # "cannot sign digitally yet"
     links = [*page.links, *(await province.page(CLERK, "/tasks")).links]
-    assert not [one for one in links if "printed_draft" in one or "#issue_on_paper" in one]
+    assert not [link for link in links if "printed_draft" in link or "#issue_on_paper" in link]
 
 
 async def test_existing_drafts_continue_after_the_signing_mode_changes(province):

@@ -99,7 +99,7 @@ async def enter_wage(admin: ApiClient, vnd: str) -> None:
 
 async def propose(unit: ApiClient) -> list[str]:
     """Everyone of the list, each for a deed of their own."""
-    dossier = [await unit.upload_paper(one) for one in PAPERS]
+    dossier = [await unit.upload_paper(kind) for kind in PAPERS]
     cases = []
     for number, kind in enumerate(KINDS):
         body = {

@@ -147,7 +147,8 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(anonymous_c
 
 async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(anonymous_client, service, records):
     paper = await enter_paper(anonymous_client, service, "so-xay-dung", "Bàn Văn Lộc")
-    here, question = f"/decisions/{paper.id}/paper-original", "Ai ký cho Bàn Văn Lộc"  # "Who signed for Bàn Văn Lộc"
+    here = f"/decisions/{paper.id}/paper-original"
+    question = "Ai ký cho Bàn Văn Lộc"  # "Who signed for Bàn Văn Lộc"
     signer = await sign_in_client(anonymous_client, "pho-chu-tich")
     await signer.post_act_ok(f"{here}/annulment", {"reason": "Tôi chưa ký"})
     await wait_until(lambda: records.get_nomination(paper.nomination).stage == "in_signing")
@@ -191,7 +192,7 @@ async def test_api_clients_find_signatures_by_their_signer(anonymous_client, ser
     for signer, signed in (("chu-tich", [second]), ("pho-chu-tich", []), ("van-thu", [])):
         assert await auditor.read_list("/history", chain=chain, signer_id=signer) == signed
     lines = await auditor.read_list(f"/nominations/{paper.nomination}/history")
-    assert [one["caused_by"]["account_id"] for one in lines[-2:]] == ["chu-tich"] * 2
+    assert [line["caused_by"]["account_id"] for line in lines[-2:]] == ["chu-tich"] * 2
     formatted = Terminal("en").format_signer_and_enterer(second["signature"])
     assert formatted == f"Signed by {CHAIRMAN}; entered by {paper.clerk_name}"
 
@@ -206,9 +207,9 @@ async def test_events_and_the_case_file_name_the_signer(anonymous_client, servic
     file = tmp_path / "case.zip"
     file.write_bytes((await auditor.get(f"/decisions/{paper.id}/case-file")).content)
     with ZipFile(file) as archive:
-        (name,) = [one for one in archive.namelist() if one == "history.pdf"]
+        (name,) = [name for name in archive.namelist() if name == "history.pdf"]
         pages = PdfDocument(archive.read(name))
-    text = " ".join(" ".join(one.get_textpage().get_text_range() for one in pages).split())
+    text = " ".join(" ".join(page.get_textpage().get_text_range() for page in pages).split())
     assert f"{SIGNER} ký thay Chủ tịch; người ghi: {paper.clerk_name}" in text  # "signed for the Chairman; entered by"
     assert run(["verify", "case", str(file), "--lang", "vi"]) == 0
     assert f"(Người ký: {SIGNER})" in capsys.readouterr().out  # "Signer"

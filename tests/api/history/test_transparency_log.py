@@ -78,8 +78,8 @@ async def test_witnesses_confirm_what_they_are_shown(sqlite_url, witness_state, 
         with Database.connect(sqlite_url, log_keys=LogKeys(LOG_KEYS.own, witnesses)) as database:
             for unit in ("x", "y"):
                 database.cases.record_nomination(samples.build_proposal_step(unit))
-                found = await asyncio.to_thread(database.transparency_log.sign_checkpoint_if_log_grew)
-                assert found is not None
-                assert found.note.verify_and_get_signing_time(witness_state.public_key)
-                assert found.note.verify_and_get_signing_time(unavailable_key) is None
-                assert witness_state.find_last_checkpoint(LOG.name) == found
+                checkpoint = await asyncio.to_thread(database.transparency_log.sign_checkpoint_if_log_grew)
+                assert checkpoint is not None
+                assert checkpoint.note.verify_and_get_signing_time(witness_state.public_key)
+                assert checkpoint.note.verify_and_get_signing_time(unavailable_key) is None
+                assert witness_state.find_last_checkpoint(LOG.name) == checkpoint

@@ -27,10 +27,10 @@ async def propose_for_appraisal(unit: ApiClient, deed: str) -> str:
 async def test_only_an_agency_with_somebody_to_answer_is_consulted(anonymous_client):
     where = await propose_for_appraisal(await sign_in_client(anonymous_client, UNIT), "Chữa cháy")
     body = await sign_in_client(anonymous_client, "so-noi-vu")
-    asked = {"question": "Đã nộp đủ chưa?"}
-    nobody = await body.post_act(f"{where}/consultations", asked | {"agency_id": "so-y-te"})
+    question = {"question": "Đã nộp đủ chưa?"}
+    nobody = await body.post_act(f"{where}/consultations", question | {"agency_id": "so-y-te"})
     assert read_problem(nobody) == (409, "nobody_answers")
-    await body.post_act_ok(f"{where}/consultations", asked | {"agency_id": "bao-hiem"})
+    await body.post_act_ok(f"{where}/consultations", question | {"agency_id": "bao-hiem"})
 
 
 async def test_a_refusal_names_only_fields_that_the_request_has(anonymous_client):
@@ -51,11 +51,11 @@ async def test_each_office_is_offered_only_the_answers_that_it_may_give(anonymou
     where = await propose_for_appraisal(await sign_in_client(anonymous_client, UNIT), "Dập lửa")
     body = await sign_in_client(anonymous_client, "so-noi-vu")
     agency = await sign_in_client(anonymous_client, "y-kien-bao-hiem")
-    for asked in ({"agency_id": "bao-hiem"}, {"agency_id": "Bộ Công an", "letter": "1"}):
-        await body.post_act_ok(f"{where}/consultations", asked | {"question": "Xin ý kiến"})
+    for addressee in ({"agency_id": "bao-hiem"}, {"agency_id": "Bộ Công an", "letter": "1"}):
+        await body.post_act_ok(f"{where}/consultations", addressee | {"question": "Xin ý kiến"})
     for reader, own in ((agency, "c1"), (body, "c2")):
         offered = [
-            one["href"] for one in (await reader.read(where))["next_acts"] if one["act"] == "answer_consultation"
+            link["href"] for link in (await reader.read(where))["next_acts"] if link["act"] == "answer_consultation"
         ]
         assert offered == [f"/api/v1{where}/consultations/{own}/answer"]
 
@@ -67,7 +67,7 @@ async def test_a_pending_matter_on_record_blocks_an_appraisal_until_the_fact_is_
     matter = {"kind": "hold", "content": {"cause": "inspection", "since": TODAY.isoformat()}}
     await unit.post_act_ok(f"{RECORD}/facts", matter, 201)
     facts = (await body.read(RECORD))["facts"]
-    (fact,) = [one["id"] for one in facts if one["standing"] == "declared"]
+    (fact,) = [fact["id"] for fact in facts if fact["standing"] == "declared"]
     await body.post_act(f"{RECORD}/facts/{fact}/confirm", {})
     assert (await unit.read(f"{where}/eligibility"))["answer"] == "not_eligible"
     refused = await body.post_act(f"{where}/appraisal", {}, language="vi")

@@ -118,7 +118,7 @@ async def test_a_body_is_convened_only_for_nominations_whose_route_includes_that
     there = Registrar(service_after_story.database, load_rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     queries = service_after_story.database.case_queries
     proposed = queries.list_nominations(NominationFilter(round_id="2023.vhxh"), limit=200).items
-    taken = {one.unit_id for one in proposed if one.award_id == FLAG}
+    taken = {case.unit_id for case in proposed if case.award_id == FLAG}
     round_ = queries.get_round("2023.vhxh")
     unit = next(line.unit_id for line in round_.scores if line.unit_id not in taken)
     case = there.record_proposal(round_, unit, FLAG)
@@ -146,7 +146,7 @@ async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(service_
     ballot = await unit.read("/ballots/2023.vhxh.b1")
     assert (ballot["stage"], ballot["secret"]) == ("counted", True)
     assert ballot["tally"]["cast"] == ballot["turnout"]["cast"]
-    paper = {"choices": {one["nomination_id"]: "yes" for one in ballot["slate"]}}
+    paper = {"choices": {candidate["nomination_id"]: "yes" for candidate in ballot["slate"]}}
     path = "/ballots/2023.vhxh.b1/papers"
     assert read_problem(await unit.post_act(path, paper))[0] == 409
     outsider = await sign_in_client(anonymous_client, "so-tai-chinh")
@@ -179,13 +179,13 @@ async def test_an_exported_case_can_be_verified_without_the_service(service_afte
     for case, judged in ((f"/nominations/{NOMINATION}", 1), (f"/decisions/{decision}", 0)):
         taken = await auditor.get(f"{case}/case-file")
         assert taken.status_code == 200, taken.text
-        found = verify_case_file(BytesIO(taken.content), [LOG_KEYS.own.public_key])
-        assert (found.faults, found.files > 0) == ((), True)
+        verification = verify_case_file(BytesIO(taken.content), [LOG_KEYS.own.public_key])
+        assert (verification.faults, verification.files > 0) == ((), True)
         names = ZipFile(BytesIO(taken.content)).namelist()
         assert sum(name.endswith(".rules.json") for name in names) == judged
         minutes = ["minutes/bien-ban-hoi-nghi-khoi.pdf", "minutes/bien-ban-hop-hoi-dong.pdf"]
         assert [name for name in names if name.startswith("minutes/")] == minutes * judged
         assert any(name.startswith("files/Ban-da-dong-dau-") for name in names), names
         assert read_problem(await unit.get(f"{case}/case-file")) == (403, "case_file_restricted")
-    tags = {entry.content["tag"] for _, entry in found.lines}
+    tags = {entry.content["tag"] for _, entry in verification.lines}
     assert "clerk:decision:issued" in tags

@@ -28,10 +28,10 @@ AUDITOR = "kiem-toan"
 
 def take_readers(database, subject_id: str) -> set[str]:
     """Return the logged readers and forget them, since each is logged only once a day."""
-    found = {who for _, who in database.user_data.list_discipline_record_readers(subject_id)}
+    readers = {who for _, who in database.user_data.list_discipline_record_readers(subject_id)}
     with database.engine.begin() as connection:
         connection.execute(delete(DisciplineAccessLogRow).filter_by(subject_id=subject_id))
-    return found
+    return readers
 
 
 def record_facts(database, subject_id: str, *facts) -> None:

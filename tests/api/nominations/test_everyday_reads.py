@@ -24,11 +24,12 @@ async def test_a_unit_follows_its_nomination_to_the_signed_decision(anonymous_cl
     case_id = (await create_nomination_at(anonymous_client, "in_council"))["id"]
 
     async def list_own(**filters):
-        return {one["id"]: one["is_closed"] for one in await unit.read_list("/nominations", unit_id=UNIT, **filters)}
+        return {row["id"]: row["is_closed"] for row in await unit.read_list("/nominations", unit_id=UNIT, **filters)}
 
     async def list_awaited():
         return [
-            (one["action"], one["role"]) for one in (await unit.read(f"/nominations/{case_id}/summary"))["waiting_for"]
+            (task["action"], task["role"])
+            for task in (await unit.read(f"/nominations/{case_id}/summary"))["waiting_for"]
         ]
 
     assert (await list_own(is_closed=False))[case_id] is False
@@ -46,7 +47,7 @@ async def test_a_unit_follows_its_nomination_to_the_signed_decision(anonymous_cl
     assert (await unit.get(decision["pdf_href"].removeprefix(API))).content.startswith(b"%PDF")
 
     events = await unit.read_list("/events", nomination_id=case_id)
-    assert [(one["stage"], one["is_closed"]) for one in events[-2:]] == [("in_signing", False), ("awarded", True)]
+    assert [(event["stage"], event["is_closed"]) for event in events[-2:]] == [("in_signing", False), ("awarded", True)]
     assert await unit.read_list("/events", case=case_id) == events
     assert await unit.read_list("/events", case=case_id, unit_id=UNIT, type="awarded") == events[-1:]
     assert await unit.read_list("/events", case=decision["id"], type="issued")

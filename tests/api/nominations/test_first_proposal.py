@@ -75,7 +75,7 @@ async def test_a_proposal_needs_only_an_award_and_its_papers(anonymous_client):
     assert again.json() == first.json()
     case = (await anonymous_client.get(first.headers["location"], headers=unit.headers)).json()
     assert case["id"] == f"{YEAR}.so-giao-duc.{LABOUR}"
-    assert {one["kind"] for one in case["dossier"]} == set(KINDS)
+    assert {paper["kind"] for paper in case["dossier"]} == set(KINDS)
 
 
 async def test_a_person_is_proposed_by_name(anonymous_client):

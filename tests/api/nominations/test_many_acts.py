@@ -26,7 +26,7 @@ async def test_one_form_returns_many_cases_and_a_second_submission_changes_nothi
     assert "2 xong, 0 chưa được, 0 chưa làm" in (await anonymous_client.get(results.pop())).text
     assert not results
     for case in cases:
-        tags = [one.entry.tag for one in service.database.case_queries.list_chain_entries(f"nomination:{case}")]
+        tags = [line.entry.tag for line in service.database.case_queries.list_chain_entries(f"nomination:{case}")]
         assert tags.count("standing:nomination:returned") == 1
 
 
@@ -38,7 +38,7 @@ async def test_a_units_decision_is_entered_once_for_all_its_nominees(anonymous_c
         proposal = {**fields, "subject_name": name, "dossier": await unit.upload_dossier()}
         cases.append(await unit.open_case("/nominations", proposal))
     links = (await open_as(anonymous_client, "so-khoa-hoc", "/tasks")).links
-    (together,) = [one for one in links if one.startswith("/many?act=record_unit_decision")]
+    (together,) = [link for link in links if link.startswith("/many?act=record_unit_decision")]
     form = (await open_page(anonymous_client, together)).form("record_unit_decision")
     assert set(cases) == set(form.fields["nomination_id"])
     named = {"nomination_id": cases[:2], "number": "12/QĐ-SKHCN", "decided_on": "2026-01-05"}
@@ -46,9 +46,9 @@ async def test_a_units_decision_is_entered_once_for_all_its_nominees(anonymous_c
     done = await anonymous_client.post("/many", data={**form.fields, **named}, files=paper)
     assert done.status_code == 303
     queries = service.database.case_queries
-    assert [queries.get_nomination(one).decision_number for one in cases] == ["12/QĐ-SKHCN"] * 2 + [""]
+    assert [queries.get_nomination(case_id).decision_number for case_id in cases] == ["12/QĐ-SKHCN"] * 2 + [""]
     last = queries.list_chain_entries(f"nomination:{cases[0]}")[-1].entry
-    assert [one.kind for one in last.attachments] == ["award_decision"]
+    assert [paper.kind for paper in last.attachments] == ["award_decision"]
 
 
 async def test_passing_many_cases_with_unproven_conditions_asks_for_one_reason_first(anonymous_client, service):
@@ -61,7 +61,7 @@ async def test_passing_many_cases_with_unproven_conditions_asks_for_one_reason_f
     assert (await anonymous_client.post("/many", data=form.untouched)).status_code == 422
     sent = {**form.untouched, "remark": "Đã đối chiếu bản giấy"}
     assert (await anonymous_client.post("/many", data=sent)).status_code == 303
-    stages = {service.database.case_queries.get_nomination(one).stage for one in cases}
+    stages = {service.database.case_queries.get_nomination(case_id).stage for case_id in cases}
     assert "in_appraisal" not in stages
 
 
@@ -102,7 +102,7 @@ async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(
     letter = {"letter": "12/SNV ngày 02/12", "question": "Có vi phạm không?", "question.phrase": ""}
     await submit_for_all_cases("consult", agency_id="Công an tỉnh, Thanh tra tỉnh", answer_by="", **letter)
     for case in cases:
-        agency_names = [one.agency_name for one in queries.get_nomination(case).consultations]
+        agency_names = [consultation.agency_name for consultation in queries.get_nomination(case).consultations]
         assert agency_names == ["Công an tỉnh", "Thanh tra tỉnh"]
     page = await open_page(anonymous_client, "/tasks?only=asked")
     assert "Công an tỉnh trả lời (2)" in page.text  # "The provincial police answered (2)"

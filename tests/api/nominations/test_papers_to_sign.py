@@ -29,7 +29,7 @@ PROPOSAL_BODY = {"award_id": MERIT, "unit_id": "so-khoa-hoc", "kind": "sudden", 
 
 
 def read_docx_text(word: bytes) -> str:
-    return "\n".join(one.text for one in docx.Document(io.BytesIO(word)).paragraphs)
+    return "\n".join(paragraph.text for paragraph in docx.Document(io.BytesIO(word)).paragraphs)
 
 
 async def test_the_form_generates_the_letter_and_the_report_from_the_typed_values(anonymous_client):
@@ -40,8 +40,8 @@ async def test_the_form_generates_the_letter_and_the_report_from_the_typed_value
     typed = {**form.fields, "achievement": "Chở đò", "summary": "Đưa 40 người qua lũ"}
     typed["subject_kind"] = "collective"
     (way,) = re.findall(r'formaction="(.+?report\.docx.+?)"', page)
-    given = await anonymous_client.post(unescape(way), data={**typed, "review": "keep"}, follow_redirects=True)
-    assert "Đưa 40 người qua lũ" in read_docx_text(given.content)
+    download = await anonymous_client.post(unescape(way), data={**typed, "review": "keep"}, follow_redirects=True)
+    assert "Đưa 40 người qua lũ" in read_docx_text(download.content)
 
 
 async def test_an_api_client_gets_the_letter_and_the_report_without_a_dossier(anonymous_client):

@@ -25,12 +25,12 @@ async def test_a_proposed_person_has_a_record_that_their_unit_manages(anonymous_
     unit = await sign_in_client(anonymous_client, "bao-hiem")
     other = await sign_in_client(anonymous_client, "cao-dang")
     assert read_problem(await unit.get(f"/subjects/{PERSON}")) == (404, "unknown")
-    before = {one["id"] for one in await unit.read_list("/subjects", unit_id="bao-hiem")}
+    before = {subject["id"] for subject in await unit.read_list("/subjects", unit_id="bao-hiem")}
     proposed = await unit.post_act("/nominations", await build_proposal(unit, "bao-hiem"))
     assert proposed.status_code == 201, proposed.text
     listed = await unit.read_list("/subjects", unit_id="bao-hiem")
     others = before - {"bao-hiem"}  # tests that share the service propose people too
-    assert [one["id"] for one in listed if one["id"] not in others] == ["bao-hiem", PERSON]
+    assert [subject["id"] for subject in listed if subject["id"] not in others] == ["bao-hiem", PERSON]
     initiative = {
         "kind": "initiative",
         "content": {
@@ -42,7 +42,7 @@ async def test_a_proposed_person_has_a_record_that_their_unit_manages(anonymous_
     }
     await unit.post_act_ok(f"/subjects/{PERSON}/facts", initiative, 201)
     where = proposed.headers["location"].removeprefix("/api/v1")
-    rules = {one["rule"] for one in (await unit.read(f"{where}/eligibility"))["findings"]}
+    rules = {finding["rule"] for finding in (await unit.read(f"{where}/eligibility"))["findings"]}
     assert {"subject", "one_reward"} <= rules
     refused = await other.post_act("/nominations", await build_proposal(other, "cao-dang"))
     assert read_problem(refused) == (404, "unknown")

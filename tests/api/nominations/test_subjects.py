@@ -21,7 +21,7 @@ async def test_a_unit_declares_and_the_standing_body_confirms_each_once(unit, st
     refused = await unit.post_act(f"{UNIT}/facts", other, key=key)
     assert read_problem(refused) == (409, "idempotency_key_reused")
     facts = (await unit.read(UNIT))["facts"]
-    (fact,) = [one for one in facts if one not in before]
+    (fact,) = [fact for fact in facts if fact not in before]
     assert (fact["standing"], fact["content"]["level"]) == ("declared", "excellent")
     path = f"{UNIT}/facts/{fact['id']}"
     assert read_problem(await unit.post_act(f"{path}/confirm", {})) == (403, "not_authorised")

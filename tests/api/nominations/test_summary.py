@@ -35,11 +35,11 @@ async def test_an_award_names_both_votes_its_signer_and_every_step(english, serv
     assert (decision["signer"], decision["is_signed_for_chairman"]) == ("Vi Thị Hoài An", True)
     assert decision["number"].endswith("/QĐ-UBND")
     assert decision["prize_vnd"] > 0
-    steps = {one["step"]: (one["person"], one["role"]) for one in reversed(summary["history"])}  # the first of each
+    steps = {step["step"]: (step["person"], step["role"]) for step in reversed(summary["history"])}  # the first of each
     assert steps["standing:nomination:appraised"] == ("Đặng Thu Trà", "standing_officer")
     assert steps["signer:decision:signed"] == ("Vi Thị Hoài An", "vice_chairman")
     assert steps["decision:nomination:awarded"] == (None, None)
-    times = [one["at"] for one in summary["history"]]
+    times = [step["at"] for step in summary["history"]]
     assert times == sorted(times)
 
 
@@ -49,12 +49,12 @@ async def test_an_award_names_both_votes_its_signer_and_every_step(english, serv
 async def test_each_reader_gets_what_the_page_shows_them(english, login, sees_council):
     summary = await read_summary(english, login, AWARDED)
     assert (summary["council_vote"] is not None) == sees_council
-    (recommended,) = (one for one in summary["history"] if one["step"] == "council:nomination:recommended")
+    (recommended,) = (step for step in summary["history"] if step["step"] == "council:nomination:recommended")
     assert "The system" not in recommended["details"]
     page = (await open_as(english, login, f"{AWARDED}/history")).words
     votes = [summary[name]["text"] for name in ("bloc_vote", "council_vote") if summary[name]]
-    steps = [one[name] for one in summary["history"] for name in ("step_name", "details", "reason")]
-    assert [one for one in (summary["status"], *votes, *steps) if one not in page] == []
+    steps = [step[name] for step in summary["history"] for name in ("step_name", "details", "reason")]
+    assert [text for text in (summary["status"], *votes, *steps) if text not in page] == []
     assert page.count("Details") == len(summary["history"])
 
 
@@ -68,11 +68,11 @@ async def test_an_open_case_says_who_must_act_and_marks_what_was_undone(english)
     await standing_body.post_act_ok(f"{path}/return", {"reason": "Thiếu chữ ký"})
     summary = await unit.read(f"{path}/summary")
     assert (summary["reason"], summary["decision"], summary["bloc_vote"]) == ("Thiếu chữ ký", None, None)
-    assert [(one["action"], one["who"]) for one in summary["waiting_for"]] == [("resubmit", ["Sở Y tế"])]
+    assert [(task["action"], task["who"]) for task in summary["waiting_for"]] == [("resubmit", ["Sở Y tế"])]
 
     await standing_body.post_act_ok(f"{path}/taking-back", {})
     summary = await unit.read(f"{path}/summary")
-    assert [one["is_undone"] for one in summary["history"]] == [False, True, False]
+    assert [step["is_undone"] for step in summary["history"]] == [False, True, False]
     (awaited,) = summary["waiting_for"]
     assert (awaited["action"], awaited["who"], awaited["is_late"]) == ("pass_appraisal", ["Sở Nội vụ"], False)
     assert awaited["due_at"] == (await unit.read(path))["due_at"]

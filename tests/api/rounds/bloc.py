@@ -18,7 +18,11 @@ def format_today():
 
 async def list_notice_codes(person, path):
     """List the codes of a person's notices about a case, newest first."""
-    return [one["code"] for one in await person.read_list("/notices") if one["subject"].endswith(f":{get_id(path)}")]
+    return [
+        notice["code"]
+        for notice in await person.read_list("/notices")
+        if notice["subject"].endswith(f":{get_id(path)}")
+    ]
 
 
 class Bloc:
@@ -86,4 +90,4 @@ class Bloc:
     async def list_exceptions(self, kind):
         """List the details of the exceptions of this kind, as the auditor reads them."""
         auditor = await self.province.sign_in("kiem-toan")
-        return [one["details"] for one in await auditor.read_list("/exceptions", kind=kind)]
+        return [exception["details"] for exception in await auditor.read_list("/exceptions", kind=kind)]

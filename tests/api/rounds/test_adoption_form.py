@@ -49,7 +49,7 @@ async def submit_adoption_form(bloc, form, typed):
 
 async def read_finals(bloc):
     lines = (await bloc.read())["scores"]
-    return {one["unit_id"]: (Decimal(one["final_score"]), one["place"]) for one in lines if one["final_score"]}
+    return {line["unit_id"]: (Decimal(line["final_score"]), line["place"]) for line in lines if line["final_score"]}
 
 
 @pytest.mark.parametrize(
@@ -147,8 +147,8 @@ async def read_main_buttons(bloc):
     """Return the label of the main button on the leader's home page, and on the round's page."""
     await open_as(bloc.province.client, LEADER, "/tasks")
     pages = [(await bloc.province.client.get(url)).text for url in ("/tasks", bloc.path)]
-    pages = [one.partition('<div class="acts">')[0] for one in pages]  # each folded form has a button of its own
-    return [next(iter(re.findall(r'class="[^"]*\bmain\b[^"]*"[^>]*>([^<]+)<', one)), "") for one in pages]
+    pages = [page.partition('<div class="acts">')[0] for page in pages]  # each folded form has a button of its own
+    return [next(iter(re.findall(r'class="[^"]*\bmain\b[^"]*"[^>]*>([^<]+)<', page)), "") for page in pages]
 
 
 @pytest.mark.parametrize("has_table", [False, True])
@@ -179,7 +179,9 @@ async def test_the_leaders_home_and_the_round_name_the_same_next_step(bloc, has_
     await score(UNIT)
     await assert_next("Chốt điểm")  # "Adopt the scores"
     pairs = {DEPUTY: LEADER, UNIT: DEPUTY, LEADER: UNIT}
-    await bloc.post_act_ok("checks", {"checks": [{"unit_id": one, "by_unit_id": by} for one, by in pairs.items()]})
+    await bloc.post_act_ok(
+        "checks", {"checks": [{"unit_id": unit_id, "by_unit_id": checker_id} for unit_id, checker_id in pairs.items()]}
+    )
     await assert_next("Chốt điểm")
     await check(DEPUTY, LEADER)
     await assert_next("Chốt điểm")

@@ -35,8 +35,8 @@ async def council(own_province):
     council = Council(own_province)
     await council.set_rule("policy.stand_ins", "allowed")
     yield council
-    found = own_province.database.consistency.find_violations(timedelta(0))
-    assert [one for one in found if one.subject.startswith("sitting:")] == []
+    violations = own_province.database.consistency.find_violations(timedelta(0))
+    assert [violation for violation in violations if violation.subject.startswith("sitting:")] == []
 
 
 def get_name(council, account_id):
@@ -76,8 +76,8 @@ async def test_a_count_from_paper_has_the_members_of_the_day_of_the_vote(council
     await council.confirm_paper_count(sitting)
 
     minutes = await council.office.read(f"{sitting}/minutes")
-    assert (sorted(one["account_id"] for one in minutes["present"]), minutes["absent"]) == (MEMBERS, [])
-    assert not is_convened_first or [one["account_id"] for one in minutes["chaired_by"]] == [CHAIR]
+    assert (sorted(member["account_id"] for member in minutes["present"]), minutes["absent"]) == (MEMBERS, [])
+    assert not is_convened_first or [chair["account_id"] for chair in minutes["chaired_by"]] == [CHAIR]
 
 
 async def test_a_count_from_paper_has_the_chair_of_that_day_and_a_member_whose_appointment_was_entered_late(council):
@@ -88,7 +88,7 @@ async def test_a_count_from_paper_has_the_chair_of_that_day_and_a_member_whose_a
     sitting = await council.convene(ids)
     assert (await council.enter_paper_count(sitting, ids, held_at, MEMBERS)).is_success
     await council.confirm_paper_count(sitting)
-    assert [one["account_id"] for one in (await council.office.read(f"{sitting}/minutes"))["chaired_by"]] == [
+    assert [chair["account_id"] for chair in (await council.office.read(f"{sitting}/minutes"))["chaired_by"]] == [
         MEMBERS[5]
     ]
 
@@ -103,7 +103,7 @@ async def test_a_count_from_paper_has_the_chair_of_that_day_and_a_member_whose_a
 
 
 async def test_a_member_who_later_stands_in_was_still_a_member_at_an_earlier_vote(council):
-    ids, other = [await council.nominate(one) for one in ("so-tu-phap", "so-y-te")]
+    ids, other = [await council.nominate(unit_id) for unit_id in ("so-tu-phap", "so-y-te")]
     held_at = format_now()
     await council.relieve(LEAVER)
     assert (await council.record_stand_in(await council.convene(other), CHAIR, LEAVER)).is_success
@@ -133,7 +133,7 @@ async def test_a_tie_is_a_task_for_the_member_who_may_break_ties(council):
     assert await council.list_awaited(sitting) == [("break_tie", MEMBERS[7])]
 
     await council.relieve(MEMBERS[7])
-    assert await council.list_awaited(sitting) == [("break_tie", one) for one in VICE_CHAIRS]
+    assert await council.list_awaited(sitting) == [("break_tie", login) for login in VICE_CHAIRS]
     await council.relieve(*VICE_CHAIRS)
     assert await council.list_awaited(sitting) == [("cancel", "council_secretary")]
     assert (await list_notice_codes(await council.province.sign_in(SECRETARY), sitting))[0] == "tie_without_chair"
@@ -155,7 +155,7 @@ async def test_the_minutes_state_the_turnout_of_each_ballot(council):
     await council.vote(sitting, STAYING)
     await council.wait_for_stage(sitting, "tied")
     await council.relieve(CHAIR)
-    assert await council.list_awaited(sitting) == [("hold_second_ballot", one) for one in VICE_CHAIRS]
+    assert await council.list_awaited(sitting) == [("hold_second_ballot", login) for login in VICE_CHAIRS]
     vice_chair = await council.province.sign_in(VICE_CHAIRS[0])
     await do_with_retries(vice_chair, f"{sitting}/second-ballot", {"closes_at": format_days_ahead(1)})
     await council.province.post_act_ok(f"{sitting}/presence-correction", {"present": MEMBERS[1:13]})
@@ -185,7 +185,7 @@ async def test_a_stand_in_letter_gives_a_vote_at_one_sitting_and_nothing_else(co
     assert (await submit_form(council.province.client, form, letter, scan)).status_code == 303
     stand_in = await council.province.sign_in(OUTSIDER)
     assert await list_notice_codes(stand_in, sitting) == ["sitting_convened"]
-    assert [one["id"] for one in await stand_in.read_list("/sittings")] == [get_id(sitting)]
+    assert [row["id"] for row in await stand_in.read_list("/sittings")] == [get_id(sitting)]
     paper = (await stand_in.read(f"/nominations/{here}"))["dossier"][0]["sha256"]
     assert (await stand_in.get(f"/documents/{paper}")).is_success
     assert await stand_in.read_list("/history", nomination_id=here)
@@ -200,7 +200,7 @@ async def test_a_stand_in_letter_gives_a_vote_at_one_sitting_and_nothing_else(co
         await council.province.post_act_ok(f"{sitting}/items/{here}/vote")
     await council.vote(sitting, STAYING)
     assert council.province.database.case_queries.list_ex_members_with_vote_tasks(datetime.now(UTC)) == {}
-    assert [one["act"] for one in await stand_in.read_list("/tasks")] == ["cast"]
+    assert [task["act"] for task in await stand_in.read_list("/tasks")] == ["cast"]
     assert read_problem(await stand_in.post_act(f"{sitting}/opinions", {"choices": {}, "rest": "yes"}))[0] == 403
     await stand_in.post_act_ok(f"{sitting}/differing-opinions", {"text": "Cần xem lại"})
 
@@ -208,13 +208,13 @@ async def test_a_stand_in_letter_gives_a_vote_at_one_sitting_and_nothing_else(co
     ballot_id = (await stand_in.read(sitting))["ballot_id"]
     assert "record_differing" in (await open_as(client, OUTSIDER, sitting)).acts
     parts = ("people", "minutes", "history", "wall")
-    for url in ("/tasks", "/sittings", "/notices", f"/nominations/{here}", *(f"{sitting}/{one}" for one in parts)):
+    for url in ("/tasks", "/sittings", "/notices", f"/nominations/{here}", *(f"{sitting}/{part}" for part in parts)):
         await open_page(client, url)
-    (form,) = (one for one in (await open_page(client, f"/ballots/{ballot_id}")).forms if "/ballots/" in one.action)
+    (form,) = (form for form in (await open_page(client, f"/ballots/{ballot_id}")).forms if "/ballots/" in form.action)
     receipt = await submit_form(client, form, {name: "yes" for name in form.fields if here in name})
     await open_page(client, receipt.headers["location"])
     await council.wait_for_stage(sitting, "concluded")
-    assert [(one["yes"], one["of"]) for one in (await stand_in.read(f"{sitting}/minutes"))["lines"]] == [(15, 15)]
+    assert [(line["yes"], line["of"]) for line in (await stand_in.read(f"{sitting}/minutes"))["lines"]] == [(15, 15)]
 
 
 @pytest.mark.parametrize("ending", ["undone", "replaced", "member_left"])
@@ -270,8 +270,10 @@ async def test_a_role_that_was_entered_in_advance_for_the_day_of_the_sitting_giv
     assert (
         await council.record_stand_in(await council.convene(await council.nominate("so-y-te")), LEAVER, OUTSIDER)
     ).is_success
-    found = council.province.database.accounts.get_council_for_sitting("hoi-dong-tdkt", start_of_day(tomorrow))
-    assert [one.account_id for one in found.list_seats(Station.COUNCIL)] == MEMBERS
+    tomorrows_council = council.province.database.accounts.get_council_for_sitting(
+        "hoi-dong-tdkt", start_of_day(tomorrow)
+    )
+    assert [seat.account_id for seat in tomorrows_council.list_seats(Station.COUNCIL)] == MEMBERS
 
 
 async def test_a_stand_in_that_was_logged_only_by_name_has_no_seat_at_another_sitting(council, monkeypatch):
@@ -282,7 +284,7 @@ async def test_a_stand_in_that_was_logged_only_by_name_has_no_seat_at_another_si
         return record(self, replace(step, entry=replace(step.entry, facts=facts)), notices)
 
     monkeypatch.setattr(SqlCaseRepository, "record_sitting", record_as_1_3_0)
-    sitting, other = [await council.convene([one]) for one in await council.nominate("so-tu-phap", "so-y-te")]
+    sitting, other = [await council.convene([case_id]) for case_id in await council.nominate("so-tu-phap", "so-y-te")]
     await council.appoint(OUTSIDER)
     await council.record_stand_in(sitting, LEAVER, OUTSIDER)
     assert await council.list_seats(other) == MEMBERS

@@ -51,7 +51,7 @@ async def read_hold(bloc, case):
 
 
 async def list_task_acts(person):
-    return [one["act"] for one in await person.read_list("/tasks")]
+    return [task["act"] for task in await person.read_list("/tasks")]
 
 
 async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_held(bloc, own_province):
@@ -63,12 +63,12 @@ async def test_after_the_report_the_new_leader_is_invited_and_the_former_one_is_
     assert (await list_notice_codes(leader, former))[0] == "nomination_held"
     assert "invited_to_propose" in await list_notice_codes(unit, bloc.path)
     assert await list_task_acts(unit) == ["propose"]
-    [link] = (one for one in (await unit.read(bloc.path))["next_acts"] if one["act"] == "propose")
+    [link] = (link for link in (await unit.read(bloc.path))["next_acts"] if link["act"] == "propose")
     assert link["body"] == {"round_id": get_id(bloc.path), "unit_id": UNIT, "award_id": FLAG}
 
     late = await own_province.propose(UNIT, award_id=FLAG)
     assert ((await unit.read(late))["round_id"], await list_task_acts(unit)) == (get_id(bloc.path), [])
-    assert [one["act"] for one in (await leader.read(bloc.path))["next_acts"] if one["is_due"]] == ["open_ballot"]
+    assert [link["act"] for link in (await leader.read(bloc.path))["next_acts"] if link["is_due"]] == ["open_ballot"]
     await bloc.open_ballot()
     await bloc.vote_yes(BLOC_UNITS)
     await bloc.post_act_ok("report", {})
@@ -108,8 +108,8 @@ async def test_verify_reports_a_flag_that_went_to_a_unit_which_does_not_lead(blo
     await advance_nomination(own_province.client, get_id(former), "awarded")
 
     def list_false_leaders():
-        found = own_province.database.consistency.find_violations(timedelta())
-        return [one.subject for one in found if one.invariant == "only_leaders"]
+        violations = own_province.database.consistency.find_violations(timedelta())
+        return [violation.subject for violation in violations if violation.invariant == "only_leaders"]
 
     assert list_false_leaders() == []
     with Session(own_province.database.engine) as session, session.begin():
@@ -180,7 +180,7 @@ async def test_the_invited_unit_finds_only_the_flag_on_its_form_after_the_report
     assert f"{bloc.path}/proposal" in (await open_as(client, UNIT, "/tasks")).links
     form_url = (await client.get(f"{bloc.path}/proposal")).headers["location"]
     assert FLAG in form_url
-    assert not [one for one in (await open_page(client, form_url)).links if MERIT in one]
+    assert not [link for link in (await open_page(client, form_url)).links if MERIT in link]
 
 
 async def test_a_unit_that_the_conference_puts_first_is_asked_for_its_nomination(bloc):

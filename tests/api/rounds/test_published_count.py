@@ -30,7 +30,7 @@ def client(ballot_app: OpenBallotApp) -> httpx.AsyncClient:
 async def vote_and_count(ballot_app: OpenBallotApp, client: httpx.AsyncClient) -> None:
     """Have three voters vote in three different ways, then count the box."""
     for voter, choice in zip(ballot_app.voters, Choice, strict=False):
-        paper = {one.nomination_id: choice for one in ballot_app.ballot.slate}
+        paper = {candidate.nomination_id: choice for candidate in ballot_app.ballot.slate}
         await (await sign_in_client(client, voter)).post_act_ok(f"{ballot_app.ballot_path}/papers", {"choices": paper})
     ballot_app.close()
     box = ballot_app.database.ballot_box
@@ -68,7 +68,7 @@ async def test_every_receipt_is_in_the_published_list_and_every_hash_is_a_receip
         caller = await sign_in_client(client, voter)
         held += await caller.read_list("/receipts")
     paper_hashes = (await caller.read(f"{ballot_app.ballot_path}/count"))["sealed"]
-    assert sorted(one["paper"] for one in held) == paper_hashes
+    assert sorted(receipt["paper"] for receipt in held) == paper_hashes
     assert len(paper_hashes) == 3
 
 

@@ -30,8 +30,10 @@ CRITERIA: list[Json] = [
     {"code": "P.1", "name": "Báo cáo chậm", "group": "P", "maximum": "5", "kind": "deduction"},
 ]
 TABLE: Json = {"criteria": CRITERIA, "decimals": 1, "bonus_maximum": "5"}
-FIRST_CRITERION_CELL, SECOND_CRITERION_CELL = "E4", "E5"
-"""Where the downloaded sheet has the points of I.1 (at most 60) and of I.2."""
+FIRST_CRITERION_CELL = "E4"
+"""Where the downloaded sheet has the points of I.1 (at most 60)."""
+SECOND_CRITERION_CELL = "E5"
+"""Where it has the points of I.2."""
 
 
 @pytest.fixture(scope="module")
@@ -55,10 +57,10 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
 
 def sheet(proof: Json | None, points: str = "58") -> list[Json]:
     """Build the lines of a sheet with these points on I.1, and 39.5 on I.2."""
-    given = {"I.1": points, "I.2": "39.5"}
+    points_by_code = {"I.1": points, "I.2": "39.5"}
     return [
         {"code": name, "points": value, "evidence": [proof] if proof and name == "I.1" else []}
-        for name, value in given.items()
+        for name, value in points_by_code.items()
     ]
 
 
@@ -67,7 +69,7 @@ PROOF = build_plain_pdf("sheets")
 
 
 async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(client):
-    leader, unit, other = [await sign_in_client(client, one) for one in (LEADER, UNIT, OTHER)]
+    leader, unit, other = [await sign_in_client(client, login) for login in (LEADER, UNIT, OTHER)]
     proof = (await unit.upload("minh-chung.pdf", "evidence", PROOF)).json()
     await adopt_table(leader, unit, proof)
     await upload_self_sheet(unit, other, proof)
@@ -93,7 +95,8 @@ async def upload_self_sheet(unit: ApiClient, other: ApiClient, proof: Json) -> N
     assert taken.headers["content-type"].endswith("spreadsheetml.sheet")
     workbook = load_workbook(BytesIO(taken.content))
     points, evidence = workbook.worksheets
-    points[FIRST_CRITERION_CELL], points[SECOND_CRITERION_CELL] = 61, "nhiều"  # "many"
+    points[FIRST_CRITERION_CELL] = 61
+    points[SECOND_CRITERION_CELL] = "nhiều"  # "many"
 
     async def send(person: ApiClient, language: str = "vi", key: str = "") -> httpx.Response:
         headers = {"Idempotency-Key": key or make_unique_key(), "Accept-Language": language}
@@ -160,7 +163,7 @@ async def adopt_sheets(leader: ApiClient, other: ApiClient) -> None:
     assert read_problem(await leader.post_act(f"{ROUND}/sheet-adoption", finals)) == (409, "score_missing")
     assert read_problem(await other.post_act(f"{ROUND}/sheet-adoption", finals)) == (403, "not_authorised")
     whole = {"lines": sheet(None, "50"), "reason": "Khối chấm thay"}
-    finals["finals"] += [{"unit_id": one, **whole} for one in (LEADER, DEPUTY, OTHER)]
+    finals["finals"] += [{"unit_id": unit_id, **whole} for unit_id in (LEADER, DEPUTY, OTHER)]
     await leader.post_act_ok(f"{ROUND}/sheet-adoption", finals)
     late = await leader.post_act(f"{ROUND}/score-table", {**TABLE, "reason": "Muộn"})
     assert read_problem(late) == (409, "wrong_stage")
@@ -168,11 +171,11 @@ async def adopt_sheets(leader: ApiClient, other: ApiClient) -> None:
 
 async def check_three_sheets_shown(unit: ApiClient, proof: Json) -> None:
     round_ = await unit.read(ROUND)
-    line = next(one for one in round_["scores"] if one["unit_id"] == UNIT)
+    line = next(line for line in round_["scores"] if line["unit_id"] == UNIT)
     scores = line["self_score"], line["cross_score"], line["final_score"]
     assert scores == ("97.5", "96.5", "96.5")
     sheets = await unit.read(f"{ROUND}/sheets")
-    mine = {one["kind"]: one for one in sheets if one["unit_id"] == UNIT}
+    mine = {score_sheet["kind"]: score_sheet for score_sheet in sheets if score_sheet["unit_id"] == UNIT}
     assert set(mine) == {"self", "cross", "final"}
     assert mine["self"]["lines"][0]["evidence"][0]["sha256"] == proof["sha256"]
     assert mine["cross"]["lines"][0]["reason"] == "Một chỉ tiêu chậm"

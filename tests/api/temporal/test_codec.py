@@ -40,8 +40,8 @@ def read_keys(folder: Path, name: str) -> PayloadKeys:
 async def encrypt_payloads(keys: PayloadKeys, held: object = SECRET) -> Json:
     """Encrypt a payload, and return it as the Temporal Web UI sends it."""
     plain = Payload(metadata={"encoding": b"json/plain"}, data=json.dumps(held).encode())
-    found: Json = MessageToDict(Payloads(payloads=await AesGcmCodec(keys).encode([plain])))
-    return found
+    body: Json = MessageToDict(Payloads(payloads=await AesGcmCodec(keys).encode([plain])))
+    return body
 
 
 @pytest.fixture
@@ -105,15 +105,15 @@ async def test_neither_the_rest_of_an_opinion_nor_its_scan_is_shown(codec_client
         decoded = json.dumps(
             decode_payload(await decode(codec_client, await encrypt_payloads(keys, plain))), ensure_ascii=False
         )
-        assert [one for one in ('"no"', SECRET, scan.sha256, "{}") if one in decoded] == []
+        assert [secret for secret in ('"no"', SECRET, scan.sha256, "{}") if secret in decoded] == []
     appointment = {"member_id": "uy-vien-14", "paper": asdict(scan)}
     assert decode_payload(await decode(codec_client, await encrypt_payloads(keys, appointment))) == appointment
 
 
 def test_every_field_of_a_request_that_holds_a_choice_is_marked():
-    holding = [one for kind in REQUESTS for one in fields(kind) if "Choice" in str(one.type)]
+    holding = [field for kind in REQUESTS for field in fields(kind) if "Choice" in str(field.type)]
     assert holding
-    assert [one.name for one in holding if one.metadata != REVEALS_VOTE] == []
+    assert [field.name for field in holding if field.metadata != REVEALS_VOTE] == []
 
 
 @pytest.mark.parametrize("data", [b"", b"no", b"\xff", b'"\\ud800"', b"[" * 100_000], ids=lambda data: str(data[:9]))

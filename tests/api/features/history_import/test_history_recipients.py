@@ -42,8 +42,10 @@ def test_namesakes_are_told_apart_by_a_birth_in_any_spelling(sqlite_database, bi
 def test_an_unreadable_birth_date_blocks_its_row_until_corrected_or_left_out(sqlite_database):
     text = "Họ và tên|Ngày sinh|Năm|Danh hiệu\nHoàng Thị Lan|31/02/75|2023|LĐTT"
     assert list_open_questions(preview_import(sqlite_database, text)) == [("birth", "31/02/75")]
-    answered = [preview_import(sqlite_database, text, {"birth": {"31/02/75": one}}) for one in ("28/2/1975", "-", "?x")]
-    assert [list_births(one) for one in answered[:2]] == [["1975-02-28"], [""]]
+    answered = [
+        preview_import(sqlite_database, text, {"birth": {"31/02/75": answer}}) for answer in ("28/2/1975", "-", "?x")
+    ]
+    assert [list_births(preview) for preview in answered[:2]] == [["1975-02-28"], [""]]
     assert not answered[2].preview.is_ready
 
 
@@ -128,9 +130,9 @@ def test_a_unit_is_guessed_without_its_accents_but_not_with_other_accents(sqlite
 )
 def test_namesakes_whose_rows_contradict_each_other_are_asked_about(sqlite_database, heading, first, second):
     text = f"Họ tên|Đơn vị|{heading}|Năm|Danh hiệu\nLê Minh Anh|Sở Y tế|{first}|LĐTT\nLê Minh Anh|Sở Y tế|{second}|GK"
-    [(field, asked)] = list_open_questions(preview_import(sqlite_database, text))
-    answered = (preview_import(sqlite_database, text, {field: {asked: one}}) for one in ("same", "different"))
-    assert [len(list_records(one)) for one in answered] == [1, 2]
+    [(field, question)] = list_open_questions(preview_import(sqlite_database, text))
+    answered = (preview_import(sqlite_database, text, {field: {question: answer}}) for answer in ("same", "different"))
+    assert [len(list_records(preview)) for preview in answered] == [1, 2]
 
 
 @pytest.mark.parametrize(
@@ -162,7 +164,7 @@ def test_a_name_that_may_be_a_persons_or_a_collectives_is_asked_about(sqlite_dat
     assert list_open_questions(preview_import(sqlite_database, text)) == [("subject_kind", "Vườn quốc gia Ba Bể")]
     answered = preview_import(sqlite_database, text, {"subject_kind": {"Vườn quốc gia Ba Bể": "collective"}})
     by_heading = preview_import(sqlite_database, text.replace(", cá nhân", ""))
-    assert [list_changes(one)[0].subject.kind for one in (answered, by_heading)] == ["collective"] * 2
+    assert [list_changes(preview)[0].subject.kind for preview in (answered, by_heading)] == ["collective"] * 2
 
 
 @pytest.mark.parametrize(
@@ -172,8 +174,8 @@ def test_a_name_that_may_be_a_persons_or_a_collectives_is_asked_about(sqlite_dat
 )
 def test_a_second_person_in_a_cell_is_not_read_as_a_post(sqlite_database, cell):
     text = f"Họ tên|Năm|Danh hiệu\n{cell}|2021|LĐTT"
-    [(field, asked)] = list_open_questions(preview_import(sqlite_database, text))
-    assert len(list_records(preview_import(sqlite_database, text, {field: {asked: "Lê Văn Ba; Hà Thị Tư"}}))) == 2
+    [(field, question)] = list_open_questions(preview_import(sqlite_database, text))
+    assert len(list_records(preview_import(sqlite_database, text, {field: {question: "Lê Văn Ba; Hà Thị Tư"}}))) == 2
 
 
 def test_a_post_that_names_an_office_is_not_read_as_another_workplace(sqlite_database):

@@ -49,10 +49,10 @@ def list_skipped_texts(checked):
     ],
 )
 def test_text_beside_a_decisions_number_and_date_is_read_as_the_deciding_body(sqlite_database, text):
-    asked = f"Bằng khen – {COURT}"
-    assert list_open_questions(preview_import(sqlite_database, text)) == [("award", asked)]
-    [change] = list_changes(preview_import(sqlite_database, text, {"award": {asked: asked}}))
-    assert [(one.award_id, one.decided_by) for one in change.honours] == [(asked, COURT)]
+    award_name = f"Bằng khen – {COURT}"
+    assert list_open_questions(preview_import(sqlite_database, text)) == [("award", award_name)]
+    [change] = list_changes(preview_import(sqlite_database, text, {"award": {award_name: award_name}}))
+    assert [(honour.award_id, honour.decided_by) for honour in change.honours] == [(award_name, COURT)]
     assert change.honours[0].decision_number in {"", "12", "12/QĐ-KT"}
 
 
@@ -74,8 +74,8 @@ def test_text_beside_a_decisions_number_and_date_is_read_as_the_deciding_body(sq
     ],
 )
 def test_an_unknown_body_is_never_taken_for_the_province(sqlite_database, text):
-    [(field, asked)] = list_open_questions(preview_import(sqlite_database, text))
-    assert (field, COURT in asked) == ("award", True)
+    [(field, question)] = list_open_questions(preview_import(sqlite_database, text))
+    assert (field, COURT in question) == ("award", True)
 
 
 # In English: "the people's health", "the development of Bắc Kạn"
@@ -151,9 +151,11 @@ def test_each_of_several_typed_names_keeps_its_own_workplace(sqlite_database):
 def test_rows_whose_name_cells_differ_are_not_merged_without_asking(sqlite_database, cells, typed):
     text = "Tên tập thể, cá nhân|Năm|Danh hiệu\n" + "\n".join(f"{cell}|2023|Giấy khen" for cell in cells)
     names = {"name": {cell: typed for cell in cells if "(" in cell}}
-    [(field, asked)] = list_open_questions(preview_import(sqlite_database, text, names))
-    answered = (preview_import(sqlite_database, text, names | {field: {asked: one}}) for one in ("same", "different"))
-    assert [len(list_records(one)) for one in answered] == [1, 2]
+    [(field, question)] = list_open_questions(preview_import(sqlite_database, text, names))
+    answered = (
+        preview_import(sqlite_database, text, names | {field: {question: answer}}) for answer in ("same", "different")
+    )
+    assert [len(list_records(preview)) for preview in answered] == [1, 2]
 
 
 def test_an_unfamiliar_workplace_after_the_post_is_kept(sqlite_database):
@@ -181,9 +183,11 @@ def test_a_decision_that_revokes_or_corrects_an_award_is_no_second_award(sqlite_
     cell = f"22/QĐ-UBND ngày 10/01/2012 ({remark} QĐ 300/QĐ-UBND)"
     text = ROW.format("Số, ngày quyết định", f"Bằng khen|{cell}") + "\nLê Văn Ba|2011|Bằng khen|7/QĐ-UBND"
     checked = preview_import(sqlite_database, text)
-    honours = [one for change in list_changes(checked) if change.subject.name == "Lê Văn An" for one in change.honours]
-    assert [one.decision_number for one in honours] == numbers
-    assert any("300" in one for one in list_skipped_texts(checked))
+    honours = [
+        honour for change in list_changes(checked) if change.subject.name == "Lê Văn An" for honour in change.honours
+    ]
+    assert [honour.decision_number for honour in honours] == numbers
+    assert any("300" in skipped_text for skipped_text in list_skipped_texts(checked))
 
 
 def test_an_unknown_title_keeps_both_quotation_marks():

@@ -39,10 +39,10 @@ def list_sheets(kind):
 
 def describe_facts(change):
     who = " ".join(filter(None, (change.subject.name.split()[-1], change.subject.workplace, change.subject.unit_id)))
-    for one in change.honours:
-        decision = filter(None, (one.decision_number, one.decided_on))
-        yield " ".join(map(str, (who, SHORT_NAMES[one.award_id], one.year, *decision)))
-    yield from (f"{who} {one.level} {one.year}" for one in change.ratings)
+    for honour in change.honours:
+        decision = filter(None, (honour.decision_number, honour.decided_on))
+        yield " ".join(map(str, (who, SHORT_NAMES[honour.award_id], honour.year, *decision)))
+    yield from (f"{who} {rating.level} {rating.year}" for rating in change.ratings)
 
 
 def test_every_sheet_of_the_sample_file_is_tested():
@@ -69,8 +69,10 @@ def test_an_ordinary_sheet_of_proposals_gives_the_expected_values(monkeypatch, l
     filled = list_reading.parse_book("proposals", build_book(sheet))
     rows = (row.split("|") for row in list_reading.pick_fields(filled, "subject_name award_id"))
     assert sorted(f"{name} {SHORT_NAMES[award_id]}" for name, award_id in rows) == values
-    asked = [(one.field, one.text, one.guess) for one in filled.questions if not one.is_name]
-    assert [bool(guess) for *_, guess in asked] == [True] * guesses, asked
+    questions = [
+        (question.field, question.text, question.guess) for question in filled.questions if not question.is_name
+    ]
+    assert [bool(guess) for *_, guess in questions] == [True] * guesses, questions
 
 
 # In English: "Yes", "No"

@@ -75,19 +75,21 @@ def invent_facts(random, has_decisions):
     """Invent the awards of a few people, of whom several share a name."""
     awards = list(SPELLINGS)[: random.choice((2, 4, 5, 6, 6))]
     for age in random.sample(range(9000), random.randint(1, 5)):
-        person = (
-            random.choice(("Hoàng Thị Lan", "Ma Văn Khải")),
-            date.fromordinal(720_000 + age),
-            random.choice(list(UNITS)),
-        )
+        name = random.choice(("Hoàng Thị Lan", "Ma Văn Khải"))
+        birth = date.fromordinal(720_000 + age)
+        unit_id = random.choice(list(UNITS))
         for year in random.sample(range(2019, 2024), random.randint(1, 3)):
             for award in random.sample(awards, random.randint(1, 2)):
                 day = date(year, random.randint(1, 12), random.randint(1, 28))
+                number = f"{random.randint(1, 999)}/QĐ-{SYMBOLS[award]}" if has_decisions else ""
                 yield Fact(
-                    *person,
-                    year,
-                    award,
-                    *((f"{random.randint(1, 999)}/QĐ-{SYMBOLS[award]}", day) if has_decisions else ()),
+                    name=name,
+                    birth=birth,
+                    unit=unit_id,
+                    year=year,
+                    award=award,
+                    number=number,
+                    day=day if has_decisions else None,
                 )
 
 
@@ -162,7 +164,8 @@ class ListWriter:
         for _, group in groupby(facts, lambda fact: fact.birth):
             own = list(group)
             cells = (
-                ", ".join(self.write_year(fact.year) for fact in own if fact.award == one.award) for one in examples
+                ", ".join(self.write_year(fact.year) for fact in own if fact.award == example.award)
+                for example in examples
             )
             yield [*self.write_person(own[0]), *cells]
 
@@ -177,9 +180,17 @@ class ListWriter:
 
 def list_stored_facts(checked):
     for change in list_changes(checked):
-        who = change.subject.name, date.fromisoformat(change.subject.birth), change.subject.unit_id
-        for one in change.honours:
-            yield Fact(*who, one.year, one.award_id, one.decision_number, one.decided_on)
+        birth = date.fromisoformat(change.subject.birth)
+        for honour in change.honours:
+            yield Fact(
+                name=change.subject.name,
+                birth=birth,
+                unit=change.subject.unit_id,
+                year=honour.year,
+                award=honour.award_id,
+                number=honour.decision_number,
+                day=honour.decided_on,
+            )
 
 
 def write_random_list(random):
@@ -206,12 +217,12 @@ def test_a_random_list_is_read_exactly_and_asks_only_about_unknown_bodies(sqlite
     for seed in SEEDS:
         facts, rows, body = write_random_list(Random(seed))
         checked = preview_import(sqlite_database, build_workbook(*rows))
-        if asked := list_open_questions(checked):
-            assert all(field == "award" and body in fold_for_search(text) for field, text in asked), (seed, rows)
+        if questions := list_open_questions(checked):
+            assert all(field == "award" and body in fold_for_search(text) for field, text in questions), (seed, rows)
             checked = preview_import(
-                sqlite_database, build_workbook(*rows), {"award": {text: text for _, text in asked}}
+                sqlite_database, build_workbook(*rows), {"award": {text: text for _, text in questions}}
             )
-        assert bool(asked) == any(fact.award == UNKNOWN for fact in facts), (seed, rows)
+        assert bool(questions) == any(fact.award == UNKNOWN for fact in facts), (seed, rows)
         stored = (replace(fact, award=name_kind(fact.award, body)) for fact in list_stored_facts(checked))
         assert sorted(stored) == facts, (seed, rows)
         assert not any("not stored" in warning for warning in checked.preview.warnings), (seed, rows)
@@ -226,7 +237,7 @@ def test_a_stray_word_in_any_cell_is_shown(sqlite_database):
         column = random.choice([column for column, cell in enumerate(rows[number]) if column and isinstance(cell, str)])
         rows[number][column] = random.choice(STRAY_WORDS).format(rows[number][column])
         preview = preview_import(sqlite_database, build_workbook(*rows)).preview
-        [row] = [one for table in preview.tables for one in table.rows if one.number == number + 1]
-        asked = [preview.questions[position].text for positions in row.questions for position in positions]
-        shown = (row.entries or row.text, row.left_out, asked, preview.warnings)
+        [row] = [row for table in preview.tables for row in table.rows if row.number == number + 1]
+        questions = [preview.questions[position].text for positions in row.questions for position in positions]
+        shown = (row.entries or row.text, row.left_out, questions, preview.warnings)
         assert "xoài" in str(shown).casefold(), (seed, rows[number])

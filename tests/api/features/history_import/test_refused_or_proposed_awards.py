@@ -33,10 +33,10 @@ UNDER_A_TITLE = "{}\nSTT|Họ và tên|Năm|Danh hiệu\n1|Lê Văn An|2021|LĐT
 
 
 def test_each_heading_that_does_not_state_a_grant_is_asked_about_once(sqlite_database):
-    asked = list_open_questions(preview_import(sqlite_database, THREE_COLUMNS))
+    questions = list_open_questions(preview_import(sqlite_database, THREE_COLUMNS))
     # In English: "Title registered for", "Title proposed"
-    assert asked == [("remark", "Danh hiệu đăng ký"), ("remark", "Danh hiệu đề nghị")]
-    checked = preview_import(sqlite_database, THREE_COLUMNS, {"remark": {text: "-" for _, text in asked}})
+    assert questions == [("remark", "Danh hiệu đăng ký"), ("remark", "Danh hiệu đề nghị")]
+    checked = preview_import(sqlite_database, THREE_COLUMNS, {"remark": {text: "-" for _, text in questions}})
     assert list_awards(checked) == ["An LĐTT 2021", "Ba LĐTT 2021"]
 
 
@@ -118,9 +118,9 @@ def test_an_award_that_is_plainly_not_granted_is_asked_about(sqlite_database, ce
 def test_other_words_beside_an_award_are_shown_and_can_be_answered(sqlite_database, cell, other_words):
     text = f"Họ tên|Năm|Danh hiệu\nLê Văn An|2021|{cell}\nLê Văn Ba|2021|LĐTT"
     preview = preview_import(sqlite_database, text).preview
-    shown = [*(one.text for one in preview.questions), *preview.warnings]
+    shown = [*(question.text for question in preview.questions), *preview.warnings]
     assert preview.is_ready
-    assert any(other_words in one for one in shown)
+    assert any(other_words in message for message in shown)
     # The answer "-" leaves out the row of An.
     assert list_awards(preview_import(sqlite_database, text, {"award": {cell: "-"}})) == ["Ba LĐTT 2021"]
 
@@ -197,7 +197,7 @@ def test_the_preview_lists_what_each_title_gives_and_takes_corrections(sqlite_da
     annex = "(Kèm theo Quyết định số 5/QĐ-SYT ngày 20/12/2021)"
     text = f"SỞ Y TẾ||Độc lập - Tự do - Hạnh phúc\n{title}\n{annex}\nSTT|Họ tên\n1|Lê Văn An\nII|Đợt sau\n1|Lê Văn Ba"
     titles = preview_import(sqlite_database, text).preview.titles
-    assert [(one.text, one.rows, sorted(one.values)) for one in titles] == [
+    assert [(read_title.text, read_title.rows, sorted(read_title.values)) for read_title in titles] == [
         ("SỞ Y TẾ", 2, ["title_section"]),
         (title, 2, ["title_award", "title_year"]),
         (annex, 2, ["title_decision_number"]),
@@ -316,7 +316,8 @@ def test_a_row_without_a_tick_in_a_column_of_approvals_is_a_guess(sqlite_databas
 
 def test_the_header_of_the_printed_page_can_put_the_table_in_doubt(sqlite_database):
     book = build_book("Họ tên|Năm|Danh hiệu\nLê Văn An|2021|LĐTT")
-    book.active.oddHeader.center.text, book.active.oddHeader.center.size = "DỰ THẢO", 14  # "DRAFT"
+    book.active.oddHeader.center.text = "DỰ THẢO"  # "DRAFT"
+    book.active.oddHeader.center.size = 14
     assert list_open_questions(preview_import(sqlite_database, book)) == [("remark", "DỰ THẢO")]
 
 
@@ -328,7 +329,7 @@ def test_a_comment_on_a_cell_puts_its_row_in_doubt(sqlite_database):
 
 def test_the_punctuation_of_a_list_does_not_split_a_record(sqlite_database):
     cells = "Trường Hoa Sen;|Sở Y tế.", "- Trường Hoa Sen.|Sở Y tế;", "Trường Hoa Sen|Sở Y tế"
-    lines = (f"{one}|{year}|Tập thể lao động xuất sắc" for year, one in enumerate(cells, 2021))
+    lines = (f"{row_start}|{year}|Tập thể lao động xuất sắc" for year, row_start in enumerate(cells, 2021))
     checked = preview_import(sqlite_database, "\n".join(["Tên tập thể|Đơn vị|Năm|Danh hiệu", *lines]))
     assert list_records(checked) == ["Trường Hoa Sen|||y-te"]
 

@@ -97,14 +97,14 @@ async def test_the_portal_is_notified_of_each_step_of_dossiers_filed_there_or_he
         assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "4"
         assert small.dossiers[NUMBER]["MaTTHC"] == "1.000898"
         assert small.dossiers[NUMBER]["ChuHoSo"] == "Sở Công Thương"
-        ours = [one for one in small.dossiers.values() if one["ChuHoSo"] == "Sở Công Thương"]
+        ours = [dossier for dossier in small.dossiers.values() if dossier["ChuHoSo"] == "Sở Công Thương"]
         assert len(ours) == 2
         back = {"reason": "Thiếu số liệu về thiệt hại."}
         await standing_body.post_act_ok(f"{where}/return", back)
         await report_all(portal, place)
         assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "5"
-    received = [one for one in small.progress if one["MaHoSo"] == NUMBER]
-    assert [one["TrangThai"] for one in received] == ["4", "5"]
+    received = [step for step in small.progress if step["MaHoSo"] == NUMBER]
+    assert [step["TrangThai"] for step in received] == ["4", "5"]
     assert "kỷ luật" not in str(received), "what the office notes on the way is not told"  # "discipline"
     assert back["reason"] not in str(received)
     with pytest.raises(PortalUnavailable):
@@ -127,22 +127,24 @@ async def test_a_portal_dossier_is_proposed_once_or_is_answered_or_left_waiting(
     async with serve_app(small.app) as url:
         portal = PublicServicePortal(service.database, load_portal_config(tmp_path, url))
         # As the service has put it together, but for where the portal is.
-        intake = copy(next(one for one in container.background_tasks if isinstance(one, PortalIntake)))
+        intake = copy(next(task for task in container.background_tasks if isinstance(task, PortalIntake)))
         intake._access = load_portal_config(tmp_path, url)
         place = service.database.audit_order.assign_and_get_last_position()
         for _ in range(2):
             await intake.run_once()
         service.database.audit_order.assign_and_get_last_position()
-        entered = [one.sealed.entry for one in service.database.audit_order.list_entries_after(place, 99)]
-        (entry,) = [one for one in entered if one.account_id.startswith(SOURCE)]
+        entered = [
+            placed_entry.sealed.entry for placed_entry in service.database.audit_order.list_entries_after(place, 99)
+        ]
+        (entry,) = [entry for entry in entered if entry.account_id.startswith(SOURCE)]
         assert (entry.tag, entry.on_behalf_of) == ("unit:nomination:proposed", "so-y-te")
         assert [paper.kind for paper in entry.attachments] == [*KINDS]
         place = await report_all(portal, place)
-        refused = {one["MaHoSo"]: one["NoiDungXuLy"] for one in small.progress}
+        refused = {step["MaHoSo"]: step["NoiDungXuLy"] for step in small.progress}
         assert "Báo cáo thành tích" in refused["H03-2"]  # "Achievement report"
         assert "chương trình" in refused["H03-3"]  # "program"
         assert "chưa thuộc khối thi đua nào" in refused["H03-4"]  # "belongs to no bloc yet"
-        standing = [one["TrangThaiHoSo"] for one in small.dossiers.values()]
+        standing = [dossier["TrangThaiHoSo"] for dossier in small.dossiers.values()]
         assert standing == ["4", "3", "3", "3", "1", "1"]
         waits = {"H03-5": "unknown, noun: unit, id: G22.9", "H03-6": "ValidationError"}
         assert intake.waiting == waits
@@ -154,7 +156,7 @@ async def test_a_portal_dossier_is_proposed_once_or_is_answered_or_left_waiting(
         for _ in range(2):
             await intake.run_once()
         await report_all(portal, place)
-    steps = [one["TrangThai"] for one in small.progress if one["MaHoSo"] == "H03-1"]
+    steps = [step["TrangThai"] for step in small.progress if step["MaHoSo"] == "H03-1"]
     assert steps == ["4", "5", "4"]
 
 

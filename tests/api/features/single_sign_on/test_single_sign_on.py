@@ -96,7 +96,7 @@ async def test_the_provinces_own_people_sign_in_and_get_the_roles_of_their_direc
     register_at_provider(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     answer = await visitor.get(await sign_in_at_provider(visitor, "u1", next="/decisions"))
     assert answer.headers["location"] == "/decisions", answer.text
-    held = {one.role for one in sqlite_database.accounts.get_actor("so-y-te").appointments}
+    held = {appointment.role for appointment in sqlite_database.accounts.get_actor("so-y-te").appointments}
     assert {"unit_officer", "records_clerk"} <= held
     home = await visitor.get("/decisions")
     assert "Lý Thị Hồng Hạnh" in home.text
@@ -105,7 +105,7 @@ async def test_the_provinces_own_people_sign_in_and_get_the_roles_of_their_direc
     visitor.cookies.clear()
     await visitor.get(await sign_in_at_provider(visitor, "u1"))
     left = sqlite_database.people.get_person("so-y-te").offices
-    (ended,) = (one for one in left if one.role == "records_clerk")
+    (ended,) = (office for office in left if office.role == "records_clerk")
     assert ended.valid_to is not None, "it ends with what the directory says"
 
 
@@ -130,7 +130,7 @@ async def test_claims_that_the_token_omits_are_fetched(visitor, issuer, sqlite_d
     register_at_provider(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     answer = await visitor.get(await sign_in_at_provider(visitor, "u1"))
     assert answer.status_code == 303, answer.text
-    held = {one.role for one in sqlite_database.accounts.get_actor("so-y-te").appointments}
+    held = {appointment.role for appointment in sqlite_database.accounts.get_actor("so-y-te").appointments}
     assert "records_clerk" in held
 
 
@@ -161,7 +161,7 @@ async def test_an_absent_claim_ends_the_role_unless_the_provider_withheld_the_cl
     visitor.cookies.clear()
     await visitor.get(await sign_in_at_provider(visitor, "u1"))
     offices = sqlite_database.people.get_person("so-y-te").offices
-    (clerk_office,) = (one for one in offices if one.role == "records_clerk")
+    (clerk_office,) = (office for office in offices if office.role == "records_clerk")
     assert (clerk_office.valid_to is None) is is_kept
 
 
@@ -169,9 +169,9 @@ async def test_an_unreadable_key_of_the_provider_blocks_no_sign_in(visitor, issu
     plain = openid._fetch_json
 
     def with_another(address: str, *more: Any) -> Any:
-        found = plain(address, *more)
+        document = plain(address, *more)
         newer = {"kty": "EC", "crv": "P-999", "x": "AA", "y": "AA", "kid": "new"}
-        return {"keys": [newer, *found["keys"]]} if "keys" in found else found
+        return {"keys": [newer, *document["keys"]]} if "keys" in document else document
 
     monkeypatch.setattr(openid, "_fetch_json", with_another)
     register_at_provider(issuer, "u1", preferred_username="so-y-te")

@@ -109,4 +109,4 @@ async def test_another_system_opens_and_closes_a_hold_and_strikes_its_own_report
     struck = {"subject_id": UNIT, "fact_id": "kl-3", "reason": "Đã hết thời hạn kỷ luật."}
     assert (await send_event(standing_system, "standing:fact:struck", "kl-4", struck)).status_code == 200
     facts = (await standing_system.read(f"/subjects/{UNIT}"))["facts"]
-    assert [one["standing"] for one in facts if one["kind"] == "discipline"] == ["struck"]
+    assert [fact["standing"] for fact in facts if fact["kind"] == "discipline"] == ["struck"]

@@ -69,9 +69,12 @@ async def test_undelivered_events_can_be_listed_and_sent_again(admin, sqlite_dat
         id_, OrderedEntry(8, "unit:nomination:withdrawn", now, "nomination:x"), now
     )
 
-    found = await admin.read_list(f"{here}/unsent", case="nomination:x")
-    assert [(one["place"], one["answer"], one["tries"]) for one in found] == [(7, "500", 10), (8, "", 0)]
-    assert found[0]["due_at"] is None
+    unsent_events = await admin.read_list(f"{here}/unsent", case="nomination:x")
+    assert [(event["place"], event["answer"], event["tries"]) for event in unsent_events] == [
+        (7, "500", 10),
+        (8, "", 0),
+    ]
+    assert unsent_events[0]["due_at"] is None
     (task,) = await admin.read_list("/tasks")
     assert (task["act"], task["subject"]) == ("send_again", begun["chain"])
 
@@ -80,7 +83,7 @@ async def test_undelivered_events_can_be_listed_and_sent_again(admin, sqlite_dat
     assert again["due_at"] is not None
     assert await admin.read_list("/tasks") == []
     due = subscription_store.list_events_due_for_retry(id_, datetime.now(UTC))
-    assert [one.place for one in due] == [0, 7], "the next of the case waits behind the first"
+    assert [event.place for event in due] == [0, 7], "the next of the case waits behind the first"
 
 
 async def test_the_task_to_resend_lasts_while_an_event_is_undelivered(admin, sqlite_database):
