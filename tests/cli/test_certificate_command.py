@@ -35,9 +35,9 @@ def test_a_certificate_is_bound_listed_and_ended(file, capsys):
     assert run(bind) == 0
     assert run(bind) == 0
     assert run(["certificate", "list", *WHERE]) == 0
-    said = capsys.readouterr().out.splitlines()
-    assert said[-1].startswith("in use")
-    fingerprint = said[-1].split()[-1]
+    lines = capsys.readouterr().out.splitlines()
+    assert lines[-1].startswith("in use")
+    fingerprint = lines[-1].split()[-1]
     assert run(["certificate", "unbind", fingerprint, *WHO, "--reason", "token lost"]) == 0
     capsys.readouterr()
     assert run(["certificate", "list", *WHERE]) == 0
@@ -61,14 +61,14 @@ def test_binding_names_why_a_certificate_cannot_sign(file, tmp_path, monkeypatch
 
     assert "not validated. SUYTON_STORE_DIR is missing" in bind(waiting)[1]
     monkeypatch.setenv("SUYTON_STORE_DIR", str(tmp_path / "documents"))
-    status, said = bind(waiting)
+    status, output = bind(waiting)
     assert status == 0
-    assert "“CA mới” issued it and has not been added" in said
+    assert "“CA mới” issued it and has not been added" in output
     monkeypatch.setenv("SUYTON_TRUST_DIR", str(write_trust(tmp_path / "new", authority)))
-    status, said = bind(revoked)
-    assert (status, "was revoked or suspended on" in said) == (2, True)
-    status, said = bind(good)
-    assert (status, len(said.splitlines())) == (0, 1)
+    status, output = bind(revoked)
+    assert (status, "was revoked or suspended on" in output) == (2, True)
+    status, output = bind(good)
+    assert (status, len(output.splitlines())) == (0, 1)
 
 
 @pytest.mark.parametrize(
@@ -80,6 +80,6 @@ def test_binding_names_why_a_certificate_cannot_sign(file, tmp_path, monkeypatch
     ],
 )
 def test_the_bind_command_says_why_a_certificate_cannot_be_bound(file, arguments, told, capsys):
-    wanted = [one.replace("{file}", str(file)) for one in arguments]
+    wanted = [argument.replace("{file}", str(file)) for argument in arguments]
     assert run(["certificate", "bind", *wanted]) == 2
     assert told in capsys.readouterr().err

@@ -48,10 +48,10 @@ def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(tmp_
 
 def test_an_altered_total_is_shown_beside_what_the_papers_come_to(tmp_path, capsys):
     assert _verify(tmp_path, with_votes(COUNT, yes=9)) == 1
-    told = capsys.readouterr().out
-    assert "công bố 9 đồng ý, 1 không đồng ý" in told  # published: 9 yes, 1 no
-    assert "đếm lại 8 đồng ý, 1 không đồng ý" in told  # recounted: 8 yes, 1 no
-    assert told.splitlines()[-1] == "Có 1 điều không khớp."  # one thing does not agree
+    output = capsys.readouterr().out
+    assert "công bố 9 đồng ý, 1 không đồng ý" in output  # published: 9 yes, 1 no
+    assert "đếm lại 8 đồng ý, 1 không đồng ý" in output  # recounted: 8 yes, 1 no
+    assert output.splitlines()[-1] == "Có 1 điều không khớp."  # one thing does not agree
 
 
 def test_a_receipt_is_looked_for_when_it_is_given(tmp_path, capsys):
@@ -67,10 +67,10 @@ def test_a_broken_file_gives_one_line_that_names_the_place(tmp_path, capsys):
     del document["papers"][4]["choices"]
     file = _write_count_file(tmp_path, json.dumps(document).encode())
     assert run(["verify", "count", file]) == 2
-    told = capsys.readouterr()
-    assert told.out == ""
-    assert "papers[4].choices" in told.err
-    assert told.err.count("\n") == 1
+    output = capsys.readouterr()
+    assert output.out == ""
+    assert "papers[4].choices" in output.err
+    assert output.err.count("\n") == 1
     assert run(["verify", "count", str(tmp_path / "nowhere.json")]) == 2
     assert "nowhere.json" in capsys.readouterr().err
 
@@ -79,9 +79,9 @@ def test_papers_that_do_not_answer_the_slate_are_not_counted(tmp_path, capsys):
     first, *rest = COUNT.papers
     count = replace(COUNT, papers=(replace(first, choices={}), *rest))
     assert _verify(tmp_path, count) == 1
-    told = capsys.readouterr().out
-    assert "✗ Phiếu hoặc ý kiến thứ 1 không trả lời đúng danh sách." in told  # paper 1 does not match the list
-    assert "Không thể đếm lại" in told  # cannot be recounted
+    output = capsys.readouterr().out
+    assert "✗ Phiếu hoặc ý kiến thứ 1 không trả lời đúng danh sách." in output  # paper 1 does not match the list
+    assert "Không thể đếm lại" in output  # cannot be recounted
 
 
 def test_verifying_a_count_needs_no_settings_network_or_database(tmp_path, capsys, monkeypatch):
@@ -106,8 +106,8 @@ def _places(value: Any, *place: Any) -> Iterator[tuple[Any, ...]]:
     if place:
         yield place
     if isinstance(value, dict | list):
-        for name, one in value.items() if isinstance(value, dict) else enumerate(value):
-            yield from _places(one, *place, name)
+        for name, child in value.items() if isinstance(value, dict) else enumerate(value):
+            yield from _places(child, *place, name)
 
 
 DOCUMENT = serialize_published_count(COUNT)

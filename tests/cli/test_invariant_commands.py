@@ -105,7 +105,7 @@ def test_repairing_data_refuses_the_dry_run_option_and_repairs_nothing(awards, s
 
 def test_the_nightly_run_keeps_violations_apart_from_broken_chains(awards):
     strike_honour(awards)
-    found = awards.database.verifications.verify("tonight")
-    assert (found.broken, found.violated) == (0, 1)
-    assert [one.subject for one in found.violations] == ["nomination:n1"]
-    assert awards.database.verifications.list_latest_results() == (found,)
+    verification = awards.database.verifications.verify("tonight")
+    assert (verification.broken, verification.violated) == (0, 1)
+    assert [violation.subject for violation in verification.violations] == ["nomination:n1"]
+    assert awards.database.verifications.list_latest_results() == (verification,)

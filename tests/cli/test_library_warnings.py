@@ -16,4 +16,4 @@ def test_a_deprecation_inside_pyhanko_is_hidden_and_other_warnings_are_not(monke
     monkeypatch.setattr(gc, "set_threshold", lambda _: None)
     with warnings.catch_warnings(record=True, action="always") as shown:
         entry_point.main([])
-    assert [str(one.message) for one in shown] == ["Something else"]
+    assert [str(warning.message) for warning in shown] == ["Something else"]

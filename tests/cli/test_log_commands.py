@@ -34,45 +34,45 @@ def test_a_witness_is_begun_with_a_name_and_goes_on_without(tmp_path, capsys):
     file = str(tmp_path / "seen.json")
     assert run(["witness", file]) == 2
     assert run(["witness", file, "--name", "noivu.example.vn", "--follow", LOG]) == 0
-    told = capsys.readouterr().out
+    output = capsys.readouterr().out
     assert run(["witness", file]) == 0
-    assert capsys.readouterr().out == told
+    assert capsys.readouterr().out == output
     assert run(["witness", file, "--look", "http://127.0.0.1:1/log"]) == 2
 
 
 def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(tmp_path, sqlite_template, monkeypatch, capsys):
     monkeypatch.delenv("SUYTON_DATABASE_URL", raising=False)
     shutil.copyfile(sqlite_template, tmp_path / "suyton.db")
-    kept = tmp_path / "kept"
-    asked = ["verify", "--var", str(tmp_path), "--checkpoint"]
+    checkpoint_file = tmp_path / "kept"
+    command = ["verify", "--var", str(tmp_path), "--checkpoint"]
     url = f"sqlite:///{tmp_path}/suyton.db"
     with Database.connect(url, log_keys=LogKeys(LOG_KEYS.own)) as database:
         for year in (2023, 2024):
             database.cases.record_round(samples.build_open_round_step(year))
-        kept.write_text(str(database.transparency_log.sign_checkpoint_if_log_grew()), "utf-8")
-        assert run([*asked, str(kept)]) == 0
+        checkpoint_file.write_text(str(database.transparency_log.sign_checkpoint_if_log_grew()), "utf-8")
+        assert run([*command, str(checkpoint_file)]) == 0
         tamper_with_database(database, EDITED)
         rehash_audit_log(database)
     (tmp_path / "book-sum").unlink()
     assert run(["verify", "--var", str(tmp_path)]) == 0
-    assert run([*asked, str(kept)]) == 1
+    assert run([*command, str(checkpoint_file)]) == 1
     assert "✗ log, entry 2: the audit log differs from the checkpoint at 2 entries" in capsys.readouterr().out
-    kept.write_text("something else", "utf-8")
-    assert run([*asked, str(kept)]) == 2
+    checkpoint_file.write_text("something else", "utf-8")
+    assert run([*command, str(checkpoint_file)]) == 2
 
 
 def test_a_paper_without_its_own_proof_proves_nothing(tmp_path, capsys):
     desk = SigningKit(tmp_path)
     file = tmp_path / "paper.pdf"
-    asked = ["verify", "paper", str(file), "--log", LOG, "--lang", "en"]
+    command = ["verify", "paper", str(file), "--log", LOG, "--lang", "en"]
     file.write_bytes(desk.sealed)
-    assert run(asked) == 1
+    assert run(command) == 1
     foreign = "c2sp.org/tlog-proof@v1\nindex 0\n\nx\n1\n\n— x x\n"
     file.write_bytes(
         desk.sign_as(SEAL_HOLDER, FIELDS.fill_number_and_date(desk.signed, NUMBER_GIVEN, DATE_LINE, foreign))
     )
-    assert run(asked) == 1
+    assert run(command) == 1
     assert "is not valid" in capsys.readouterr().out
     file.write_bytes(b"no PDF")
-    assert run(asked) == 2
-    assert run([*asked[:4], "no key"]) == 2
+    assert run(command) == 2
+    assert run([*command[:4], "no key"]) == 2

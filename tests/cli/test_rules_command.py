@@ -30,9 +30,9 @@ def read_stdout(output: Output, *arguments: str) -> str:
 
 def read_refusal(output: Output, *arguments: str) -> str:
     assert run(["rules", *arguments]) == 1
-    told = output.readouterr()
-    assert told.out == ""
-    return told.err
+    streams = output.readouterr()
+    assert streams.out == ""
+    return streams.err
 
 
 @pytest.mark.parametrize("overlay", ["", "bac-kan", "son-ha"])
@@ -85,7 +85,7 @@ def test_check_names_the_awards_that_a_default_does_not_reach_and_why(capsys, tm
     ],
 )
 def test_check_accepts_but_names_a_route_or_decider_below_the_law(capsys, tmp_path, award_id, rules, clause):
-    (warning,) = check_file(capsys, tmp_path, *(f"award.{award_id}.{one}" for one in rules))
+    (warning,) = check_file(capsys, tmp_path, *(f"award.{award_id}.{rule}" for rule in rules))
     assert clause in warning
 
 
@@ -106,23 +106,25 @@ def test_check_refuses_an_overlay_that_is_not_there(capsys):
 
 
 def test_list_gives_every_award_of_every_pack_with_its_routes(capsys):
-    told = read_stdout(capsys, "list", "--overlay", "son-ha")
+    output = read_stdout(capsys, "list", "--overlay", "son-ha")
     for book in RulePacks.load(overlay="son-ha").packs():
-        assert f"{book.pack_id}: " in told
-        assert all(f"  {award.id}: {award.name_vi}; decided by" in told for award in book.awards)
-    _, _, of_pack = told.partition("2024-01.5+r2: ")
+        assert f"{book.pack_id}: " in output
+        assert all(f"  {award.id}: {award.name_vi}; decided by" in output for award in book.awards)
+    _, _, of_pack = output.partition("2024-01.5+r2: ")
     _, _, certificate = of_pack.partition("  provincial_certificate_of_merit: ")
     assert certificate.splitlines()[1] == ("    merit: bloc → appraisal → standing_committee → decision")
 
 
 def test_explain_tells_an_award_with_votes_at_n_and_the_source_of_each_thing(capsys):
-    told = read_stdout(capsys, "explain", FLAG, "--pack", "2024-01")
-    assert "Cờ thi đua của Ủy ban nhân dân tỉnh" in told.splitlines()[1]  # the province's emulation flag
-    assert "(N = 10: 8; N = 15: 12; N = 17: 14)" in told
-    assert "[Nghị định 98/2023/NĐ-CP Điều 30 khoản 7; chưa đối chiếu]" in told  # a source, not checked
-    assert "[Luật 06/2022/QH15 Điều 26 khoản 1; đã đối chiếu với văn bản]" in told  # a source, checked against its text
-    assert "Dẫn đầu phong trào thi đua của cụm, khối trong năm" in told  # leads its bloc in the year
-    assert "prize.collective: 8 lần" in told  # 8 times
+    output = read_stdout(capsys, "explain", FLAG, "--pack", "2024-01")
+    assert "Cờ thi đua của Ủy ban nhân dân tỉnh" in output.splitlines()[1]  # the province's emulation flag
+    assert "(N = 10: 8; N = 15: 12; N = 17: 14)" in output
+    assert "[Nghị định 98/2023/NĐ-CP Điều 30 khoản 7; chưa đối chiếu]" in output  # a source, not checked
+    assert (
+        "[Luật 06/2022/QH15 Điều 26 khoản 1; đã đối chiếu với văn bản]" in output
+    )  # a source, checked against its text
+    assert "Dẫn đầu phong trào thi đua của cụm, khối trong năm" in output  # leads its bloc in the year
+    assert "prize.collective: 8 lần" in output  # 8 times
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -131,18 +133,21 @@ def test_every_award_of_every_pack_can_be_explained(language, overlay):
     for pack in RulePacks.load(overlay=overlay).list_source_packs():
         telling = RulePrinter(language, (pack,))
         for award in pack.awards:
-            told = [telling.format_provision(one) for one in describe_edition(pack).list_award_provisions(award.id)]
-            text = "\n".join(told)
-            assert all(told), (pack.id, award.id)
+            sentences = [
+                telling.format_provision(provision)
+                for provision in describe_edition(pack).list_award_provisions(award.id)
+            ]
+            text = "\n".join(sentences)
+            assert all(sentences), (pack.id, award.id)
             assert "{" not in text, (pack.id, award.id)
             assert "_" not in text, (pack.id, award.id)
 
 
 def test_explain_without_an_award_tells_what_holds_for_all_of_them(capsys):
-    told = read_stdout(capsys, "explain", "--pack", "2024-01", "--lang", "en")
-    assert "appraisal_limit_working_days: 20 working days" in told
-    assert "council_ballot.quorum: at least 2/3 of all voting members vote" in told
-    assert "ground." not in told
+    output = read_stdout(capsys, "explain", "--pack", "2024-01", "--lang", "en")
+    assert "appraisal_limit_working_days: 20 working days" in output
+    assert "council_ballot.quorum: at least 2/3 of all voting members vote" in output
+    assert "ground." not in output
 
 
 def test_acts_tells_who_may_do_what_at_which_stage(capsys):
@@ -169,15 +174,15 @@ def test_an_award_or_a_pack_that_is_not_there_is_refused_with_those_that_are(cap
 
 
 def test_diff_shows_what_a_province_changes_in_a_pack(capsys):
-    told = read_stdout(capsys, "diff", "2024-01", "2024-01+son-ha", "--award", FLAG)
-    assert told.splitlines()[0] == f"+ award.{FLAG}.bloc_ballot.caps_yes"
-    assert f"~ award.{FLAG}.bloc_ballot.threshold" in told
+    output = read_stdout(capsys, "diff", "2024-01", "2024-01+son-ha", "--award", FLAG)
+    assert output.splitlines()[0] == f"+ award.{FLAG}.bloc_ballot.caps_yes"
+    assert f"~ award.{FLAG}.bloc_ballot.threshold" in output
     # In English: at least 1/2 of all members
-    assert "    - ít nhất 1/2 tổng số thành viên (N = 10: 5; N = 15: 8; N = 17: 9) [Quy chế của khối" in told
+    assert "    - ít nhất 1/2 tổng số thành viên (N = 10: 5; N = 15: 8; N = 17: 9) [Quy chế của khối" in output
     # In English: at least 4/5 of all members
-    assert "    + ít nhất 4/5 tổng số thành viên (N = 10: 8; N = 15: 12; N = 17: 14) [Quy chế hoạt" in told
-    assert f"+ award.{FLAG}.cut_off\n    + đến hết ngày 10/12" in told  # until the end of 10 December
-    assert told.endswith("5 provisions differ between 2024-01 and 2024-01+son-ha.\n")
+    assert "    + ít nhất 4/5 tổng số thành viên (N = 10: 8; N = 15: 12; N = 17: 14) [Quy chế hoạt" in output
+    assert f"+ award.{FLAG}.cut_off\n    + đến hết ngày 10/12" in output  # until the end of 10 December
+    assert output.endswith("5 provisions differ between 2024-01 and 2024-01+son-ha.\n")
 
 
 def test_diff_shows_what_was_removed_and_what_a_later_decree_took_over(capsys):

@@ -49,9 +49,9 @@ def test_every_fault_is_told_at_once():
     ],
 )
 def test_a_wrong_value_is_told_with_what_is_allowed(name, wrong, allowed):
-    told = catch_settings_error(REQUIRED_SETTINGS | {name: wrong})
-    assert name in told
-    assert allowed in told
+    message = catch_settings_error(REQUIRED_SETTINGS | {name: wrong})
+    assert name in message
+    assert allowed in message
 
 
 def test_a_secret_in_a_wrong_setting_is_not_repeated():
@@ -109,8 +109,8 @@ def test_the_sender_is_one_address_if_mail_is_sent(sender):
 
 @pytest.mark.parametrize("sender", ['"Ban Thi đua, Khen thưởng" <thidua@example.vn>', "TP. Bắc Kạn <a@example.vn>"])
 def test_the_sender_may_have_a_name(sender):
-    given = {"SUYTON_MAIL_FROM": sender, "SUYTON_SMTP_URL": "smtp://relay:25"}
-    assert Settings.read(REQUIRED_SETTINGS | given).mail_from == sender
+    mail_settings = {"SUYTON_MAIL_FROM": sender, "SUYTON_SMTP_URL": "smtp://relay:25"}
+    assert Settings.read(REQUIRED_SETTINGS | mail_settings).mail_from == sender
 
 
 @pytest.mark.parametrize("proxy", ["10.0.0.0/33", "10.0.0.7/24", "proxy.example.vn"])

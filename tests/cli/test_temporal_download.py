@@ -70,9 +70,9 @@ def test_temporal_is_downloaded_from_conda_forge_with_python_alone_and_the_wait_
         return f"{channels} {packages}"
 
     provide_rattler(monkeypatch, solve)
-    found = find_or_download_temporal_cli()
-    assert found.read_text() == f"['conda-forge'] ['temporalio-cli=={VERSION}']"
-    assert [one.name for one in found.parent.iterdir()] == ["temporal"]
+    program = find_or_download_temporal_cli()
+    assert program.read_text() == f"['conda-forge'] ['temporalio-cli=={VERSION}']"
+    assert [file.name for file in program.parent.iterdir()] == ["temporal"]
     (line,) = capsys.readouterr().err.splitlines()
     assert "conda-forge" in line
 
@@ -88,10 +88,10 @@ def test_the_error_names_why_each_source_failed(monkeypatch):
 
 def test_temporal_is_downloaded_with_micromamba_where_that_is_installed(tmp_path):
     put_program(tmp_path / "bin" / "micromamba", MICROMAMBA % VERSION)
-    found = find_or_download_temporal_cli()
-    assert found == tmp_path / "venv" / "temporal"
-    assert found.read_text() == "conda\n"
-    assert [one.name for one in found.parent.iterdir()] == ["temporal"]
+    program = find_or_download_temporal_cli()
+    assert program == tmp_path / "venv" / "temporal"
+    assert program.read_text() == "conda\n"
+    assert [file.name for file in program.parent.iterdir()] == ["temporal"]
 
 
 def test_temporal_is_downloaded_by_its_sdk_if_micromamba_fails(tmp_path, monkeypatch):

@@ -31,8 +31,8 @@ def open_round(home: Path, year: int) -> None:
 
 def test_a_whole_book_is_told_with_what_it_comes_to(home, capsys):
     assert run(["verify", "--var", str(home)]) == 0
-    kept = (home / "book-sum").read_text().strip()
-    assert capsys.readouterr().out == f"✓ All 1 chains are intact. Hash of the audit log: {kept}\n"
+    log_hash = (home / "book-sum").read_text().strip()
+    assert capsys.readouterr().out == f"✓ All 1 chains are intact. Hash of the audit log: {log_hash}\n"
 
 
 def test_an_old_copy_of_the_register_is_told_until_somebody_looks_into_it(home, capsys):
