@@ -53,7 +53,7 @@ class Workstation:
 
     async def run(self, *command: object, typed: str = "") -> int:
         self._monkeypatch.setattr("sys.stdin", io.StringIO(typed))
-        return await asyncio.to_thread(run, [str(one) for one in command])
+        return await asyncio.to_thread(run, [str(argument) for argument in command])
 
     async def sign_in(self, login: str) -> None:
         assert await self.run("sign-in", login, "--at", self._address, typed=f"{PASSWORD}\n") == 0
@@ -94,7 +94,7 @@ async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
     assert output.count("Đơn vị đã đề nghị khen thưởng") == 1  # the unit sent a nomination
     assert "Đang chờ Sở Nội vụ: " in output  # waiting for the Department of Home Affairs
     assert await workstation.run("history", case, "--json") == 0
-    assert [one["entry"]["tag"] for one in json.loads(capsys.readouterr().out)] == ["unit:nomination:proposed"]
+    assert [line["entry"]["tag"] for line in json.loads(capsys.readouterr().out)] == ["unit:nomination:proposed"]
     await (await sign_in_client(anonymous_client, "so-noi-vu")).post_act_ok(
         f"/nominations/{case}/return", {"reason": "Thiếu dấu"}
     )

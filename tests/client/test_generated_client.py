@@ -42,7 +42,7 @@ def theirs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SimpleNamespace
     sys.path.insert(0, str(folder))
     files: Iterator[Path] = folder.glob("theirs/api/*/[!_]*.py")
     yield SimpleNamespace(
-        operations={one.stem: import_module(f"theirs.api.{one.parent.name}.{one.stem}") for one in files},
+        operations={file.stem: import_module(f"theirs.api.{file.parent.name}.{file.stem}") for file in files},
         models=import_module("theirs.models"),
         Client=import_module("theirs").Client,
         File=import_module("theirs.types").File,
@@ -56,7 +56,7 @@ def test_the_openapi_document_is_valid():
 
 def test_every_operation_imports_and_no_body_is_untyped(theirs):
     assert len(theirs.operations) == sum(map(len, load_openapi_document()["paths"].values()))
-    bodies = {name: get_type_hints(one.sync_detailed).get("body") for name, one in theirs.operations.items()}
+    bodies = {name: get_type_hints(module.sync_detailed).get("body") for name, module in theirs.operations.items()}
     assert [name for name, body in bodies.items() if Any in {body, *get_args(body)}] == []
 
 
@@ -109,7 +109,7 @@ async def test_a_generated_client_takes_a_nomination_from_proposal_to_issued_dec
             )
             for kind in KINDS
         ]
-        dossier = [await read(NOMINEE, "documents_store", body=one) for one in uploads]
+        dossier = [await read(NOMINEE, "documents_store", body=upload) for upload in uploads]
         assert type(dossier[0]).__name__ in models.Proposal.__annotations__["dossier"]
         case = (await act(NOMINEE, "nominations_propose", models.Proposal(MERIT, round_id=round_, dossier=dossier))).id
 

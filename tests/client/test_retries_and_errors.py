@@ -31,7 +31,7 @@ DESCRIBED = {
             "get": {
                 "operationId": "nominations-list",
                 "summary": "Nominations",
-                "parameters": [{"name": one, "in": "query"} for one in ("year", "cursor")],
+                "parameters": [{"name": name, "in": "query"} for name in ("year", "cursor")],
             }
         },
     },
@@ -77,7 +77,7 @@ def test_an_act_keeps_its_key_until_there_is_an_answer():
     )
     with answers.suyton() as suyton:
         suyton.nominations.withdraw("2024.vhxh/a", reason="Nhầm")
-    assert len({one.headers["idempotency-key"] for one in answers.asked}) == 1
+    assert len({request.headers["idempotency-key"] for request in answers.asked}) == 1
     assert len(answers.asked) == 4
     last = answers.asked[-1]
     assert last.url.raw_path == b"/api/v1/nominations/2024.vhxh%2Fa/withdrawal"
@@ -89,7 +89,7 @@ def test_two_acts_have_two_keys():
     with answers.suyton() as suyton:
         suyton.nominations.withdraw("a", reason="Nhầm")
         suyton.nominations.withdraw("a", reason="Nhầm")
-    assert len({one.headers["idempotency-key"] for one in answers.asked}) == 2
+    assert len({request.headers["idempotency-key"] for request in answers.asked}) == 2
 
 
 def test_a_client_that_never_connected_fails_at_once():
@@ -134,13 +134,17 @@ def test_a_console_can_complete_groups_and_operations():
 
 
 def test_the_stubs_have_the_parameters_of_every_operation():
-    classes = {one.name: one.body for one in ast.parse(STUBS.read_text("utf-8")).body if isinstance(one, ast.ClassDef)}
+    classes = {
+        node.name: node.body for node in ast.parse(STUBS.read_text("utf-8")).body if isinstance(node, ast.ClassDef)
+    }
     transport = httpx.MockTransport(lambda _: httpx.Response(200, json=load_openapi_document()))
     with Suyton("https://suyton.test", "st_1", transport=transport) as suyton:
         for group, operations in suyton.groups.items():
             stubs = classes[f"{to_class_name(group)}Operations"]
-            typed = {one.name: [arg.arg for arg in (*one.args.args[1:], *one.args.kwonlyargs)] for one in stubs}
-            assert typed == {name: [*inspect.signature(one).parameters] for name, one in vars(operations).items()}
+            typed = {stub.name: [arg.arg for arg in (*stub.args.args[1:], *stub.args.kwonlyargs)] for stub in stubs}
+            assert typed == {
+                name: [*inspect.signature(operation).parameters] for name, operation in vars(operations).items()
+            }
 
 
 def test_a_date_or_a_receipt_is_converted_at_any_depth():
@@ -163,7 +167,10 @@ def test_a_list_is_gone_through_to_its_end():
     answers = ScriptedService(*(httpx.Response(200, json=page) for page in pages))
     with answers.suyton() as suyton:
         assert list(suyton.nominations.list(year=2024)) == [1, 2, 3]
-    assert [dict(one.url.params) for one in answers.asked] == [{"year": "2024"}, {"year": "2024", "cursor": "b"}]
+    assert [dict(request.url.params) for request in answers.asked] == [
+        {"year": "2024"},
+        {"year": "2024", "cursor": "b"},
+    ]
 
 
 def test_a_slow_first_attempt_does_not_use_up_the_time_for_retries(monkeypatch):
@@ -206,7 +213,7 @@ def test_an_act_is_given_up_after_thirty_seconds_and_the_error_has_its_key(outag
     answers = ScriptedService(*[outage] * 40)
     with answers.suyton() as suyton, pytest.raises((NoAnswer, Refused)) as failed:
         suyton.nominations.withdraw("a", reason="Nhầm")
-    assert {one.headers["idempotency-key"] for one in answers.asked} == {failed.value.key}
+    assert {request.headers["idempotency-key"] for request in answers.asked} == {failed.value.key}
     assert sum(pauses) == 30
 
 

@@ -19,15 +19,15 @@ def use_correctly(suyton: Suyton, files: list[Path], units: set[str], due: datet
     suyton.nominations.propose(award_id="a", dossier=[{"sha256": "0", "size": 1, "media_type": "application/pdf"}])
     suyton.nominations.propose(award_id="a", dossier=suyton.nominations.get(case)["dossier"])
     suyton.nominations.propose(award_id="a", dossier=Path("dossier").glob("*.pdf"))
-    finals: list[FinalScoreSent] = [{"unit_id": one, "score": 95} for one in units]
+    finals: list[FinalScoreSent] = [{"unit_id": unit_id, "score": 95} for unit_id in units]
     suyton.rounds.adopt_scores(round_, finals=finals)
-    suyton.rounds.adopt_scores(round_, finals=[{"unit_id": one, "score": 95.5} for one in units])
-    suyton.rounds.adopt_scores(round_, finals=({"unit_id": one, "score": "95.5"} for one in units))
+    suyton.rounds.adopt_scores(round_, finals=[{"unit_id": unit_id, "score": 95.5} for unit_id in units])
+    suyton.rounds.adopt_scores(round_, finals=({"unit_id": unit_id, "score": "95.5"} for unit_id in units))
     suyton.ballots.cast(suyton.rounds.get(round_)["ballot_id"], choices={case["id"]: "no"}, rest="yes")
     sitting = suyton.sittings.convene(council_id="c", meets_at=due, nomination_ids=[case, "2026.vhxh.b"])
     suyton.sittings.record_presence(sitting, present=units, closes_at="2027-04-30T17:00+07:00")
     assert_type([seat["account_id"] for seat in suyton.sittings.get(sitting)["seats"]], list[str])
-    assert_type([one["id"] for one in suyton.nominations.list(year=2026) if one["stage"] == "awarded"], list[str])
+    assert_type([row["id"] for row in suyton.nominations.list(year=2026) if row["stage"] == "awarded"], list[str])
     assert_type(suyton.decisions.paper("d", "issued"), bytes)
     return suyton.decisions.sign("d", document=files[0])
 
