@@ -57,24 +57,26 @@ def test_the_same_seed_generates_the_same_dossiers():
 
 def test_certificates_are_asked_for_far_more_often_than_orders():
     award = {**AWARDS[1], "subjects": ["individual"]}
-    both = [{**award, "id": one} for one in ("provincial_certificate_of_merit", "state_order")]
-    by_award = Counter(one.award_id for one in islice(cycle_nomination_variants(both), 370))
+    both = [{**award, "id": award_id} for award_id in ("provincial_certificate_of_merit", "state_order")]
+    by_award = Counter(variant.award_id for variant in islice(cycle_nomination_variants(both), 370))
     assert by_award == {"provincial_certificate_of_merit": 340, "state_order": 30}
 
 
 def test_nobody_is_put_forward_twice_for_one_award():
-    found = generate(seed=1)
-    assert len({(one.claim.award_id, one.unit_id, one.subject_name) for one in found}) == 400
+    nominations = generate(seed=1)
+    assert len({(dossier.claim.award_id, dossier.unit_id, dossier.subject_name) for dossier in nominations}) == 400
 
 
 def test_villages_and_families_are_put_forward_by_their_commune():
-    found = [one for one in generate(seed=1, units=(*UNITS, COMMUNE)) if one.claim.award_id in OF_A_COMMUNE]
-    assert {one.unit_id for one in found} == {COMMUNE}
-    assert {one.subject_name.split()[0] for one in found} == {"Thôn", "Hộ"}  # village; household
+    nominations = [
+        dossier for dossier in generate(seed=1, units=(*UNITS, COMMUNE)) if dossier.claim.award_id in OF_A_COMMUNE
+    ]
+    assert {dossier.unit_id for dossier in nominations} == {COMMUNE}
+    assert {dossier.subject_name.split()[0] for dossier in nominations} == {"Thôn", "Hộ"}  # village; household
 
 
 def test_every_deed_is_described_with_figures_of_its_own():
-    deeds = [one.deed for one in generate(seed=1)]
+    deeds = [dossier.deed for dossier in generate(seed=1)]
     assert len(set(deeds)) > 0.9 * len(deeds)
     for deed in deeds:
         assert re.search(r"\d", deed)
@@ -82,10 +84,10 @@ def test_every_deed_is_described_with_figures_of_its_own():
 
 
 def test_no_man_bears_the_name_of_a_woman():
-    titles = {one.subject_name.split()[0]: set[str]() for one in generate(seed=1) if one.subject_name}
-    for one in generate(seed=1):
-        if one.claim.subject_kind == "individual":
-            title, _, _, given = one.subject_name.split()
-            titles[title].add(given)
+    titles = {dossier.subject_name.split()[0]: set[str]() for dossier in generate(seed=1) if dossier.subject_name}
+    for dossier in generate(seed=1):
+        if dossier.claim.subject_kind == "individual":
+            title, _, _, given_name = dossier.subject_name.split()
+            titles[title].add(given_name)
     assert not titles["Ông"] & {"Oanh", "Hạnh", "Yến", "Lan"}  # Mr
     assert not titles["Bà"] & {"Hùng", "Dũng", "Quân", "Đạt"}  # Ms; passed

@@ -27,8 +27,8 @@ async def test_every_unit_has_somebody_due_on_the_first_day(sqlite_database, tmp
     )
     assert {record.known_years for record in records} == {frozenset(range(year - 10, year))}
     due = [*filter(ProspectFinder(year, rules.select_rulebook_for_year(year), today).list_prospects, records)]
-    assert {one.unit_id for one in due if one.subject_id != one.unit_id} == set(units)
-    assert 2 * sum(one.subject_id == one.unit_id for one in due) > len(units)
+    assert {record.unit_id for record in due if record.subject_id != record.unit_id} == set(units)
+    assert 2 * sum(record.subject_id == record.unit_id for record in due) > len(units)
 
     async with open_http_client(await build_app(database, tmp_path)) as client:
         standing_body = await sign_in_client(client, "so-noi-vu")

@@ -89,9 +89,9 @@ def _look_at(url: str) -> None:
     published: list[dict[str, Any]] = json.loads(_fetched(f"{url}/api/v1/published", "application/json"))["items"]
     if not published:
         raise Failed("nothing is on the public list")
-    for one in published:
-        if f"/verify/{one['code']}".encode() not in page:
-            raise Failed(f"the page of published decisions does not lead to {one['code']}")
+    for decision in published:
+        if f"/verify/{decision['code']}".encode() not in page:
+            raise Failed(f"the page of published decisions does not lead to {decision['code']}")
     code = published[0]["code"]
     _fetched(f"{url}/verify/{code}", "text/html")
     paper = _fetched(f"{url}/api/v1/published/{code}/paper", "application/pdf")
@@ -104,11 +104,11 @@ def _fetched(url: str, media_type: str) -> bytes:
     try:
         with direct.open(url, timeout=ANSWERS_WITHIN_SECONDS) as answer:
             content: bytes = answer.read()
-            found = answer.headers.get_content_type()
+            content_type = answer.headers.get_content_type()
     except OSError as error:
         raise Failed(f"{url}: {error}") from error
-    if found != media_type:
-        raise Failed(f"{url} answers with {found}, not {media_type}")
+    if content_type != media_type:
+        raise Failed(f"{url} answers with {content_type}, not {media_type}")
     return content
 
 

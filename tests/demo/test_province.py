@@ -104,7 +104,9 @@ def test_loading_again_leaves_the_leaders_that_were_named_and_the_names_that_wer
     assert queries.get_bloc_year("vhxh", 2024).leader_unit_id == "so-y-te"
     assert queries.get_bloc_year("vhxh", 2023).leader_unit_id == "so-giao-duc"
     renamed = queries.get_unit_histories().get_history("so-nong-nghiep")
-    assert [one.name for one in renamed.names] == ["Sở Nông nghiệp và Môi trường"]  # Agriculture and Environment
+    assert [renaming.name for renaming in renamed.names] == [
+        "Sở Nông nghiệp và Môi trường"
+    ]  # Agriculture and Environment
     # In English: Agriculture and Rural Development
     assert renamed.name_on(date(2024, 12, 31)) == "Sở Nông nghiệp và Phát triển nông thôn"
     assert len(queries.list_chain_entries("unit:so-nong-nghiep")) == 1
@@ -116,8 +118,8 @@ def test_no_one_is_called_by_an_office_and_each_commune_stands_for_itself():
         for officer in read_province_file(path).officers:
             assert not officer.account.name.startswith(offices)
     sonha = read_province_file(DEMO_PROVINCE_FILES["son-ha"])
-    (cluster,) = (one for one in sonha.bloc_years if one.bloc_id == "cum-1")
-    assert {one.partition("-")[0] for one in cluster.member_unit_ids} == {"xa", "phuong"}
+    (cluster,) = (bloc for bloc in sonha.bloc_years if bloc.bloc_id == "cum-1")
+    assert {unit_id.partition("-")[0] for unit_id in cluster.member_unit_ids} == {"xa", "phuong"}
 
 
 def test_every_role_that_people_hold_is_held_by_someone():

@@ -131,7 +131,7 @@ def _fewer_votes() -> Story:
     return replace(STORY, round=replace(STORY.round, candidates=candidates))
 
 
-BY_THE_CHAIRMAN = tuple(replace(one, signer_login="chu-tich") for one in STORY.decisions)
+BY_THE_CHAIRMAN = tuple(replace(decision, signer_login="chu-tich") for decision in STORY.decisions)
 
 
 @pytest.mark.parametrize(
@@ -201,8 +201,8 @@ async def test_the_auditor_finds_a_late_dossier_and_an_undone_act(reader):
 
 
 async def test_only_one_case_passed_its_appraisal_unproven(reader):
-    found = await asyncio.to_thread(reader.fetch_json, "kiem-toan", "/exceptions", kind="against_record")
-    (exception,) = found["items"]
+    page = await asyncio.to_thread(reader.fetch_json, "kiem-toan", "/exceptions", kind="against_record")
+    (exception,) = page["items"]
     assert "2024.noi-chinh.thanh-tra." in json.dumps(exception)
 
 
@@ -282,7 +282,7 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
     assert (outsider.status_code, outsider.json()["next_steps"]) == (404, [])
     assert (await (await users.get(leader)).post_act_ok(path, opening, 201))["id"] == f"{year}.kinh-te"
 
-    finals = [{"unit_id": one, "score": 90} for one in units]
+    finals = [{"unit_id": unit_id, "score": 90} for unit_id in units]
     await early(leader, f"{round_}/adoption", {"finals": []}, "submit_self_score", "unit_officer")
     await early(leader, f"{round_}/adoption", {"finals": finals}, "submit_self_score", "unit_officer", 422)
     for score in finals:
@@ -315,7 +315,7 @@ async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_
     decision = f"/decisions/{await (await users.get(office)).open_case('/decisions', draft)}"
     await early("van-thu", f"{decision}/issue", {"secret": SECRET}, "sign", "vice_chairman")
     offered = (await (await users.get("chu-tich")).read(decision))["next_acts"]
-    assert [(one["act"], one["is_due"]) for one in offered] == [("reassign", False), ("send_back", False)]
+    assert [(link["act"], link["is_due"]) for link in offered] == [("reassign", False), ("send_back", False)]
     await follow("pho-chu-tich", decision, "sign", {"secret": SECRET})
     assert (await follow("van-thu", decision, "issue", {"secret": SECRET}))["stage"] == "issued"
 

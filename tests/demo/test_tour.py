@@ -86,7 +86,7 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     for words in ("Bước 7/7.", "Mạc Văn Lâm", "3/4", "14/15"):
         assert words in read_page(history.text).words
 
-    to_certificate = next(one for one in read_page(history.text).forms if one.action == "/sign-in")
+    to_certificate = next(form for form in read_page(history.text).forms if form.action == "/sign-in")
     end = await tourist.post("/sign-in", data=to_certificate.given)
     # In English: already has a certificate of merit
     assert read_page(end.text).headings == ["Ban Quản lý dự án số 1 đã có Bằng khen"]
@@ -101,4 +101,4 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
         "another role leaves the tour"
     )
     rounds = (await (await users.get("so-noi-vu")).get("/rounds")).json()["items"]
-    assert {one["bloc_id"] for one in rounds} == {"du-an-1", "du-an-2"}, "the examples' blocs stay free"
+    assert {round_["bloc_id"] for round_ in rounds} == {"du-an-1", "du-an-2"}, "the examples' blocs stay free"

@@ -76,7 +76,7 @@ async def test_each_act_of_the_api_shows_on_the_nomination_at_once(http):
     case = await do(
         nominee, "/nominations", {"award_id": MERIT, "dossier": await (await users.get(nominee)).upload_dossier()}
     )
-    scores = [{"unit_id": one, "score": 95} for one in units]
+    scores = [{"unit_id": unit_id, "score": 95} for unit_id in units]
     for score in scores:
         await do(score["unit_id"], f"{round_}/self-scores", score)
     await do(leader, f"{round_}/adoption", {"finals": scores}, "in_bloc")
