@@ -35,8 +35,11 @@ from tests.papers.earlier_states import (
 )
 from tests.papers.samples import OFFICE_FILE, RULES
 
-RULED = {one.id: one for one in RULES.awards}
-AWARD_NAMES = {one.nomination_id: RULED[one.award_id].name_vi for one in (CULTURE, HEALTH, PERSON_CANDIDATE, LATE)}
+RULED = {award.id: award for award in RULES.awards}
+AWARD_NAMES = {
+    candidate.nomination_id: RULED[candidate.award_id].name_vi
+    for candidate in (CULTURE, HEALTH, PERSON_CANDIDATE, LATE)
+}
 RECOMMENDED = {"stage": NominationStage.AWAITING_DECISION, "sitting_id": SITTING.id}
 LAID = {
     "n-1": replace(LETTER_OF_A_UNIT, **RECOMMENDED),

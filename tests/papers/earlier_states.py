@@ -39,11 +39,11 @@ PERSON_CANDIDATE = _candidate(3, "Bà Nguyễn Thị Phượng Huyền, Trườn
 LATE = _candidate(4, "Đài Phát thanh và Truyền hình", MERIT)
 
 
-def _voted(one: Candidate, yes: int, no: int, needed: int, result: LineResult) -> TallyLine:
+def _voted(candidate: Candidate, yes: int, no: int, needed: int, result: LineResult) -> TallyLine:
     return TallyLine(
-        nomination_id=one.nomination_id,
-        unit_name=one.unit_name,
-        award_id=one.award_id,
+        nomination_id=candidate.nomination_id,
+        unit_name=candidate.unit_name,
+        award_id=candidate.award_id,
         yes=yes,
         no=no,
         abstain=0,

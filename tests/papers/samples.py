@@ -110,8 +110,8 @@ FLAG_RULE = RULES.award(FLAG_DECISION.award_id)
 def mixed_grant(recipients: int) -> Decision:
     """As many schools, and after each third of them a person."""
     listed = [
-        one if nth % 4 else replace(one, name=f"Ông Trần Văn {nth}", subject_kind=SubjectKind.INDIVIDUAL)
-        for nth, one in enumerate(build_long_grant(recipients).recipients, 1)
+        recipient if nth % 4 else replace(recipient, name=f"Ông Trần Văn {nth}", subject_kind=SubjectKind.INDIVIDUAL)
+        for nth, recipient in enumerate(build_long_grant(recipients).recipients, 1)
     ]
     return replace(build_long_grant(recipients), recipients=tuple(listed))
 

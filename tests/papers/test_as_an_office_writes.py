@@ -50,24 +50,24 @@ def test_a_commune_speaks_by_its_committee_and_from_its_seat():
     commune = Unit("xa", "Xã Phủ Thông")
     nominated = replace(LETTER_OF_A_UNIT, unit_id=commune.id, unit_name=commune.name)
     award = RULES.award("exemplary_commune")
-    found = build_submission_letter(nominated, commune, award, OFFICE_FILE, term)
-    assert found["letterhead"] == {
+    letter = build_submission_letter(nominated, commune, award, OFFICE_FILE, term)
+    assert letter["letterhead"] == {
         "parent": [],
         "body": ["ỦY BAN NHÂN DÂN", "XÃ PHỦ THÔNG"],  # People's Committee; commune
         "symbol": "TTr-UBND",
         "place": "Phủ Thông",
         "dated": "Phủ Thông, ngày 27 tháng 12 năm 2023",  # 27 December 2023
     }
-    assert found["unit"] == "Ủy ban nhân dân xã Phủ Thông"  # the commune's People's Committee
+    assert letter["unit"] == "Ủy ban nhân dân xã Phủ Thông"  # the commune's People's Committee
     # In English: on proposing the title "Exemplary Commune"
-    assert found["heading"]["subject"] == "Về việc đề nghị tặng danh hiệu “Xã tiêu biểu” năm 2023"
+    assert letter["heading"]["subject"] == "Về việc đề nghị tặng danh hiệu “Xã tiêu biểu” năm 2023"
 
 
 def test_a_deed_of_one_day_is_dated_by_that_day():
     day = date(2023, 12, 20)
     rescue = replace(LETTER_OF_A_UNIT, achieved_from=day, achieved_to=day)
-    found = build_submission_letter(rescue, Unit("so-y-te", "Sở Y tế"), CERTIFICATE_RULE, OFFICE_FILE, term)
-    assert found["period"] == "ngày 20 tháng 12 năm 2023"  # 20 December 2023
+    letter = build_submission_letter(rescue, Unit("so-y-te", "Sở Y tế"), CERTIFICATE_RULE, OFFICE_FILE, term)
+    assert letter["period"] == "ngày 20 tháng 12 năm 2023"  # 20 December 2023
 
 
 @pytest.mark.parametrize(
@@ -103,7 +103,7 @@ def test_a_report_does_not_mention_the_award_that_it_asks_for():
     report = build_achievement_report(
         OF_A_PERSON, HEALTH_UNIT, record, scored=None, awards=RULED, office=OFFICE_FILE, terms=term
     )
-    assert [one["year"] for one in report["honours"]] == ["2021"]
+    assert [honour["year"] for honour in report["honours"]] == ["2021"]
 
 
 def test_letters_are_filed_by_the_division_that_drafts_them_where_it_is_known():
@@ -127,8 +127,8 @@ def test_units_are_listed_before_people():
 def test_a_unit_awards_what_its_own_head_signs():
     within = replace(LETTER_OF_A_UNIT, route=(Station.UNIT_DECISION,))
     office = Unit("vp", "Văn phòng Ủy ban nhân dân tỉnh")
-    found = build_submission_letter(within, office, RULES.award("letter_of_praise"), OFFICE_FILE, term)
-    assert found["addressees"] == ["Chánh Văn phòng Ủy ban nhân dân tỉnh"]  # chief of the committee's office
+    letter = build_submission_letter(within, office, RULES.award("letter_of_praise"), OFFICE_FILE, term)
+    assert letter["addressees"] == ["Chánh Văn phòng Ủy ban nhân dân tỉnh"]  # chief of the committee's office
 
 
 def test_a_decision_is_about_what_it_grants_or_changes():

@@ -64,13 +64,13 @@ def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
         entry("sitting:opened", -50),
         entry("presence:corrected", -40, came="Trần Ngọc Ẩn"),
     )
-    found = read_minutes(SITTING, *entries)
+    text = read_minutes(SITTING, *entries)
     for words in (
         "Thời gian: 07 giờ 10 phút, ngày 26 tháng 12 năm 2023 (dự kiến họp lúc 08 giờ 00 phút",
         "Có mặt sau khi khai mạc (ghi nhận lúc 07 giờ 20 phút, ngày 26 tháng 12 năm 2023): Trần Ngọc Ẩn.",
         "bổ sung vào chương trình sau khi triệu tập: - Sở Y tế: lúc 06 giờ 30 phút",
     ):
-        assert strip_whitespace(words) in found
+        assert strip_whitespace(words) in text
     record = build_sitting_vote_record(SITTING, AT, OFFICE_FILE, AWARD_NAMES, read_sitting_timeline(entries))
     assert "07 giờ 10 phút" in str(record["conference"])  # 07:10
 
@@ -86,42 +86,42 @@ def test_presence_that_is_entered_late_does_not_move_the_sitting():
 
 
 def test_the_secretary_who_opened_the_sitting_is_named_and_signs():
-    found = read_minutes(UNSEATED, entry("sitting:opened", minutes=0))
-    assert found.count(strip_whitespace("Đỗ Thị Hằng")) == 2
-    assert strip_whitespace("Vũ Thị Mai") not in found
+    text = read_minutes(UNSEATED, entry("sitting:opened", minutes=0))
+    assert text.count(strip_whitespace("Đỗ Thị Hằng")) == 2
+    assert strip_whitespace("Vũ Thị Mai") not in text
 
 
 # In English: No. 12; Decision No. 12
 @pytest.mark.parametrize("typed", ["12/QĐ-UBND", "Số 12/QĐ-UBND", "Quyết định số 12/QĐ-UBND"])
 def test_the_founding_decision_is_called_a_decision(typed):
-    found = read_minutes(replace(SITTING, founding_decision=typed))
-    assert strip_whitespace("thành lập theo Quyết định số 12/QĐ-UBND;") in found  # founded by Decision 12
+    text = read_minutes(replace(SITTING, founding_decision=typed))
+    assert strip_whitespace("thành lập theo Quyết định số 12/QĐ-UBND;") in text  # founded by Decision 12
 
 
 def test_the_record_of_a_count_without_its_quorum_has_no_figures():
     unread = tuple(replace(line, yes=0, no=0, abstain=0) for line in SITTING.tally.lines)
     missed = replace(SITTING, tally=replace(SITTING.tally, quorum_met=False, lines=unread))
     record = build_sitting_vote_record(missed, AT, OFFICE_FILE, AWARD_NAMES, read_sitting_timeline(entries=()))
-    found = extract_text_with_pypdf(render_paper(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
+    text = extract_text_with_pypdf(render_paper(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
     # In English: papers are destroyed unopened and uncounted
-    assert strip_whitespace("phiếu được hủy, không mở và không kiểm") in found
-    assert strip_whitespace(unread[0].unit_name) not in found
+    assert strip_whitespace("phiếu được hủy, không mở và không kiểm") in text
+    assert strip_whitespace(unread[0].unit_name) not in text
 
 
 def test_the_minutes_list_a_case_in_the_count_and_in_the_conclusion_only():
-    found = read_minutes(replace(SITTING, opinions=()))
-    assert found.count(strip_whitespace("Sở Văn hóa, Thể thao và Du lịch")) == 2  # Culture, Sports and Tourism
-    assert strip_whitespace("Bảng số phiếu của từng trường hợp") in found  # the table of votes for each nomination
-    assert strip_whitespace("(02/05 phiếu, đạt 40%): không đủ số phiếu") in found  # 2 of 5 votes, 40%: too few
+    text = read_minutes(replace(SITTING, opinions=()))
+    assert text.count(strip_whitespace("Sở Văn hóa, Thể thao và Du lịch")) == 2  # Culture, Sports and Tourism
+    assert strip_whitespace("Bảng số phiếu của từng trường hợp") in text  # the table of votes for each nomination
+    assert strip_whitespace("(02/05 phiếu, đạt 40%): không đủ số phiếu") in text  # 2 of 5 votes, 40%: too few
 
 
 def test_the_minutes_of_a_cluster_name_its_leader_as_offices_do():
     content = build_bloc_minutes(
         replace(ROUND, bloc_name="Cụm thi đua số 1"), AT, {}, OFFICE_FILE, AWARD_NAMES, rulebook=None
     )
-    found = extract_text_with_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
-    assert strip_whitespace("Cụm trưởng") in found  # cluster leader
-    assert strip_whitespace("khối trưởng") not in found.lower()  # bloc leader
+    text = extract_text_with_pypdf(render_paper(content, DocumentKind.BLOC_MINUTES).pdf)
+    assert strip_whitespace("Cụm trưởng") in text  # cluster leader
+    assert strip_whitespace("khối trưởng") not in text.lower()  # bloc leader
 
 
 def test_a_blocs_minutes_give_the_spoilt_papers_of_a_vote_on_paper():
