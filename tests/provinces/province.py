@@ -53,9 +53,9 @@ class Province:
     async def wait_until_past(self, case, *stages):
         """Wait until the case has left these stages, and return its JSON."""
         async with asyncio.timeout(60):
-            while (found := await self.office.read(case))["stage"] in stages:  # noqa: ASYNC110
+            while (state := await self.office.read(case))["stage"] in stages:  # noqa: ASYNC110
                 await asyncio.sleep(0.05)
-        return found
+        return state
 
     async def waive_if_late(self, case):
         """Let a late dossier in, and return the last day that it missed."""
@@ -99,14 +99,18 @@ class Province:
 
     async def enter_awaited_opinions(self, case):
         """Enter the agreement of each body that is asked now, and return their names."""
-        awaited = [one for one in (await self.office.read(case))["consultations"] if one["answer"] == "pending"]
-        for one in awaited:
+        awaited = [
+            consultation
+            for consultation in (await self.office.read(case))["consultations"]
+            if consultation["answer"] == "pending"
+        ]
+        for consultation in awaited:
             letter = await self.office.upload(
-                "y-kien.pdf", "written_opinion", build_plain_pdf(one["agency_name"].encode().hex())
+                "y-kien.pdf", "written_opinion", build_plain_pdf(consultation["agency_name"].encode().hex())
             )
             body = {"agrees": True, "paper": letter.json()}
-            await self.post_act_ok(f"{case}/consultations/{one['id']}/answer", body)
-        return [one["agency_name"] for one in awaited]
+            await self.post_act_ok(f"{case}/consultations/{consultation['id']}/answer", body)
+        return [consultation["agency_name"] for consultation in awaited]
 
     async def award(self, *cases):
         """Draft, sign and issue one decision; return its path."""

@@ -18,7 +18,7 @@ async def play_round(province, bloc_id, flags, certificates):
 
     Each award has one nominee more than the bloc may endorse. Return the cases by award, best first.
     """
-    bloc = next(one for one in province_file().bloc_years if (one.bloc_id, one.year) == (bloc_id, YEAR))
+    bloc = next(bloc for bloc in province_file().bloc_years if (bloc.bloc_id, bloc.year) == (bloc_id, YEAR))
     members = bloc.member_unit_ids
     leader = await province.sign_in(bloc.leader_unit_id)
     opening = {"bloc_id": bloc_id, "year": YEAR, "scores_due_at": format_days_ahead(days=1)}
@@ -42,16 +42,16 @@ async def play_round(province, bloc_id, flags, certificates):
     await do_with_retries(leader, f"{round_}/ballot", {"closes_at": format_days_ahead(days=1)})
     opened = await leader.read(round_)
     for unit in members:
-        choices = {one["nomination_id"]: "yes" for one in opened["slate"]}
+        choices = {candidate["nomination_id"]: "yes" for candidate in opened["slate"]}
         answer = await (await province.sign_in(unit)).post_act(
             f"/ballots/{opened['ballot_id']}/papers", {"choices": choices}
         )
         assert answer.is_success, answer.text
     for *endorsed, last in cases.values():
-        stages = [(await province.wait_until_past(one, "in_bloc", "in_ballot"))["stage"] for one in (*endorsed, last)]
+        stages = [(await province.wait_until_past(case, "in_bloc", "in_ballot"))["stage"] for case in (*endorsed, last)]
         assert stages == ["acclaimed"] * len(endorsed) + ["not_acclaimed"]
     await do_with_retries(leader, f"{round_}/report", {"minutes": [await leader.upload_paper("selection_minutes")]})
-    return {award_id: found[:-1] for award_id, found in cases.items()}
+    return {award_id: award_cases[:-1] for award_id, award_cases in cases.items()}
 
 
 @pytest.mark.timeout(600)
@@ -66,4 +66,4 @@ async def test_each_bloc_gets_its_own_number_of_flags_and_certificates(province)
     sitting = await province.convene(*flags, *certificates)
     await province.count_votes(sitting, dict.fromkeys((*flags, *certificates), 15))
     decisions = [await province.office.read(await province.award(*cases)) for cases in (flags, certificates)]
-    assert [len(one["recipients"]) for one in decisions] == [5, 3]
+    assert [len(decision["recipients"]) for decision in decisions] == [5, 3]

@@ -17,7 +17,7 @@ async def test_a_bloc_of_ten_schools_endorses_one_for_the_provinces_own_award(pr
     admin = await province.sign_in("quan-tri")
     leader = await province.sign_in("truong-khoi")
     members = next(
-        one for one in province_file().bloc_years if (one.bloc_id, one.year) == ("vhxh", 2023)
+        bloc for bloc in province_file().bloc_years if (bloc.bloc_id, bloc.year) == ("vhxh", 2023)
     ).member_unit_ids
     for unit in {*members} - {"cao-dang"}:
         await admin.post_act_ok(f"/units/{unit}/kind", {"kind": "school"})

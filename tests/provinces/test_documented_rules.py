@@ -14,5 +14,5 @@ def test_the_examples_load_and_mean_what_the_page_says(tmp_path):
     assert award.route(CommendationKind.MERIT) == ("appraisal", "council", "opinions", "decision")
     # In English: the provincial Party's standing committee; Ministry of Public Security; Ministry of Foreign Affairs
     assert award.opinions == (("Ban Thường vụ Tỉnh ủy",), ("Bộ Công an", "Bộ Ngoại giao"))
-    assert [one.number for one in award.allowances] == [10]
+    assert [allowance.number for allowance in award.allowances] == [10]
     assert award.cut_off_for(CommendationKind.MERIT, UnitKind.SCHOOL).day_of(2026).isoformat() == "2026-07-10"

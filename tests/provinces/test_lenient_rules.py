@@ -30,7 +30,7 @@ async def test_the_rules_page_and_the_exceptions_name_a_lenient_route_and_decide
     await propose_person(province, MERIT, "Hà Văn Nam")
 
     rows = (await (await province.sign_in("kiem-toan")).read(f"/exceptions?year={YEAR}&kind=skipped"))["items"]
-    assert {(one["chain"], one["source"]) for one in rows} == {
+    assert {(row["chain"], row["source"]) for row in rows} == {
         (f"nomination:{get_id(fighter)}", "no_council"),
         (f"nomination:{get_id(collective)}", "lower_decider"),
     }

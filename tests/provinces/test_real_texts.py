@@ -69,7 +69,9 @@ async def test_the_tenth_outstanding_citizen_of_a_year_takes_the_last_place(prov
     for case in cases:
         await province.appraise(case)
     first = cases[0]
-    assert [(one["used"], one["size"]) for one in await office.read_list(f"{first}/allowances")] == [(9, 10)]
+    assert [(allowance["used"], allowance["size"]) for allowance in await office.read_list(f"{first}/allowances")] == [
+        (9, 10)
+    ]
     stages = await province.count_votes(await province.convene(*cases), dict(zip(cases, (15, 14, 13), strict=True)))
     assert stages == ["awaiting_opinions", "not_recommended", "not_recommended"]
 
@@ -104,7 +106,7 @@ async def test_an_honorary_citizen_is_a_foreigner_on_whom_two_ministries_agree(p
     await province.post_act_ok(f"{case}/opinions-conclusion")
     certificate = (await province.read_paper(await province.award(case), "certificate")).lower()
     # In English: honorary citizen of the capital; Japan
-    assert all(one in certificate for one in ("công dân danh dự thủ đô", "sato hana", "nhật bản"))
+    assert all(text in certificate for text in ("công dân danh dự thủ đô", "sato hana", "nhật bản"))
 
     again = await province.send_proposal(UNIT, **proposal | {"achievement": "Học bổng"}, nationality="Nhật Bản")
     assert read_problem(again)[1] == "award_repeated"
@@ -124,7 +126,7 @@ async def test_each_proposer_in_the_election_movement_has_its_own_quota(province
     async def fill_quota(login, *kinds):
         """Propose all but the last nominee, who must find no place."""
         *fitting, last = (build_nominee(f"{kind} {login} {'ABCDE'[nth]}", kind) for nth, kind in enumerate(kinds))
-        cases = [await province.propose(login, **proposal, **one) for one in fitting]
+        cases = [await province.propose(login, **proposal, **nominee) for nominee in fitting]
         assert read_problem(await province.send_proposal(login, **proposal, **last)) == (409, "allowance_used_up")
         return cases
 
@@ -159,7 +161,7 @@ async def test_a_tenth_of_a_movements_collectives_and_a_twentieth_of_its_people_
     ticked = {"act": "pass_appraisal", "nomination_id": list(map(get_id, people))}
     form = (await open_page(province.client, "/many", ticked)).form("pass_appraisal")
     result = await province.client.post("/many", data=form.untouched | PASSING, follow_redirects=True)
-    assert all(one in result.text for one in ("2 xong, 1 chưa được", "2/2"))  # 2 done, 1 failed
-    passed = [one for one in people if (await province.office.read(one))["stage"] == "awaiting_decision"]
+    assert all(text in result.text for text in ("2 xong, 1 chưa được", "2/2"))  # 2 done, 1 failed
+    passed = [case for case in people if (await province.office.read(case))["stage"] == "awaiting_decision"]
     assert len(passed) == 2
     await province.award(collectives[0], *passed)

@@ -78,7 +78,7 @@ async def test_an_award_cancelled_for_the_offices_error_is_appraised_afresh(prov
     )
     assert preview["is_ready"], preview
     page = await open_as(province.client, "so-y-te", first)
-    (address,) = (one for one in page.links if one.startswith("/proposals?"))
+    (address,) = (link for link in page.links if link.startswith("/proposals?"))
     form = (await open_page(province.client, address)).form("propose")
     files = [
         (name, ("giay.pdf", build_plain_pdf(name), "application/pdf"))

@@ -63,7 +63,7 @@ async def test_a_cancellation_reopens_each_nomination_with_its_own_rules(provinc
     await do_with_retries(signer, f"{cancellation}/preparation", {})
     await do_with_retries(signer, f"{cancellation}/signature", {"secret": SECRET})
     await do_with_retries(await province.sign_in("van-thu"), f"{cancellation}/issue", {"secret": SECRET})
-    earlier, later = [(await province.wait_until_past(one, "awarded"))["due_at"] for one in cases]
+    earlier, later = [(await province.wait_until_past(case, "awarded"))["due_at"] for case in cases]
     assert earlier < format_days_ahead(days=30) < format_days_ahead(days=150) < later
 
 
