@@ -55,13 +55,14 @@ class Stores:
         """Find the stores in the settings, else those of the embedded service in ``home``."""
         if "SUYTON_DATABASE_URL" in environ:
             settings = Settings.read(environ)
-            temporal = {f"engine-{n}": url for n, url in enumerate(settings.engine_database_urls, 1)}
-            owner = settings.owner_database_url
-            service = settings.database_url
-            database = {MAIN_DATABASE: owner or service}
-            return cls(temporal | database, settings.store_dir, service=service if owner else "")
-        temporal = {"engine-1": f"sqlite:///{(home / 'temporal.db').absolute()}"}
-        return cls(temporal | {MAIN_DATABASE: build_sqlite_url(home)}, home / DOCUMENTS, home)
+            temporal_urls = {f"engine-{number}": url for number, url in enumerate(settings.engine_database_urls, 1)}
+            owner_url = settings.owner_database_url
+            service_url = settings.database_url
+            main_url_by_name = {MAIN_DATABASE: owner_url or service_url}
+            return cls(temporal_urls | main_url_by_name, settings.store_dir, service=service_url if owner_url else "")
+
+        temporal_urls = {"engine-1": f"sqlite:///{(home / 'temporal.db').absolute()}"}
+        return cls(temporal_urls | {MAIN_DATABASE: build_sqlite_url(home)}, home / DOCUMENTS, home)
 
 
 @command
@@ -83,8 +84,8 @@ def backup(environ: Mapping[str, str], folder: Path, keep_days: int, check: bool
 
 def _is_older_backup(folder: Path) -> bool:
     with suppress(CannotStart, OSError):
-        named = BackupFolder.find(folder)
-        return named != BackupFolder.find(named.path.parent)
+        backup = BackupFolder.find(folder)
+        return backup != BackupFolder.find(backup.path.parent)
     return False
 
 
@@ -117,17 +118,20 @@ def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     With ``keep_days``, also remove the backups older than that, and the copies of documents that the service
     destroyed more than that many days ago.
     """
-    backup_dir, damaged = write_backup_folder(stores, folder, must_be_sound=True)
+    backup_dir, damaged_hashes = write_backup_folder(stores, folder, must_be_sound=True)
+
     may_lack_documents = False
     with Database.connect(stores.databases[MAIN_DATABASE]) as database:
         database.note_backup(datetime.now(UTC))
         if database.case_queries.is_database_ready():  # a database of another version is backed up too
-            may_lack_documents = any(one.broken for one in database.verifications.list_latest_results())
+            may_lack_documents = any(result.broken for result in database.verifications.list_latest_results())
+
     if keep_days:
         _prune_backups(folder, timedelta(days=keep_days), keep_documents=may_lack_documents)
-    status = print_copied_stores(f"In {backup_dir}", stores, damaged)
-    advice = "after_damage" if may_lack_documents else "unchecked"
-    click.echo(format_console_message(f"console.backup.{advice}", folder=folder))
+
+    status = print_copied_stores(f"In {backup_dir}", stores, damaged_hashes)
+    advice_key = "after_damage" if may_lack_documents else "unchecked"
+    click.echo(format_console_message(f"console.backup.{advice_key}", folder=folder))
     return status
 
 
@@ -138,23 +142,25 @@ def write_backup_folder(
     check_folder_outlives_container(folder)
     while (backup_dir := folder / f"{datetime.now(UTC):{NAME_FORMAT}}{suffix}").exists():
         time.sleep(0.1)
-    unfinished = backup_dir.with_suffix(UNFINISHED)
-    unfinished.mkdir(mode=0o700, parents=True)
+    unfinished_dir = backup_dir.with_suffix(UNFINISHED)
+    unfinished_dir.mkdir(mode=0o700, parents=True)
+
     try:
         description = describe_main_database(stores)
         for name, url in stores.databases.items():
-            copying.back_up_database(url, unfinished / name)
+            copying.back_up_database(url, unfinished_dir / name)
             if must_be_sound:
-                _check_copy_not_corrupt(unfinished / name)
-        damaged: tuple[str, ...] = ()
+                _check_copy_not_corrupt(unfinished_dir / name)
+        damaged_hashes: tuple[str, ...] = ()
         if stores.documents is not None:
-            damaged = FolderStore(stores.documents).copy_documents_to(FolderStore(folder / DOCUMENTS))
-        BackupFolder(unfinished).write_about(description, stores.databases)
+            damaged_hashes = FolderStore(stores.documents).copy_documents_to(FolderStore(folder / DOCUMENTS))
+        BackupFolder(unfinished_dir).write_about(description, stores.databases)
     except BaseException:  # a partial backup would keep a full disk full
-        rmtree(unfinished, ignore_errors=True)
+        rmtree(unfinished_dir, ignore_errors=True)
         raise
-    unfinished.rename(backup_dir)
-    return backup_dir, damaged
+
+    unfinished_dir.rename(backup_dir)
+    return backup_dir, damaged_hashes
 
 
 def _check_copy_not_corrupt(file: Path) -> None:
@@ -197,19 +203,24 @@ def verify_newest_backup(stores: Stores, folder: Path) -> int:
     """Test-restore each database, then verify the audit log and the documents. Return 1 on damage."""
     from suyton.cli.production import verify_audit_log_and_documents
 
-    checked = BackupFolder.find(folder)
-    server = stores.databases[MAIN_DATABASE]
-    click.echo(f"Checking {checked.path}: {checked.read_description()}.")
-    parts = sorted(checked.list_parts() | set(stores.databases))
-    intact = [name for name in parts if _report_whether_part_is_intact(checked, name)]
-    if intact != parts:
+    backup = BackupFolder.find(folder)
+    server_url = stores.databases[MAIN_DATABASE]
+    click.echo(f"Checking {backup.path}: {backup.read_description()}.")
+
+    parts = sorted(backup.list_parts() | set(stores.databases))
+    intact_parts = [name for name in parts if _report_whether_part_is_intact(backup, name)]
+    if intact_parts != parts:
         return 1
+
     for name in parts[:-1]:  # Temporal's; the main database sorts last
-        with copying.restore_to_temp_database(checked.path / name, server):
+        with copying.restore_to_temp_database(backup.path / name, server_url):
             click.echo(format_console_message("console.backup.part_restorable", name=name))
-    with copying.restore_to_temp_database(checked.path / MAIN_DATABASE, server) as url, Database.connect(url) as copy:
+    with (
+        copying.restore_to_temp_database(backup.path / MAIN_DATABASE, server_url) as url,
+        Database.connect(url) as copy,
+    ):
         copy.migrate()  # the backup may be of an earlier version
-        status = verify_audit_log_and_documents(copy, checked.documents)
+        status = verify_audit_log_and_documents(copy, backup.documents)
     if status:
         click.echo(format_console_message("console.backup.take_another"))
     return status
@@ -228,11 +239,13 @@ def print_copied_stores(heading: str, stores: Stores, damaged: Iterable[str]) ->
     """Print what was copied. Return 1 if a damaged document was skipped, else 0."""
     names = [*stores.databases, *([DOCUMENTS] if stores.documents else [])]
     click.echo(f"{heading}: {', '.join(names)}.")
+
     if len(stores.databases) == 1:
         click.echo(
             "Temporal's database is not among them, so run `suyton repair` after a restore, once the service "
             "has started. To include it in backups, set SUYTON_ENGINE_DATABASE_URLS."
         )
+
     for sha256 in damaged:
         click.echo(f"✗ document {sha256} is damaged and was left out.")
     return int(bool(damaged))

@@ -27,11 +27,11 @@ class BackupFolder:
     @classmethod
     def find(cls, folder: Path) -> Self:
         """Return the backup in ``folder``, or the newest if it is a folder of backups. Raises CannotStart."""
-        own = cls(folder.resolve())
-        if folder.is_dir() and own.list_parts():
-            return own
-        if newest := max(own.path.glob("????-??-??T??-??-??"), default=None):
-            return cls(newest)
+        candidate = cls(folder.resolve())
+        if folder.is_dir() and candidate.list_parts():
+            return candidate
+        if newest_path := max(candidate.path.glob("????-??-??T??-??-??"), default=None):
+            return cls(newest_path)
         raise CannotStart(cause="no_backup", folder=folder)
 
     @property
@@ -48,7 +48,7 @@ class BackupFolder:
 
     def list_parts(self) -> set[str]:
         """List the names of the database files that are in the folder or listed in ``about.txt``."""
-        return {one.name for one in self.path.iterdir() if PART_NAME.fullmatch(one.name)} | set(self._read_hashes())
+        return {file.name for file in self.path.iterdir() if PART_NAME.fullmatch(file.name)} | set(self._read_hashes())
 
     def write_about(self, description: str, parts: Iterable[str]) -> None:
         hashes = (f"{self._hash_part(name)}  {name}" for name in parts)

@@ -25,20 +25,22 @@ def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
     wording = Wording.load()
     say = partial(wording.format_message, language)
     try:
-        keys = [Verifier.parse_public_key(one) for one in log_keys]
+        verifiers = [Verifier.parse_public_key(log_key) for log_key in log_keys]
         with file.open("rb") as stream:
-            report = verify_case_file(stream, keys)
+            report = verify_case_file(stream, verifiers)
     except ProofFault:
         return print_error(say("case_file.invalid_key"))
     except OSError:
         return print_error(say("case_file.cannot_open", file=file))
     except NoCaseFile:
         return print_error(say("case_file.unreadable", file=file))
+
     lines = [*_format_audit_entries(report, wording, language)]
-    lines += [f"✗ {say(f'case_file.fault.{one.code}', **one.facts)}" for one in report.faults]
-    if not keys:
+    lines += [f"✗ {say(f'case_file.fault.{fault.code}', **fault.facts)}" for fault in report.faults]
+    if not verifiers:
         lines.append(say("case_file.own_key", key=report.key))
     lines.append(say("case_file.fails" if report.faults else "case_file.holds"))
+
     sys.stdout.write("".join(f"{make_printable(line)}\n" for line in lines))
     return int(bool(report.faults))
 
@@ -47,11 +49,11 @@ def _format_audit_entries(report: CaseFileReport, wording: Wording, language: La
     yield wording.format_message(language, "case_file.of", lines=len(report.lines), files=report.files)
     for position, entry in report.lines:
         fields = entry.content
-        what = wording.get_label(language, "tag", str(fields["tag"]))
+        act_label = wording.get_label(language, "tag", str(fields["tag"]))
         reason = " ".join(str(fields.get("reason") or "").split())
-        why = f": {reason}" if reason else ""
-        who = fields.get("account_name") or fields["account_id"]
+        reason_suffix = f": {reason}" if reason else ""
+        actor_name = fields.get("account_name") or fields["account_id"]
         facts = fields.get("facts")
         if fields["tag"] in OFFICE_ENTRY_TAGS and isinstance(facts, dict):
-            what += f" ({wording.get_label(language, 'fact', 'signer')}: {facts.get('signer', '')})"
-        yield f"{position:>9}  {entry.at.astimezone(HANOI):%d/%m/%Y %H:%M}  {who}: {what}{why}"
+            act_label += f" ({wording.get_label(language, 'fact', 'signer')}: {facts.get('signer', '')})"
+        yield f"{position:>9}  {entry.at.astimezone(HANOI):%d/%m/%Y %H:%M}  {actor_name}: {act_label}{reason_suffix}"

@@ -40,8 +40,10 @@ def _open_trust_store(database: Database, environ: Mapping[str, str]) -> TrustFo
     """Open the store of trusted certificate authorities; raise SettingsFault if it is not configured."""
     settings = StoreSettings.read(environ)
     folder = environ.get(to_env_var_name("trust_dir"))
-    uploaded = MirroredFiles(build_document_store(settings), database.province_settings.list_uploaded_files).sync_folder
-    return TrustFolder(Path(folder) if folder else None, uploaded, database.revocations)
+    sync_uploaded_folder = MirroredFiles(
+        build_document_store(settings), database.province_settings.list_uploaded_files
+    ).sync_folder
+    return TrustFolder(Path(folder) if folder else None, sync_uploaded_folder, database.revocations)
 
 
 @certificate.command("bind")
@@ -53,25 +55,28 @@ def _open_trust_store(database: Database, environ: Mapping[str, str]) -> TrustFo
 def bind_certificate(environ: Mapping[str, str], holder: str, file: Path, province_id: str, administrator: str) -> None:
     """Link a signing certificate to a person, or to the seal."""
     with _connect_database(environ) as database:
-        found = read_x509_certificate(file)
+        certificate_details = read_x509_certificate(file)
         actor = _find_actor(database, administrator)
         if holder == "seal":
             holder = seal_holder_id(province_id)
         elif not holder.startswith("seal:"):
             holder = _find_actor(database, holder).account_id
-        bound = BoundCertificate(holder, province_id, found, datetime.now(UTC))
+        binding = BoundCertificate(holder, province_id, certificate_details, datetime.now(UTC))
+
         try:
-            trust, unchecked = _open_trust_store(database, environ), ""
+            trust = _open_trust_store(database, environ)
+            validation_warning = ""
         except SettingsFault as error:
             trust = TrustFolder(None)
-            unchecked = f"Its path was not validated. {error}"
+            validation_warning = f"Its path was not validated. {error}"
         binder = CertificateBinder(trust, database.certificates, database.revocations)
         content = file.read_bytes()
-        asyncio.run(binder.validate_and_bind(bound, content, actor, f"command:{found.fingerprint}"))
-        until = found.valid_to.astimezone(HANOI)
-        click.echo(f"{found.subject}: signs for {holder}, until {until:%Y-%m-%d}.")
-        if unchecked:
-            click.echo(unchecked)
+        asyncio.run(binder.validate_and_bind(binding, content, actor, f"command:{certificate_details.fingerprint}"))
+
+        expires_at = certificate_details.valid_to.astimezone(HANOI)
+        click.echo(f"{certificate_details.subject}: signs for {holder}, until {expires_at:%Y-%m-%d}.")
+        if validation_warning:
+            click.echo(validation_warning)
         elif problem := find_signing_certificate_problem(content, trust):
             click.echo(f"It cannot sign yet. {format_refusal(problem)}")
 
@@ -96,11 +101,13 @@ def unbind_certificate(environ: Mapping[str, str], fingerprint: str, reason: str
 def list_certificates(environ: Mapping[str, str], province_id: str) -> None:
     """List a province's certificates."""
     with _connect_database(environ) as database:
-        for bound in database.certificates.all_bound(province_id):
-            status = "in use" if bound.unbound_at is None else "ended "
-            found = bound.certificate
-            until = f"until {found.valid_to.astimezone(HANOI):%Y-%m-%d}"
-            click.echo(f"{status}  {bound.holder}  {found.subject}  {until}  {found.fingerprint}")
+        for binding in database.certificates.all_bound(province_id):
+            status = "in use" if binding.unbound_at is None else "ended "
+            certificate_details = binding.certificate
+            expiry_text = f"until {certificate_details.valid_to.astimezone(HANOI):%Y-%m-%d}"
+            click.echo(
+                f"{status}  {binding.holder}  {certificate_details.subject}  {expiry_text}  {certificate_details.fingerprint}"
+            )
 
 
 def _find_actor(database: Database, login_or_id: str) -> Actor:

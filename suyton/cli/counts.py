@@ -42,14 +42,15 @@ class CountPrinter:
             papers=len(published.papers),
             opinions=len(published.opinions),
         )
-        for one in recount.findings:
-            yield f"{_format_check_mark(one.holds)} {format_count_check_result(self._wording, self._language, one)}"
+
+        for finding in recount.findings:
+            yield f"{_format_check_mark(finding.holds)} {format_count_check_result(self._wording, self._language, finding)}"
         for line in ballot.rules:
             if line.rule.quota is not None:
                 yield f"  {self.format_message('quota', award=line.award_id, quota=line.rule.quota)}"
-        for counted in recount.lines:
-            text = format_candidate_recount(self._wording, self._language, ballot, counted)
-            yield f"{_format_check_mark(counted.holds)} {text}"
+        for candidate_recount in recount.lines:
+            text = format_candidate_recount(self._wording, self._language, ballot, candidate_recount)
+            yield f"{_format_check_mark(candidate_recount.holds)} {text}"
         if not recount.lines:
             yield self.format_message("not_counted")
 
@@ -69,23 +70,29 @@ def verify_ballot_count_file(file: Path, receipt: str | None, language: Language
     printer = CountPrinter(language)
     try:
         content = file.read_bytes()
-        published = parse_count_bytes(content)
+        published_count = parse_count_bytes(content)
     except OSError:
         return print_error(make_printable(printer.format_message("no_file", file=file)))
     except CountFileFault as error:
         message = printer.format_message("unreadable", file=file, place=error.place, problem=error.problem)
         return print_error(make_printable(message))
-    recount = verify_published_count(published)
-    holds = not recount.discrepancy_count
-    lines = [printer.format_message("sum", sum=sha256(content).hexdigest()), *printer.format_report(published, recount)]
+
+    recount = verify_published_count(published_count)
+    is_correct = not recount.discrepancy_count
+    lines = [
+        printer.format_message("sum", sum=sha256(content).hexdigest()),
+        *printer.format_report(published_count, recount),
+    ]
     lines.append(printer.format_verdict(recount))
+
     if receipt is not None:
-        stands = is_receipt_published(published, receipt)
-        key = "receipt_stands" if stands else "receipt_missing"
-        lines.append(f"{_format_check_mark(stands)} {printer.format_message(key, paper=receipt)}")
-        holds = holds and stands
+        has_receipt = is_receipt_published(published_count, receipt)
+        key = "receipt_stands" if has_receipt else "receipt_missing"
+        lines.append(f"{_format_check_mark(has_receipt)} {printer.format_message(key, paper=receipt)}")
+        is_correct = is_correct and has_receipt
+
     sys.stdout.writelines(f"{make_printable(line)}\n" for line in lines)
-    return int(not holds)
+    return int(not is_correct)
 
 
 def _format_check_mark(holds: bool) -> str:

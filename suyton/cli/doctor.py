@@ -27,9 +27,9 @@ def doctor(environ: Mapping[str, str], backups: Path | None, home: Path) -> int:
     configure_logging("ERROR")
     with ServiceChecks(environ, home, backups) as service:
         severities = set(report_checks(service.list_checks()))
-    worst = next(one for one in Severity if one in severities)
-    click.echo(format_console_message(f"console.doctor.summary.{worst.name.lower()}"))
-    return {Severity.DAMAGED: 1, Severity.UNCHECKED: 2}.get(worst, 0)
+    worst_severity = next(severity for severity in Severity if severity in severities)
+    click.echo(format_console_message(f"console.doctor.summary.{worst_severity.name.lower()}"))
+    return {Severity.DAMAGED: 1, Severity.UNCHECKED: 2}.get(worst_severity, 0)
 
 
 def report_checks(checks: Mapping[str, Check]) -> Iterator[Severity]:
@@ -37,7 +37,7 @@ def report_checks(checks: Mapping[str, Check]) -> Iterator[Severity]:
 
     A cause that several checks share is printed only once.
     """
-    first_with_cause: dict[str, str] = {}
+    first_title_by_cause: dict[str, str] = {}
     for name, check in checks.items():
         title = format_console_message(f"console.doctor.check.{name}")
         diagnoses = list[Diagnosis]()
@@ -46,9 +46,12 @@ def report_checks(checks: Mapping[str, Check]) -> Iterator[Severity]:
                 diagnoses.append(diagnosis)
         except Exception as error:
             failure = _describe_failure(error)
-            first = first_with_cause.setdefault(failure.message, title)
-            same_cause = Diagnosis(Severity.UNCHECKED, format_console_message("console.doctor.same_cause", check=first))
-            diagnoses.append(failure if first == title else same_cause)
+            first_title = first_title_by_cause.setdefault(failure.message, title)
+            same_cause = Diagnosis(
+                Severity.UNCHECKED, format_console_message("console.doctor.same_cause", check=first_title)
+            )
+            diagnoses.append(failure if first_title == title else same_cause)
+
         for diagnosis in diagnoses or [Diagnosis(Severity.OK, "")]:
             for line in _format_diagnosis(title, diagnosis):
                 click.echo(make_printable(line))
@@ -64,8 +67,11 @@ def _describe_failure(error: Exception) -> Diagnosis:
 
 
 def _format_diagnosis(title: str, diagnosis: Diagnosis) -> Iterable[str]:
-    first, *more = diagnosis.message.splitlines() or [""]
-    more += diagnosis.details[:MAX_DETAILS]
+    first_line, *detail_lines = diagnosis.message.splitlines() or [""]
+    detail_lines += diagnosis.details[:MAX_DETAILS]
     if len(diagnosis.details) > MAX_DETAILS:
-        more.append(format_console_message("console.doctor.more", count=len(diagnosis.details) - MAX_DETAILS))
-    return (f"{diagnosis.severity.value} {title}{': ' if first else ''}{first}", *(f"    {line}" for line in more))
+        detail_lines.append(format_console_message("console.doctor.more", count=len(diagnosis.details) - MAX_DETAILS))
+    return (
+        f"{diagnosis.severity.value} {title}{': ' if first_line else ''}{first_line}",
+        *(f"    {line}" for line in detail_lines),
+    )

@@ -35,17 +35,22 @@ def report_violations(violations: Iterable[Violation], file: TextIO | None = Non
 
 def repair_data(database: Database) -> int:
     """Repair derived data and print the other violations; return 1 if any are left."""
-    tried: set[str] = set()
+    tried_codes: set[str] = set()
     while True:  # a repaired number can call for a notice
-        left = [*database.consistency.find_violations()]
-        new = [one for one in left if one.repair == remedies.REPAIR_DATA and one.code not in tried]
-        if not new:
+        violations = [*database.consistency.find_violations()]
+        violations_to_repair = [
+            violation
+            for violation in violations
+            if violation.repair == remedies.REPAIR_DATA and violation.code not in tried_codes
+        ]
+        if not violations_to_repair:
             break
-        for violation in new:
-            tried.add(violation.code)
+        for violation in violations_to_repair:
+            tried_codes.add(violation.code)
             _repair_violation(database, violation)
-    _print_line(f"Repaired: {len(tried - {one.code for one in left})}.")
-    return int(bool(report_violations(left)))
+
+    _print_line(f"Repaired: {len(tried_codes - {violation.code for violation in violations})}.")
+    return int(bool(report_violations(violations)))
 
 
 def _repair_violation(database: Database, violation: Violation) -> None:
@@ -59,16 +64,19 @@ def _repair_violation(database: Database, violation: Violation) -> None:
 
 def accept_violation(database: Database, code: str, reason: str) -> int:
     """Mark a violation as reviewed, so that it is no longer listed; return exit status 2 if that is refused."""
-    found = next((one for one in database.consistency.find_violations() if one.code == code), None)
-    if found is None:
+    violation = next(
+        (candidate for candidate in database.consistency.find_violations() if candidate.code == code), None
+    )
+    if violation is None:
         return _print_error(f"No violation has the code {code}. `suyton verify invariants` lists them.")
     if not reason.strip():
         return _print_error("--reason is empty. Say who reviewed the violation, and with what result.")
+
     try:
-        database.data_repairs.accept_violation(found, reason.strip(), datetime.now(UTC))
+        database.data_repairs.accept_violation(violation, reason.strip(), datetime.now(UTC))
     except (BrokenChain, DomainError) as refusal:
         return _print_error(_format_repair_error(refusal))
-    _print_line(f"Accepted: {found.subject}: {found.detail}.")
+    _print_line(f"Accepted: {violation.subject}: {violation.detail}.")
     return 0
 
 

@@ -22,20 +22,23 @@ from suyton.wording import Language, Wording
 def verify_paper(file: Path, log_keys: Sequence[str], witness_keys: Sequence[str], language: Language) -> int:
     wording = Wording.load()
     try:
-        logs, witnesses = (list(map(Verifier.parse_public_key, keys)) for keys in (log_keys, witness_keys))
-        written, hashes = read_log_proof_and_hashes(file.read_bytes())
+        log_verifiers = [Verifier.parse_public_key(key) for key in log_keys]
+        witness_verifiers = [Verifier.parse_public_key(key) for key in witness_keys]
+        proof_text, file_hashes = read_log_proof_and_hashes(file.read_bytes())
     except (ProofFault, OSError) as error:
         return print_error(error)
     except Exception:  # a crafted file can make the parser raise anything
         return print_error(wording.format_message(language, "page.verify.unreadable"))
+
     try:
-        proof = Proof.parse_unverified(written)
-        if not proof.refers_to_file(hashes):
+        proof = Proof.parse_unverified(proof_text)
+        if not proof.refers_to_file(file_hashes):
             raise ProofFault("it belongs to another file")
-        entry = proof.verify_inclusion(logs, witnesses)
+        entry = proof.verify_inclusion(log_verifiers, witness_verifiers)
     except ProofFault as error:
         sys.stdout.write(f"✗ {wording.format_message(language, 'page.verify.log_false')}: {error}\n")
         return 1
+
     _print_log_entry(wording, language, entry)
     return 0
 

@@ -63,16 +63,16 @@ def verify_service_data(
         hash_file = home / HASH_FILE
 
     def check(database: Database) -> int:
-        saved = [Checkpoint.parse_unverified(file.read_text("utf-8")) for file in checkpoints]
+        saved_checkpoints = [Checkpoint.parse_unverified(file.read_text("utf-8")) for file in checkpoints]
         check_pages_readable(database.engine)
         status = verify_audit_log_and_documents(
-            database, build_document_store(locate_stores(environ, home)), hash_file, saved
+            database, build_document_store(locate_stores(environ, home)), hash_file, saved_checkpoints
         )
         try:
             report_violations(database.consistency.find_violations(), sys.stderr)
         except Exception as error:
-            failure = _report_failed_check(error)
-            return status or failure
+            failure_status = _report_failed_check(error)
+            return status or failure_status
         return status
 
     return check_database(environ, home, check)
@@ -140,28 +140,33 @@ def verify_audit_log_and_documents(
     database: Database, documents: DocumentStore, hash_file: Path | None = None, checkpoints: Sequence[Checkpoint] = ()
 ) -> int:
     """Verify the whole audit log and the documents. Return 1 if anything is broken."""
-    chains = database.case_queries.count_audit_chains()
-    before = read_saved_hash(hash_file)
-    errors = 0
-    progress = partial(_print_audit_chain_progress, chains)
+    chain_count = database.case_queries.count_audit_chains()
+    saved_hash = read_saved_hash(hash_file)
+    error_count = 0
+    print_progress = partial(_print_audit_chain_progress, chain_count)
     try:
-        for link in database.verifications.verify_log_and_record_heads(documents, before, progress, checkpoints):
-            errors += 1
+        for link in database.verifications.verify_log_and_record_heads(
+            documents, saved_hash, print_progress, checkpoints
+        ):
+            error_count += 1
             click.echo(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
     except Exception as error:
-        if not errors:
+        if not error_count:
             raise
         _report_failed_check(error)
         return 1
+
     for chain, column in database.verifications.list_stale_columns():
         click.echo(f"! {chain}: another version left its list column {column} stale. Run `suyton migrate`.", err=True)
-    log_hash = database.audit_marks.get_new_hash_unless_old_broken(before)
+
+    log_hash = database.audit_marks.get_new_hash_unless_old_broken(saved_hash)
     if hash_file:
         hash_file.write_text(f"{log_hash}\n")
-    if errors:
-        click.echo(f"{errors} errors in {chains} chains.")
+
+    if error_count:
+        click.echo(f"{error_count} errors in {chain_count} chains.")
         return 1
-    click.echo(f"✓ All {chains} chains are intact. Hash of the audit log: {log_hash}")
+    click.echo(f"✓ All {chain_count} chains are intact. Hash of the audit log: {log_hash}")
     return 0
 
 
@@ -184,34 +189,39 @@ def load_province(environ: Mapping[str, str], file: Path) -> None:
     province_file = read_province_file(file)
     _check_names_printable(settings, province_file, file)
     _test_render_office_papers(settings, province_file.province.id)
+
     with Database.connect(settings.database_url) as database:
-        loaded = province.load_province_file(database, path=file)
-        own = database.rulebooks.get_province_rules(loaded.province.id)
-        administrators = dict.fromkeys(one.id for one, _ in loaded.list_role_holders(Role.ADMINISTRATOR))
-        links = [database.credentials.find_password_link(one) for one in administrators]
-    click.echo(f"{loaded.province.name}: {len(loaded.units)} units, {len(loaded.officers)} accounts.")
-    if own.rules or own.days:
-        click.echo(f"Its own {len(own.rules)} rules and {len(own.days)} days stay as they were set.")
+        loaded_file = province.load_province_file(database, path=file)
+        own_rules = database.rulebooks.get_province_rules(loaded_file.province.id)
+        administrator_ids = dict.fromkeys(
+            account.id for account, _ in loaded_file.list_role_holders(Role.ADMINISTRATOR)
+        )
+        links = [database.credentials.find_password_link(account_id) for account_id in administrator_ids]
+
+    click.echo(f"{loaded_file.province.name}: {len(loaded_file.units)} units, {len(loaded_file.officers)} accounts.")
+    if own_rules.rules or own_rules.days:
+        click.echo(f"Its own {len(own_rules.rules)} rules and {len(own_rules.days)} days stay as they were set.")
     for link in filter(None, links):
         click.echo(f"{link.account.login} chooses a password at {find_public_url(environ)}/join/{link.code}")
 
 
 def _check_names_printable(settings: DatabaseSettings, province_file: ProvinceFile, file: Path) -> None:
-    names = (
-        *(province_file.province.name, province_file.province.standing_body_name, province_file.council.name),
-        *(name for one in province_file.units for name in (one.name, one.short_name)),
-        *(name for one in province_file.later_names for name in (one.name.name, one.name.short_name)),
-        *(one.name for one in province_file.blocs),
-        *(one.account.name for one in province_file.officers),
-    )
+    names = [province_file.province.name, province_file.province.standing_body_name, province_file.council.name]
+    for unit in province_file.units:
+        names += [unit.name, unit.short_name]
+    for rename in province_file.later_names:
+        names += [rename.name.name, rename.name.short_name]
+    names += [bloc.name for bloc in province_file.blocs]
+    names += [officer.account.name for officer in province_file.officers]
+
     renderer = TypstRenderer(settings.templates_dir)
     for name in names:
         try:
             renderer.check_name_printable(name)
         except DomainError as refusal:
             problem = f"{name!r} cannot be printed"
-            allowed = "one line of printable characters"
-            raise DataFileFault(str(file), "name", problem, allowed) from refusal
+            requirement = "one line of printable characters"
+            raise DataFileFault(str(file), "name", problem, requirement) from refusal
 
 
 def _test_render_office_papers(settings: DatabaseSettings, province_id: str) -> None:
@@ -219,12 +229,13 @@ def _test_render_office_papers(settings: DatabaseSettings, province_id: str) -> 
     folder = settings.templates_dir
     if not IssuingOffices(folder).has_office_file(province_id):
         return
+
     office = read_office_file(province_id, folder)
     wording = Wording.load()
     rulebook = RulePacks.load(overlay=settings.province_overlay).packs()[-1]
-    terms = partial(wording.get_label, "vi")
+    get_label = partial(wording.get_label, "vi")
     try:
-        render_sample_papers(office, TypstRenderer(folder), rulebook, datetime.now(UTC), terms)
+        render_sample_papers(office, TypstRenderer(folder), rulebook, datetime.now(UTC), get_label)
     except DomainError as refusal:
         file = f"offices/{province_id}.toml"
         raise DataFileFault(file, "(file)", format_refusal(refusal), "printable text") from refusal

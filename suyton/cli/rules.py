@@ -56,33 +56,41 @@ class RulePrinter:
 
     def format_provision(self, one: Stated) -> str:
         """Format a provision; for a threshold or quorum, add example numbers of votes."""
-        words = format_provision(self._wording, self._language, self._replace_excepted_ground_id_with_name(one))
+        text = format_provision(self._wording, self._language, self._replace_excepted_ground_id_with_name(one))
         if one.key not in {"threshold", "quorum"}:
-            return words
+            return text
         share = Ratio.parse(dict(one.facts)["value"])
-        return f"{words} ({'; '.join(f'N = {n}: {share.least_of(n)}' for n in EXAMPLES)})"
+        return f"{text} ({'; '.join(f'N = {voters}: {share.least_of(voters)}' for voters in EXAMPLES)})"
 
     def _replace_excepted_ground_id_with_name(self, allowance: Stated) -> Stated:
         facts = dict(allowance.facts)
         if "except_ground" not in facts:
             return allowance
         path = f"{allowance.path.partition('.allowance.')[0]}.ground.{facts['except_ground']}"
-        provisions = (one for pack in self._packs for one in describe_edition(pack).provisions)
-        ground = next(one for one in provisions if one.path == path)
+        provisions = (provision for pack in self._packs for provision in describe_edition(pack).provisions)
+        ground = next(provision for provision in provisions if provision.path == path)
         facts["except_ground"] = ground.name_vi if self._language == "vi" else ground.name_en
         return replace(allowance, facts=tuple(facts.items()))
 
     def format_citation_with_status(self, source: str, confirmed: bool) -> str:
         """Format a citation, and whether it was checked against the legal text."""
-        checked = "confirmed" if confirmed else "unconfirmed"
-        return f"{source}; {self._wording.format_message(self._language, f'provision.source.{checked}')}"
+        status = "confirmed" if confirmed else "unconfirmed"
+        return f"{source}; {self._wording.format_message(self._language, f'provision.source.{status}')}"
 
     def format_difference(self, one: Difference) -> Iterator[str]:
         """Yield a diff: the marked path, then the old and new provisions with their sources."""
-        yield f"{'+' if one.before is None else '-' if one.after is None else '~'} {one.path}"
+        if one.before is None:
+            mark = "+"
+        elif one.after is None:
+            mark = "-"
+        else:
+            mark = "~"
+        yield f"{mark} {one.path}"
+
         for sign, provision in (("-", one.before), ("+", one.after)):
             if provision:
-                yield f"    {sign} {self.format_provision(provision)} [{self.format_citation_with_status(provision.source, provision.confirmed)}]"
+                citation = self.format_citation_with_status(provision.source, provision.confirmed)
+                yield f"    {sign} {self.format_provision(provision)} [{citation}]"
 
 
 def print_yielded_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None]:
@@ -112,12 +120,14 @@ def check_packs(path: Path | None, overlay: str, province_id: str, home: Path) -
         if path and not path.is_dir():
             if path.suffix != ".toml" or overlay:
                 raise NotInPacksError(f"{path}: name one province's file that ends in .toml, or a folder with packs/.")
-            path, overlay = None, str(path)
+            overlay = str(path)
+            path = None
         packs = _load_packs(overlay, province_id, home, path)
         today = datetime.now(HANOI).date()
         faults = list(list_rule_faults(packs, today, _read_bloc_ids(province_id, home)))
-    warnings = (f"! {one}" for one in _list_warnings(packs, today))
-    for line in (*_describe_packs(packs), *warnings, *(f"✗ {one}" for one in faults)):
+
+    warnings = (f"! {warning}" for warning in _list_warnings(packs, today))
+    for line in (*_describe_packs(packs), *warnings, *(f"✗ {fault}" for fault in faults)):
         click.echo(line)
     if faults:
         click.get_current_context().exit(1)
@@ -127,8 +137,8 @@ def check_packs(path: Path | None, overlay: str, province_id: str, home: Path) -
 
 def list_rule_faults(packs: RulePacks, today: date, bloc_ids: Collection[str] | None = None) -> Iterator[str]:
     """Yield a line for each of the province's rules that is left out or cannot take effect."""
-    for rule, why in packs.list_rejected_rules(today).items():
-        yield f"{rule.key.removesuffix('@')} no longer holds: {why}"
+    for rule, reason in packs.list_rejected_rules(today).items():
+        yield f"{rule.key.removesuffix('@')} no longer holds: {reason}"
     for conflict in packs.list_conflicts(today, bloc_ids):
         language = get_console_language()
         wording = load_wording_with_awards(language, packs.list_source_packs())
@@ -137,17 +147,22 @@ def list_rule_faults(packs: RulePacks, today: date, bloc_ids: Collection[str] | 
 
 def _list_warnings(packs: RulePacks, today: date) -> Iterator[str]:
     """Yield the awards that a default does not reach, then the routes and deciders that are more lenient than the law."""
-    current = {one.id for one in packs.list_editions() if not one.has_ended_by(today)}
-    unreached: dict[tuple[str, str], dict[str, None]] = {}
+    current_edition_ids = {edition.id for edition in packs.list_editions() if not edition.has_ended_by(today)}
+    award_ids_by_path_and_reason: dict[tuple[str, str], list[str]] = {}
     for pack in packs.list_source_packs():
-        for one in list_unreached_awards(pack) if pack.edition_id in current else ():
-            unreached.setdefault((one.default_path, one.why), {})[one.award_id] = None
+        if pack.edition_id in current_edition_ids:
+            for award in list_unreached_awards(pack):
+                award_ids_by_path_and_reason.setdefault((award.default_path, award.why), []).append(award.award_id)
+
     language = get_console_language()
     wording = load_wording_with_awards(language, packs.list_source_packs())
-    for (path, why), award_ids in unreached.items():
-        yield f"{path}: {wording.format_message(language, f'default_not_reached.{why}', ids=', '.join(award_ids))}"
-    for found in list_leniencies((one for one in packs.packs() if one.pack_id in current), load_legal_procedures()):
-        yield wording.format_message(language, f"leniency.{found.kind}", **found.facts)
+    for (path, reason), award_ids in award_ids_by_path_and_reason.items():
+        distinct_ids = ", ".join(dict.fromkeys(award_ids))
+        yield f"{path}: {wording.format_message(language, f'default_not_reached.{reason}', ids=distinct_ids)}"
+
+    current_rulebooks = (rulebook for rulebook in packs.packs() if rulebook.pack_id in current_edition_ids)
+    for leniency in list_leniencies(current_rulebooks, load_legal_procedures()):
+        yield wording.format_message(language, f"leniency.{leniency.kind}", **leniency.facts)
 
 
 def _read_bloc_ids(province_id: str, home: Path) -> Collection[str] | None:
@@ -159,16 +174,17 @@ def _read_bloc_ids(province_id: str, home: Path) -> Collection[str] | None:
 
 def _describe_packs(packs: RulePacks) -> Iterator[str]:
     for pack in packs.list_source_packs():
-        unread = sum(not found.citation.confirmed for found in pack.provisions.values())
+        unconfirmed_count = sum(not provision.citation.confirmed for provision in pack.provisions.values())
         yield (
             f"✓ {pack.edition_id}: from {pack.valid_from}, "
             f"sha256 {hash_rule_pack(pack)[:SHORT_HASH]}, {len(pack.awards)} awards, "
-            f"{unread} of {len(pack.provisions)} provisions unconfirmed"
+            f"{unconfirmed_count} of {len(pack.provisions)} provisions unconfirmed"
         )
-    days = packs.calendar
+
+    calendar = packs.calendar
     yield (
-        f"✓ calendar: {days.years.start} to {days.years.stop - 1}, {len(days.announced)} days "
-        f"announced; swapped days known to {days.swaps_known_to}, after that a working day is "
+        f"✓ calendar: {calendar.years.start} to {calendar.years.stop - 1}, {len(calendar.announced)} days "
+        f"announced; swapped days known to {calendar.swaps_known_to}, after that a working day is "
         "counted without swaps"
     )
 
@@ -211,18 +227,19 @@ def explain_award(
     packs = _load_packs(overlay, province_id, home).list_source_packs()
     pack = _get_pack(packs, pack_id) if pack_id else packs[-1]
     printer = RulePrinter(language, (pack,))
-    found = describe_edition(pack).provisions_for_all_awards
+    provisions = describe_edition(pack).provisions_for_all_awards
     yield f"{pack.edition_id}: {pack.title} (from {pack.valid_from})"
     if award_id:
         award = _get_award(pack, award_id)
         name = award.name_vi if language == "vi" else award.name_en
         source = printer.format_citation_with_status(award.citation.source, award.citation.confirmed)
-        found = describe_edition(pack).list_award_provisions(award.id)
+        provisions = describe_edition(pack).list_award_provisions(award.id)
         yield f"{name} [{source}]"
-    for one in found:
-        inner = "  " * (".condition." in one.path)
-        yield f"{inner}{one.path_without_prefix}: {printer.format_provision(one)}"
-        yield f"{inner}    [{printer.format_citation_with_status(one.source, one.confirmed)}]"
+
+    for provision in provisions:
+        indent = "  " if ".condition." in provision.path else ""
+        yield f"{indent}{provision.path_without_prefix}: {printer.format_provision(provision)}"
+        yield f"{indent}    [{printer.format_citation_with_status(provision.source, provision.confirmed)}]"
 
 
 @rules.command("diff")
@@ -238,20 +255,21 @@ def diff_packs(
     old_name: str, new_name: str, award_id: str | None, language: Language, overlay: str, province_id: str, home: Path
 ) -> Iterator[str]:
     """Show the differences between two packs."""
-    old = _find_pack(old_name, RulePacks.load(overlay=overlay))
-    new = _find_pack(new_name, _load_packs(overlay, province_id, home))
-    if award_id and award_id not in {one.id for pack in (old, new) for one in pack.awards}:
-        _get_award(new, award_id)
-    printer = RulePrinter(language, (old, new))
-    root = f"award.{award_id}" if award_id else ""
-    found = [
-        one
-        for one in list_edition_differences(describe_edition(old), describe_edition(new))
-        if not root or one.path == root or one.path.startswith(f"{root}.")
+    old_pack = _find_pack(old_name, RulePacks.load(overlay=overlay))
+    new_pack = _find_pack(new_name, _load_packs(overlay, province_id, home))
+    if award_id and award_id not in {award.id for award in (*old_pack.awards, *new_pack.awards)}:
+        _get_award(new_pack, award_id)  # raises the error that lists the awards
+
+    printer = RulePrinter(language, (old_pack, new_pack))
+    award_path = f"award.{award_id}" if award_id else ""
+    differences = [
+        difference
+        for difference in list_edition_differences(describe_edition(old_pack), describe_edition(new_pack))
+        if not award_path or difference.path == award_path or difference.path.startswith(f"{award_path}.")
     ]
-    for difference in sorted(found, key=lambda one: one.path):
+    for difference in sorted(differences, key=lambda difference: difference.path):
         yield from printer.format_difference(difference)
-    yield f"{len(found)} provisions differ between {old_name} and {new_name}."
+    yield f"{len(differences)} provisions differ between {old_name} and {new_name}."
 
 
 @rules.command("acts")
@@ -259,16 +277,18 @@ def diff_packs(
 @print_yielded_lines
 def list_acts(case: str) -> Iterator[str]:
     """List who may do what, at which stage of a case."""
-    found = [one for one in PROCEDURES if case in {"", one.noun}]
-    if not found:
-        known = ", ".join(one.noun for one in PROCEDURES)
-        raise NotInPacksError(f"There are no acts on “{case}”. These have acts: {known}.")
-    for procedure in found:
+    procedures = [procedure for procedure in PROCEDURES if case in {"", procedure.noun}]
+    if not procedures:
+        case_types = ", ".join(procedure.noun for procedure in PROCEDURES)
+        raise NotInPacksError(f"There are no acts on “{case}”. These have acts: {case_types}.")
+
+    for procedure in procedures:
         yield procedure.noun
-        for row in procedure.transitions:
-            yield f"  {row.act}: {', '.join(row.roles)}{' (with a reason)' * row.needs_reason}"
-            leads = f" → {row.to}" if row.to else ""
-            yield f"      at {', '.join(sorted(row.at))}{leads} [{row.tag}]"
+        for transition in procedure.transitions:
+            reason_note = " (with a reason)" if transition.needs_reason else ""
+            yield f"  {transition.act}: {', '.join(transition.roles)}{reason_note}"
+            next_stage = f" → {transition.to}" if transition.to else ""
+            yield f"      at {', '.join(sorted(transition.at))}{next_stage} [{transition.tag}]"
 
 
 def _load_packs(overlay: str, province_id: str, home: Path, directory: Path | None = None) -> RulePacks:
@@ -276,11 +296,12 @@ def _load_packs(overlay: str, province_id: str, home: Path, directory: Path | No
     packs = RulePacks.load(directory, overlay)
     if not province_id:
         return packs
+
     with Database.connect(locate_database(click.get_current_context().obj, home)) as database:
-        known = [one.id for one in database.case_queries.list_provinces()]
-        if province_id not in known:
+        province_ids = [province.id for province in database.case_queries.list_provinces()]
+        if province_id not in province_ids:
             raise NotInPacksError(
-                f"The database has no province “{province_id}”. It has: {', '.join(known) or 'none'}."
+                f"The database has no province “{province_id}”. It has: {', '.join(province_ids) or 'none'}."
             )
         return packs.apply_province_rules(database.rulebooks.get_province_rules(province_id))
 
@@ -295,13 +316,13 @@ def _get_pack(packs: tuple[Pack, ...], pack_id: str) -> Pack:
     for pack in packs:
         if pack_id in {pack.id, pack.edition_id}:
             return pack
-    known = ", ".join(pack.id for pack in packs)
-    raise NotInPacksError(f"There is no pack “{pack_id}”. There is: {known}.")
+    pack_ids = ", ".join(pack.id for pack in packs)
+    raise NotInPacksError(f"There is no pack “{pack_id}”. There is: {pack_ids}.")
 
 
 def _get_award(pack: Pack, award_id: str) -> AwardName:
     for award in pack.awards:
         if award.id == award_id:
             return award
-    known = ", ".join(award.id for award in pack.awards)
-    raise NotInPacksError(f"Pack {pack.edition_id} has no award “{award_id}”. It has: {known}.")
+    award_ids = ", ".join(award.id for award in pack.awards)
+    raise NotInPacksError(f"Pack {pack.edition_id} has no award “{award_id}”. It has: {award_ids}.")

@@ -38,8 +38,8 @@ def read_running_service_settings(environ: Mapping[str, str], home: Path) -> Set
     """Read the settings of a service whose Temporal is needed. Raises SettingsFault or CannotStart."""
     if "SUYTON_DATABASE_URL" in environ or not (home / "suyton.db").exists():
         return Settings.read(environ)
-    if shared := _read_embedded_settings(home):
-        return Settings.read(shared)
+    if embedded_environ := _read_embedded_settings(home):
+        return Settings.read(embedded_environ)
     raise CannotStart(cause="not_running", folder=home)
 
 
@@ -47,22 +47,23 @@ def read_service_settings(environ: Mapping[str, str], home: Path) -> Settings:
     """Read the settings for a check that needs no Temporal, so that the embedded service may be stopped."""
     if "SUYTON_DATABASE_URL" in environ:
         return Settings.read(environ)
+
     folder = StateFolder(home)
-    running = _read_embedded_settings(home).get("SUYTON_PAYLOAD_KEYS_FILE")
-    named = running if running is not None else environ.get("SUYTON_PAYLOAD_KEYS_FILE")
-    own = folder.payload_keys_file if folder.payload_keys_file.exists() else None
+    keys_file_in_use = _read_embedded_settings(home).get("SUYTON_PAYLOAD_KEYS_FILE")
+    configured_keys_file = keys_file_in_use if keys_file_in_use is not None else environ.get("SUYTON_PAYLOAD_KEYS_FILE")
+    default_keys_file = folder.payload_keys_file if folder.payload_keys_file.exists() else None
     return Settings(
         database_url=folder.database_url,
         temporal_address="",
         store_dir=folder.documents_dir,
         trust_dir=folder.trusted_authorities_dir,
-        payload_keys_file=Path(named) if named else own,
+        payload_keys_file=Path(configured_keys_file) if configured_keys_file else default_keys_file,
     )
 
 
 def find_public_url(environ: Mapping[str, str], home: Path | None = None) -> str:
-    embedded = _read_embedded_settings(home) if home and "SUYTON_DATABASE_URL" not in environ else {}
-    return {**environ, **embedded}.get("SUYTON_PUBLIC_URL") or Settings.public_url
+    embedded_environ = _read_embedded_settings(home) if home and "SUYTON_DATABASE_URL" not in environ else {}
+    return {**environ, **embedded_environ}.get("SUYTON_PUBLIC_URL") or Settings.public_url
 
 
 def _read_embedded_settings(home: Path) -> dict[str, str]:

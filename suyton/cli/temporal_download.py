@@ -29,9 +29,9 @@ Download = Callable[[Path], Coroutine[None, None, Path]]
 def find_or_download_temporal_cli() -> Path:
     """Find the CLI next to the interpreter or on PATH, or else download it. Raises CannotStart."""
     local_path = Path(sys.executable).with_name("temporal")
-    path = os.pathsep.join((str(local_path.parent), os.environ.get("PATH", "")))
-    found = shutil.which("temporal", path=path)
-    return Path(found) if found else _download_from_first_working_source(local_path)
+    search_path = os.pathsep.join((str(local_path.parent), os.environ.get("PATH", "")))
+    executable = shutil.which("temporal", path=search_path)
+    return Path(executable) if executable else _download_from_first_working_source(local_path)
 
 
 def _download_from_first_working_source(target: Path) -> Path:
@@ -69,9 +69,9 @@ async def _download_with_rattler(folder: Path) -> Path:
 
 async def _download_with_micromamba(folder: Path) -> Path:
     command = ("micromamba", "create", "-y", "-q", "-p", str(folder / "conda"), "-c", CHANNEL, PACKAGE)
-    done = await asyncio.to_thread(subprocess.run, command, capture_output=True, text=True)
-    if done.returncode:
-        raise RuntimeError(done.stderr)
+    process = await asyncio.to_thread(subprocess.run, command, capture_output=True, text=True)
+    if process.returncode:
+        raise RuntimeError(process.stderr)
     return folder / "conda/bin/temporal"
 
 

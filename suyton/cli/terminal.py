@@ -36,8 +36,8 @@ class Terminal:
         """Format the names of a decision's signer and of whoever entered the signature."""
         say = self._wording.format_message
         language = self._language
-        signed = say(language, "cause.signed", **signature)
-        return say(language, f"signature.{signature['status']}", signed=signed, **signature)
+        signer_text = say(language, "cause.signed", **signature)
+        return say(language, f"signature.{signature['status']}", signed=signer_text, **signature)
 
     def print_message(self, message: str) -> None:
         sys.stderr.writelines(f"{make_printable(line)}\n" for line in message.splitlines())
@@ -57,10 +57,12 @@ class Terminal:
         if self.prints_json:
             sys.stdout.write(json.dumps(results, ensure_ascii=False, indent=2) + "\n")
             return
-        table = [[self.format_message(f"column.{one}") for one in columns], *map(list, rows)]
+
+        table = [[self.format_message(f"column.{column}") for column in columns], *map(list, rows)]
         if len(table) == 1:
             self.print_message(self.format_message("nothing"))
             return
+
         widths = [max(map(len, column)) for column in zip(*table, strict=True)]
         for row in table:
             cells = (cell.ljust(width) for cell, width in zip(row, widths, strict=True))
@@ -69,7 +71,7 @@ class Terminal:
 
 def load_wording_with_awards(language: Language, packs: "Iterable[Pack]") -> Wording:
     awards = (award for pack in packs for award in pack.awards)
-    names = {f"award.{one.id}": one.name_vi if language == "vi" else one.name_en for one in awards}
+    names = {f"award.{award.id}": award.name_vi if language == "vi" else award.name_en for award in awards}
     return Wording.load().copy_with_extra_terms({language: names})
 
 

@@ -33,56 +33,84 @@ def describe_upgrade(engine: Engine, overlay: str, today: date) -> Iterator[str]
     """Yield the report's lines. Raise DataFileFault or CannotStart where migrating would."""
     packs = RulePacks.load(overlay=overlay)
     revision = read_schema_revision(engine)
-    latest = get_latest_migration_revision()
+    latest_revision = get_latest_migration_revision()
     if not revision:
         yield "The database is empty, so nothing is affected."
         return
     yield f"Schema: revision {revision}; " + (
-        f"it will be migrated to {latest}." if revision < latest else "no migration is due."
+        f"it will be migrated to {latest_revision}." if revision < latest_revision else "no migration is due."
     )
-    stored = read_stored_rule_use(engine)
+
+    rule_use = read_stored_rule_use(engine)
     for rulebook in packs.packs():
-        check_edition_unchanged(rulebook, stored.editions_in_use)
-    by_province = {province_id: packs.apply_province_rules(own) for province_id, own in stored.own_rules.items()}
+        check_edition_unchanged(rulebook, rule_use.editions_in_use)
+
+    packs_by_province = {
+        province_id: packs.apply_province_rules(own_rules) for province_id, own_rules in rule_use.own_rules.items()
+    }
     sections = {
-        "Open nominations": _describe_cases(stored, packs, by_province),
-        "What `suyton verify` will report of open nominations": _describe_violations(engine, stored, revision < latest),
-        "Rounds": _describe_rounds(stored) if revision < latest else (),
-        "Facts on record": _describe_facts(stored, packs, by_province),
-        "The province's own rules": _describe_own_rules(packs, by_province, today),
+        "Open nominations": _describe_cases(rule_use, packs, packs_by_province),
+        "What `suyton verify` will report of open nominations": _describe_violations(
+            engine, rule_use, revision < latest_revision
+        ),
+        "Rounds": _describe_rounds(rule_use) if revision < latest_revision else (),
+        "Facts on record": _describe_facts(rule_use, packs, packs_by_province),
+        "The province's own rules": _describe_own_rules(packs, packs_by_province, today),
     }
     for title, lines in sections.items():
-        found = list(lines)
-        yield from (f"{title}:", *found) if found else (f"{title}: none is affected.",)
+        section_lines = list(lines)
+        if section_lines:
+            yield f"{title}:"
+            yield from section_lines
+        else:
+            yield f"{title}: none is affected."
     yield "Nothing was changed. Run `suyton migrate` to upgrade."
 
 
-def _describe_cases(stored: StoredRuleUse, packs: RulePacks, by_province: Mapping[str, RulePacks]) -> Iterator[str]:
-    groups: defaultdict[tuple[str, str, str, CaseEffect], list[str]] = defaultdict(list)
-    for case in stored.open_cases:
-        new = _find_same_pack(by_province.get(case.province_id, packs), case.pack_id)
-        old = stored.rulebooks.get((case.pack_id, case.pack_sha256))
-        if old is not None and new is not None and old.pack_id != new.pack_id:
-            effect = compare_case_rules(CaseRules(old, case.award_id, case.subject_kind), new)
-            groups[case.award_id, old.pack_id, new.pack_id, effect].append(case.id)
-    for (award_id, old_id, new_id, effect), ids in groups.items():
-        if effect.changed:
-            mark = "!" if effect.splits_sitting or effect.splits_decision else "·"
-            yield f"{mark} {award_id}: {len(ids)} keep {old_id}. New ones get {new_id}, which differs in: {', '.join(effect.changed)}."
-            yield f"    {_describe_whether_cases_can_share('sitting', effect.splits_sitting)} {_describe_whether_cases_can_share('decision', effect.splits_decision)}"
-            yield from (f"    {one}" for one in ids)
-    if equal := sum(len(ids) for (*_, effect), ids in groups.items() if not effect.changed):
-        yield f"· {equal} keep an earlier edition with equal rules for their award, and can share a list with new ones."
+def _describe_cases(
+    rule_use: StoredRuleUse, packs: RulePacks, packs_by_province: Mapping[str, RulePacks]
+) -> Iterator[str]:
+    """List the open nominations that keep an earlier edition, grouped by award and by how the new one differs."""
+    case_ids_by_group: defaultdict[tuple[str, str, str, CaseEffect], list[str]] = defaultdict(list)
+    for case in rule_use.open_cases:
+        new_rulebook = _find_same_pack(packs_by_province.get(case.province_id, packs), case.pack_id)
+        old_rulebook = rule_use.rulebooks.get((case.pack_id, case.pack_sha256))
+        if old_rulebook is not None and new_rulebook is not None and old_rulebook.pack_id != new_rulebook.pack_id:
+            effect = compare_case_rules(CaseRules(old_rulebook, case.award_id, case.subject_kind), new_rulebook)
+            case_ids_by_group[case.award_id, old_rulebook.pack_id, new_rulebook.pack_id, effect].append(case.id)
+
+    unaffected_count = 0
+    for (award_id, old_pack_id, new_pack_id, effect), case_ids in case_ids_by_group.items():
+        if not effect.changed:
+            unaffected_count += len(case_ids)
+            continue
+        mark = "!" if effect.splits_sitting or effect.splits_decision else "·"
+        yield (
+            f"{mark} {award_id}: {len(case_ids)} keep {old_pack_id}. "
+            f"New ones get {new_pack_id}, which differs in: {', '.join(effect.changed)}."
+        )
+        sitting_note = _describe_whether_cases_can_share("sitting", effect.splits_sitting)
+        decision_note = _describe_whether_cases_can_share("decision", effect.splits_decision)
+        yield f"    {sitting_note} {decision_note}"
+        yield from (f"    {case_id}" for case_id in case_ids)
+
+    if unaffected_count:
+        yield (
+            f"· {unaffected_count} keep an earlier edition with equal rules for their award, "
+            "and can share a list with new ones."
+        )
 
 
-def _describe_violations(engine: Engine, stored: StoredRuleUse, is_migration_due: bool) -> list[str]:
+def _describe_violations(engine: Engine, rule_use: StoredRuleUse, is_migration_due: bool) -> list[str]:
     """Run the checks of ``suyton verify``. They need this version's schema, so an older database is copied first."""
-    if not (chains := {one.chain for one in stored.open_cases}):
+    if not (chains := {case.chain for case in rule_use.open_cases}):
         return []
     url = engine.url.render_as_string(hide_password=False)
     try:
         with _copy_and_migrate(url) if is_migration_due else Database.connect(url) as database:
-            return [f"! {one}" for one in database.consistency.find_violations() if one.subject in chains]
+            return [
+                f"! {violation}" for violation in database.consistency.find_violations() if violation.subject in chains
+            ]
     except (CannotStart, OSError, sqlite3.Error) as error:
         return [f"! Not checked, because no temporary copy could be made. Run `suyton verify` after migrating. {error}"]
 
@@ -96,16 +124,18 @@ def _copy_and_migrate(url: str) -> Iterator[Database]:
             yield copy
 
 
-def _describe_rounds(stored: StoredRuleUse) -> Iterator[str]:
-    for round_ in stored.rounds:
-        if rulebook := stored.rulebooks.get((round_.pack_id, round_.pack_sha256)):
+def _describe_rounds(rule_use: StoredRuleUse) -> Iterator[str]:
+    for round_ in rule_use.rounds:
+        if rulebook := rule_use.rulebooks.get((round_.pack_id, round_.pack_sha256)):
             for award_id, places in map_several_leading_places(round_, rulebook).items():
                 yield (
                     f"! {round_.id}: the first {places} places lead the bloc for {award_id}. "
                     "Before 1.2.0 only the first did, so more nominations can be eligible."
                 )
-                cases = (one for one in stored.open_cases if (one.round_id, one.award_id) == (round_.id, award_id))
-                yield from (f"    {one.id}" for one in cases)
+                cases = (
+                    case for case in rule_use.open_cases if (case.round_id, case.award_id) == (round_.id, award_id)
+                )
+                yield from (f"    {case.id}" for case in cases)
 
 
 def _describe_whether_cases_can_share(noun: str, differing_rule: str) -> str:
@@ -115,22 +145,43 @@ def _describe_whether_cases_can_share(noun: str, differing_rule: str) -> str:
 
 
 def _find_same_pack(packs: RulePacks, edition_id: str) -> Rulebook | None:
-    return next((one for one in packs.packs() if extract_pack_name(one.pack_id) == extract_pack_name(edition_id)), None)
+    return next(
+        (
+            rulebook
+            for rulebook in packs.packs()
+            if extract_pack_name(rulebook.pack_id) == extract_pack_name(edition_id)
+        ),
+        None,
+    )
 
 
-def _describe_facts(stored: StoredRuleUse, packs: RulePacks, by_province: Mapping[str, RulePacks]) -> Iterator[str]:
+def _describe_facts(
+    rule_use: StoredRuleUse, packs: RulePacks, packs_by_province: Mapping[str, RulePacks]
+) -> Iterator[str]:
     """Yield a line for each attestation on record that the current rules no longer count, or count under a new name."""
-    asked_before = map_counted_attestations(stored.rulebooks.values())
-    counted = map_counted_attestations(one for some in (packs, *by_province.values()) for one in some.packs())
-    for name, count in sorted(stored.attestations.items()):
-        if name in asked_before and name not in counted:
+    old_names = map_counted_attestations(rule_use.rulebooks.values())
+    current_rulebooks = list(packs.packs())
+    for province_packs in packs_by_province.values():
+        current_rulebooks += province_packs.packs()
+    current_names = map_counted_attestations(current_rulebooks)
+
+    for name, count in sorted(rule_use.attestations.items()):
+        if name in old_names and name not in current_names:
             yield f"! {name}: {count} on record, which no rule for new cases asks for."
-        elif counted.get(name, name) != name:
-            yield f"· {name}: {count} on record, which count as `{counted[name]}` for new cases."
+        elif current_names.get(name, name) != name:
+            yield f"· {name}: {count} on record, which count as `{current_names[name]}` for new cases."
 
 
-def _describe_own_rules(packs: RulePacks, by_province: Mapping[str, RulePacks], today: date) -> Iterator[str]:
-    for old, new in dict.fromkeys(one for pack in packs.list_source_packs() for one in pack.renamed_overrides):
-        yield f"· {old} in the overlay is now called {new}, and overrides it."
-    faults = (f"! {line}" for some in (packs, *by_province.values()) for line in list_rule_faults(some, today))
-    yield from dict.fromkeys(faults)
+def _describe_own_rules(packs: RulePacks, packs_by_province: Mapping[str, RulePacks], today: date) -> Iterator[str]:
+    """Yield each renamed override and each fault of the provinces' own rules once."""
+    renames: list[tuple[str, str]] = []
+    for pack in packs.list_source_packs():
+        renames += pack.renamed_overrides
+    for old_path, new_path in dict.fromkeys(renames):
+        yield f"· {old_path} in the overlay is now called {new_path}, and overrides it."
+
+    faults: list[str] = []
+    for rule_packs in (packs, *packs_by_province.values()):
+        faults += list_rule_faults(rule_packs, today)
+    for fault in dict.fromkeys(faults):
+        yield f"! {fault}"

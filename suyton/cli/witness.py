@@ -55,12 +55,12 @@ def run_transparency_log_witness(
 
 def _fetch_and_cosign_log_once(state: WitnessState, url: str) -> int:
     try:
-        seen = state.fetch_and_cosign_checkpoint(url.rstrip("/"))
+        checkpoint = state.fetch_and_cosign_checkpoint(url.rstrip("/"))
     except ProofFault as error:
         return print_error(f"✗ This log was rewritten: {error}. Keep this witness's file.", 1)
     except OSError as error:
         return print_error(f"The log cannot be reached: {error}.")
-    sys.stdout.write(f"✓ The log has only grown. It has {seen.size} entries now:\n\n{seen}")
+    sys.stdout.write(f"✓ The log has only grown. It has {checkpoint.size} entries now:\n\n{checkpoint}")
     return 0
 
 
