@@ -58,7 +58,7 @@ class DemoColleagues:
         )
 
     def _describe_tour(self, unit_id: str, year: int) -> ProvinceFile:
-        return next(one for one in TOUR_BLOCS if unit_id in one.names_by_unit_id).describe(self._province, year)
+        return next(bloc for bloc in TOUR_BLOCS if unit_id in bloc.names_by_unit_id).describe(self._province, year)
 
     def _perform_task(self, staff: Staff, unit_id: str, award_id: str, task: Task) -> None:
         if task.act == "open_round":
@@ -82,7 +82,7 @@ def _find_login(staff: Staff, task: Task) -> str:
 def _score_in_order(staff: Staff, login: str, task: Json) -> None:
     """Score the units in their order, so that the visitor's unit leads."""
     unit_id = task["scope_id"]
-    score = TOP_SCORE - [one.id for one in staff.province.units].index(unit_id)
+    score = TOP_SCORE - [unit.id for unit in staff.province.units].index(unit_id)
     staff.perform_act(login, f"{build_task_case_path(task)}/self-scores", {"unit_id": unit_id, "score": score})
 
 

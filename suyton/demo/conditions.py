@@ -14,20 +14,21 @@ CONFIRMATION = "Giấy xác nhận giả định của Suy Tôn. Tài liệu min
 def record_facts_for_award_conditions(player: StoryPlayer, unit_id: str, award_id: str, year: int) -> None:
     """Have the unit declare the facts that its record lacks for the award, and the standing body confirm them."""
     path = f"/subjects/{unit_id}"
-    unit = player.site.get_or_sign_in_user(unit_id)
-    attestations = ATTESTATIONS_BY_AWARD[award_id]
+    unit_officer = player.site.get_or_sign_in_user(unit_id)
+    required_names = ATTESTATIONS_BY_AWARD[award_id]
 
     def list_attestations() -> dict[str, Json]:
-        facts = (one for one in unit.fetch_json(path)["facts"] if one["kind"] == "attestation")
-        return {one["content"]["what"]: one for one in facts if one["content"]["year"] == year}
+        facts = (fact for fact in unit_officer.fetch_json(path)["facts"] if fact["kind"] == "attestation")
+        return {fact["content"]["what"]: fact for fact in facts if fact["content"]["year"] == year}
 
-    if missing := sorted({*attestations} - list_attestations().keys()):
-        evidence = unit.upload_document("giay-xac-nhan.txt", "evidence", CONFIRMATION)
-        for what in missing:
-            body = {"kind": "attestation", "content": {"year": year, "what": what}, "evidence": evidence}
-            message = f"Khai: {player.translate_term('attestation', what)}"
-            player.perform_act(unit_id, f"{path}/facts", f"{unit_id}:{year}:{what}", body, message)
-    for what, fact in list_attestations().items():
-        if what in attestations and fact["standing"] == "declared":
-            message = f"Xác nhận: {player.translate_term('attestation', what)}"
+    if missing_names := sorted({*required_names} - list_attestations().keys()):
+        evidence = unit_officer.upload_document("giay-xac-nhan.txt", "evidence", CONFIRMATION)
+        for name in missing_names:
+            body = {"kind": "attestation", "content": {"year": year, "what": name}, "evidence": evidence}
+            message = f"Khai: {player.translate_term('attestation', name)}"
+            player.perform_act(unit_id, f"{path}/facts", f"{unit_id}:{year}:{name}", body, message)
+
+    for name, fact in list_attestations().items():
+        if name in required_names and fact["standing"] == "declared":
+            message = f"Xác nhận: {player.translate_term('attestation', name)}"
             player.perform_act(STANDING_OFFICER, f"{path}/facts/{fact['id']}/confirm", fact["id"], {}, message)

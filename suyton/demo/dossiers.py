@@ -93,29 +93,29 @@ def cycle_nomination_variants(awards: Iterable[Json]) -> Iterator[PossibleClaim]
 
 
 def _list_nomination_variants(award: Json) -> Iterator[PossibleClaim]:
-    kinds = dict.fromkeys(one["kind"] for one in award["routes"])
-    for kind, subject in product(kinds, award["subjects"]):
-        units_alone = get_award_route(award, kind, within=True)["stations"][0] == "bloc"
-        if units_alone and subject != "collective":
+    kinds = dict.fromkeys(route["kind"] for route in award["routes"])
+    for kind, subject_kind in product(kinds, award["subjects"]):
+        is_only_for_units = get_award_route(award, kind, within=True)["stations"][0] == "bloc"
+        if is_only_for_units and subject_kind != "collective":
             continue
         if not award["grounds"]:
-            yield PossibleClaim(award["id"], kind, subject, units_alone=units_alone)
+            yield PossibleClaim(award["id"], kind, subject_kind, units_alone=is_only_for_units)
         for ground in award["grounds"]:
-            if kind in ground["kinds"] and subject in ground["subjects"]:
+            if kind in ground["kinds"] and subject_kind in ground["subjects"]:
                 yield PossibleClaim(
                     award_id=award["id"],
                     kind=kind,
-                    subject_kind=subject,
+                    subject_kind=subject_kind,
                     ground_id=ground["id"],
-                    units_alone=units_alone,
+                    units_alone=is_only_for_units,
                 )
 
 
 def get_award_route(award: Json, kind: str, *, within: bool) -> Json:
     """Return the award's route for this type of commendation; ``within`` prefers the route for nominees in a unit."""
-    routes = {one["within"]: one for one in award["routes"] if one["kind"] == kind}
-    found: Json = routes.get(within, routes[False])
-    return found
+    routes = {route["within"]: route for route in award["routes"] if route["kind"] == kind}
+    preferred_route: Json = routes.get(within, routes[False])
+    return preferred_route
 
 
 def generate_dossiers(
@@ -123,30 +123,36 @@ def generate_dossiers(
 ) -> list[Dossier]:
     """Generate demo nominations spread evenly over the units; every second one gets a scripted event."""
     rng = Random(f"season:{seed}")  # noqa: S311 (a game, no secret)
-    names = rng.sample(list(generate_person_names()), count)
+    person_names = rng.sample(list(generate_person_names()), count)
     fates = cycle(rng.sample(list(Fate)[1:], len(Fate) - 1))
-    sent = dict.fromkeys(rng.sample(units, len(units)), 0)
-    proposed: set[tuple[str, str, str]] = set()
-    found: list[Dossier] = []
+    counts_by_unit_id = dict.fromkeys(rng.sample(units, len(units)), 0)
+    taken_nominations: set[tuple[str, str, str]] = set()
+    dossiers: list[Dossier] = []
+
     for claim in claims:
-        number = len(found)
+        number = len(dossiers)
         if number == count:
             break
-        free = (
-            (unit, subject)
-            for unit in sorted(sent, key=sent.__getitem__)
-            for subject in _list_nominable_subjects(claim, known.get_unit_subjects(unit), names[number])
-            if (claim.award_id, unit, subject) not in proposed
+
+        # Take the unit with the fewest dossiers that can still propose somebody for this award.
+        free_subjects = (
+            (unit_id, subject_name)
+            for unit_id in sorted(counts_by_unit_id, key=counts_by_unit_id.__getitem__)
+            for subject_name in _list_nominable_subjects(claim, known.get_unit_subjects(unit_id), person_names[number])
+            if (claim.award_id, unit_id, subject_name) not in taken_nominations
         )
-        unit, subject = next(free, ("", ""))
-        if not unit:
+        unit_id, subject_name = next(free_subjects, ("", ""))
+        if not unit_id:
             continue  # every possible subject has already been proposed
-        sent[unit] += 1
-        proposed.add((claim.award_id, unit, subject))
-        deed = _invent_achievement(claim, known.get_unit_subjects(unit), subject, f"{seed}:{number}", known)
+
+        counts_by_unit_id[unit_id] += 1
+        taken_nominations.add((claim.award_id, unit_id, subject_name))
+        deed = _invent_achievement(claim, known.get_unit_subjects(unit_id), subject_name, f"{seed}:{number}", known)
         fate = next(fates) if number % 2 else Fate.NOTHING
-        found.append(Dossier(number=number, claim=claim, unit_id=unit, subject_name=subject, deed=deed, fate=fate))
-    return found
+        dossiers.append(
+            Dossier(number=number, claim=claim, unit_id=unit_id, subject_name=subject_name, deed=deed, fate=fate)
+        )
+    return dossiers
 
 
 def _list_nominable_subjects(claim: PossibleClaim, unit: UnitSubjects, name: str) -> tuple[str, ...]:
@@ -180,6 +186,6 @@ def _invent_achievement(claim: PossibleClaim, unit: UnitSubjects, subject: str, 
 
 
 def generate_person_names() -> Iterator[str]:
-    for middle, given in (MALE_NAMES, FEMALE_NAMES):
-        for name in product(SURNAMES.split(), middle.split(), given.split()):
+    for middle_names, given_names in (MALE_NAMES, FEMALE_NAMES):
+        for name in product(SURNAMES.split(), middle_names.split(), given_names.split()):
             yield " ".join(name)

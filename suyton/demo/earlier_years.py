@@ -43,11 +43,13 @@ _HEADINGS = (
 
 def invent_history(units: Sequence[Unit], last_year: int, people_per_unit: int = PEOPLE_PER_UNIT) -> list[HistoryRow]:
     """Invent one row for each unit, person and year. The same arguments give the same rows."""
-    rng, rows = Random(last_year), list[HistoryRow]()  # noqa: S311 (a game, no secret)
+    rng = Random(last_year)  # noqa: S311 (a game, no secret)
+    rows: list[HistoryRow] = []
     years = range(last_year - YEARS + 1, last_year + 1)
     for position, unit in enumerate(units):
         identity = SubjectIdentity(unit.id, SubjectKind.COLLECTIVE, unit.name)
         rows += (HistoryRow(identity, tuple(_invent_unit_year(unit, position, year)), is_unit=True) for year in years)
+
         for number in range(people_per_unit):
             name = " ".join(map(rng.choice, (_FAMILY_NAMES, _MIDDLE_NAMES, _GIVEN_NAMES)))
             birth = str(last_year - rng.randint(33, 55))
@@ -64,7 +66,8 @@ def invent_history(units: Sequence[Unit], last_year: int, people_per_unit: int =
                 # Each unit's first two people have excelled lately, so that they are due.
                 is_excellent = (number < 2 and year > last_year - 2 - number) or rng.random() < 0.2
                 has_initiative = number == 1 and year == last_year
-                facts = _invent_person_year(unit, person, year, is_excellent, rng.choice(_TOPICS) * has_initiative)
+                topic = rng.choice(_TOPICS)
+                facts = _invent_person_year(unit, person, year, is_excellent, topic if has_initiative else "")
                 rows.append(HistoryRow(person, tuple(facts)))
     return rows
 
@@ -101,9 +104,10 @@ def format_history_as_csv(rows: Sequence[HistoryRow], units: Sequence[Unit]) -> 
     unit_names = {unit.id: unit.name for unit in units}
     writer = csv.writer(text)
     writer.writerow(_HEADINGS)
+
     for row in rows:
-        who = row.identity
-        cells: list[object] = [who.name, who.birth, who.staff_number, unit_names[who.unit_id]]
+        identity = row.identity
+        cells: list[object] = [identity.name, identity.birth, identity.staff_number, unit_names[identity.unit_id]]
         cells.append(get_fact_year(row.facts[0]))
         for fact in row.facts:
             match fact:
@@ -124,9 +128,11 @@ def import_demo_history(database: Database, store: DocumentStore, demo: Province
     rows = invent_history(demo.units, last_year)
     file = store.put(BytesIO(format_history_as_csv(rows, demo.units)), "text/csv", "khen-thuong.csv", "history_list")
     plan = imports.plan_import(rows, demo.province.standing_body_id, range(last_year - YEARS + 1, last_year + 1))
+
     officer = database.accounts.get_actor(demo.get_role_holder_login(Role.STANDING_OFFICER))
-    act = Act("demo-history", officer, datetime.now(UTC))
-    imports.start_import(IMPORT_ID, demo.province, file, encode_batches(plan.changes), store, act)
-    batch: int | None = 0
-    while batch is not None:
-        batch = imports.import_batch(IMPORT_ID, batch, store)
+    import_act = Act("demo-history", officer, datetime.now(UTC))
+    imports.start_import(IMPORT_ID, demo.province, file, encode_batches(plan.changes), store, import_act)
+
+    batch_number: int | None = 0
+    while batch_number is not None:
+        batch_number = imports.import_batch(IMPORT_ID, batch_number, store)

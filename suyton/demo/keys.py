@@ -29,17 +29,20 @@ CERTIFICATE_LIFETIME = timedelta(days=3650)
 def create_demo_keys_and_ca(keys: Path, trust: Path, holders: Mapping[str, str]) -> None:
     """Create the CA and a key for each of ``holders`` (id to name), keeping the files that already exist."""
     keys.mkdir(mode=0o700, parents=True, exist_ok=True)
-    for part in (ROOTS, CRLS):
-        (trust / part).mkdir(parents=True, exist_ok=True)
+    for subfolder in (ROOTS, CRLS):
+        (trust / subfolder).mkdir(parents=True, exist_ok=True)
+
     authority = _load_or_create_authority(keys, trust)
-    for holder, name in holders.items():
-        if not (file := build_key_path(keys, holder)).exists():
-            _write_file_atomically(file, _issue_pkcs12_key_bundle(authority, name), mode=0o600)
-            _write_file_atomically(build_certificate_path(keys, holder), _extract_certificate_pem(file), mode=0o644)
-        if not (picture := file.with_suffix(".png")).exists():
-            is_seal = holder.startswith(SEAL_HOLDER_PREFIX)
+    for holder_id, name in holders.items():
+        if not (key_file := build_key_path(keys, holder_id)).exists():
+            _write_file_atomically(key_file, _issue_pkcs12_key_bundle(authority, name), mode=0o600)
+            _write_file_atomically(
+                build_certificate_path(keys, holder_id), _extract_certificate_pem(key_file), mode=0o644
+            )
+        if not (picture_file := key_file.with_suffix(".png")).exists():
+            is_seal = holder_id.startswith(SEAL_HOLDER_PREFIX)
             png = render_demo_seal_png() if is_seal else render_demo_signature_png()
-            _write_file_atomically(picture, png, mode=0o644)
+            _write_file_atomically(picture_file, png, mode=0o644)
 
 
 def build_key_path(keys: Path, holder: str) -> Path:
@@ -57,13 +60,14 @@ class _CertificateAuthority:
         self.certificate = certificate
 
 
-def _load_or_create_authority(keys: Path, trust: Path) -> _CertificateAuthority:
-    key_path = keys / "authority.key"
-    root = trust / ROOTS / "authority.crt"
-    if key_path.exists() and root.exists():
+def _load_or_create_authority(keys_dir: Path, trust_dir: Path) -> _CertificateAuthority:
+    key_path = keys_dir / "authority.key"
+    certificate_path = trust_dir / ROOTS / "authority.crt"
+    if key_path.exists() and certificate_path.exists():
         key = serialization.load_pem_private_key(key_path.read_bytes(), None)
         assert isinstance(key, ec.EllipticCurvePrivateKey)  # noqa: S101 (we wrote it)
-        return _CertificateAuthority(key, x509.load_pem_x509_certificate(root.read_bytes()))
+        return _CertificateAuthority(key, x509.load_pem_x509_certificate(certificate_path.read_bytes()))
+
     key = ec.generate_private_key(ec.SECP256R1())
     # The name must not be 128 bytes in DER: asn1crypto mistakes that for an indefinite length, and
     # re-encodes the name repeatedly.
@@ -75,13 +79,14 @@ def _load_or_create_authority(keys: Path, trust: Path) -> _CertificateAuthority:
         .sign(key, hashes.SHA256())
     )
     authority = _CertificateAuthority(key, certificate)
+
     pem = serialization.Encoding.PEM
-    plain = serialization.NoEncryption()
-    private = key.private_bytes(pem, serialization.PrivateFormat.PKCS8, plain)
-    _write_file_atomically(trust / CRLS / "authority.crl", _build_empty_crl(authority), mode=0o644)
-    _write_file_atomically(key_path, private, mode=0o600)
+    no_encryption = serialization.NoEncryption()
+    key_pem = key.private_bytes(pem, serialization.PrivateFormat.PKCS8, no_encryption)
+    _write_file_atomically(trust_dir / CRLS / "authority.crl", _build_empty_crl(authority), mode=0o644)
+    _write_file_atomically(key_path, key_pem, mode=0o600)
     # Written last, so that an interrupted start creates everything again.
-    _write_file_atomically(root, certificate.public_bytes(pem), mode=0o644)
+    _write_file_atomically(certificate_path, certificate.public_bytes(pem), mode=0o644)
     return authority
 
 
@@ -117,23 +122,23 @@ def _build_empty_crl(authority: _CertificateAuthority) -> bytes:
         .last_update(now - timedelta(days=1))
         .next_update(now + CERTIFICATE_LIFETIME)
     )
-    signed = builder.sign(authority.key, hashes.SHA256())
-    return signed.public_bytes(serialization.Encoding.PEM)
+    revocation_list = builder.sign(authority.key, hashes.SHA256())
+    return revocation_list.public_bytes(serialization.Encoding.PEM)
 
 
 def _create_certificate_builder(
-    subject: x509.Name, issuer: x509.Name, public: ec.EllipticCurvePublicKey
+    subject: x509.Name, issuer: x509.Name, public_key: ec.EllipticCurvePublicKey
 ) -> x509.CertificateBuilder:
     now = datetime.now(UTC)
     return (
         x509.CertificateBuilder()
         .subject_name(subject)
         .issuer_name(issuer)
-        .public_key(public)
+        .public_key(public_key)
         .serial_number(x509.random_serial_number())
         .not_valid_before(now - timedelta(days=1))
         .not_valid_after(now + CERTIFICATE_LIFETIME)
-        .add_extension(x509.SubjectKeyIdentifier.from_public_key(public), critical=False)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(public_key), critical=False)
     )
 
 
@@ -162,17 +167,18 @@ def _build_key_usage(*, is_authority: bool) -> x509.KeyUsage:
 
 
 def _write_file_atomically(file: Path, content: bytes, *, mode: int) -> None:
-    written = file.with_name(f"{file.name}.new")
-    descriptor = os.open(written, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, mode)
-    with os.fdopen(descriptor, "wb") as opened:
-        opened.write(content)
-        opened.flush()
-        os.fsync(opened.fileno())
-    written.replace(file)
+    temporary_file = file.with_name(f"{file.name}.new")
+    descriptor = os.open(temporary_file, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, mode)
+    with os.fdopen(descriptor, "wb") as stream:
+        stream.write(content)
+        stream.flush()
+        os.fsync(stream.fileno())
+    temporary_file.replace(file)
 
 
-BLUE, RED = (20, 50, 160, 255), (200, 20, 30, 255)
-"""The colours of a person's signature and an office's seal (Decree 30/2020/NĐ-CP, Annex I)."""
+# The colours of a person's signature and an office's seal (Decree 30/2020/NĐ-CP, Annex I).
+BLUE = (20, 50, 160, 255)
+RED = (200, 20, 30, 255)
 
 PICTURE_MARK = "BẢN MINH HỌA"
 PIXELS_PER_MM = 12
@@ -199,18 +205,19 @@ def render_demo_signature_png() -> bytes:
 def render_demo_seal_png() -> bytes:
     picture, pen = _create_blank_image(SEAL_MM)
     side = picture.size[0]
-    for inset, line in ((0.01, 0.03), (0.09, 0.008)):
+    for inset, line_width in ((0.01, 0.03), (0.09, 0.008)):
         edge = side * inset
-        pen.ellipse((edge, edge, side - edge, side - edge), outline=RED, width=int(side * line))
+        pen.ellipse((edge, edge, side - edge, side - edge), outline=RED, width=int(side * line_width))
+
     middle = side / 2
-    star = [
+    star_corners = [
         (
-            middle + side * reach * math.sin(math.pi * corner / 5),
-            side * 0.32 - side * reach * math.cos(math.pi * corner / 5),
+            middle + side * radius * math.sin(math.pi * corner / 5),
+            side * 0.32 - side * radius * math.cos(math.pi * corner / 5),
         )
-        for corner, reach in enumerate([0.11, 0.045] * 5)
+        for corner, radius in enumerate([0.11, 0.045] * 5)
     ]
-    pen.polygon(star, fill=RED)
+    pen.polygon(star_corners, fill=RED)
     _draw_demo_watermark(pen, (middle, side * 0.56), 3, RED)
     return _encode_png(picture)
 

@@ -21,27 +21,29 @@ INITIATIVE = "initiative"
 
 def open_round_with_cross_checks(staff: Staff, bloc_id: str) -> list[str]:
     """Open the bloc's round, assign the cross-checks, and return the ids of its members."""
-    of_year = _get_or_rotate_bloc_leaders(staff, bloc_id)
-    leader = staff.get_unit_officer_login(of_year["leader_unit_id"])
-    members = of_year["member_unit_ids"]
+    bloc_year = _get_or_rotate_bloc_leaders(staff, bloc_id)
+    leader_login = staff.get_unit_officer_login(bloc_year["leader_unit_id"])
+    member_ids = bloc_year["member_unit_ids"]
     body = {"bloc_id": bloc_id, "year": staff.year, "scores_due_at": format_time_from_now(SCORING_TIME)}
-    staff.perform_act_once(leader, "/rounds", bloc_id, body)
-    ring = zip(members, [*members[1:], members[0]], strict=True)
-    checks = [{"unit_id": unit, "by_unit_id": by} for unit, by in ring]
-    staff.perform_act_once(leader, f"/rounds/{staff.year}.{bloc_id}/checks", "", {"checks": checks})
-    return list(members)
+    staff.perform_act_once(leader_login, "/rounds", bloc_id, body)
+
+    neighbour_pairs = zip(member_ids, [*member_ids[1:], member_ids[0]], strict=True)
+    checks = [{"unit_id": unit_id, "by_unit_id": checker_id} for unit_id, checker_id in neighbour_pairs]
+    staff.perform_act_once(leader_login, f"/rounds/{staff.year}.{bloc_id}/checks", "", {"checks": checks})
+    return list(member_ids)
 
 
 def _get_or_rotate_bloc_leaders(staff: Staff, bloc_id: str) -> Json:
     """Return the year's members and leaders, rotating the leaders if it has none yet."""
-    last: Json = {}
-    for last in staff.player.fetch_json(staff.office, f"/blocs/{bloc_id}")["years"]:
-        if last["year"] == staff.year:
-            return last
-    others = [one for one in last["member_unit_ids"] if one != last["deputy_unit_id"]]
-    leaders = {"leader_unit_id": last["deputy_unit_id"], "deputy_unit_id": others[-1]}
+    bloc_year: Json = {}
+    for bloc_year in staff.player.fetch_json(staff.office, f"/blocs/{bloc_id}")["years"]:
+        if bloc_year["year"] == staff.year:
+            return bloc_year
+
+    other_unit_ids = [unit_id for unit_id in bloc_year["member_unit_ids"] if unit_id != bloc_year["deputy_unit_id"]]
+    leaders = {"leader_unit_id": bloc_year["deputy_unit_id"], "deputy_unit_id": other_unit_ids[-1]}
     staff.perform_act_once(staff.office, f"/blocs/{bloc_id}/years/{staff.year}/leaders", "", leaders)
-    return last | leaders
+    return bloc_year | leaders
 
 
 def submit_dossier(staff: Staff, dossier: Dossier) -> str:
@@ -50,6 +52,7 @@ def submit_dossier(staff: Staff, dossier: Dossier) -> str:
     award = staff.awards[claim.award_id]
     award_route = get_award_route(award, claim.kind, within=bool(dossier.subject_name))
     is_first_in_bloc = award_route["stations"][0] == "bloc"
+
     body = {
         "unit_id": dossier.unit_id,
         "award_id": claim.award_id,
@@ -89,22 +92,25 @@ def _build_subject_fields(dossier: Dossier, *, is_granted_by_decision: bool) -> 
     name = dossier.subject_name
     # Parts, villages and enterprises have several dossiers, which must agree with their record.
     is_person = dossier.claim.subject_kind in {"individual", "household"}
-    is_wrong = is_granted_by_decision and is_person and dossier.fate is Fate.CORRECTED
-    typed = name[:-2] + name[-1:] if is_wrong else name
-    return {"subject_id": build_subject_id(dossier), "subject_name": typed} if name else {}
+    is_misspelt = is_granted_by_decision and is_person and dossier.fate is Fate.CORRECTED
+    typed_name = name[:-2] + name[-1:] if is_misspelt else name
+    return {"subject_id": build_subject_id(dossier), "subject_name": typed_name} if name else {}
 
 
 def _build_achievement_fields(year: int, dossier: Dossier, award: Json) -> dict[str, Any]:
-    conditions = [*award["requirements"], *(c for g in award["grounds"] for c in g["conditions"])]
+    conditions = list(award["requirements"])
+    for ground in award["grounds"]:
+        conditions += ground["conditions"]
+
     match dossier.claim.kind:
         case "sudden":
             day = min(date(year, 11, dossier.number % 28 + 1), datetime.now(HANOI).date())
             text = f"{dossier.deed}, ngày {day:%d/%m/%Y}"
             return {"achievement": text, "achieved_from": str(day), "achieved_to": str(day)}
         case "movement":
-            first = date(year - 4, 1, 1)
-            last = date(year, 10, 31)
-            return {"achieved_from": first.isoformat(), "achieved_to": last.isoformat()}
-        case "merit" if any(one["measure"] == INITIATIVE for one in conditions):
+            first_day = date(year - 4, 1, 1)
+            last_day = date(year, 10, 31)
+            return {"achieved_from": first_day.isoformat(), "achieved_to": last_day.isoformat()}
+        case "merit" if any(condition["measure"] == INITIATIVE for condition in conditions):
             return {"initiatives": [f"{dossier.unit_id}-{year}-{dossier.number}"]}
     return {}

@@ -46,48 +46,58 @@ class ProvinceFile:
 
     def list_role_holders(self, *roles: Role) -> Iterator[tuple[Account, str]]:
         for officer in self.officers:
-            for held in officer.appointments:
-                if held.role in roles:
-                    yield officer.account, held.scope_id
+            for appointment in officer.appointments:
+                if appointment.role in roles:
+                    yield officer.account, appointment.scope_id
 
     def get_role_holder_login(self, role: Role, scope_id: str = "") -> str:
-        return next(one.login for one, there in self.list_role_holders(role) if scope_id in {"", there})
+        return next(
+            account.login for account, role_scope_id in self.list_role_holders(role) if scope_id in {"", role_scope_id}
+        )
 
 
 def read_province_file(file: Path) -> ProvinceFile:
+    """Parse a province file, and check that its tables agree with each other. Raises DataFileFault."""
     root = Section.from_toml_file(file)
     officers = tuple(_parse_officer(section) for section in root.get_tables("account"))
     province = _parse_province(root.get_table("province"), root.get_table("council"))
     units = tuple(_parse_unit(section, province.id) for section in root.get_tables("unit"))
     blocs = tuple(_parse_bloc(section, province.id) for section in root.get_tables("bloc"))
+
     bloc_ids = [bloc.id for bloc in blocs]
     unit_ids = [unit.id for unit in units]
     logins = [officer.account.login for officer in officers]
-    for table, ids in (("unit", unit_ids), ("bloc", bloc_ids), ("account", logins)):
+    for table_name, ids in (("unit", unit_ids), ("bloc", bloc_ids), ("account", logins)):
         if len(set(ids)) != len(ids):
-            root.raise_invalid_key(table, "names one twice", "each id once")
+            root.raise_invalid_key(table_name, "names one twice", "each id once")
+
     council = _parse_council(root.get_table("council"), province.id, officers)
-    scopes = {province.id, province.standing_body_id, council.id, *unit_ids, *bloc_ids}
-    for section, officer in zip(root.get_tables("account"), officers, strict=True):
-        for appointment in officer.appointments:
-            _require_allowed_value(section, "appointments", appointment.scope_id, scopes)
+    scope_ids = {province.id, province.standing_body_id, council.id, *unit_ids, *bloc_ids}
+    _check_appointment_scopes(root, officers, scope_ids)
     _check_required_roles_held(root, province, officers)
-    years = (_parse_bloc_year(section, bloc_ids, unit_ids) for section in root.get_tables("bloc_year"))
+
+    year_tables = root.get_tables("bloc_year")
     assignment_tables = root.get_optional_tables("assignment")
-    later = root.get_optional_tables("later_name")
-    file_ = ProvinceFile(
+    rename_tables = root.get_optional_tables("later_name")
+    province_file = ProvinceFile(
         initial_password=root.get_text("initial_password", ""),
         province=province,
         units=units,
         blocs=blocs,
-        bloc_years=tuple(years),
+        bloc_years=_parse_bloc_years(year_tables, bloc_ids, unit_ids),
         council=council,
         officers=officers,
-        assignments=tuple(_parse_signing_assignment(section, province.id, logins) for section in assignment_tables),
-        later_names=tuple(_parse_unit_rename(section, unit_ids, logins) for section in later),
+        assignments=_parse_signing_assignments(assignment_tables, province.id, logins),
+        later_names=_parse_unit_renames(rename_tables, unit_ids, logins),
     )
     root.check_all_keys_read()
-    return file_
+    return province_file
+
+
+def _check_appointment_scopes(root: Section, officers: Iterable[Officer], scope_ids: set[str]) -> None:
+    for section, officer in zip(root.get_tables("account"), officers, strict=True):
+        for appointment in officer.appointments:
+            _require_allowed_value(section, "appointments", appointment.scope_id, scope_ids)
 
 
 def _parse_province(section: Section, council_section: Section) -> Province:
@@ -118,6 +128,10 @@ def _parse_unit(section: Section, province_id: str) -> Unit:
     return unit
 
 
+def _parse_unit_renames(sections: Iterable[Section], unit_ids: list[str], logins: list[str]) -> tuple[UnitRename, ...]:
+    return tuple(_parse_unit_rename(section, unit_ids, logins) for section in sections)
+
+
 def _parse_unit_rename(section: Section, unit_ids: list[str], logins: list[str]) -> UnitRename:
     unit_id = _parse_choice(section, "unit_id", unit_ids)
     name = UnitName(
@@ -137,34 +151,40 @@ def _parse_bloc(section: Section, province_id: str) -> Bloc:
     return bloc
 
 
+def _parse_bloc_years(sections: Iterable[Section], bloc_ids: list[str], unit_ids: list[str]) -> tuple[BlocYear, ...]:
+    return tuple(_parse_bloc_year(section, bloc_ids, unit_ids) for section in sections)
+
+
 def _parse_bloc_year(section: Section, bloc_ids: list[str], unit_ids: list[str]) -> BlocYear:
-    members = section.get_texts("member_unit_ids")
-    for unit_id in members:
+    member_ids = section.get_texts("member_unit_ids")
+    for unit_id in member_ids:
         _require_allowed_value(section, "member_unit_ids", unit_id, unit_ids)
-    year = BlocYear(
+    bloc_year = BlocYear(
         bloc_id=_parse_choice(section, "bloc_id", bloc_ids),
         year=section.get_positive_int("year"),
-        leader_unit_id=_parse_choice(section, "leader_unit_id", members),
-        deputy_unit_id=_parse_choice(section, "deputy_unit_id", members),
-        member_unit_ids=members,
+        leader_unit_id=_parse_choice(section, "leader_unit_id", member_ids),
+        deputy_unit_id=_parse_choice(section, "deputy_unit_id", member_ids),
+        member_unit_ids=member_ids,
     )
     section.check_all_keys_read()
-    return year
+    return bloc_year
 
 
 def _parse_council(section: Section, province_id: str, officers: tuple[Officer, ...]) -> Council:
-    names = {officer.account.login: officer.account.name for officer in officers}
-    committee = section.get_optional_texts("committee")
-    for login in committee:
-        _require_allowed_value(section, "committee", login, names)
+    names_by_login = {officer.account.login: officer.account.name for officer in officers}
+    committee_logins = section.get_optional_texts("committee")
+    for login in committee_logins:
+        _require_allowed_value(section, "committee", login, names_by_login)
+
     # Every seat votes, and voting requires the role of council member.
-    members = tuple(_list_role_holder_logins(officers, Role.COUNCIL_MEMBER, [section.get_text("id")]))
+    member_logins = tuple(_list_role_holder_logins(officers, Role.COUNCIL_MEMBER, [section.get_text("id")]))
     seats = []
-    for seat in section.get_tables("seat"):
-        login = _parse_choice(seat, "account_id", members)
-        post = _parse_choice(seat, "post", POSTS)
-        seat.check_all_keys_read()
-        seats.append(Seat(login, names[login], post, login in committee))
+    for seat_table in section.get_tables("seat"):
+        login = _parse_choice(seat_table, "account_id", member_logins)
+        post = _parse_choice(seat_table, "post", POSTS)
+        seat_table.check_all_keys_read()
+        seats.append(Seat(login, names_by_login[login], post, login in committee_logins))
+
     council = Council(
         id=section.get_text("id"),
         name=section.get_text("name"),
@@ -186,7 +206,7 @@ def _check_required_roles_held(root: Section, province: Province, officers: tupl
 
 def _list_role_holder_logins(officers: Iterable[Officer], role: Role, scopes: Iterable[str]) -> Iterator[str]:
     for officer in officers:
-        if any(one.role is role and one.scope_id in scopes for one in officer.appointments):
+        if any(appointment.role is role and appointment.scope_id in scopes for appointment in officer.appointments):
             yield officer.account.login
 
 
@@ -194,7 +214,7 @@ def _parse_officer(section: Section) -> Officer:
     """Parse an officer, using the login as the account id, since a file names each person once."""
     login = section.get_text("login")
     account = Account(login, login, section.get_text("name"))
-    appointments = tuple(_parse_appointment(held) for held in section.get_tables("appointments"))
+    appointments = tuple(_parse_appointment(table) for table in section.get_tables("appointments"))
     section.check_all_keys_read()
     return Officer(account, appointments)
 
@@ -206,6 +226,12 @@ def _parse_appointment(section: Section) -> Appointment:
     )
     section.check_all_keys_read()
     return appointment
+
+
+def _parse_signing_assignments(
+    sections: Iterable[Section], province_id: str, logins: list[str]
+) -> tuple[Assignment, ...]:
+    return tuple(_parse_signing_assignment(section, province_id, logins) for section in sections)
 
 
 def _parse_signing_assignment(section: Section, province_id: str, logins: list[str]) -> Assignment:

@@ -60,12 +60,12 @@ def simulate_year(base_url: str, options: SeasonOptions, *, echo: Echo = print, 
     password = read_province_file(BAC_KAN).initial_password
     try:
         with Site(base_url, password) as site:
-            office = site.get_or_sign_in_user(STANDING_OFFICER)
-            province_ids = {one["id"] for one in office.fetch_json("/provinces")["items"]}
-            options = replace(options, year=options.year or office.fetch_json("/awards")["year"])
-            province = read_province_file(
-                next(DEMO_PROVINCE_FILES[one] for one in DEMO_PROVINCE_FILES if one in province_ids)
-            )
+            standing_officer = site.get_or_sign_in_user(STANDING_OFFICER)
+            province_ids = {province["id"] for province in standing_officer.fetch_json("/provinces")["items"]}
+            options = replace(options, year=options.year or standing_officer.fetch_json("/awards")["year"])
+            demo_id = next(province_id for province_id in DEMO_PROVINCE_FILES if province_id in province_ids)
+            province = read_province_file(DEMO_PROVINCE_FILES[demo_id])
+
             player = StoryPlayer(site, f"season-{options.year}-{options.seed}", lambda line: None)
             season = Season(Staff(player, province, options.year), options, echo, language)
             season.play_phases()
@@ -91,15 +91,15 @@ class Season:
         staff = self._staff
         staff.player.sign_in_users(staff.list_logins())
         for phase in Phase:
-            began = time.monotonic()
-            done = staff.player.done
+            started_at = time.monotonic()
+            act_count_before = staff.player.done
             is_last = phase is self._request.until
             if phase is Phase.PROPOSALS:
                 self._open_rounds_and_propose(submit_only_half=is_last)
             self._stages |= STAGES_PASSED_BY_PHASE[phase]
             self._perform_tasks_until_done(phase, skip_half=is_last and phase is not Phase.CLOSING)
-            seconds = round(time.monotonic() - began)
-            self._print_message("phase", phase=phase, count=staff.player.done - done, seconds=seconds)
+            seconds = round(time.monotonic() - started_at)
+            self._print_message("phase", phase=phase, count=staff.player.done - act_count_before, seconds=seconds)
             if is_last:
                 return
 
@@ -107,8 +107,9 @@ class Season:
         staff = self._staff
         options = self._request
         for bloc in staff.province.blocs:
-            members = open_round_with_cross_checks(staff, bloc.id)
-            staff.round_of |= dict.fromkeys(members, f"{options.year}.{bloc.id}")
+            member_ids = open_round_with_cross_checks(staff, bloc.id)
+            staff.round_of |= dict.fromkeys(member_ids, f"{options.year}.{bloc.id}")
+
         dossiers = generate_dossiers(
             options.seed,
             options.dossiers,
@@ -116,13 +117,17 @@ class Season:
             sorted(staff.round_of),
             read_subjects(),
         )
-        sent = dossiers[: len(dossiers) // 2] if submit_only_half else dossiers
-        existing = {
+        dossiers_to_submit = dossiers[: len(dossiers) // 2] if submit_only_half else dossiers
+
+        existing_case_ids = {
             (case["award_id"], case["unit_id"], case["subject_id"]): str(case["id"])
             for case in staff.list_nominations()
         }
         self._perform_acts_concurrently(
-            {f"propose {one}": partial(self._submit_dossier_if_new, one, existing) for one in sent}
+            {
+                f"propose {dossier}": partial(self._submit_dossier_if_new, dossier, existing_case_ids)
+                for dossier in dossiers_to_submit
+            }
         )
 
     def _submit_dossier_if_new(self, dossier: Dossier, existing_ids: Mapping[tuple[str, str, str], str]) -> None:
@@ -133,16 +138,21 @@ class Season:
 
     def _perform_tasks_until_done(self, phase: Phase, *, skip_half: bool) -> None:
         staff = self._staff
-        so_far = list(Phase)[: list(Phase).index(phase) + 1]
+        phases_so_far = list(Phase)[: list(Phase).index(phase) + 1]
         timeout = PARTIAL_STALL_TIMEOUT_SECONDS if skip_half else STALL_TIMEOUT_SECONDS
-        threads = CONCURRENT_SIGNATURES if Phase.SIGNING in so_far else CONCURRENT_ACTS
+        threads = CONCURRENT_SIGNATURES if Phase.SIGNING in phases_so_far else CONCURRENT_ACTS
         progressed_at = time.monotonic()
+
         while True:
-            done = staff.player.done
-            lists = {str(name): partial(UNPROMPTED_ACTS[name], staff) for name in so_far if name in UNPROMPTED_ACTS}
-            self._perform_acts_concurrently(dict(self._list_task_handlers(so_far, skip_half=skip_half)), threads)
-            self._perform_acts_concurrently(lists)
-            if staff.player.done > done:
+            act_count_before = staff.player.done
+            unprompted_acts = {
+                str(reached_phase): partial(UNPROMPTED_ACTS[reached_phase], staff)
+                for reached_phase in phases_so_far
+                if reached_phase in UNPROMPTED_ACTS
+            }
+            self._perform_acts_concurrently(dict(self._list_task_handlers(phases_so_far, skip_half=skip_half)), threads)
+            self._perform_acts_concurrently(unprompted_acts)
+            if staff.player.done > act_count_before:
                 progressed_at = time.monotonic()
             elif time.monotonic() - progressed_at > timeout or not self._has_unfinished_phase_cases():
                 return
@@ -200,10 +210,15 @@ class Season:
                 self._echo(f"  {count:4} {stage}")
         if self._request.until is not Phase.CLOSING:
             return 0
-        stuck = [one for one in cases if one["stage"] not in CLOSED_STAGES]
-        for case in stuck:
+
+        stuck_cases = [case for case in cases if case["stage"] not in CLOSED_STAGES]
+        for case in stuck_cases:
             self._print_message("stuck", case=case["id"], stage=self._format_stage_label(case))
-        alike = Counter(one.code for one in self.refusals.values())
-        for name, refusal in {one.code: (name, one) for name, one in self.refusals.items()}.values():
-            self._print_message("refused", count=alike[refusal.code], code=refusal.code, name=name, fault=refusal)
-        return 1 if stuck or self.refusals else 0
+
+        counts_by_code = Counter(refusal.code for refusal in self.refusals.values())
+        examples_by_code = {refusal.code: (name, refusal) for name, refusal in self.refusals.items()}
+        for name, refusal in examples_by_code.values():
+            self._print_message(
+                "refused", count=counts_by_code[refusal.code], code=refusal.code, name=name, fault=refusal
+            )
+        return 1 if stuck_cases or self.refusals else 0

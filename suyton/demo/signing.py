@@ -16,19 +16,22 @@ def set_up_demo_signing_keys(
     province: ProvinceFile, accounts: Accounts, certificates: Certificates, *, keys: Path, trust: Path
 ) -> None:
     province_id = province.province.id
-    holders = {one.id: one.name for one, _ in province.list_role_holders(Role.CHAIRMAN, Role.VICE_CHAIRMAN)}
-    holders[seal_holder_id(province_id)] = f"Ủy ban nhân dân {province.province.name}"
-    create_demo_keys_and_ca(keys, trust, holders)
+    names_by_holder_id = {
+        account.id: account.name for account, _ in province.list_role_holders(Role.CHAIRMAN, Role.VICE_CHAIRMAN)
+    }
+    names_by_holder_id[seal_holder_id(province_id)] = f"Ủy ban nhân dân {province.province.name}"
+    create_demo_keys_and_ca(keys, trust, names_by_holder_id)
+
     # Backdated, so that a process with a slow clock also finds them valid.
-    since = datetime.now(UTC) - timedelta(hours=1)
+    bound_at = datetime.now(UTC) - timedelta(hours=1)
     administrator = accounts.get_actor(province.get_role_holder_login(Role.ADMINISTRATOR))
-    for holder in holders:
-        file = build_certificate_path(keys, holder)
-        found = read_x509_certificate(file)
+    for holder_id in names_by_holder_id:
+        file = build_certificate_path(keys, holder_id)
+        certificate = read_x509_certificate(file)
         certificates.bind(
-            BoundCertificate(holder, province_id, found, since),
+            BoundCertificate(holder_id, province_id, certificate, bound_at),
             administrator,
-            f"demonstration:{found.fingerprint}",
-            since,
+            f"demonstration:{certificate.fingerprint}",
+            bound_at,
             file.read_bytes(),
         )

@@ -1,5 +1,6 @@
 """The 2023 conference, played from its first proposal to its last notice through the public API."""
 
+from itertools import chain
 from pathlib import Path
 
 from suyton.client import Json, NoAnswer, Refused
@@ -27,6 +28,7 @@ def play_story_and_print_result(base_url: str, *, echo: Echo = print, name: str 
     except (Refused, Overdue, NoAnswer) as error:
         echo(f"\n{explain_story_failure(error, Wording.load())}")
         return 1
+
     for difference in differences_found:
         echo(f"✗ Khác với bài báo: {difference}")
     echo(_format_story_summary(player, story, differences_found))
@@ -36,11 +38,11 @@ def play_story_and_print_result(base_url: str, *, echo: Echo = print, name: str 
 def play_and_compare_story(player: StoryPlayer, story: Story) -> list[str]:
     """Play the story, and list where its results differ from the newspaper article."""
     _play_bloc_round(player, story)
-    nominations = [_list_article_winner_case_ids(story, decision.award_id) for decision in story.decisions]
-    sitting = _play_council_sitting(player, story, [one for several in nominations for one in several])
-    signed = _draft_and_sign_decisions(player, story, nominations)
+    case_ids_per_decision = [_list_article_winner_case_ids(story, decision.award_id) for decision in story.decisions]
+    sitting = _play_council_sitting(player, story, list(chain.from_iterable(case_ids_per_decision)))
+    decisions = _draft_and_sign_decisions(player, story, case_ids_per_decision)
     player.print_step_heading("comparison")
-    return list(list_story_differences(player, story, sitting, signed))
+    return list(list_story_differences(player, story, sitting, decisions))
 
 
 def _play_bloc_round(player: StoryPlayer, story: Story) -> None:
@@ -54,18 +56,19 @@ def _play_bloc_round(player: StoryPlayer, story: Story) -> None:
     bloc_story.report_round_result(player, script)
 
 
-def _play_council_sitting(player: StoryPlayer, story: Story, nominations: list[str]) -> Json:
+def _play_council_sitting(player: StoryPlayer, story: Story, nomination_ids: list[str]) -> Json:
     player.print_step_heading("council")
     for winner in story.article.outcomes:
         record_facts_for_award_conditions(player, winner.unit_id, winner.award_id, story.round.year)
-    for nomination in nominations:
-        council_story.pass_appraisal(player, nomination)
-    sitting = council_story.convene_sitting(player, story.round.id, nominations)
+    for nomination_id in nomination_ids:
+        council_story.pass_appraisal(player, nomination_id)
+
+    sitting_id = council_story.convene_sitting(player, story.round.id, nomination_ids)
     player.sign_in_users((*story.sitting.present, *story.sitting.opinions))
-    council_story.record_presence_and_open_vote(player, sitting, story.sitting.present)
-    ended = council_story.play_council_vote(player, sitting, story.sitting)
-    _print_tally(player, ended, f"/{story.sitting.members}")
-    return ended
+    council_story.record_presence_and_open_vote(player, sitting_id, story.sitting.present)
+    concluded_sitting = council_story.play_council_vote(player, sitting_id, story.sitting)
+    _print_tally(player, concluded_sitting, f"/{story.sitting.members}")
+    return concluded_sitting
 
 
 def _print_tally(player: StoryPlayer, case: Json, out_of: str = "") -> None:
@@ -74,21 +77,21 @@ def _print_tally(player: StoryPlayer, case: Json, out_of: str = "") -> None:
         player.print_note(f"{line['unit_name']}: {line['yes']}{out_of} phiếu thuận, {result}")
 
 
-def _draft_and_sign_decisions(player: StoryPlayer, story: Story, nominations: list[list[str]]) -> list[Json]:
+def _draft_and_sign_decisions(player: StoryPlayer, story: Story, case_ids_per_decision: list[list[str]]) -> list[Json]:
     player.print_step_heading("signing")
-    drafted = []
-    for script, recipients in zip(story.decisions, nominations, strict=True):
+    drafts = []
+    for script, case_ids in zip(story.decisions, case_ids_per_decision, strict=True):
         step = f"{story.round.id}:{script.award_id}"
-        drafted.append((script, council_story.draft_decision(player, step, script, recipients)))
-    return [council_story.sign_and_issue_decision(player, decision, script) for script, decision in drafted]
+        drafts.append((script, council_story.draft_decision(player, step, script, case_ids)))
+    return [council_story.sign_and_issue_decision(player, decision_id, script) for script, decision_id in drafts]
 
 
 def _list_article_winner_case_ids(story: Story, award_id: str) -> list[str]:
-    units = [one.unit_id for one in story.article.outcomes if one.award_id == award_id]
+    winner_unit_ids = [outcome.unit_id for outcome in story.article.outcomes if outcome.award_id == award_id]
     return [
         bloc_story.build_nomination_id(story.round, candidate)
         for candidate in story.round.candidates
-        if candidate.award_id == award_id and candidate.unit_id in units
+        if candidate.award_id == award_id and candidate.unit_id in winner_unit_ids
     ]
 
 

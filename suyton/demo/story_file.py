@@ -97,11 +97,12 @@ def read_story(file: Path) -> Story:
 
 def _parse_newspaper_article(section: Section) -> NewspaperArticle:
     outcomes = []
-    for item in section.get_tables("outcome"):
-        outcomes.append(ReportedResult(item.get_text("unit"), item.get_text("award"), item.get_text("wording")))
-        item.check_all_keys_read()
+    for table in section.get_tables("outcome"):
+        outcomes.append(ReportedResult(table.get_text("unit"), table.get_text("award"), table.get_text("wording")))
+        table.check_all_keys_read()
     for body in ("bloc", "leader", "deputy"):
         section.get_text(f"{body}_wording")  # the file must quote its source, though nothing shows the quotation
+
     article = NewspaperArticle(
         source=section.get_text("source"),
         members=section.get_positive_int("members"),
@@ -139,14 +140,14 @@ def _parse_candidate_script(section: Section) -> CandidateScript:
 
 def _parse_sitting_script(section: Section) -> SittingScript:
     _check_marked_as_invented(section)
-    against = section.get_table("against")
-    votes = section.get_table("votes")
+    against_table = section.get_table("against")
+    votes_table = section.get_table("votes")
     sitting = SittingScript(
         members=section.get_positive_int("members"),
         present=section.get_texts("present"),
-        against={award_id: against.get_texts(award_id) for award_id in against.list_keys()},
+        against={award_id: against_table.get_texts(award_id) for award_id in against_table.list_keys()},
         opinions=section.get_texts("opinions"),
-        votes={award_id: _parse_vote_count(votes, award_id) for award_id in votes.list_keys()},
+        votes={award_id: _parse_vote_count(votes_table, award_id) for award_id in votes_table.list_keys()},
     )
     section.check_all_keys_read()
     return sitting

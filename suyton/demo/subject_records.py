@@ -37,9 +37,9 @@ def read_records_file(file: Path = BAC_KAN_RECORDS) -> RecordsFile:
     if not root.get_bool("invented"):
         root.raise_invalid_key("invented", "is false", "true: no real fact belongs into a demonstration")
     units = tuple(_parse_unit_facts(section) for section in root.get_tables("record"))
-    found = RecordsFile(root.get_text("paper"), units)
+    records_file = RecordsFile(root.get_text("paper"), units)
     root.check_all_keys_read()
-    return found
+    return records_file
 
 
 def load_demo_records(
@@ -53,13 +53,14 @@ def load_demo_records(
     paper = io.BytesIO(file.paper.encode())
     evidence = store.put(paper, "text/plain", "giay-xac-nhan.txt", "evidence")
     standing_officer = accounts.get_actor(province.get_role_holder_login(Role.STANDING_OFFICER))
+
     for unit in file.units:
         officer = accounts.get_actor(province.get_role_holder_login(Role.UNIT_OFFICER, unit.unit_id))
-        existing = {one.id for one in records.file(unit.unit_id).facts}
+        stored_fact_ids = {fact.id for fact in records.file(unit.unit_id).facts}
         for number, fact in enumerate(unit.facts, start=1):
             fact_id = f"{unit.unit_id}-{number}"
             key = f"records-file:{fact_id}"
-            if fact_id not in existing:
+            if fact_id not in stored_fact_ids:
                 records.declare(unit.unit_id, fact_id, fact, evidence, officer, key, now)
             if unit.confirmed:
                 records.confirm(unit.unit_id, fact_id, standing_officer, f"{key}:confirm", now)
@@ -87,7 +88,7 @@ def _parse_ratings(section: Section) -> Iterator[Rating]:
 def _parse_attestations(section: Section) -> Iterator[Attestation]:
     if not section.has_key("attested"):
         return
-    attested = section.get_table("attested")
-    for year in attested.list_keys():
-        for what in attested.get_texts(year):
-            yield Attestation(int(year), what)
+    names_by_year = section.get_table("attested")
+    for year in names_by_year.list_keys():
+        for name in names_by_year.get_texts(year):
+            yield Attestation(int(year), name)

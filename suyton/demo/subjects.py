@@ -46,11 +46,11 @@ def read_subjects() -> DemoNominees:
     root = Section.from_toml_file(SUBJECTS_FILE)
     units = tuple(map(_parse_unit_subjects, root.get_tables("unit")))
     deeds = root.get_table("deeds")
-    found = DemoNominees(
-        {one.unit_id: one for one in units}, {kind: deeds.get_texts(kind) for kind in deeds.list_keys()}
+    nominees = DemoNominees(
+        {unit.unit_id: unit for unit in units}, {kind: deeds.get_texts(kind) for kind in deeds.list_keys()}
     )
     root.check_all_keys_read()
-    return found
+    return nominees
 
 
 def _parse_unit_subjects(section: Section) -> UnitSubjects:

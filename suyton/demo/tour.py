@@ -60,10 +60,10 @@ class DemoTour:
         self._print_line(f"\n{self._format_console_text('playing')}")
         self._print_line(self._format_console_text("watch", address=self._pages["temporal"]))
         story = read_story(STORY_FILES["bac-kan-2023"])
-        began = time.monotonic()
+        started_at = time.monotonic()
 
         def print_step(step: str) -> None:
-            minutes, seconds = divmod(round(time.monotonic() - began), 60)
+            minutes, seconds = divmod(round(time.monotonic() - started_at), 60)
             self._print_line(f"  {minutes}:{seconds:02}  {self._format_console_text(f'step.{step}')}")
 
         def create_story_player(story_id: str) -> StoryPlayer:
@@ -81,34 +81,36 @@ class DemoTour:
 
     def print_demo_guide(self, *, has_cases: bool = True) -> None:
         """Print the URLs, logins and things to try; raise Stopped during a shutdown."""
-        people = list(self._describe_demo_users())
-        tries = (self._format_console_text(f"try.{name}", **who) for name, who in SUGGESTED_ACTIONS.items())
-        for line in (
-            *format_page_urls(self._pages, self._format_console_text),
-            f"\n{self._format_console_text('people', password=self._province.initial_password)}",
-            *_format_aligned_columns(people),
-            *(
-                (
-                    f"\n{self._format_console_text('to_try')}",
-                    *(f"  {number}. {one}" for number, one in enumerate(tries, start=1)),
-                    f"  {self._format_console_text('try.watch')}",
-                )
-                if has_cases
-                else (f"\n{self._format_console_text('to_fill')}",)
-            ),
-            f"\n{self._format_console_text('to_end')}",
-        ):
+        user_rows = list(self._describe_demo_users())
+        lines = list(format_page_urls(self._pages, self._format_console_text))
+        lines.append(f"\n{self._format_console_text('people', password=self._province.initial_password)}")
+        lines += _format_aligned_columns(user_rows)
+
+        if has_cases:
+            lines.append(f"\n{self._format_console_text('to_try')}")
+            for number, (action, logins) in enumerate(SUGGESTED_ACTIONS.items(), start=1):
+                suggestion = self._format_console_text(f"try.{action}", **logins)
+                lines.append(f"  {number}. {suggestion}")
+            lines.append(f"  {self._format_console_text('try.watch')}")
+        else:
+            lines.append(f"\n{self._format_console_text('to_fill')}")
+        lines.append(f"\n{self._format_console_text('to_end')}")
+
+        for line in lines:
             self._print_line(line)
 
     def _format_story_result(self, story: Story, differences: list[str]) -> Iterator[str]:
         if differences:
-            yield from (self._format_console_text("differs", difference=one) for one in differences)
+            yield from (self._format_console_text("differs", difference=difference) for difference in differences)
             return
+
         awards = self._site.get_or_sign_in_user(story.round.leader_login).fetch_json("/awards", year=story.round.year)
-        names = {one["id"]: one[f"name_{self._language}"] for one in awards["awards"]}
-        units = {one.id: one.name for one in self._province.units}
+        award_names = {award["id"]: award[f"name_{self._language}"] for award in awards["awards"]}
+        unit_names = {unit.id: unit.name for unit in self._province.units}
         yield f"\n✓ {self._format_console_text('as_told', source=story.article.source.partition(', ')[2])}"
-        yield from _format_aligned_columns((names[one.award_id], units[one.unit_id]) for one in story.article.outcomes)
+        yield from _format_aligned_columns(
+            (award_names[outcome.award_id], unit_names[outcome.unit_id]) for outcome in story.article.outcomes
+        )
 
     def _describe_demo_users(self) -> Iterator[tuple[str, str, str]]:
         """Yield login, description and tasks, skipping users who changed their password."""
@@ -118,10 +120,12 @@ class DemoTour:
             except Refused:
                 continue
             task_labels = ", ".join(dict.fromkeys(map(self._format_task_label, tasks)))
-            idle = AUDITS if login == AUDITS else "nothing"
-            first, *more = wrap(task_labels or self._format_console_text(f"waits.{idle}"), TASKS_WIDTH)
-            yield login, self._format_console_text(f"who.{login}"), first
-            yield from ((login, "", one) for one in more)
+            no_task_key = AUDITS if login == AUDITS else "nothing"
+            first_line, *further_lines = wrap(
+                task_labels or self._format_console_text(f"waits.{no_task_key}"), TASKS_WIDTH
+            )
+            yield login, self._format_console_text(f"who.{login}"), first_line
+            yield from ((login, "", line) for line in further_lines)
 
     def _format_task_label(self, task: Json) -> str:
         act = task["act"]

@@ -1,6 +1,7 @@
 """The blocs of the front page's tour. Each tour creates a new bloc, so it never uses another bloc's yearly round."""
 
 from dataclasses import dataclass, replace
+from itertools import chain
 
 from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.demo.province_file import Officer, ProvinceFile
@@ -24,20 +25,26 @@ class TourBloc:
     def names_by_unit_id(self) -> dict[str, str]:
         size = len(OFFICER_NAMES)
         numbers = range((self.number - 1) * size + 1, self.number * size + 1)
-        return {f"ban-du-an-{one}": f"Ban Quản lý dự án số {one}" for one in numbers}
+        return {f"ban-du-an-{number}": f"Ban Quản lý dự án số {number}" for number in numbers}
 
     def describe(self, province: ProvinceFile, year: int) -> ProvinceFile:
         """Return the province file with only this bloc and its units, and with their officers added."""
         province_id = province.province.id
         unit_ids = tuple(self.names_by_unit_id)
-        usual = next(one for each in province.officers for one in each.appointments if one.role is Role.UNIT_OFFICER)
+        appointments = chain.from_iterable(officer.appointments for officer in province.officers)
+        model_appointment = next(appointment for appointment in appointments if appointment.role is Role.UNIT_OFFICER)
         officers = (
-            Officer(Account(unit_id, unit_id, name), (replace(usual, scope_id=unit_id),))
+            Officer(Account(unit_id, unit_id, name), (replace(model_appointment, scope_id=unit_id),))
             for unit_id, name in zip(unit_ids, OFFICER_NAMES, strict=True)
         )
+        units = tuple(
+            Unit(id=unit_id, name=name, province_id=province_id, kind=UnitKind.INSTITUTION)
+            for unit_id, name in self.names_by_unit_id.items()
+        )
+
         return replace(
             province,
-            units=tuple(Unit(*one, "", province_id, UnitKind.INSTITUTION) for one in self.names_by_unit_id.items()),
+            units=units,
             blocs=(Bloc(self.id, f"Khối thi đua Quản lý dự án {self.number}", province_id),),
             bloc_years=(
                 BlocYear(

@@ -50,29 +50,29 @@ class UnitPaper:
 
 def get_officers_unit(province: ProvinceFile, login: str) -> Unit:
     """Return the unit of the officer with this login; raise LookupError if there is none."""
-    scopes = {there for one, there in province.list_role_holders(Role.UNIT_OFFICER) if one.login == login}
-    found = [one for one in province.units if one.id in scopes]
-    return found[0]
+    unit_ids = {unit_id for account, unit_id in province.list_role_holders(Role.UNIT_OFFICER) if account.login == login}
+    units = [unit for unit in province.units if unit.id in unit_ids]
+    return units[0]
 
 
 def render_unit_paper(province: ProvinceFile, unit: Unit, paper: UnitPaper) -> bytes:
     """Render a unit's paper as PDF; the same content gives the same bytes on the same day."""
     office = read_office_file(province.province.id)
-    body = build_unit_issuing_body(unit, office)
-    on = min(date(paper.year, *SUBMISSION_MONTH_AND_DAY), datetime.now(HANOI).date())
-    values = {"unit": body.name, "honoured": paper.honoured, "year": paper.year, "deed": paper.deed}
+    issuing_body = build_unit_issuing_body(unit, office)
+    dated_on = min(date(paper.year, *SUBMISSION_MONTH_AND_DAY), datetime.now(HANOI).date())
+    placeholders = {"unit": issuing_body.name, "honoured": paper.honoured, "year": paper.year, "deed": paper.deed}
     content = {
         "title": f"{paper.title} năm {paper.year}: {unit.name}",
-        "letterhead": office.build_letterhead(body, SYMBOLS.get(paper.kind, "BC"), on=on),
+        "letterhead": office.build_letterhead(issuing_body, SYMBOLS.get(paper.kind, "BC"), on=dated_on),
         "heading": {"kind": paper.title.upper(), "subject": f"Đề nghị khen thưởng năm {paper.year}"},
         "parts": [
-            {"title": title, "text": text.format_map(values)}
+            {"title": title, "text": text.format_map(placeholders)}
             for title, text in SECTIONS_BY_KIND.get(paper.kind, DEFAULT_SECTIONS)
         ],
         "note": "Tài liệu minh họa, không có giá trị thật.",
-        "signatures": [{"post": [body.head.upper()], "name": "", "note": "(Đã ký, đóng dấu)"}],
+        "signatures": [{"post": [issuing_body.head.upper()], "name": "", "note": "(Đã ký, đóng dấu)"}],
     }
-    at = datetime.combine(on, time(12), HANOI).astimezone(UTC)
+    at = datetime.combine(dated_on, time(12), HANOI).astimezone(UTC)
     return _get_typst_renderer().render(DocumentKind.ACHIEVEMENT_REPORT, content, at).pdf
 
 

@@ -24,55 +24,57 @@ def list_story_differences(
 
 def _compare_bloc_with_article(story: Story, round_: Json) -> Iterator[str]:
     article = story.article
-    pairs = {
+    values_by_label = {
         "số đơn vị": (article.members, len(round_["scores"])),
         "Khối trưởng": (article.leader_unit_id, round_["leader_unit_id"]),
         "Khối phó": (article.deputy_unit_id, round_["deputy_unit_id"]),
     }
-    for what, (expected, found) in pairs.items():
-        if expected != found:
-            yield f"{what}: bài báo nêu {expected}, hệ thống có {found}"
+    for label, (reported_value, actual_value) in values_by_label.items():
+        if reported_value != actual_value:
+            yield f"{label}: bài báo nêu {reported_value}, hệ thống có {actual_value}"
 
 
 def _compare_bloc_votes(story: Story, round_: Json) -> Iterator[str]:
     if round_["tally"] is None:
         yield "khối chưa có kết quả kiểm phiếu"
         return
-    counted = {line["nomination_id"]: line["yes"] for line in round_["tally"]["lines"]}
+    yes_votes_by_case_id = {line["nomination_id"]: line["yes"] for line in round_["tally"]["lines"]}
     for candidate in story.round.candidates:
-        found = counted.get(build_nomination_id(story.round, candidate))
-        if found != candidate.votes:
-            yield f"phiếu của khối cho {candidate.unit_id}: cần {candidate.votes}, có {found}"
+        yes_votes = yes_votes_by_case_id.get(build_nomination_id(story.round, candidate))
+        if yes_votes != candidate.votes:
+            yield f"phiếu của khối cho {candidate.unit_id}: cần {candidate.votes}, có {yes_votes}"
 
 
 def _compare_council_votes(story: Story, sitting: Json) -> Iterator[str]:
     if sitting["tally"] is None:
         yield f"phiên họp Hội đồng chưa kết thúc: {sitting['stage']}"
         return
+
     script = story.sitting
     tally = sitting["tally"]
     if tally["electorate"] != script.members:
         yield f"Hội đồng: cần {script.members} thành viên, có {tally['electorate']}"
-    cast = len(script.present) + len(script.opinions)
-    if tally["cast"] != cast:
-        yield f"Hội đồng: cần {cast} phiếu và ý kiến, có {tally['cast']}"
+    expected_turnout = len(script.present) + len(script.opinions)
+    if tally["cast"] != expected_turnout:
+        yield f"Hội đồng: cần {expected_turnout} phiếu và ý kiến, có {tally['cast']}"
     for line in tally["lines"]:
-        expected = script.votes[line["award_id"]]
-        if line["yes"] != expected:
-            yield f"Hội đồng, {line['unit_name']}: cần {expected} phiếu thuận, có {line['yes']}"
+        expected_yes_votes = script.votes[line["award_id"]]
+        if line["yes"] != expected_yes_votes:
+            yield f"Hội đồng, {line['unit_name']}: cần {expected_yes_votes} phiếu thuận, có {line['yes']}"
 
 
 def _compare_awards_with_article(player: StoryPlayer, story: Story) -> Iterator[str]:
-    named = {(outcome.unit_id, outcome.award_id): outcome for outcome in story.article.outcomes}
+    unmatched_outcomes = {(outcome.unit_id, outcome.award_id): outcome for outcome in story.article.outcomes}
     for candidate in story.round.candidates:
-        nomination = build_nomination_id(story.round, candidate)
-        stage = player.fetch_json(candidate.unit_id, f"/nominations/{nomination}")["stage"]
-        outcome = named.pop((candidate.unit_id, candidate.award_id), None)
-        expected = "not_acclaimed" if outcome is None else "awarded"
-        if stage != expected:
+        nomination_id = build_nomination_id(story.round, candidate)
+        stage = player.fetch_json(candidate.unit_id, f"/nominations/{nomination_id}")["stage"]
+        outcome = unmatched_outcomes.pop((candidate.unit_id, candidate.award_id), None)
+        expected_stage = "not_acclaimed" if outcome is None else "awarded"
+        if stage != expected_stage:
             wording = "không được nêu tên" if outcome is None else outcome.wording
             yield f"{candidate.unit_id}: bài báo “{wording}”, hệ thống có {stage}"
-    for unit_id, award_id in named:
+
+    for unit_id, award_id in unmatched_outcomes:
         yield f"{unit_id}: không có đề nghị {award_id} như bài báo nêu"
 
 
@@ -84,6 +86,7 @@ def _compare_decisions_with_script(story: Story, signed_decisions: list[Json]) -
             yield f"quyết định {decision['id']}: người ký là {decision['signer_id']}"
         if decision["capacity"] != FOR_THE_CHAIRMAN:
             yield f"quyết định {decision['id']}: tư cách ký {decision['capacity']}"
+
     numbers = [decision["number"] for decision in signed_decisions]
     if len(set(numbers)) != len(numbers):
         yield f"hai quyết định cùng số: {', '.join(numbers)}"
@@ -91,9 +94,9 @@ def _compare_decisions_with_script(story: Story, signed_decisions: list[Json]) -
 
 def _list_missing_notices(player: StoryPlayer, story: Story) -> Iterator[str]:
     for candidate in story.round.candidates:
-        nomination = build_nomination_id(story.round, candidate)
-        stage = player.fetch_json(candidate.unit_id, f"/nominations/{nomination}")["stage"]
+        nomination_id = build_nomination_id(story.round, candidate)
+        stage = player.fetch_json(candidate.unit_id, f"/nominations/{nomination_id}")["stage"]
         notices = player.fetch_json(candidate.unit_id, "/notices", limit=200)["items"]
-        received = {(notice["subject"], notice["code"]) for notice in notices}
-        if (f"nomination:{nomination}", f"nomination_{stage}") not in received:
+        subjects_and_codes = {(notice["subject"], notice["code"]) for notice in notices}
+        if (f"nomination:{nomination_id}", f"nomination_{stage}") not in subjects_and_codes:
             yield f"{candidate.unit_id}: chưa nhận thông báo kết quả {stage}"

@@ -46,17 +46,17 @@ def submit_all_nominations(player: StoryPlayer, script: RoundScript) -> None:
 
 
 def submit_nomination(player: StoryPlayer, script: RoundScript, candidate: CandidateScript) -> str:
-    unit = candidate.unit_id
+    unit_id = candidate.unit_id
     body = {
         "round_id": script.id,
-        "unit_id": unit,
+        "unit_id": unit_id,
         "award_id": candidate.award_id,
-        "summary": _invent_unit_achievement(unit, script.year),
-        "dossier": [upload_dossier_paper(player, unit, kind, script.year) for kind in DOSSIER_PAPER_KINDS],
+        "summary": _invent_unit_achievement(unit_id, script.year),
+        "dossier": [upload_dossier_paper(player, unit_id, kind, script.year) for kind in DOSSIER_PAPER_KINDS],
     }
-    award = "Cờ thi đua" if candidate.award_id.endswith("flag") else "Bằng khen"
-    message = f"Gửi đề nghị {award} kèm {len(DOSSIER_PAPER_KINDS)} tài liệu"
-    player.perform_act(unit, "/nominations", f"{build_nomination_id(script, candidate)}:propose", body, message)
+    award_name = "Cờ thi đua" if candidate.award_id.endswith("flag") else "Bằng khen"
+    message = f"Gửi đề nghị {award_name} kèm {len(DOSSIER_PAPER_KINDS)} tài liệu"
+    player.perform_act(unit_id, "/nominations", f"{build_nomination_id(script, candidate)}:propose", body, message)
     return build_nomination_id(script, candidate)
 
 
@@ -97,22 +97,29 @@ def adopt_checked_scores(player: StoryPlayer, script: RoundScript) -> None:
 
 def play_bloc_ballot(player: StoryPlayer, script: RoundScript) -> Json:
     """Open the ballot, cast every unit's vote, and return the round once it is counted."""
-    leader = script.leader_login
+    leader_login = script.leader_login
     path = f"/rounds/{script.id}"
-    closes_at = {"closes_at": format_time_from_now(BALLOT_TIME)}
-    act_on_round(player, script, leader, "ballot", "ballot", closes_at, "Mở bỏ phiếu kín suy tôn")
-    ballot_id = player.fetch_json(leader, path)["ballot_id"]
-    slate = {one["nomination_id"] for one in player.fetch_json(leader, f"/ballots/{ballot_id}")["slate"]}
+    body = {"closes_at": format_time_from_now(BALLOT_TIME)}
+    act_on_round(player, script, leader_login, "ballot", "ballot", body, "Mở bỏ phiếu kín suy tôn")
+
+    ballot_id = player.fetch_json(leader_login, path)["ballot_id"]
+    slate_ids = {
+        candidate["nomination_id"] for candidate in player.fetch_json(leader_login, f"/ballots/{ballot_id}")["slate"]
+    }
     for index, candidate in enumerate(script.candidates):
-        paper = {n: choice for n, choice in build_scripted_voter_choices(script, index).items() if n in slate}
+        choices = {
+            nomination_id: choice
+            for nomination_id, choice in build_scripted_voter_choices(script, index).items()
+            if nomination_id in slate_ids
+        }
         player.perform_act(
             candidate.unit_id,
             f"/ballots/{ballot_id}/papers",
             f"{ballot_id}:paper:{candidate.unit_id}",
-            {"choices": paper},
+            {"choices": choices},
             "Bỏ phiếu kín",
         )
-    return player.wait_until_past_stages(leader, path, {"balloting"})
+    return player.wait_until_past_stages(leader_login, path, {"balloting"})
 
 
 def report_round_result(player: StoryPlayer, script: RoundScript) -> None:

@@ -17,18 +17,23 @@ DAYS_LATE = timedelta(days=12)
 def play_late_dossier(player: StoryPlayer, award_id: str) -> None:
     """Send a dossier after a movement's last day, and have the Chairman accept it."""
     today = to_local_date(player.site.fetch_server_time())
-    begins_on, reviewed_on, ends_on = (today + timedelta(days) for days in (-3 * 365, -30, 2 * 365))
+    begins_on = today - timedelta(days=3 * 365)
+    reviewed_on = today - timedelta(days=30)
+    ends_on = today + timedelta(days=2 * 365)
     plan = {
         "name": MOVEMENT,
         "begins_on": str(begins_on),
         "ends_on": str(ends_on),
         "plan": "Giải quyết hồ sơ trực tuyến.",
     }
-    movement = extract_case_id(
+    movement_id = extract_case_id(
         player.perform_act(STANDING_OFFICER, "/movements", "movement", plan, "Phát động phong trào")
     )
     last_day = {"dossiers_due_on": str(today - DAYS_LATE)}
-    player.perform_act(STANDING_OFFICER, f"/movements/{movement}/last-day", "last-day", last_day, "Đặt hạn nộp hồ sơ")
+    player.perform_act(
+        STANDING_OFFICER, f"/movements/{movement_id}/last-day", "last-day", last_day, "Đặt hạn nộp hồ sơ"
+    )
+
     proposal = {
         "unit_id": LATE_UNIT,
         "award_id": award_id,
@@ -40,15 +45,20 @@ def play_late_dossier(player: StoryPlayer, award_id: str) -> None:
         "summary": "Toàn bộ trạm y tế xã đã dùng hồ sơ sức khỏe điện tử.",
         "dossier": [upload_dossier_paper(player, LATE_UNIT, kind, reviewed_on.year) for kind in DOSSIER_PAPER_KINDS],
     }
-    late = extract_case_id(player.perform_act(LATE_UNIT, "/nominations", "late", proposal, "Gửi hồ sơ sau hạn"))
+    nomination_id = extract_case_id(
+        player.perform_act(LATE_UNIT, "/nominations", "late", proposal, "Gửi hồ sơ sau hạn")
+    )
+
     waiver = {"reason": "Đơn vị phải tập trung chống dịch trong tuần hết hạn nộp."}
-    player.perform_act(CHAIRMAN, f"/nominations/{late}/lateness-waiver", "waiver", waiver, "Nhận hồ sơ nộp muộn")
+    player.perform_act(
+        CHAIRMAN, f"/nominations/{nomination_id}/lateness-waiver", "waiver", waiver, "Nhận hồ sơ nộp muộn"
+    )
 
 
 def play_undone_refusal(player: StoryPlayer, nomination: str) -> None:
     """Refuse the wrong dossier at its appraisal, and undo that."""
-    here = f"/nominations/{nomination}"
+    path = f"/nominations/{nomination}"
     refusal = {"reason": "Báo cáo không có số liệu."}
     remark = {"remark": "Ghi nhầm sang hồ sơ của đơn vị khác."}
-    player.perform_act(STANDING_OFFICER, f"{here}/refusal", "refusal", refusal, "Thẩm định không đạt")
-    player.perform_act(STANDING_OFFICER, f"{here}/taking-back", "undo", remark, "Rút lại kết quả thẩm định")
+    player.perform_act(STANDING_OFFICER, f"{path}/refusal", "refusal", refusal, "Thẩm định không đạt")
+    player.perform_act(STANDING_OFFICER, f"{path}/taking-back", "undo", remark, "Rút lại kết quả thẩm định")

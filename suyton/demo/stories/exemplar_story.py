@@ -11,8 +11,10 @@ NOMINATION_ID = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 OFFICE = "so-noi-vu"
 UNIT = "ban-dan-toc"
 PERSON = "Triệu Thị Mai"
-DONE, UNDER_WAY = "so-khoa-hoc", "so-lao-dong"
-"""The units that apply it."""
+DONE = "so-khoa-hoc"
+"""The unit that has applied the exemplar's method."""
+UNDER_WAY = "so-lao-dong"
+"""The unit that is still applying it."""
 TITLE_AND_SECTOR: Json = {"title": "Nhận hồ sơ ngay tại chợ phiên", "sector": "administration"}
 METHOD: Json = TITLE_AND_SECTOR | {
     "gains": [
@@ -33,7 +35,7 @@ METHOD: Json = TITLE_AND_SECTOR | {
 
 
 def play_exemplar_story(player: StoryPlayer) -> None:
-    here = f"/exemplars/{build_exemplar_id(NOMINATION_ID)}"
+    exemplar_path = f"/exemplars/{build_exemplar_id(NOMINATION_ID)}"
 
     def perform_act(login: str, act: str, path: str, body: Json) -> None:
         player.perform_act(login, path, f"{act}:{login}", body, player.translate_term("act", act))
@@ -48,17 +50,22 @@ def play_exemplar_story(player: StoryPlayer) -> None:
         if refusal.code == NotAwarded.code:  # a demo user has cancelled the award
             return
         raise
-    if player.fetch_json(OFFICE, here)["stage"] == "forgotten":
+    if player.fetch_json(OFFICE, exemplar_path)["stage"] == "forgotten":
         return
-    perform_act(UNIT, "write_exemplar", f"{here}/method", METHOD)
+
+    perform_act(UNIT, "write_exemplar", f"{exemplar_path}/method", METHOD)
     perform_act(
-        UNIT, "record_consent", f"{here}/consents", {"person": PERSON, "paper": upload_sample_paper(UNIT, "consent")}
+        UNIT,
+        "record_consent",
+        f"{exemplar_path}/consents",
+        {"person": PERSON, "paper": upload_sample_paper(UNIT, "consent")},
     )
-    read = {"revision": player.fetch_json(OFFICE, here)["revision"]}
-    perform_act(OFFICE, "publish_exemplar", f"{here}/publication", read)
+    publication = {"revision": player.fetch_json(OFFICE, exemplar_path)["revision"]}
+    perform_act(OFFICE, "publish_exemplar", f"{exemplar_path}/publication", publication)
+
     aims = {"before": "12", "aim": "5", "until": str(player.site.fetch_server_time().date() + timedelta(90))}
-    for unit in (DONE, UNDER_WAY):
-        perform_act(unit, "take_up_exemplar", f"{here}/uptakes", aims | {"unit_id": unit})
+    for unit_id in (DONE, UNDER_WAY):
+        perform_act(unit_id, "take_up_exemplar", f"{exemplar_path}/uptakes", aims | {"unit_id": unit_id})
     result = {"reached": "5", "proof": upload_sample_paper(DONE, "uptake_proof")}
-    perform_act(DONE, "report_uptake", f"{here}/uptakes/{DONE}/result", result)
-    perform_act(OFFICE, "confirm_uptake", f"{here}/uptakes/{DONE}/confirmation", {"is_confirmed": True})
+    perform_act(DONE, "report_uptake", f"{exemplar_path}/uptakes/{DONE}/result", result)
+    perform_act(OFFICE, "confirm_uptake", f"{exemplar_path}/uptakes/{DONE}/confirmation", {"is_confirmed": True})

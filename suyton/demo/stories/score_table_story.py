@@ -8,8 +8,10 @@ from suyton.demo.player import StoryPlayer
 from suyton.demo.stories.bloc_story import CHECK_REASON, act_on_round, submit_check_and_adopt_scores
 from suyton.demo.story_file import CandidateScript, RoundScript
 
-ASSIGNED, CHECKED = "A", "C"
-"""The criterion where a self-score loses most points, and the one that the checker reduces."""
+ASSIGNED = "A"
+"""The criterion where a self-score loses most points."""
+CHECKED = "C"
+"""The criterion that the checker reduces."""
 MAX_POINTS = {ASSIGNED: Decimal(50), "B": Decimal(20), CHECKED: Decimal(10), "D": Decimal(15), "E": Decimal(5)}
 CRITERIA: list[Json] = [
     {"code": ASSIGNED, "group": "I", "name": "Thực hiện nhiệm vụ chính trị, chuyên môn"},
@@ -30,7 +32,7 @@ EXTRA: list[Json] = [
     {"code": "-", "group": "V", "name": "Báo cáo chậm, vi phạm", "maximum": "10", "kind": "deduction"},
 ]
 TABLE: Json = {
-    "criteria": [one | {"maximum": str(MAX_POINTS[one["code"]])} for one in CRITERIA] + EXTRA,
+    "criteria": [criterion | {"maximum": str(MAX_POINTS[criterion["code"]])} for criterion in CRITERIA] + EXTRA,
     "decimals": 1,
     "bonus_maximum": "5",
 }
@@ -49,20 +51,29 @@ def adopt_score_table(player: StoryPlayer, script: RoundScript, table: Json) -> 
 
 def revise_last_years_score_table(player: StoryPlayer, script: RoundScript) -> Json:
     """Return last year's score table, replacing the last criterion suggested for removal by one about exemplars."""
-    weighed = player.fetch_json(script.leader_login, f"/rounds/{script.year - 1}.{script.bloc_id}/criteria")
-    dropped = [one["criterion"]["code"] for one in cast(list[Json], weighed) if one["advice"] == "drop"][-1:]
-    new = {"name": "Áp dụng, nhân rộng điển hình tiên tiến"}
-    return TABLE | {"criteria": [one | new if one["code"] in dropped else one for one in TABLE["criteria"]]}
+    reviews = player.fetch_json(script.leader_login, f"/rounds/{script.year - 1}.{script.bloc_id}/criteria")
+    dropped_codes = [review["criterion"]["code"] for review in cast(list[Json], reviews) if review["advice"] == "drop"][
+        -1:
+    ]
+    replacement = {"name": "Áp dụng, nhân rộng điển hình tiên tiến"}
+    return TABLE | {
+        "criteria": [
+            criterion | replacement if criterion["code"] in dropped_codes else criterion
+            for criterion in TABLE["criteria"]
+        ]
+    }
 
 
 def play_scoring_with_score_table(player: StoryPlayer, script: RoundScript) -> None:
     if not adopt_score_table(player, script, TABLE):
         submit_check_and_adopt_scores(player, script)
         return
+
     for candidate in script.candidates:
         submit_self_score_sheet(player, script, candidate)
     for candidate in script.candidates:
         submit_cross_check_sheet(player, script, candidate)
+
     finals = [{"unit_id": candidate.unit_id} for candidate in script.candidates]
     body = {"table_version": VERSION, "finals": finals}
     message = "Hội nghị thông qua điểm theo bảng điểm"
@@ -70,13 +81,22 @@ def play_scoring_with_score_table(player: StoryPlayer, script: RoundScript) -> N
 
 
 def build_score_sheet_lines(self_score: Decimal, checked_score: Decimal) -> list[Json]:
-    lacking = sum(MAX_POINTS.values()) - self_score
-    share = lacking // 2 / 2
-    less = {ASSIGNED: lacking - 2 * share, "B": share, "D": share, CHECKED: self_score - checked_score}
-    why = {CHECKED: CHECK_REASON} if self_score != checked_score else {}
+    missing_points = sum(MAX_POINTS.values()) - self_score
+    share = missing_points // 2 / 2
+    deductions_by_code = {
+        ASSIGNED: missing_points - 2 * share,
+        "B": share,
+        "D": share,
+        CHECKED: self_score - checked_score,
+    }
+    reasons_by_code = {CHECKED: CHECK_REASON} if self_score != checked_score else {}
     return [
-        {"code": code, "points": str(full - less.get(code, 0)), "reason": why.get(code, "")}
-        for code, full in MAX_POINTS.items()
+        {
+            "code": code,
+            "points": str(maximum - deductions_by_code.get(code, 0)),
+            "reason": reasons_by_code.get(code, ""),
+        }
+        for code, maximum in MAX_POINTS.items()
     ]
 
 

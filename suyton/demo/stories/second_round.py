@@ -88,12 +88,13 @@ def _start_culture_bloc_round(player: StoryPlayer) -> None:
         for candidate in CULTURE.candidates:
             score_table_story.submit_self_score_sheet(player, CULTURE, candidate)
         score_table_story.submit_cross_check_sheet(player, CULTURE, CULTURE.candidates[0])
-    returned = bloc_story.build_nomination_id(CULTURE, CULTURE.candidates[3])
+
+    nomination_id = bloc_story.build_nomination_id(CULTURE, CULTURE.candidates[3])
     reason = "Báo cáo thành tích thiếu số liệu về cải cách hành chính; đề nghị bổ sung."
     player.perform_act(
         CULTURE.leader_login,
-        f"/nominations/{returned}/return",
-        f"{returned}:return",
+        f"/nominations/{nomination_id}/return",
+        f"{nomination_id}:return",
         {"reason": reason},
         "Trả lại hồ sơ để bổ sung",
     )
@@ -101,25 +102,26 @@ def _start_culture_bloc_round(player: StoryPlayer) -> None:
 
 def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> None:
     """Set up three sittings: one closed, with decisions to sign and to issue; one voting; one to open today."""
-    seats = tuple(seat.account_id for seat in province.council.seats)
-    flag, _, agriculture, industry = bloc_story.list_nomination_ids(ECONOMY)
-    inspectorate, _, _ = bloc_story.list_nomination_ids(INTERNAL_AFFAIRS)
+    member_ids = tuple(seat.account_id for seat in province.council.seats)
+    flag_case_id, _, agriculture_case_id, industry_case_id = bloc_story.list_nomination_ids(ECONOMY)
+    inspectorate_case_id, _, _ = bloc_story.list_nomination_ids(INTERNAL_AFFAIRS)
     # The inspectorate passes unproven, for the auditor to find.
     for candidate in (ECONOMY.candidates[0], *ECONOMY.candidates[2:]):
         record_facts_for_award_conditions(player, candidate.unit_id, candidate.award_id, YEAR)
-    for nomination in (flag, agriculture, industry, inspectorate):
-        council_story.pass_appraisal(player, nomination)
+    for nomination_id in (flag_case_id, agriculture_case_id, industry_case_id, inspectorate_case_id):
+        council_story.pass_appraisal(player, nomination_id)
 
-    council_story.play_unanimous_sitting(player, f"{YEAR}.a", [agriculture, inspectorate], seats)
+    council_story.play_unanimous_sitting(player, f"{YEAR}.a", [agriculture_case_id, inspectorate_case_id], member_ids)
     title = f"Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm {YEAR}"
-    for_vice = DecisionScript(CERTIFICATE, title, "pho-chu-tich")
-    council_story.draft_decision(player, f"{YEAR}.a1", for_vice, [agriculture])
-    for_chairman = DecisionScript(CERTIFICATE, title, "chu-tich")
-    to_issue = council_story.draft_decision(player, f"{YEAR}.a2", for_chairman, [inspectorate])
-    council_story.sign_decision(player, to_issue, for_chairman)
+    vice_chairman_script = DecisionScript(CERTIFICATE, title, "pho-chu-tich")
+    council_story.draft_decision(player, f"{YEAR}.a1", vice_chairman_script, [agriculture_case_id])
+    chairman_script = DecisionScript(CERTIFICATE, title, "chu-tich")
+    decision_id = council_story.draft_decision(player, f"{YEAR}.a2", chairman_script, [inspectorate_case_id])
+    council_story.sign_decision(player, decision_id, chairman_script)
 
-    voting = council_story.convene_sitting(player, f"{YEAR}.b", [industry])
-    council_story.record_presence_and_open_vote(player, voting, seats[:12], FOR_WEEKS)
+    voting_sitting_id = council_story.convene_sitting(player, f"{YEAR}.b", [industry_case_id])
+    council_story.record_presence_and_open_vote(player, voting_sitting_id, member_ids[:12], FOR_WEEKS)
+
     now = datetime.now(HANOI)
-    later_today = max(now.replace(hour=23, minute=0) - now, council_story.SITTING_LEAD_TIME)
-    council_story.convene_sitting(player, f"{YEAR}.c", [flag], later_today)
+    time_until_tonight = max(now.replace(hour=23, minute=0) - now, council_story.SITTING_LEAD_TIME)
+    council_story.convene_sitting(player, f"{YEAR}.c", [flag_case_id], time_until_tonight)
