@@ -79,24 +79,27 @@ class ServiceConnection:
         Raises:
             NoAnswer: no response came in time.
         """
-        key = content.get("headers", {}).get(KEY, "")
+        idempotency_key = content.get("headers", {}).get(KEY, "")
         # A file is stored under its hash, so a second upload changes nothing. A second token only goes unused.
-        is_repeatable = bool(key) or method.upper() in READING or "files" in content or path == "/tokens"
+        is_repeatable = bool(idempotency_key) or method.upper() in READING or "files" in content or path == "/tokens"
+
         give_up_at = math.inf
         while True:
             try:
-                answer = self._http.request(method, path, **content)
+                response = self._http.request(method, path, **content)
             except httpx.TransportError as error:
                 self._has_reached |= not isinstance(error, httpx.ConnectError | httpx.ConnectTimeout)
                 if not (self._has_reached and is_repeatable) or time.monotonic() >= give_up_at:
-                    raise NoAnswer(self.address, error, key) from error
+                    raise NoAnswer(self.address, error, idempotency_key) from error
                 pause = PAUSE_SECONDS
             else:
-                self._has_reached, status = True, answer.status_code
+                self._has_reached = True
+                status = response.status_code
                 may_retry = status == httpx.codes.SERVICE_UNAVAILABLE or (is_repeatable and status in PROXY_FAILURES)
                 if not may_retry or time.monotonic() >= give_up_at:
-                    return answer
-                pause = _parse_retry_after(answer.headers.get("retry-after", ""))
+                    return response
+                pause = _parse_retry_after(response.headers.get("retry-after", ""))
+
             now = time.monotonic()
             give_up_at = min(give_up_at, now + PATIENCE_SECONDS)
             time.sleep(max(0, min(pause, give_up_at - now)))

@@ -46,8 +46,8 @@ class Suyton(ServiceConnection, OperationGroups):
         the same `job` then gets the earlier receipts for its finished acts, and performs only the remaining ones.
         """
         super().__init__(address, transport=transport)
-        bearer = {"Authorization": f"Bearer {token}", "Accept-Language": language}
-        self._http.headers.update(bearer)
+        headers = {"Authorization": f"Bearer {token}", "Accept-Language": language}
+        self._http.headers.update(headers)
         self._job = job
         self._acts_sent = Counter[str]()
 
@@ -71,14 +71,14 @@ class Suyton(ServiceConnection, OperationGroups):
     @cached_property
     def groups(self) -> Mapping[str, SimpleNamespace]:
         """All operations by group and name, fetched from the service on first use."""
-        described = self.send("GET", "/openapi.json")
-        found = dict[str, Any]()
-        for path, methods in described["paths"].items():
+        openapi = self.send("GET", "/openapi.json")
+        operations_by_group = dict[str, Any]()
+        for path, methods in openapi["paths"].items():
             for method, spec in methods.items():
                 group, _, name = spec["operationId"].partition("-")
-                operation = _build_operation_function(self, method, path, spec, described["components"]["schemas"])
-                found.setdefault(group, {})[name] = operation
-        return {group: SimpleNamespace(**operations) for group, operations in found.items()}
+                operation = _build_operation_function(self, method, path, spec, openapi["components"]["schemas"])
+                operations_by_group.setdefault(group, {})[name] = operation
+        return {group: SimpleNamespace(**operations) for group, operations in operations_by_group.items()}
 
     def __dir__(self) -> list[str]:
         with suppress(NoAnswer, Refused):
@@ -105,28 +105,26 @@ def _build_operation_function(
     gets a new idempotency key, reused on retries, unless `key` is given. It raises what
     `ServiceConnection.send` raises, and `TypeError` for an unknown or missing field.
     """
-    parameters = {one["name"]: one["in"] for one in spec.get("parameters", ())}
-    in_path = [name for name, place in parameters.items() if place == "path"]
-    in_query = [name for name, place in parameters.items() if place == "query"]
-    kind, body = _find_request_body_schema(spec, schemas)
-    required = body.get("required", ())
-    accepted = [Parameter(name, Parameter.POSITIONAL_OR_KEYWORD) for name in in_path]
-    accepted += [_build_keyword_parameter(name, is_required=name in required) for name in body.get("properties", ())]
-    accepted += [_build_keyword_parameter(name) for name in (*in_query, *(["key"] if KEY in parameters else ()))]
-    signature = Signature(accepted)
+    path_names = _list_parameter_names(spec, "path")
+    query_names = _list_parameter_names(spec, "query")
+    takes_key = KEY in _list_parameter_names(spec, "header")
+    media_type, body_schema = _find_request_body_schema(spec, schemas)
+    signature = _build_signature(path_names, body_schema, query_names, takes_key=takes_key)
 
-    def call_operation(*given: Any, **named: Any) -> Any:
-        values = signature.bind(*given, **named).arguments
-        url_path = path.format_map({name: quote(_extract_case_id(values.pop(name)), "") for name in in_path})
-        query = {name: _to_json_value(client, values.pop(name)) for name in in_query if name in values}
+    def call_operation(*args: Any, **kwargs: Any) -> Any:
+        arguments = signature.bind(*args, **kwargs).arguments
+        url_path = path.format_map({name: quote(_extract_case_id(arguments.pop(name)), "") for name in path_names})
+        query = {name: _to_json_value(client, arguments.pop(name)) for name in query_names if name in arguments}
         content: Json = {"params": {name: value for name, value in query.items() if value is not None}}
-        if KEY in parameters:
-            content["headers"] = {KEY: values.pop("key", None) or client.make_key(url_path)}
-        if kind == FORM:
-            file: Path = values.pop("file")
-            content |= {"files": {"file": (file.name, file.read_bytes())}, "data": values}
-        elif kind:
-            content["json"] = {name: _to_json_value(client, value) for name, value in values.items()}
+        if takes_key:
+            content["headers"] = {KEY: arguments.pop("key", None) or client.make_key(url_path)}
+
+        # The remaining arguments are the fields of the body.
+        if media_type == FORM:
+            file: Path = arguments.pop("file")
+            content |= {"files": {"file": (file.name, file.read_bytes())}, "data": arguments}
+        elif media_type:
+            content["json"] = {name: _to_json_value(client, value) for name, value in arguments.items()}
         return _send_and_paginate(client, method, url_path.removeprefix(API), content)
 
     call_operation.__name__ = spec["operationId"].partition("-")[2]
@@ -135,12 +133,28 @@ def _build_operation_function(
     return call_operation
 
 
+def _list_parameter_names(spec: Json, location: str) -> list[str]:
+    locations_by_name = {parameter["name"]: parameter["in"] for parameter in spec.get("parameters", ())}
+    return [name for name in locations_by_name if locations_by_name[name] == location]
+
+
+def _build_signature(path_names: list[str], body_schema: Json, query_names: list[str], *, takes_key: bool) -> Signature:
+    parameters = [Parameter(name, Parameter.POSITIONAL_OR_KEYWORD) for name in path_names]
+    required_names = body_schema.get("required", ())
+    for name in body_schema.get("properties", ()):
+        parameters.append(_build_keyword_parameter(name, is_required=name in required_names))
+    parameters += [_build_keyword_parameter(name) for name in query_names]
+    if takes_key:
+        parameters.append(_build_keyword_parameter("key"))
+    return Signature(parameters)
+
+
 def _find_request_body_schema(spec: Json, schemas: Mapping[str, Json]) -> tuple[str, Json]:
     """Return the request body's media type and schema; both are empty if there is no body."""
-    for kind, one in spec.get("requestBody", {}).get("content", {}).items():
-        first = one["schema"].get("oneOf", [one["schema"]])[0]  # the variants differ only within their fields
-        name = first.get("$ref", "").rpartition("/")[2]
-        return kind, schemas[name] if name else first
+    for media_type, content in spec.get("requestBody", {}).get("content", {}).items():
+        schema = content["schema"].get("oneOf", [content["schema"]])[0]  # the variants differ only within their fields
+        name = schema.get("$ref", "").rpartition("/")[2]
+        return media_type, schemas[name] if name else schema
     return "", {}
 
 
@@ -177,7 +191,7 @@ def _to_json_value(client: Suyton, value: Any) -> Any:
     if isinstance(value, Path):
         return client.documents.store(file=value, kind=value.stem)
     if isinstance(value, Mapping):
-        return {name: _to_json_value(client, one) for name, one in value.items()}
+        return {name: _to_json_value(client, inner_value) for name, inner_value in value.items()}
     if isinstance(value, Iterable) and not isinstance(value, str | bytes):
-        return [_to_json_value(client, one) for one in value]
+        return [_to_json_value(client, inner_value) for inner_value in value]
     return value
