@@ -17,15 +17,15 @@ def create_private_file(file: Path, text: str) -> None:
 def replace_file_atomically(file: Path, text: str) -> None:
     """Replace the file's content atomically, following symlinks. An existing file keeps its owner, group and mode."""
     file = file.resolve()
-    temporary = file.with_name(f"{file.name}.new")
-    temporary.unlink(missing_ok=True)
+    temporary_file = file.with_name(f"{file.name}.new")
+    temporary_file.unlink(missing_ok=True)
     try:
-        create_private_file(temporary, text)
+        create_private_file(temporary_file, text)
         if file.exists():
-            _copy_owner_and_mode(file, temporary)
-        temporary.replace(file)
+            _copy_owner_and_mode(file, temporary_file)
+        temporary_file.replace(file)
     finally:
-        temporary.unlink(missing_ok=True)
+        temporary_file.unlink(missing_ok=True)
 
 
 def _copy_owner_and_mode(source: Path, target: Path) -> None:

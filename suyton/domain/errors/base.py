@@ -14,9 +14,9 @@ class ListFact(str):
     items: list[str]
 
     def __new__(cls, items: Iterable[str], separator: str = ", ") -> Self:
-        listed = list(items)
-        fact = super().__new__(cls, separator.join(listed))
-        fact.items = listed
+        texts = list(items)
+        fact = super().__new__(cls, separator.join(texts))
+        fact.items = texts
         return fact
 
 
