@@ -19,63 +19,99 @@ def least(share, total):
 def counted(document):
     """Compute the lines of the tally from the papers and written opinions."""
     ballot = document["ballot"]
-    total = document["ballot"]["electorate"]
-    rules = {line["award_id"]: line["rule"] for line in ballot["rules"]}
+    rules_by_award = {line["award_id"]: line["rule"] for line in ballot["rules"]}
     papers = [paper["choices"] for paper in document["papers"]] + document["opinions"]
-    cut = {line["nomination_id"]: line["choices"] for line in document.get("lines", ())}
-    cast = len(document["sealed"]) + len(document["opinions"]) if cut else len(papers)
-    by_presence = ballot["voter_role"] == "council_member" and not ballot.get("quorum_by_votes")
-    present = max(len(ballot["roll"]), cast) if by_presence else cast
-    quorum = max(least(rules[one["award_id"]]["quorum"], total) for one in ballot["slate"])
+    separate_choices = {line["nomination_id"]: line["choices"] for line in document.get("lines", ())}
+    turnout = len(document["sealed"]) + len(document["opinions"]) if separate_choices else len(papers)
+    has_quorum = _has_quorum(ballot, rules_by_award, turnout)
+
     lines = []
-    for one in ballot["slate"]:
-        rule = rules[one["award_id"]]
-        name = one["nomination_id"]
-        said = [paper[name] for paper in papers if name in paper] + cut.get(name, [])
-        recusal = rule.get("recusal", "none")
-        own = [voter for voter in ballot["roll"] if voter["id"] == one["unit_id"]]
-        recused = len(own) if recusal != "none" else 0
-        base = total - recused if recusal == "drops" else total
-        needed = max(1, least(rule["threshold"], base))
-        votes = {choice: said.count(choice) for choice in ("yes", "no", "abstain")}
-        carried = "carried" if votes["yes"] >= needed else "below_threshold"
-        result = carried if present >= quorum else "quorum_missed"
-        names = {name: one[name] for name in ("nomination_id", "unit_name", "award_id")}
-        lines.append({**names, **votes, "needed": needed, "result": result})
-        if recused:
-            lines[-1]["recused"] = recused
-    for award_id, rule in rules.items():
+    for candidate in ballot["slate"]:
+        nomination_id = candidate["nomination_id"]
+        choices = [paper[nomination_id] for paper in papers if nomination_id in paper]
+        choices += separate_choices.get(nomination_id, [])
+        lines.append(_count_candidate(ballot, candidate, rules_by_award[candidate["award_id"]], choices, has_quorum))
+
+    for award_id, rule in rules_by_award.items():
         within_quota([line for line in lines if line["award_id"] == award_id], rule, document)
     return lines
 
 
+def _has_quorum(ballot, rules_by_award, turnout):
+    """Return whether enough voters took part for the strictest quorum of the awards on the ballot."""
+    counts_presence = ballot["voter_role"] == "council_member" and not ballot.get("quorum_by_votes")
+    attendance = max(len(ballot["roll"]), turnout) if counts_presence else turnout
+    shares = [rules_by_award[candidate["award_id"]]["quorum"] for candidate in ballot["slate"]]
+    return attendance >= max(least(share, ballot["electorate"]) for share in shares)
+
+
+def _count_candidate(ballot, candidate, rule, choices, has_quorum):
+    """Compute a candidate's line of the tally, before the quota is applied."""
+    recusal = rule.get("recusal", "none")
+    own_voters = [voter for voter in ballot["roll"] if voter["id"] == candidate["unit_id"]]
+    recused_count = len(own_voters) if recusal != "none" else 0
+    electorate = ballot["electorate"]
+    if recusal == "drops":
+        electorate -= recused_count
+    votes_needed = max(1, least(rule["threshold"], electorate))
+
+    votes = {choice: choices.count(choice) for choice in ("yes", "no", "abstain")}
+    if not has_quorum:
+        result = "quorum_missed"
+    elif votes["yes"] >= votes_needed:
+        result = "carried"
+    else:
+        result = "below_threshold"
+
+    identity = {field: candidate[field] for field in ("nomination_id", "unit_name", "award_id")}
+    line = {**identity, **votes, "needed": votes_needed, "result": result}
+    if recused_count:
+        line["recused"] = recused_count
+    return line
+
+
 def within_quota(lines, rule, document):
     """Mark the carried lines that exceed the quota or tie for the last place."""
-    tie = rule.get("tie", "ranking")
+    tie_rule = rule.get("tie", "ranking")
     quota = rule["quota"]
-    again = rule.get("second_ballots", 0)
-    ranks = enumerate(document["ranking"] if tie == "ranking" else ())
-    places = {name: place for place, equals in ranks for name in equals}
-    passed = [line for line in lines if line["result"] == "carried"]
-    if quota is None or len(passed) <= quota:
+    places_by_id = {}
+    if tie_rule == "ranking":
+        for place, nomination_ids in enumerate(document["ranking"]):
+            places_by_id.update(dict.fromkeys(nomination_ids, place))
+
+    carried_lines = [line for line in lines if line["result"] == "carried"]
+    if quota is None or len(carried_lines) <= quota:
         return
-    merits = {line["nomination_id"]: (-line["yes"], places.get(line["nomination_id"], len(places))) for line in passed}
-    order = sorted(merits.values())
-    tied = quota > 0 and order[quota - 1] == order[quota]
-    for line in passed:
-        if tied and merits[line["nomination_id"]] == order[quota]:
-            left = "tie_open" if tie == "casting" else "tie_lost"
-            line["result"] = "tie_again" if again else left
-        elif merits[line["nomination_id"]] >= order[quota]:
+
+    # The best rank sorts first: more yes votes, then the better place in the ranking.
+    ranks_by_id = {
+        line["nomination_id"]: (-line["yes"], places_by_id.get(line["nomination_id"], len(places_by_id)))
+        for line in carried_lines
+    }
+    ranks = sorted(ranks_by_id.values())
+    first_rank_over_quota = ranks[quota]
+    is_last_place_tied = quota > 0 and ranks[quota - 1] == first_rank_over_quota
+
+    for line in carried_lines:
+        rank = ranks_by_id[line["nomination_id"]]
+        if is_last_place_tied and rank == first_rank_over_quota:
+            line["result"] = _get_tie_result(rule)
+        elif rank >= first_rank_over_quota:
             line["result"] = "over_quota"
+
+
+def _get_tie_result(rule):
+    if rule.get("second_ballots", 0):
+        return "tie_again"
+    return "tie_open" if rule.get("tie") == "casting" else "tie_lost"
 
 
 if __name__ == "__main__":
     with open(sys.argv[1], encoding="utf-8") as file:
-        published = json.load(file)
-    if published["format"] not in (1, 2):
+        published_count = json.load(file)
+    if published_count["format"] not in (1, 2):
         print("This format is unknown; get a newer recount.py.")
         sys.exit(2)
-    agrees = counted(published) == published["tally"]["lines"]
+    agrees = counted(published_count) == published_count["tally"]["lines"]
     print("The totals are those of the papers." if agrees else "The totals are WRONG.")
     sys.exit(0 if agrees else 1)
