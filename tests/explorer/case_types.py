@@ -33,7 +33,7 @@ EXPLORED_CASE_TYPES = {
     "decision": CaseType(DECISIONS, decision.list_open_tasks, decision_outcomes.derive_signals),
 }
 TRANSITIONS_BY_TAG = {
-    (noun, row.tag): row for noun, one in EXPLORED_CASE_TYPES.items() for row in one.procedure.transitions
+    (noun, row.tag): row for noun, case_type in EXPLORED_CASE_TYPES.items() for row in case_type.procedure.transitions
 }
 """Every row of the four tables, by type of case and audit tag."""
 

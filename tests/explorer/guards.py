@@ -31,17 +31,19 @@ def _check_nomination_record(world, record):
 
 def _check_decision_record(world, record):
     decision = record.before
-    nominations = [world.cases[f"nomination:{one.nomination_id}"] for one in decision.standing]
+    nominations = [world.cases[f"nomination:{recipient.nomination_id}"] for recipient in decision.standing]
     grant_id = decision.refers_to or decision.id
-    changes = [one for one in world.list_cases("decision") if one.refers_to == grant_id and one.id != decision.id]
+    changes = [
+        change for change in world.list_cases("decision") if change.refers_to == grant_id and change.id != decision.id
+    ]
     if record.row.act in {DecisionAct.REQUEST_ANNULMENT, DecisionAct.ANNUL_ENTRY}:
         annulment.check_entry_annullable(decision, nominations, changes)
     advances = record.changes_stage and record.after.stage in SIGNED_STAGES
     if decision.refers_to and (advances or record.row.act is DecisionAct.DRAFT):
         citing.check_awards_changeable(decision, changes, nominations)
     if not decision.refers_to and advances and not record.after.is_on_paper:
-        for one in nominations:
-            _check_leads(world, one)
+        for case in nominations:
+            _check_leads(world, case)
 
 
 def _check_leads(world, case):

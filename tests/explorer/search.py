@@ -55,7 +55,7 @@ class Edge:
 
     @cached_property
     def recorded_acts(self):
-        own = (one for one in self.after.records if one.noun != "nomination" or one.after.chain == MAIN)
+        own = (record for record in self.after.records if record.noun != "nomination" or record.after.chain == MAIN)
         return {(record.noun, record.row.act) for record in own}
 
 
@@ -79,14 +79,14 @@ class Graph:
 
     def find_states_leading_to(self, goals, may_take):
         """Return the goals, and the states from which edges that satisfy ``may_take`` lead to one."""
-        found = set(goals)
+        reached_states = set(goals)
         unvisited = list(goals)
         while unvisited:
             for edge in self._edges_by_target[unvisited.pop()]:
-                if edge.source not in found and may_take(edge):
-                    found.add(edge.source)
+                if edge.source not in reached_states and may_take(edge):
+                    reached_states.add(edge.source)
                     unvisited.append(edge.source)
-        return found
+        return reached_states
 
 
 def explore(scenario):

@@ -22,7 +22,10 @@ def test_the_scenarios_reach_every_row_and_violate_only_the_listed_exceptions():
             f"No scenario reaches the {noun}'s row {tag}."
             for noun, tag in sorted(TRANSITIONS_BY_TAG.keys() - report.rows_reached)
         ),
-        *(f"This exception is no longer needed: {one}" for one in sorted(EXCEPTED - report.violations.keys())),
+        *(
+            f"This exception is no longer needed: {violation}"
+            for violation in sorted(EXCEPTED - report.violations.keys())
+        ),
     ]
     if problems:
         pytest.fail("\n".join(problems), pytrace=False)

@@ -3,8 +3,10 @@
 from dataclasses import dataclass
 from enum import StrEnum
 
-DAMAGE, BACK_UP, REPAIR = "damage", "back_up", "repair"
-"""The moves by which Temporal is damaged at rest, its data is copied, and the operator repairs."""
+# The moves by which Temporal is damaged at rest, its data is copied, and the operator repairs.
+DAMAGE = "damage"
+BACK_UP = "back_up"
+REPAIR = "repair"
 
 
 class Harm(StrEnum):

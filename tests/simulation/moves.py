@@ -73,12 +73,12 @@ UPLOADS = {"enter_authority"}
 
 
 def _find_rows() -> Iterator[Row]:
-    found = {}
+    procedures_by_noun = {}
     for module in pkgutil.walk_packages(suyton.domain.__path__, "suyton.domain."):
-        for one in vars(importlib.import_module(module.name)).values():
-            if isinstance(one, Procedure):
-                found[one.noun] = one
-    for case_type, procedure in sorted(found.items()):
+        for attribute in vars(importlib.import_module(module.name)).values():
+            if isinstance(attribute, Procedure):
+                procedures_by_noun[attribute.noun] = attribute
+    for case_type, procedure in sorted(procedures_by_noun.items()):
         yield from (Row(case_type, transition) for transition in procedure.transitions)
 
 
@@ -88,7 +88,7 @@ def _find_moves() -> Iterator[Move]:
         if "POST" not in route.methods or not route.include_in_schema:
             continue
         tag = re.search(r"'tag': '([^']+)'", repr(get_example(route)))
-        hints = [one.field_info.annotation for one in route.dependant.body_params]
+        hints = [parameter.field_info.annotation for parameter in route.dependant.body_params]
         bodies = [(get_args(hint) or (hint,))[0] for hint in hints]  # a body may be optional
         takes_upload = not bodies and "requestBody" in (route.openapi_extra or {})
         if not (tag or route.name == "cast"):
@@ -104,7 +104,7 @@ def _find_moves() -> Iterator[Move]:
             rows = tuple(row for row in ROWS if row.noun == case_type and row.transition.act in acts)
         fields = bodies[0].model_fields if bodies else {}
         example = bodies[0].model_config["json_schema_extra"]["examples"][0] if bodies else {}
-        takes_revision = any(one.name == REVISION for one in route.dependant.query_params)
+        takes_revision = any(parameter.name == REVISION for parameter in route.dependant.query_params)
         name = f"{case_type}.{route.name}"
         yield Move(
             noun=case_type,

@@ -10,7 +10,7 @@ class Offices:
     """Offices and absences never end here, so this gives the most that an account can rightly hold."""
 
     def __init__(self) -> None:
-        self._unit_ids: dict[str, set[str]] = defaultdict(set, {one: {one} for one in (*UNITS, OUTSIDER)})
+        self._unit_ids: dict[str, set[str]] = defaultdict(set, {unit_id: {unit_id} for unit_id in (*UNITS, OUTSIDER)})
         self._stands_in_for: dict[str, set[str]] = defaultdict(set)
         self._parent_ids: dict[str, str] = {}
         self.successor_ids: dict[str, str] = {}
@@ -36,14 +36,14 @@ class Offices:
     def list_own_units(self, login: str) -> set[str]:
         """List the units for which an account acts without being their parent's officer."""
         accounts = (login, *self._stands_in_for[login])
-        return self.add_merged_units({unit_id for one in accounts for unit_id in self._unit_ids[one]})
+        return self.add_merged_units({unit_id for account_id in accounts for unit_id in self._unit_ids[account_id]})
 
     def list_units_in_reach(self, login: str) -> set[str]:
         return _add_units_under(self.list_own_units(login), self._parent_ids | self.successor_ids)
 
 
 def _add_units_under(unit_ids: Set[str], above: dict[str, str]) -> set[str]:
-    found = set(unit_ids)
-    while under := {one for one, upper in above.items() if upper in found} - found:
-        found |= under
-    return found
+    reached_ids = set(unit_ids)
+    while under := {unit_id for unit_id, upper in above.items() if upper in reached_ids} - reached_ids:
+        reached_ids |= under
+    return reached_ids

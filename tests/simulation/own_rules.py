@@ -68,7 +68,9 @@ class OwnRules:
             if per != "movement":
                 self._current = replace(current, allowances=current.allowances | {(body["award_id"], per): allowance})
         elif step.move == "province.set_award":
-            award_id = next(one for one, terms in OWN_AWARDS.items() if terms["name_vi"] == body["name_vi"])
+            award_id = next(
+                own_award_id for own_award_id, terms in OWN_AWARDS.items() if terms["name_vi"] == body["name_vi"]
+            )
             self._current = replace(current, awards=current.awards | {award_id: body})
         for entry in self._view.entries:
             if entry.chain.startswith("round:"):
@@ -83,9 +85,19 @@ class OwnRules:
 
     def list_refusing_allowances(self, case) -> list[Allowance]:
         """List the case's allowances of a year or a unit that no reason can exceed."""
-        own = (one for one in self._by_chain[case.chain].allowances.values() if one.award_id == case.award_id)
-        own = (one for one in own if self._current.allowances[one.award_id, one.per].if_exceeded == "refuse")
-        return [one for one in own if one.if_exceeded == "refuse" and one.per in {"year", "unit"}]
+        own = (
+            allowance
+            for allowance in self._by_chain[case.chain].allowances.values()
+            if allowance.award_id == case.award_id
+        )
+        own = (
+            allowance
+            for allowance in own
+            if self._current.allowances[allowance.award_id, allowance.per].if_exceeded == "refuse"
+        )
+        return [
+            allowance for allowance in own if allowance.if_exceeded == "refuse" and allowance.per in {"year", "unit"}
+        ]
 
     def find_number(self, allowance: Allowance) -> int:
         """Return the places of an open case's allowance: its own number, or today's if that is larger."""
@@ -95,32 +107,36 @@ class OwnRules:
         """Count the places that others certainly hold before this case."""
         pool = find_pool(allowance, case.year, case.unit_id)
         persons = self._persons
-        cases = [one for one in self._view.list_states("nomination") if pool.includes(one)]
-        granted = [one for one in cases if one.stage == "awarded" and one.id not in {case.id, *self.paper_ids}]
+        cases = [nomination for nomination in self._view.list_states("nomination") if pool.includes(nomination)]
+        granted = [
+            nomination
+            for nomination in cases
+            if nomination.stage == "awarded" and nomination.id not in {case.id, *self.paper_ids}
+        ]
         holders = set()
         for fact in self.list_outside_awards(pool):
             person = persons.find_person(min(fact.record_ids))
-            is_here = all(pool.unit_id in {"", self._view.records[one].unit_id} for one in person)
-            has_case = any(one.honoured_id in person for one in cases)
+            is_here = all(pool.unit_id in {"", self._view.records[record_id].unit_id} for record_id in person)
+            has_case = any(nomination.honoured_id in person for nomination in cases)
             if is_here and not has_case and fact in persons.list_earlier_awards(person):
                 holders.add(person)
-        return len(holders) + sum(allowance in self.list_refusing_allowances(one) for one in granted)
+        return len(holders) + sum(allowance in self.list_refusing_allowances(nomination) for nomination in granted)
 
     def count_most_taken(self, pool: Pool, case_id: str = "") -> int:
         """Count the places that others than this case can hold."""
-        cases = (one for one in self._view.list_states("nomination") if pool.includes(one) and one.id != case_id)
+        cases = (case for case in self._view.list_states("nomination") if pool.includes(case) and case.id != case_id)
         outside = set()
         for fact in self.list_outside_awards(pool):
             persons = frozenset(map(self._persons.find_person, fact.record_ids))
             outside |= {(person, fact.number) for person in persons}
-        return len(outside) + sum(one.stage not in _WITHOUT_PLACE for one in cases)
+        return len(outside) + sum(case.stage not in _WITHOUT_PLACE for case in cases)
 
     def list_outside_awards(self, pool: Pool) -> list[Fact]:
         """List the imported and declared awards that can take a place of the pool."""
         records = self._view.records
         return [
-            one
-            for one in self._persons.list_possible_facts()
-            if (one.what, one.year) == (pool.award_id, pool.year) and not one.is_of_other_body
-            if any(pool.unit_id in {"", *self._persons.list_unit_ids(id_)} for id_ in one.record_ids & records.keys())
+            fact
+            for fact in self._persons.list_possible_facts()
+            if (fact.what, fact.year) == (pool.award_id, pool.year) and not fact.is_of_other_body
+            if any(pool.unit_id in {"", *self._persons.list_unit_ids(id_)} for id_ in fact.record_ids & records.keys())
         ]

@@ -22,7 +22,7 @@ DISTURBANCES = {
     "change of rules": ("province.set_allowance", "province.set_award", "province.set_rule"),
 }
 """Each with its moves."""
-STAGES = (*(one.value for one in NominationStage if one is not NominationStage.NEW), "signed", "numbered")
+STAGES = (*(stage.value for stage in NominationStage if stage is not NominationStage.NEW), "signed", "numbered")
 """A nomination's stages, and the two of its decision between signature and issue."""
 PAIRS = tuple(product(DISTURBANCES, STAGES))
 
@@ -39,16 +39,18 @@ def list_pairs_met(step: Step, receipt: dict[str, Any], view: View, persons: Per
         return set()
     cases = view.list_states("nomination")
     if disturbance == "merger":
-        met = [one for one in cases if f"unit:{one.unit_id}" == receipt["chain"]]
+        met = [case for case in cases if f"unit:{case.unit_id}" == receipt["chain"]]
     elif disturbance == "change of rules":
-        met = [one for one in cases if one.award_id == step.body["award_id"]]
+        met = [case for case in cases if case.award_id == step.body["award_id"]]
     else:
-        entries = [one for one in view.entries if one.chain.startswith("subject:")]
-        ids = {id_ for one in entries for id_ in (one.chain.partition(":")[2], one.facts.get("earlier_record", ""))}
+        entries = [entry for entry in view.entries if entry.chain.startswith("subject:")]
+        ids = {
+            id_ for entry in entries for id_ in (entry.chain.partition(":")[2], entry.facts.get("earlier_record", ""))
+        }
         if disturbance == "move":  # only a unit stands in a bloc, and it cannot move; its people can
-            ids |= {view.records[one].unit_id for one in ids & view.records.keys()}
-        met = [one for one in cases if persons.find_person(one.honoured_id) & ids]
-    return {(disturbance, find_stage(one, view)) for one in met}
+            ids |= {view.records[record_id].unit_id for record_id in ids & view.records.keys()}
+        met = [case for case in cases if persons.find_person(case.honoured_id) & ids]
+    return {(disturbance, find_stage(case, view)) for case in met}
 
 
 def list_pair_complaints(met: Collection[Pair]) -> list[str]:

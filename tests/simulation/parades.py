@@ -24,8 +24,9 @@ from tests.simulation.world import MEMBERS, UNITS
 
 HOME = UNITS[2]
 SUCCESSOR = UNITS[0]
-PERSON, TWIN = f"{HOME}-0", f"{HOME}-twin"
-"""Two records of one person, which nobody has joined yet."""
+# Two records of one person, which nobody has joined yet.
+PERSON = f"{HOME}-0"
+TWIN = f"{HOME}-twin"
 _DETAILS = {PERSON: {"birth": BIRTHS[0], "address": WORKPLACES[1]}, TWIN: {"address": WORKPLACES[2]}}
 
 _DRAFTED = ("pass_appraisal", "draft")
@@ -113,7 +114,7 @@ async def in_bloc_and_council(d: Director) -> None:
         await d.do("round.adopt_scores", year)
     claims = ((counted, FLAG), (counted, MERIT), (counted, OWN_BLOC_AWARD), (voting, FLAG), (scoring, FLAG))
     wins, loses, complains, *others = [
-        await d.propose(HOME, one, "merit", round_id=id_of(year)) for year, one in claims
+        await d.propose(HOME, award_id, "merit", round_id=id_of(year)) for year, award_id in claims
     ]
     await d.do("round.open_ballot", voting)
     await _count_on_paper(d, counted, {wins: True, loses: False, complains: False}, len(UNITS))
@@ -130,7 +131,8 @@ async def in_bloc_and_council(d: Director) -> None:
 async def _count_on_paper(d: Director, body: str, is_elected: dict[str, bool], voters: int) -> None:
     noun = body.partition(":")[0]
     votes = [
-        {"nomination_id": id_of(one), "yes": voters * yes, "no": voters * (not yes)} for one, yes in is_elected.items()
+        {"nomination_id": id_of(chain), "yes": voters * yes, "no": voters * (not yes)}
+        for chain, yes in is_elected.items()
     ]
     await d.do(f"{noun}.enter_paper_count", body, by="so-noi-vu", votes=votes)
     await d.do(f"{noun}.confirm_paper_count", body, by="so-noi-vu-2")
@@ -140,18 +142,18 @@ async def _disturb(d: Director, cases: Sequence[str], duplicates: Sequence[tuple
     """Do each disturbance, and return the chain of the person's newest record. The records end up joined."""
 
     async def join() -> list[str]:
-        return [await d.do("record.join", f"subject:{one}", earlier_id=other) for one, other in duplicates]
+        return [await d.do("record.join", f"subject:{record_id}", earlier_id=other) for record_id, other in duplicates]
 
     async def import_lists() -> None:
         pasted = d.write_list([record_id for record_id, _ in duplicates], 2020, rating="excellent")
         await d.do("history_import.undo_history_import", await d.do("history_import.import_history", pasted=pasted))
-        own = [d.states[one] for one in cases]
+        own = [d.states[chain] for chain in cases]
         await d.attempt("fact.declare", f"subject:{PERSON}", kind="honour", content={"award_id": MERIT, "year": 2021})
         for about in (own[::2], own[1::2]):
             await d.attempt("history_import.import_history", cases[0], about=about)
 
     async def change_rules() -> None:
-        for award_id in sorted({d.states[one].award_id for one in cases}):
+        for award_id in sorted({d.states[chain].award_id for chain in cases}):
             await d.do("province.set_allowance", award_id=award_id, number=d.rng.choice((2, 20)), if_exceeded="refuse")
 
     async def merge() -> None:

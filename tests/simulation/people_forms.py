@@ -42,7 +42,7 @@ def list_papers(award: str, kind: str) -> tuple[str, ...]:
 
 
 def list_people(form: "Form") -> list[Any]:
-    return [one for one in form.view.records.values() if one.kind == "individual" and one.unit_id in UNITS]
+    return [record for record in form.view.records.values() if record.kind == "individual" and record.unit_id in UNITS]
 
 
 def list_awards(form: "Form") -> list[str]:
@@ -53,7 +53,7 @@ def list_awards(form: "Form") -> list[str]:
 def name_nominee(form: "Form", unit_id: str) -> dict[str, Any]:
     """Name a person of the unit: by a record's id, or by what a record anywhere says, or by new details."""
     people = list_people(form)
-    if (own := [one for one in people if one.unit_id == unit_id]) and form.chance(0.35):
+    if (own := [record for record in people if record.unit_id == unit_id]) and form.chance(0.35):
         record = form.pick(own)
         return {"subject_id": record.id, "subject_name": record.name}
     asks = {"subject_id": LEFT_OUT, "ask_about_namesakes": form.pick((LEFT_OUT, True))}
@@ -67,7 +67,7 @@ def name_nominee(form: "Form", unit_id: str) -> dict[str, Any]:
 def find_claim_to_repeat(form: "Form", body: dict[str, Any]) -> Any | None:
     """Find, by chance, a case of somebody with the nominee's name."""
     cases = form.view.list_states("nomination") if form.chance(0.35) else ()
-    alike = [one for one in cases if one.subject_name == body["subject_name"] and one.kind != "movement"]
+    alike = [case for case in cases if case.subject_name == body["subject_name"] and case.kind != "movement"]
     return form.pick(alike) if alike else None
 
 
@@ -89,13 +89,15 @@ def list_earlier_awards(form: "Form") -> dict[str, Any]:
     """Paste rows about the nominees of the target nomination and of a few others, and about other people."""
     if "pasted" in form.given:
         return paste_rows(form, [])
-    cases = [one for one in form.view.list_states("nomination") if one.honoured_id in form.view.records]
+    cases = [
+        nomination for nomination in form.view.list_states("nomination") if nomination.honoured_id in form.view.records
+    ]
     cases = form.rng.sample(cases, min(len(cases), 3))
     if form.case and form.case.state.honoured_id in form.view.records:
         cases[0] = form.case.state
     cases = form.given.get("about", cases)
     case = next(iter(cases), None)
-    rows = [_write_row_about(form, one) for one in cases]
+    rows = [_write_row_about(form, nomination) for nomination in cases]
     rows += (_write_any_row(form, case) for _ in range(form.rng.randint(1, 3)))
     closed = dict.fromkeys(("complete_from", "complete_to"), form.pick((LEFT_OUT, LEFT_OUT, form.now.year - 2)))
     return paste_rows(form, rows) | closed
@@ -105,7 +107,7 @@ def _write_row_about(form: "Form", case: Any) -> str:
     """Copy the case's own award, as an office's list would have it, or give its nominee that award of another year."""
     record = form.view.records[case.honoured_id]
     if case.decision_number and case.decided_at and form.chance(0.7):
-        award = next((one for one in form.view.read_facts() if one.content.get("nomination_id") == case.id), None)
+        award = next((fact for fact in form.view.read_facts() if fact.content.get("nomination_id") == case.id), None)
         day = date.fromisoformat(award.content["decided_on"]) if award else None
         year = form.pick((case.year, day.year if day else case.year))
         return write_row(form, record, year, case.award_id, number=case.decision_number, day=day)
@@ -136,12 +138,12 @@ def _write_any_row(form: "Form", case: Any) -> str:
     """Write a row that mostly competes with the case for a place, or repeats what was declared."""
     records = form.view.records
     declared = [
-        one for one in form.view.read_facts() if one.standing == "declared" and one.kind in {"honour", "rating"}
+        fact for fact in form.view.read_facts() if fact.standing == "declared" and fact.kind in {"honour", "rating"}
     ]
     if declared and form.chance(0.7):
         fact = form.pick(declared)
-        said = fact.content.get("award_id", ""), fact.content.get("level", "")
-        return write_row(form, records[fact.subject_id], fact.year, *said)
+        award_and_rating = fact.content.get("award_id", ""), fact.content.get("level", "")
+        return write_row(form, records[fact.subject_id], fact.year, *award_and_rating)
     people = list_people(form)
     unit_id = case.unit_id if case and case.unit_id in UNITS else form.pick(UNITS)
     record = form.pick(people) if people and form.chance(0.45) else _Stranger(form, unit_id)
@@ -197,8 +199,8 @@ def declare(form: "Form") -> dict[str, Any]:
 
 def pick_duplicate(form: "Form") -> str:
     """Pick another record, mostly a namesake's."""
-    others = [one for one in form.view.records.values() if one.id not in {form.case.id, one.unit_id}]
-    namesakes = [one for one in others if one.name == form.state.name]
+    others = [record for record in form.view.records.values() if record.id not in {form.case.id, record.unit_id}]
+    namesakes = [record for record in others if record.name == form.state.name]
     return form.pick(namesakes if namesakes and form.chance(0.9) else others).id
 
 

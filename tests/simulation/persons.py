@@ -71,35 +71,35 @@ class Persons:
         self._stored_ids: set[str] = set()
 
     def find_person(self, record_id: str) -> frozenset[str]:
-        found = {record_id}
-        while linked := {id_ for link in self.earlier_ids.items() if found & {*link} for id_ in link} - found:
-            found |= linked
-        return frozenset(found)
+        record_ids = {record_id}
+        while linked := {id_ for link in self.earlier_ids.items() if record_ids & {*link} for id_ in link} - record_ids:
+            record_ids |= linked
+        return frozenset(record_ids)
 
     def list_unit_ids(self, record_id: str) -> set[str]:
         """List the units that have a record of this person, and their successors."""
-        unit_ids = {self._view.records[one].unit_id for one in self.find_person(record_id)}
-        return unit_ids | {self._offices.successor_ids.get(one, one) for one in unit_ids}
+        unit_ids = {self._view.records[linked_id].unit_id for linked_id in self.find_person(record_id)}
+        return unit_ids | {self._offices.successor_ids.get(unit_id, unit_id) for unit_id in unit_ids}
 
     def list_cases(self, person: frozenset[str], *stages: str) -> list[Any]:
-        return [one for one in self._view.list_states("nomination", *stages) if one.honoured_id in person]
+        return [case for case in self._view.list_states("nomination", *stages) if case.honoured_id in person]
 
     def list_possible_facts(self) -> list[Fact]:
-        return [one for one in self._facts.values() if one.is_confirmed]
+        return [fact for fact in self._facts.values() if fact.is_confirmed]
 
     def list_facts(self, person: frozenset[str], kind: str) -> list[Fact]:
         """List the facts that certainly count for this person."""
-        facts = (one for one in self.list_possible_facts() if one.kind == kind and not one.is_in_doubt)
-        return [one for one in facts if one.record_ids and one.record_ids <= person]
+        facts = (fact for fact in self.list_possible_facts() if fact.kind == kind and not fact.is_in_doubt)
+        return [fact for fact in facts if fact.record_ids and fact.record_ids <= person]
 
     def list_earlier_awards(self, person: frozenset[str], *open_cases) -> list[Fact]:
         """List the person's awards from outside the service that are no copy of a grant, or of these cases' awards."""
         granted = list(map(Fact.from_case, (*open_cases, *self.list_cases(person, *GRANTED_STAGES))))
-        return [one for one in self.list_facts(person, "honour") if not any(map(one.may_be, granted))]
+        return [fact for fact in self.list_facts(person, "honour") if not any(map(fact.may_be, granted))]
 
     def is_disciplined(self, case) -> bool:
         """Return whether a measure is in force in the case's year. Those of the simulation never end."""
-        return any(one.year <= case.year for one in self.list_facts(self.find_person(case.honoured_id), "discipline"))
+        return any(fact.year <= case.year for fact in self.list_facts(self.find_person(case.honoured_id), "discipline"))
 
     def enter(self, step: Step, receipt: dict[str, Any]) -> None:
         """Note an act that was accepted."""
@@ -112,7 +112,7 @@ class Persons:
             case "history_import.import_history":
                 self._enter_import(case_id, step.body["pasted"])
             case "history_import.undo_history_import":
-                self._facts = {key: one for key, one in self._facts.items() if one.import_id != case_id}
+                self._facts = {key: fact for key, fact in self._facts.items() if fact.import_id != case_id}
                 self._forget_deleted_records()  # those that only this import needed
             case "fact.declare":
                 self._enter_declaration()
@@ -122,11 +122,11 @@ class Persons:
                 self._enter_strike(step.path.split("/")[-2])
             case "nomination.destroy_dossier":
                 self._forget_deleted_records()
-                self._facts = {key: one for key, one in self._facts.items() if one.record_ids}
+                self._facts = {key: fact for key, fact in self._facts.items() if fact.record_ids}
 
     def _list_new_rows(self, rows: list[Any]) -> list[Any]:
-        new = [one for one in rows if one.id not in self._stored_ids]
-        self._stored_ids |= {one.id for one in new}
+        new = [row for row in rows if row.id not in self._stored_ids]
+        self._stored_ids |= {row.id for row in new}
         return new
 
     def _enter_declaration(self) -> None:
@@ -137,32 +137,32 @@ class Persons:
                 fact.is_confirmed = False
 
     def _enter_strike(self, fact_id: str) -> None:
-        row = next(one for one in self._view.read_facts() if one.id == fact_id)
+        row = next(row for row in self._view.read_facts() if row.id == fact_id)
         self._facts.pop(fact_id, None)
-        for one in self._facts.values():
-            if one.may_be(Fact.from_row(row)) and one.record_ids & self.find_person(row.subject_id):
-                one.is_in_doubt = True
+        for fact in self._facts.values():
+            if fact.may_be(Fact.from_row(row)) and fact.record_ids & self.find_person(row.subject_id):
+                fact.is_in_doubt = True
 
     def _enter_import(self, import_id: str, pasted: str) -> None:
         """Note each row with the records that it can mean. Only where it was stored is read from the service."""
         stored = self._view.read_facts()
         # A row that an undo handed over is unseen too, and may have been struck since.
-        added = [one for one in self._list_new_rows(stored) if one.source == f"history_import:{import_id}"]
+        added = [row for row in self._list_new_rows(stored) if row.source == f"history_import:{import_id}"]
         for position, (fact, namesake_ids) in enumerate(self._read_rows(pasted)):
-            persons = {id_ for one in namesake_ids for id_ in self.find_person(one)}
-            copies = [one for one in stored if one.subject_id in persons and fact.may_be(Fact.from_row(one))]
-            holders = {one.subject_id for one in copies if one in added and fact.must_be(Fact.from_row(one))}
+            persons = {id_ for namesake_id in namesake_ids for id_ in self.find_person(namesake_id)}
+            copies = [row for row in stored if row.subject_id in persons and fact.may_be(Fact.from_row(row))]
+            holders = {row.subject_id for row in copies if row in added and fact.must_be(Fact.from_row(row))}
             fact.record_ids = holders or persons
             fact.import_id = import_id
             if not holders:
                 fact.is_of_other_body = False  # the copy that stands for it may not say so
-                if copies and not any(Fact.from_row(one).number for one in copies):
+                if copies and not any(Fact.from_row(row).number for row in copies):
                     fact.number = ""  # a list adds no number to an award that is on record without one
-                fact.is_in_doubt = any(one.standing not in {"declared", "confirmed"} for one in copies)
+                fact.is_in_doubt = any(row.standing not in {"declared", "confirmed"} for row in copies)
             self._facts[f"{import_id}/{position}"] = fact
 
     def _read_rows(self, pasted: str) -> Iterator[tuple[Fact, set[str]]]:
-        units = {self._view.get_unit_name(one): one for one in UNITS}
+        units = {self._view.get_unit_name(unit_id): unit_id for unit_id in UNITS}
         for line in pasted.splitlines()[1:]:
             name, _, workplace, year, award, rating, number, day, body = line.split("\t")
             unit_name = workplace.rpartition(", ")[2]
@@ -177,7 +177,7 @@ class Persons:
             fact.is_of_other_body = body not in {"", unit_name}
             yield (
                 fact,
-                {one.id for one in self.list_namesakes(name, units[unit_name], self._view.records.values())},
+                {record.id for record in self.list_namesakes(name, units[unit_name], self._view.records.values())},
             )
 
     def list_namesakes(self, name: str, unit_id: str, records: Iterable[Any]) -> list[Any]:
@@ -185,10 +185,12 @@ class Persons:
         while successor_id := self._offices.successor_ids.get(unit_id):
             unit_id = successor_id
         unit_ids = self._offices.add_merged_units({unit_id})
-        return [one for one in records if one.name == name and one.unit_id in unit_ids]
+        return [record for record in records if record.name == name and record.unit_id in unit_ids]
 
     def _forget_deleted_records(self) -> None:
-        kept = self._view.records.keys()
-        self.earlier_ids = {later: earlier for later, earlier in self.earlier_ids.items() if {later, earlier} <= kept}
+        remaining_ids = self._view.records.keys()
+        self.earlier_ids = {
+            later: earlier for later, earlier in self.earlier_ids.items() if {later, earlier} <= remaining_ids
+        }
         for fact in self._facts.values():
-            fact.record_ids = fact.record_ids & kept
+            fact.record_ids = fact.record_ids & remaining_ids

@@ -174,7 +174,7 @@ class Player:
         """Pick one; mostly one about a case that was just acted on, if ``chain_of`` is given."""
         options = list(options)
         if chain_of and self._rng.random() < 0.5:
-            options = [one for one in options if self._is_recent(chain_of(one))] or options
+            options = [option for option in options if self._is_recent(chain_of(option))] or options
         if not options:
             raise NothingFits
         return self._rng.choice(options)
@@ -194,14 +194,14 @@ class Player:
             if sitting.stage == "voting" and sitting.state.item_votes
             if sitting.state.item_votes[-1].is_closed
         }
-        turn = self._pick(one for one in turns if one not in self._attendance_changed)
+        turn = self._pick(turn for turn in turns if turn not in self._attendance_changed)
         step = self._start(MOVES["sitting.correct_presence"], turns[turn])
         self._attendance_changed.add(turn)
         return step
 
     def _press_on(self) -> Step:
         """Take a case one act nearer to its award."""
-        case = self._pick(one for one in self._view.list_cases("nomination") if one.stage in NEXT_ACTS)
+        case = self._pick(case for case in self._view.list_cases("nomination") if case.stage in NEXT_ACTS)
         act = NEXT_ACTS[find_stage(case.state, self._view)]
         if case.stage == "in_signing":
             draft = self._view.states[f"decision:{case.state.decision_id}"]
@@ -220,7 +220,7 @@ class Player:
         move = MOVES[self._pick(DISTURBANCES[name])]
         if move.noun == "record":
             records = self._view.list_cases("record")
-            return self._start(move, self._pick(one for one in records if one.id == case.state.honoured_id))
+            return self._start(move, self._pick(record for record in records if record.id == case.state.honoured_id))
         if name == "change of rules":
             return self._fill(MOVES["province.set_allowance"], None, "quan-tri", award_id=case.state.award_id)
         return self._start(move, case if move.opens else None)
@@ -267,12 +267,12 @@ class Player:
 
     def _do_task(self, *acts: str) -> Step:
         tasks = (task for task in self._view.tasks if not acts or task.act in acts)
-        task = self._pick(tasks, lambda one: one.subject)
+        task = self._pick(tasks, lambda task: task.subject)
         if task.act == "give_opinion" and self._is_early_for_opinions(task.subject):
             raise NothingFits
         move = self._pick(find_moves_for(task.subject, task.act))
         case_type = task.subject.partition(":")[0].replace("subject", "fact")
-        case = self._pick(one for one in self._view.list_cases(case_type) if one.chain == task.subject)
+        case = self._pick(case for case in self._view.list_cases(case_type) if case.chain == task.subject)
         if move.name == "round.open_ballot" and case_type == "nomination":
             round_ = self._view.states[f"round:{case.state.round_id}"]
             case = Case(round_.chain, round_.stage, round_)
@@ -318,10 +318,10 @@ class Player:
             raise NothingFits
         if case is None and (not move.opens or move.noun == "fact"):
             cases = self._view.list_cases(move.noun)
-            cases = [one for one in cases if not one.stage or one.stage in row.at]
+            cases = [candidate for candidate in cases if not candidate.stage or candidate.stage in row.at]
             if move.name in UNDOS:
-                cases = [one for one in cases if getattr(one.state, "last_act", None)]
-            case = self._pick(cases, lambda one: one.chain)
+                cases = [candidate for candidate in cases if getattr(candidate.state, "last_act", None)]
+            case = self._pick(cases, lambda candidate: candidate.chain)
         if self._rng.random() < 0.04:
             return self._fill(move, case, self._pick(self._view.actors))
         holders = list_holders(self._view, self._now, move, row.roles, case)
@@ -332,7 +332,7 @@ class Player:
         return self._fill(move, case, self._pick(holders[:1] * len(holders) + holders))
 
     def _count_open(self) -> int:
-        return sum(not one.is_closed and not one.round_id for one in self._nominations)
+        return sum(not case.is_closed and not case.round_id for case in self._nominations)
 
     @property
     def _nominations(self) -> list:
@@ -403,7 +403,7 @@ class Player:
 
     def _pick_id(self, name: str) -> str:
         case_type = name.removesuffix("_id").replace("subject", "fact")
-        return self._pick(self._view.list_cases(case_type), lambda one: one.chain).id
+        return self._pick(self._view.list_cases(case_type), lambda case: case.chain).id
 
     def _wait(self) -> Step:
         days = self._rng.choices((1, 3, 12, 45), (5, 3, 2, 1))[0]

@@ -15,8 +15,10 @@ HARMS = {Harm.TERMINATE: 6, Harm.REWIND: 2.5, Harm.LOSE: 1.5}
 STEPS_BEFORE_REPAIR = (2, 10)
 STEPS_TO_FIND_SIGNALS = 15
 """Damage that has met no act with signals after so many steps strikes at rest."""
-STALLING_SHARE, RESENT_SHARE = 0.12, 0.12
-"""The shares of acts in which the worker stalls, and which are sent again while under way. Neither needs a repair."""
+STALLING_SHARE = 0.12
+"""The share of acts in which the worker stalls. That needs no repair."""
+RESENT_SHARE = 0.12
+"""The share of acts that are sent again while under way. That needs no repair."""
 SIGNALLING_MOVES = {
     "nomination.withdraw",
     "nomination.open_hold",
@@ -84,14 +86,14 @@ class Saboteur:
 
     def _sends_signals(self, step: Step) -> bool:
         is_last_vote = (
-            step.move == "ballot.cast" and sum(one.subject == step.chain for one in self._run.view.tasks) == 1
+            step.move == "ballot.cast" and sum(task.subject == step.chain for task in self._run.view.tasks) == 1
         )
         return is_last_vote or step.move in SIGNALLING_MOVES
 
     def _pick_open_case(self) -> str:
         """Pick mostly a list, or a nomination that is on one or waits for one."""
-        cases = [one for _, one in sorted(self._run.view.states.items()) if not one.is_closed]
-        weights = [1 if one.stage in {"in_appraisal", "returned", "awaiting_unit_decision"} else 5 for one in cases]
+        cases = [case for _, case in sorted(self._run.view.states.items()) if not case.is_closed]
+        weights = [1 if case.stage in {"in_appraisal", "returned", "awaiting_unit_decision"} else 5 for case in cases]
         return self._rng.choices(cases, weights)[0].chain if cases else ""
 
     def _choose_damage(self, chain: str, signals_sent: int = 0) -> Damage:

@@ -32,14 +32,14 @@ async def minimise(items: Sequence[T], fails: Callable[[list[T]], Awaitable[bool
 def _find_related(report: Report, finding: Finding, steps: list[Step]) -> list[Step]:
     """Keep the last step, all damage, and the steps that changed the finding's cases or what these rest on."""
     known = {chain for chains in report.touched.values() for chain in chains}
-    related_chains = {one for one in known if one.partition(":")[2] in finding.detail} | {steps[-1].chain}
-    kept = []
+    related_chains = {chain for chain in known if chain.partition(":")[2] in finding.detail} | {steps[-1].chain}
+    related_steps = []
     for step in reversed(steps):
         touched = report.touched.get(step.number, set())
         if step is steps[-1] or touched & related_chains or step.damage or step.move in {BACK_UP, REPAIR}:
-            kept.insert(0, step)
-            related_chains |= touched | {one for one in known if one.partition(":")[2] in str(step)}
-    return kept
+            related_steps.insert(0, step)
+            related_chains |= touched | {chain for chain in known if chain.partition(":")[2] in str(step)}
+    return related_steps
 
 
 async def shrink(report: Report, kind: str, seconds: float, postgres_server: str = "") -> list[Step]:

@@ -117,7 +117,7 @@ def test_the_gate_names_a_disturbance_that_never_met_a_stage():
 @pytest.mark.parametrize("first_seed", range(8))
 def test_any_eight_seeds_in_a_row_play_every_parade_to_its_end(first_seed):
     games = (Game.of_seed(seed, 500) for seed in range(first_seed, first_seed + 8))
-    assert {one.opening for one in games if one.opening_steps == 500} >= set(PARADES)
+    assert {game.opening for game in games if game.opening_steps == 500} >= set(PARADES)
 
 
 def test_every_row_that_people_take_has_a_move_or_is_listed_as_out_of_reach():

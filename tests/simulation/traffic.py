@@ -73,10 +73,14 @@ class Traffic(client.Interceptor, worker.Interceptor):
 
     async def _forget_closed_senders(self, temporal: client.Client) -> None:
         """Stop waiting for a terminated run. A query replays it up to its last signal, which gets no answer."""
-        for sender in {one.run_id: one for one in self._under_way.copy().values()}.values():
+        for sender in {sender.run_id: sender for sender in self._under_way.copy().values()}.values():
             run = await temporal.get_workflow_handle(sender.workflow_id, run_id=sender.run_id).describe()
             if run.status is not client.WorkflowExecutionStatus.RUNNING:
-                for token in [token for token, one in self._under_way.copy().items() if one.run_id == sender.run_id]:
+                for token in [
+                    token
+                    for token, other_sender in self._under_way.copy().items()
+                    if other_sender.run_id == sender.run_id
+                ]:
                     self._under_way.pop(token, None)
 
     async def follow(self, receiver: str, sending: Awaitable):

@@ -53,16 +53,16 @@ class View:
             self.entries = self._read_new(session, EntryRow)
             self.notices = self._read_new(session, NoticeRow)
             tasks = session.scalars(select(TaskRow)).all()
-            self.records = {one.id: one for one in session.scalars(select(SubjectRow).order_by(SubjectRow.id))}
-        self.own_award_ids |= {one.facts["award"] for one in self.entries if one.tag == "administrator:award:set"}
+            self.records = {record.id: record for record in session.scalars(select(SubjectRow).order_by(SubjectRow.id))}
+        self.own_award_ids |= {entry.facts["award"] for entry in self.entries if entry.tag == "administrator:award:set"}
         self.tasks = sorted(tasks, key=lambda t: (t.subject, t.act, t.scope_id, t.account_id))
         for chain in filter(is_workflow_case_chain, self.touched):
             self.states[chain] = self.database.case_queries.get_case(chain)
-        others = (one for one in self.touched if not is_workflow_case_chain(one))
-        if not self.actors or not all(one.startswith(_CHAINS_WITHOUT_ROLES) for one in others):
+        others = (chain for chain in self.touched if not is_workflow_case_chain(chain))
+        if not self.actors or not all(chain.startswith(_CHAINS_WITHOUT_ROLES) for chain in others):
             accounts = self.database.accounts
-            everyone = sorted(accounts.list_accounts(), key=lambda one: one.id)
-            self.actors = {one.id: accounts.get_actor(one.id) for one in everyone if one.active}
+            everyone = sorted(accounts.list_accounts(), key=lambda account: account.id)
+            self.actors = {account.id: accounts.get_actor(account.id) for account in everyone if account.active}
 
     def has_role(self, account_id: str, role: Role, at: datetime) -> bool:
         """Return whether the account has the role anywhere. A closed account has none."""
@@ -88,7 +88,9 @@ class View:
         return sorted({entry.chain for entry in self.entries})
 
     def find_entry(self, receipt: dict[str, Any]) -> EntryRow:
-        return next(one for one in self.entries if (one.chain, one.sequence) == (receipt["chain"], receipt["sequence"]))
+        return next(
+            entry for entry in self.entries if (entry.chain, entry.sequence) == (receipt["chain"], receipt["sequence"])
+        )
 
     def read_facts(self) -> list[FactRow]:
         """Read the facts as they are stored, with copies and struck ones."""
@@ -99,27 +101,33 @@ class View:
         return self.database.case_queries.get_unit(unit_id).name
 
     def list_states(self, case_type: str, *stages: str) -> list[Any]:
-        found = (self.states[one] for one in sorted(self.states) if one.startswith(f"{case_type}:"))
-        return [state for state in found if not stages or state.stage in stages]
+        states = (self.states[chain] for chain in sorted(self.states) if chain.startswith(f"{case_type}:"))
+        return [state for state in states if not stages or state.stage in stages]
 
     def list_subjects(self) -> list[Any]:
         subjects_of = self.database.subject_records.subjects_of
-        return sorted((one for unit in UNITS for one in subjects_of(unit)), key=lambda one: one.id)
+        return sorted((subject for unit in UNITS for subject in subjects_of(unit)), key=lambda subject: subject.id)
 
     def list_cases(self, case_type: str) -> list[Case]:
         """List what the acts of a procedure can be done to. An empty stage matches every row."""
         if case_type == "certificate":  # Their ids differ in every process, and a seed must play the same game again.
-            bound = sorted(self.database.certificates.all_bound(PROVINCE), key=lambda one: (one.bound_at, one.holder))
-            return [Case(f"certificate:{one.certificate.fingerprint}", "", one) for one in bound]
+            bound = sorted(
+                self.database.certificates.all_bound(PROVINCE), key=lambda binding: (binding.bound_at, binding.holder)
+            )
+            return [Case(f"certificate:{binding.certificate.fingerprint}", "", binding) for binding in bound]
         return sorted(self._find_cases(case_type), key=lambda case: case.chain)
 
     def _find_cases(self, case_type: str) -> list[Case]:
         database = self.database
         stored = {
             "movement": database.movements.list_movements,
-            "history_import": lambda: [one.case for one in database.history_imports.list_imports(PROVINCE)],
+            "history_import": lambda: [
+                history_import.case for history_import in database.history_imports.list_imports(PROVINCE)
+            ],
             "exemplar": database.exemplars.list_exemplars,
-            "account": lambda: [one for one in database.people.list_province_staff(PROVINCE) if one.id != OUTSIDER],
+            "account": lambda: [
+                account for account in database.people.list_province_staff(PROVINCE) if account.id != OUTSIDER
+            ],
             "subscription": lambda: database.subscriptions.list_for_provinces([PROVINCE]),
         }
         stageless = {
@@ -127,15 +135,19 @@ class View:
             "bloc": lambda: [BLOC],
             "unit": lambda: set(database.case_queries.list_administered_units(PROVINCE)) - {OUTSIDER},
             "ballot": lambda: {t.subject[7:] for t in self.tasks if t.subject[:7] == "ballot:"},
-            "assignment": lambda: [one.id for one in database.accounts.list_signing_assignments(PROVINCE)],
+            "assignment": lambda: [
+                assignment.id for assignment in database.accounts.list_signing_assignments(PROVINCE)
+            ],
         }
         if case_type in stageless:
-            return [Case(f"{case_type}:{one}", "") for one in stageless[case_type]()]
+            return [Case(f"{case_type}:{case_id}", "") for case_id in stageless[case_type]()]
         if case_type in {"fact", "fact_year", "record"}:
-            return [Case(f"subject:{one.id}", "", one) for one in self.list_subjects()]
+            return [Case(f"subject:{subject.id}", "", subject) for subject in self.list_subjects()]
         if case_type == "casework":
             cases = self.list_states("nomination")
-            taken = database.casework.find_officers([one.id for one in cases], datetime.now(UTC))
-            return [Case(f"casework:{one.id}", "assigned" if one.id in taken else "unassigned", one) for one in cases]
+            taken = database.casework.find_officers([case.id for case in cases], datetime.now(UTC))
+            return [
+                Case(f"casework:{case.id}", "assigned" if case.id in taken else "unassigned", case) for case in cases
+            ]
         states = stored[case_type]() if case_type in stored else self.list_states(case_type)
-        return [Case(one.chain, one.stage, one) for one in states]
+        return [Case(state.chain, state.stage, state) for state in states]

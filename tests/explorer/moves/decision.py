@@ -23,11 +23,13 @@ BLANK = replace(cases.build_decision(), award_id=cases.MERIT)
 
 def list_drafts(world):
     """Yield the moves that draft a decision, unless one is open."""
-    if not all(one.is_closed for one in world.list_cases("decision")):
+    if not all(case.is_closed for case in world.list_cases("decision")):
         return
     main = world.main
     nominations = world.list_cases("nomination")
-    waiting = tuple(one for one in nominations if one.stage is NominationStage.AWAITING_DECISION and not one.is_held)
+    waiting = tuple(
+        case for case in nominations if case.stage is NominationStage.AWAITING_DECISION and not case.is_held
+    )
     if main in waiting:
         kind = choose_grant_or_forward(waiting)
         recipients = build_recipients(waiting)
@@ -110,5 +112,5 @@ def _list_moves_after_issue(world, case):
         request = requests.CorrectEntry(CLERK, 2, case.dated_on, assignment=ASSIGNMENT, reason=reason)
         yield by_user(case, request, "number")
         # A corrected day can bring another base wage. The scenarios have no wages, so the prize is changed here.
-        recipients = tuple(replace(one, prize_vnd=1_000) for one in case.recipients)
+        recipients = tuple(replace(recipient, prize_vnd=1_000) for recipient in case.recipients)
         yield by_user(replace(case, recipients=recipients), request, "prize")

@@ -41,7 +41,7 @@ def list_convenings(world):
 
 def _list_waiting_nominations(world):
     nominations = world.list_cases("nomination")
-    return tuple(one for one in nominations if one.stage is NominationStage.AWAITING_COUNCIL and not one.is_held)
+    return tuple(case for case in nominations if case.stage is NominationStage.AWAITING_COUNCIL and not case.is_held)
 
 
 def list_moves(world, case):
@@ -65,7 +65,10 @@ def _list_agenda_moves(world, case):
             yield by_user(case, requests.SetAsideItem(STANDING_OFFICER, world.main.id, way, world.reason), way)
     if waiting := _list_waiting_nominations(world):
         yield by_user(
-            case, requests.AddItems(STANDING_OFFICER, tuple(one.id for one in waiting), waiting, world.rulebook)
+            case,
+            requests.AddItems(
+                STANDING_OFFICER, tuple(nomination.id for nomination in waiting), waiting, world.rulebook
+            ),
         )
 
 
@@ -118,7 +121,7 @@ def _list_paper_count_moves(world, case):
         yield by_user(case, requests.ConfirmPaperCount(STANDING_OFFICER, pending.ballot_id))
         yield by_user(case, requests.RefusePaperCount(STANDING_OFFICER, pending.ballot_id, world.reason))
         return
-    tied = [one for one in ties.list_open_ties(case.tally) if one.nomination_id not in case.withdrawn_ids]
+    tied = [line for line in ties.list_open_ties(case.tally) if line.nomination_id not in case.withdrawn_ids]
     for figures, name in votes.list_paper_votes(tied or case.agenda, len(EVERYBODY)):
         request = requests.EnterPaperCount(
             actor=SECRETARY,

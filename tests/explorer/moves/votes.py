@@ -8,7 +8,7 @@ from suyton.domain.ballot.paper_count import PaperVotes
 
 def list_choices(candidates):
     """Yield every subset of the candidates' ids, with its name in a path, such as `for a and b`."""
-    ids = [one.nomination_id for one in candidates]
+    ids = [candidate.nomination_id for candidate in candidates]
     for size in range(len(ids) + 1):
         for chosen in combinations(ids, size):
             yield chosen, f"for {' and '.join(chosen) or 'nobody'}"
@@ -17,7 +17,10 @@ def list_choices(candidates):
 def tally_votes(count, chosen):
     """Tally a box in which everybody on the roll supports the chosen candidates, with any written opinions."""
     ballot = count.ballot
-    paper = {one.nomination_id: Choice.YES if one.nomination_id in chosen else Choice.NO for one in ballot.slate}
+    paper = {
+        candidate.nomination_id: Choice.YES if candidate.nomination_id in chosen else Choice.NO
+        for candidate in ballot.slate
+    }
     return tally_ballot(ballot, [*[paper] * len(ballot.roll), *count.opinions], count.ranking)
 
 
@@ -31,8 +34,8 @@ def list_tallies(count):
 
 def list_paper_votes(candidates, voters):
     """Yield the figures of minutes in which all candidates win, and of minutes in which all lose."""
-    yield tuple(PaperVotes(one.nomination_id, yes=voters) for one in candidates), "for all"
-    yield tuple(PaperVotes(one.nomination_id, yes=0, no=voters) for one in candidates), "for nobody"
+    yield tuple(PaperVotes(candidate.nomination_id, yes=voters) for candidate in candidates), "for all"
+    yield tuple(PaperVotes(candidate.nomination_id, yes=0, no=voters) for candidate in candidates), "for nobody"
 
 
 def list_ranked_paper_votes(candidates, voters):

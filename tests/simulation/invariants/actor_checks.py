@@ -34,15 +34,19 @@ class ActorChecks:
 
     def _check_reach(self, turn: Turn) -> Findings:
         for login, actor in self._view.actors.items():
-            live = (one for one in actor.appointments if one.role == "unit_officer" and one.is_live(turn.step.at))
-            if beyond := {one.scope_id for one in live} - self._offices.list_units_in_reach(login):
+            live = (
+                appointment
+                for appointment in actor.appointments
+                if appointment.role == "unit_officer" and appointment.is_live(turn.step.at)
+            )
+            if beyond := {appointment.scope_id for appointment in live} - self._offices.list_units_in_reach(login):
                 yield Finding("authority", "an account acts for a unit without a ground", f"{login}: {sorted(beyond)}")
 
     def _check_two_people(self, turn: Turn) -> Findings:
         chain = turn.answer.get("chain", "")
         act = turn.step.move.partition(".")[2]
-        entries = (one for one in self._view.entries if (one.chain, one.account_id) == (chain, turn.step.login))
-        people = {turn.step.login, *(one.facts.get(IN_PLACE_OF_FACT, "") for one in entries)} - {""}
+        entries = (entry for entry in self._view.entries if (entry.chain, entry.account_id) == (chain, turn.step.login))
+        people = {turn.step.login, *(entry.facts.get(IN_PLACE_OF_FACT, "") for entry in entries)} - {""}
         for first in _SECOND_PERSON_AFTER.get(act, ()):
             if people & self._done_by.get((chain, first), set()):
                 yield Finding(Invariant.TWO_ACCOUNTS, f"one person does both {first} and {act}", chain)
@@ -50,11 +54,11 @@ class ActorChecks:
 
     def _check_parent_in_round(self, turn: Turn) -> Findings:
         states = self._view.states
-        for entry in (one for one in self._view.entries if is_done_by_parent(one, self._offices)):
+        for entry in (entry for entry in self._view.entries if is_done_by_parent(entry, self._offices)):
             case = states.get(entry.chain)
             if entry.chain.startswith("nomination:") and {entry.stage_from, entry.stage_to} & _STAGES_IN_ROUND:
                 case = states[f"round:{case.round_id}"]
-            members = {one.unit_id for one in getattr(case, "scores", ())}
+            members = {line.unit_id for line in getattr(case, "scores", ())}
             if entry.scope_id in members and members & self._offices.list_own_units(entry.account_id):
                 kind = "a parent acts for its child in a round in which both take part"
                 yield Finding(Invariant.TWO_ACCOUNTS, kind, f"{turn.step.move} on {entry.chain}")
@@ -64,7 +68,7 @@ class ActorChecks:
             return
         chain = turn.step.chain
         at = turn.step.at
-        tasks = [one for one in self._view.tasks if (one.subject, one.act) == (chain, "confirm_paper_count")]
+        tasks = [task for task in self._view.tasks if (task.subject, task.act) == (chain, "confirm_paper_count")]
         first = self._done_by[chain, "enter_paper_count"]
         others = (actor for login, actor in self._view.actors.items() if login not in first)
         if not any(actor.holds(task.role, task.scope_id, at) for actor in others for task in tasks):

@@ -39,9 +39,9 @@ class InitiativeChecks:
         if not count or "initiative:" in facts.get("open_questions", ""):
             return
         person = self._persons.find_person(case.honoured_id)
-        own = (one for one in self._view.read_facts() if one.subject_id in person and one.standing == "confirmed")
-        ids = frozenset(one.content["id"] for one in own if one.kind == "initiative")
-        others = [one for chain, one in self._needs.items() if self._view.states[chain].stage in _PASSED]
+        own = (fact for fact in self._view.read_facts() if fact.subject_id in person and fact.standing == "confirmed")
+        ids = frozenset(fact.content["id"] for fact in own if fact.kind == "initiative")
+        others = [other_need for chain, other_need in self._needs.items() if self._view.states[chain].stage in _PASSED]
         need = self._needs[case.chain] = Need(
             count, ids.intersection(case.initiatives or ids), case.award_id == FIGHTER
         )
@@ -50,8 +50,8 @@ class InitiativeChecks:
 
 
 def _can_share_out(needs: Sequence[Need], taken: frozenset[str] = frozenset()) -> bool:
-    first = next((one for one in needs if not one.is_title), None)
+    first = next((need for need in needs if not need.is_title), None)
     if first is None:
-        return all(one.among - taken for one in needs)
-    rest = [one for one in needs if one is not first]
+        return all(need.among - taken for need in needs)
+    rest = [need for need in needs if need is not first]
     return any(_can_share_out(rest, taken.union(some)) for some in combinations(first.among - taken, first.count))

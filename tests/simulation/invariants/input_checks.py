@@ -25,7 +25,7 @@ class InputChecks:
     def check_act(self, turn: Turn) -> Findings:
         """Check an accepted act."""
         step = turn.step
-        for entry in (one for one in self._view.entries if one.tag == PROPOSED):
+        for entry in (entry for entry in self._view.entries if entry.tag == PROPOSED):
             yield from self._check_achievement(self._view.states[entry.chain])
         if step.move == "nomination.set_day_of_receipt":
             yield from self._check_day_of_receipt(self._view.states[step.chain], step.body["received_on"])
@@ -35,8 +35,8 @@ class InputChecks:
             yield from self._check_order_of_votes(turn)
         elif step.move == "round.confirm_paper_count":
             count = self._counts[step.chain]
-            self._bloc_vote_days |= {one["nomination_id"]: _read_day(count) for one in count["votes"]}
-        for entry in (one for one in self._view.entries if one.stage_to == "in_bloc"):
+            self._bloc_vote_days |= {line["nomination_id"]: _read_day(count) for line in count["votes"]}
+        for entry in (entry for entry in self._view.entries if entry.stage_to == "in_bloc"):
             self._bloc_vote_days.pop(entry.chain.partition(":")[2], None)
 
     def check_refusal(self, turn: Turn) -> Findings:
@@ -49,10 +49,12 @@ class InputChecks:
     def _check_achievement(self, case) -> Findings:
         if case.kind == "sudden" and not case.achieved_from.year <= case.year <= case.achieved_to.year:
             yield Finding(Invariant.DATES_IN_ORDER, "a deed is counted for another year", case.id)
-        movements = [one.state for one in self._view.list_cases("movement")] if case.kind == "movement" else []
-        meant = [one for one in movements if case.achievement_name.startswith(one.name)]
-        is_same_time = any(one.begins_on.year <= case.year <= one.ends_on.year for one in meant)
-        if is_same_time and case.achievement_id not in {one.id for one in meant}:
+        movements = (
+            [movement.state for movement in self._view.list_cases("movement")] if case.kind == "movement" else []
+        )
+        meant = [movement for movement in movements if case.achievement_name.startswith(movement.name)]
+        is_same_time = any(movement.begins_on.year <= case.year <= movement.ends_on.year for movement in meant)
+        if is_same_time and case.achievement_id not in {movement.id for movement in meant}:
             yield Finding(Invariant.ONE_SOURCE, "a movement is proposed under another name", case.id)
 
     def _check_day_of_receipt(self, case, received_on: str) -> Findings:
@@ -66,14 +68,16 @@ class InputChecks:
 
     def _check_scan(self, turn: Turn) -> Findings:
         step = turn.step
-        asked = next(one for one in turn.state.consultations if one.id == step.path.split("/")[-2])
-        answer = asked.agency_id, step.body["agrees"]
+        consultation = next(
+            candidate for candidate in turn.state.consultations if candidate.id == step.path.split("/")[-2]
+        )
+        answer = consultation.agency_id, step.body["agrees"]
         if self._scans.setdefault((step.chain, step.body["paper"]["sha256"]), answer) != answer:
             yield Finding(Invariant.ONE_VOICE, "one scan serves opposite answers or two bodies", step.chain)
 
     def _check_order_of_votes(self, turn: Turn) -> Findings:
         count = self._counts[turn.step.chain] = turn.step.body
-        days = (self._bloc_vote_days.get(one["nomination_id"], date.min) for one in count["votes"])
+        days = (self._bloc_vote_days.get(line["nomination_id"], date.min) for line in count["votes"])
         if turn.step.chain.startswith("sitting:") and any(_read_day(count) < day for day in days):
             yield Finding(Invariant.DATES_IN_ORDER, "the council votes before the bloc", turn.step.chain)
 

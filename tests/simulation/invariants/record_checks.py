@@ -37,11 +37,11 @@ class RecordChecks:
 
     def _check_new_records(self, before: dict) -> Findings:
         """Check that a name and a date of birth that one record has open no second record."""
-        for new in (one for one in self._view.records.values() if one.id not in before and one.birth):
+        for new in (record for record in self._view.records.values() if record.id not in before and record.birth):
             known = self._persons.list_namesakes(new.name, new.unit_id, before.values())
-            people = (self._persons.find_person(one.id) & before.keys() for one in known)
+            people = (self._persons.find_person(record.id) & before.keys() for record in known)
             with_birth = [person for person in people if new.birth in {before[id_].birth for id_ in person}]
-            if len(with_birth) == 1 and new.birth in {one.birth for one in known}:
+            if len(with_birth) == 1 and new.birth in {record.birth for record in known}:
                 yield Finding(_RULE, "somebody who is on record gets a second record", new.id)
 
     def check_links(self, move: str) -> Findings:
@@ -51,7 +51,7 @@ class RecordChecks:
         for record_id, times in Counter(persons.earlier_ids.values()).items():
             if times > 1:
                 yield Finding(_RULE, "a person's records fork", record_id)
-        stored = {one.id: one.earlier_id for one in view.records.values() if one.earlier_id}
+        stored = {record.id: record.earlier_id for record in view.records.values() if record.earlier_id}
         if stored != persons.earlier_ids:
             yield Finding(_RULE, "records are linked otherwise than was entered", f"{stored} {persons.earlier_ids}")
         for person in sorted(set(map(persons.find_person, persons.earlier_ids)), key=sorted):
@@ -61,7 +61,7 @@ class RecordChecks:
                     self._disagreements.add((what, person))
 
     def _list_disagreements(self, person: frozenset[str]) -> Iterator[str]:
-        if len({self._view.records[one].birth for one in person} - {""}) > 1:
+        if len({self._view.records[record_id].birth for record_id in person} - {""}) > 1:
             yield "dates of birth"
         pairs = combinations(self._persons.list_facts(person, "rating"), 2)
         if any(a.year == b.year and a.what != b.what and not a.record_ids & b.record_ids for a, b in pairs):
@@ -71,10 +71,14 @@ class RecordChecks:
         """Check the facts of the persons whose records the step has changed."""
         persons = self._persons
         view = self._view
-        touched = {one.partition(":")[2] for one in view.touched if one.startswith("subject:")} & view.records.keys()
-        if any(one.startswith("history_import:") for one in view.touched):  # a row that is skipped touches no record
+        touched = {
+            chain.partition(":")[2] for chain in view.touched if chain.startswith("subject:")
+        } & view.records.keys()
+        if any(
+            chain.startswith("history_import:") for chain in view.touched
+        ):  # a row that is skipped touches no record
             touched |= {id_ for fact in persons.list_possible_facts() for id_ in fact.record_ids}
-        changed = {id_ for one in touched for id_ in persons.find_person(one)}
+        changed = {id_ for record_id in touched for id_ in persons.find_person(record_id)}
         shown: dict[str, list] = {}
         for record_id in sorted(changed):
             yield from self._check_each_fact_once(record_id, shown)
@@ -89,13 +93,17 @@ class RecordChecks:
             awards = (
                 (
                     Fact(
-                        kind="honour", year=one.year, what=one.award_id, number=one.decision_number, day=one.decided_on
+                        kind="honour",
+                        year=honour.year,
+                        what=honour.award_id,
+                        number=honour.decision_number,
+                        day=honour.decided_on,
                     ),
-                    one,
+                    honour,
                 )
-                for one in record.honours
+                for honour in record.honours
             )
-            ratings = ((Fact("rating", one.year, one.level), one) for one in record.ratings)
+            ratings = ((Fact("rating", rating.year, rating.level), rating) for rating in record.ratings)
             shown[record_id] = [*awards, *ratings]
         return shown[record_id]
 
@@ -104,18 +112,18 @@ class RecordChecks:
 
     def _check_each_fact_once(self, record_id: str, shown: dict[str, list]) -> Findings:
         facts = self._read_shown(record_id, shown) if record_id in self._list_newest(record_id) else []
-        for (one, stored), (other, stored_too) in combinations(facts, 2):
+        for (fact, stored), (other, stored_too) in combinations(facts, 2):
             imported = bool(stored.imported_from) + bool(stored_too.imported_from)
-            is_granted = any(getattr(each, "nomination_id", "") for each in (stored, stored_too))
-            if one.must_be(other) and imported == 2:
-                yield Finding(_RULE, f"an imported {one.kind} counts twice", f"{record_id}: {one}")
-            elif one.must_be(other) and imported and is_granted:
-                yield Finding(_RULE, "an award counts beside its imported copy", f"{record_id}: {one}")
+            is_granted = any(getattr(stored_fact, "nomination_id", "") for stored_fact in (stored, stored_too))
+            if fact.must_be(other) and imported == 2:
+                yield Finding(_RULE, f"an imported {fact.kind} counts twice", f"{record_id}: {fact}")
+            elif fact.must_be(other) and imported and is_granted:
+                yield Finding(_RULE, "an award counts beside its imported copy", f"{record_id}: {fact}")
 
     def _check_row_counts(self, fact: Fact, shown: dict[str, list]) -> Findings:
         def counts_on(record_id: str) -> bool:
-            newest = (self._read_shown(one, shown) for one in self._list_newest(record_id))
-            return any(any(fact.may_be(one) for one, _ in facts) for facts in newest)
+            newest = (self._read_shown(newest_id, shown) for newest_id in self._list_newest(record_id))
+            return any(any(fact.may_be(shown_fact) for shown_fact, _ in facts) for facts in newest)
 
         if not any(map(counts_on, fact.record_ids)):
             yield Finding(_RULE, f"an imported {fact.kind} does not count on its person", str(fact))

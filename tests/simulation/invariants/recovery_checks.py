@@ -37,9 +37,11 @@ class RecoveryChecks:
         """List the chains of the open votes that have lost a key, and of their ballots. A restart may void these."""
         chains = set()
         for case in (*self._view.list_states("round", "balloting"), *self._view.list_states("sitting", "voting")):
-            ballot_ids = {one.ballot.id for one in self._world.case_queries.list_ballot_views(case.chain)}
+            ballot_ids = {
+                ballot_view.ballot.id for ballot_view in self._world.case_queries.list_ballot_views(case.chain)
+            }
             if ballot_ids & self._world.lost_keys:
-                chains |= {case.chain, *(f"ballot:{one}" for one in ballot_ids)}
+                chains |= {case.chain, *(f"ballot:{ballot_id}" for ballot_id in ballot_ids)}
         return chains
 
     def check_nothing_happened(self, excused_chains: set[str]) -> Findings:

@@ -24,7 +24,7 @@ class SharingChecks:
         ids = [*step.body["nomination_ids"]]
         is_refused = turn.answer.get("code") == "mixed_rules"
         if step.move == "sitting.add_items":
-            ids += [one.nomination_id for one in turn.state.agenda]
+            ids += [item.nomination_id for item in turn.state.agenda]
             is_refused &= not turn.state.set_aside  # these may return, so the sitting keeps their rules too
         if turn.is_done and self._has_differing_rule(step.move, ids):
             yield Finding(Invariant.SAME_RULES, f"{step.move} joins cases whose rules differ", str(ids))
@@ -33,11 +33,11 @@ class SharingChecks:
 
     def _has_differing_rule(self, move: str, nomination_ids: list[str]) -> bool:
         rules = set()
-        for case in (self._view.states[f"nomination:{one}"] for one in nomination_ids):
+        for case in (self._view.states[f"nomination:{case_id}"] for case_id in nomination_ids):
             rulebook = self._rulebooks.of(case)
             award = rulebook.award(case.award_id)
             if move == "decision.draft":
-                prizes = tuple(one.vnd for one in award.prizes if one.subject is case.subject_kind)
+                prizes = tuple(prize.vnd for prize in award.prizes if prize.subject is case.subject_kind)
                 rules.add((case.subject_kind, prizes))  # the oldest pack has none
             else:
                 rules |= {("stand_ins", rulebook.stand_ins), (award.id, replace(award.council_ballot, citation=None))}

@@ -31,7 +31,7 @@ class VoteChecks:
             self._papers[step.chain][receipt["voter_id"]] = step.body
         elif step.move in {"sitting.give_opinion", "sitting.record_opinion"}:
             member = step.body.get("member_id", step.login)
-            own = [one for one in self._view.states[step.chain].opinions if one.account_id == member]
+            own = [opinion for opinion in self._view.states[step.chain].opinions if opinion.account_id == member]
             for nomination_id in own[-1].choices if own else ():
                 self._opinions[step.chain, member, nomination_id] = step.body
 
@@ -52,43 +52,49 @@ class VoteChecks:
         if not entry.chain.startswith("ballot:"):
             return
         ballot = self._world.case_queries.get_ballot_view(entry.chain.partition(":")[2]).ballot
-        roll = [one.id for one in ballot.roll]
+        roll = [voter.id for voter in ballot.roll]
         day = to_local_date(entry.at)
         if ballot.voter_role == "unit_officer":
             units = self._world.case_queries.get_unit_histories()
-            successors = {one: units.resolve_active_unit_id(one, day) for one in roll}
+            successors = {unit_id: units.resolve_active_unit_id(unit_id, day) for unit_id in roll}
             voter = entry.facts.get("voter")
             former = [
-                one
-                for one in roll
-                if successors[one] != one and (not voter or (one == voter and successors[one] in roll))
+                unit_id
+                for unit_id in roll
+                if successors[unit_id] != unit_id and (not voter or (unit_id == voter and successors[unit_id] in roll))
             ]
         else:
             is_first = "voter" not in entry.facts and self._view.states[ballot.owner].vote_by != "item_by_item"
-            former = [one for one in roll if is_first and not self._view.has_role(one, ballot.voter_role, entry.at)]
+            former = [
+                member_id
+                for member_id in roll
+                if is_first and not self._view.has_role(member_id, ballot.voter_role, entry.at)
+            ]
         if former:
             yield Finding(Invariant.ONE_VOICE, "a former member has a vote", f"{entry.chain} has {former}")
 
     def _list_standing(self, ballot, owner) -> set[str]:
         """List the candidates on the papers who were not taken off since."""
-        printed = {one.nomination_id for one in ballot.slate}
+        printed = {candidate.nomination_id for candidate in ballot.slate}
         if owner.chain.startswith("round:"):
-            return printed - {one.candidate.nomination_id for one in owner.withdrawn}
-        return printed & {one.nomination_id for one in owner.agenda}
+            return printed - {withdrawal.candidate.nomination_id for withdrawal in owner.withdrawn}
+        return printed & {item.nomination_id for item in owner.agenda}
 
     def _check_closing(self, box, owner, entry) -> Findings:
         ballot = box.ballot
         if entry.at >= ballot.closes_at or ballot.id in self._world.lost_keys or not self._list_standing(ballot, owner):
             return
-        awaited = {one.id for one in ballot.roll} - set(self._papers[entry.chain])
+        awaited = {voter.id for voter in ballot.roll} - set(self._papers[entry.chain])
         units = self._world.case_queries.get_unit_histories()
         day = to_local_date(entry.at)
-        awaited -= {one for one in awaited if units.resolve_active_unit_id(one, day) not in {one, ""}}
+        awaited -= {
+            voter_id for voter_id in awaited if units.resolve_active_unit_id(voter_id, day) not in {voter_id, ""}
+        }
         is_sitting = owner.chain.startswith("sitting:")
         if is_sitting and box.stage == "counted" and (owner.second or owner.vote_by != "item_by_item"):
-            awaited |= {one.account_id for one in owner.absent} - {one.account_id for one in owner.opinions}
+            awaited |= {seat.account_id for seat in owner.absent} - {opinion.account_id for opinion in owner.opinions}
         if is_sitting:
-            awaited = {one for one in awaited if self._view.has_role(one, ballot.voter_role, entry.at)}
+            awaited = {voter_id for voter_id in awaited if self._view.has_role(voter_id, ballot.voter_role, entry.at)}
         if awaited:
             detail = f"{entry.chain} is open until {ballot.closes_at:%F %R}, and awaits {sorted(awaited)}"
             yield Finding(Invariant.ONE_VOICE, "a box closes before its deadline while a voter is awaited", detail)
@@ -99,11 +105,11 @@ class VoteChecks:
         chain = f"ballot:{ballot.id}"
         counted = {line.nomination_id: line for line in box.tally.lines}
         standing = self._list_standing(ballot, owner)
-        for one in sorted(counted):
-            if one not in standing or self._view.states[f"nomination:{one}"].stage == "withdrawn":
-                detail = f"{chain} has {one} as {counted[one].result}"
+        for nomination_id in sorted(counted):
+            if nomination_id not in standing or self._view.states[f"nomination:{nomination_id}"].stage == "withdrawn":
+                detail = f"{chain} has {nomination_id} as {counted[nomination_id].result}"
                 yield Finding(rule, "a candidate who was taken off the ballot is counted", detail)
-        for candidate in (one for one in ballot.slate if one.nomination_id in standing):
+        for candidate in (candidate for candidate in ballot.slate if candidate.nomination_id in standing):
             line = counted.get(candidate.nomination_id)
             where = f"{chain} on {candidate.nomination_id}"
             kind = "the yes votes are not those of the papers and the opinions that stand"
