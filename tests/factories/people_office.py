@@ -105,7 +105,7 @@ class PeopleOffice(Registrar):
             **pack_of(self.rulebook),
         }
         draft = blank_nomination(f"{YEAR}.", unit_id, award_id, self.now, **known | fields)
-        dossier = tuple(replace(PAPER, kind=one) for one in rule.papers(kind, ""))
+        dossier = tuple(replace(PAPER, kind=paper_kind) for paper_kind in rule.papers(kind, ""))
         return self.record_request(draft, Propose(self.actor(unit_id), "Thành tích", dossier))
 
     def propose_and_appraise(self, record_id: str, deed: str = "", **fields: Any) -> Nomination:
@@ -143,7 +143,7 @@ class PeopleOffice(Registrar):
     def signal_award(self, grant: Decision) -> list[Nomination]:
         """Tell the decision's nominations that they are awarded, and return them."""
         decided = {"decision_number": grant.number, "decided_at": grant.signed_at}
-        cases = (self.database.case_queries.get_nomination(one.nomination_id) for one in grant.standing)
+        cases = (self.database.case_queries.get_nomination(recipient.nomination_id) for recipient in grant.standing)
         return [self.record_system_acts(case, NominationAct.AWARD, **decided) for case in cases]
 
     def grant_award(self, case: Nomination, number: int) -> Nomination:
@@ -199,9 +199,9 @@ class PeopleOffice(Registrar):
     def list_awards(self, record_id: str) -> list[tuple[int, str]]:
         """List the year and decision number of each award that a person holds."""
         honours = self.database.subject_records.record(record_id).honours
-        return sorted((one.year, one.decision_number) for one in honours if not one.cancelled)
+        return sorted((honour.year, honour.decision_number) for honour in honours if not honour.cancelled)
 
     def list_violations(self, invariant: Invariant) -> list[str]:
         """Return the subjects that violate this invariant."""
-        found = self.database.consistency.find_violations(timedelta())
-        return [one.subject for one in found if one.invariant is invariant]
+        violations = self.database.consistency.find_violations(timedelta())
+        return [violation.subject for violation in violations if violation.invariant is invariant]

@@ -34,8 +34,8 @@ WHO_GETS_IN = "host all suyton 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scr
 
 def postgresql_folder() -> Path | None:
     """Find the folder of initdb and postgres: on the PATH, or else the newest version."""
-    found = shutil.which("initdb")
-    folders = [Path(found).resolve().parent] if found else []
+    initdb_path = shutil.which("initdb")
+    folders = [Path(initdb_path).resolve().parent] if initdb_path else []
     versions = Path("/usr/lib/postgresql")
     if versions.is_dir():
         numbered = (folder for folder in versions.iterdir() if folder.name.isdigit())

@@ -27,8 +27,8 @@ def build_sheet_lines(points: Mapping[str, str], reasons: Mapping[str, str] | No
     """Build sheet lines with these points, and attach evidence where the criterion requires it."""
     reason_by_code = reasons or {}
     return tuple(
-        SheetLine(code, Decimal(given), reason_by_code.get(code, ""), (PROOF,) if code == "I.1" else ())
-        for code, given in points.items()
+        SheetLine(code, Decimal(score), reason_by_code.get(code, ""), (PROOF,) if code == "I.1" else ())
+        for code, score in points.items()
     )
 
 

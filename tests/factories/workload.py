@@ -127,7 +127,7 @@ def play_bloc(player: StoryPlayer, script: RoundScript) -> None:
 
 def play_province(player: StoryPlayer, shape: Workload, scripts: list[RoundScript], run: str) -> None:
     """Play one sitting on all nominations, then one decision each for flags and certificates."""
-    nominations = [one for script in scripts for one in bloc_story.list_nomination_ids(script)]
+    nominations = [case_id for script in scripts for case_id in bloc_story.list_nomination_ids(script)]
     council_story.play_unanimous_sitting(player, run, nominations, _seats(shape), VOTING_TIME)
     for award_id in (FLAG, MERIT):
         matching = [n for n in nominations if n.endswith(award_id)]

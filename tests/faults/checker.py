@@ -77,11 +77,11 @@ def lost(evidence: Evidence) -> Iterator[str]:
 def misreported(evidence: Evidence) -> Iterator[str]:
     """The repair names each act on a case that the failover lost, and no other fault makes it name one."""
     copied, put_back = evidence.failover
-    told = {line["told"]["hash"]: line for line in list_receipts(evidence.journal[copied:put_back])}
+    receipts_by_hash = {line["told"]["hash"]: line for line in list_receipts(evidence.journal[copied:put_back])}
     reported = {row["hash"]: row for row in evidence.ask("SELECT * FROM lost_acts WHERE accepted_at IS NOT NULL")}
     if not reported:
         yield "no lost act was reported"
-    for hash_, line in told.items():
+    for hash_, line in receipts_by_hash.items():
         if hash_ not in reported and not line["chain"].startswith("ballot:"):
             yield f"{line['by']} {line['key']}: lost, but not reported"
     copied_at = datetime.fromisoformat(evidence.journal[copied]["at"])
@@ -106,9 +106,9 @@ def doubled(evidence: Evidence) -> Iterator[str]:
         by, _, key = row["key"].partition(":")
         if (by, key) in places:
             places[by, key].add((row["chain"], row["sequence"]))
-    for (by, key), found in places.items():
-        if len(found) > 1:
-            yield f"{by} {key}: at {sorted(found)}"
+    for (by, key), entry_places in places.items():
+        if len(entry_places) > 1:
+            yield f"{by} {key}: at {sorted(entry_places)}"
     compared = ("chain", "tag", "account_id", "on_behalf_of", "reason", "facts")
     again = Counter(json.dumps([row[name] for name in compared]) for row in evidence.audit_entries)
     yield from (f"{times} times in the book: {words}" for words, times in again.items() if times > 1)
@@ -139,12 +139,12 @@ def miscounted(evidence: Evidence) -> Iterator[str]:
         if ballot["tally"]["cast"] != len(papers):
             yield f"{ballot['id']}: {ballot['tally']['cast']} counted, {len(papers)} have a receipt"
         for line in ballot["tally"]["lines"]:
-            choices = Counter(one["asked"]["choices"].get(line["nomination_id"]) for one in papers)
+            choices = Counter(paper["asked"]["choices"].get(line["nomination_id"]) for paper in papers)
             if any(line[choice] != choices[choice] for choice in ("yes", "no", "abstain")):
                 yield f"{ballot['id']}: {line} where people chose {dict(choices)}"
-        for one in papers:
-            if one["told"]["paper"] not in ballot["published"]:
-                yield f"{ballot['id']}: the paper of {one['by']} is not in the published list"
+        for paper in papers:
+            if paper["told"]["paper"] not in ballot["published"]:
+                yield f"{ballot['id']}: the paper of {paper['by']} is not in the published list"
 
 
 OUTSIDE_THE_SEAL = {"id", "sequence", "previous_hash", "hash", "noun", "unit_id", "bloc_id", "award_id"}
@@ -228,7 +228,7 @@ def wait_for_none(evidence: Evidence, question: str) -> list[DatabaseRow]:
 
 def stuck(evidence: Evidence) -> Iterator[str]:
     """Somebody could not do their part, or everyone has and the case does not come to its end."""
-    yield from (f"{one['path']}: {one['gave_up']}" for one in evidence.journal if "gave_up" in one)
+    yield from (f"{line['path']}: {line['gave_up']}" for line in evidence.journal if "gave_up" in line)
     left = wait_for_none(evidence, STILL_OPEN)
     yield from (f"{row['noun']} {row['id']}: {row['stage']}" for row in left)
 
@@ -298,10 +298,10 @@ def main(journal: str, database_url: str, folder: str) -> int:
         findings = examine(evidence)
         acts = {(line["by"], line["key"]) for line in evidence.receipts}
         print(f"{len(acts)} acts acknowledged, {len(evidence.audit_entries)} entries in the book")
-    for question, found in findings.items():
-        print(f"{question:<15} {len(found):5}")
-        for one in found[:SHOWN]:
-            print(f"    {one[:500]}")
+    for question, messages in findings.items():
+        print(f"{question:<15} {len(messages):5}")
+        for message in messages[:SHOWN]:
+            print(f"    {message[:500]}")
     return 1 if any(findings.values()) else 0
 
 

@@ -23,8 +23,8 @@ def logs_are_for_reading(folder: Path) -> None:
 
 @pytest.fixture
 def sqlite_machine(tmp_path: Path) -> Iterator[Machine]:
-    with running_machine(tmp_path, f"sqlite:///{tmp_path / 'suyton.db'}") as found:
-        yield found
+    with running_machine(tmp_path, f"sqlite:///{tmp_path / 'suyton.db'}") as machine:
+        yield machine
     logs_are_for_reading(tmp_path)
 
 
@@ -37,6 +37,6 @@ def cluster() -> Iterator[Cluster]:
 
 @pytest.fixture
 def postgres_machine(tmp_path: Path, cluster: Cluster) -> Iterator[Machine]:
-    with running_machine(tmp_path, f"{cluster.url}/postgres") as found:
-        yield found
+    with running_machine(tmp_path, f"{cluster.url}/postgres") as machine:
+        yield machine
     logs_are_for_reading(tmp_path)

@@ -34,8 +34,9 @@ SMALL = (*DURABLE, "max_wal_size=96MB", "min_wal_size=32MB")
 """What it has acknowledged is on disk, and the disk is small."""
 DISK = "SUYTON_TEST_DISK"
 """Names the small disk that all of this lies on, and that may be filled."""
-RIGHT, SLOW = "+0", "-600"
-"""How many seconds a clock is off."""
+# How many seconds a clock is off.
+RIGHT = "+0"
+SLOW = "-600"
 ONLY_THE_DATE = {"FAKETIME_CACHE_DURATION": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
 """Whoever waits for three seconds waits for three seconds all the same."""
 UNTIL_DONE = 'for try in 1 2 3 4 5 6 7 8 9; do "$0" "$@" && exit; sleep 5; done'

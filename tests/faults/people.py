@@ -72,8 +72,8 @@ class Doors(Site):
             answer = self._try(method, path, content)
             if answer is not None and not answer.is_server_error:
                 self.done_at = time.monotonic() if is_act else self.done_at
-                found: Json = content_of(path, answer)
-                return found
+                response_body: Json = content_of(path, answer)
+                return response_body
             time.sleep(self._chance.uniform(0.1, LONGEST_PAUSE_SECONDS))
         raise Overdue(f"{path} had no answer")
 

@@ -38,7 +38,7 @@ def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_d
         # The confirmation sent again starts nothing: its secret died with the process.
         assert signer.post_act("/signing-batches", "first", body)["id"] == batch["id"]
         second_batch = wait_for_batch(signer, signer.post_act("/signing-batches", "second", body), "")
-        assert {one["error"] for one in second_batch["items"]} <= {"", "wrong_stage"}
+        assert {result["error"] for result in second_batch["items"]} <= {"", "wrong_stage"}
         for decision_id in drafts:
             assert database.case_queries.get_decision(decision_id).stage == "signed"
             entries = database.case_queries.list_chain_entries(f"decision:{decision_id}")
@@ -51,7 +51,7 @@ def wait_for_batch(signer: SiteUser, batch: Json, standing: str) -> Json:
     """The batch once something in it is ``standing``; or, where that is empty, once it is over."""
     for _ in range(600):
         batch = signer.fetch_json(f"/signing-batches/{batch['id']}")
-        standings = {one["standing"] for one in batch["items"]}
+        standings = {result["standing"] for result in batch["items"]}
         if standing in standings if standing else batch["ended_at"]:
             return batch
         time.sleep(0.05)

@@ -72,10 +72,10 @@ def test_the_demonstration_survives_a_killed_temporal_and_stops_without_leaving_
 def wait_for_output(service_processes: Processes, name: str, expected: str) -> str:
     """Return a process's console output once it contains the expected text."""
     give_up_at = time.monotonic() + 30
-    while not (found := re.search(expected, service_processes.log(name))):
+    while not (match := re.search(expected, service_processes.log(name))):
         assert time.monotonic() < give_up_at, service_processes.log(name)
         time.sleep(0.2)
-    return found[1]
+    return match[1]
 
 
 def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(
@@ -130,8 +130,8 @@ def test_temporal_keeps_closed_runs_for_thirty_days_and_its_web_ui_listens_where
 
 def test_two_services_that_start_at_once_take_two_ports():
     """Else the slower one would speak to the other's server."""
-    with reserve_port(0) as one:
-        port = one.getsockname()[1]
+    with reserve_port(0) as reservation:
+        port = reservation.getsockname()[1]
         with reserve_port(port) as other:
             assert other.getsockname()[1] != port
     with reserve_port(port) as again:

@@ -56,7 +56,7 @@ async def sitting_cancelled(office: Office) -> None:
     """The office calls it off; the item waits for another sitting and finds one."""
     sitting, nomination = await office.create_sitting_with_nominations()
     await office.send_update(f"sitting:{sitting}", Cancel(office.secretary, "Trùng lịch"))
-    assert [(await office.count_notices(one))["sitting_cancelled"] for one in office.members] == [1] * 15
+    assert [(await office.count_notices(member))["sitting_cancelled"] for member in office.members] == [1] * 15
     await office.wait_for_stage(nomination, "awaiting_council")
     await office.put_on_agenda(nomination)
 

@@ -76,7 +76,7 @@ async def corrected(office: Office) -> None:
     case = office.get_nomination(nomination)
     assert (case.honoured_name, case.outcome) == ("Ban Dân tộc và Tôn giáo", "corrected")
     assert case.stage == "awarded"
-    old, new = (office.get_decision(one) for one in (decision, draft))
+    old, new = (office.get_decision(decision_id) for decision_id in (decision, draft))
     assert case.decision_number == old.number
     assert (old.number, new.number) == ("01/QĐ-UBND", "02/QĐ-UBND")
     assert new.exchange_due_at is not None

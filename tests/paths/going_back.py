@@ -166,7 +166,7 @@ async def complaint_left_unanswered(office: Office) -> None:
     await office.reopen_nomination(nomination, Complain(office.officer(FIRST_UNIT), "Hồ sơ đủ tiêu chuẩn"))
     await office.environment.sleep(timedelta(days=60))
     standing, unit, chairman = [
-        await office.count_notices(one) for one in (office.standing, office.officer(FIRST_UNIT), CHAIRMAN)
+        await office.count_notices(actor) for actor in (office.standing, office.officer(FIRST_UNIT), CHAIRMAN)
     ]
     assert (standing["complaint_reminder"], standing["complaint_overdue"]) == (1, 1)
     assert (unit["complaint_overdue"], chairman["complaint_overdue"]) == (1, 1)

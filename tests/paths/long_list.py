@@ -20,8 +20,8 @@ async def long_list(office: Office) -> None:
         for number in range(MAX_SYNCHRONOUS_LIST_SIZE + 1)
     ]
     # The first nomination's history stands for all.
-    others = {f"nomination:{one}" for one in names[1:]}
-    office.started = {run: one for run, one in office.started.items() if one not in others}
+    others = {f"nomination:{nomination_id}" for nomination_id in names[1:]}
+    office.started = {run: workflow_id for run, workflow_id in office.started.items() if workflow_id not in others}
     await office.score_units()
     for step in (office.put_to_vote, office.endorse_in_bloc, office.send_to_appraisal, office.pass_appraisal):
         await step(*names)
@@ -31,7 +31,7 @@ async def long_list(office: Office) -> None:
     for chain, acts in {office.round_chain: 3, f"sitting:{sitting}": 2, f"decision:{decision}": 2}.items():
         handle = office.client.get_workflow_handle(chain)
         await handle.result()
-        kinds = [one.event_type for one in (await handle.fetch_history()).events]
+        kinds = [event.event_type for event in (await handle.fetch_history()).events]
         assert kinds.count(SIGNALLED) == len(names) * acts
         progress = office.database.case_queries.get_nomination_update_progress(chain)
         assert (progress.placed, progress.total) == (len(names), len(names))

@@ -74,7 +74,7 @@ async def withdrawn_in_the_ballot(office: Office) -> None:
     await office.cast_votes(voters[4:], [nomination, other])
     await office.wait_for_stage(other, "acclaimed")
     held = office.round
-    assert [one.candidate.nomination_id for one in held.withdrawn] == [nomination]
+    assert [withdrawal.candidate.nomination_id for withdrawal in held.withdrawn] == [nomination]
     assert [line.nomination_id for line in held.tally.lines] == [other]
 
 

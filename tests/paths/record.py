@@ -53,7 +53,7 @@ def require_conditions(office: Office, *conditions: Condition, unproven: Unprove
     """Give the certificate one ground, every general rule, and a policy for what is open."""
     only = Ground("by_record", "Theo hồ sơ", "By record", INVENTED, conditions=conditions)
     office.change_merit_rules(grounds=(only,))
-    general = tuple(GeneralRule(one, INVENTED) for one in GeneralRuleId)
+    general = tuple(GeneralRule(rule_id, INVENTED) for rule_id in GeneralRuleId)
     office.rulebook = replace(office.rulebook, general=general, unproven=unproven)
 
 

@@ -54,8 +54,8 @@ async def scored_by_table(office: Office) -> None:
     await adopt_table(office, replace(FIVE_CRITERIA_TABLE, bonus_maximum=Decimal(3)), "Hạ mức điểm thưởng")
     assert office.round.scores[0].self_score is None
     notices = office.database.case_queries.list_notices(office.officer(FIRST_UNIT), await office.now()).items
-    adopted = [one for one in notices if one.code == "score_table_adopted"]
-    assert {one.facts["version"] for one in adopted} == {"1", "2"}
+    adopted = [notice for notice in notices if notice.code == "score_table_adopted"]
+    assert {notice.facts["version"] for notice in adopted} == {"1", "2"}
     typed = SubmitSelfScore(office.officer(FIRST_UNIT), FIRST_UNIT, Decimal(98))
     with pytest.raises(ScoredByTable):
         await office.send_update(office.round_chain, typed)
@@ -80,7 +80,7 @@ async def checked_as_assigned(office: Office) -> None:
     await adopt_table(office)
     next_in_turn = suggest_cross_checkers(office.round)
     await office.send_update(office.round_chain, AssignChecks(office.leader, next_in_turn))
-    checker = {one.unit_id: one.by_unit_id for one in next_in_turn}
+    checker = {check.unit_id: check.by_unit_id for check in next_in_turn}
     await submit_all_self_sheets(office, 1)
     with pytest.raises(CheckedByAnother):
         await cross_check_sheet(office, FIRST_UNIT, SECOND_UNIT, build_sheet_lines(build_self_score(0)), 1)
@@ -93,7 +93,11 @@ async def checked_as_assigned(office: Office) -> None:
     def told(unit: str, code: str) -> list[tuple[str, ...]]:
         every = office.database.case_queries.list_notices(office.officer(unit), now).items
         fact_names = ("unit", "before", "after", "reason")
-        return [tuple(one.facts[name] for name in fact_names if name in one.facts) for one in every if one.code == code]
+        return [
+            tuple(notice.facts[name] for name in fact_names if name in notice.facts)
+            for notice in every
+            if notice.code == code
+        ]
 
     assert told(checker[FIRST_UNIT], "check_assigned") == [(FIRST_UNIT,)]
     assert told(FIRST_UNIT, "score_checked") == [("99.0", "98.5", "I.1: Một chỉ tiêu chậm")]

@@ -23,7 +23,7 @@ async def voted_on_again_in_the_bloc(office: Office) -> None:
     await office.hold_second_ballot(office.round_chain, office.leader)
     ballot_id = f"{office.round_id}.b2"
     held = office.database.case_queries.get_ballot_view(ballot_id)
-    assert [one.nomination_id for one in held.ballot.slate] == [first, second]
+    assert [candidate.nomination_id for candidate in held.ballot.slate] == [first, second]
     await office.cast_second_votes(ballot_id, office.officers, {first: len(UNITS), second: 1})
     await office.wait_for_stage(first, "acclaimed")
     await office.wait_for_stage(second, "not_acclaimed")

@@ -72,7 +72,7 @@ async def members_leave_while_the_council_votes(office: Office) -> None:
     await office.record_presence(sitting, office.members[:14])
     await office.cast_votes(office.members[:13], [nomination])
     assert office.get_sitting(sitting).stage == "voting"
-    left = VotersLeft(tuple(one.account_id for one in office.members[13:]))
+    left = VotersLeft(tuple(member.account_id for member in office.members[13:]))
     await office.client.get_workflow_handle(f"sitting:{sitting}").signal("voters_left", left)
     await office.wait_for_stage(nomination, "awaiting_decision")
 

@@ -107,9 +107,9 @@ async def put_right_at_a_sitting(office: Office) -> None:
     await office.cast_votes(members[1:2], [first, second])
     with pytest.raises(ActedOnSince):
         await office.send_update(chain, undoing)
-    there = tuple(one.account_id for one in members)
+    there = tuple(member.account_id for member in members)
     await office.send_update(chain, CorrectPresence(office.secretary, (*there[1:13], there[14])))
-    assert [one.account_id for one in office.get_sitting(sitting).absent] == [there[0], there[13]]
+    assert [seat.account_id for seat in office.get_sitting(sitting).absent] == [there[0], there[13]]
     await office.give_opinion(sitting, members[0], {first: Choice.YES, second: Choice.YES})
     scan = office.store_file(b"%PDF-1.7 signed")
     on_paper = RecordOpinion(office.secretary, there[13], {}, scan, rest=Choice.YES)

@@ -103,7 +103,7 @@ async def key_lost_of_one_item(office: Office) -> None:
     await office.wait_for_stage(second, "awaiting_decision")
     await office.wait_for_outcome(first, "item_put_off")
     held = await office.wait_for_conclusion(sitting)
-    assert [one.item.nomination_id for one in held.set_aside] == [first]
+    assert [removal.item.nomination_id for removal in held.set_aside] == [first]
     assert [line.nomination_id for line in held.tally.lines] == [second]
 
 

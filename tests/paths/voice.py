@@ -21,15 +21,15 @@ async def members_come_and_go_between_items(office: Office) -> None:
     await office.cast_votes(members[1:6], [first])
     await office.cast_votes(members[6:14], [])
     await office.send_update(chain, CloseItem(office.secretary, ballot))
-    there = tuple(one.account_id for one in members[3:])
+    there = tuple(member.account_id for member in members[3:])
     await office.send_update(chain, CorrectPresence(office.secretary, there))
     await office.open_item(sitting, second)
     await office.cast_votes(members[3:], [second])
     await office.wait_for_item_closed(sitting, second)
-    for one in (*members[:3], members[14]):
-        await office.give_opinion(sitting, one, {first: Choice.YES, second: Choice.YES})
+    for member in (*members[:3], members[14]):
+        await office.give_opinion(sitting, member, {first: Choice.YES, second: Choice.YES})
     lines = build_sitting_minutes(await office.wait_for_conclusion(sitting)).lines
-    figures = [(one.issued, one.returned, one.opinions, one.yes, one.no) for one in lines]
+    figures = [(line.issued, line.returned, line.opinions, line.yes, line.no) for line in lines]
     assert figures == [(14, 13, 2, 7, 8), (12, 12, 3, 15, 0)]
     await office.wait_for_stage(first, "not_recommended")
     await office.wait_for_stage(second, "awaiting_decision")
@@ -57,8 +57,8 @@ async def entered_opinions_are_put_right(office: Office) -> None:
     assert (received["opinion_entered"], received["opinion_removed"]) == (1, 1)
     assert "sitting_act_taken_back" not in received
     await enter(right.account_id, b"right")
-    for one in (third, wronged):
-        await office.give_opinion(sitting, one, {nomination: Choice.NO})
+    for member in (third, wronged):
+        await office.give_opinion(sitting, member, {nomination: Choice.NO})
     await office.cast_votes(office.members[:12], [nomination])
     (line,) = (await office.wait_for_conclusion(sitting)).tally.lines
     assert (line.yes, line.no) == (13, 2)

@@ -21,9 +21,9 @@ def lack_of_postgresql() -> str:
 
 def chromium() -> str | None:
     """The path of a Chromium or Chrome; None where there is none."""
-    given = os.environ.get(CHROMIUM)
-    if given:
-        return given
+    configured_path = os.environ.get(CHROMIUM)
+    if configured_path:
+        return configured_path
     names = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "chrome")
     return next((path for name in names if (path := shutil.which(name))), None)
 

@@ -50,8 +50,8 @@ def build_published_count_from_letters(
     """A count of papers given by their first letters, one letter a paper: y, n or a."""
     choice_by_letter = {choice.value[0]: choice for choice in Choice}
     papers: list[Choices] = [
-        {HEALTH: choice_by_letter[one], CULTURE: choice_by_letter[other]}
-        for one, other in zip(health, culture, strict=True)
+        {HEALTH: choice_by_letter[health_letter], CULTURE: choice_by_letter[culture_letter]}
+        for health_letter, culture_letter in zip(health, culture, strict=True)
     ]
     held = ballot(voters)
     ranking = ((HEALTH,), (CULTURE,))

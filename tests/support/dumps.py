@@ -53,14 +53,14 @@ def read_database_files(engine: Engine) -> Lines:
 
 async def events(client: Client, workflow_ids: list[str], codec: AesGcmCodec) -> Lines:
     """Every event of these histories, with all it carries decoded by the codec's key."""
-    found: Lines = []
+    lines: Lines = []
     for workflow_id in workflow_ids:
         history = await client.get_workflow_handle(workflow_id).fetch_history()
         for event in history.events:
             carried = await codec.decode(list(list_payloads(event)))
             texts = (part.data for part in carried)
-            found.append(b"|".join((event.SerializeToString(), *texts)))
-    return found
+            lines.append(b"|".join((event.SerializeToString(), *texts)))
+    return lines
 
 
 def list_payloads(message: Message) -> Iterator[Payload]:
@@ -72,11 +72,11 @@ def list_payloads(message: Message) -> Iterator[Payload]:
         if field.message_type is None:
             continue
         if field.message_type.GetOptions().map_entry:
-            inner = [one for one in value.values() if isinstance(one, Message)]
+            inner = [map_value for map_value in value.values() if isinstance(map_value, Message)]
         else:
             inner = list(value) if field.is_repeated else [value]
-        for one in inner:
-            yield from list_payloads(one)
+        for inner_message in inner:
+            yield from list_payloads(inner_message)
 
 
 def forms_of(choices: Choices, size: int) -> set[bytes]:
@@ -90,7 +90,7 @@ def forms_of(choices: Choices, size: int) -> set[bytes]:
         hashlib.new(name, writing, usedforsecurity=False).digest()
         for name, writing in product(("md5", "sha1", "sha256", "blake2b"), plain)
     }
-    return plain | {encoded for one in plain | hashes for encoded in _encodings(one)}
+    return plain | {encoded for form in plain | hashes for encoded in _encodings(form)}
 
 
 def _serializations(choices: Choices) -> Iterator[bytes]:
@@ -111,9 +111,9 @@ def _serializations(choices: Choices) -> Iterator[bytes]:
         yield "".join(values).encode()
 
 
-def _encodings(one: bytes) -> Iterator[bytes]:
-    yield one.hex().encode()
-    yield base64.b64encode(one).rstrip(b"=")
-    yield base64.urlsafe_b64encode(one).rstrip(b"=")
-    if len(one) >= 16:  # a sum as it is; a shorter writing stands among the plain ones
-        yield one
+def _encodings(content: bytes) -> Iterator[bytes]:
+    yield content.hex().encode()
+    yield base64.b64encode(content).rstrip(b"=")
+    yield base64.urlsafe_b64encode(content).rstrip(b"=")
+    if len(content) >= 16:  # a sum as it is; a shorter writing stands among the plain ones
+        yield content

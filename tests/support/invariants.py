@@ -10,8 +10,8 @@ from tests.support.waiting import wait_until
 
 def list_violations(database: Database) -> list[Violation]:
     """List the violations at once. Vacant roles are left out: these actors have no accounts."""
-    found = database.consistency.find_violations(settling=timedelta())
-    return [one for one in found if not one.subject.startswith("role:")]
+    violations = database.consistency.find_violations(settling=timedelta())
+    return [violation for violation in violations if not violation.subject.startswith("role:")]
 
 
 async def assert_invariants_hold(database: Database) -> None:

@@ -103,8 +103,8 @@ class Machine:
     def assert_invariants_hold(self) -> None:
         """Wait until the last signals have arrived and ``suyton verify invariants`` finds nothing."""
         give_up_at = time.monotonic() + PATIENCE_SECONDS
-        while (found := self.run("verify", "invariants", "--at-once"))[0]:
-            assert time.monotonic() < give_up_at, found[1]
+        while (status_and_output := self.run("verify", "invariants", "--at-once"))[0]:
+            assert time.monotonic() < give_up_at, status_and_output[1]
 
     @contextmanager
     def database(self) -> Iterator[Database]:
@@ -131,6 +131,6 @@ def running_machine(folder: Path, database_url: str, overlay: str = "bac-kan") -
         "SUYTON_COOKIE_SECURE": "false",
     }
     with manage_processes(folder, environ) as started:
-        found = Machine(folder, started, ports, database_url)
-        found.start()
-        yield found
+        machine = Machine(folder, started, ports, database_url)
+        machine.start()
+        yield machine

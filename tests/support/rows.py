@@ -12,9 +12,9 @@ def check_each_row(rows: Mapping[str, Sequence[Any]]) -> Callable[[Callable[...,
     def of_all(check: Callable[..., None]) -> Callable[[], None]:
         def test() -> None:
             errors: list[BaseException] = []
-            for name, given in rows.items():
+            for name, arguments in rows.items():
                 try:
-                    check(*given)
+                    check(*arguments)
                 except (Exception, pytest.fail.Exception) as error:
                     error.add_note(f"in the row {name}")
                     errors.append(error)

@@ -64,7 +64,7 @@ def copy_of(database: Database) -> Copy:
 def restore_from_copy(database: Database, copy: Copy, *, but: str = "") -> None:
     """Make the database what it was, ``but`` for one table."""
     # The database itself counts nominations, whoever writes them.
-    tables = [one for one in Base.metadata.sorted_tables if one.name not in {but, "nomination_counts"}]
+    tables = [table for table in Base.metadata.sorted_tables if table.name not in {but, "nomination_counts"}]
     with open_without_audit_triggers(database) as connection:
         for table in reversed(tables):
             connection.execute(table.delete())
@@ -89,13 +89,16 @@ def rehash_audit_log(database: Database) -> None:
         for head in heads.values():
             head.length = 0
             head.hash = GENESIS_HASH
-        for one in session.scalars(select(EntryRow).order_by(EntryRow.chain, EntryRow.sequence)):
-            head = heads[one.chain]
-            one.previous_hash, one.sequence = head.hash, head.length + 1
-            entry = chained_entry_from_row(one).entry
+        for entry_row in session.scalars(select(EntryRow).order_by(EntryRow.chain, EntryRow.sequence)):
+            head = heads[entry_row.chain]
+            entry_row.previous_hash = head.hash
+            entry_row.sequence = head.length + 1
+            entry = chained_entry_from_row(entry_row).entry
             entry = with_personal_data_hash(entry, entry.salt) if entry.salt else entry
-            one.told_sum, one.hash = entry.told_sum, compute_entry_hash(head.hash, one.sequence, entry)
-            head.length, head.hash = one.sequence, one.hash
+            entry_row.told_sum = entry.told_sum
+            entry_row.hash = compute_entry_hash(head.hash, entry_row.sequence, entry)
+            head.length = entry_row.sequence
+            head.hash = entry_row.hash
         for kind in (MarkRow, TileRow, CheckpointRow):
             session.execute(delete(kind))
         session.flush()

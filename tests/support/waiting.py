@@ -13,9 +13,9 @@ async def wait_until(look: Callable[[], Any], condition: Callable[[Any], object]
     """Poll ``look`` until its result meets ``condition`` (default: is truthy), and return it."""
     give_up_at = time.monotonic() + PATIENCE_SECONDS
     while True:
-        found = look()
-        found = await found if isawaitable(found) else found
-        if condition(found):
-            return found
-        assert time.monotonic() < give_up_at, f"it stays at {found!r}"
+        result = look()
+        result = await result if isawaitable(result) else result
+        if condition(result):
+            return result
+        assert time.monotonic() < give_up_at, f"it stays at {result!r}"
         await asyncio.sleep(0.05)

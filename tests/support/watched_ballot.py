@@ -34,7 +34,7 @@ SCRIPT = RoundScript(
     ),
 )
 NOMINATED = SCRIPT.candidates[:3]
-NAMES = tuple(bloc_story.build_nomination_id(SCRIPT, one) for one in NOMINATED)
+NAMES = tuple(bloc_story.build_nomination_id(SCRIPT, candidate) for candidate in NOMINATED)
 ROUND = f"/rounds/{SCRIPT.id}"
 BALLOT = f"{SCRIPT.id}.b1"
 PATIENCE_SECONDS = 50
@@ -109,14 +109,14 @@ def all_agree(ballot: WatchedBallot) -> None:
         turnout = database.ballot_box.turnout(BALLOT)
         chain = database.case_queries.list_chain_entries(f"ballot:{BALLOT}")
         broken = list(database.case_queries.find_broken_audit_links())
-    casts = [one for one in chain if one.entry.tag == CAST_TAG]
+    casts = [link for link in chain if link.entry.tag == CAST_TAG]
     receipts = ballot.receipts.values()
     assert sorted(published.sealed) == sorted(str(receipt["paper"]) for receipt in receipts)
-    assert sorted((one.sequence, one.hash) for one in casts) == sorted(
+    assert sorted((link.sequence, link.hash) for link in casts) == sorted(
         (receipt["sequence"], receipt["hash"]) for receipt in receipts
     )
     assert (turnout.cast, turnout.awaited) == (len(UNITS), ())
-    assert [one.entry.tag for one in chain].count("process:ballot:counted") == 1
+    assert [link.entry.tag for link in chain].count("process:ballot:counted") == 1
     totals_are_what_was_voted(published)
     assert broken == []
     assert list(ballot.machine.keys_folder.iterdir()) == []
@@ -126,7 +126,7 @@ def totals_are_what_was_voted(published: PublishedCount) -> None:
     """Recount from what the voters sent, not from the box."""
     assert verify_published_count(published).discrepancies == ()
     sent = [paper_of(unit) for unit in UNITS]
-    assert Multiset(tuple(sorted(one.choices.items())) for one in published.papers) == Multiset(
+    assert Multiset(tuple(sorted(paper.choices.items())) for paper in published.papers) == Multiset(
         tuple(sorted(paper.items())) for paper in sent
     )
     for line in published.tally.lines:

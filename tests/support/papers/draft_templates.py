@@ -27,13 +27,15 @@ def blank() -> Any:
     """An empty page of the right size in the right face."""
     document = Document()
     section = document.sections[0]
-    section.page_width, section.page_height = Mm(210), Mm(297)
+    section.page_width = Mm(210)
+    section.page_height = Mm(297)
     section.top_margin = section.bottom_margin = section.right_margin = Mm(20)
     section.left_margin = Mm(30)
     section.header_distance = Mm(10)
     section.different_first_page_header_footer = True
     style = document.styles["Normal"]
-    style.font.name, style.font.size = "Times New Roman", Pt(14)
+    style.font.name = "Times New Roman"
+    style.font.size = Pt(14)
     faces = style.element.rPr.rFonts
     for name in ("w:eastAsia", "w:cs", "w:hAnsi"):
         faces.set(qn(name), "Times New Roman")
@@ -66,7 +68,8 @@ def line(where: Any, text: str, *, align: Any = BOTH, size: float = 14, **style:
         paragraph.paragraph_format.space_before = paragraph.paragraph_format.space_after = Pt(0)
     run = paragraph.add_run(text)
     run.font.size = Pt(size)
-    run.bold, run.italic = style.get("bold", False), style.get("italic", False)
+    run.bold = style.get("bold", False)
+    run.italic = style.get("italic", False)
     return paragraph
 
 
@@ -155,11 +158,11 @@ def table(document: Any, items: str, columns: Iterable[tuple[str, str, float]]) 
     head = cells(document, [width for _, _, width in column_list], ruled=True)
     for cell, (name, _, _) in zip(head, column_list, strict=True):
         line(cell, name, align=CENTRE, size=12, bold=True)
-    found = document.tables[-1]
+    new_table = document.tables[-1]
     for row, texts in (
-        (found.add_row(), [f"{{%tr for one in {items} %}}"]),
-        (found.add_row(), [field for _, field, _ in column_list]),
-        (found.add_row(), ["{%tr endfor %}"]),
+        (new_table.add_row(), [f"{{%tr for one in {items} %}}"]),
+        (new_table.add_row(), [field for _, field, _ in column_list]),
+        (new_table.add_row(), ["{%tr endfor %}"]),
     ):
         for cell, text in zip(row.cells, texts, strict=False):
             paragraph = cell.paragraphs[0]

@@ -122,4 +122,4 @@ class PaperOffice:
     async def notices(self, person, draft):
         """List the codes of this person's notices about a decision."""
         chain = draft.replace("/decisions/", "decision:")
-        return [one["code"] for one in await person.read_list("/notices") if one["subject"] == chain]
+        return [notice["code"] for notice in await person.read_list("/notices") if notice["subject"] == chain]

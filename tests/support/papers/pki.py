@@ -163,8 +163,10 @@ class Authority:
 def pack_certificates(form: str, *issued: IssuedCertificate) -> bytes:
     """Put certificates in one file: a ``PEM bundle``, a ``PEM p7b`` or a ``DER p7b``."""
     if form == "PEM bundle":
-        return b"".join(one.pem for one in issued)
-    return pkcs7.serialize_certificates([one.certificate for one in issued], getattr(Encoding, form[:3]))
+        return b"".join(issued_certificate.pem for issued_certificate in issued)
+    return pkcs7.serialize_certificates(
+        [issued_certificate.certificate for issued_certificate in issued], getattr(Encoding, form[:3])
+    )
 
 
 def name_points(url: str) -> list[x509.DistributionPoint]:
@@ -251,13 +253,13 @@ def _certificate(
 
 def alter_certificate(issued: IssuedCertificate, signer: Authority | None = None, **fields) -> IssuedCertificate:
     """Change fields of a certificate. Without a ``signer`` its signature no longer matches."""
-    found = asn1_x509.Certificate.load(issued.der)
+    certificate = asn1_x509.Certificate.load(issued.der)
     for name, value in fields.items():
-        found["tbs_certificate"][name] = value
+        certificate["tbs_certificate"][name] = value
     if signer:
-        content = found["tbs_certificate"].dump()
-        found["signature_value"] = signer.own.key.sign(content, ec.ECDSA(hashes.SHA256()))
-    return IssuedCertificate(x509.load_der_x509_certificate(found.dump()), issued.key, issued.chain)
+        content = certificate["tbs_certificate"].dump()
+        certificate["signature_value"] = signer.own.key.sign(content, ec.ECDSA(hashes.SHA256()))
+    return IssuedCertificate(x509.load_der_x509_certificate(certificate.dump()), issued.key, issued.chain)
 
 
 def _sign_again(signed, key: Key, digest: str) -> bytes:

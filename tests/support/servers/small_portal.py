@@ -61,25 +61,25 @@ class SmallPortal:
         return {"error_code": "00"} | answer(body)
 
     def _TraCuuHoSo(self, body: Json) -> Json:  # noqa: N802 (the portal's names)
-        found = self.dossiers.get(body["MaHoSo"])
-        return {"result": [found] if found else []}
+        dossier = self.dossiers.get(body["MaHoSo"])
+        return {"result": [dossier] if dossier else []}
 
     def _LayDanhSachHoSo(self, body: Json) -> Json:  # noqa: N802
         filters = {name: body[name] for name in ("MaTTHC", "TrangThaiHoSo")}
-        return {"result": [one for one in self.dossiers.values() if one | filters == one]}
+        return {"result": [dossier for dossier in self.dossiers.values() if dossier | filters == dossier]}
 
     def _getfile(self, body: Json) -> Json:
         return {"result": b64encode(self.files[body["DuongDan"]]).decode()}
 
     def _DongBoHoSoMC(self, body: Json) -> Json:  # noqa: N802
-        for one in body["data"]:
-            if (one["MaHoSo"] in self.dossiers) != (body["isUpdating"] == "True"):
+        for dossier in body["data"]:
+            if (dossier["MaHoSo"] in self.dossiers) != (body["isUpdating"] == "True"):
                 return NO
-            self.dossiers[one["MaHoSo"]] = one
+            self.dossiers[dossier["MaHoSo"]] = dossier
         return {}
 
     def _CapNhatTienDoHoSoMC(self, body: Json) -> Json:  # noqa: N802
-        if any(one["MaHoSo"] not in self.dossiers for one in body["data"]):
+        if any(update["MaHoSo"] not in self.dossiers for update in body["data"]):
             return NO
         self.progress += body["data"]
         return {}
@@ -95,4 +95,4 @@ class PlainPortal:
     def tell(self, place: int) -> int:
         self.heard_from.append(place)
         self._order.assign_and_get_last_position()
-        return max((one.place for one in self._order.list_entries_after(place, 2)), default=place)
+        return max((entry.place for entry in self._order.list_entries_after(place, 2)), default=place)
