@@ -74,7 +74,7 @@ def _build_decision_rulebook(rulebooks: Rulebooks, decision: Decision, cases: It
 
 def _list_first_recipient_of_each_kind(decision: Decision) -> list[str]:
     # A case that was struck out may have been proposed again since, under other rules.
-    recipients = decision.standing or decision.recipients
+    recipients = decision.current_recipients or decision.recipients
     return _list_first_id_of_each_group((recipient.subject_kind, recipient.nomination_id) for recipient in recipients)
 
 

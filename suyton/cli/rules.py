@@ -54,12 +54,12 @@ class RulePrinter:
         self._language = language
         self._packs = packs
 
-    def format_provision(self, one: Stated) -> str:
+    def format_provision(self, provision: Stated) -> str:
         """Format a provision; for a threshold or quorum, add example numbers of votes."""
-        text = format_provision(self._wording, self._language, self._replace_excepted_ground_id_with_name(one))
-        if one.key not in {"threshold", "quorum"}:
+        text = format_provision(self._wording, self._language, self._replace_excepted_ground_id_with_name(provision))
+        if provision.key not in {"threshold", "quorum"}:
             return text
-        share = Ratio.parse(dict(one.facts)["value"])
+        share = Ratio.parse(dict(provision.facts)["value"])
         return f"{text} ({'; '.join(f'N = {voters}: {share.least_of(voters)}' for voters in EXAMPLES)})"
 
     def _replace_excepted_ground_id_with_name(self, allowance: Stated) -> Stated:
@@ -77,17 +77,17 @@ class RulePrinter:
         status = "confirmed" if confirmed else "unconfirmed"
         return f"{source}; {self._wording.format_message(self._language, f'provision.source.{status}')}"
 
-    def format_difference(self, one: Difference) -> Iterator[str]:
+    def format_difference(self, difference: Difference) -> Iterator[str]:
         """Yield a diff: the marked path, then the old and new provisions with their sources."""
-        if one.before is None:
+        if difference.before is None:
             mark = "+"
-        elif one.after is None:
+        elif difference.after is None:
             mark = "-"
         else:
             mark = "~"
-        yield f"{mark} {one.path}"
+        yield f"{mark} {difference.path}"
 
-        for sign, provision in (("-", one.before), ("+", one.after)):
+        for sign, provision in (("-", difference.before), ("+", difference.after)):
             if provision:
                 citation = self.format_citation_with_status(provision.source, provision.confirmed)
                 yield f"    {sign} {self.format_provision(provision)} [{citation}]"

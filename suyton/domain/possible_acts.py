@@ -163,7 +163,7 @@ class Trial:
                 member_ids = tuple(seat.account_id for seat in sitting.with_seats_of(council).voting)
                 return [sitting.present if kind is of_sitting.CorrectPresence else member_ids]
             case Decision() as decision, "nomination_id":
-                return [recipient.nomination_id for recipient in decision.standing[:1]]
+                return [recipient.nomination_id for recipient in decision.current_recipients[:1]]
             case _, "held_at":
                 return [self.at]
         return [self._build_placeholder(hint)]

@@ -118,7 +118,7 @@ def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]
 def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
     """Yield the acts that a decision may not have delivered. Idempotency keys identify any that were delivered."""
     reserved_ids = {case.id for case in reserved}
-    recipient_ids = {recipient.nomination_id for recipient in decision.standing}
+    recipient_ids = {recipient.nomination_id for recipient in decision.current_recipients}
     yield from decision_outcomes.list_acts_on_annulment(decision)
 
     first_draft = replace(
@@ -158,7 +158,7 @@ def list_unsent_withdrawals(
         case Sitting(is_closed=False):
             listed_ids = {item.nomination_id for item in case.agenda} - {*case.withdrawn_ids}
         case Decision(stage=DecisionStage.IN_SIGNING) if case.kind.takes_from_lists:
-            listed_ids = {recipient.nomination_id for recipient in case.standing}
+            listed_ids = {recipient.nomination_id for recipient in case.current_recipients}
         case _:
             return
 

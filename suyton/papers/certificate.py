@@ -31,7 +31,7 @@ def build_certificate_pages(
         "title": decision.title,
         "authority": office.authority,
         "province": office.province,
-        "award": build_award_fields(award, decision.standing),
+        "award": build_award_fields(award, decision.current_recipients),
         "decision": {"number": decision.number, "dated": format_official_date(on)},
         "dated": office.format_place_and_date(on),
         "posts": list_signer_title_lines(decision, office),
@@ -44,7 +44,7 @@ def build_certificate_pages(
                 "award": format_award_name(award, [recipient]),
                 "golden_number": f"{recipient.golden_number or position:02}",
             }
-            for position, recipient in enumerate(decision.standing, 1)
+            for position, recipient in enumerate(decision.current_recipients, 1)
         ],
         "spots": {name: asdict(spot) for name, spot in office.overprint.items()},
         "stock": asdict(office.get_certificate_stock(decision.award_id)),

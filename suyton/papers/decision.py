@@ -69,7 +69,7 @@ def format_correction_title(
 
 
 def format_cancellation_title(issued: Decision, award: AwardRule) -> str:
-    grant_text = f"{format_granting_verb(issued.standing) or 'tặng'} {format_award_in_sentence(award, issued.standing)}"
+    grant_text = f"{format_granting_verb(issued.current_recipients) or 'tặng'} {format_award_in_sentence(award, issued.current_recipients)}"
     return f"Hủy bỏ việc {grant_text} tại {_format_decision_citation(issued)}"
 
 
@@ -136,7 +136,7 @@ def put_filing_note_last(copies_to: Sequence[str]) -> tuple[str, ...]:
 
 def _build_award_and_recipients(decision: Decision, office: IssuingOffice, rulebook: Rulebook) -> Content:
     award = rulebook.award(decision.award_id)
-    recipients = decision.standing
+    recipients = decision.current_recipients
     return {
         "subject": _SUBJECT_PREFIX_PATTERN.sub("", normalize("NFC", decision.title)),
         "award": build_award_fields(award, recipients),
@@ -167,7 +167,7 @@ def _format_prize_money(decision: Decision) -> dict[str, object] | None:
 
     distinct_prizes = dict.fromkeys(
         (recipient.subject_kind.value, recipient.prize_vnd + recipient.paid_before_vnd)
-        for recipient in decision.standing
+        for recipient in decision.current_recipients
     )
     return {
         "each": [
@@ -175,7 +175,7 @@ def _format_prize_money(decision: Decision) -> dict[str, object] | None:
             for kind, prize_vnd in distinct_prizes
             if prize_vnd
         ],
-        "pays_highest": any(recipient.paid_before_vnd for recipient in decision.standing),
+        "pays_highest": any(recipient.paid_before_vnd for recipient in decision.current_recipients),
         "total": format_vnd_digits(decision.total_vnd),
         "in_words": spell_vnd_amount(decision.total_vnd),
         "fund": decision.fund,

@@ -10,7 +10,7 @@ from suyton.papers.phrases import Content, build_decision_reference, build_recip
 
 
 def build_flag_order_sheet(decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date) -> Content:
-    recipients = decision.standing
+    recipients = decision.current_recipients
     return {
         "title": f"Phiếu đặt thêu cờ theo {decision.title}",
         "letterhead": office.build_letterhead(office.standing, ""),

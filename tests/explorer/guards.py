@@ -31,7 +31,7 @@ def _check_nomination_record(world, record):
 
 def _check_decision_record(world, record):
     decision = record.before
-    nominations = [world.cases[f"nomination:{recipient.nomination_id}"] for recipient in decision.standing]
+    nominations = [world.cases[f"nomination:{recipient.nomination_id}"] for recipient in decision.current_recipients]
     grant_id = decision.refers_to or decision.id
     changes = [
         change for change in world.list_cases("decision") if change.refers_to == grant_id and change.id != decision.id

@@ -143,7 +143,9 @@ class PeopleOffice(Registrar):
     def signal_award(self, grant: Decision) -> list[Nomination]:
         """Tell the decision's nominations that they are awarded, and return them."""
         decided = {"decision_number": grant.number, "decided_at": grant.signed_at}
-        cases = (self.database.case_queries.get_nomination(recipient.nomination_id) for recipient in grant.standing)
+        cases = (
+            self.database.case_queries.get_nomination(recipient.nomination_id) for recipient in grant.current_recipients
+        )
         return [self.record_system_acts(case, NominationAct.AWARD, **decided) for case in cases]
 
     def grant_award(self, case: Nomination, number: int) -> Nomination:

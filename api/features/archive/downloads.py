@@ -72,7 +72,7 @@ def build_case_file(
     grant_ids = [case.decision_id] if case.decision_id else []
     decision_chains = [f"decision:{decision_id}" for decision_id in grant_ids]
     for change in container.case_queries.list_issued_changes(grant_ids):
-        if any(recipient.nomination_id == case.id for recipient in change.standing):
+        if any(recipient.nomination_id == case.id for recipient in change.current_recipients):
             decision_chains.append(change.chain)
 
     return _pack_case_zip(container, reader, case, ballot_ids, decision_chains, minutes)
@@ -145,7 +145,7 @@ def _list_cover_lines(container: Container, reader: Reader, case: Nomination | D
     if isinstance(case, Decision):
         yield wording.format_message("vi", "summary.award"), label("award", case.award_id)
         yield wording.format_message("vi", "summary.stage"), label("stage.decision", case.stage)
-        names = "; ".join(recipient.honoured_name for recipient in case.standing[:NAMES_ON_COVER])
+        names = "; ".join(recipient.honoured_name for recipient in case.current_recipients[:NAMES_ON_COVER])
         other_count = case.names - NAMES_ON_COVER
         recipients_line = (
             wording.format_message("vi", "summary.and_others", names=names, count=other_count)

@@ -71,7 +71,7 @@ def show_statistics(ctx: SignedIn) -> Response:
         waiting=_build_waiting_time_bars(ctx, figures.open),
         pace=_build_processing_time_chart(ctx, figures.pace),
         sorts=_count_honours_by_kind(figures.honoured),
-        models=count_exemplars(ctx.container, ctx.province_id, filters.year, ctx.on),
+        models=count_exemplars(ctx.container, ctx.province_id, filters.year, ctx.past_day),
         imported=_count_imported_awards(ctx, filters.year),
         province=find_sole_readable_province(ctx),
         period=get_reporting_period,
@@ -85,7 +85,7 @@ def _has_filters_besides(ctx: PageContext, *names: str) -> bool:
 
 def _list_years_on_axis(ctx: PageContext, figures: Figures) -> range:
     """List every year from the first award to the year under review, also those without awards."""
-    last = max((*figures.years, min(ctx.year, (ctx.on or ctx.today).year)))
+    last = max((*figures.years, min(ctx.year, (ctx.past_day or ctx.today).year)))
     return range(min((*figures.years, figures.year)), last + 1)[-YEARS_ON_AXIS:]
 
 
@@ -112,7 +112,7 @@ def show_timeliness_report(ctx: SignedIn, year: str = "") -> Response:
 
 def _load_filtered_statistics(ctx: PageContext) -> tuple[NominationFilter, Figures]:
     filters = ctx.parse_nomination_filter(ctx.query_params)
-    ctx.on = filters.on
+    ctx.past_day = filters.on
     figures = ctx.container.case_queries.compute_statistics(filters, ctx.as_of_time, ctx.open_award_years)
     return replace(filters, year=figures.year), figures
 
@@ -276,7 +276,7 @@ EXPORT_COLUMNS = ("year", "bloc", "unit", "award", "subject_kind", "kind", "case
 def export_statistics(kind: FileKind, ctx: SignedIn) -> Response:
     filters, figures = _load_filtered_statistics(ctx)
     rows = (_build_statistics_export_row(ctx, filters.year, group) for group in figures.honoured)
-    day_suffix = f"-{ctx.on}" if ctx.on else ""
+    day_suffix = f"-{ctx.past_day}" if ctx.past_day else ""
     return export_rows_as_file(ctx, kind, f"thong-ke-{filters.year}{day_suffix}", EXPORT_COLUMNS, rows)
 
 

@@ -37,9 +37,13 @@ def show_merit_citation_form(decision_id: str, ctx: SignedIn) -> Response:
         labels=labels,
         q=query,
         found=[
-            recipient for recipient in decision.standing if matches_search_query(labels[recipient.nomination_id], query)
+            recipient
+            for recipient in decision.current_recipients
+            if matches_search_query(labels[recipient.nomination_id], query)
         ],
-        chosen=next((recipient for recipient in decision.standing if recipient.nomination_id == chosen_id), None),
+        chosen=next(
+            (recipient for recipient in decision.current_recipients if recipient.nomination_id == chosen_id), None
+        ),
         alike=len(_list_with_same_citation(decision, chosen_id)),
     )
 
@@ -68,7 +72,7 @@ def _parse_merit_citation_change(ctx: PageContext, form: Form, decision_id: str)
 
 
 def _list_with_same_citation(decision: Decision, nomination_id: str) -> tuple[str, ...]:
-    merits = {recipient.nomination_id: recipient.merit for recipient in decision.standing}
+    merits = {recipient.nomination_id: recipient.merit for recipient in decision.current_recipients}
     return tuple(other_id for other_id, merit in merits.items() if merit == merits.get(nomination_id))
 
 
@@ -79,7 +83,9 @@ def _build_old_and_new_citation_rows(ctx: PageContext, decision_id: str, request
     request.check_citation(decision)
     labels = build_recipient_labels(ctx, decision)
     nomination_ids = request.nomination_ids
-    old_citation = next(recipient.merit for recipient in decision.standing if recipient.nomination_id in nomination_ids)
+    old_citation = next(
+        recipient.merit for recipient in decision.current_recipients if recipient.nomination_id in nomination_ids
+    )
     return [
         (
             ctx.say("page.citation.names", count=len(nomination_ids)),

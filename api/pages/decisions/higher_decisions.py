@@ -16,7 +16,9 @@ def find_forwarded_nominations(ctx: PageContext, letter: Decision) -> Mapping[st
     """Return the nominations in an issued submission letter by id; empty for other decisions."""
     if letter.kind is not DecisionKind.FORWARD or letter.stage is not DecisionStage.ISSUED:
         return {}
-    return ctx.queries_as_of_day.find_nominations_by_id(recipient.nomination_id for recipient in letter.standing)
+    return ctx.queries_as_of_day.find_nominations_by_id(
+        recipient.nomination_id for recipient in letter.current_recipients
+    )
 
 
 def build_url_to_record_higher_award(ctx: PageContext, letter: Decision) -> str:

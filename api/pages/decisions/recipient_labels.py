@@ -10,11 +10,11 @@ def build_recipient_labels(ctx: PageContext, decision: Decision) -> dict[str, st
     """Map nomination ids to the current name, post and unit; add the position in the decision for namesakes."""
     current_recipients = apply_later_decisions(
         decision, ctx.queries_as_of_day.list_decision_changes(decision.id, ctx.visibility)
-    ).standing
-    positions = find_namesake_positions(decision.standing, current_recipients)
+    ).current_recipients
+    positions = find_namesake_positions(decision.current_recipients, current_recipients)
 
     labels = {}
-    for recipient in (*decision.standing, *current_recipients):
+    for recipient in (*decision.current_recipients, *current_recipients):
         label = str(recipient.line)
         position = recipient.place if decision.refers_to else positions.get(recipient.nomination_id, 0)
         if position:

@@ -40,7 +40,7 @@ def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOption
         methods = replace(methods, digital=True, on_paper=False)
         return SigningOptions(methods, has_key, methods.seal_has_certificate, print_url="")
 
-    if decision.refers_to and not ctx.on and ctx.container.database.unsigned_drafts.is_change_obsolete(decision):
+    if decision.refers_to and not ctx.past_day and ctx.container.database.unsigned_drafts.is_change_obsolete(decision):
         methods = replace(methods, digital=False, on_paper=False)
         return SigningOptions(methods, has_key=False, has_certificate=False, print_url="", is_overtaken=True)
 

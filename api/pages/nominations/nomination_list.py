@@ -44,7 +44,7 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
     queries = ctx.container.case_queries
     filters = ctx.parse_nomination_filter(params)
     order = parse_sort_order(params, CaseOrder.NEWEST)
-    ctx.on = filters.on
+    ctx.past_day = filters.on
 
     counts_by_award = queries.count_cases_by_facet(filters, Facet.AWARD)
     cases = _load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE)
@@ -64,7 +64,7 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
         stages=[stage for stage in NominationStage if stage is not NominationStage.NEW],
         order=order,
         ticked=params.getlist("nomination_id"),
-        acts=() if ctx.on else list_allowed_bulk_acts(ctx),
+        acts=() if ctx.past_day else list_allowed_bulk_acts(ctx),
     )
 
 

@@ -113,7 +113,7 @@ def _list_scoring_links(ctx: PageContext, round_: BlocRound) -> Iterator[RoundLi
 def list_next_action_links(ctx: PageContext, round_: BlocRound, acts: set[str]) -> Iterator[RoundLink]:
     """Yield links to what the user can do next in the round, in the order of the procedure."""
     round_url = f"/rounds/{round_.id}"
-    if round_.stage is RoundStage.BALLOTING and not ctx.on:
+    if round_.stage is RoundStage.BALLOTING and not ctx.past_day:
         yield RoundLink(f"/ballots/{round_.ballot_id}", ctx.say("page.round.to_ballot"), is_awaited=True)
     if round_.stage is RoundStage.SCORING:
         # A link with a fragment leads to a form of this page.

@@ -105,7 +105,7 @@ def _render_sitting_page(ctx: PageContext, sitting_id: str, part: str = "agenda"
         answered={opinion.account_id: opinion.at for opinion in sitting.opinions},
         non_voters=list_non_voters(ctx, sitting) if part == "people" else (),
         may_correct=SittingAct.CORRECT_PRESENCE in acts,
-        drawn_kinds=() if ctx.on else list_sitting_paper_kinds(sitting),  # rendered from today's state
+        drawn_kinds=() if ctx.past_day else list_sitting_paper_kinds(sitting),  # rendered from today's state
         attendance=build_attendance_defaults(ctx, sitting) if SittingAct.RECORD_PRESENCE in acts else None,
         is_early=SittingAct.RECORD_PRESENCE in acts_of_role and bool(sitting.agenda) and not is_day_reached,
         forms=build_sitting_act_forms(ctx, sitting, acts),

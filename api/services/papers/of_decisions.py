@@ -102,7 +102,7 @@ def list_renderable_decision_papers(sources: PaperSources, decision: Decision) -
         return DRAFT_PAPERS
     if decision.stage is not DecisionStage.ISSUED or decision.kind not in _KINDS_WITH_CERTIFICATES:
         return ()
-    if not apply_later_amendments(sources, decision).standing:
+    if not apply_later_amendments(sources, decision).current_recipients:
         return ()
 
     is_flag = decision.award_id in sources.office_of(decision.province_id).flags
@@ -125,7 +125,7 @@ def apply_later_amendments(sources: PaperSources, decision: Decision) -> Decisio
     if not is_correction:
         return amended_grant
 
-    corrected_ids = {recipient.nomination_id for recipient in decision.standing}
+    corrected_ids = {recipient.nomination_id for recipient in decision.current_recipients}
     recipients = tuple(recipient for recipient in amended_grant.recipients if recipient.nomination_id in corrected_ids)
     return replace(amended_grant, recipients=recipients)
 
@@ -189,7 +189,7 @@ def _cite_later_decisions(sources: PaperSources, grant_id: str, nomination_id: s
     numbers: dict[DecisionKind, list[str]] = {DecisionKind.CORRECT: [], DecisionKind.CANCEL: []}
     for change in sources.case_queries.list_decision_changes(grant_id):
         is_relevant = not nomination_id or any(
-            recipient.nomination_id == nomination_id for recipient in change.standing
+            recipient.nomination_id == nomination_id for recipient in change.current_recipients
         )
         if is_relevant and change.stage is DecisionStage.ISSUED:
             numbers[change.kind].append(change.number)
@@ -258,7 +258,7 @@ def render_result_notice(
 
 def _build_award_notice(sources: PaperSources, nomination: Nomination) -> Content:
     decision = apply_later_amendments(sources, sources.case_queries.get_decision(nomination.decision_id))
-    recipients = [recipient for recipient in decision.standing if recipient.nomination_id == nomination.id]
+    recipients = [recipient for recipient in decision.current_recipients if recipient.nomination_id == nomination.id]
     if not recipients:
         raise DocumentUnavailable(paper=NoticePaper.NOTICE_OF_AWARD.value)
 

@@ -45,7 +45,7 @@ def load_briefings(
     corrected_names = {}
     printed_lines = {}
     for decision in decisions:
-        for recipient in decision.standing:
+        for recipient in decision.current_recipients:
             printed_lines[recipient.nomination_id] = str(recipient.line)
             if recipient.corrected_name not in {"", recipient.name}:
                 corrected_names[recipient.nomination_id] = recipient.corrected_name
@@ -99,7 +99,7 @@ def load_briefings(
     briefings = {}
     for decision in decisions:
         briefings[decision.id] = Briefing(
-            tuple(brief_on_recipient(decision, recipient) for recipient in decision.standing)
+            tuple(brief_on_recipient(decision, recipient) for recipient in decision.current_recipients)
         )
     return briefings
 
@@ -108,7 +108,7 @@ def _load_listed_cases(queries: CaseQueries, decisions: Iterable[Decision]) -> M
     nomination_ids: list[str] = []
     for decision in decisions:
         if decision.kind.takes_from_lists:  # a correction or cancellation follows no vote
-            nomination_ids.extend(recipient.nomination_id for recipient in decision.standing)
+            nomination_ids.extend(recipient.nomination_id for recipient in decision.current_recipients)
     return queries.find_nominations_by_id(nomination_ids)
 
 

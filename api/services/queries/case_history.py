@@ -114,7 +114,7 @@ def _list_decision_steps(
     grants = queries.find_decisions_by_id([case.decision_id]).values()
     for decision in (*grants, *queries.list_issued_changes([case.decision_id])):
         if may_read_decision(visibility, decision) and any(
-            recipient.nomination_id == case.id for recipient in decision.standing
+            recipient.nomination_id == case.id for recipient in decision.current_recipients
         ):
             entries = queries.list_chain_entries(decision.chain, visibility)
             yield [sealed_entry for sealed_entry in entries if sealed_entry.entry.tag in _SIGNING_AND_ISSUE_TAGS]

@@ -167,7 +167,7 @@ def _map_votes_by_meeting(
 def _map_recipients(decisions: Sequence[Decision]) -> dict[tuple[str, str], Recipient]:
     recipients = {}
     for decision in decisions:
-        for recipient in decision.standing:
+        for recipient in decision.current_recipients:
             recipients[decision.id, recipient.nomination_id] = recipient
     return recipients
 
@@ -259,7 +259,7 @@ def _find_grant(
 
 
 def _summarise_change(change: Decision, recovered_vnd: int, *, is_partial: bool = False) -> LaterDecision:
-    names = "; ".join(recipient.honoured_name for recipient in change.standing) if is_partial else ""
+    names = "; ".join(recipient.honoured_name for recipient in change.current_recipients) if is_partial else ""
     return LaterDecision(
         kind=change.kind,
         number=change.number,

@@ -139,11 +139,11 @@ def verify_prize_deductions(
     for title_decision in title_decisions:
         if get_decision_date(title_decision) != get_decision_date(decision):
             continue
-        for recipient in title_decision.standing:
+        for recipient in title_decision.current_recipients:
             if nominee := nominees.get(recipient.nomination_id):
                 titles_by_nominee[nominee].append(recipient)
 
-    for recipient in decision.standing:
+    for recipient in decision.current_recipients:
         nominee = nominees.get(recipient.nomination_id)
         if not nominee:
             continue
@@ -200,7 +200,7 @@ def _map_cancellations_by_nomination(changes: Iterable[Decision]) -> dict[str, D
     cancellations = {}
     for change in changes:
         if change.kind is DecisionKind.CANCEL and change.stage is DecisionStage.ISSUED:
-            for recipient in change.standing:
+            for recipient in change.current_recipients:
                 cancellations[recipient.nomination_id] = change
     return cancellations
 
@@ -261,7 +261,9 @@ class DuplicateNumberFinder:
         year = get_decision_date(decision).year
         chain = decision.chain
         chains_by_number = self._holders[decision.province_id, year]
-        golden_numbers = (recipient.golden_number for recipient in decision.standing if recipient.golden_number)
+        golden_numbers = (
+            recipient.golden_number for recipient in decision.current_recipients if recipient.golden_number
+        )
         numbers: list[str | int] = [decision.number, *golden_numbers]
 
         for number in numbers:

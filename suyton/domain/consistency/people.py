@@ -84,7 +84,7 @@ def verify_only_highest_prize_paid(titles: Iterable[Decision], nominees: Mapping
     """
     titles_by_nominee: defaultdict[Hashable, list[Recipient]] = defaultdict(list)
     for decision in titles:
-        for recipient in decision.standing:
+        for recipient in decision.current_recipients:
             earlier_titles = titles_by_nominee[nominees.get(recipient.nomination_id, recipient.nomination_id)]
             prizes = SameDayPrizes.add_up(recipient, earlier_titles)
             earlier_titles.append(recipient)

@@ -102,7 +102,9 @@ def _list_issued_recipients(
     dated_recipients = []
     for decision in sorted(issued_decisions, key=lambda decision: decision.stage_since):
         dated_recipients += [
-            (decision.stage_since, recipient) for recipient in decision.standing if recipient.nomination_id in case_ids
+            (decision.stage_since, recipient)
+            for recipient in decision.current_recipients
+            if recipient.nomination_id in case_ids
         ]
     return dated_recipients
 

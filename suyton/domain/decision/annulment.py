@@ -60,11 +60,15 @@ def check_entry_annullable(issued: Decision, nominations: Iterable[Nomination], 
         NominationBuiltOnEntry: a complaint is open, a recovery has begun, or the dossier is
             destroyed.
     """
-    recipient_ids = {recipient.nomination_id for recipient in issued.standing}
+    recipient_ids = {recipient.nomination_id for recipient in issued.current_recipients}
     for change in changes:
         is_dropped = change.stage in ENDED_EARLY_STAGES
         is_later = change.issued_at is None or change.issued_at > issued.stage_since
-        if is_later and not is_dropped and recipient_ids & {recipient.nomination_id for recipient in change.standing}:
+        if (
+            is_later
+            and not is_dropped
+            and recipient_ids & {recipient.nomination_id for recipient in change.current_recipients}
+        ):
             raise errors.ChangedSinceEntry(title=change.number or change.title)
 
     for nomination in nominations:

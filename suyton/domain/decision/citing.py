@@ -40,7 +40,7 @@ def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[
     The grant's other corrections and cancellations in ``changes`` are applied first.
     """
     other_changes = [decision for decision in changes if decision.id != change.id]
-    current_recipients = apply_later_decisions(grant, other_changes).standing
+    current_recipients = apply_later_decisions(grant, other_changes).current_recipients
     awardees_by_id = {recipient.nomination_id: recipient for recipient in current_recipients}
 
     def sync_recipient_with_grant(recipient: Recipient) -> Recipient:
@@ -65,7 +65,7 @@ def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[
         )
 
     recipients = with_namesake_positions(
-        map(sync_recipient_with_grant, change.recipients), grant.standing, current_recipients
+        map(sync_recipient_with_grant, change.recipients), grant.current_recipients, current_recipients
     )
     return with_recipients(cite_current_grant_number_and_date(change, grant), recipients)
 
@@ -75,7 +75,7 @@ def _list_correction_numbers(changes: Iterable[Decision], recipient: Recipient) 
     for change in sorted(changes, key=lambda change: change.stage_since):
         is_issued_correction = change.kind is DecisionKind.CORRECT and change.stage is DecisionStage.ISSUED
         if is_issued_correction and any(
-            correction.nomination_id == recipient.nomination_id for correction in change.standing
+            correction.nomination_id == recipient.nomination_id for correction in change.current_recipients
         ):
             numbers.append(change.number)
     return tuple(numbers)
@@ -93,7 +93,7 @@ def check_change_matches_grant(change: Decision, grant: Decision, changes: Itera
 
 
 def _extract_cited_grant_details(change: Decision) -> tuple[object, ...]:
-    return change.refers_to_number, change.refers_to_day, change.standing
+    return change.refers_to_number, change.refers_to_day, change.current_recipients
 
 
 def check_correction_has_effect(
@@ -102,11 +102,11 @@ def check_correction_has_effect(
     """Raise NameUnchanged if a correction changes nobody or, with ``for_every_recipient``, leaves anybody unchanged."""
     current_recipients = apply_later_decisions(
         grant, (decision for decision in changes if decision.id != change.id)
-    ).standing
+    ).current_recipients
     awardees_by_id = {recipient.nomination_id: recipient for recipient in current_recipients}
 
     unchanged_recipients = []
-    for correction in change.standing:
+    for correction in change.current_recipients:
         recipient = awardees_by_id.get(correction.nomination_id)
         if (
             recipient
@@ -114,7 +114,7 @@ def check_correction_has_effect(
         ):
             unchanged_recipients.append(recipient)
 
-    if unchanged_recipients and (for_every_recipient or len(unchanged_recipients) == len(change.standing)):
+    if unchanged_recipients and (for_every_recipient or len(unchanged_recipients) == len(change.current_recipients)):
         variant = "nothing_corrected" if for_every_recipient else "already_corrected"
         raise errors.NameUnchanged(recipient=unchanged_recipients[0].honoured_name, variant=variant)
 
@@ -129,10 +129,10 @@ def check_awards_changeable(change: Decision, changes: Iterable[Decision], nomin
             has granted the award again.
         DossierDestroyed: a nomination's dossier is destroyed, so it accepts no more acts.
     """
-    recipient_ids = {recipient.nomination_id for recipient in change.standing}
+    recipient_ids = {recipient.nomination_id for recipient in change.current_recipients}
     for decision in changes:
         if decision.id != change.id and decision.kind is DecisionKind.CANCEL and decision.stage.has_number:
-            for recipient in decision.standing:
+            for recipient in decision.current_recipients:
                 if recipient.nomination_id in recipient_ids:
                     raise errors.AlreadyCancelled(nomination=recipient.nomination_id)
 

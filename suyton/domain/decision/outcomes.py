@@ -68,7 +68,7 @@ def list_acts_on_send_back(decision: Decision) -> Iterator[AddressedAct]:
 
 
 def list_acts_on_issue(decision: Decision) -> Iterator[AddressedAct]:
-    for recipient in decision.standing:
+    for recipient in decision.current_recipients:
         facts = {"decided_on": get_decision_date(decision).isoformat()}
         if decision.kind is DecisionKind.CORRECT:
             facts = {"name": ""} | _extract_corrected_fields(recipient, correct_recipient(recipient, recipient))
@@ -85,7 +85,7 @@ def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
     if not decision.annulled_entries or decision.stage is DecisionStage.ISSUED:
         return
     entry = decision.annulled_entries[-1]
-    for recipient in decision.standing:
+    for recipient in decision.current_recipients:
         facts = {"number": entry.number} | _extract_corrected_fields(recipient, recipient)
         act = ACT_ON_ANNULMENT[decision.kind]
         yield recipient.nomination_id, _build_act_keyed_by_annulments(decision, act, entry.reason, facts)
@@ -110,7 +110,7 @@ def list_acts_on_renumbering(decision: Decision) -> Iterator[AddressedAct]:
     }
     act = _build_act_keyed_by_annulments(decision, NominationAct.NOTE_NUMBER, "", facts)
     act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
-    for recipient in decision.standing:
+    for recipient in decision.current_recipients:
         yield recipient.nomination_id, replace(act, facts=facts | {"money": str(recipient.prize_vnd)})
 
 
@@ -129,7 +129,7 @@ def _build_strike_act(decision: Decision, recipient: Recipient) -> ListAct:
 
 def _address_to_all_recipients(decision: Decision, act: ListAct) -> Iterator[AddressedAct]:
     if decision.kind.takes_from_lists:
-        for recipient in decision.standing:
+        for recipient in decision.current_recipients:
             yield recipient.nomination_id, act
 
 

@@ -75,7 +75,7 @@ class Print:
 def extract_print_content(draft: Decision) -> PrintContent:
     names = tuple(
         PrintedName(recipient.nomination_id, str(recipient.line), recipient.merit, recipient.prize_vnd)
-        for recipient in draft.standing
+        for recipient in draft.current_recipients
     )
     day = draft.refers_to_day
     grant = f"{draft.refers_to_number} ({day:%d/%m/%Y})" if day else ""

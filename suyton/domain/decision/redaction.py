@@ -17,7 +17,9 @@ _TAGS_WITH_PUBLIC_FACTS = frozenset({*SIGNATURE_TAGS, RENUMBERED, "clerk:decisio
 
 def redact_decision(decision: Decision) -> Decision:
     """Return the decision without struck names, annulments and internal reasons."""
-    return replace(decision, recipients=decision.standing, reason="", annulment_request=None, annulled_entries=())
+    return replace(
+        decision, recipients=decision.current_recipients, reason="", annulment_request=None, annulled_entries=()
+    )
 
 
 def redact_decision_entry(sealed_entry: SealedEntry) -> SealedEntry:

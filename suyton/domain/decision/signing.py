@@ -237,10 +237,12 @@ def hash_decision_content(decision: Decision) -> str:
             recipient.merit,
             recipient.prize_vnd,
         )
-        for recipient in decision.standing
+        for recipient in decision.current_recipients
     ]
     terms = decision.effective_on, decision.proposal, decision.copies_to, decision.explanation
-    corrections = [recipient.corrected for recipient in decision.standing if recipient.corrected != NO_CORRECTIONS]
+    corrections = [
+        recipient.corrected for recipient in decision.current_recipients if recipient.corrected != NO_CORRECTIONS
+    ]
     workplaces = [correction.workplace for correction in corrections if correction.changes_workplace]
     content = repr(
         (decision.kind.value, decision.award_id, decision.title, recipients, terms, *corrections, *workplaces)

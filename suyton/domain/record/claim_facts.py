@@ -56,16 +56,16 @@ class ClaimFacts:
         rule_ids = [rule.id for rule in rulebook.general]
         self.record = record
         self.claim = claim
-        self.on = claim.on or date(claim.year, 12, 31)
+        self.judged_on = claim.on or date(claim.year, 12, 31)
         self.known_years = record.known_years
 
-        self.standing = [honour for honour in record.honours if not honour.cancelled]
+        self.valid_honours = [honour for honour in record.honours if not honour.cancelled]
         builds_on_merit = claim.kind is CommendationKind.MERIT and GeneralRuleId.NO_SUDDEN_TOWARD_MERIT in rule_ids
         excluded_kinds = KINDS_NOT_TOWARD_MERIT if builds_on_merit else ()
-        self.left_out = [honour for honour in self.standing if honour.kind in excluded_kinds]
+        self.left_out = [honour for honour in self.valid_honours if honour.kind in excluded_kinds]
 
         self.ratings = _group_by_year(record.ratings)
-        self.honours = _group_by_year(honour for honour in self.standing if honour.kind not in excluded_kinds)
+        self.honours = _group_by_year(honour for honour in self.valid_honours if honour.kind not in excluded_kinds)
         self.attestations = _group_by_year(record.attestations)
         self.shares = _group_by_year(record.shares)
         self.member_honours = _group_by_year(record.member_honours)
@@ -170,7 +170,7 @@ class ClaimFacts:
             for initiative in self.record.initiatives
             if (not self.claim.initiatives or build_initiative_key(initiative) in claimed_keys)
             and initiative.id not in self.spent
-            and initiative.recognised_on <= self.on
+            and initiative.recognised_on <= self.judged_on
             and self._is_clear_of_discipline(initiative.recognised_on)
         ]
 
@@ -180,7 +180,7 @@ class ClaimFacts:
 
     def list_other_valid_honours(self) -> list[Honour]:
         """List the uncancelled honours, except those from the claiming nomination itself."""
-        return [honour for honour in self.standing if self.is_other_nomination(honour.nomination_id)]
+        return [honour for honour in self.valid_honours if self.is_other_nomination(honour.nomination_id)]
 
     def list_honours_for_achievement(self) -> list[Honour]:
         claim = self.claim
@@ -207,7 +207,9 @@ class ClaimFacts:
 
     def _find_reserved_initiative_ids(self, sharing_award_ids: Collection[str]) -> set[str]:
         """Find the initiatives that other nominations have reserved, except for awards that may share them."""
-        sharing_case_ids = {honour.nomination_id for honour in self.standing if honour.award_id in sharing_award_ids}
+        sharing_case_ids = {
+            honour.nomination_id for honour in self.valid_honours if honour.award_id in sharing_award_ids
+        }
         reserved_ids = set()
         for initiative in self.record.initiatives:
             is_shared = initiative.used_for in sharing_case_ids or initiative.used_for in sharing_award_ids

@@ -186,7 +186,7 @@ def parse_needed_fact_code(code: str) -> tuple[str, dict[str, str]]:
 
 def _judge_open_holds(claim_facts: ClaimFacts) -> RuleResult:
     """Judge open holds: nothing is proposed or awarded during an investigation."""
-    day = claim_facts.on
+    day = claim_facts.judged_on
     # On the day a hold is closed it no longer stands in the way.
     open_holds = sorted(
         (hold.since, hold.cause)

@@ -27,11 +27,11 @@ def render_pages(pdf: bytes) -> list[Image.Image]:
         document.close()
 
 
-def count_differing_dots(one: Image.Image, other: Image.Image) -> int:
+def count_differing_dots(picture: Image.Image, other: Image.Image) -> int:
     """How many dots of two pictures are seen to differ; all of them where the sizes do."""
-    if one.size != other.size:
-        return one.width * one.height
-    histogram = ImageChops.difference(one, other).histogram()
+    if picture.size != other.size:
+        return picture.width * picture.height
+    histogram = ImageChops.difference(picture, other).histogram()
     return sum(histogram[SEEN:])
 
 

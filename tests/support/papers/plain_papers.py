@@ -68,7 +68,7 @@ class PlainPapers:
     """The DecisionPapers port."""
 
     def prepare(self, decision: Decision, rulebook: Rulebook, refers_on: date | None, at: datetime) -> bytes:
-        names = [recipient.corrected_name or recipient.honoured_name for recipient in decision.standing]
+        names = [recipient.corrected_name or recipient.honoured_name for recipient in decision.current_recipients]
         lines = [EMPTY_PAGE, decision.title, decision.award_id, *names]
         return "\n".join([*lines, f"{decision.total_vnd} {refers_on or ''}", ""]).encode()
 

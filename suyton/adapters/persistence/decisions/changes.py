@@ -42,7 +42,7 @@ def is_change_obsolete(session: Session, change: Decision) -> bool:
         return False
 
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
-    is_recipient = NominationRow.id.in_([recipient.nomination_id for recipient in change.standing])
+    is_recipient = NominationRow.id.in_([recipient.nomination_id for recipient in change.current_recipients])
     nominations = session.scalars(select(NominationRow.state).where(is_recipient)).all()
     changes = list_changes_to_grants(session, change.refers_to)
 
@@ -71,7 +71,7 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
     # Locked first, so that two changes of one award, or a corrected entry, come one after another.
     grant_query = select(DecisionRow.state).filter_by(id=change.refers_to)
     grant = session.scalar(grant_query.with_for_update())
-    is_recipient = NominationRow.id.in_([recipient.nomination_id for recipient in change.standing])
+    is_recipient = NominationRow.id.in_([recipient.nomination_id for recipient in change.current_recipients])
     cases_query = select(NominationRow.state).where(is_recipient).order_by(NominationRow.id)
     nominations = session.scalars(cases_query.with_for_update(key_share=True)).all()
     changes = list_changes_to_grants(session, change.refers_to)

@@ -51,7 +51,9 @@ def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before
     else:
         _set_last_number(session, new_series, numbers[-1])
 
-    numbers_by_case_id = dict(zip((recipient.nomination_id for recipient in decision.standing), numbers, strict=True))
+    numbers_by_case_id = dict(
+        zip((recipient.nomination_id for recipient in decision.current_recipients), numbers, strict=True)
+    )
     rows = [
         {**asdict(new_series), "number": number, "decision_id": _join_decision_nomination_ids(decision, nomination_id)}
         for nomination_id, number in numbers_by_case_id.items()
@@ -84,7 +86,7 @@ def _join_decision_nomination_ids(decision: Decision, nomination_id: str) -> str
 
 def _choose_golden_numbers(session: Session, series: NumberSeries, decision: Decision, last: int) -> Sequence[int]:
     """Choose golden-book numbers, starting at the number that the clerk typed, or else after ``last``."""
-    typed_number = decision.standing[0].golden_number
+    typed_number = decision.current_recipients[0].golden_number
     numbers = [*islice(_iter_free_numbers(session, series, typed_number or last + 1), decision.names)]
     if typed_number and numbers[0] != typed_number:
         refusal: DomainError = NumberTaken(number=format_decision_number(typed_number, series.symbol))
@@ -97,7 +99,9 @@ def _choose_numbers_in_other_year(
     session: Session, series: NumberSeries, decision: Decision, last: int
 ) -> Sequence[int]:
     """Reuse the certificates' old numbers if all are free and above ``last``; otherwise take the next free ones."""
-    old_numbers = [recipient.golden_number or position for position, recipient in enumerate(decision.standing, 1)]
+    old_numbers = [
+        recipient.golden_number or position for position, recipient in enumerate(decision.current_recipients, 1)
+    ]
     if min(old_numbers) > last and not _list_taken_numbers(session, series, last + 1).intersection(old_numbers):
         return old_numbers
     return [*islice(_iter_free_numbers(session, series, last + 1), decision.names)]
@@ -136,17 +140,19 @@ def _find_last_number_including_legacy(session: Session, series: NumberSeries, l
         or_(is_in_year, row.dated_on.is_(None)),
         row.names > last,
     )
-    unnumbered_grants = (grant for grant in session.scalars(longer_grants_query) if not grant.standing[0].golden_number)
+    unnumbered_grants = (
+        grant for grant in session.scalars(longer_grants_query) if not grant.current_recipients[0].golden_number
+    )
     return max((grant.names for grant in unnumbered_grants if _find_golden_book_series(grant) == series), default=last)
 
 
 def _release_golden_numbers(session: Session, series: NumberSeries, decision: Decision) -> None:
     """Free a decision's numbers, and rewind the series if they were the last ones assigned."""
-    numbers = [recipient.golden_number for recipient in decision.standing if recipient.golden_number]
+    numbers = [recipient.golden_number for recipient in decision.current_recipients if recipient.golden_number]
     last_number = _lock_number_series(session, series)
 
     # Earlier versions entered a number under the nomination's id alone.
-    case_ids = [recipient.nomination_id for recipient in decision.standing]
+    case_ids = [recipient.nomination_id for recipient in decision.current_recipients]
     holder_ids = [*case_ids, *(_join_decision_nomination_ids(decision, case_id) for case_id in case_ids)]
     is_held = NumberGivenRow.number.in_(numbers) & NumberGivenRow.decision_id.in_(holder_ids)
     session.execute(delete(NumberGivenRow).filter_by(**asdict(series)).where(is_held))

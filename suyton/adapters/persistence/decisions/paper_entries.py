@@ -111,7 +111,7 @@ def check_paper_entry_step(session: Session, step: Step[Decision], before: Decis
 
 
 def list_decision_nominations(session: Session, decision: Decision) -> Sequence[Nomination]:
-    nomination_ids = [recipient.nomination_id for recipient in decision.standing]
+    nomination_ids = [recipient.nomination_id for recipient in decision.current_recipients]
     query = select(NominationRow.state).where(NominationRow.id.in_(nomination_ids))
     return session.scalars(query.order_by(NominationRow.id)).all()
 

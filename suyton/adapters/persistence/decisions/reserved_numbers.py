@@ -65,7 +65,7 @@ def reserve_numbers(session: Session, lost: Decision) -> None:
     numbers = [(lost.symbol, _parse_number(lost), "")]
     numbers += [
         (GOLDEN_BOOK_SERIES, recipient.golden_number, recipient.nomination_id)
-        for recipient in lost.standing
+        for recipient in lost.current_recipients
         if recipient.golden_number
     ]
 
@@ -114,10 +114,13 @@ def take_reserved_golden_numbers(session: Session, decision: Decision, year: int
     }
     rows = [
         lowest_rows_by_case_id[recipient.nomination_id]
-        for recipient in decision.standing
+        for recipient in decision.current_recipients
         if recipient.nomination_id in lowest_rows_by_case_id
     ]
-    if len(rows) < len(decision.standing) or decision.standing[0].golden_number not in {0, rows[0].number}:
+    if len(rows) < len(decision.current_recipients) or decision.current_recipients[0].golden_number not in {
+        0,
+        rows[0].number,
+    }:
         return []
     _end_reservations(session, rows)
     return [row.number for row in rows]
@@ -137,7 +140,7 @@ def _end_reservations(session: Session, rows: list[NumberGivenRow]) -> None:
 
 def _name_holder(decision: Decision) -> str:
     """Return the prefix of the `decision_id` of the decision's reservations."""
-    recipients = " ".join(sorted(recipient.nomination_id for recipient in decision.standing))
+    recipients = " ".join(sorted(recipient.nomination_id for recipient in decision.current_recipients))
     return f"lost:{decision.kind.value}:{sha256(recipients.encode()).hexdigest()}:"
 
 

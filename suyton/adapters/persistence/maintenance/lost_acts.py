@@ -233,7 +233,7 @@ def _find_new(session: Session, confirmed: ConfirmedActs) -> tuple[LostAct, ...]
     if not (lost_acts and decision) or _is_issue_stored(session, decision):
         return tuple(lost_acts)
 
-    lost_acts[-1] = replace(lost_acts[-1], recipients="; ".join(map(_format_recipient, decision.standing)))
+    lost_acts[-1] = replace(lost_acts[-1], recipients="; ".join(map(_format_recipient, decision.current_recipients)))
     if decision.stage.has_number:
         lost_acts[-1] = replace(
             lost_acts[-1], number=decision.number, is_number_taken=is_number_taken(session, decision)

@@ -33,7 +33,7 @@ def map_prize_deductions(session: Session, decisions: Collection[Decision], day:
 
 def _iter_recipients(decisions: Iterable[Decision]) -> Iterator[Recipient]:
     for decision in decisions:
-        yield from decision.standing
+        yield from decision.current_recipients
 
 
 def read_same_day_prizes(
@@ -48,7 +48,7 @@ def read_same_day_prizes(
     )
     return {
         recipient.nomination_id: SameDayPrizes.add_up(recipient, other_titles.get(recipient.nomination_id, ()))
-        for recipient in decision.standing
+        for recipient in decision.current_recipients
     }
 
 

@@ -68,8 +68,9 @@ def mark_issued_and_maybe_published(
 def with_first_golden_number(decision: Decision, golden_number: int | None) -> Decision:
     if not golden_number or decision.kind is not DecisionKind.GRANT:
         return decision
-    numbered_recipient = replace(decision.standing[0], golden_number=golden_number)
+    numbered_recipient = replace(decision.current_recipients[0], golden_number=golden_number)
     recipients = (
-        numbered_recipient if recipient is decision.standing[0] else recipient for recipient in decision.recipients
+        numbered_recipient if recipient is decision.current_recipients[0] else recipient
+        for recipient in decision.recipients
     )
     return replace(decision, recipients=tuple(recipients))

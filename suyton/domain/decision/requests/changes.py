@@ -65,12 +65,14 @@ class WordMerit(OnDecision):
         if not case.kind.takes_from_lists:
             raise errors.NotAGrant()
         check_merit_length(self.citation)
-        for nomination_id in {*self.nomination_ids} - {recipient.nomination_id for recipient in case.standing}:
+        for nomination_id in {*self.nomination_ids} - {
+            recipient.nomination_id for recipient in case.current_recipients
+        }:
             raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         self.check_citation(case)
-        names_by_id = {recipient.nomination_id: recipient.honoured_name for recipient in case.standing}
+        names_by_id = {recipient.nomination_id: recipient.honoured_name for recipient in case.current_recipients}
         chosen_ids = {*(self.nomination_ids or names_by_id)}
         recipients = tuple(
             replace(recipient, merit=self.citation) if recipient.nomination_id in chosen_ids else recipient
@@ -119,7 +121,7 @@ class StrikeRecipient(OnDecision):
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_chairman(case, act.actor, self.require_permission(case, act.at).capacity.role)
-        recipients_by_id = {recipient.nomination_id: recipient for recipient in case.standing}
+        recipients_by_id = {recipient.nomination_id: recipient for recipient in case.current_recipients}
         if self.nomination_id not in recipients_by_id:
             raise errors.NotARecipient(number=case.number or case.title, nomination=self.nomination_id)
         if len(recipients_by_id) == 1:
