@@ -18,11 +18,11 @@ class Thread:
     """A dedicated thread for work that takes minutes, so that it delays neither acts nor shutdown."""
 
     def __init__(self, name: str) -> None:
-        self._working = ThreadPoolExecutor(1, name)
+        self._work_executor = ThreadPoolExecutor(1, name)
 
     async def run(self, work: Callable[..., ResultT], *args: object) -> ResultT:
         """Run ``work`` in the thread and return its result. Temporal gets a heartbeat meanwhile."""
-        future = asyncio.get_running_loop().run_in_executor(self._working, work, *args)
+        future = asyncio.get_running_loop().run_in_executor(self._work_executor, work, *args)
         while True:
             finished_futures, _ = await asyncio.wait({future}, timeout=HEARTBEAT_INTERVAL.total_seconds())
             if finished_futures:

@@ -36,7 +36,7 @@ def report_violations(violations: Iterable[Violation], file: TextIO | None = Non
 def repair_data(database: Database) -> int:
     """Repair derived data and print the other violations; return 1 if any are left."""
     tried_codes: set[str] = set()
-    while True:  # a repaired number can call for a notice
+    while True:  # one repair can require another: a corrected decision number needs a new notice
         violations = [*database.consistency.find_violations()]
         violations_to_repair = [
             violation

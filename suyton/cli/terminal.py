@@ -59,7 +59,8 @@ class Terminal:
             return
 
         table = [[self.format_message(f"column.{column}") for column in columns], *map(list, rows)]
-        if len(table) == 1:
+        has_only_headings = len(table) == 1
+        if has_only_headings:
             self.print_message(self.format_message("nothing"))
             return
 

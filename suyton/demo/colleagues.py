@@ -35,6 +35,7 @@ class DemoColleagues:
         self._lock = Lock()
 
     def perform_tasks(self, unit_id: str, award_id: str, year: int, tasks: Iterable[Task]) -> str:
+        """Do the tasks as the visitor's demo colleagues. Return an error message, or "" on success."""
         province = self._describe_tour(unit_id, year)
         # The second click of a double click waits here, and then finds the tasks done.
         with self._lock, Site(self._base_url, province.initial_password) as site:

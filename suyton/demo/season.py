@@ -78,12 +78,12 @@ def simulate_year(base_url: str, options: SeasonOptions, *, echo: Echo = print, 
 class Season:
     def __init__(self, staff: Staff, options: SeasonOptions, echo: Echo, language: Language) -> None:
         self._staff = staff
-        self._request = options
+        self._options = options
         self._echo = echo
         self._language = language
         self._stages = frozenset[str]()
-        self._left: dict[str, bool] = {}
-        self._seen: Counter[str] = Counter()
+        self._is_skipped_by_task_key: dict[str, bool] = {}
+        self._task_counts_by_act: Counter[str] = Counter()
         self.refusals: dict[str, Refused] = {}
         """The refused acts that have not succeeded since."""
 
@@ -93,7 +93,7 @@ class Season:
         for phase in Phase:
             started_at = time.monotonic()
             act_count_before = staff.player.done
-            is_last = phase is self._request.until
+            is_last = phase is self._options.until
             if phase is Phase.PROPOSALS:
                 self._open_rounds_and_propose(submit_only_half=is_last)
             self._stages |= STAGES_PASSED_BY_PHASE[phase]
@@ -105,7 +105,7 @@ class Season:
 
     def _open_rounds_and_propose(self, *, submit_only_half: bool) -> None:
         staff = self._staff
-        options = self._request
+        options = self._options
         for bloc in staff.province.blocs:
             member_ids = open_round_with_cross_checks(staff, bloc.id)
             staff.round_of |= dict.fromkeys(member_ids, f"{options.year}.{bloc.id}")
@@ -137,6 +137,7 @@ class Season:
         self._staff.names[case_id] = dossier.subject_name
 
     def _perform_tasks_until_done(self, phase: Phase, *, skip_half: bool) -> None:
+        """Do the tasks of this and earlier phases, until no case is unfinished or nothing has moved for a while."""
         staff = self._staff
         phases_so_far = list(Phase)[: list(Phase).index(phase) + 1]
         timeout = PARTIAL_STALL_TIMEOUT_SECONDS if skip_half else STALL_TIMEOUT_SECONDS
@@ -168,10 +169,10 @@ class Season:
                 yield name, partial(handlers[act], self._staff, login, task)
 
     def _should_skip_every_second_task(self, act: str, task_key: str) -> bool:
-        if task_key not in self._left:
-            self._left[task_key] = self._seen[act] % 2 == 1
-            self._seen[act] += 1
-        return self._left[task_key]
+        if task_key not in self._is_skipped_by_task_key:
+            self._is_skipped_by_task_key[task_key] = self._task_counts_by_act[act] % 2 == 1
+            self._task_counts_by_act[act] += 1
+        return self._is_skipped_by_task_key[task_key]
 
     def _perform_acts_concurrently(
         self, acts: Mapping[str, Callable[[], None]], threads: int = CONCURRENT_ACTS
@@ -208,7 +209,7 @@ class Season:
             self._echo(f"\n{self._staff.awards[award_id][f'name_{self._language}']}: {stages.total()}")
             for stage, count in stages.most_common():
                 self._echo(f"  {count:4} {stage}")
-        if self._request.until is not Phase.CLOSING:
+        if self._options.until is not Phase.CLOSING:
             return 0
 
         stuck_cases = [case for case in cases if case["stage"] not in CLOSED_STAGES]

@@ -60,7 +60,7 @@ class BulkAct:
         return replace(self, beat_at=at, results={**self.results, case_id: result})
 
     def without_personal_data(self, case_id: str) -> "BulkAct":
-        """Remove a case's name, and its refusal, which may repeat the name."""
+        """Remove a case's name, and its refusal, which may repeat the name. Only a case that was done stays listed."""
         if case_id not in self.case_ids:
             return self
         return replace(

@@ -59,7 +59,7 @@ def _find_original_role_end(entries: Iterable[Entry], closes_at: datetime) -> da
         if begins_on := entry.facts.get("begins_on"):
             if start_of_day(date.fromisoformat(begins_on)) >= closes_at:
                 continue
-            end_days = []
+            end_days = []  # a new assignment supersedes the end days of the earlier one
         if ends_on := entry.facts.get("ends_on"):
             end_days.append(ends_on)
 

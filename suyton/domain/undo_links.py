@@ -101,7 +101,7 @@ class UndoLinks:
             elif candidate.entry.tag in rule.tags and candidate.entry.facts.get(rule.same_fact) == shared_fact:
                 self._undoes[_get_key(undo)] = _build_linked_act(candidate)
                 self._undone_by |= dict.fromkeys(map(_get_key, (candidate, *amendments)), _build_linked_act(undo))
-                # What an undone undo had reversed stands again.
+                # If the undone act was itself an undo, the act that it had reversed is in force again.
                 if restored_act := self._undoes.get(_get_key(candidate)):
                     self._undone_by.pop((candidate.entry.chain, restored_act.sequence), None)
                 return

@@ -36,7 +36,7 @@ def list_unsent_acts_of_round(
     candidate_ids = _find_candidate_ids(round_)
     result_acts_by_id = dict(round_outcomes.list_acts_on_count(round_, tally)) if tally and not is_voting else {}
     if is_voting:
-        # Whoever has acted since the ballot opened had heard of it.
+        # A nomination that changed after the opening got its opening act. Skip it, unless it is still in a ballot.
         nominations = [
             case for case in nominations if case.id not in changed_ids or case.stage is NominationStage.IN_BALLOT
         ]
@@ -47,16 +47,21 @@ def list_unsent_acts_of_round(
         if placing_act:
             yield case.id, placing_act
 
+        is_in_ballot = case.stage is NominationStage.IN_BALLOT
+        is_first_ballot_open = is_voting and round_.second is None
         result_act = result_acts_by_id.get(case.id)
-        if result_act and (placing_act or case.stage is NominationStage.IN_BALLOT):
-            if not result_act.outcome or result_act.outcome != case.outcome:  # or it has noted its tie already
+        if result_act and (placing_act or is_in_ballot):
+            # A tied nomination stays in the ballot, so only its outcome code shows that the result has arrived.
+            is_already_delivered = bool(result_act.outcome) and result_act.outcome == case.outcome
+            if not is_already_delivered:
                 yield case.id, result_act
-        elif case.stage is NominationStage.IN_BALLOT and not is_candidate:
+        elif is_in_ballot and not is_candidate:
             yield case.id, round_outcomes.build_called_off_act(round_)
-        elif is_voting and rulebook and round_.second is None and not is_candidate:
+        elif is_first_ballot_open and rulebook and not is_candidate:
             yield from _list_acts_for_non_candidate(round_, case, rulebook)
 
     if round_.is_closed:
+        # A returned dossier counts at the stage at which it will resume.
         waiting_cases = [case for case in nominations if (case.returned_from or case.stage) in IN_ROUND_STAGES]
         yield from round_outcomes.list_acts_on_report(round_, waiting_cases)
 
@@ -112,7 +117,7 @@ def list_unsent_acts_of_sitting(sitting: Sitting, reserved: Sequence[Nomination]
         acts += sitting_outcomes.list_acts_on_count(sitting, sitting.tally)
     elif sitting.postponed_in_revision == sitting.revision:
         acts += sitting_outcomes.list_acts_on_postponement(sitting, sitting.reason)
-    return (act for act in acts if act[0] in reserved_ids)
+    return ((case_id, act) for case_id, act in acts if case_id in reserved_ids)
 
 
 def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nomination]) -> Iterator[AddressedAct]:
@@ -121,6 +126,7 @@ def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nominati
     recipient_ids = {recipient.nomination_id for recipient in decision.current_recipients}
     yield from decision_outcomes.list_acts_on_annulment(decision)
 
+    # Undo the strikes, because a recipient who was struck later was also sent the act of drafting.
     first_draft = replace(
         decision, recipients=tuple(replace(recipient, struck="") for recipient in decision.recipients)
     )
@@ -130,11 +136,11 @@ def list_unsent_acts_of_decision(decision: Decision, reserved: Sequence[Nominati
     acts += ((case_id, release_act) for case_id in sorted(reserved_ids - recipient_ids - ids_struck_by_signer))
     if decision.stage is DecisionStage.SENT_BACK:
         acts += decision_outcomes.list_acts_on_send_back(decision)
-    yield from (act for act in acts if act[0] in reserved_ids)
+    yield from ((case_id, act) for case_id, act in acts if case_id in reserved_ids)
 
     if decision.stage is DecisionStage.ISSUED:
         for batch in decision_outcomes.derive_signals(ListChange(DecisionAct.ISSUE, decision, decision)):
-            yield from (act for act in batch.acts if batch.reopens or act[0] in reserved_ids)
+            yield from ((case_id, act) for case_id, act in batch.acts if batch.reopens or case_id in reserved_ids)
 
 
 def list_unsent_withdrawals(
@@ -145,14 +151,14 @@ def list_unsent_withdrawals(
         case BlocRound(stage=RoundStage.BALLOTING | RoundStage.TIED):
             listed_ids = {candidate.nomination_id for candidate in case.slate} - {*case.withdrawn_ids}
             is_first_ballot = case.stage is RoundStage.BALLOTING and case.second is None
-            refused_nominations = (
+            nominations_unable_to_join = (
                 nomination
                 for nomination in nominations
                 if nomination.id in changed_ids and nomination.stage is not NominationStage.IN_BALLOT
             )
             yield from (
                 nomination
-                for nomination in refused_nominations
+                for nomination in nominations_unable_to_join
                 if is_first_ballot and nomination.id in listed_ids and not nomination.is_closed
             )
         case Sitting(is_closed=False):

@@ -58,7 +58,8 @@ def _build_name_fields(recipient: Recipient, office: IssuingOffice) -> dict[str,
     name = strip_namesake_suffix(line.name) if recipient.subject_kind is SubjectKind.INDIVIDUAL else line.name
     if recipient.printed_line is None:  # an older decision's certificates stay as they were
         return {"name": name, "below_name": line.details or office.province}
-    if recipient.name or line.mentions(office.place):
+    is_unit_itself = not recipient.name
+    if not is_unit_itself or line.mentions(office.place):
         return {"name": name, "below_name": line.details}
 
     # A unit is followed by its province, which completes a name such as “Thanh tra tỉnh”.

@@ -54,6 +54,7 @@ def format_grant_title(award: AwardRule, occasion: str, recipients: Honoured = (
 def format_correction_title(
     issued: Decision, names: Mapping[str, str], corrections: Mapping[str, CorrectedDetails]
 ) -> str:
+    """Format a correction's title, which names the one corrected detail, or else says “thông tin” (details)."""
     corrected_labels = {"tên"} if names else set()
     for correction in corrections.values():
         changes_by_label = {

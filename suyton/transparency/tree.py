@@ -116,21 +116,21 @@ class StreamedTree:
 
     def __init__(self) -> None:
         self.size = 0
-        self._full: list[bytes] = []
+        self._full_subtree_roots: list[bytes] = []
         """The roots of the full subtrees, largest first."""
 
     def append_leaf_hash(self, leaf: bytes) -> None:
         beside = self.size
         while beside & 1:
-            leaf = hash_node(self._full.pop(), leaf)
+            leaf = hash_node(self._full_subtree_roots.pop(), leaf)
             beside = beside >> 1
-        self._full.append(leaf)
+        self._full_subtree_roots.append(leaf)
         self.size += 1
 
     def compute_root_hash(self) -> bytes:
-        if not self._full:
+        if not self._full_subtree_roots:
             return EMPTY_ROOT
-        return reduce(lambda right, left: hash_node(left, right), reversed(self._full))
+        return reduce(lambda right, left: hash_node(left, right), reversed(self._full_subtree_roots))
 
 
 def check_inclusion_proof(leaf: bytes, index: int, size: int, path: Hashes, root: bytes) -> None:

@@ -50,7 +50,7 @@ class Witness:
         log_fields = {"witness": self.key.name, "entries": tree.size}
         try:
             status, body = self._post_checkpoint(checkpoint, tree, last_seen_size)
-            if status == 409:
+            if status == 409:  # the witness last saw another size, which it sends in the body
                 status, body = self._post_checkpoint(checkpoint, tree, parse_unsigned_int(body.strip()))
             if status != 200:
                 raise ProofFault(f"it answers with {status}: {body[:200].strip()}")

@@ -40,8 +40,8 @@ class WitnessState:
     def __init__(self, file: Path, key: SigningKey) -> None:
         self._file = file
         self._key = key
-        self._logs: set[Verifier] = set()
-        self._seen: dict[str, Checkpoint] = {}
+        self._log_keys: set[Verifier] = set()
+        self._last_checkpoints: dict[str, Checkpoint] = {}
         """Keyed by the log's name, which outlives its keys."""
         self._lock = threading.Lock()
 
@@ -54,20 +54,22 @@ class WitnessState:
         else:
             witness = cls(file, SigningKey.generate_key(name, WITNESS))
 
-        witness._logs = {Verifier.parse_public_key(key_text) for key_text in (*stored_state["logs"], *log_keys_to_add)}
-        if wrong_key := next((key for key in witness._logs if key.kind != LOG), None):
+        witness._log_keys = {
+            Verifier.parse_public_key(key_text) for key_text in (*stored_state["logs"], *log_keys_to_add)
+        }
+        if wrong_key := next((key for key in witness._log_keys if key.kind != LOG), None):
             raise ProofFault(f"the key of {wrong_key.name} is no log's")
 
         checkpoints = map(Checkpoint.parse_unverified, stored_state["seen"])
-        witness._seen = {checkpoint.origin: checkpoint for checkpoint in checkpoints}
+        witness._last_checkpoints = {checkpoint.origin: checkpoint for checkpoint in checkpoints}
         witness._save_to_file()
         return witness
 
     def _save_to_file(self) -> None:
         state = {
             "key": self._key.serialize_private_key(),
-            "logs": sorted(map(str, self._logs)),
-            "seen": list(map(str, self._seen.values())),
+            "logs": sorted(map(str, self._log_keys)),
+            "seen": list(map(str, self._last_checkpoints.values())),
         }
         secret_file.replace_file_atomically(self._file, json.dumps(state, ensure_ascii=False, indent=1))
 
@@ -76,10 +78,10 @@ class WitnessState:
         return self._key.public_key
 
     def find_last_checkpoint(self, origin: str) -> Checkpoint | None:
-        return self._seen.get(origin)
+        return self._last_checkpoints.get(origin)
 
     def serve_last_checkpoint(self, origin_hash: str) -> WitnessResponse:
-        for origin, checkpoint in self._seen.items():
+        for origin, checkpoint in self._last_checkpoints.items():
             if sha256(origin.encode()).hexdigest() == origin_hash:
                 return WitnessResponse(200, str(checkpoint))
         return WitnessResponse(404, "nothing was seen of such a log\n")
@@ -99,13 +101,12 @@ class WitnessState:
             return self._verify_and_cosign(checkpoint, old_size, hashes)
 
     def _verify_and_cosign(self, checkpoint: Checkpoint, old_size: int, path: Hashes) -> WitnessResponse:
-        log_keys = [key for key in self._logs if key.name == checkpoint.origin]
+        log_keys = [key for key in self._log_keys if key.name == checkpoint.origin]
         if not log_keys:
             return WitnessResponse(404, f"this witness does not follow {checkpoint.origin}\n")
         try:
-            signing_times = [
-                checkpoint.note.verify_and_get_signing_time(key) for key in log_keys
-            ]  # also rejects a forged one
+            # A forged signature raises ProofFault.
+            signing_times = [checkpoint.note.verify_and_get_signing_time(key) for key in log_keys]
             if not any(signing_times):
                 return WitnessResponse(403, "this log has not signed it\n")
         except ProofFault as error:
@@ -126,7 +127,7 @@ class WitnessState:
         log_signatures = (
             signature for signature in checkpoint.note.signatures if any(map(signature.has_name_and_id_of, log_keys))
         )
-        self._seen[checkpoint.origin] = checkpoint.replace_signatures((*log_signatures, cosignature))
+        self._last_checkpoints[checkpoint.origin] = checkpoint.replace_signatures((*log_signatures, cosignature))
         self._save_to_file()
         return WitnessResponse(200, str(cosignature))
 
@@ -142,4 +143,4 @@ class WitnessState:
         response = self.handle_cosign_request(f"old {old_size}\n{encode_hash_lines(path)}\n{checkpoint}")
         if response.status != 200:
             raise ProofFault(response.body.strip())
-        return self._seen[checkpoint.origin]
+        return self._last_checkpoints[checkpoint.origin]

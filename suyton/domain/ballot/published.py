@@ -350,7 +350,8 @@ def _is_split_by_candidate_correct(published: PublishedCount) -> bool:
     """Return whether votes are published per candidate, not as whole papers, exactly when secrecy requires it."""
     ballot = published.ballot
     reveals_voter = ballot.secret and any(ballot.recused(candidate) for candidate in ballot.slate)
-    if not published.lines:
+    is_split_by_candidate = bool(published.lines)
+    if not is_split_by_candidate:
         return not (reveals_voter and published.papers)
 
     slate_ids = [candidate.nomination_id for candidate in ballot.slate]
@@ -377,7 +378,8 @@ def _verify_papers_against_roll(published: PublishedCount) -> Iterator[CountFind
     roll_facts = {"cast": str(papers_cast), "roll": str(len(ballot.roll)), "twice": ", ".join(repeated_voter_ids)}
     yield CountFinding("roll", not repeated_voter_ids and papers_cast <= len(ballot.roll), roll_facts)
 
-    answer_count = (len(paper_hashes) if published.lines else len(papers)) + len(published.opinions)
+    is_split_by_candidate = bool(published.lines)  # no whole papers are published then
+    answer_count = (len(paper_hashes) if is_split_by_candidate else len(papers)) + len(published.opinions)
     electorate_facts = {"answered": str(answer_count), "electorate": str(ballot.electorate)}
     yield CountFinding("electorate", answer_count <= ballot.electorate, electorate_facts)
     yield CountFinding("names_secret" if ballot.secret else "names_open", _do_paper_names_fit_secrecy(published))

@@ -95,10 +95,11 @@ class UnitTimeline:
     """Replays the changes of parents and the mergers, to give the units as they were known at an audit entry."""
 
     def __init__(self, today: UnitHistories, changes: Collection[UnitChange]) -> None:
-        self._today = today
-        self._pending = sorted(changes, key=lambda change: change.id, reverse=True)
+        """Rewind today's units to before the changes, so that the changes can be replayed in log order."""
+        self._current_units = today
+        self._pending_changes = sorted(changes, key=lambda change: change.id, reverse=True)
         self._last_parent_change = {
-            change.unit_id: change.id for change in reversed(self._pending) if change.tag == PARENT_SET
+            change.unit_id: change.id for change in reversed(self._pending_changes) if change.tag == PARENT_SET
         }
 
         self._units = dict(today.by_id)
@@ -113,14 +114,15 @@ class UnitTimeline:
 
         Call it with entries in log order. The result is valid only until the next call.
         """
-        while self._pending and self._pending[-1].id < entry_id:
-            change = self._pending.pop()
+        while self._pending_changes and self._pending_changes[-1].id < entry_id:
+            change = self._pending_changes.pop()
             self._units[change.unit_id] = self.build_changed_unit(change)
         return UnitHistories(self._units)
 
     def build_changed_unit(self, change: UnitChange) -> UnitHistory:
+        """Return the unit as it was just after this change of its parent or its ending."""
         unit = self._units[change.unit_id]
-        current_unit = self._today.get_history(change.unit_id)
+        current_unit = self._current_units.get_history(change.unit_id)
         if change.tag != PARENT_SET:
             return replace(unit, ending=change.ending)
         if change.id == self._last_parent_change[change.unit_id]:
@@ -128,7 +130,9 @@ class UnitTimeline:
 
         # The entry has only the parent's name.
         parent_ids = [
-            candidate.unit_id for candidate in self._today.by_id.values() if change.parent_name in candidate.all_names
+            candidate.unit_id
+            for candidate in self._current_units.by_id.values()
+            if change.parent_name in candidate.all_names
         ]
         return replace(unit, parent_id=parent_ids[0] if len(parent_ids) == 1 else "")
 

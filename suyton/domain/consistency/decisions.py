@@ -85,7 +85,8 @@ def verify_paper_matches_print(
     else:
         # Another may sign in the named signer's place, and prizes follow a corrected day.
         ignored_parts = {ChangedPart.SIGNER}
-        if decision.numbers_before:
+        was_entry_corrected = bool(decision.numbers_before)
+        if was_entry_corrected:
             ignored_parts.add(ChangedPart.PRIZE)
         changes = list_changes_since_print(printed, extract_print_content(decision))
         changed_parts = {change.what for change in changes} - ignored_parts
@@ -161,6 +162,7 @@ def verify_prize_deductions(
 def verify_cases_match_decision(
     decision: Decision, changes: Collection[Decision], cases: Collection[Nomination]
 ) -> Iterator[Violation]:
+    """Check that no case is awarded by an unissued decision, and that an issued grant's cases agree with the grant."""
     if decision.stage is not DecisionStage.ISSUED:
         for case in cases:
             if case.decision_id == decision.id and case.stage in GRANTED_STAGES:
@@ -190,6 +192,7 @@ def list_number_repair_acts(case: Nomination, decisions: Collection[Decision]) -
     ]
     cancellation = _map_cancellations_by_nomination(decisions).get(case.id)
     if cancellation and case.recovery and case.recovery.cancelled_by != cancellation.number:
+        # Treat the number that the case quotes as a former number, so that a renumbering replaces it.
         misquoted_decisions.append(replace(cancellation, numbers_before=(case.recovery.cancelled_by,)))
 
     for decision in misquoted_decisions:
@@ -255,12 +258,12 @@ class DuplicateNumberFinder:
     """Finds decision numbers and golden-book numbers that are used twice in a year."""
 
     def __init__(self) -> None:
-        self._holders: defaultdict[tuple[str, int], dict[str | int, str]] = defaultdict(dict)
+        self._chains_by_number_per_year: defaultdict[tuple[str, int], dict[str | int, str]] = defaultdict(dict)
 
     def add_and_find_duplicates(self, decision: Decision) -> Iterator[Violation]:
         year = get_decision_date(decision).year
         chain = decision.chain
-        chains_by_number = self._holders[decision.province_id, year]
+        chains_by_number = self._chains_by_number_per_year[decision.province_id, year]
         golden_numbers = (
             recipient.golden_number for recipient in decision.current_recipients if recipient.golden_number
         )

@@ -82,8 +82,9 @@ def derive_expected_subject_name(
 
     sorted_cases = sorted(cases, key=lambda case: case.proposed_at or case.stage_since)
     case_names = [case.subject_name for case in sorted_cases if case.subject_name]
-    if subject.name and (subject.name in case_names or len(case_names) < len(cases)):
-        return subject.name  # a destroyed dossier may have had it
+    has_nameless_case = len(case_names) < len(cases)  # a destroyed dossier may have had the record's name
+    if subject.name and (subject.name in case_names or has_nameless_case):
+        return subject.name
     if case_names:
         return case_names[-1]
     if dated_recipients:

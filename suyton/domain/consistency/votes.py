@@ -59,7 +59,8 @@ def verify_no_double_votes(sitting: Sitting, voters: Mapping[str, Collection[str
     keyed by ballot id.
     """
     member_ids_by_stand_in = {stand_in.account_id: stand_in.member_id for stand_in in sitting.standing_in}
-    opinions = sitting.first_opinions if sitting.second else sitting.opinions
+    has_second_ballot = sitting.second is not None  # the votes on single items belong to the first ballot
+    opinions = sitting.first_opinions if has_second_ballot else sitting.opinions
     for vote in sitting.item_votes:
         paper_voter_ids = {
             member_ids_by_stand_in.get(voter_id, voter_id) for voter_id in voters.get(vote.ballot_id, ())

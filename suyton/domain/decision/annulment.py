@@ -71,9 +71,10 @@ def check_entry_annullable(issued: Decision, nominations: Iterable[Nomination], 
         ):
             raise errors.ChangedSinceEntry(title=change.number or change.title)
 
+    original_decision_id = issued.refers_to or issued.id
     for nomination in nominations:
         check_all_at_stage([nomination], STAGE_AFTER_ISSUE[issued.kind])
-        if nomination.decision_id != (issued.refers_to or issued.id):  # a later decision has decided it
+        if nomination.decision_id != original_decision_id:  # a later decision has decided the nomination
             raise errors.ChangedSinceEntry(title=nomination.decision_number)
         recovery = nomination.recovery if issued.kind is DecisionKind.CANCEL else None
         has_recovered = recovery and (recovery.artefact_returned or recovery.money_returned_vnd)

@@ -37,8 +37,10 @@ def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
         case DecisionAct.SEND_BACK | DecisionAct.TAKE_BACK:
             yield Signals(list_acts_on_send_back(decision))
         case DecisionAct.ISSUE | DecisionAct.ISSUE_ON_PAPER | DecisionAct.CORRECT_ENTRY:
-            yield Signals(list_acts_on_issue(decision), reopens=not decision.kind.takes_from_lists)
-            if decision.numbers_before:
+            changes_earlier_awards = not decision.kind.takes_from_lists
+            yield Signals(list_acts_on_issue(decision), reopens=changes_earlier_awards)
+            was_entry_corrected = bool(decision.numbers_before)
+            if was_entry_corrected:
                 yield Signals(list_acts_on_renumbering(decision), reopens=True)
         case DecisionAct.ANNUL_ENTRY:
             yield Signals(list_acts_on_annulment(decision), reopens=True)
@@ -68,9 +70,11 @@ def list_acts_on_send_back(decision: Decision) -> Iterator[AddressedAct]:
 
 
 def list_acts_on_issue(decision: Decision) -> Iterator[AddressedAct]:
+    """Yield the act that an issued decision sends to each recipient's nomination, with the facts to record."""
     for recipient in decision.current_recipients:
         facts = {"decided_on": get_decision_date(decision).isoformat()}
         if decision.kind is DecisionKind.CORRECT:
+            # A correction's recipient has both the old details and the new ones.
             facts = {"name": ""} | _extract_corrected_fields(recipient, correct_recipient(recipient, recipient))
         elif decision.kind is DecisionKind.CANCEL and decision.ground is not None:
             facts = {"ground": decision.ground.value, "money": str(recipient.prize_vnd)}

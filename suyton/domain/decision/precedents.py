@@ -38,8 +38,8 @@ def list_earlier_acts(
 ) -> Iterator[UnusualFact]:
     """Yield earlier signers' reasons for dropping the case, corrections of its bloc's scores, and a casting vote.
 
-    ``candidates`` are those of the case's round and sitting. A casting vote names the case as they do, although its line
-    may have changed since.
+    ``own`` are the case's audit entries, and ``sources`` those of its round, sitting and drafts, by chain. A casting
+    vote lists its winners by the names that they had as ``candidates``, which may have been corrected since.
     """
     ballot_names = [candidate.unit_name for candidate in candidates if candidate.nomination_id == case.id]
     drafts_and_reasons = {(entry.facts.get("source"), entry.reason) for entry in own if entry.tag in LEFT_DRAFT_TAGS}
@@ -47,10 +47,11 @@ def list_earlier_acts(
     for chain in list_source_chains(case, own):
         source_entries.extend(sources.get(chain, ()))
 
+    is_nominee_the_unit = not case.subject_id
     for entry in source_entries:
         if entry.tag in _SIGNER_KINDS and (entry.chain, entry.reason) in drafts_and_reasons:
             yield UnusualFact(_SIGNER_KINDS[entry.tag], entry.account_name, entry.reason)
-        elif entry.tag == SCORES_CORRECTED and not case.subject_id:
+        elif entry.tag == SCORES_CORRECTED and is_nominee_the_unit:
             yield UnusualFact(IrregularityKind.SCORES_CORRECTED, entry.facts[CORRECTED_SCORES_FACT], entry.reason)
         elif any(f"; {name};" in f"; {entry.facts.get('chosen')};" for name in ballot_names):
             yield UnusualFact(IrregularityKind.CASTING_VOTE, entry.account_name, entry.reason)

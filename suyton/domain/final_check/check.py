@@ -171,6 +171,7 @@ class FinalCheck:
         )
 
     def _build_refusal(self, repeat: Repeat, step: Progress) -> errors.DomainError:
+        """Choose the error, and the advice in it, for a case that would repeat an award at this step."""
         case = self.case
         if step is Progress.PASSED and repeat.nomination_id and repeat.what in RESERVED:
             reservation = map_reservations(case)[repeat.what]
@@ -221,6 +222,7 @@ class FinalCheck:
 
         current_evidence = Evidence(evidence.record, evidence.leads_bloc)
         verdict = appraisal.judge_nomination_eligibility(self.case, current_evidence, self.rulebook, at).verdict
+        # A finding with an empty ground id applies to every ground.
         ground_ids = {"", appraisal_facts.get("verdict_ground") or verdict.ground_id}
         open_questions = set(appraisal_facts.get("open_questions", "").split(", "))
 

@@ -128,6 +128,7 @@ def list_repeated_honours(case: Nomination, record: SubjectRecord, rulebook: Rul
 def _list_repeat_kinds(
     case: Nomination, own_honour: Honour | None, other_honour: Honour, rulebook: Rulebook | None
 ) -> Iterator[Repeated]:
+    """Yield each way in which the case repeats another honour. ``own_honour`` is the case's award, once granted."""
     if (
         case.rewards_year
         and other_honour.year == case.year
@@ -143,7 +144,8 @@ def _list_repeat_kinds(
     decisions = {
         (honour.award_id, honour.decision_number, honour.decided_on) for honour in (own_honour, other_honour) if honour
     }
-    if own_honour and own_honour.decision_number and len(decisions) == 1:
+    are_on_same_decision = len(decisions) == 1
+    if own_honour and own_honour.decision_number and are_on_same_decision:
         yield Repeated.DECISION
 
 

@@ -387,7 +387,7 @@ class SetMovementAllowance(AllowanceTerms, OnMovement):
             raise errors.AllowanceInvalid(term="per")
         award = rulebook.award(self.award_id)
         if self.of_award:
-            rulebook.award(self.of_award)
+            rulebook.award(self.of_award)  # raises AwardUnknown
         if self.except_ground not in {"", *(ground.id for ground in award.grounds)}:
             raise errors.AllowanceInvalid(term="except_ground")
 

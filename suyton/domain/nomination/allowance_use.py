@@ -219,6 +219,7 @@ def check_within_allowances(case: Nomination, uses: Iterable[AllowanceUse]) -> N
         if use.lacks_place_for(case.id) and not is_excess_justified(use.pool.allowance, case)
     ]
 
+    # Only the first is raised, so an excess that no reason can justify comes first.
     for use in sorted(unjustified_uses, key=lambda use: not is_excess_refused(use.pool.allowance, case)):
         allowance = use.pool.allowance
         used_by_others = use.used - 1 if case.id in use.holder_ids else use.used
@@ -246,21 +247,21 @@ def list_pools_to_check(before: Nomination | None, step: Step[Nomination], pools
     after = step.state
     claim_before = AllowanceClaim.from_nomination(before) if before else None
     claim_after = AllowanceClaim.from_nomination(after)
-    was_cleared = before is not None and before.stage in STAGES_ON_DECISION
+    was_on_decision = before is not None and before.stage in STAGES_ON_DECISION
     loses_reason = before is not None and before.allowance_reason is not None and after.allowance_reason is None
-    checks_all = step.entry.tag in _APPRAISAL_TAGS or (
-        after.stage in STAGES_ON_DECISION and (loses_reason or not was_cleared)
+    must_check_every_pool = step.entry.tag in _APPRAISAL_TAGS or (
+        after.stage in STAGES_ON_DECISION and (loses_reason or not was_on_decision)
     )
 
     for pool in pools:
         if not pool.allowance.is_binding or not pool.is_held_by(claim_after):
             continue
-        takes_place = claim_before is None or not pool.is_held_by(claim_before)
+        newly_uses_allowance = claim_before is None or not pool.is_held_by(claim_before)
         is_proposed = step.entry.tag in _PROPOSAL_TAGS and pool.allowance.milestone is Milestone.PROPOSAL
-        is_refusing = is_excess_refused(pool.allowance, after)
-        if step.entry.tag in _UNIT_DECISION_TAGS and is_refusing and not takes_place:
+        refuses_excess = is_excess_refused(pool.allowance, after)
+        if step.entry.tag in _UNIT_DECISION_TAGS and refuses_excess and not newly_uses_allowance:
             continue  # the paper is signed, and the case had its place when it was proposed
-        if checks_all or is_proposed or (takes_place and is_refusing):
+        if must_check_every_pool or is_proposed or (newly_uses_allowance and refuses_excess):
             yield pool
 
 

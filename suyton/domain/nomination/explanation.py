@@ -282,6 +282,7 @@ _DEFAULT_AWAITED_BY_STAGE: dict[NominationStage, tuple[str, Role]] = {
 def _list_awaited_parties(
     nomination: Nomination, rulebook: Rulebook, tasks: tuple[Task, ...], now: datetime
 ) -> tuple[AwaitedParty, ...]:
+    """List who must act: the owners of the tasks and, if no task blocks the case, the stage's usual actor."""
     parties = [_build_awaited_party(task, nomination, rulebook, now) for task in tasks]
     if nomination.stage in _DEFAULT_AWAITED_BY_STAGE and not any(task.blocks for task in tasks):
         act, role = _DEFAULT_AWAITED_BY_STAGE[nomination.stage]

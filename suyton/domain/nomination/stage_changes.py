@@ -17,7 +17,7 @@ from suyton.domain.rules.rulebook import Rulebook
 def follow_stage(
     before: Nomination, change: Change[Nomination], at: datetime, rulebook: Rulebook, clock: Clock | None = None
 ) -> Change[Nomination]:
-    """Derive the time limit, the parts and the required opinions after an act.
+    """Update the time limit, the parts (such as consultations) and the required opinions after an act.
 
     Entering a stage starts its time limit, unless ``clock`` gives the one to run. A hold pauses it.
     """

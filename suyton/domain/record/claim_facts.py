@@ -72,7 +72,7 @@ class ClaimFacts:
         self.spent = self._find_used_initiative_ids(rule_ids)
 
         discipline_rule = rulebook.general_rule(GeneralRuleId.DISCIPLINE_PERIOD)
-        self._months_left = discipline_rule.months_left if discipline_rule else 0
+        self._min_months_after_discipline = discipline_rule.months_left if discipline_rule else 0
         self._periods: list[Discipline] = []
         if GeneralRuleId.DISCIPLINE_PERIOD in rule_ids:
             self._periods = [discipline for discipline in record.disciplines if not discipline.of_member]
@@ -97,8 +97,10 @@ class ClaimFacts:
         end_days = [
             discipline.to for discipline in disciplines if discipline.to is not None and discipline.to.year == year
         ]
-        is_rest_long = len(end_days) == len(disciplines) and 12 - max(end_days).month >= self._months_left
-        if not self._months_left or not is_rest_long:
+        do_enough_months_remain = (
+            len(end_days) == len(disciplines) and 12 - max(end_days).month >= self._min_months_after_discipline
+        )
+        if not self._min_months_after_discipline or not do_enough_months_remain:
             return Answer.NOT_ELIGIBLE
         return self.judge_by_attestations(AFTER_DISCIPLINE, year)
 
@@ -106,7 +108,7 @@ class ClaimFacts:
         """Return whether an achievement on this day counts despite the subject's disciplinary periods in that year."""
         disciplines = self.list_disciplines_in_year(day.year)
         have_all_ended = all(discipline.to is not None and discipline.to < day for discipline in disciplines)
-        return not disciplines or (have_all_ended and self._months_left > 0)
+        return not disciplines or (have_all_ended and self._min_months_after_discipline > 0)
 
     def judge_by_attestations(self, attested_fact: str, year: int) -> Answer:
         """Judge by a year's attestations: CANNOT_TELL if there are none or they conflict."""
@@ -119,8 +121,10 @@ class ClaimFacts:
 
     def list_proof_of_past_awards(self, requirement: Holding) -> tuple[str, ...]:
         """Describe the recorded honours and ratings that meet a requirement on past awards; empty if it is not met."""
-        last_year = self.claim.year - requirement.before
-        first_year = self.claim.year - requirement.within + 1 if requirement.within else 0
+        min_age_years = requirement.before
+        window_years = requirement.within  # 0 means any time
+        last_year = self.claim.year - min_age_years
+        first_year = self.claim.year - window_years + 1 if window_years else 0
         years = sorted(year for year in {*self.honours, *self.ratings} if first_year <= year <= last_year)
         honours = self._list_distinct_honours(years)
 
@@ -130,7 +134,8 @@ class ClaimFacts:
             return ()
 
         proof = list(map(describe_honour, streak))
-        for code in requirement.besides:
+        further_required_codes = requirement.besides  # award ids or rating levels
+        for code in further_required_codes:
             further_proof = [describe_honour(honour) for honour in honours if honour.award_id == code]
             for year in years:
                 further_proof += [
@@ -206,16 +211,21 @@ class ClaimFacts:
         return frozenset(rewarded_ids | ids_with_used_key)
 
     def _find_reserved_initiative_ids(self, sharing_award_ids: Collection[str]) -> set[str]:
-        """Find the initiatives that other nominations have reserved, except for awards that may share them."""
+        """Find the initiatives that this claim cannot use, because another nomination has reserved them.
+
+        A nomination for one of ``sharing_award_ids`` blocks nothing: the rules let an initiative count for both awards.
+        """
         sharing_case_ids = {
             honour.nomination_id for honour in self.valid_honours if honour.award_id in sharing_award_ids
         }
         reserved_ids = set()
         for initiative in self.record.initiatives:
-            is_shared = initiative.used_for in sharing_case_ids or initiative.used_for in sharing_award_ids
-            if initiative.used_for and self.is_other_nomination(initiative.used_for) and not is_shared:
+            reserver_id = initiative.used_for  # the id of a nomination or an award; empty if the initiative is free
+            may_share = reserver_id in sharing_case_ids or reserver_id in sharing_award_ids
+            if reserver_id and self.is_other_nomination(reserver_id) and not may_share:
                 reserved_ids.add(initiative.id)
 
+        # The reservations of live cases are listed separately, and include those of co-authors.
         for use in self.record.initiative_uses or ():
             if self.is_other_nomination(use.nomination_id) and use.award_id not in sharing_award_ids:
                 reserved_ids.add(use.initiative_id)

@@ -174,7 +174,9 @@ class AwardReader:
     def __init__(self, names: Iterable[str], award_ids: Collection[str]) -> None:
         names_pattern = "|".join(map(normalize_award_phrase, names))
         is_city = bool(find_all("thành phố", names_pattern))
-        self._own = rf"(ủy ban nhân dân )?(cấp )?(tỉnh|{'thành phố|' if is_city else ''}{names_pattern})( cũ)?"
+        self._own_province_pattern = (
+            rf"(ủy ban nhân dân )?(cấp )?(tỉnh|{'thành phố|' if is_city else ''}{names_pattern})( cũ)?"
+        )
         self._award_ids = award_ids
 
     def classify_body(self, body: str) -> AwardingBody:
@@ -182,7 +184,7 @@ class AwardReader:
         words = _find_body_words(normalize_award_phrase(body))
         patterns = {
             AwardingBody.UNNAMED: r"(ủy ban nhân dân|ub)?( (chủ tịch|kt|hc|thi đua khen thưởng))?",
-            AwardingBody.THIS_PROVINCE: self._own,
+            AwardingBody.THIS_PROVINCE: self._own_province_pattern,
             AwardingBody.GOVERNMENT: r"thủ tướng( chính phủ)?|chính phủ|toàn quốc",
             AwardingBody.GRASSROOTS: r"cơ sở",
         }
@@ -208,7 +210,7 @@ class AwardReader:
             if isinstance(reading, NotUnderstood) and self._is_clearly_from_other_body(bodies):
                 return Guessed(text)
             has_motto = family == "medal" and match_start("vì", bodies[0])  # “Vì sức khỏe nhân dân” is a ministry's
-            if has_motto and isinstance(reading, Guessed) and not find_all(self._own, bodies[0]):
+            if has_motto and isinstance(reading, Guessed) and not find_all(self._own_province_pattern, bodies[0]):
                 return Guessed(text)
         else:
             award_id = guess_award(name)

@@ -46,6 +46,7 @@ def _rank_by_reliability(fact: RecordedFact) -> tuple[bool, bool, bool, str]:
 
 
 def _is_copy_of(fact: RecordedFact, original: RecordedFact) -> bool:
+    """Return whether a fact duplicates ``original``, which has the same `build_fact_key`."""
     if fact.standing is not FactStanding.CONFIRMED:  # each case has its own award
         return False
     copy = fact.content
@@ -53,8 +54,8 @@ def _is_copy_of(fact: RecordedFact, original: RecordedFact) -> bool:
     if not (isinstance(copy, Honour) and isinstance(award, Honour)):
         return True
     if award.nomination_id and award.decided_on and fact.declared_at and not copy.decision_number:
-        is_older = to_local_date(fact.declared_at) < award.decided_on
-        return not is_older and is_same_award(copy, award)
+        was_declared_before_award = to_local_date(fact.declared_at) < award.decided_on
+        return not was_declared_before_award and is_same_award(copy, award)
     return is_same_award(copy, award)
 
 
@@ -92,17 +93,19 @@ def is_same_award(honour: Honour, other: Honour) -> bool:
         return False
 
     has_same_name = _build_award_key(honour.award_id) == _build_award_key(other.award_id)
-    if _split_number(honour.decision_number)[0] and _split_number(other.decision_number)[0]:
-        # Two orders of one decision differ by name, unless one has only the id that all orders share.
+    both_have_decision_numbers = _split_number(honour.decision_number)[0] and _split_number(other.decision_number)[0]
+    if both_have_decision_numbers:
+        # One decision may grant two State orders, so the names must match, unless one is only the generic award id.
         is_named_alike = has_same_name or build_fact_key(honour) in {honour.award_id, other.award_id}
         return is_named_alike and _have_same_decision_number(honour, other) and _share_year(honour, other)
 
     achievement_ids = {honour.achievement_id, other.achievement_id} - {""}
+    do_achievements_differ = len(achievement_ids) > 1
     is_imported = bool(honour.imported_from or other.imported_from)  # a list seldom says for what an award was given
     return (
         has_same_name
         and honour.year == other.year
-        and len(achievement_ids) < 2
+        and not do_achievements_differ
         and (honour.kind is other.kind or is_imported)
     )
 

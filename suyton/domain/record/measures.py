@@ -120,11 +120,12 @@ def _judge_no_discipline(claim_facts: ClaimFacts, condition: Condition, year: in
 
 
 def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
+    """Judge a condition that a document must confirm for the year, unless past awards already prove it."""
     attested_fact = condition.any_of[0]
     if past_awards := next(filter(None, map(claim_facts.list_proof_of_past_awards, condition.held)), None):
         return RuleResult(Answer.ELIGIBLE, past_awards, code="attested.held")
 
-    # A former name may ask for more than today's, so its denial says nothing.
+    # Under a former name the condition may have been stricter, so a denial under that name is ignored.
     year_attestations = claim_facts.attestations.get(year, ())
     attestations = [
         attestation

@@ -57,7 +57,7 @@ class ProspectFinder:
     def __init__(self, year: int, rulebook: Rulebook, on: date, award_id: str = "") -> None:
         self._year = year
         self._rulebook = rulebook
-        self._on = on
+        self._judged_on = on
         self._award_ids_by_name = index_awards_by_name(rulebook.awards)
 
         awards = [award for award in rulebook.awards if award_id in {"", award.id} and not award.is_retired]
@@ -101,9 +101,10 @@ class ProspectFinder:
         """Return False if a quick check rules the award out. ``year_codes`` has the awards and ratings on record."""
         has_support = False
         for condition in candidate.conditions.values():
-            if condition.held and not record.attestations:
+            proving_awards = condition.held  # past awards that prove the condition without an attestation
+            if proving_awards and not record.attestations:
                 if not any(
-                    self._may_have_required_awards(requirement, record, year_codes) for requirement in condition.held
+                    self._may_have_required_awards(requirement, record, year_codes) for requirement in proving_awards
                 ):
                     return False
             elif condition.years > 1 and condition.measure in _BY_RATINGS_OR_HONOURS:
@@ -111,9 +112,9 @@ class ProspectFinder:
                 missing_years = [
                     year for year in years if not any((year, code) in year_codes for code in condition.any_of)
                 ]
-                if sum(year < self._year for year in missing_years) > 1 or record.known_years.intersection(
-                    missing_years
-                ):
+                lacks_several_past_years = sum(year < self._year for year in missing_years) > 1
+                fails_in_complete_year = not record.known_years.isdisjoint(missing_years)
+                if lacks_several_past_years or fails_in_complete_year:
                     return False
                 has_support |= len(missing_years) < len(years)
             elif condition.years > 1:
@@ -128,7 +129,8 @@ class ProspectFinder:
         return sum(year <= self._year - holding.before for year in possible) >= holding.times
 
     def _judge(self, candidate: _Candidate, record: SubjectRecord) -> Prospect | None:
-        claim = Claim(candidate.award_id, self._year, ground_id=candidate.ground_id, on=self._on)
+        """Return a prospect if past years support the award, and at most one fact about them is missing."""
+        claim = Claim(candidate.award_id, self._year, ground_id=candidate.ground_id, on=self._judged_on)
         verdict = judge_eligibility(record, claim, self._rulebook)
         if verdict.answer is Answer.NOT_ELIGIBLE:
             return None
@@ -187,7 +189,8 @@ def _list_gaps(finding: Finding, condition: Condition | None) -> list[tuple[int 
         return []
 
     facts = dict(finding.facts)
-    if "found" in facts:
+    is_counting_condition = "found" in facts  # such as “two initiatives”
+    if is_counting_condition:
         missing_count = int(facts["count"]) - int(facts["found"])
         return [(None, remedies)] * missing_count
     if condition and condition.years > 1 and "unknown" in facts:

@@ -45,10 +45,10 @@ def _announce_count(before: BlocRound, step: Step[BlocRound]) -> Iterator[Notice
     units = _address_units(after.voters)
     units_and_office = [*units, _address_office(after)]
     if before.stage is RoundStage.BALLOTING and entry.role == Role.PROCESS:
-        is_emptied = after.tally is not None and not after.tally.lines and not entry.reason
-        code = "ballot_emptied" if is_emptied else choose_vote_notice_code(entry)
-        # A count's entry has a reason only if the vote had no result.
-        yield from _build_notices(code, units_and_office if entry.reason else units, step)
+        is_vote_without_result = bool(entry.reason)  # only then does a count's entry have a reason
+        has_no_candidates_left = after.tally is not None and not after.tally.lines and not is_vote_without_result
+        code = "ballot_emptied" if has_no_candidates_left else choose_vote_notice_code(entry)
+        yield from _build_notices(code, units_and_office if is_vote_without_result else units, step)
     if REPLACED_COUNT_FACT in entry.facts:
         yield from _build_notices("paper_count_replaced", units_and_office, step, reason=after.paper_counts[-1].reason)
 
@@ -146,7 +146,7 @@ def _address_leader(round_: BlocRound) -> Addressee:
 def announce_to_units_without_dossier(
     before: BlocRound, step: Step[BlocRound], missing_ids: Collection[str]
 ) -> Iterator[Notice]:
-    """Tell a unit that it has won, or has lost its place again, if it has no nomination that would tell it."""
+    """Notify the units that have won or lost an endorsement, but whose nominations (``missing_ids``) do not exist."""
     after = step.state
     old_winners = [dossier.candidate for dossier in list_awaited_winners(before)]
     winners = [dossier.candidate for dossier in list_awaited_winners(after)]

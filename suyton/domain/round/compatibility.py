@@ -21,8 +21,8 @@ def update_candidates_after_score_correction(
             round_.with_endings({}), candidate.award_id, candidate.unit_id, rulebook
         )
 
-    is_open = round_.stage is RoundStage.BALLOTING and round_.second is None
-    candidates = bloc_round.list_unwithdrawn_candidates(round_) if is_open else ()
+    is_first_ballot_open = round_.stage is RoundStage.BALLOTING and round_.second is None
+    candidates = bloc_round.list_unwithdrawn_candidates(round_) if is_first_ballot_open else ()
     new_withdrawals = (Withdrawal(candidate, at, is_displaced=True) for candidate in candidates if not leads(candidate))
     readmitted_ids = tuple(candidate.nomination_id for candidate in passed_over if leads(candidate))
     return replace(round_, withdrawn=(*round_.withdrawn, *new_withdrawals), readmitted=readmitted_ids)

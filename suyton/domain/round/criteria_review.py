@@ -72,10 +72,12 @@ def analyse_score_criteria(round_: BlocRound, sheets: Mapping[str, ScoreSheet]) 
         adoption_remarks = tuple(_list_adoption_remarks(position, lines, sheets))
         distinct_points = {points[position] for points in final_points.values()}
 
+        is_often_changed_by_checkers = 2 * len(check_remarks) >= len(lines)
+        do_all_units_score_alike = len(distinct_points) == 1
         advice = CriterionAdvice.KEEP
-        if dispute_remarks or 2 * len(check_remarks) >= len(lines):
+        if dispute_remarks or is_often_changed_by_checkers:
             advice = CriterionAdvice.CHANGE
-        elif len(distinct_points) == 1 and criterion.kind is CriterionKind.POINTS:
+        elif do_all_units_score_alike and criterion.kind is CriterionKind.POINTS:
             advice = CriterionAdvice.DROP
 
         yield WeighedCriterion(

@@ -58,7 +58,7 @@ def check_may_correct_scores(
 ) -> None:
     """Let the bloc correct its scores until it has a result, and then the standing body until the signature."""
     roles = {role for role, scope_id in build_role_scopes(round_).items() if actor.holds(role, scope_id, at)}
-    if is_contested:
+    if is_contested:  # an upheld complaint or an annulled result lifts these limits
         return
     if not round_.has_result and roles.isdisjoint(BLOC_ROLES):
         raise NotAuthorised(act=RoundAct.ADOPT_SCORES.value, roles=", ".join(sorted(BLOC_ROLES)))
@@ -121,7 +121,10 @@ def _may_stand(round_: BlocRound, contender: Candidate | Nomination | LateInvita
 def _displace(
     round_: BlocRound, nominations: Sequence[Nomination], at: datetime, rulebook: Rulebook
 ) -> tuple[Withdrawal, ...]:
-    """Return the round's withdrawals. A case that was only put on hold gets its place back with the lead."""
+    """Return the round's withdrawals, adding the candidates whose units no longer lead the bloc.
+
+    A case that was only put on hold for losing the lead is restored if its unit leads again.
+    """
     new_withdrawals_by_id = {}
     for candidate in _list_running_candidates(round_, nominations):
         if not _may_stand(round_, candidate, rulebook):

@@ -57,9 +57,9 @@ class RowEffect:
         if case is None:
             return self.line is not None  # its dossier may arrive while the count is being confirmed
         if case.stage is NominationStage.REFUSED:
-            return self.loses_place  # or a resubmission would lead around the vote
+            return self.loses_place  # otherwise the unit could bypass the lost vote by resubmitting
         if case.stage is NominationStage.NOT_ACCLAIMED:
-            # The reason for its end quotes its votes, so other figures are another result.
+            # The case's stored reason quotes its votes, so it must be updated even if only the figures change.
             has_other_votes = self.line and self.replaced_line and self.line.yes != self.replaced_line.yes
             return self.line is not None and (self.changes_result or bool(has_other_votes))
 
@@ -143,10 +143,13 @@ def apply_confirmed_count(
     if count.follows_minutes:
         called_ids = tuple(row.candidate.nomination_id for row in preview.rows if row.calls_nomination)
         count = replace(count, called_ids=called_ids)
-        if voting_round.second and len(paper_vote.list_rows_entered_again(voting_round.second, nominations)) == len(
+        revote = voting_round.second
+        has_only_reentered_rows = revote and len(paper_vote.list_rows_entered_again(revote, nominations)) == len(
             count.votes
-        ):
+        )
+        if has_only_reentered_rows:
             count = replace(count, mends_earlier_count=True)
+
         proposed_ids = {case.id for case in nominations}
         awaited_candidates = [
             candidate for candidate in voting_round.slate if candidate.nomination_id not in proposed_ids

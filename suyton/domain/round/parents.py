@@ -53,7 +53,8 @@ def check_parent_may_propose(
     """
     if round_ is not None:
         limit_request_to_round(request, draft, round_, at)
-    if not request.name_author(draft, at).inherited_from:
+    acts_as_parent = bool(request.name_author(draft, at).inherited_from)
+    if not acts_as_parent:
         return
     own_unit_ids = request.actor.without_inherited_roles().scopes(Role.UNIT_OFFICER, at)
     if draft.home_unit_id in own_unit_ids or any(map(may_be_on_record_at, own_unit_ids)):

@@ -81,6 +81,7 @@ class TableScale:
     table: ScoreTable
 
     def validate_and_score(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> SheetScore:
+        """Validate and total a score sheet, and describe how it differs from the unit's previous sheet."""
         table = self.table
         lines = filled.lines
         previous_sheet = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
@@ -260,6 +261,7 @@ def correct_final_scores(
     changes = []
     for final_sheet in finals:
         line = round_.line(final_sheet.unit_id)
+        # Put the adopted score in the self-score's field, so that the correction is compared with it.
         adopted_line = replace(line.unscored, self_score=line.final_score, self_sheet=line.final_sheet)
         sheet_lines = tuple(replace(sheet_line, reason=sheet_line.reason or reason) for sheet_line in final_sheet.lines)
         explained_sheet = FilledSheet(line.unit_id, sheet_lines, final_sheet.reason or reason)

@@ -53,6 +53,7 @@ def list_leniencies(rulebooks: Iterable[Rulebook], laws: LegalProcedures) -> lis
 
 
 def _find_leniencies(rulebook: Rulebook, laws: LegalProcedures) -> Iterator[Leniency]:
+    """Yield the awards that a lower authority decides than the law demands, or that skip a required council."""
     get_rank = _DECIDERS_LOWEST_FIRST.index
     for award in rulebook.awards:
         law = laws.get((extract_pack_name(rulebook.pack_id), award.id))

@@ -231,7 +231,8 @@ class AwardRule:
             offered_kinds = ListFact(other_kind.value for other_kind in CommendationKind if self.ways(other_kind))
             raise RouteUnknown(award=self.id, kind=kind.value, given=offered_kinds)
 
-        stations = routes.get(within, routes[False])
+        route_for_units = routes[False]  # the routes are keyed by ``within``
+        stations = routes.get(within, route_for_units)
         if within and stations[0] is Station.BLOC:
             raise AwardOnlyForBlocUnits(award=self.id)
         return stations

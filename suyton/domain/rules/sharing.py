@@ -34,6 +34,7 @@ class CaseRules:
         return [cls(rulebook, award_id) for award_id in dict.fromkeys(award_ids)]
 
     def map_sitting_rules(self) -> AppliedRules:
+        """Map the voting rules on which cases must agree to share a sitting. Some apply only within one award."""
         written_rule = self.award.council_ballot
         ballot_rule = replace(
             written_rule,
@@ -68,17 +69,17 @@ class SharedRules:
     """Collects the rules of the cases in one sitting or decision, to detect a case whose rules differ."""
 
     def __init__(self) -> None:
-        self._fixed: dict[RuleKey, tuple[object, str]] = {}
+        self._fixed_rules: dict[RuleKey, tuple[object, str]] = {}
 
     def add(self, rules: AppliedRules, edition_id: str) -> MixedRules | None:
         """Add a case's rules and return None; or add nothing and return MixedRules if they conflict with others."""
         for key, value in rules.items():
-            fixed_value, fixing_edition_id = self._fixed.get(key, (value, edition_id))
+            fixed_value, fixing_edition_id = self._fixed_rules.get(key, (value, edition_id))
             if fixed_value != value:
                 rule, award_id, _ = key
                 packs = ", ".join(sorted({fixing_edition_id, edition_id}))
                 return MixedRules(rule=rule, packs=packs, award=award_id, variant="of_award" if award_id else "general")
-        self._fixed = {key: (value, edition_id) for key, value in rules.items()} | self._fixed
+        self._fixed_rules = {key: (value, edition_id) for key, value in rules.items()} | self._fixed_rules
         return None
 
 

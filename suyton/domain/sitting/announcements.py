@@ -22,7 +22,8 @@ def announce_sitting(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
     )
 
     def tell(code: str, account_ids: Iterable[str], *other_addressees: Addressee) -> Iterator[Notice]:
-        if after.was_held and not after.notified_ids:
+        was_entered_without_invitations = after.was_held and not after.notified_ids
+        if was_entered_without_invitations:
             account_ids = ()
         members = (Addressee(Role.COUNCIL_MEMBER, after.council_id, account_id) for account_id in account_ids)
         return announce(code, (*members, *other_addressees), step, build_sitting_notice_facts(after))

@@ -112,7 +112,8 @@ def build_sitting_minutes(sitting: Sitting, ballots: Iterable[TimelineBallot] = 
 
     asked_seats: tuple[Seat, ...] = ()
     silent_seats: tuple[Seat, ...] = ()
-    if sitting.closes_at:
+    has_vote_opened = sitting.closes_at is not None
+    if has_vote_opened:
         asked_seats = list_seats_asked_in_writing(sitting)
         silent_seats = list_seats_owing_opinion(sitting)
 
@@ -158,7 +159,8 @@ def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMi
         vote_base = electorate - (line.recused if line.award_id in award_ids_without_recused else 0)
         count = find_paper_count(round_.paper_counts, line.ballot_id or tally.ballot_id)
         spoilt_papers = count.spoilt_papers if count else 0
-        valid_papers = None if line.ballot_id else tally.cast - spoilt_papers
+        is_from_revote = bool(line.ballot_id)  # the tally has only the first ballot's turnout
+        valid_papers = None if is_from_revote else tally.cast - spoilt_papers
         if count and count.follows_minutes:
             valid_papers = count.ballot_papers
         return _build_vote_figures(
@@ -193,13 +195,14 @@ def _list_item_minutes(sitting: Sitting, ballots: Iterable[TimelineBallot]) -> t
 
 
 def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine, ballot: TimelineBallot | None) -> LineMinutes:
-    """Build an item's figures from the ballot that decided it. A line of the first ballot has no ballot id."""
+    """Build an item's figures from the ballot that decided it."""
+    is_from_second_ballot = bool(line.ballot_id)
     attendance = ballot.present if ballot else len(sitting.roll)
     written_opinions = sitting.opinions
-    if sitting.second is not None and not line.ballot_id:
+    if sitting.second is not None and not is_from_second_ballot:
         written_opinions = sitting.first_opinions  # later ones are on the second ballot
     opinion_count = sum(line.nomination_id in opinion.choices for opinion in written_opinions)
-    if ballot and line.ballot_id:
+    if ballot and is_from_second_ballot:
         opinion_count = ballot.opinions
 
     if count := find_paper_count(sitting.paper_counts, line.ballot_id or tally.ballot_id):
@@ -207,7 +210,7 @@ def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine, ballot:
             line, tally.get_electorate(line), attendance, count.written_opinions, spoilt=count.spoilt_papers
         )
 
-    vote = None if line.ballot_id else find_item_vote(sitting, line.nomination_id)
+    vote = None if is_from_second_ballot else find_item_vote(sitting, line.nomination_id)
     papers_issued = vote.roll if vote and vote.roll else attendance
     return _build_vote_figures(line, tally.get_electorate(line), papers_issued, opinion_count)
 

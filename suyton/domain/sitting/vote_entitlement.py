@@ -72,6 +72,7 @@ def list_member_opinions(sitting: Sitting, member_id: str) -> tuple[Opinion, ...
 
 
 def list_items_owed_written_opinion(sitting: Sitting, seat: Seat) -> tuple[Candidate, ...]:
+    """List the items on which a member has missed the vote, and has not yet answered in writing."""
     remaining_items = list_agenda_or_revote_items(sitting)
     if seat in sitting.absent:
         missed_ids = {item.nomination_id for item in remaining_items} - _list_items_voted_by_seat(sitting, seat)

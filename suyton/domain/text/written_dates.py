@@ -113,9 +113,9 @@ def _parse_day_first_and_month_first(text: str, last_year: int) -> tuple[date | 
 
     first_number, second_number, year = reversed(numbers) if len(numbers[0]) == 4 else numbers
     full_year = {2: expand_year(int(year), last_year), 4: int(year)}.get(len(year), 0)
-    return _build_day(full_year, int(second_number), int(first_number)), _build_day(
-        full_year, int(first_number), int(second_number)
-    )
+    day_first_date = _build_day(full_year, int(second_number), int(first_number))
+    month_first_date = _build_day(full_year, int(first_number), int(second_number))
+    return day_first_date, month_first_date
 
 
 def _build_day(year: int, month: int, day: int) -> date | None:

@@ -71,6 +71,7 @@ class WordMerit(OnDecision):
             raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        """Set the citation of the chosen recipients, or of all if none is chosen, and discard the prepared file."""
         self.check_citation(case)
         names_by_id = {recipient.nomination_id: recipient.honoured_name for recipient in case.current_recipients}
         chosen_ids = {*(self.nomination_ids or names_by_id)}

@@ -74,9 +74,8 @@ def _parse_period(text: str, this_year: int) -> range:
     first_year = int(first_digits) if len(first_digits) > 2 else expand_year(int(first_digits), this_year)
     last_year = int(last_digits) if len(last_digits) > 2 else first_year + (int(last_digits) - first_year) % 100
 
-    is_month = (
-        len(last_digits) == 2 and last_year - first_year > 1 and int(last_digits) <= 12 < first_year % 100
-    )  # “2021/05”
+    # “2021/05” is a month, not a period.
+    is_month = len(last_digits) == 2 and last_year - first_year > 1 and int(last_digits) <= 12 < first_year % 100
     is_past = first_year >= FIRST_YEAR and last_year <= this_year and last_year - first_year <= _LONGEST_PERIOD
     return range(first_year, last_year + 1) if is_past and not is_month else range(0)
 

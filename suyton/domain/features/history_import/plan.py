@@ -169,12 +169,13 @@ def _find_contested_record_ids(identities: Iterable[SubjectIdentity], candidates
 def _match_or_build_record(
     identity: SubjectIdentity, candidates: Candidates, contested_ids: Collection[str], standing_body_id: str
 ) -> MatchedRecord:
+    """Return the record that is certainly this nominee's, or else build a new one and add it to the candidates."""
     records = candidates.list_for(identity)
     match = match_identity(identity, records)
     if match.outcome is MatchOutcome.SAME and match.records[0].id not in contested_ids:
         return MatchedRecord(match.records[0], named=find_named_record(identity, match.records[0], records))
 
-    # An earlier import may have kept this very row apart, and must not be repeated.
+    # An earlier import may already have given this row a record apart from its namesakes. Do not create another.
     exact_records = [record for record in records if _has_exactly_these_details(record, identity)]
     for record in exact_records:
         if len(exact_records) == 1 or record.id.startswith(_KEPT_APART):
@@ -206,21 +207,21 @@ class KnownFacts:
 
         The facts of an undone import are left out, so that they can be imported again.
         """
-        self._known: defaultdict[Hashable, list[Fact]] = defaultdict(list)
+        self._facts_by_key: defaultdict[Hashable, list[Fact]] = defaultdict(list)
         self._levels: dict[int, str] = {}
         for fact in recorded:
             if fact.standing in JUDGED_FACT_STATUSES:
                 self.add(fact.content)
             elif get_import_file_hash(fact.content):  # the standing body found that row wrong
-                self._known[_build_key(fact.content)].append(fact.content)
+                self._facts_by_key[_build_key(fact.content)].append(fact.content)
 
     def add(self, content: Fact) -> None:
-        self._known[_build_key(content)].append(content)
+        self._facts_by_key[_build_key(content)].append(content)
         if isinstance(content, Rating):
             self._levels[content.year] = content.level
 
     def includes(self, content: ListedFact) -> bool:
-        similar_facts = self._known.get(_build_key(content), ())
+        similar_facts = self._facts_by_key.get(_build_key(content), ())
         if isinstance(content, Honour):
             return any(isinstance(fact, Honour) and is_same_award(content, fact) for fact in similar_facts)
         return bool(similar_facts)
@@ -233,7 +234,7 @@ class KnownFacts:
         known_ids: set[str] = set()
         for fact in row:
             if isinstance(fact, Initiative):
-                known_facts = self._known.get(_build_key(fact), ())
+                known_facts = self._facts_by_key.get(_build_key(fact), ())
                 known_ids.update(known_fact.id for known_fact in known_facts if isinstance(known_fact, Initiative))
         if not known_ids:
             return row

@@ -16,7 +16,7 @@ class SimilarUnitNames:
     def __init__(self, names_by_code: Mapping[str, Iterable[str]], province_name: str) -> None:
         province = filter(None, re.split("^(tỉnh|thành phố) ", province_name.lower()))
         optional = "|".join((_OPTIONAL_WORDS, "tỉnh", *map(re.escape, province)))
-        self._optional = re.compile(rf"\b(?:{optional})\b", re.IGNORECASE)
+        self._optional_words_pattern = re.compile(rf"\b(?:{optional})\b", re.IGNORECASE)
         self._by_initials: dict[str, list[tuple[str, list[str]]]] = {}
         for code, names in names_by_code.items():
             for words in filter(None, map(self._split_words_and_initials, names)):
@@ -36,7 +36,7 @@ class SimilarUnitNames:
         text = re.sub(r"(?i)\bcty\b", "công ty", normalize_typed_text(name))
         is_in_capitals = name.isupper() and " " in name
         words: list[str] = []
-        for word in re.findall(r"\w+", self._optional.sub(" ", text)):
+        for word in re.findall(r"\w+", self._optional_words_pattern.sub(" ", text)):
             is_abbreviation = word.isupper() and len(word) > 1 and not (is_in_capitals and is_vietnamese_syllable(word))
             folded_word = fold_for_search(word)
             if is_abbreviation:

@@ -59,12 +59,13 @@ class RecordStandIn(WithCurrentSeats):
             raise errors.OwnSubstitute()
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        """Record who attends in a member's place, replacing that member's earlier stand-in."""
         if rulebook.stand_ins is not StandIns.ALLOWED:
             raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
 
         member = get_voting_seat(case, self.member_id, name=self.member_id)
         other_stand_ins = tuple(stand_in for stand_in in case.stand_ins if stand_in.member_id != self.member_id)
-        # Earlier releases required a member's role, so one that was given after the convening may serve only for this.
+        # Earlier releases made a stand-in take a member's role, so only a seat held since the convening bars one.
         member_ids = {seat.account_id for seat in case.first_seats if case.seat_of(seat.account_id)}
         seats = tuple(seat for seat in case.seats if seat.account_id != self.account_id)
         if self.account_id in {*member_ids, self.member_id, *(stand_in.account_id for stand_in in other_stand_ins)}:
@@ -91,9 +92,8 @@ class RecordStandIn(WithCurrentSeats):
         council_member_ids = (
             {seat.account_id for seat in self.council.list_seats(Station.COUNCIL)} if self.council else ()
         )
-        if (
-            case.body is Station.COUNCIL or self.account_id not in council_member_ids
-        ):  # a member may stand in at the committee
+        is_council_member_at_committee = case.body is not Station.COUNCIL and self.account_id in council_member_ids
+        if not is_council_member_at_committee:
             facts[STAND_IN_ACCOUNT_FACT] = self.account_id
         return Change(replace(case, seats=seats, stand_ins=(*other_stand_ins, new_stand_in)), facts)
 
@@ -119,6 +119,7 @@ class RecordDiffering(OnSitting):
         )
 
     def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        """Record a voter's dissenting opinion on one item or, if none is named, on the whole agenda."""
         author_id = act.actor.account_id
         names_by_id = {voter.id: voter.name for voter in case.roll}
         names_by_id |= {seat.account_id: seat.name for seat in case.voting}
@@ -236,6 +237,7 @@ class TakeBackSittingAct(OnSitting):
         permission = self.require_permission(case, act.at)
         before = self.before
         if case.last_act is not None and case.last_act.act == SittingAct.CONVENE:
+            # No state precedes the convening, so undoing it cancels the sitting.
             before = replace(
                 case,
                 stage=SittingStage.CANCELLED,
