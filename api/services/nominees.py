@@ -145,16 +145,16 @@ class NomineeFinder:
         if not candidature.home_unit_id and (not name or self.is_name_of_proposer(name)):
             return NomineeMatch(_as_proposer_itself(candidature))
 
-        placed_nominee = self._place(nominee)
-        if placed_nominee.candidature.is_other_unit_itself:
-            return NomineeMatch(placed_nominee.candidature)
+        nominee_with_home_unit = self._place(nominee)
+        if nominee_with_home_unit.candidature.is_other_unit_itself:
+            return NomineeMatch(nominee_with_home_unit.candidature)
 
         if not candidature.home_unit_id:
             proposer_match = self._match(nominee)
             is_certain = proposer_match.matches and not proposer_match.is_in_doubt
-            if placed_nominee == nominee or is_certain:
+            if nominee_with_home_unit == nominee or is_certain:
                 return proposer_match
-        return self._match(placed_nominee)
+        return self._match(nominee_with_home_unit)
 
     def fill_from_record(self, candidature: Candidature) -> Candidature:
         """Complete a candidature that names its record by id; raise SubjectElsewhere if the actor may not read it."""
@@ -218,9 +218,10 @@ class NomineeFinder:
         placed_candidature = home_unit.with_home_unit(
             candidature, unit_id, unit_name, workplace, is_unit_itself=is_unit_itself
         )
-        # Another unit is never a collective within this one, so proposing it is refused if it must propose itself.
-        is_placed = candidature.home_unit_id or is_unit_itself or self._is_allowed(placed_candidature)
-        return replace(nominee, candidature=placed_candidature) if is_placed else nominee
+        # A nominee that is itself another unit always gets its home unit, so that it cannot pass as a collective
+        # within the proposer. The proposal is then refused if that unit must propose itself.
+        uses_home_unit = candidature.home_unit_id or is_unit_itself or self._is_allowed(placed_candidature)
+        return replace(nominee, candidature=placed_candidature) if uses_home_unit else nominee
 
     def _is_allowed(self, placed: Candidature) -> bool:
         """Return whether the proposing unit may propose this award for a nominee of the candidature's home unit."""
@@ -243,7 +244,7 @@ class NomineeFinder:
             for record in candidates:
                 is_alike = is_same_name(record.name, identity.name) and _has_workplace(record, identity)
                 if is_alike and not can_subject_be_both_kinds(record.kind, identity.kind):
-                    # Most likely a slip in the kind, which proposing refuses.
+                    # The user probably chose the wrong kind of nominee. With this record, the proposal is refused.
                     return NomineeMatch(new_candidature, (record,))
 
         is_in_doubt = match.outcome is MatchOutcome.POSSIBLE_NAMESAKE

@@ -35,24 +35,25 @@ class HistoryLayout:
     fields: Collection[str] = frozenset((*FACTS, *DETAILS))
 
     def __init__(self, table: Table, read_years: Callable[[str], Reading], answered: Collection[str]) -> None:
+        """Make a slot for each column of awards, ratings or initiatives, and attach the columns of its details."""
         self._table = table
         self._read_years = read_years
         self._year_above = ""
-        self._results = [
+        self._result_columns = [
             column
             for column, headings in table.header.texts.items()
             if column not in table.columns and is_result_heading(headings)
         ]
 
-        self._named: dict[int, dict[str, str]] = {}
+        self._heading_values: dict[int, dict[str, str]] = {}
         self._slots: list[Slot] = []
         detail_columns = []
         for column, field_id in table.columns.items():
             if field_id in self.fields:
                 headings = table.header.texts.get(column, ())
-                self._named[column] = read_headings(headings, is_award_column=field_id == AWARD)
+                self._heading_values[column] = read_headings(headings, is_award_column=field_id == AWARD)
             if field_id in FACTS:
-                self._slots.append(Slot(column, field_id, self._named[column]))
+                self._slots.append(Slot(column, field_id, self._heading_values[column]))
             if field_id in DETAILS:
                 detail_columns.append(column)
         self._add_slots_without_column(detail_columns)
@@ -65,13 +66,16 @@ class HistoryLayout:
     def _add_slots_without_column(self, detail_columns: Sequence[int]) -> None:
         """Add a slot for each award that has no column of its own."""
         for column in detail_columns:
-            if self._named[column] and not any(self._may_describe(column, slot) for slot in self._slots):
-                self._slots.append(Slot(column=0, kind=AWARD, named=self._named[column]))
+            if self._heading_values[column] and not any(self._may_describe(column, slot) for slot in self._slots):
+                self._slots.append(Slot(column=0, kind=AWARD, named=self._heading_values[column]))
         if not any(slot.kind == AWARD for slot in self._slots):  # a title or a group row may give the award
             self._slots.append(Slot(column=0, kind=AWARD, named={}))
 
     def _list_heading_doubts(self, slot: Slot, answered: Collection[str]) -> list[str]:
-        """List the heading that stops a slot's facts or was ``answered``, unless the user has chosen its field."""
+        """List the first heading of a slot that says “not granted” or “revoked”, or that the user has answered for.
+
+        Skip the columns whose field the user chose, now or in an earlier import.
+        """
         table = self._table
         columns = (slot.column, *chain(*slot.details.values()))
         guessed_columns = (
@@ -87,7 +91,7 @@ class HistoryLayout:
 
     def _may_describe(self, column: int, slot: Slot) -> bool:
         """Return whether the year, award, decision and body in a column's headings agree with those of the slot."""
-        return all(slot.named.get(name, "").startswith(text) for name, text in self._named[column].items())
+        return all(slot.named.get(name, "").startswith(text) for name, text in self._heading_values[column].items())
 
     def _assign_details(self, field_id: str, columns: Sequence[int]) -> None:
         """Assign the columns of one detail field, such as the year, to slots: by heading, or else by position."""
@@ -95,7 +99,9 @@ class HistoryLayout:
         for column in columns:
             slots = [slot for slot in self._slots if slot.kind in kinds and self._may_describe(column, slot)]
             rival_columns = [
-                other_column for other_column in columns if self._named[other_column] == self._named[column]
+                other_column
+                for other_column in columns
+                if self._heading_values[other_column] == self._heading_values[column]
             ]
             slots_under_same_heading = [slot for slot in slots if self._shares_top_heading(column, slot.column)]
             award_slots = [slot for slot in slots if slot.kind == AWARD]
@@ -103,11 +109,10 @@ class HistoryLayout:
                 field_id in DECISION and bool(award_slots) and award_slots[0].column < column < award_slots[-1].column
             )
 
-            if slots_under_same_heading and (len(rival_columns) > 1 or field_id in DECISION):
+            has_rivals = len(rival_columns) > 1  # The list includes this column.
+            if slots_under_same_heading and (has_rivals or field_id in DECISION):
                 slots = slots_under_same_heading
-            elif (
-                (len(rival_columns) > 1 or is_between_awards) and len(slots) > 1 and all(slot.column for slot in slots)
-            ):
+            elif (has_rivals or is_between_awards) and len(slots) > 1 and all(slot.column for slot in slots):
                 slots = _choose_by_position(column, rival_columns, slots)
 
             for slot in slots:
@@ -119,9 +124,9 @@ class HistoryLayout:
         return len(headings) > 1 and len(other_headings) > 1 and headings[:-1] == other_headings[:-1]
 
     def _apply_result(self, row: SheetRow, texts: Mapping[int, str]) -> tuple[list[Slot], Mapping[int, str]]:
-        """Return a row's slots and texts, with the award in a column of results in place of the one considered."""
+        """Return a row's slots and texts, replacing the proposed award if a result column names the granted one."""
         results = []
-        for column in self._results:
+        for column in self._result_columns:
             award = _read_granted_award(texts.get(column, ""))
             if award:
                 results.append((column, award))
@@ -165,12 +170,13 @@ class HistoryLayout:
         """Split a row into one part per fact. In a row without a name, a missing year is taken from above."""
         slots, texts = self._apply_result(row, texts)
         parts = RowFacts(self._table, row, texts, self._read_years).list_parts(slots)
-        if not parts and self._table.mapping.rows.get(row.number):  # the user takes it in spite of its remark
+        is_included_by_user = self._table.mapping.rows.get(row.number)
+        if not parts and is_included_by_user:
             parts = RowFacts(self._table, row, texts, self._read_years, heeds_revocations=False).list_parts(slots)
 
         is_continued = not any(self._table.columns.get(column) == NAME for column in texts)
         for part in parts:
-            if part.columns.get(AWARD) in self._results:
+            if part.columns.get(AWARD) in self._result_columns:
                 part.guessed.add(AWARD)
             if is_continued and self._year_above and not part.texts[YEAR]:
                 part.texts[YEAR] = self._year_above

@@ -126,7 +126,7 @@ class RowFacts:
         self._row = row
         self._texts = texts
         self._read_years = read_years
-        self._left_out: list[str] = []
+        self._skipped_texts: list[str] = []
         self._heeds_revocations = heeds_revocations
         self._is_revoked = False
 
@@ -149,14 +149,15 @@ class RowFacts:
         self._guess_one_award_per_decided_period(parts)
         parts = self._apply_remarks(_merge_ratings_and_initiatives(parts))
 
-        self._row.left_out = tuple(self._left_out)
-        if not parts and self._left_out:
+        self._row.left_out = tuple(self._skipped_texts)
+        if not parts and self._skipped_texts:
             self._row.reason = "revoked" if self._is_revoked else "no_award"
         return parts
 
     def _read_slot(self, slot: Slot) -> Iterator[RowPart]:
         """Yield a part for each fact that the row has in a slot."""
-        if not slot.column:
+        has_only_detail_columns = not slot.column
+        if has_only_detail_columns:
             if self._has_text_under_named_heading(slot) or (not slot.named and AWARD in self._row.inherited):
                 yield RowPart({AWARD: ""})
             return
@@ -165,7 +166,7 @@ class RowFacts:
         if not text or NO_TICK.fullmatch(text):
             return
         if self._row.cells[slot.column].is_struck and self._heeds_revocations:
-            self._left_out.append(text)
+            self._skipped_texts.append(text)
             self._is_revoked = True
             return
 
@@ -205,7 +206,7 @@ class RowFacts:
         """Read the part of a cell that is about one fact; return None for a remark."""
         if slot.kind == INITIATIVE:
             if TICK.fullmatch(piece) or not is_initiative_name(piece):
-                self._left_out.append(piece)
+                self._skipped_texts.append(piece)
                 return None
             return RowPart({INITIATIVE: piece})
 
@@ -220,7 +221,7 @@ class RowFacts:
 
         is_revoked = says_revoked(piece) and self._heeds_revocations
         if is_revoked or (says_no_award_or_rating(fact_text) and not guess_rating(fact_text)):
-            self._left_out.append(trim(piece))
+            self._skipped_texts.append(trim(piece))
             self._is_revoked |= is_revoked
             return None
 
@@ -236,6 +237,7 @@ class RowFacts:
 
     def _copy_awards_to_ticked_years(self, facts: list[tuple[Slot, RowPart]]) -> list[tuple[Slot, RowPart]]:
         """Copy the row's undated awards to each year whose column has only a tick or a decision."""
+        # A slot's `named` has the values in its headings. Its `column` is 0 if only its details have columns.
         undated_awards = [
             (slot, part)
             for slot, part in facts
@@ -278,7 +280,8 @@ class RowFacts:
             return facts
         column = filled_columns[0]
         text = self._texts[column]
-        is_doubtful = column in self._row.carried or any(
+        is_copied_from_row_above = column in self._row.carried
+        is_doubtful = is_copied_from_row_above or any(
             self._texts[other_column] != text for other_column in filled_columns
         )
 
@@ -323,7 +326,8 @@ class RowFacts:
             return [text]
 
         fact_columns = {part.columns.get(AWARD) or part.columns.get(RATING) for part in parts}
-        if len(fact_columns) == len(parts) and "\n" not in text:
+        has_one_fact_per_column = len(fact_columns) == len(parts)
+        if has_one_fact_per_column and "\n" not in text:
             return [text]
 
         years = get_value(self._read_years(text)).split(", ")
@@ -383,7 +387,7 @@ class RowFacts:
         """Fill in a fact's missing award, year, decision and body from column headings, titles and group rows."""
         texts = part.texts
         inherited_texts = {**self._row.inherited, **slot.named}
-        # An award's own name is asked about anyway.
+        # A doubtful heading that is the award's name needs no question here, because the award gets its own.
         headings = (heading for heading in slot.doubts if heading != texts.get(AWARD))
         decision_texts = (
             self._texts[column]
@@ -467,6 +471,7 @@ class RowFacts:
             texts |= {NUMBER: decision.number, DAY: decision.day, BODY: texts.get(BODY) or body}
 
     def _guess_one_award_per_decided_period(self, parts: Sequence[RowPart]) -> None:
+        """Mark a long period that has a single decision, so that it is read as one award for the whole period."""
         texts_of_decided_awards = [
             part.texts for part in parts if part.texts[AWARD] and (part.texts[NUMBER] or part.texts[DAY])
         ]
@@ -494,7 +499,7 @@ class RowFacts:
             for part in award_parts:
                 part.texts[AWARD] += f" ({part.texts[YEAR]}){UNCLEAR_MARK}{remark}"
             return parts
-        self._left_out.append(f"{award_parts[0].texts[AWARD]}: {remark}")
+        self._skipped_texts.append(f"{award_parts[0].texts[AWARD]}: {remark}")
         self._is_revoked = True
         return [part for part in parts if part is not award_parts[0]]
 

@@ -27,9 +27,9 @@ class HistoryRowReader:
         self._units = units
         self._names_discipline = cache(names_disciplinary_measure)
         # Only people are told from the rest: a list rarely says whether a collective is an enterprise.
-        self._recipients: defaultdict[str, set[bool]] = defaultdict(set)
+        self._is_person_options_by_award: defaultdict[str, set[bool]] = defaultdict(set)
         for award in setting.awards:
-            self._recipients[award.id] |= {kind is SubjectKind.INDIVIDUAL for kind in award.subjects}
+            self._is_person_options_by_award[award.id] |= {kind is SubjectKind.INDIVIDUAL for kind in award.subjects}
 
     def read_row(self, entry: SpreadsheetEntry) -> HistoryRow | None:
         """Return the entry's row, or None if it has errors."""
@@ -58,7 +58,8 @@ class HistoryRowReader:
         if kind not in NON_UNIT_SUBJECT_KINDS and self._units.find_unit(values["name"]) == unit_id:
             return SubjectIdentity(unit_id, kind, self._setting.unit_names[unit_id][0]), True
 
-        workplace = values["workplace"] or (None if "workplace" in entry.lacking else "")
+        lacks_workplace_column = "workplace" in entry.lacking
+        workplace = values["workplace"] or (None if lacks_workplace_column else "")
         birth = convert_to_stored_birth(values["birth"])
         identity = SubjectIdentity(
             unit_id=unit_id,
@@ -90,7 +91,11 @@ class HistoryRowReader:
         award_text = award or (entry.texts["award"] if entry.faults else "")
         if self._names_discipline(award_text):
             yield entry.build_cell_error("award", "cell_fault.discipline_as_award", given=award_text)
-        elif values["subject_kind"] and award in self._recipients and is_person not in self._recipients[award]:
+        elif (
+            values["subject_kind"]
+            and award in self._is_person_options_by_award
+            and is_person not in self._is_person_options_by_award[award]
+        ):
             message_key = "cell_fault.award_not_for_people" if is_person else "cell_fault.award_only_for_people"
             yield entry.build_cell_error("award", message_key, name=values["name"])
 

@@ -53,7 +53,7 @@ class RunningChecks:
                 running_check = self._checks[account_id] = _RunningCheck(key, check)
 
         try:
-            running_check.result.exception(WAIT_SECONDS)
+            running_check.result.exception(WAIT_SECONDS)  # This waits for the future without raising its error.
         except TimeoutError:
             return running_check.step
 

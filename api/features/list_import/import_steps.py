@@ -129,28 +129,28 @@ class ImportNameMatcher:
         answers: Mapping[str, str],
         doubts: list[AmbiguousName],
     ) -> None:
-        self._known = KnownNames(known)
-        self._similar = SimilarUnitNames(known, province.name)
-        self._names = {code: next(iter(names)) for code, names in known.items()}
-        self._taken = taken
+        self._known_names = KnownNames(known)
+        self._similar_names = SimilarUnitNames(known, province.name)
+        self._stored_names_by_code = {code: next(iter(names)) for code, names in known.items()}
+        self._taken_codes = taken
         self._province_id = province.id
         self._answers = answers
         self._doubts = doubts
 
     def find_code(self, name: str) -> str:
         """Return the existing or a new code for a name, and remember it for later rows."""
-        similar_codes = (self._known.find_code_by_similar_name(name), *self._similar.find_codes(name))
-        # A stored name, not just one in an earlier row.
-        similar_code = next((code for code in similar_codes if code in self._names), "")
-        if similar_code and not self._known.find_code_by_name(name):
+        similar_codes = (self._known_names.find_code_by_similar_name(name), *self._similar_names.find_codes(name))
+        # Only a stored name counts as similar; a name from an earlier row of the spreadsheet does not.
+        similar_code = next((code for code in similar_codes if code in self._stored_names_by_code), "")
+        if similar_code and not self._known_names.find_code_by_name(name):
             given_answer = self._answers.get(name, "")
             answer = given_answer if given_answer in {similar_code, NEW} else ""
-            self._doubts.append(AmbiguousName(name, similar_code, self._names[similar_code], answer))
+            self._doubts.append(AmbiguousName(name, similar_code, self._stored_names_by_code[similar_code], answer))
             if answer == similar_code:
-                self._known.add_name(similar_code, name)
+                self._known_names.add_name(similar_code, name)
 
-        code = self._known.find_or_generate_code(name, self._taken, self._province_id)
-        self._known.add_name(code, name)
+        code = self._known_names.find_or_generate_code(name, self._taken_codes, self._province_id)
+        self._known_names.add_name(code, name)
         return code
 
 

@@ -21,7 +21,7 @@ class RowMatcher:
         self.questions: dict[str, AmbiguousName] = {}
         self._finder = finder
         self._answers = answers
-        self._chosen: dict[str, Subject] = {}
+        self._chosen_records: dict[str, Subject] = {}
         """The records that the user chose, by the description of the rows."""
 
         finder.load_records(rows)
@@ -39,7 +39,7 @@ class RowMatcher:
         self._contested_ids = {
             record_id for record_id, claimants in claimants_by_record_id.items() if _are_different_people(claimants)
         }
-        self._listed_ids = claimants_by_record_id.keys() - self._contested_ids
+        self._matched_record_ids = claimants_by_record_id.keys() - self._contested_ids
         """The records that some row is known to mean."""
 
     def match_row(self, row: TypedNominee) -> Candidature | None:
@@ -50,7 +50,7 @@ class RowMatcher:
         candidature = match.use_record(record) if record and is_certain else self._ask_about_namesakes(match)
         if candidature and candidature.subject_id and not candidature.is_other_unit_itself:
             self._finder.remember(candidature)
-            self._listed_ids.add(candidature.subject_id)
+            self._matched_record_ids.add(candidature.subject_id)
             self._posts[candidature.subject_id].append(candidature.particulars.post)
         return candidature
 
@@ -70,10 +70,10 @@ class RowMatcher:
             return None
 
         record = match.matches[0]
-        has_other_post = nominee.particulars.post and any(self._posts[record.id])
-        is_proved = (nominee.birth and record.birth) or (nominee.staff_number and record.staff_number)
+        can_compare_posts = nominee.particulars.post and any(self._posts[record.id])
+        is_identity_proved = (nominee.birth and record.birth) or (nominee.staff_number and record.staff_number)
         has_same_post = any(is_same_name(post, nominee.particulars.post) for post in self._posts[record.id])
-        return record if is_proved or has_same_post or not has_other_post else None
+        return record if is_identity_proved or has_same_post or not can_compare_posts else None
 
     def _ask_about_namesakes(self, match: NomineeMatch) -> Candidature | None:
         """Ask the user whether the row is about each namesake in turn, skipping those that other rows matched."""
@@ -85,10 +85,10 @@ class RowMatcher:
             nominee.particulars.post,
             nominee.particulars.address,
         )
-        if description in self._chosen:
-            return match.use_record(self._chosen[description])
+        if description in self._chosen_records:
+            return match.use_record(self._chosen_records[description])
 
-        unlisted_records = [record for record in match.matches if record.id not in self._listed_ids]
+        unlisted_records = [record for record in match.matches if record.id not in self._matched_record_ids]
         for number, record in enumerate(unlisted_records, 1):
             text = description if number == 1 else f"{description} ({number})"
             answer = self._answers.get(text, "")
@@ -102,7 +102,7 @@ class RowMatcher:
             if not answer:
                 return None
             if answer == record.id:
-                return match.use_record(self._chosen.setdefault(description, record))
+                return match.use_record(self._chosen_records.setdefault(description, record))
         return nominee
 
 

@@ -97,7 +97,7 @@ class _PeoplePlanner:
 
         people = ctx.database.people
         self._people = {person.login: person for person in people.list_province_staff(self._province_id)}
-        self._stored = dict(self._people)
+        self._stored_people = dict(self._people)
         self._taken_logins = people.list_taken_logins()
         self._rulebook = ctx.rulebooks.packs()[-1]
 
@@ -141,7 +141,7 @@ class _PeoplePlanner:
         login = _make_login(role.name)
         if login not in self._people and login not in self._taken_logins:
             return login
-        stored_person = self._stored.get(login)
+        stored_person = self._stored_people.get(login)
         if (
             stored_person
             and is_same_name(stored_person.name, role.name)
@@ -182,7 +182,7 @@ class _PeoplePlanner:
                 yield row.build_cell_error("login", "error.login_unfit", login=login)
             elif login in self._taken_logins:  # in another province, so its owner is not named
                 yield row.build_cell_error("login", "error.login_taken", login=login)
-        elif not row.values["login"] and login not in self._stored:
+        elif not row.values["login"] and login not in self._stored_people:
             yield row.build_cell_error(
                 "login", "cell_fault.namesake_above", login=login, row=self._get_first_row(login)
             )

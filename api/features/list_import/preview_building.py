@@ -177,20 +177,21 @@ class _Rows:
     """The rows of the tables that are read, each with its entries, errors and state."""
 
     def __init__(self, ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings) -> None:
+        """Index the entries and errors by origin (table and row number), and work out each row's state."""
         self._ctx = ctx
         self._columns = {column.id: column for column in filled.spreadsheet_format.columns}
-        self._open_names = {name.name for name in findings.similar_names if not name.answer}
+        self._unanswered_names = {name.name for name in findings.similar_names if not name.answer}
 
         self._entries: defaultdict[Origin, list[tuple[SpreadsheetEntry, RowResult]]] = defaultdict(list)
         for position, entry in enumerate(filled.rows):
             self._entries[entry.origin].append((entry, findings.results.get(position, _NO_RESULT)))
-        self._dropped: defaultdict[Origin, list[SpreadsheetEntry]] = defaultdict(list)
+        self._dropped_entries: defaultdict[Origin, list[SpreadsheetEntry]] = defaultdict(list)
         for entry in filled.dropped:
-            self._dropped[entry.origin].append(entry)
+            self._dropped_entries[entry.origin].append(entry)
 
-        self._errors: defaultdict[str, list[str]] = defaultdict(list)
+        self._errors_by_cell: defaultdict[str, list[str]] = defaultdict(list)
         for fault in findings.faults:
-            self._errors[fault.place].append(ctx.say(fault.sentence, **fault.facts))
+            self._errors_by_cell[fault.place].append(ctx.say(fault.sentence, **fault.facts))
 
         self._rows: dict[Origin, tuple[Table, SheetRow]] = {}
         for table in filled.tables:
@@ -205,21 +206,23 @@ class _Rows:
 
         self.states = {origin: self._find_state(origin) for origin in self._rows}
         first_origins_by_errors = {
-            self._list_error_texts(origin): origin for origin in reversed(self._entries) if self._errors
+            self._list_error_texts(origin): origin for origin in reversed(self._entries) if self._errors_by_cell
         }
         self._first_with_errors = set(first_origins_by_errors.values())
         self.counts = Counter(self.states.values())
 
     def _list_cells_with_errors(self, origin: Origin) -> list[str]:
-        entries = [entry for entry, _ in self._entries.get(origin, ())] if self._errors else []
+        entries = [entry for entry, _ in self._entries.get(origin, ())] if self._errors_by_cell else []
         places = (
             place for entry in entries for place in (*entry.places.values(), *(fault.place for fault in entry.faults))
         )
-        return [place for place in dict.fromkeys(places) if place in self._errors]
+        return [place for place in dict.fromkeys(places) if place in self._errors_by_cell]
 
     def _list_error_texts(self, origin: Origin) -> tuple[str, ...]:
         return tuple(
-            dict.fromkeys(error for place in self._list_cells_with_errors(origin) for error in self._errors[place])
+            dict.fromkeys(
+                error for place in self._list_cells_with_errors(origin) for error in self._errors_by_cell[place]
+            )
         )
 
     def _find_state(self, origin: Origin) -> RowState:
@@ -229,7 +232,7 @@ class _Rows:
             is_heading = row.reason in HEADING_REASONS and not table.should_import_row(row)
             return RowState.HEADING if is_heading else RowState.SKIPPED
 
-        has_open_name = any(self._open_names.intersection(result.similar_names) for _, result in entries)
+        has_open_name = any(self._unanswered_names.intersection(result.similar_names) for _, result in entries)
         if has_open_name or self._list_cells_with_errors(origin):
             return RowState.NEEDS_CHOICE
         if all(result.is_known for _, result in entries):
@@ -295,7 +298,7 @@ class _Rows:
             notes.append(result.note or (self._ctx.say("list.known") if result.is_known else ""))
 
         left_out_texts = [*row.left_out, *self._get_unused_texts(origin)]
-        for dropped_entry in self._dropped.get(origin, ()):
+        for dropped_entry in self._dropped_entries.get(origin, ()):
             left_out_texts += [question.text for question in dropped_entry.questions if question.answer == IGNORED]
 
         return RowPreview(
@@ -324,7 +327,7 @@ class _Rows:
 
         messages = []
         for place in self._list_cells_with_errors(origin):
-            for error in dict.fromkeys(self._errors[place]):
+            for error in dict.fromkeys(self._errors_by_cell[place]):
                 needs_heading = place in field_ids_by_place and "“" not in error
                 heading = self._columns[field_ids_by_place[place]].heading if needs_heading else ""
                 messages.append(f"{heading} {format_cell_place(self._ctx, place)}: {error}".strip())
@@ -370,6 +373,7 @@ class _Questions:
     def __init__(
         self, ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings, shown: Iterable[Question]
     ) -> None:
+        """Build the previews of the questions that fit on the page, preferring those of the rows that are shown."""
         self._ctx = ctx
         self._columns = {column.id: column for column in filled.spreadsheet_format.columns}
         self._options = {field_id: self._list_choices(column) for field_id, column in self._columns.items()}
@@ -423,6 +427,7 @@ class _Questions:
         )
 
     def _describe(self, question: Question) -> QuestionPreview:
+        """Build a question's preview, with the answers that the user can choose from."""
         if answers := LAYOUT_QUESTIONS.get(question.field):
             say = self._ctx.say
             key = f"list_question.{question.field}"

@@ -20,7 +20,7 @@ class SpreadsheetGrounds:
     def __init__(self, ctx: ImportContext, answers: Mapping[str, str], dossier: Sequence[DocumentReference]) -> None:
         self._ctx = ctx
         self._answers = answers
-        self._sent = {paper.kind for paper in dossier}
+        self._sent_paper_kinds = {paper.kind for paper in dossier}
         self._questions: dict[str, Question] = {}
         self.lacking_papers: dict[str, str] = {}
         """The papers that a chosen ground needs and the spreadsheet lacks, each with the ground's name."""
@@ -62,7 +62,7 @@ class SpreadsheetGrounds:
         result.questions.append(question)
 
         chosen_ground = next(ground for ground in grounds_by_id.values() if ground.name_vi == question.value)
-        missing_papers = [paper for paper in chosen_ground.evidence if paper not in self._sent]
+        missing_papers = [paper for paper in chosen_ground.evidence if paper not in self._sent_paper_kinds]
         self.lacking_papers |= dict.fromkeys(missing_papers, labels_by_name[chosen_ground.name_vi])
         return "" if missing_papers else chosen_ground.id
 

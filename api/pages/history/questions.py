@@ -101,7 +101,7 @@ def _build_url(path: str, params: Terms) -> str:
 
 def _choose_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms]:
     """Return the path and query of the page for these terms, and remove the terms that it uses."""
-    if terms.get("ask") == Topic.ALTERED and "chain" in terms:  # asked of one decision, it means a correction
+    if terms.get("ask") == Topic.ALTERED and "chain" in terms:  # For one decision, “altered” means corrected.
         del terms["ask"]
         terms.setdefault("exception", ExceptionKind.CORRECTED)
     if (terms.get("act"), terms.get("exception")) == ("scored", ExceptionKind.CORRECTED):
@@ -139,19 +139,22 @@ def _choose_overview_page(terms: Terms) -> tuple[str, Terms] | None:
         return "/history", _take_without_dates(terms, "ask", "unit_id", "award_id", "year")
     elif not action and list_name == "figures" and "unit_id" not in terms:
         del terms["list"]
-        if all(terms.get("period", "").split("/")):  # the statistics go by award year, not by the decision's day
+        has_first_and_last_day = all(terms.get("period", "").split("/"))
+        if has_first_and_last_day:  # the statistics go by award year, not by the decision's day
             return "/nominations", {"stage": "honoured", "decided": terms.pop("period")} | _take(terms, *_CASE_FIELDS)
         return "/statistics", _take(terms, *_CASE_FIELDS)
     return None
 
 
 def _choose_exceptions_page(ctx: PageContext, terms: Terms) -> tuple[str, Terms] | None:
+    """Choose the page for a search about irregular cases, and remove the terms used; None if no page fits."""
     kind = terms.get("exception")
     if not kind or (kind == ExceptionKind.CORRECTED and terms.keys() & {"act", "noun"}):
         return None
     if ctx.visibility.is_provincial_staff:
         del terms["exception"]
-        time_field = "year" if "year" in terms or terms.get("period", "/").startswith("/") else "period"
+        lacks_first_day = terms.get("period", "/").startswith("/")
+        time_field = "year" if "year" in terms or lacks_first_day else "period"
         return "/exceptions", ({} if kind == "all" else {"kind": kind}) | _take(terms, time_field, "unit_id")
     if kind == ExceptionKind.LATE:
         return "/nominations", {"only": terms.pop("exception")} | _take(terms, *_CASE_FIELDS)

@@ -37,7 +37,7 @@ def show_recent_acts(ctx: SignedIn) -> Response:
     bulk_act_ids = ctx.container.database.user_data.list_bulk_act_ids(ctx.actor.account_id)
 
     def get_row_key(act: RecentAct) -> str:
-        """Other keys can look like those of a bulk act: a signing batch's, for example."""
+        """Give the acts of one bulk act the same key. A signing batch's id only looks like a bulk act's."""
         return act.bulk_act_id if act.bulk_act_id in bulk_act_ids else act.line.hash
 
     rows = [RecentActRow(tuple(row_acts)) for _, row_acts in groupby(recent_acts, get_row_key)]

@@ -84,7 +84,8 @@ def _load_rows_urgent_first(
     page = ctx.container.case_queries.list_nomination_rows(filters, order.by, cursor, limit, turned=order.turned)
     if ctx.query_params.get("order") or filters.kind:
         return page
-    if not (cursor or page.next_cursor):
+    is_only_page = not (cursor or page.next_cursor)
+    if is_only_page:
         return Page(tuple(sort_urgent_first(page.items)), "")
 
     urgent_filter = replace(filters, kind=CommendationKind.SUDDEN, is_open=True)

@@ -49,6 +49,7 @@ _STEP_BY_STAGE = {
 def build_round_progress_steps(
     ctx: PageContext, round_: BlocRound, entries: Iterable[SealedEntry]
 ) -> list[ProgressStep]:
+    """Build the round's progress bar. Each step has one text for when it is done and one for while it is awaited."""
     last_day_by_tag = {
         sealed_entry.entry.tag: ctx.build_deadline_view(sealed_entry.entry.at).day for sealed_entry in entries
     }

@@ -65,12 +65,12 @@ def group_candidates_by_award(
     rulebook = find_case_rulebook(ctx, round_)
     rows = _build_ranked_rows(round_, nominations, rulebook)
     slate_ids = {candidate.nomination_id for candidate in round_.slate}
-    if round_.second:
-        slate_ids |= {candidate.nomination_id for candidate in round_.second.slate}
+    if second_ballot := round_.second:
+        slate_ids |= {candidate.nomination_id for candidate in second_ballot.slate}
 
     def is_on_ballot_paper(row: SlateRow) -> bool:
         if row.nomination is None:
-            return row.awaited is not None
+            return row.awaited is not None  # The bloc voted on the unit before its nomination arrived.
         if round_.stage is RoundStage.SCORING:  # who leads is not known yet
             return row.hindrance is not SlateExclusion.NOT_BEFORE_BLOC
         if round_.stage is RoundStage.ADOPTED:

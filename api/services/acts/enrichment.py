@@ -204,7 +204,8 @@ class RequestEnricher:
         agency_name = self.database.case_queries.get_unit(agency_id).name if agency else id_or_name
 
         has_officer = bool(self.database.accounts.list_staffed_scopes(Role.AGENCY_OFFICER, [agency_id], now))
-        if receipt is None and not (has_officer or request.letter):
+        is_retry = receipt is not None
+        if not is_retry and not (has_officer or request.letter):
             request.require_permission(self.sender.load_case(act), now)  # before revealing anything
             raise AgencyHasNoAccount(agency=agency_name)
         return replace(request, agency_id=agency_id, agency_name=agency_name)

@@ -72,7 +72,7 @@ class SigningActs:
         self._get_signing_methods = get_signing_methods
         self._run_final_check = run_final_check
         self._find_signer_name = find_signer_name
-        self._guesses = RateLimit(
+        self._wrong_secret_limit = RateLimit(
             MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: errors.SigningKeyLockedOut(seconds=seconds)
         )
 
@@ -116,9 +116,9 @@ class SigningActs:
 
         Raises SigningKeyLockedOut, WrongCertificate and the errors of the Signer port.
         """
-        async with self._guesses.get_attempt_lock(account_id):
+        async with self._wrong_secret_limit.get_attempt_lock(account_id):
             try:
-                with self._guesses.count_failed_attempt(account_id, errors.WrongSecret):
+                with self._wrong_secret_limit.count_failed_attempt(account_id, errors.WrongSecret):
                     # In a lambda, so that the signer's first use does not load it on the event loop.
                     certificate = await run_in_threadpool(lambda: self._paperwork.signer.ready(holder, secret, at))
             except errors.WrongSecret:

@@ -52,7 +52,7 @@ class TurnoutRelay(PeriodicTask):
         super().__init__()
         self._outbox = outbox
         self._client = client
-        self._bring_back = restart_workflow
+        self._restart_workflow = restart_workflow
 
     async def run_once(self) -> None:
         while await self.send_outbox_batch() == OUTBOX_BATCH_SIZE:
@@ -76,7 +76,7 @@ class TurnoutRelay(PeriodicTask):
         if not await send_signal(self._client, update.workflow_id, signal, cast):
             # Restart a lost workflow, which reads the turnout itself. A finished one needs no
             # signal.
-            await self._bring_back(update.workflow_id)
+            await self._restart_workflow(update.workflow_id)
 
 
 def keep_latest_per_ballot(updates: Iterable[TurnoutUpdate]) -> tuple[TurnoutUpdate, ...]:
@@ -93,18 +93,18 @@ class DepartedVoterSignaller(PeriodicTask):
         super().__init__()
         self._queries = queries
         self._client = client
-        self._signalled: dict[str, tuple[str, ...]] = {}
+        self._signalled_ids_by_chain: dict[str, tuple[str, ...]] = {}
 
     async def run_once(self) -> None:
         await self.signal_departed_voters(datetime.now(UTC))
 
     async def signal_departed_voters(self, now: datetime) -> None:
         ex_member_ids_by_chain = await run_in_threadpool(self._queries.list_ex_members_with_vote_tasks, now)
-        for chain in {*ex_member_ids_by_chain, *self._signalled}:
+        for chain in {*ex_member_ids_by_chain, *self._signalled_ids_by_chain}:
             ex_member_ids = ex_member_ids_by_chain.get(chain, ())
-            if ex_member_ids != self._signalled.get(chain, ()):
+            if ex_member_ids != self._signalled_ids_by_chain.get(chain, ()):
                 await send_signal(self._client, chain, SittingWorkflow.voters_left, VotersLeft(ex_member_ids))
-                self._signalled[chain] = ex_member_ids
+                self._signalled_ids_by_chain[chain] = ex_member_ids
 
 
 class MemberWatch(PeriodicTask):

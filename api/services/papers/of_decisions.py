@@ -209,7 +209,8 @@ def _render_draft_pdf(
     The printed variant has blanks for the number and date, and its version in the footer.
     """
     rulebook = get_decision_rulebook(sources, decision)
-    referred_decision = sources.case_queries.get_decision(decision.refers_to) if decision.refers_to else None
+    amended_id = decision.refers_to
+    amended_decision = sources.case_queries.get_decision(amended_id) if amended_id else None
     was_sent_back = decision.stage is DecisionStage.SENT_BACK
     at = decision.stage_since if was_sent_back else datetime.now(UTC)
     draft = fill_in_names_and_prizes(sources, decision, rulebook, at)
@@ -219,8 +220,8 @@ def _render_draft_pdf(
     elif is_download and not was_sent_back:
         sources.record_draft_download(draft)
 
-    referred_date = get_decision_date(referred_decision) if referred_decision else None
-    pdf = sources.papers.prepare(draft, rulebook, referred_date, decision.stage_since)
+    amended_decision_date = get_decision_date(amended_decision) if amended_decision else None
+    pdf = sources.papers.prepare(draft, rulebook, amended_decision_date, decision.stage_since)
     if is_printed:
         pdf = sources.papers.fill(draft, pdf)
     return RenderedFile(pdf, PDF, f"{FILE_NAMES[DOCUMENT_KINDS[decision.kind]]}-{decision.id}.pdf")

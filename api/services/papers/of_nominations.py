@@ -81,8 +81,8 @@ def _load_citation(sources: PaperSources, nomination: Nomination, reader: Reader
     bloc_name = map_bloc_names(queries, [nomination])[nomination.id]
     may_read_record = may_read_unit_data(reader.visibility, nomination.record_unit_id)
     rulebook = sources.rulebooks.of(nomination)
-    is_ground_open = not nomination.ground_id and rulebook.award(nomination.award_id).grounds
-    if not (is_ground_open and may_read_record and sources.judge_eligibility):
+    needs_choice_of_ground = not nomination.ground_id and rulebook.award(nomination.award_id).grounds
+    if not (needs_choice_of_ground and may_read_record and sources.judge_eligibility):
         return format_merit_citation(nomination, bloc_name=bloc_name)
     judgement = sources.judge_eligibility(nomination, rulebook, reader.at, reader.visibility)
     return format_expected_citation(nomination, judgement.verdict, bloc_name=bloc_name)

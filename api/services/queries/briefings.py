@@ -56,15 +56,20 @@ def load_briefings(
     get_round = cache(queries.get_round)
 
     def brief_on_recipient(decision: Decision, recipient: Recipient) -> RecipientBriefing:
+        """Collect what the signer should know about one recipient: the votes, and anything irregular."""
         label = labels[recipient.nomination_id]
         case = cases.get(recipient.nomination_id)
-        if case is None:
+        if case is None:  # A correction or cancellation follows no vote, so its cases were not loaded.
             doubts = renaming_doubts.get(recipient.nomination_id, ())
             return RecipientBriefing(recipient, label, unusual=tuple(list_finding_facts(doubts)))
 
         is_over_allowance = any(case.id in use.excess_ids for use in allowance_uses[case.id])
         sitting = get_sitting(case.sitting_id) if case.sitting_id else None
         case_entries = entries_by_chain.get(case.chain, ())
+        dissenting_opinions = sitting.differing if sitting else ()
+        prize_paid_for_other_title = recipient.paid_before_vnd
+
+        # A casting vote's audit entry names the winner as the ballot did, so the candidates are needed to match it.
         candidates: list[Candidate] = []
         if _has_broken_tie(source_entries.get(f"round:{case.round_id}", ())):
             candidates.extend(get_round(case.round_id).slate)
@@ -76,10 +81,10 @@ def load_briefings(
             case_entries,
             summaries[case.id],
             is_over_allowance=is_over_allowance,
-            differing=sitting.differing if sitting else (),
+            differing=dissenting_opinions,
             unmet=findings.get(case.id, ()),
             violations=violations[case.id],
-            is_prize_reduced=recipient.paid_before_vnd > 0,
+            is_prize_reduced=prize_paid_for_other_title > 0,
             others=(
                 *list_earlier_acts(case, case_entries, source_entries, candidates=tuple(candidates)),
                 *list_nominee_facts(case, decision.signer_name, sitting, units, to_local_date(reader.at)),

@@ -239,6 +239,7 @@ def _find_grant(
     recipient: Recipient | None,
     case_changes: Sequence[tuple[Decision, Recipient]],
 ) -> AwardGrant | None:
+    """Summarise the decision that granted the case's award; return None if none is signed yet."""
     was_awarded = case.stage in {NominationStage.AWARDED, *CANCELLED_STAGES}
     if decision is None or recipient is None or case.is_decided_above:
         return AwardGrant(case.decision_number, find_decision_date(case)) if was_awarded else None

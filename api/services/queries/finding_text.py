@@ -108,7 +108,8 @@ def format_entry_cause(wording: Wording, language: Language, cause: Cause, *deta
 
     ``details`` follow the person's name, unless the cause has a message of its own in the wording.
     """
-    votes_text = "" if cause.of is None else wording.format_message(language, "cause.votes", **vars(cause))
+    has_vote_count = cause.of is not None
+    votes_text = wording.format_message(language, "cause.votes", **vars(cause)) if has_vote_count else ""
 
     event = "signed_for" if cause.capacity == "for_the_chairman" else cause.tag.rpartition(":")[2]
     key = f"cause.{event}"
@@ -157,6 +158,7 @@ def translate_fact_used_by_rule(wording: Wording, language: Language, used: str)
         word = match[0]
         if word in _PHRASES:
             return wording.format_message(language, _PHRASES[word])
+        # The first vocabulary has the kinds of fact, and only the first word can be a kind.
         vocabularies = _FACT_VOCABULARIES if match.start() == 0 else _FACT_VOCABULARIES[1:]
         labels = (wording.get_label(language, vocabulary, word) for vocabulary in vocabularies)
         return next((label for label in labels if label != word), word)

@@ -22,12 +22,13 @@ class MessageRelay(PeriodicTask):
         super().__init__()
         self._messages = messages
         self._repairs = repairs
-        self._passes: dict[Backlog, int] = {}
+        self._pass_counts: dict[Backlog, int] = {}
         """For how many passes each backlog has been unchanged."""
 
     async def run_once(self) -> None:
+        """Deliver the pending messages of each case that has waited enough passes; then raise the first failure."""
         backlogs = await run_in_threadpool(self._messages.list_backlogs)
-        pass_counts = {backlog: self._passes.get(backlog, -1) + 1 for backlog in backlogs}
+        pass_counts = {backlog: self._pass_counts.get(backlog, -1) + 1 for backlog in backlogs}
         due_backlogs = [backlog for backlog in backlogs if _is_attempt_due(pass_counts[backlog])]
 
         attempts = (
@@ -37,7 +38,7 @@ class MessageRelay(PeriodicTask):
         failures = dict(zip(due_backlogs, await asyncio.gather(*attempts, return_exceptions=True), strict=True))
 
         # One case that cannot be started must not hold up the others, and an outage must not lengthen the wait.
-        self._passes = {backlog: count for backlog, count in pass_counts.items() if not failures.get(backlog)}
+        self._pass_counts = {backlog: count for backlog, count in pass_counts.items() if not failures.get(backlog)}
         if failure := next(filter(None, failures.values()), None):
             raise failure
 

@@ -167,15 +167,15 @@ class ActSender:
             )
             return await self._await_receipt(sent_act, pending_update)
         except (NotRunning, errors.DomainError) as error:
-            # Acts on nominations are many, so only a refused one looks for a list to wait for.
+            # Acts on nominations are frequent, so they wait for a round, sitting or decision only after a refusal.
             may_wait = may_repeat and not sent_act.is_on_list_case
             if may_wait and await self.wait_for_pending_updates(sent_act):
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
 
             obstacle = await self._repairs.diagnose_failed_act_and_repair(sent_act.chain, error)
             # Temporal repeats an accepted update's refusal, also for a corrected request or after its cause is gone.
-            may_be_old = isinstance(error, errors.DomainError) and bool(error.input_hash)
-            if may_repeat and (obstacle is Obstacle.GONE or (obstacle is Obstacle.LASTING and may_be_old)):
+            may_be_cached_refusal = isinstance(error, errors.DomainError) and bool(error.input_hash)
+            if may_repeat and (obstacle is Obstacle.GONE or (obstacle is Obstacle.LASTING and may_be_cached_refusal)):
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
             if isinstance(error, errors.DomainError):
                 _raise_refusal_or_retry_error(error, obstacle)
@@ -216,7 +216,8 @@ class ActSender:
             # A workflow that has just started checks the database before it gives up.
             if logged_receipt := await self.find_receipt_async(sent_act):
                 return logged_receipt
-            if isinstance(error, ReceiptNotStored) and not sent_act.attempt:
+            is_first_attempt = not sent_act.attempt
+            if isinstance(error, ReceiptNotStored) and is_first_attempt:
                 return await self.send_opening_act(sent_act.with_fresh_update_id(), case)
             raise errors.TemporalUnavailable() from error
 

@@ -88,7 +88,7 @@ class StartOptionsBuilder:
     def __init__(self, client: Client, task_queue: str = TASK_QUEUE) -> None:
         self._client = client
         self._task_queue = task_queue
-        self._known: set[str] = set()
+        self._known_attributes: set[str] = set()
         """The search attributes known to exist in the namespace."""
         self._recheck_at = 0.0
         self._check: asyncio.Task[None] | None = None
@@ -102,7 +102,7 @@ class StartOptionsBuilder:
             if error.status is not RPCStatusCode.INVALID_ARGUMENT or not options["search_attributes"]:
                 raise
 
-        self._known.clear()
+        self._known_attributes.clear()
         self._recheck_at = 0.0
         return await start(await self.build_options(chain, case))
 
@@ -124,16 +124,16 @@ class StartOptionsBuilder:
         """
         deadline = monotonic() + (NEW_ATTRIBUTES_WITHIN_SECONDS if are_new else 0)
         if are_new:
-            self._known.clear()
+            self._known_attributes.clear()
         while True:
             self._recheck_at = 0.0
             await self._check_attributes_if_due()
-            if len(self._known) == len(SEARCH_ATTRIBUTES) or monotonic() >= deadline:
+            if len(self._known_attributes) == len(SEARCH_ATTRIBUTES) or monotonic() >= deadline:
                 return
             await asyncio.sleep(1)
 
     async def _check_attributes_if_due(self) -> None:
-        if len(self._known) < len(SEARCH_ATTRIBUTES) and monotonic() >= self._recheck_at:
+        if len(self._known_attributes) < len(SEARCH_ATTRIBUTES) and monotonic() >= self._recheck_at:
             if self._check is None or self._check.done():
                 self._check = asyncio.create_task(self._probe_missing_attributes())
             await asyncio.shield(self._check)  # concurrent starts share one check
@@ -142,14 +142,14 @@ class StartOptionsBuilder:
         """Build only the search attributes that the namespace has, because it rejects any others."""
         await self._check_attributes_if_due()
         pairs = build_search_attributes(chain, case)
-        return TypedSearchAttributes([pair for pair in pairs if pair.key.name in self._known])
+        return TypedSearchAttributes([pair for pair in pairs if pair.key.name in self._known_attributes])
 
     async def _probe_missing_attributes(self) -> None:
         """Check which search attributes the namespace has. On failure, log it; workflows start without them."""
         try:
             for key in SEARCH_ATTRIBUTES:
-                if key.name not in self._known and await self._has_search_attribute(key.name):
-                    self._known.add(key.name)
+                if key.name not in self._known_attributes and await self._has_search_attribute(key.name):
+                    self._known_attributes.add(key.name)
         except RPCError as error:
             log.warning("search_attributes.unchecked", extra={"why": error.status.name})
         else:

@@ -41,7 +41,7 @@ class RunningCaseUpgrade:
         self._load_rulebooks = load_rulebooks
         self._run_id = ""
         """The run whose history is being replayed."""
-        self._restarted = 0
+        self._restarted_count = 0
 
     async def run(self, workflows: Sequence[type], must_stop: Callable[[], bool]) -> None:
         """Store undelivered messages, start lost deadlines, and restart each run that cannot replay."""
@@ -85,7 +85,7 @@ class RunningCaseUpgrade:
                     await self._restart(chain, self._run_id)
                 if must_stop():
                     return
-        log.info("upgrade.finished", extra={"cases": len(chains), "restarted": self._restarted})
+        log.info("upgrade.finished", extra={"cases": len(chains), "restarted": self._restarted_count})
 
     async def _fetch_histories(self, chains: Sequence[str]) -> AsyncIterator[WorkflowHistory]:
         """Yield each case's workflow history. Start a missing run, which an interrupted upgrade may have terminated."""
@@ -122,7 +122,7 @@ class RunningCaseUpgrade:
         if stored_progress.revision and (run_id or not stored_progress.is_closed):
             gap = CaseGap(chain, Gap.SILENT if run_id else Gap.GONE, stored_progress.revision, run_id=run_id)
             await self._repairs.restart_workflows([gap])
-            self._restarted += 1
+            self._restarted_count += 1
 
 
 def _drop_unfinished_task(events: Sequence[HistoryEvent]) -> Sequence[HistoryEvent]:
