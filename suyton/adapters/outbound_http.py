@@ -54,14 +54,14 @@ class PublicSender:
     """Sends POST requests to public HTTPS URLs only, unless `inside` allows internal hosts and plain HTTP."""
 
     def __init__(self, *, inside: bool = False) -> None:
-        self._inside = inside
+        self._allows_private_network = inside
 
     async def post_request(self, url: str, headers: Mapping[str, str], body: bytes) -> DeliveryResult:
         """POST the body and return the outcome. Network errors are returned, not raised."""
-        if not self._inside and not url.lower().startswith("https:"):
+        if not self._allows_private_network and not url.lower().startswith("https:"):
             return DeliveryResult("plain")
 
-        backend = None if self._inside else _PublicOnlyBackend()
+        backend = None if self._allows_private_network else _PublicOnlyBackend()
         try:
             async with (
                 asyncio.timeout(TIMEOUT_SECONDS),

@@ -93,7 +93,7 @@ def authenticate_caller(
         if identity is None:
             raise NotSignedIn()
         actor = replace(identity.actor, is_unproved=needs_passkey_check(identity, now))
-        # Nearly every read needs it, and here it costs no second trip to the thread pool.
+        # Nearly every read needs the visibility, and computing it here saves a second call in the thread pool.
         is_read = request.method in READ_METHODS
         visibility = (
             compute_visibility(container.case_queries, actor, now, identity.provinces.values) if is_read else None
@@ -166,6 +166,7 @@ def _identify_by_token(
         database.credentials.record_last_use(secret, now, is_token=True)
     if token.reads_only and not is_read_only_post and request.method not in READ_METHODS:
         raise TokenReadsOnly()
+    # A token may be limited to one collection, which is the path segment after /api/v1/.
     if token.only and f"{request.url.path}/".split("/")[3] != token.only:
         raise TokenNarrow(only=token.only)
     return identity

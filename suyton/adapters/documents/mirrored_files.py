@@ -18,30 +18,30 @@ class MirroredFiles:
 
     def __init__(self, store: DocumentStore, list_files: ListServiceFiles) -> None:
         self._store = store
-        self._named = list_files
-        self._copied: dict[str, DocumentReference] = {}
+        self._list_files = list_files
+        self._copied_files: dict[str, DocumentReference] = {}
         self._lock = threading.Lock()
-        self._home: Path | None = None
+        self._mirror_dir: Path | None = None
 
     def sync_folder(self) -> Path | None:
         """Sync and return the folder; None if no file is listed yet. Raises the document store's errors."""
-        files_by_path = self._named()
-        if not files_by_path and self._home is None:
+        files_by_path = self._list_files()
+        if not files_by_path and self._mirror_dir is None:
             return None
 
         with self._lock:
-            if self._home is None:
-                self._home = create_temporary_folder(self, "suyton-files-")
-            mirror_dir = self._home
+            if self._mirror_dir is None:
+                self._mirror_dir = create_temporary_folder(self, "suyton-files-")
+            mirror_dir = self._mirror_dir
 
-            for path in self._copied.keys() - files_by_path.keys():
+            for path in self._copied_files.keys() - files_by_path.keys():
                 (mirror_dir / path).unlink(missing_ok=True)
-                del self._copied[path]
+                del self._copied_files[path]
 
             for path, file in files_by_path.items():
-                if self._copied.get(path) != file:
+                if self._copied_files.get(path) != file:
                     self._copy_from_store_atomically(file, mirror_dir / path)
-                    self._copied[path] = file
+                    self._copied_files[path] = file
         return mirror_dir
 
     def _copy_from_store_atomically(self, file: DocumentReference, path: Path) -> None:

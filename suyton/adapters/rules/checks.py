@@ -118,7 +118,10 @@ def read_legal_procedure(national_pack: Pack, award_id: str) -> LegalProcedure:
 
 
 def keep_silent_members_in_count(own: Provisions, national_pack: Pack) -> dict[str, Provision]:
-    """If a province leaves silent members out, exempt each award whose threshold a decree takes over all members."""
+    """Return provisions that count unreturned opinions as votes against, where a decree counts all council members.
+
+    They are needed only if the province's policy leaves unreturned opinions out of the count.
+    """
     policy = own.get(f"policy.{UNRETURNED_OPINIONS}")
     if policy is None or policy.value is not Unreturned.LEFT_OUT:
         return {}
@@ -138,7 +141,7 @@ def _is_weaker_than_law(own_value: object, law: object) -> bool:
     match own_value, law:
         case bool(), bool():
             return law and not own_value
-        case Allowance(), Allowance():  # a stricter one can stand beside it, under another name
+        case Allowance(), Allowance():  # Any change counts as weaker; a stricter allowance needs its own name.
             return own_value.get_terms() != law.get_terms()
         case Prize(), Prize():
             return own_value.multiple < law.multiple

@@ -76,6 +76,8 @@ def list_conflicts(pack: Pack, rulebook: Rulebook, bloc_ids: Collection[str] | N
 
 
 def _check_submission_deadline(pack: Pack, rulebook: Rulebook, path: str, last_day: CutOff) -> Iterator[Facts]:
+    """Yield a conflict if a submission deadline is too late, too early, or after the award year's closing day."""
+
     def format_day(cut_off: CutOff) -> str:
         return f"{cut_off.day:02}/{cut_off.month:02}"
 
@@ -140,7 +142,9 @@ def _is_cap_on(award: AwardRule, cap: Allowance, allowance: Allowance) -> bool:
 
     if cap.except_ground or not cap.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, ""):
         return False
-    if cap.per is AllowanceScope.BLOC and set(cap.bloc_ids or [""]) & set(allowance.bloc_ids or [""]):
+    # An allowance that names no bloc is the default for all blocs, for which "" stands here.
+    have_common_bloc = bool(set(cap.bloc_ids or [""]) & set(allowance.bloc_ids or [""]))
+    if cap.per is AllowanceScope.BLOC and have_common_bloc:
         return refuses_first or award.candidates is CandidateRule.TOP_SCORER
     return refuses and cap.per is AllowanceScope.YEAR
 

@@ -55,7 +55,8 @@ def _correct_defaults(pack: Pack, national_pack: Pack) -> Iterator[tuple[str, Pr
         for award in national_pack.awards:
             path = f"award.{award.id}.{key}"
             current_provision = find_award_provision(pack, award.id, key) or default
-            if path in pack.provisions and current_provision.origin is not Origin.STATE:
+            has_provincial_override = path in pack.provisions and current_provision.origin is not Origin.STATE
+            if has_provincial_override:
                 continue
 
             national_provision = _find_national_provision(national_pack, award.id, key, default)

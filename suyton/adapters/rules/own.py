@@ -289,6 +289,7 @@ def _parse_rule_value(own_rule: OwnRule, rule: str, shape: Shape, form_values: t
 
 
 def _build_toml_table(shape: Shape, form_values: tuple[str, ...]) -> dict[str, Any]:
+    """Convert a form's texts to the table that a rules file would have for a value of this shape."""
     max_counts = {Shape.MANY: len(form_values), Shape.WAY: len(form_values), Shape.DAY: 2, Shape.WAGE: 2}
     if len(form_values) > max_counts.get(shape, 1):
         raise ValueError("more than one value")
@@ -447,7 +448,9 @@ def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pac
         if not {*own_rule.value} <= {*known_papers}:
             raise errors.RuleValueWrong(rule=own_rule.rule, shape=settable_rule.shape)
 
-    if settable_rule.more is None:
+    # Some rules take a second value that sets a companion rule, such as the English form of a name.
+    companion_shape = settable_rule.more
+    if companion_shape is None:
         return dict.fromkeys(paths, own_provision)
 
     rule_name = own_rule.rule.rpartition(".")[2]
@@ -455,7 +458,7 @@ def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pac
     companion_provision = None
     if companion_values := own_rule.value[1:]:
         companion_rule = own_rule.rule.removesuffix(rule_name) + companion_name
-        companion_provision = _parse_rule_value(own_rule, companion_rule, settable_rule.more, companion_values)
+        companion_provision = _parse_rule_value(own_rule, companion_rule, companion_shape, companion_values)
 
     provisions: dict[str, Provision | None] = {}
     for path in paths:

@@ -48,6 +48,7 @@ _ENUM_LIST_PROVISIONS: dict[str, type[StrEnum]] = {"subjects": SubjectKind, "uni
 
 
 def parse_award_provision_value(section: Section, key: str) -> object:
+    """Parse a provision's value as the type that its key needs. Any other key takes a number, or None if unlimited."""
     match key:
         case "subjects" | "units" | "signed_for_by":
             return _parse_enum_list(section, "value", _ENUM_LIST_PROVISIONS[key])

@@ -19,7 +19,7 @@ TermT = TypeVar("TermT", bound=StrEnum)
 def load_yearly_report_layouts() -> Mapping[str, YearlyTable]:
     root = Section.from_toml_file(Path(__file__).with_suffix(".toml"))
     citation = read_citation(root)
-    root.get_text("note")
+    root.get_text("note")  # The note is unused, but `check_all_keys_read` refuses any unread key.
     shared_rows = root.get_tables("row")
     tables = root.get_table("table")
     numberings = [row.get_table("number") if row.has_key("number") else None for row in shared_rows]

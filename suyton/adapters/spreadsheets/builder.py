@@ -34,7 +34,7 @@ class WorkbookBuilder:
         self._limits = limits
         self._lacks_formatting = lacks_formatting
         self._sheets: list[_Sheet] = []
-        self._rows = self._cells = self._characters = 0
+        self._row_count = self._cell_count = self._character_count = 0
 
     def start_sheet(self, title: str, *, is_hidden: bool = False) -> None:
         """Begin the worksheet to which the other methods add."""
@@ -53,8 +53,8 @@ class WorkbookBuilder:
 
         if row not in sheet.rows:
             sheet.rows[row] = {}
-            self._rows += 1
-            _check_limit(self._rows, self._limits.rows, "too_many_rows")
+            self._row_count += 1
+            _check_limit(self._row_count, self._limits.rows, "too_many_rows")
         if column not in sheet.columns:
             sheet.columns.add(column)
             _check_limit(len(sheet.columns), MAX_COLUMNS, "too_many_columns")
@@ -109,6 +109,7 @@ class WorkbookBuilder:
             # Cut to just beyond the filled area, so that callers can walk through a range.
             cut_bottom = min(bottom, last_row + 1)
             cut_right = min(right, last_column + 1)
+            # A merged cell is later copied into each of its rows, so the copies count too.
             self._count_against_size_limits(cut_bottom - top, sheet.rows[top][left].text)
             merged_ranges.append((top, left, cut_bottom, cut_right))
 
@@ -129,10 +130,10 @@ class WorkbookBuilder:
         return replace(page, comments=tuple(sheet.comments))
 
     def _count_against_size_limits(self, cell_count: int, text: str) -> None:
-        self._cells += cell_count
-        self._characters += cell_count * len(text)
-        _check_limit(self._cells, self._limits.cells, "too_many_cells")
-        _check_limit(self._characters, self._limits.characters, "too_much_text")
+        self._cell_count += cell_count
+        self._character_count += cell_count * len(text)
+        _check_limit(self._cell_count, self._limits.cells, "too_many_cells")
+        _check_limit(self._character_count, self._limits.characters, "too_much_text")
 
 
 def _drop_covered_cells(sheet: _Sheet) -> None:

@@ -33,21 +33,24 @@ class DateColumn:
     """Reads the dates of one column. `question` is set if the column could be read in two ways."""
 
     def __init__(self, heading: str, cells: Sequence[Cell], order_of_file: DayOrder | None, answers: Answers) -> None:
+        """Infer whether day or month comes first, and prepare a question to the user if dates stay ambiguous."""
         own_order = infer_displayed_day_order(cells)
         self._order = (order_of_file or DayOrder.DAY_FIRST) if own_order is None else own_order
-        self._is_swapped = self._list_doubtful_styles(cells)
+        self._is_swapped_by_style = self._list_doubtful_styles(cells)
 
         doubtful_cells = [cell for cell in cells if self.depends_on_order(cell)]
-        date_cells = [cell for cell in doubtful_cells if cell.date_style]
-        needs_question = date_cells or (doubtful_cells and self._order is DayOrder.MIXED)
-        guess = self._guess_answer(doubtful_cells) if own_order is None and self._order is not DayOrder.MIXED else ""
-        self.question = (
-            self._build_question(heading, (date_cells or doubtful_cells)[0], answers, guess) if needs_question else None
-        )
+        # Excel may have swapped day and month in a cell that it stored as a date, but not in a text.
+        stored_dates = [cell for cell in doubtful_cells if cell.date_style]
+        needs_question = stored_dates or (doubtful_cells and self._order is DayOrder.MIXED)
+        example_cells = stored_dates or doubtful_cells
+
+        may_guess = own_order is None and self._order is not DayOrder.MIXED
+        guess = self._guess_answer(doubtful_cells) if may_guess else ""
+        self.question = self._build_question(heading, example_cells[0], answers, guess) if needs_question else None
 
     def _guess_answer(self, doubtful: Sequence[Cell]) -> str:
         """Return the answer that keeps the stored dates, or "" if the column mixes styles so that no answer does."""
-        answers = {MONTH_FIRST if self._is_swapped[cell.date_style] else DAY_FIRST for cell in doubtful}
+        answers = {MONTH_FIRST if self._is_swapped_by_style[cell.date_style] else DAY_FIRST for cell in doubtful}
         return answers.pop() if len(answers) == 1 else ""
 
     def _list_doubtful_styles(self, cells: Sequence[Cell]) -> Mapping[DateStyle, bool]:
@@ -71,11 +74,11 @@ class DateColumn:
         return Question.about_layout(DAY_ORDER, text, answer, guess, first=str(first_number), second=str(second_number))
 
     def depends_on_order(self, cell: Cell) -> bool:
-        return cell.date_style in self._is_swapped and is_day_order_ambiguous(cell.text.strip())
+        return cell.date_style in self._is_swapped_by_style and is_day_order_ambiguous(cell.text.strip())
 
     def _show(self, cell: Cell, text: str) -> str:
         """Return a date's text as the author saw it, swapping day and month if the cell's style displays them so."""
-        return swap_day_and_month(text) if self._is_swapped[cell.date_style] else text
+        return swap_day_and_month(text) if self._is_swapped_by_style[cell.date_style] else text
 
     def read(self, cell: Cell, text: str) -> str:
         """Return a cell's text with the day first, or with a suffix that gives `read_day` the day order."""

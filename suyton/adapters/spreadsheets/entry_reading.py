@@ -177,20 +177,24 @@ class _TableReader:
         self._table = table
 
         self._columns = {column.id: column for column in spreadsheet_format.columns}
-        self._name = spreadsheet_format.name_column.id
+        self._name_field = spreadsheet_format.name_column.id
         self._name_heading = spreadsheet_format.name_column.heading
-        self._mapped = set(table.columns.values())
-        self._lacking = {
-            field_id: column.heading for field_id, column in self._columns.items() if field_id not in self._mapped
+        self._mapped_fields = set(table.columns.values())
+        self._missing_headings = {
+            field_id: column.heading
+            for field_id, column in self._columns.items()
+            if field_id not in self._mapped_fields
         }
-        self._dates = dates
+        self._date_columns = dates
 
         self._splitter = self._build_splitter()
         self._split_fields = self._splitter.fields if self._splitter else ()
         self._doubtful_fields = self._find_doubtful_fields()
-        self._numbering = {number for number, texts in table.header.texts.items() if is_row_number_heading(texts[0])}
+        self._row_number_columns = {
+            number for number, texts in table.header.texts.items() if is_row_number_heading(texts[0])
+        }
         self._read_tick = cache(self._convert_tick)
-        self._remarks = RemarkFinder(table, spreadsheet_format, builder.answers_about_remarks)
+        self._remark_finder = RemarkFinder(table, spreadsheet_format, builder.answers_about_remarks)
 
     def _build_splitter(self) -> RowSplitter | None:
         if self._format.build_splitter:
@@ -206,14 +210,18 @@ class _TableReader:
         field_ids = (
             table.columns.get(number) for number in table.header.doubtful if table.mapping.get_field(number) is None
         )
-        return {field_id for field_id in field_ids if field_id and self._columns[field_id].is_needed} - {self._name}
+        return {field_id for field_id in field_ids if field_id and self._columns[field_id].is_needed} - {
+            self._name_field
+        }
 
     def read_rows(self) -> Iterator[SpreadsheetEntry]:
         """Yield the entries of each imported row. A row without a name may continue the row above."""
         texts_above: dict[str, str] = {}
         carried_fields: set[str] = set()
         for row in self._table.rows:
-            if row.reason in {*HEADING_REASONS, "note"} and not self._table.should_import_row(row):
+            is_heading_or_note = row.reason in {*HEADING_REASONS, "note"}
+            if is_heading_or_note and not self._table.should_import_row(row):
+                # A row may continue across repeated column headings, but not across a title, group, total or note.
                 if row.reason != "heading":
                     texts_above = {}
                 continue
@@ -222,7 +230,7 @@ class _TableReader:
             own_texts = self._read_row_wide_fields(cells)
             is_numbered = min(row.cells) not in self._table.columns and has_row_number(row.cells)
             has_own_part = any(self._table.columns.get(column) in self._split_fields for column in cells)
-            is_continuation = texts_above and has_own_part and not own_texts[self._name] and not is_numbered
+            is_continuation = texts_above and has_own_part and not own_texts[self._name_field] and not is_numbered
             if is_continuation:
                 texts = texts_above | {field_id: text for field_id, text in own_texts.items() if text}
                 carried_fields = self._list_carried_fields(row) & carried_fields
@@ -231,6 +239,7 @@ class _TableReader:
                 carried_fields = self._list_carried_fields(row) & self._columns.keys()
             texts_above = texts
 
+            # A row has one part for each of its entries, such as one for each award.
             parts = self._split_row(row, cells, texts, empty_entry) if self._table.should_import_row(row) else []
             if not parts:
                 continue
@@ -253,10 +262,10 @@ class _TableReader:
         derived_fields = (
             (field_id for field_id, column in self._columns.items() if column.derived_from in fields) if fields else ()
         )
-        return fields.union(field_id for field_id in derived_fields if field_id not in self._mapped)
+        return fields.union(field_id for field_id in derived_fields if field_id not in self._mapped_fields)
 
     def _ask_about_dates(self, row: SheetRow, entry: SpreadsheetEntry) -> None:
-        for number, dates in self._dates.items():
+        for number, dates in self._date_columns.items():
             if dates.question and number in row.cells and dates.depends_on_order(row.cells[number]):
                 self._builder.ask_about_layout(dates.question, entry)
                 if not (dates.question.answer or dates.question.guess):
@@ -264,7 +273,8 @@ class _TableReader:
                     entry.faults.append(error)
 
     def _note_unused_words(self, row: SheetRow, cells: Mapping[int, str], entries: Sequence[SpreadsheetEntry]) -> None:
-        """Store on a row's entries the words of its cells that went into none of them."""
+        """Record the words of a row that none of its entries uses, so that the preview shows them as skipped."""
+        # Only a format that defines `list_implied_texts` reports unused words.
         if not (self._format.list_implied_texts and all(entry.values for entry in entries)):
             return
 
@@ -277,7 +287,7 @@ class _TableReader:
             if number not in cells:
                 continue
             if text := find_unused_words(
-                self._columns[field_id], cells[number], used_texts, is_name=field_id == self._name
+                self._columns[field_id], cells[number], used_texts, is_name=field_id == self._name_field
             ):
                 unused_texts.append(text)
 
@@ -291,7 +301,7 @@ class _TableReader:
             handled_texts.extend(part.texts.values())
 
         open_remarks = []
-        for remark in self._remarks.list_remarks(row, cells):
+        for remark in self._remark_finder.list_remarks(row, cells):
             is_handled = says_revoked(remark.text) and any(remark.text in text for text in handled_texts)
             if not is_handled:
                 open_remarks.append(remark)
@@ -307,22 +317,24 @@ class _TableReader:
             text = normalize_text_keeping_lines(cell.text)
             if number in table.columns and cell.fault:
                 faults.append(CellError(self._locate(number, row), f"cell_fault.{cell.fault}", {"given": text}))
-            elif number in self._dates:
-                cells[number] = self._dates[number].read(cell, text)
+            elif number in self._date_columns:
+                cells[number] = self._date_columns[number].read(cell, text)
             elif number in table.columns or number not in table.hidden_columns:
                 cells[number] = text
 
         # Errors about a column that the table lacks point at the row's name.
-        name_place = places.get(self._name) or self._locate(min(row.cells), row)
+        name_place = places.get(self._name_field) or self._locate(min(row.cells), row)
         unread_texts = tuple(
-            text for number, text in cells.items() if number not in table.columns and number not in self._numbering
+            text
+            for number, text in cells.items()
+            if number not in table.columns and number not in self._row_number_columns
         )
         origin = table.mapping.table, row.number
         return cells, SpreadsheetEntry(
             values={},
-            places=dict.fromkeys(self._lacking, name_place) | places,
+            places=dict.fromkeys(self._missing_headings, name_place) | places,
             faults=faults,
-            lacking=self._lacking,
+            lacking=self._missing_headings,
             origin=origin,
             unread=unread_texts,
         )
@@ -339,9 +351,10 @@ class _TableReader:
             if not text or field_id in self._split_fields:
                 continue
 
+            # A date may serve as a tick, as a date of birth under “Nữ” (female) does, and then fills its own field too.
             if column.clues.date_field in texts and text[0].isdigit() and len(text) > 1:
                 texts[column.clues.date_field] = texts[column.clues.date_field] or text
-            if column.has_names or field_id == self._name:
+            if column.has_names or field_id == self._name_field:
                 text = trim_name(text)
             if column.choices:
                 text = self._read_tick(field_id, number, text)
@@ -354,7 +367,7 @@ class _TableReader:
 
     def _choose_separator(self, column: Column) -> str:
         """Choose what joins the cells of a field that has several columns."""
-        if column.id == self._name:
+        if column.id == self._name_field:
             return " "
         return "/" if column.has_dates else ", "
 
@@ -366,7 +379,7 @@ class _TableReader:
     def _inherit(self, row: SheetRow, texts: dict[str, str]) -> dict[str, str]:
         """Copy values from titles and group rows into ``texts``, unless the field's column is filled or required."""
         for name, text in row.inherited.items():
-            if name not in self._mapped or not (texts[name] or self._columns[name].is_needed):
+            if name not in self._mapped_fields or not (texts[name] or self._columns[name].is_needed):
                 texts[name] = text
         return texts
 
@@ -376,7 +389,7 @@ class _TableReader:
         """Split a row into one part per entry; return an empty list if the row is not to be imported."""
         if self._splitter and (parts := self._splitter.split_row(row, cells)):
             return parts
-        is_unused = self._format.is_unused and self._format.is_unused(texts, self._mapped)
+        is_unused = self._format.is_unused and self._format.is_unused(texts, self._mapped_fields)
         if is_unused and not empty_entry.faults:
             row.reason = row.reason or "blank"
         return [RowPart({})] if self._table.should_import_row(row) else []
@@ -389,6 +402,7 @@ class _TableReader:
         remarks: Sequence[Remark],
         empty_entry: SpreadsheetEntry,
     ) -> Iterator[SpreadsheetEntry]:
+        """Yield the entries for each part of a row, unless the user's answer about a remark leaves the part out."""
         for part in parts:
             places = {field_id: self._locate(column, row) for field_id, column in part.columns.items()}
             part_entry = replace(
@@ -419,9 +433,9 @@ class _EntryBuilder:
     ) -> None:
         self._format = spreadsheet_format
         self._mapping = mapping
-        self._saved = saved
+        self._saved_mapping = saved
         self._columns = {column.id: column for column in spreadsheet_format.columns}
-        self._name = spreadsheet_format.name_column.id
+        self._name_field = spreadsheet_format.name_column.id
         self._look_up = cache(self._resolve_value_or_question)
         self.headings = {
             column.id: self._build_heading_matcher(column, titles) for column in spreadsheet_format.columns
@@ -468,7 +482,7 @@ class _EntryBuilder:
             case unexpected:
                 assert_never(unexpected)
 
-        saved_answer = self._saved.answers.get(field_id, {}).get(text, "") if column.is_remembered else ""
+        saved_answer = self._saved_mapping.answers.get(field_id, {}).get(text, "") if column.is_remembered else ""
         remembered_value = "" if saved_answer == IGNORED else _read_answer(column, text, saved_answer)
         answer = _read_answer(column, text, self._mapping.answers.get(field_id, {}).get(text, ""))
         labels = {option: option for option in options}
@@ -492,37 +506,41 @@ class _EntryBuilder:
         self, texts: dict[str, str], guessed: set[str], entry: SpreadsheetEntry
     ) -> Iterator[SpreadsheetEntry]:
         """Build the entries for the name in the spreadsheet, or for each name that the user typed instead."""
-        original_name = " ".join(texts[self._name].split())
+        original_name = " ".join(texts[self._name_field].split())
         refined_texts, new_guesses = self._apply_cross_field_rules(texts)
-        name = refined_texts[self._name].replace("\n", " ")
+        name = refined_texts[self._name_field].replace("\n", " ")
         has_doubtful_name = self._format.has_doubtful_name
 
-        answer = normalize_text_keeping_lines(self._mapping.answers.get(self._name, {}).get(original_name, ""))
+        answer = normalize_text_keeping_lines(self._mapping.answers.get(self._name_field, {}).get(original_name, ""))
         is_doubtful = bool(name and has_doubtful_name and has_doubtful_name(refined_texts, self._find_code))
+        # The preview asks about a name that the user has retyped, that is doubtful, or that the rules have changed.
         if answer or is_doubtful or name not in {original_name, strip_honorific(original_name)}:
-            question = Question(self._name, original_name, "" if is_doubtful else name, answer, is_name=True)
+            question = Question(self._name_field, original_name, "" if is_doubtful else name, answer, is_name=True)
             entry = replace(
                 entry,
                 questions=[*entry.questions, self._count_row(question)],
                 original_name=original_name if question.value else "",
             )
-            if not question.value:
+            has_answer_or_guess = bool(question.value)
+            if not has_answer_or_guess:
                 entry.faults = [
                     *entry.faults,
-                    entry.build_cell_error(self._name, "cell_fault.doubtful_name", given=original_name),
+                    entry.build_cell_error(self._name_field, "cell_fault.doubtful_name", given=original_name),
                 ]
 
         if answer == IGNORED:
             self.dropped.append(entry)
         elif not answer:
-            yield from self._build_entries(texts, refined_texts | {self._name: name}, guessed | new_guesses, entry)
+            yield from self._build_entries(
+                texts, refined_texts | {self._name_field: name}, guessed | new_guesses, entry
+            )
         else:
             typed_names = [" ".join(part.split()) for part in answer.strip("; ").split(";")]
             entry = replace(entry, retyped_cell=original_name)
-            surroundings = _list_texts_around_names(texts[self._name], typed_names)
+            surroundings = _list_texts_around_names(texts[self._name_field], typed_names)
             for typed_name, (honorific, post) in zip(typed_names, surroundings, strict=True):
                 retyped_texts, new_guesses = self._apply_typed_name(texts, typed_name, honorific, post)
-                # What the typed text does not say stays as it was read.
+                # A field that the typed name leaves empty keeps its text from the spreadsheet.
                 for field_id, text in refined_texts.items():
                     if field_id in retyped_texts and not retyped_texts[field_id]:
                         retyped_texts[field_id] = text
@@ -534,10 +552,10 @@ class _EntryBuilder:
         """Return the adjusted texts and guessed fields, using the name (and any post) that the user typed."""
 
         def refine(cell: str) -> tuple[dict[str, str], set[str]]:
-            return self._apply_cross_field_rules(texts | {self._name: cell})
+            return self._apply_cross_field_rules(texts | {self._name_field: cell})
 
         texts_from_typing, _ = refine(typed_text)
-        refined_name = texts_from_typing[self._name]
+        refined_name = texts_from_typing[self._name_field]
         typed_post = split_at_first_separator(typed_text)[1]
         is_post_split_off = typed_post and typed_post.casefold() not in refined_name.casefold()
         name = refined_name if is_post_split_off else strip_honorific(typed_text)
@@ -548,7 +566,7 @@ class _EntryBuilder:
         overrides = {
             field_id: text for field_id, text in texts_from_typing.items() if text != texts_from_name.get(field_id)
         }
-        return texts_from_cell | overrides | {self._name: name}, guessed_fields - overrides.keys()
+        return texts_from_cell | overrides | {self._name_field: name}, guessed_fields - overrides.keys()
 
     def ask_about_layout(self, question: Question, entry: SpreadsheetEntry) -> bool:
         """Add one of the `LAYOUT_QUESTIONS` to an entry; return False if its answer leaves the entry out."""
@@ -564,6 +582,7 @@ class _EntryBuilder:
 
     def ask_about_remarks(self, remarks: Sequence[Remark], entry: SpreadsheetEntry) -> bool:
         """Ask whether an entry with these remarks is imported; return False if an answer leaves it out."""
+        # The default answer is to import the entry. A blocking remark has no default, so the user must answer.
         guesses = {to_question_text(remark.text): TAKE for remark in remarks}
         guesses |= {to_question_text(remark.text): "" for remark in remarks if remark.stops}
         questions = [
@@ -579,7 +598,7 @@ class _EntryBuilder:
         entry.questions += map(self._count_row, questions)
         blocking_texts = (question.text for question in questions if not question.value)
         entry.faults += (
-            entry.build_cell_error(self._name, self._format.doubt_error, given=text) for text in blocking_texts
+            entry.build_cell_error(self._name_field, self._format.doubt_error, given=text) for text in blocking_texts
         )
         return True
 

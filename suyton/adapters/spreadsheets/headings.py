@@ -171,14 +171,14 @@ class HeaderReader:
     def __init__(self, page: WorksheetPage, headings: Sequence[Heading], saved: Mapping[str, str]) -> None:
         self._rows = page.rows
         self._headings = headings
-        self._saved = saved
-        self._name = get_name_heading(headings)
+        self._saved_fields = saved
+        self._name_heading = get_name_heading(headings)
         self._hidden_columns = page.hidden_columns
-        self._name_words = _join_words(self._name)
+        self._name_words = _join_words(self._name_heading)
         self._any_heading = "|".join(filter(None, map(_build_heading_prefix_regex, headings)))
-        self._merged: dict[int, list[Merged]] = {}
+        self._merged_ranges_by_row: dict[int, list[Merged]] = {}
         for area in page.merged:
-            self._merged.setdefault(area[0], []).append(area)
+            self._merged_ranges_by_row.setdefault(area[0], []).append(area)
 
     def may_be_header(self, row: Row) -> bool:
         """Return whether a row is worth reading as headings. This is cheap enough for every row."""
@@ -197,7 +197,7 @@ class HeaderReader:
         field_ids = {heading.id for heading in self._headings}
         cells = self._rows.get(first_row, {})
         fields_by_column = {column: cell.text for column, cell in cells.items() if cell.text in field_ids}
-        if self._name.id in fields_by_column.values():  # our template: hidden ids above the headings
+        if self._name_heading.id in fields_by_column.values():  # our template: hidden ids above the headings
             visible_fields = {
                 column: field_id for column, field_id in fields_by_column.items() if column not in self._hidden_columns
             }
@@ -212,7 +212,7 @@ class HeaderReader:
         if len(self._rows.get(first, {})) < 2:
             return first
         lowest = first + MAX_HEADER_ROWS - 1
-        last = min(max((area[2] for area in self._merged.get(first, ())), default=first), lowest)
+        last = min(max((area[2] for area in self._merged_ranges_by_row.get(first, ())), default=first), lowest)
         while last < lowest and self._is_subheading(first, last + 1):
             last += 1
         return last
@@ -221,13 +221,18 @@ class HeaderReader:
         """Return whether a row holds subheadings under unmerged spanning headings, as in pasted cells and CSV."""
         row = self._rows.get(number, {})
         heading_columns = self._collect_filled_columns(range(first_row, number))
+        # Subheadings are at least two, begin right of the first heading, and fill a column that has no heading yet.
         if len(row) < 2 or min(row) <= min(heading_columns) or row.keys() <= heading_columns:
             return False
 
         fields = self.build_header(first_row, number - 1, self._read_headings_by_column(first_row, number - 1)).fields
+        # A tick, or a name in the name's column, shows that the row holds data.
         return not any(
             cell.text.strip().lower() == "x"
-            or (fields.get(column) == self._name.id and not _matches_normalized_text(self._name.clues.parts, cell.text))
+            or (
+                fields.get(column) == self._name_heading.id
+                and not _matches_normalized_text(self._name_heading.clues.parts, cell.text)
+            )
             for column, cell in row.items()
         )
 
@@ -243,7 +248,7 @@ class HeaderReader:
         for number in range(first_row, last_row + 1):
             row = self._rows.get(number, {})
             row_texts = {column: " ".join(cell.text.split()) for column, cell in row.items()}
-            for _, left, _, right in self._merged.get(number, ()):
+            for _, left, _, right in self._merged_ranges_by_row.get(number, ()):
                 if left in row:
                     row_texts |= dict.fromkeys(range(left, min(right, left + 100) + 1), row_texts[left])
 
@@ -267,7 +272,7 @@ class HeaderReader:
         field_ids = {heading.id for heading in self._headings}
         fields = {
             column: field_id
-            for column, field_id in find_remembered_fields(texts, self._saved).items()
+            for column, field_id in find_remembered_fields(texts, self._saved_fields).items()
             if field_id in field_ids and column in visible_texts
         }
         doubtful_columns = self._assign_fields_by_rank(fields, visible_texts)
@@ -300,15 +305,20 @@ class HeaderReader:
             lowest_text = texts[column][-1]
             columns_of_field = {number for number in fields if fields[number] == heading.id}
 
+            # The height counts header rows above the lowest, and is negated for a field that owns its subheadings.
+            is_subheading_of_field = height < 0
+            matches_lowest_heading = height == 0
+
             is_continued = column - 1 in columns_of_field and texts[column - 1] == texts[column]
-            is_part = height < 0 or _matches_normalized_text(heading.clues.parts, lowest_text)
-            is_own_heading = not height or any(
+            is_part = is_subheading_of_field or _matches_normalized_text(heading.clues.parts, lowest_text)
+            is_own_heading = matches_lowest_heading or any(
                 other_heading.extract_value_from_title(lowest_text) for other_heading in self._headings
             )
             may_repeat = heading.clues.split or (heading.clues.repeats and is_own_heading)
             is_repeat = may_repeat and (not lacks_accents or columns_of_field <= doubtful_columns)
 
-            if column not in fields and (not columns_of_field or is_continued or is_part or is_repeat):
+            field_takes_column = not columns_of_field or is_continued or is_part or is_repeat
+            if column not in fields and field_takes_column:
                 fields[column] = heading.id
                 if lacks_accents:
                     doubtful_columns.add(column)
@@ -316,12 +326,12 @@ class HeaderReader:
 
     def _assign_name_by_fallback(self, fields: dict[int, str], texts: Mapping[int, tuple[str, ...]]) -> None:
         """Give the name, if no column has it, to the columns of the first fallback pattern that matches."""
-        for pattern in self._name.clues.fallbacks:
-            if self._name.id in fields.values():
+        for pattern in self._name_heading.clues.fallbacks:
+            if self._name_heading.id in fields.values():
                 return
             for column, column_texts in texts.items():
                 if column_texts and _matches_normalized_text(pattern, column_texts[-1]):
-                    fields[column] = self._name.id
+                    fields[column] = self._name_heading.id
 
 
 def _drop_gender_headings(texts: Mapping[int, tuple[str, ...]]) -> dict[int, tuple[str, ...]]:
@@ -358,7 +368,7 @@ def rank_heading(heading: Heading, texts: Sequence[str]) -> Iterator[tuple[bool,
     phrases = list(map(normalize_heading_text, heading.words))
     # Each pattern comes with its closeness (0 is an exact match) and its position among the field's phrases.
     patterns = [(f"{phrase}$", 0, position) for position, phrase in enumerate(phrases)]
-    # “Đơn vị” is not “Đơn vị tính”.
+    # Only a phrase of three or more words may match as a prefix: “Đơn vị” (unit) is not “Đơn vị tính” (measure).
     patterns += [(f"{phrase} ", 1, position) for position, phrase in enumerate(phrases) if phrase.count(" ") > 1]
     if heading.clues.parts:
         patterns.append((f"(?:{heading.clues.parts})$", 0, len(phrases)))

@@ -105,12 +105,12 @@ def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:
         return rows
 
     [(usual_font, count)] = Counter(fonts_by_text.values()).most_common(1)
-    if count > 1 and not any(map(_UNICODE_ONLY.search, texts)):
+    is_legacy_sheet = count > 1 and not any(map(_UNICODE_ONLY.search, texts))
+    if is_legacy_sheet:
         for text in texts:
             best_reading = decode_legacy_font(text, fonts_by_text.get(text, ""))
-            if count_valid_accented_syllables(decode_legacy_font(text, usual_font)) >= count_valid_accented_syllables(
-                best_reading
-            ):
+            usual_reading = decode_legacy_font(text, usual_font)
+            if count_valid_accented_syllables(usual_reading) >= count_valid_accented_syllables(best_reading):
                 fonts_by_text[text] = usual_font
 
     decoded_rows = {}

@@ -32,6 +32,8 @@ _LONGEST_OUTCOME = 8
 """A cell with more words describes an achievement."""
 _MARK = r"\(\*+\)|\*+|[¹²³]|\(\d\)"
 _FOOTNOTE = re.compile(rf"(?:^|(?<=[:;.]))\s*(({_MARK}).+?)(?=$|[;.] *(?:{_MARK}))", re.MULTILINE)
+_WHOLE_SHEET = 0
+"""The row number of the comments on a whole worksheet, such as its page header and footer."""
 """A note that begins with a mark, such as “(*) Chưa ký”. One cell may hold several."""
 
 
@@ -51,40 +53,45 @@ class RemarkFinder:
 
     def __init__(self, table: Table, spreadsheet_format: SpreadsheetFormat, answered: Collection[str]) -> None:
         self._table = table
-        self._answered = answered
+        self._answered_texts = answered
         self._decision_field = spreadsheet_format.decision_field
-        self._rows = [row for row in table.rows if table.should_import_row(row)]
+        self._imported_rows = [row for row in table.rows if table.should_import_row(row)]
         self._list_title_remarks = cache(self._find_title_remarks)
 
-        filled_columns = set(chain.from_iterable(row.cells for row in self._rows))
+        filled_columns = set(chain.from_iterable(row.cells for row in self._imported_rows))
         unread_columns = filled_columns - table.columns.keys() - set(table.hidden_columns)
-        self._outcomes = set(filter(self._is_outcome_column, unread_columns))
-        self._remarks = set(filter(self._is_remark_column, unread_columns))
-        self._expected = list(filter(self._has_passed_row, sorted(self._outcomes - self._remarks)))
+        self._outcome_columns = set(filter(self._is_outcome_column, unread_columns))
+        self._remark_columns = set(filter(self._is_remark_column, unread_columns))
+        self._expected_outcome_columns = list(
+            filter(self._has_passed_row, sorted(self._outcome_columns - self._remark_columns))
+        )
 
-        self._decisions = [column for column, field_id in table.columns.items() if field_id == self._decision_field]
-        decided_rows = list(filter(self._has_own_decision, self._rows))
-        self._are_most_decided = 2 * len(decided_rows) > len(self._rows)
+        self._decision_columns = [
+            column for column, field_id in table.columns.items() if field_id == self._decision_field
+        ]
+        decided_rows = list(filter(self._has_own_decision, self._imported_rows))
+        self._are_most_decided = 2 * len(decided_rows) > len(self._imported_rows)
 
-        self._comments: dict[int, list[str]] = {}
+        self._comments_by_row: dict[int, list[str]] = {}
         for row_number, text in table.comments:
-            self._comments.setdefault(row_number, []).append(text)
+            self._comments_by_row.setdefault(row_number, []).append(text)
         self._footnotes = self._collect_footnotes()
         name_field = spreadsheet_format.name_column.id
-        self._shared = [] if table.header.is_template else list(self._find_table_remarks(name_field))
+        self._table_remarks = [] if table.header.is_template else list(self._find_table_remarks(name_field))
 
     def _is_remark_column(self, column: int) -> bool:
         return column not in self._table.header.texts or self._has_heading(column, _REMARK)
 
     def _collect_footnotes(self) -> dict[str, str]:
         """Map each mark that an imported row has, such as “(*)”, to its footnote."""
-        notes = [row.text for row in self._table.rows if row.reason]
-        notes.extend(self._comments.get(0, ()))
+        skipped_rows = (row for row in self._table.rows if row.reason)
+        notes = [row.text for row in skipped_rows]
+        notes.extend(self._comments_by_row.get(_WHOLE_SHEET, ()))
         if not notes:
             return {}
 
         used_marks = set()
-        for row in self._rows:
+        for row in self._imported_rows:
             used_marks.update(re.findall(_MARK, row.text))
 
         footnotes_by_mark: dict[str, str] = {}
@@ -95,20 +102,23 @@ class RemarkFinder:
     def list_remarks(self, row: SheetRow, texts: Mapping[int, str]) -> Iterator[Remark]:
         """Yield the remarks about a row, given the texts of its visible cells."""
         yield from self._list_title_remarks(row.labels, self._decision_field in row.inherited)
-        yield from self._shared
+        yield from self._table_remarks
 
         is_decided = self._has_own_decision(row)
+        is_skipped_by_default = bool(row.reason)
         for column in sorted(texts.keys() - self._table.columns.keys()):
             for remark in self._read_cell(column, texts[column], is_decided):
-                yield Remark(remark.text) if row.reason else remark  # the user has ticked a skipped row
+                # The user has already chosen to import a skipped row, so its cells do not block it again.
+                yield Remark(remark.text, stops=False) if is_skipped_by_default else remark
 
         footnotes = (self._footnotes.get(mark) for mark in re.findall(_MARK, row.text)) if self._footnotes else ()
-        for note in filter(None, (*footnotes, *self._comments.get(row.number, ()))):
+        for note in filter(None, (*footnotes, *self._comments_by_row.get(row.number, ()))):
             yield Remark(note, self._stops(note, is_decided))
 
-        empty_columns = [column for column in self._expected if column not in texts]
+        # An outcome or a decision number that other rows have, and this row lacks, is a remark too.
+        empty_columns = [column for column in self._expected_outcome_columns if column not in texts]
         if self._are_most_decided and not (is_decided or self._decision_field in row.inherited):
-            empty_columns += self._decisions[:1]
+            empty_columns += self._decision_columns[:1]
         yield from (Remark(f"{self._get_heading(column)}: –") for column in empty_columns)
 
     def _stops(self, text: str, is_decided: bool = False) -> bool:
@@ -117,10 +127,10 @@ class RemarkFinder:
         return is_refused(text) or says_revoked(text)
 
     def _is_answered(self, text: str) -> bool:
-        return bool(self._answered) and to_question_text(text) in self._answered
+        return bool(self._answered_texts) and to_question_text(text) in self._answered_texts
 
     def _has_own_decision(self, row: SheetRow) -> bool:
-        return any(column in row.cells for column in self._decisions)
+        return any(column in row.cells for column in self._decision_columns)
 
     def _get_heading(self, column: int) -> str:
         return " ".join(dict.fromkeys(self._table.header.texts.get(column, ())))
@@ -129,7 +139,7 @@ class RemarkFinder:
         return bool(find_all(pattern, normalize_heading_text(self._get_heading(column))))
 
     def _collect_texts(self, column: int) -> set[str]:
-        return {row.cells[column].text.strip() for row in self._rows if column in row.cells}
+        return {row.cells[column].text.strip() for row in self._imported_rows if column in row.cells}
 
     def _is_outcome_column(self, column: int) -> bool:
         has_only_ticks = all(map(is_tick_or_blank, self._collect_texts(column)))
@@ -147,53 +157,64 @@ class RemarkFinder:
     def _read_cell(self, column: int, text: str, is_decided: bool) -> Iterator[Remark]:
         """Yield the remark, if any, in a cell whose column belongs to no field."""
         heading = self._get_heading(column)
-        if column in self._outcomes and is_tick_or_blank(text):
+        if column in self._outcome_columns and is_tick_or_blank(text):
             is_ticked = bool(TICK.fullmatch(text))
-            # A tick under a heading that refuses, or no tick under any other.
-            if is_ticked == self._stops(heading):
+            is_refusal_heading = self._stops(heading)
+            # A tick under a heading that refuses speaks against the row, as does a missing tick under any other.
+            if is_ticked == is_refusal_heading:
                 is_plain_refusal = is_ticked or (
                     text.isalpha() and match_whole(_APPROVAL, normalize_heading_text(heading))
                 )
                 yield Remark(f"{heading}: {text}", stops=bool(is_plain_refusal))
-        elif column in self._remarks or column in self._outcomes:
+        elif column in self._remark_columns or column in self._outcome_columns:
             stops = self._stops(text, is_decided)
             has_words = len(text) > 1 and any(map(str.isalpha, text))
+            # An answer to the text “heading: …” applies to the whole column.
             if not (stops or is_decided) and self._is_answered(column_remark := f"{heading}: …"):
                 yield Remark(column_remark)
-            elif stops or self._is_answered(text) or (has_words and (column in self._remarks or _is_short(text))):
+            elif (
+                stops or self._is_answered(text) or (has_words and (column in self._remark_columns or _is_short(text)))
+            ):
                 yield Remark(text, stops)
         elif self._is_answered(text) or (_is_short(text) and says_refused(text)):
             yield Remark(text)
 
     def _find_title_remarks(self, labels: Labels, has_decision: bool) -> list[Remark]:
-        """List the titles and group rows that stop their rows, or need a look. The preview shows the others anyway."""
+        """List the titles and group rows that refuse an award, suggest a draft, or have an answer from the user."""
         remarks = []
         for text in chain.from_iterable(labels):
             words = normalize_phrase(text)
             is_annex_of_draft = self._decision_field and not has_decision and find_all("kèm theo quyết định", words)
             if self._stops(text) and not self._table.header.is_template:
+                # A general paragraph may only state a rule, so it does not block the import.
                 remarks.append(Remark(text, stops=not match_start(_GENERAL, words)))
             elif is_annex_of_draft or self._is_answered(text):
                 remarks.append(Remark(text))
         return remarks
 
     def _find_table_remarks(self, name_field: str) -> Iterator[Remark]:
-        """Yield what the heading of the names, the page's header and the notes below the table say against it."""
+        """Yield the remarks that apply to every row, from the name column's heading and the table's notes.
+
+        A text is a remark if it refuses an award, or if the user has already answered a question about that text.
+        """
         table = self._table
-        headings = (self._get_heading(column) for column, field_id in table.columns.items() if field_id == name_field)
+        name_columns = (column for column, field_id in table.columns.items() if field_id == name_field)
         yield from (
-            Remark(heading, self._stops(heading))
-            for heading in headings
+            Remark(heading, stops=self._stops(heading))
+            for heading in map(self._get_heading, name_columns)
             if self._stops(heading) or self._is_answered(heading)
         )
 
+        # A row's `reason` says why the row is skipped, so the table ends at the last row without one.
         rows_below_table = takewhile(lambda row: row.reason, reversed(table.rows))
         notes = (row.text for row in rows_below_table if _is_note(row) and not is_title(row.text))
-        for note in (*notes, *self._comments.get(0, ())):
+        sheet_comments = self._comments_by_row.get(_WHOLE_SHEET, ())
+        lists_granted_awards = bool(self._decision_field)
+        for note in (*notes, *sheet_comments):
             is_about_some_rows = any(footnote in note for footnote in self._footnotes.values())
             if (self._stops(note) or self._is_answered(note)) and not is_about_some_rows:
-                stops = self._decision_field and match_start(_ABOUT_THE_LIST, normalize_phrase(note))
-                yield Remark(note, stops=bool(stops))
+                blocks_import = lists_granted_awards and match_start(_ABOUT_THE_LIST, normalize_phrase(note))
+                yield Remark(note, stops=bool(blocks_import))
 
 
 def _is_note(row: SheetRow) -> bool:

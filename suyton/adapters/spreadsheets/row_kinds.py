@@ -110,7 +110,9 @@ class OpenGroups:
 
     def add_title(self, values: Mapping[str, str], texts: Sequence[str], *, begins_table: bool = False) -> None:
         """Add the field values given by the sheet's name or by a title row above the headings."""
-        if begins_table and self._main_fields & values.keys() & self.values.keys():
+        restated_main_fields = self._main_fields & values.keys() & self.values.keys()
+        if begins_table and restated_main_fields:
+            # Another list begins. Of the earlier pages' titles and groups, only the titles' main fields still apply.
             self._earlier_titles = {
                 field_id: text for field_id, text in self._earlier_titles.items() if field_id in self._main_fields
             }
@@ -134,11 +136,13 @@ class OpenGroups:
         depth = next(sibling_depths, len(self._groups))
         self._groups[depth:] = [group]
         self._earlier_group_count = min(self._earlier_group_count, depth)
-        if not group.level:
+        is_numbered = bool(group.level)
+        if not is_numbered:
             self._note = ()
 
-        if group.is_title and self._main_fields & group.values.keys() & self._titles.keys():
-            # Another list begins, to which the first one's decision does not apply.
+        restated_main_fields = self._main_fields & group.values.keys() & self._titles.keys()
+        if group.is_title and restated_main_fields:
+            # Another list begins, so the previous title's other values, such as its decision, no longer apply.
             self._titles = {field_id: text for field_id, text in self._titles.items() if field_id in self._main_fields}
             self._title_texts = ()
         self._collect_values()
@@ -172,7 +176,8 @@ def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: in
     if not cells:
         return None
     label_column, label = cells[0]
-    if label_column > name_column or (label_column < name_column and name_column in row):
+    has_name_after_label = label_column < name_column and name_column in row
+    if label_column > name_column or has_name_after_label:
         return None
 
     other_texts = [text for _, text in cells[1:] if not _GROUP_SIZE.fullmatch(text)]
@@ -223,25 +228,25 @@ class RowClassifier:
     def __init__(self, page: WorksheetPage, headings: Sequence[Heading], columns: Mapping[int, str]) -> None:
         headings_by_id = {heading.id: heading for heading in headings}
         self._columns = {column: headings_by_id[field_id] for column, field_id in columns.items()}
-        self._needed = {heading.id for heading in headings if heading.is_needed}
-        self._name = get_name_heading(headings)
-        self.name_column = min((column for column in columns if columns[column] == self._name.id), default=1)
-        self._spanning = {(top, left) for top, left, _, right in page.merged if right > left}
+        self._needed_fields = {heading.id for heading in headings if heading.is_needed}
+        self._name_heading = get_name_heading(headings)
+        self.name_column = min((column for column in columns if columns[column] == self._name_heading.id), default=1)
+        self._spanning_cells = {(top, left) for top, left, _, right in page.merged if right > left}
         self._previous_number = 0
-        self._is_numbered = False
-        self._is_signed = False
-        self._is_apart = False
+        self._has_numbered_rows = False
+        self._is_in_signature_block = False
+        self._is_lone_cell_after_gap = False
 
     def start_section(self) -> None:
         """Note a group row or repeated headings, after which data rows may follow again."""
         self._previous_number = 0
-        self._is_signed = self._is_apart = False
+        self._is_in_signature_block = self._is_lone_cell_after_gap = False
 
     def classify(self, number: int, row: Row) -> str:
         """Return why a row is skipped (`total`, `note` or `blank`), or "" for a data row."""
         follows_gap = 0 < self._previous_number < number - 1
         self._previous_number = number
-        self._is_apart = len(row) == 1 and (self._is_apart or follows_gap)
+        self._is_lone_cell_after_gap = len(row) == 1 and (self._is_lone_cell_after_gap or follows_gap)
 
         first_column, first_cell = next(iter(row.items()))
         filled_fields = {self._columns[filled_column].id for filled_column in row if filled_column in self._columns}
@@ -250,8 +255,8 @@ class RowClassifier:
 
         is_numbered = first_column < self.name_column and has_row_number(row)
         if is_numbered or self._has_plausible_value(row, filled_fields):
-            self._is_numbered |= is_numbered
-            self._is_signed = False
+            self._has_numbered_rows |= is_numbered
+            self._is_in_signature_block = False
             return "" if filled_fields else "blank"
         if _COUNT_LINE.match(first_cell.text):
             return "total"
@@ -260,9 +265,9 @@ class RowClassifier:
         stands_out = follows_gap or len(row) > 1 or first_cell.text.isupper()
         names_signers = stands_out and all(match_start(_SIGNER, text) or not text for text in texts)
         if any(match_start(_SIGNATURE, text) for text in texts) or names_signers:
-            self._is_signed = True
+            self._is_in_signature_block = True
 
-        if self._is_signed or (first_column <= self.name_column and match_start(_NOTE, texts[0])):
+        if self._is_in_signature_block or (first_column <= self.name_column and match_start(_NOTE, texts[0])):
             return "note"
         if len(row) == 1 and self._is_lone_cell_a_remark(number, first_column, first_cell.text):
             return "note"
@@ -270,20 +275,21 @@ class RowClassifier:
 
     def _has_plausible_value(self, row: Row, filled: set[str]) -> bool:
         """Return whether a row has an award, or a name and a plausible value in another needed field."""
-        has_name = self._name.id in filled
+        has_name = self._name_heading.id in filled
         return any(
             heading.is_typical_cell_text(row[column].text)
             if heading.clues.recognize
             else row[column].text.strip()[:1].isdigit()
             for column, heading in self._columns.items()
-            if column in row and (heading.clues.split or (has_name and heading.is_needed and heading is not self._name))
+            if column in row
+            and (heading.clues.split or (has_name and heading.is_needed and heading is not self._name_heading))
         )
 
     def _is_lone_cell_a_remark(self, number: int, column: int, text: str) -> bool:
         """Return whether a row's only cell is a remark rather than a name without other values."""
-        if column not in self._columns or (number, column) in self._spanning:
+        if column not in self._columns or (number, column) in self._spanning_cells:
             return True
-        if self._columns[column] is not self._name or not self._name.clues.recognize:
-            return self._is_apart
-        is_whole_row = len(self._needed) == 1 and self._name.is_typical_cell_text(trim_name(text))
-        return (self._is_apart or self._is_numbered) and not is_whole_row
+        if self._columns[column] is not self._name_heading or not self._name_heading.clues.recognize:
+            return self._is_lone_cell_after_gap
+        is_whole_row = len(self._needed_fields) == 1 and self._name_heading.is_typical_cell_text(trim_name(text))
+        return (self._is_lone_cell_after_gap or self._has_numbered_rows) and not is_whole_row

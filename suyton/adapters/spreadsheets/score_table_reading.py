@@ -173,6 +173,7 @@ class _Line:
 
 
 def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> TypedScoreTable:
+    """Read the criteria of all score tables, and list what was skipped. Raise FileUnusable if there is no table."""
     tables = find_tables(pages, HEADINGS)
     score_tables = [table for table in tables if table.should_be_imported and _has_needed_columns(table)]
     if not score_tables:
@@ -365,7 +366,8 @@ def _flatten_nested_criteria(lines: Sequence[_Line], parent: TypedCriterion) -> 
             criterion, code=".".join(filter(None, (parent.code, own_code or str(position)))), group=parent.group
         )
 
-        if len(kinds) > 1:
+        names_several_kinds = len(kinds) > 1
+        if names_several_kinds:
             yield line.to_skipped_row("both_kinds")
         yield from _flatten_line(line, criterion, children)
 
@@ -374,7 +376,7 @@ def _flatten_line(
     line: _Line, criterion: TypedCriterion, children: Sequence[_Line]
 ) -> Iterator[TypedCriterion | SkippedRow]:
     """Yield a row as one criterion with its scoring guidance, or else yield the criteria nested under the row."""
-    # A bonus or a deduction under an ordinary line with points of its own is no share of those.
+    # If the line has points, a child whose sign gives another kind (a bonus or a deduction) is not a share of them.
     share_lines = [child for child in children if not line.points or child.signed_kind in {"", criterion.kind}]
     direct_children = [child for child, _ in _group_rows_under_top_level(children) if child in share_lines]
     child_points = sum(child.points for child in direct_children)

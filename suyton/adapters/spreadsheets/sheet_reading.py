@@ -143,6 +143,7 @@ def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
 
 
 def _collect_points_per_criterion(page: SheetPage, reading: SheetReading) -> None:
+    """Add each criterion's points and reason to ``reading``, and an error for each missing or invalid cell."""
     codes = {criterion.code for criterion in reading.sheet.table.criteria}
     for number, row in _list_data_rows(page, reading):
         code = _read_criterion_code(row.get(CODE))
@@ -173,7 +174,8 @@ def _attach_evidence_to_scores(page: SheetPage, reading: SheetReading) -> None:
         code = _read_criterion_code(row.get(CODE))
         sha256 = _get_text(row.get(SHA256))
         size = _parse_number(row.get(SIZE))
-        if code not in reading.places:
+        is_on_criteria_page = code in reading.places
+        if not is_on_criteria_page:
             reading.add_error(page.format_original_cell_reference(CODE, number), "code_missing")
         elif not _SHA256.fullmatch(sha256):
             reading.add_error(page.format_original_cell_reference(SHA256, number), "no_sha256", given=sha256)

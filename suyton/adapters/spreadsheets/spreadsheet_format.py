@@ -109,6 +109,7 @@ class Column:
         return text if text in self.labels else self._codes.get(canonicalize_award_name(text), "")
 
     def read(self, text: str) -> Reading:
+        """Convert a cell's text to this column's value, guessing the choice if none matches exactly."""
         if not text:
             return Empty()
         if self.parse:

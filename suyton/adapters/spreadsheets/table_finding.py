@@ -132,6 +132,7 @@ def find_tables(
                 tables.append(finder.read_table(part_header, part_rows, mapping, guess_more_columns))
                 leftmost_numbers[number] = first_number
 
+    # A table's `reason` says why it is skipped. So far, only the tables of hidden worksheets have one.
     visible_tables = [table for table in tables if not table.reason]
     chosen_numbers = {
         leftmost_numbers[table.mapping.table] for table in _choose_default_tables(visible_tables, headings)
@@ -203,10 +204,10 @@ class _TableFinder:
         self._header_cells = header_cells
         self._page = page
         self._headings = headings
-        self._saved = saved
-        self._name = get_name_heading(headings)
+        self._saved_fields = saved
+        self._name_heading = get_name_heading(headings)
         self._headers = HeaderReader(page, headings, saved)
-        self._filled = _fill_merged_cells(page)
+        self._filled_rows = _fill_merged_cells(page)
         self._repeated_headers: set[int] = set()
         self._groups = groups
 
@@ -221,7 +222,7 @@ class _TableFinder:
                 next_header = self._read_header_within_cell_limit(number)
                 if list_column_keys(next_header.texts) == list_column_keys(header.texts):
                     self._repeated_headers.update(range(number, next_header.last_row + 1))
-                elif self._is_header(next_header, 2) and table_count < MAX_TABLES_PER_SHEET:
+                elif self._is_header(next_header, least_known=2) and table_count < MAX_TABLES_PER_SHEET:
                     yield header, row_numbers
                     header = next_header
                     row_numbers = []
@@ -233,7 +234,7 @@ class _TableFinder:
         self, header: Header, numbers: Sequence[int]
     ) -> list[tuple["_TableFinder", Header, list[int]]]:
         """Split a table whose headings repeat to the right; return a finder, header and row numbers for each part."""
-        start_columns = find_side_by_side_starts(header, self._name.id)
+        start_columns = find_side_by_side_starts(header, self._name_heading.id)
         if not 0 < len(start_columns) < MAX_TABLES_SIDE_BY_SIDE:
             return []
 
@@ -243,7 +244,11 @@ class _TableFinder:
             page = self._crop_page(header, numbers, range(left, right))
             groups = deepcopy(self._groups) if parts else self._groups
             finder = _TableFinder(
-                page=page, headings=self._headings, saved=self._saved, header_cells=self._header_cells, groups=groups
+                page=page,
+                headings=self._headings,
+                saved=self._saved_fields,
+                header_cells=self._header_cells,
+                groups=groups,
             )
             finder._repeated_headers = self._repeated_headers
             texts = {column: texts for column, texts in header.texts.items() if left <= column < right}
@@ -269,18 +274,19 @@ class _TableFinder:
         return self._headers.read_header_starting_at(number)
 
     def _is_header(self, header: Header, least_known: int) -> bool:
-        return self._name.id in header.fields.values() and header.recognized_heading_count >= least_known
+        return self._name_heading.id in header.fields.values() and header.recognized_heading_count >= least_known
 
     def _find_first_header(self) -> Header:
+        """Find the header among the top rows, preferring a row with the name's heading and another known heading."""
         candidates: list[Header] = []
         for number in islice(self._page.rows, HEADINGS_WITHIN):
             header = self._read_header_within_cell_limit(number)
-            if self._is_header(header, 2):
+            if self._is_header(header, least_known=2):
                 return header
             candidates.append(header)
 
         for header in candidates:
-            if self._is_header(header, 1) and not self._is_group_title_not_header(header):
+            if self._is_header(header, least_known=1) and not self._is_group_title_not_header(header):
                 return header
 
         best_header = max(candidates, key=lambda header: header.recognized_heading_count)
@@ -296,7 +302,8 @@ class _TableFinder:
 
         row = rows[wide_header.first_row]
         is_data = not wide_header.recognized_heading_count and (
-            has_row_number(row) or any(self._name.is_typical_cell_text(trim_name(cell.text)) for cell in row.values())
+            has_row_number(row)
+            or any(self._name_heading.is_typical_cell_text(trim_name(cell.text)) for cell in row.values())
         )
         if is_data or self._is_group_title_not_header(wide_header):
             return Header(first_row=0, last_row=0, texts={}, fields={})
@@ -305,7 +312,7 @@ class _TableFinder:
     def _is_group_title_not_header(self, header: Header) -> bool:
         """Return whether a row that looks like a header is a group title, such as “Cụm số 1: gồm 3 đơn vị”."""
         text, *other_texts = (cell.text for cell in self._page.rows[header.first_row].values())
-        is_name_heading = self._name.id in header.fields.values() and not re.search(r"\d", text)
+        is_name_heading = self._name_heading.id in header.fields.values() and not re.search(r"\d", text)
         return not (other_texts or is_name_heading) and bool(extract_field_values_from_titles([text], self._headings))
 
     def read_table(
@@ -319,7 +326,7 @@ class _TableFinder:
         # The titles are read first, since the guesses of columns use their values.
         rows = [self._read_header_or_title_row(number, header) for number in numbers if number <= header.last_row]
 
-        remembered_columns = find_remembered_fields(header.texts, self._saved).keys()
+        remembered_columns = find_remembered_fields(header.texts, self._saved_fields).keys()
         guessed_fields = self._guess_fields(header, body_numbers, remembered_columns, guess_more_columns)
         fields = self._correct_fields(guessed_fields, mapping, header, body_numbers)
 
@@ -328,7 +335,8 @@ class _TableFinder:
         if heading_values := self._read_values_from_name_heading(header, fields):
             rows = [replace(row, inherited={**heading_values, **row.inherited}) for row in rows]
 
-        last_row = max((row.number for row in rows if not row.reason), default=header.last_row)
+        data_rows = (row for row in rows if not row.reason)
+        last_row = max((row.number for row in data_rows), default=header.last_row)
         if mapping.last_row is not None:
             _end_table_at_chosen_row(rows, last_row, mapping.last_row)
 
@@ -374,6 +382,7 @@ class _TableFinder:
         for number in body_numbers:
             columns.update(self._page.rows[number])
 
+        # A field without heading words comes only from titles, so no column can hold it.
         known_field_ids = {heading.id for heading in self._headings if heading.words}
         fields = {}
         for column in sorted(columns):
@@ -385,14 +394,14 @@ class _TableFinder:
     def _fill_spanning_columns(self, rows: Sequence[SheetRow], fields: Mapping[int, str]) -> None:
         """Carry values down in the columns left of the name whose field may span several rows."""
         spanning_fields = {heading.id for heading in self._headings if heading.clues.spans_rows}
-        name_column = min((column for column in fields if fields[column] == self._name.id), default=1)
+        name_column = min((column for column in fields if fields[column] == self._name_heading.id), default=1)
         for column, field_id in fields.items():
             if column < name_column and field_id in spanning_fields:
                 _carry_values_down(rows, column)
 
     def _read_values_above_first_row(self, body_numbers: Sequence[int], columns: Mapping[int, str]) -> dict[str, str]:
         """Return the values that the titles and the first group rows give to the first row of data."""
-        name_column = min((column for column in columns if columns[column] == self._name.id), default=1)
+        name_column = min((column for column in columns if columns[column] == self._name_heading.id), default=1)
         values = dict(self._groups.values)
         for row in (self._page.rows[number] for number in body_numbers):
             if group := parse_group_title_row(row, self._headings, name_column):
@@ -403,7 +412,7 @@ class _TableFinder:
 
     def _read_values_from_name_heading(self, header: Header, columns: Mapping[int, str]) -> dict[str, str]:
         """Return the values that a heading such as “Tên tập thể” gives to the names below it."""
-        texts = {header.texts.get(column, ()) for column in columns if columns[column] == self._name.id}
+        texts = {header.texts.get(column, ()) for column in columns if columns[column] == self._name_heading.id}
         if len(texts) != 1:
             return {}
         main_headings = [heading for heading in self._headings if heading.is_needed or heading.has_choices]
@@ -416,7 +425,7 @@ class _TableFinder:
         numbered_rows = [
             row
             for position, row in enumerate(rows)
-            if has_row_number(row) and (position or not is_column_numbering(row))
+            if has_row_number(row) and not (position == 0 and is_column_numbering(row))
         ]
 
         samples: dict[int, list[str]] = {}
@@ -432,6 +441,7 @@ class _TableFinder:
         if number >= header.first_row and (header.fields or len(row) > 1):
             return SheetRow(number, row, "heading", self._groups.values)
 
+        # These rows have no names, so the name's column is placed beyond the last cell.
         group = parse_group_title_row(row, self._headings, max(row) + 1)
         if group and group.level:
             self._groups.enter_row_group(group)
@@ -457,7 +467,7 @@ class _TableFinder:
         follows_note = False
         for number in row_numbers:
             own_cells = self._page.rows[number]
-            cells = self._filled[number]
+            cells = self._filled_rows[number]
             group = parse_group_title_row(own_cells, self._headings, classifier.name_column)
             if number in self._repeated_headers or (reason == "heading" and is_column_numbering(own_cells)):
                 reason = "heading"
@@ -467,6 +477,7 @@ class _TableFinder:
                 classifier.start_section()
                 self._groups.enter_row_group(group)
             elif not (reason := classifier.classify(number, cells)):
+                # The classifier found no reason to skip the row, so the row holds data.
                 cells = _fill_dittos_from_above(cells | merged_cells_by_row.get(number, {}), cells_above)
                 cells_above |= cells
                 reason = self._detect_hidden_or_struck_row(number, classifier.name_column, columns_without_remarks)
@@ -500,7 +511,7 @@ class _TableFinder:
         remarks = (cell.text for column, cell in self._page.rows[number].items() if column not in without_remarks)
         if any(match_whole(_WITHDRAWN, normalize_phrase(remark)) for remark in remarks):
             return "withdrawn"
-        name = self._filled[number].get(name_column)
+        name = self._filled_rows[number].get(name_column)
         return "struck" if self._page.is_struck(number) or (name and name.is_struck) else ""
 
 

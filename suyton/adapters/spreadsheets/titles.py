@@ -35,7 +35,7 @@ class TitleReader:
         return replace(column.clues, read_label=lambda text: answers.get(to_question_text(text)) or read_label(text))
 
     def list_titles(self, tables: Iterable[Table], asked: Collection[str]) -> Iterator[Title]:
-        """Yield each distinct text that stands over a row.
+        """Yield each distinct title or group label, with its number of rows and the field values that it gives them.
 
         A sheet's name, a letterhead's motto and our template's instructions are left out, unless they give a value or
         are ``asked`` about.

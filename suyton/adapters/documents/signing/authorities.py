@@ -41,9 +41,13 @@ class Authority:
         A short-lived CRL counts as expiring soon once half its validity has passed. An automatically fetched CRL is
         reported only once it has expired.
         """
-        if self.ocsp_to and self.ocsp_to > at and not self.certified_by:
+        lacks_issuer = bool(self.certified_by)
+        has_current_ocsp_answer = self.ocsp_to and self.ocsp_to > at
+        if has_current_ocsp_answer and not lacks_issuer:
             return False
-        if self.certified_by or self.revocations_from is None:
+
+        # The newest CRL is valid from `revocations_from` (None without a CRL) to `revocations_to` (None if unlimited).
+        if lacks_issuer or self.revocations_from is None:
             return True
         if self.revocations_to is None:
             return False

@@ -54,7 +54,8 @@ def build_signing_adapters(
 
     trust = TrustFolder(settings.trust_dir, find_uploads_dir, revocations)
     try:
-        TrustFolder(settings.trust_dir).load_snapshot()  # The database may still be unavailable.
+        # The folder is checked alone, since `trust` also reads the database, which may still be unavailable.
+        TrustFolder(settings.trust_dir).load_snapshot()
     except (ValueError, OSError) as error:
         raise SettingsFault(f"SUYTON_TRUST_DIR cannot be read: {error}.") from error
     appearances = build_on_first_use(AppearanceRenderer)

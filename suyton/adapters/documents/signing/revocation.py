@@ -116,7 +116,7 @@ class _CertificateCheck:
             if revocation.reason != _HOLD or not await self._is_lifted(revocation):
                 raise self._make_revoked_error(revocation.revoked_at)
 
-        if revocations:  # all are lifted holds, which an earlier list may still have
+        if revocations:  # Only lifted holds get here, so the CRLs that still list a hold are ignored.
             merged_crls = [
                 merged_crl
                 for merged_crl in merged_crls
@@ -166,7 +166,7 @@ class _CertificateCheck:
         """Return whether a later OCSP response or CRL no longer lists the certificate as on hold."""
         for answer, _ in self.trusted.list_ocsp_answers(self.certificate):
             if answer.issued_at and answer.issued_at > hold.issued_at:
-                return True  # if it has a hold too, that one is judged by itself
+                return True  # A hold in this later response is checked separately.
 
         # Judge as of the hold, so that it stays lifted after the later list has expired.
         at = max(hold.issued_at, hold.revoked_at) + timedelta(seconds=1)

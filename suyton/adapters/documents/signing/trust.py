@@ -254,8 +254,8 @@ class TrustFolder:
     ) -> None:
         self._folder = folder
         self._find_mirrored_folder = find_mirrored_folder
-        self._fetched = fetched
-        self._last: tuple[object, TrustSnapshot] = None, TrustSnapshot()
+        self._revocation_store = fetched
+        self._snapshot_cache: tuple[object, TrustSnapshot] = None, TrustSnapshot()
         """The cache key (the state of the files and sources) and the cached snapshot."""
         self._remembered: dict[str, SignedEntries] = {}
         self._had_folder = bool(folder and folder.is_dir())
@@ -267,9 +267,9 @@ class TrustFolder:
         """Return the snapshot, reloaded if a file or source changed; raise ValueError for an invalid file."""
         folders = self.list_folders()
         sources = [source for source in self.list_fetched_sources() if source.sha256]
-        seen_count = self._fetched.count_seen_revocations() if self._fetched else 0
+        seen_count = self._revocation_store.count_seen_revocations() if self._revocation_store else 0
         cache_key = tuple(_list_file_mtimes_and_sizes(folders)), tuple(source.sha256 for source in sources), seen_count
-        last_cache_key, last_snapshot = self._last
+        last_cache_key, last_snapshot = self._snapshot_cache
         if cache_key == last_cache_key:
             return last_snapshot
 
@@ -287,7 +287,7 @@ class TrustFolder:
             responses=self._load_fetched_revocation_data(ocsp_sources),
             remembered=self._load_remembered_revocations(seen_count),
         )
-        self._last = cache_key, snapshot
+        self._snapshot_cache = cache_key, snapshot
         return snapshot
 
     def require_snapshot(self) -> TrustSnapshot:
@@ -304,17 +304,21 @@ class TrustFolder:
         return snapshot
 
     def list_fetched_sources(self) -> Sequence[RevocationSource]:
-        return self._fetched.list_sources() if self._fetched else ()
+        return self._revocation_store.list_sources() if self._revocation_store else ()
 
     def _load_fetched_revocation_data(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
-        return tuple(self._fetched.read_source_content(source.id) for source in sources) if self._fetched else ()
+        return (
+            tuple(self._revocation_store.read_source_content(source.id) for source in sources)
+            if self._revocation_store
+            else ()
+        )
 
     def _load_remembered_revocations(self, count: int) -> tuple[SignedEntries, ...]:
-        if self._fetched and count != len(self._remembered):
+        if self._revocation_store and count != len(self._remembered):
             self._remembered = {
                 record.id: self._remembered.get(record.id)
                 or SignedEntries(record.signer, record.issued_at, index_crl_entries(record.entries))
-                for record in self._fetched.list_seen_revocations()
+                for record in self._revocation_store.list_seen_revocations()
             }
         return tuple(self._remembered.values())
 

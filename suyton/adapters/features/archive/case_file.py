@@ -148,6 +148,7 @@ def _find_attachment_problems(entries: Iterable[ProvedEntry], hashes: Mapping[st
             referenced_hashes.add(paper["sha256"])
             if paper["sha256"] not in present_hashes:
                 yield CaseFileProblem("missing", {"file": paper["name"] or paper["sha256"]})
+        # A fact may also refer to a file by its hash.
         referenced_hashes |= set(entry.entry_facts.values())
 
     for name, digest in hashes.items():

@@ -184,7 +184,7 @@ def undo_batch(session: Session, case: HistoryImport, batch: int, at: datetime) 
     subject_ids = session.scalars(select(ImportedRecordRow.subject_id).filter_by(import_id=case.id, batch=batch)).all()
     people = read_linked_records(session, subject_ids)
 
-    # Another list may have skipped a fact on any record of the person.
+    # Another import may have skipped one of these facts as a duplicate, on any record of the same person.
     overlaps = _read_skipped_duplicates(session, people)
     overlapped_ids: set[str] = set()
     changed_ids = set(subject_ids)

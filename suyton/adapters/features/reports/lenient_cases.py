@@ -28,7 +28,8 @@ def find_lenient_cases(session: Session, scope: SearchScope, laws: LegalProcedur
                 pack_id=edition, pack_sha256=sha256, award_id=leniency.award_id
             )
             for case, at in session.execute(cases_query.where(*period_conditions, scope.match_chain(chain))):
-                if leniency.route in {(), case.route}:
+                applies_to_all_routes = leniency.route == ()
+                if applies_to_all_routes or leniency.route == case.route:
                     source = ExceptionSource(leniency.kind)
                     details = {"legal_basis": leniency.source}
                     yield AuditException(ExceptionKind.SKIPPED, source, at, case.chain, details=details)

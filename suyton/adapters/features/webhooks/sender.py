@@ -110,6 +110,7 @@ class HttpWebhookSender:
         return await self._send_due_and_new_events(receiver)
 
     async def _send_due_and_new_events(self, receiver: Receiver) -> SendResult:
+        """Send the due retries, then the new events. An event waits behind a failed event of the same case."""
         subscription_id = receiver.subscription.id
         due_retries = await run_in_threadpool(
             self._subscriptions.list_events_due_for_retry, subscription_id, datetime.now(UTC)
@@ -185,6 +186,7 @@ class HttpWebhookSender:
         return self._order.list_visible_entries_after(position, filters, EVENTS_PER_BATCH), set(undelivered_counts)
 
     async def _deliver_and_record(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:
+        """Send an event, or the challenge that verifies a new receiver, and record the receiver's answer."""
         subscription_id = receiver.subscription.id
         is_challenge = entry.place == 0
         now = datetime.now(UTC)

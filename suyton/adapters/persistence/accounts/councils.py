@@ -88,7 +88,10 @@ def list_entered_appointments(session: Session, council_id: str, account_id: str
 
 
 def _list_letters(session: Session) -> Iterator[tuple[str, datetime]]:
-    """Yield each stand-in's account and when the letter was recorded, except for members at the standing committee."""
+    """Yield each stand-in's account id, and when the letter that names them as a stand-in was recorded.
+
+    Council members who stand in at the standing committee are left out.
+    """
     for chain, at, facts in session.execute(
         select(EntryRow.chain, EntryRow.at, EntryRow.facts).where(_IS_LETTER)
     ).all():
@@ -123,11 +126,12 @@ def unseat_stand_ins(session: Session, council: Council, at: datetime) -> Counci
 
 
 def restore_posts(session: Session, council: Council, sitting: Sitting, at: datetime) -> Council:
-    """Return the council with the posts that it had at ``at``, if they were assigned anew since and are known."""
+    """Return the council with its chair, vice-chairs and committee as of ``at``, or unchanged if those are unknown."""
     query = select(EntryRow.at, EntryRow.facts).filter_by(tag=COUNCIL_SEATED, chain=f"province:{council.province_id}")
     seatings = session.execute(query.order_by(EntryRow.sequence)).all()
     earlier_seatings = [facts for seated_at, facts in seatings if seated_at <= at]
-    if len(earlier_seatings) == len(seatings):
+    are_posts_unchanged = len(earlier_seatings) == len(seatings)
+    if are_posts_unchanged:
         return council
 
     if earlier_seatings:

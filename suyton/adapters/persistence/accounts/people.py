@@ -104,6 +104,7 @@ class People(Queries):
             if receipt := find_receipt_by_key(session, case.chain, tag, request.to_act(key, at)):
                 return receipt
 
+            # The departure is read again, since another act may have changed it before the chains were locked.
             departure = _find_planned_departure(session, request, case, at)
             receipt = _apply_request_to_account(session, case, request, key, at, rulebook, departure)
 
@@ -167,6 +168,7 @@ def _apply_request_to_account(
     rulebook: Rulebook,
     departure: PlannedLeaving | None = None,
 ) -> Receipt:
+    """Validate one request, store the changed account and its notices, and append the audit entry."""
     act = request.to_act(key, at)
     (tag,) = request.possible_audit_tags
     head = lock_audit_chain(session, case.chain)
@@ -206,7 +208,8 @@ def _store_account_and_appointments(session: Session, after: Person, *, ends_acc
         session.add(row)
     row.name = after.name
     row.closes_at = after.closes_at
-    row.active = after.stage is PersonStage.AT_WORK or after.closes_at is not None
+    has_planned_departure = after.closes_at is not None
+    row.active = after.stage is PersonStage.AT_WORK or has_planned_departure
 
     if ends_access:
         row.password_hash = make_password_placeholder(at)
@@ -219,7 +222,7 @@ def _store_account_and_appointments(session: Session, after: Person, *, ends_acc
     session.add_all(to_row(appointment, AppointmentRow, account_id=after.id) for appointment in after.offices)
     for stand_in in after.stand_ins:
         columns = {"account_id": stand_in.account_id, **dataclass_to_columns(stand_in.held, AppointmentRow)}
-        # If they hold the office themselves from the same time, their own row stays.
+        # A substitute who already holds this office from the same time keeps their own row.
         insert_if_absent(session, AppointmentRow, **columns)
 
 

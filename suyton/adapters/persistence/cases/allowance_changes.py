@@ -24,20 +24,21 @@ class AllowanceChanges:
 
     def __init__(self, session: Session) -> None:
         self._session = session
-        self._on_page = cache(self._read_page_changes)
-        self._in_files = cache(self._read_file_changes)
+        self._list_page_changes = cache(self._read_page_changes)
+        self._list_file_changes = cache(self._read_file_changes)
 
     def apply_raise(self, own: Allowance, claim: AllowanceClaim) -> Allowance:
-        """Return the allowance with any increase that is in force now or, for an ended case, was when it ended."""
+        """Return the allowance with any increase in force now or, for an ended case, at the time that it ended."""
 
         def find_terms(changes: _Changes) -> Mapping[str, str]:
             return next((terms for at, terms in changes if claim.is_open_at(at)), {})
 
-        if terms := find_terms(self._on_page(claim.province_id, own.award_id, own.id)):
+        if terms := find_terms(self._list_page_changes(claim.province_id, own.award_id, own.id)):
             return own.raise_to(terms)
 
-        # A rules file that is put back is not archived again, so the newest one need not be that of a later case.
-        file_changes = self._in_files(extract_pack_name(claim.pack_id), own.award_id, own.id)
+        # Only files archived after the proposal count. A restored rules file is not archived again, so the newest
+        # archived file may already have been replaced when the case was proposed.
+        file_changes = self._list_file_changes(extract_pack_name(claim.pack_id), own.award_id, own.id)
         later_changes = [(at, terms) for at, terms in file_changes if claim.proposed_at and claim.proposed_at < at]
         return own.raise_to(find_terms(later_changes))
 
@@ -51,6 +52,7 @@ class AllowanceChanges:
         return [(at, parse_joined_terms(facts.get("own_value", ""))) for at, facts in entries]
 
     def _read_file_changes(self, pack_name: str, award_id: str, allowance_id: str) -> _Changes:
+        """List when each edition of the rules files was archived, with its terms for this allowance, newest first."""
         query = select(RulebookRow.kept_at, RulebookRow.edition, RulebookRow.sha256)
         changes: _Changes = []
         for at, edition, sha256 in self._session.execute(query.order_by(RulebookRow.kept_at.desc())).all():

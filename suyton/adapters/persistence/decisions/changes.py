@@ -38,7 +38,8 @@ def is_change_obsolete(session: Session, change: Decision) -> bool:
     That is so if the award was already cancelled, the dossier was destroyed, or the grant changed after the
     correction or cancellation was signed.
     """
-    if not change.refers_to or change.is_closed:
+    is_correction_or_cancellation = bool(change.refers_to)
+    if not is_correction_or_cancellation or change.is_closed:
         return False
 
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
@@ -63,9 +64,11 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
         DocumentNotPrepared, GrantChanged: the grant has changed since the paper was rendered.
         NameUnchanged: see :func:`citing.check_correction_has_effect`.
     """
-    is_released = previous_stage is DecisionStage.NUMBERED and change.stage is DecisionStage.SIGNED
-    is_advancing = change.stage in SIGNED_STAGES and change.stage is not previous_stage and not is_released
-    if not change.refers_to or not (is_advancing or previous_stage is None):
+    is_correction_or_cancellation = bool(change.refers_to)
+    is_new_draft = previous_stage is None
+    is_number_released = previous_stage is DecisionStage.NUMBERED and change.stage is DecisionStage.SIGNED
+    is_advancing = change.stage in SIGNED_STAGES and change.stage is not previous_stage and not is_number_released
+    if not is_correction_or_cancellation or not (is_advancing or is_new_draft):
         return
 
     # Locked first, so that two changes of one award, or a corrected entry, come one after another.
@@ -77,9 +80,9 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
     changes = list_changes_to_grants(session, change.refers_to)
 
     citing.check_awards_changeable(change, changes, nominations)
-    is_unsigned = previous_stage in {None, DecisionStage.IN_SIGNING}
-    if grant and is_unsigned and change.kind is DecisionKind.CORRECT:
-        citing.check_correction_has_effect(change, grant, changes, for_every_recipient=previous_stage is None)
+    was_unsigned = previous_stage in {None, DecisionStage.IN_SIGNING}
+    if grant and was_unsigned and change.kind is DecisionKind.CORRECT:
+        citing.check_correction_has_effect(change, grant, changes, for_every_recipient=is_new_draft)
 
     if grant is None or not is_advancing:
         return

@@ -39,13 +39,14 @@ def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before
         return step
 
     last_number = _lock_number_series(session, new_series)
-    reserved_numbers = take_reserved_golden_numbers(session, decision, new_series.year) if old_series is None else []
-    if old_series is None:
+    is_newly_numbered = old_series is None
+    reserved_numbers = take_reserved_golden_numbers(session, decision, new_series.year) if is_newly_numbered else []
+    if is_newly_numbered:
         numbers = reserved_numbers or _choose_golden_numbers(session, new_series, decision, last_number)
     else:
         numbers = _choose_numbers_in_other_year(session, new_series, decision, last_number)
 
-    # Papers are often entered after later ones, and so are lost decisions, so neither moves the series back.
+    # A hand-signed decision, or one lost in a restore, is often entered late, and must not move the series back.
     if decision.is_on_paper or reserved_numbers:
         _set_last_number(session, new_series, max(last_number, numbers[-1]))
     else:

@@ -43,7 +43,7 @@ class PaperEntries(Queries):
         """Record a print of the draft and return its version, which is new only if the content has changed."""
         content = prints.extract_print_content(decision)
         with self._transactions.open_write_session() as session:
-            if shows_version:  # the sheet for signing, which cannot be refused once it is signed
+            if shows_version:  # This print will be signed by hand, and a signed paper can no longer be refused.
                 check_recipients(session, decision, Progress.SIGNED)
 
             lock_audit_chain(session, decision.chain)
@@ -105,7 +105,8 @@ def check_paper_entry_step(session: Session, step: Step[Decision], before: Decis
 
     complete_step = _check_against_printed_version if tag == ISSUED_ON_PAPER else _update_prizes_for_new_date
     step = complete_step(session, step, before)
-    if after.dated_on != before.dated_on and not step.state.print_version:
+    was_printed_by_service = bool(step.state.print_version)
+    if after.dated_on != before.dated_on and not was_printed_by_service:
         _check_no_edits_after_paper_date(session, after)
     return step
 
@@ -138,6 +139,7 @@ def _check_not_entered_by_drafter(session: Session, step: Step[Decision]) -> Non
 
 
 def _check_against_printed_version(session: Session, step: Step[Decision], draft: Decision) -> Step[Decision]:
+    """Check that a hand-signed decision matches its printout, and return the step with that version and its prizes."""
     decision = step.state
     printout = prints.find_print(_list_prints(session, decision.id), decision.print_version)
     if printout is None:

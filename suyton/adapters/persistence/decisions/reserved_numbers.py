@@ -37,7 +37,7 @@ def check_numbering_allowed(session: Session, decision: Decision) -> None:
 
 
 def check_lost_steps_repeated(session: Session, before: DecisionStage | None, decision: Decision) -> None:
-    """Raise StepMissing if the decision would get its number or its seal, although a lost act had stopped that."""
+    """Raise StepMissing if an act that was lost in a database restore must be repeated before numbering or issue."""
     match before, decision.stage:
         case DecisionStage.SIGNED, DecisionStage.NUMBERED:
             role = decision.signer_role
@@ -117,6 +117,8 @@ def take_reserved_golden_numbers(session: Session, decision: Decision, year: int
         for recipient in decision.current_recipients
         if recipient.nomination_id in lowest_rows_by_case_id
     ]
+
+    # Every recipient needs a reservation. The first golden number is 0 unless the clerk typed one.
     if len(rows) < len(decision.current_recipients) or decision.current_recipients[0].golden_number not in {
         0,
         rows[0].number,

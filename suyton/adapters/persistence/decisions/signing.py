@@ -144,6 +144,7 @@ def _assign_decision_number(session: Session, step: Step[Decision], year: int) -
     requested_number = int(decision.number.partition("/")[0] or 0)
     settings_row = session.get(OwnPapersRow, decision.province_id)
     if not requested_number and settings_row and settings_row.settings.is_register_shared:
+        # Other papers share this number series, so the clerk must type the number.
         raise errors.NumberMissing()
 
     reserved_number = take_reserved_number(session, decision, year, requested_number)
@@ -275,6 +276,7 @@ class SqlCertificates(Queries):
         return self._find_first_value(query) or b""
 
     def bind(self, bound: BoundCertificate, actor: Actor, key: str, at: datetime, file: bytes = b"") -> Receipt:
+        """Bind a certificate to its holder; raise CertificateTaken if it was bound before."""
         fingerprint = bound.certificate.fingerprint
         chain = certificates.certificate_chain_id(fingerprint)
         act = Act(key, actor, at, asked=hash_user_input(bound.holder))
@@ -289,6 +291,7 @@ class SqlCertificates(Queries):
             )
             if (row := session.get(CertificateRow, fingerprint)) is not None:
                 if is_new_file and row.holder == bound.holder and row.unbound_at is None:
+                    # The call only supplied the file of an existing binding, so it gets that binding's receipt.
                     return build_receipt(next(iter(read_chain_entries(session, chain))))
                 raise errors.CertificateTaken(subject=row.subject, holder=row.holder)
 
@@ -376,6 +379,7 @@ def with_current_recipient_names(session: Session, recipients: Sequence[Recipien
 def _set_recipient_unit_name(
     recipient: Recipient, case: Nomination | None, units: UnitHistories, day: date
 ) -> Recipient:
+    """Set the unit's name as of ``day``, and its name at the time of the achievement if that was different."""
     if recipient.struck or recipient.unit_id not in units.by_id:
         return recipient
     printed_name = units.get_printed_name(recipient.unit_id, day)

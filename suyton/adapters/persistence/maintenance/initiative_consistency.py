@@ -20,6 +20,7 @@ from suyton.domain.rules.terms import Measure
 
 
 def find_initiatives_counted_twice(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
+    """Yield a violation for each case whose nominee has too few initiatives for all cases that passed appraisal."""
     suspects = [case for case, *_ in _list_cases_without_reserved_initiative(session, cases)]
     files = read_subject_files(session, [*map(build_nomination_subject, suspects)])
     records = build_subject_records(session, files, with_member_counts=False)

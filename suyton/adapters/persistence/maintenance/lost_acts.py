@@ -124,15 +124,17 @@ class LostActs(Queries):
             return _find_new(session, confirmed)
 
     def record(self, confirmed: ConfirmedActs) -> None:
-        """Store the run's lost acts, if it has any, and reserve the numbers that they gave."""
+        """Store the acts that a workflow confirmed but the database lost, and reserve the numbers that they gave."""
         if not self.find_new(confirmed):
             return
 
         with self._transactions.open_write_session() as session:
             take_advisory_lock(session.connection(), _LOCK)
+            # The search is repeated under the lock, since another process may have stored the same acts.
             if not (lost_acts := _find_new(session, confirmed)):
                 return
-            if not session.scalar(select(LostActRow.hash).where(_IS_UNACCEPTED).limit(1)):
+            has_unaccepted_loss = bool(session.scalar(select(LostActRow.hash).where(_IS_UNACCEPTED).limit(1)))
+            if not has_unaccepted_loss:
                 skip_published_positions(session, _find_complete_until(session, lost_acts[0].at))
             insert_missing_rows(session, LostActRow, [asdict(act) for act in lost_acts])
             if confirmed.decision and lost_acts[-1].number:
@@ -173,7 +175,10 @@ class LostActs(Queries):
 
 
 def build_loss_notices(loss: Loss, stored_chains: set[str], at: datetime) -> Iterator[Notice]:
-    """Yield the notices. A user's list begins with the last one stored, so that of the first act comes last."""
+    """Yield notices to the authors of lost acts, and to the voters whose votes may be lost.
+
+    The acts are reversed, because users see the newest notice first and should read the acts in order.
+    """
     decision_titles = {act.chain: _describe_decision(act) for act in loss.acts if act.recipients}
     for act in reversed(loss.acts):
         if act.needs_author:
@@ -233,6 +238,7 @@ def _find_new(session: Session, confirmed: ConfirmedActs) -> tuple[LostAct, ...]
     if not (lost_acts and decision) or _is_issue_stored(session, decision):
         return tuple(lost_acts)
 
+    # The last lost act carries the decision's recipients and number, for the report of the loss.
     lost_acts[-1] = replace(lost_acts[-1], recipients="; ".join(map(_format_recipient, decision.current_recipients)))
     if decision.stage.has_number:
         lost_acts[-1] = replace(

@@ -101,6 +101,7 @@ def _is_known(session: Session, message: Message) -> bool:
 
 
 def _list_unsent_messages(session: Session, case: ListCase) -> list[Message]:
+    """List the messages that a round, sitting or decision still owes its nominations, and their unsent withdrawals."""
     changed_ids: Collection[str] = ()
     if isinstance(case, BlocRound):
         nominations = _read_nominations(session, NominationRow.round_id == case.id)

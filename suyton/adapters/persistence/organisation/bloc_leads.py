@@ -29,7 +29,8 @@ def notify_of_changed_leads(session: Session, unit_id: str, key: str, at: dateti
     today = to_local_date(at)
     histories = read_unit_histories(session)
     for round_ in session.scalars(select(RoundRow.state).where(RoundRow.year >= today.year - 1)).all():
-        if not (round_.find_line(unit_id) and round_.slate):
+        has_ballot_candidates = bool(round_.slate)
+        if not (round_.find_line(unit_id) and has_ballot_candidates):
             continue
         rulebook = find_archived_rulebook(session, round_.pack_id, round_.pack_sha256)
         cases = session.scalars(select(NominationRow.state).filter_by(round_id=round_.id)).all()

@@ -193,6 +193,7 @@ def _read_todos(session: Session, query: Select[*tuple[Any, ...]]) -> list[Todo]
 
 
 def _add_awaited_agencies(session: Session, todos: list[Todo]) -> Iterable[Todo]:
+    """Add to each appraisal task the ids of the agencies that have yet to answer on its nomination."""
     subjects = {todo.task.subject for todo in todos if todo.task.act == NominationAct.PASS_APPRAISAL}
     agencies_by_subject: dict[str, tuple[str, ...]] = {}
     if subjects:

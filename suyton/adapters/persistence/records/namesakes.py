@@ -48,6 +48,7 @@ def _pair_with_namesake_ids(session: Session, records: Sequence[Subject]) -> lis
     """Pair each record with the ids of the others that have its name and its standing body."""
     ids_by_name_and_body: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
     query = select(SubjectRow.name, SubjectRow.standing_body_id, SubjectRow.id)
+    # A record that an earlier version wrote may still have an empty name key.
     for name_keys in split_for_queries({"", *(build_plain_name_key(record.name) for record in records)}):
         for name, body_id, record_id in session.execute(query.where(SubjectRow.plain_name_key.in_(name_keys))):
             ids_by_name_and_body[build_plain_name_key(name), body_id].add(record_id)

@@ -88,6 +88,7 @@ def _find_new_candidate_ids(
     name_keys = {build_plain_name_key(name) for identity in identities for name in list_names(identity)}
     staff_numbers = {identity.staff_number for identity in identities} - {""}
 
+    # A record that an earlier version wrote may still have an empty name key.
     may_match = or_(SubjectRow.plain_name_key.in_({"", *name_keys}), SubjectRow.staff_number.in_(staff_numbers))
     rows = session.execute(SELECT_SUBJECTS.where(may_match))
     return [row.id for row in rows if get_unit_id(row.unit_id) in unit_ids and row.id not in candidates.by_id]

@@ -39,6 +39,7 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
             caption.clear()
             is_below_table = True
         elif not (line := DisplayedValue(_read_paragraph(block))).is_blank:
+            # A paragraph may be both a caption of the next table and a note on the previous one.
             caption.append(line)
             is_below_table = is_below_table and not is_title(line.text)
             if is_below_table:
@@ -49,6 +50,7 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
 
 
 def _read_table(table: Element, book: WorkbookBuilder, first_row: int) -> None:
+    """Add a Word table's cells, merged ranges and hidden rows to the current worksheet."""
     areas: list[Merged] = []
     last_area_by_column: dict[int, int] = {}  # the values are indexes into `areas`
     for row_number, row in enumerate(_iter_outermost_elements(table, "tr"), start=first_row):

@@ -135,17 +135,20 @@ def _get_repeat_count(element: Element, attribute: str) -> int:
 
 
 def _read_cell(cell: Element) -> DisplayedValue:
-    text = _read_paragraphs(cell) if len(cell) else ""
+    """Return what a cell displays, or a fault if its formula failed or has no stored result."""
+    has_content = len(cell) > 0
+    text = _read_paragraphs(cell) if has_content else ""
     kind = cell.get(f"{_OFFICE}value-type")
     formula = cell.get(f"{_TABLE}formula")
     if formula and text.startswith(("#", "Err:")):
         return DisplayedValue(text, fault="error")
-    if formula and not kind and not len(cell):
+    if formula and not kind and not has_content:
         return DisplayedValue(formula, fault="formula")
 
+    has_leading_zero = text.isdecimal() and text.startswith("0")
     with suppress(ValueError):  # the stored value is missing or damaged, so the text counts
         match kind:
-            case "float" | "currency" if not (text.isdecimal() and text.startswith("0")):
+            case "float" | "currency" if not has_leading_zero:
                 return format_as_displayed(float(cell.get(f"{_OFFICE}value", "")))
             case "date" if not _MONTH_OR_YEAR.fullmatch(text):
                 day = datetime.fromisoformat(cell.get(f"{_OFFICE}date-value", ""))

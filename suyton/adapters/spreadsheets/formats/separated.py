@@ -42,6 +42,7 @@ def read_delimited_text(data: bytes, book: WorkbookBuilder) -> None:
     else:
         separator = _guess_separator(text[:_SAMPLE_LENGTH])
     if separator == "\t":
+        # A lone ditto mark (") is escaped, or the CSV reader would take it for an opening quote.
         text = _DITTO.sub('""""', text)
 
     book.start_sheet("")
@@ -55,7 +56,8 @@ def read_delimited_text(data: bytes, book: WorkbookBuilder) -> None:
             continue
         if row[-1].endswith(_END):
             raise FileUnusable("quote_unclosed", cell=format_cell_reference("", len(row), number))
-        for column in compress(count(1), row):
+        filled_columns = compress(count(1), row)
+        for column in filled_columns:
             book.add_cell(number, column, DisplayedValue(row[column - 1]))
 
 

@@ -141,7 +141,7 @@ def _read_rich_text(text_element: Element, namespace: str) -> _Text:
         if words.strip():
             strike_states.add(None if font is None else _has_strike(font))
 
-    is_struck = None
+    is_struck = None  # None lets the cell's own style decide.
     if False in strike_states:
         is_struck = False
     elif strike_states == {True}:
@@ -220,7 +220,8 @@ class _SheetReader:
             else:  # a cell without a reference follows the previous one
                 offset += 1
 
-            if len(cell):
+            has_content = len(cell) > 0
+            if has_content:
                 column = offset + (_parse_cell_reference(reference)[1] if reference else 0)
                 value, is_struck = self._read_cell(cell, namespace)
                 self.book.add_cell(number, column, value, is_struck=is_struck)
