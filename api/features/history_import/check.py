@@ -132,17 +132,26 @@ def describe_unusable_spreadsheet(
 def _compare_with_import(
     check: HistoryCheck, batches: Sequence[bytes], spreadsheet: ParsedSpreadsheet, rows: Mapping[int, HistoryRow]
 ) -> list[PlannedChange]:
+    """List how the spreadsheet, as it is parsed now, differs from the ``batches`` that an earlier import stored."""
     stored_changes = (change for batch in batches for change in decode_batch(batch))
-    waiting_names = {entry.values["name"] for position, entry in enumerate(spreadsheet.rows) if position not in rows}
+    names_in_unparsed_rows = {
+        entry.values["name"] for position, entry in enumerate(spreadsheet.rows) if position not in rows
+    }
     unread_texts = {text for entry in spreadsheet.rows for text in entry.unread}
     has_dates = any(map(is_date_or_year, unread_texts))
     differences = list_differences(
-        check.setting, stored_changes, rows.values(), waiting_names, has_unread_dates=has_dates
+        check.setting, stored_changes, rows.values(), names_in_unparsed_rows, has_unread_dates=has_dates
     )
 
-    years = find_complete_years(decode_batch(batches[0]))
-    if years and years != check.complete_years:
-        differences.insert(0, PlannedChange(check.setting.say("list.other_complete_years"), f"{years[0]}–{years[-1]}"))
+    stored_complete_years = find_complete_years(decode_batch(batches[0]))
+    if stored_complete_years and stored_complete_years != check.complete_years:
+        differences.insert(
+            0,
+            PlannedChange(
+                check.setting.say("list.other_complete_years"),
+                f"{stored_complete_years[0]}–{stored_complete_years[-1]}",
+            ),
+        )
     return differences
 
 
@@ -224,7 +233,8 @@ def _count_changes_by_kind(check: HistoryCheck, plan: HistoryPlan) -> dict[str, 
             counts_by_award_id[honour.award_id] += 1
         if change.namesake_id:
             namesake_names.append(", ".join(filter(None, (subject.name, subject.workplace))))
-        if subject.unit_id == setting.province.id:
+        has_no_unit = subject.unit_id == setting.province.id
+        if has_no_unit:
             counts_by_workplace_without_unit[subject.workplace] += 1
         if change.closed_years:
             closed_record_count += 1

@@ -340,14 +340,14 @@ class HistoryFormat:
         """
         lines = [trim(re.sub(r"(?i)^đơn vị:|\(\d+[^()]*\)", "", line)) for line in label.splitlines()]
         for line in reversed(lines):
-            place, unit_name = self.units.split_workplace(line)
+            other_words, unit_name = self.units.split_workplace(line)
             unit_id = self.units.find_unit(unit_name)
             is_compiling_office = find_all(
                 "thi đua|(ủy ban nhân dân|ubnd) (tỉnh|thành phố)|^tập thể|^hộ|^cơ sở$", normalize_heading_text(line)
             )
             if unit_id == self._setting.province.standing_body_id and line.isupper():
                 continue
-            if unit_id and find_all("quyết định|danh sách|kèm theo|căn cứ", normalize_phrase(place)):
+            if unit_id and find_all("quyết định|danh sách|kèm theo|căn cứ", normalize_phrase(other_words)):
                 return fix_all_caps(unit_name)  # the other words are no workplace
             if unit_id or (office_phrases.is_unit_name(line) and not (is_compiling_office or find_award_name(line))):
                 return fix_all_caps(line)
@@ -395,7 +395,8 @@ class HistoryFormat:
         cell = texts[NAME]
         stated_kind = find_code("subject_kind", texts["subject_kind"])
         person, alias = self._split_name(cell)
-        if stated_kind or not texts["subject_kind"]:
+        is_kind_understood_or_blank = stated_kind or not texts["subject_kind"]
+        if is_kind_understood_or_blank:
             is_unit = not stated_kind and self.units.find_unit(cell)
             has_personal_data = texts["birth"] or texts["honorific"]
             is_whole_cell_a_name = (
@@ -434,7 +435,8 @@ class HistoryFormat:
 
         if kind not in NON_UNIT_SUBJECT_KINDS:
             name, unit_name = unit_finder.split_workplace(texts[NAME].replace("\n", ", "))
-            if unit_name and not name:
+            is_unit_itself = unit_name and not name
+            if is_unit_itself:
                 texts["unit"] = unit_name
                 texts["workplace"] = ""
                 return
@@ -442,20 +444,20 @@ class HistoryFormat:
                 texts[NAME] = name
                 workplace = unit_name
 
-        place, unit_name = unit_finder.split_workplace(workplace)
+        place_within_unit, unit_name = unit_finder.split_workplace(workplace)
         if unit_name and section and not texts["unit"] and unit_finder.may_be_division(workplace, section):
-            place = workplace
+            place_within_unit = workplace
             unit_name = ""
         if section and not (unit_name or texts["unit"]):
             section_place, unit_name = unit_finder.split_workplace(section)
-            place = place or section_place
+            place_within_unit = place_within_unit or section_place
             yield "unit"
 
         is_other_unit = (
             unit_name and texts["unit"] and unit_finder.find_unit(unit_name) != unit_finder.find_unit(texts["unit"])
         )
-        texts["workplace"] = workplace if is_other_unit else place
-        texts["unit"] = texts["unit"] or unit_name or place
+        texts["workplace"] = workplace if is_other_unit else place_within_unit
+        texts["unit"] = texts["unit"] or unit_name or place_within_unit
 
     def _join_award_and_bodies(self, text: str, body: str, number: str, awarding_body: str) -> str:
         """Return the award's name, with the row's awarding bodies appended if the name alone is ambiguous.
@@ -472,7 +474,7 @@ class HistoryFormat:
         awarding_bodies = [body or awarding_body, history_phrases.read_decision_symbol(number)]
         stated_kind, kind_from_number = map(self._awards.classify_body, awarding_bodies)
         if kind_from_number is AwardingBody.UNNAMED or stated_kind is kind_from_number:
-            awarding_bodies.pop()
+            awarding_bodies.pop()  # The decision's number adds nothing to the stated body.
 
         name_with_bodies = BODY_MARK.join((name, *filter(None, awarding_bodies)))
         reading_of_name = self._read_award(name)
@@ -496,11 +498,13 @@ class HistoryFormat:
             texts["award"] = "advanced_labour_collective"  # both are shortened to “LĐTT”
         elif award_id == "letter_of_praise" and (match := _LETTER_OF_PRAISE.fullmatch(texts["award"])):
             award_name, text_after_name = match.groups()
-            body = find_body(text_after_name)
-            is_body = (
-                is_body_name(body) or f"của {body}" in text_after_name or (body[:1].isupper() and not body.isupper())
+            possible_body = find_body(text_after_name)
+            names_deciding_body = (
+                is_body_name(possible_body)
+                or f"của {possible_body}" in text_after_name
+                or (possible_body[:1].isupper() and not possible_body.isupper())
             )
-            texts["decided_by"] = texts["decided_by"] or (body if is_body else "")
+            texts["decided_by"] = texts["decided_by"] or (possible_body if names_deciding_body else "")
             texts["award"] = self._shorten_award(texts["award"], award_name)
         else:
             texts["award"] = self._shorten_award(texts["award"], strip_purpose(texts["award"]))

@@ -80,10 +80,10 @@ def _compare_namesakes(
     """Yield the facts of one name that are only stored, and then those that are only in the file."""
 
     def fits(identity: SubjectIdentity, record: Subject) -> bool:
-        is_nowhere = record.unit_id == setting.province.id and not record.workplace
-        lacks_workplace = is_nowhere and identity.workplace
-        has_other_birth = needs_birth and record.birth and not identity.birth
-        return _fits(identity, record) and not (lacks_workplace or has_other_birth)
+        has_no_unit_or_workplace = record.unit_id == setting.province.id and not record.workplace
+        is_workplace_only_in_file = has_no_unit_or_workplace and identity.workplace
+        is_birth_only_stored = needs_birth and record.birth and not identity.birth
+        return _fits(identity, record) and not (is_workplace_only_in_file or is_birth_only_stored)
 
     for record, fact in dict.fromkeys(stored_facts):
         if not any(fact.covers(parsed_fact) and fits(identity, record) for identity, parsed_fact in parsed_facts):

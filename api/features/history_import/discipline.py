@@ -23,7 +23,8 @@ def find_discipline_errors(tables: Iterable[Table], complete_years: Collection[i
             column for column, headings in table.header.texts.items() if any(map(_is_discipline_heading, headings))
         }
         for row in table.rows:
-            if row.reason in {*HEADING_REASONS, "note"}:
+            is_heading_or_note = row.reason in {*HEADING_REASONS, "note"}
+            if is_heading_or_note:
                 continue
             for column, cell in row.cells.items():
                 text = cell.text.strip()
@@ -45,7 +46,11 @@ def _is_discipline_heading(text: str) -> bool:
 
 
 def _may_be_in_years(table: Table, row: SheetRow, column: int, years: Collection[int]) -> bool:
-    """Compare the years with the nearest ones that are written for a cell. If there are none, any year may be meant."""
+    """Return whether a cell may refer to one of ``years``.
+
+    The cell's own years come from the first of these that has any: its text, its column's heading, its row's year
+    column, a title above. If none has a year, any year may be meant.
+    """
     row_year_text = " ".join(
         cell.text for cell_column, cell in row.cells.items() if table.columns.get(cell_column) == YEAR
     )

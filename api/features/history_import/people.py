@@ -36,7 +36,8 @@ def ask_about_namesakes(ctx: Translator, entries: Sequence[SpreadsheetEntry], an
 
     for namesakes in groups.values():
         for group in _split_by_identifiers(namesakes):
-            if len({entry.origin for entry in group}) > 1:
+            spans_several_rows = len({entry.origin for entry in group}) > 1
+            if spans_several_rows:
                 _ask_about_group(ctx, group, answers)
 
 
@@ -53,8 +54,9 @@ def _split_by_identifiers(entries: list[SpreadsheetEntry]) -> list[list[Spreadsh
 
 
 def _ask_about_group(ctx: Translator, group: list[SpreadsheetEntry], answers: Mapping[str, str]) -> None:
-    """Add the question to a group's entries if they differ, and apply its answer."""
+    """Ask whether namesakes' entries with differing details are one recipient, and apply the user's answer."""
     has_identifier = _has_common_identifier(group)
+    # With the same birth or staff number, only the honorific and the other detail are compared, not the post.
     fields = _DETAILS[:2] if has_identifier else (*_DETAILS, *_IDENTIFIERS)
     differing_fields = [
         field_id for field_id in fields if len(_collect_values(group, field_id, counts_empty=not has_identifier)) > 1
@@ -63,7 +65,7 @@ def _ask_about_group(ctx: Translator, group: list[SpreadsheetEntry], answers: Ma
     if group[0].values["subject_kind"] not in NON_UNIT_SUBJECT_KINDS and not any(retyped_cells):
         return
 
-    # A typed name may have removed what told the rows apart.
+    # By retyping a name in the preview, the user may have removed the words that told the rows apart.
     is_retyped = not has_identifier and len(retyped_cells) > 1
     entries_by_variant = _group_by_variant(
         ctx, group, differing_fields, is_retyped=is_retyped, has_identifier=has_identifier
@@ -109,6 +111,7 @@ def _group_by_variant(
         texts = [_describe_value(ctx, field_id, entry.values[field_id]) for field_id in differing_fields]
         if is_retyped:
             texts.append(entry.retyped_cell or entry.values["name"])
+        # With no differing field and no common identifier, only the columns that are not imported can differ.
         variant = tuple(texts) if texts or has_identifier else entry.unread
         entries_by_variant[variant].append(entry)
     return entries_by_variant
@@ -125,7 +128,7 @@ def _format_namesake_question(entry: SpreadsheetEntry, variants: list[Variant], 
 def _apply_answer(
     question: Question, variant_groups: list[list[SpreadsheetEntry]], differing_fields: list[str]
 ) -> None:
-    """Add the question to each entry, with an error if it is open, or a marked workplace if the people differ."""
+    """Add the question to each entry. Add an error if it has no answer; give different people different workplaces."""
     for number, entries in enumerate(variant_groups, 1):
         for entry in entries:
             entry.questions.append(question)

@@ -13,7 +13,10 @@ from suyton.domain.rules.terms import AwardCategory
 
 
 def warn_of_rival_titles(setting: HistoryImportContext, filled: ParsedSpreadsheet) -> Iterator[str]:
-    """Yield one warning for each set of such columns, with the first recipient whom it concerns."""
+    """Warn if a row gives its recipient emulation titles for one year in several columns.
+
+    Each set of columns gets one warning, which names the first recipient concerned.
+    """
     title_ids = {award.id for award in setting.awards if award.category is AwardCategory.TITLE}
     cells_by_year: defaultdict[tuple[tuple[int, int], str, str], set[str]] = defaultdict(set)
     for entry in filled.rows:

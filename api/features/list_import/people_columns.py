@@ -139,6 +139,7 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
     }
 
     def normalise_staff_row(texts: dict[str, str], find_code: FindCode) -> None:
+        """Sort a row's texts into name, role and unit, and keep the unit only for a role that is held in a unit."""
         person = split_person_cell(texts["name"])
         texts["name"] = fix_all_caps(person.name, is_person=True) if mapping.fix_capitals else person.name
         end_of_post = re.split("[,:] | [-–] ", person.post)[-1]
@@ -153,6 +154,7 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
 
         role = find_code("office", role_text)
         workplace_words = normalize_heading_text(workplace)
+        # Some roles belong to one body. Another workplace stays in the role's text, so that it is not overlooked.
         works_elsewhere = (
             role_text
             and workplace_words
@@ -203,9 +205,11 @@ def _split_roles(role_column: Column, text: str) -> list[str]:
             later_roles.insert(0, trailing_text)
             leading_text = leading_text[: separator.start()]
 
-    is_set_apart = bool(leading_text) and text.removeprefix(leading_text).lstrip().startswith(";")
-    is_role = is_set_apart or names_role(leading_text) or guess_user_role(leading_text) or may_name_role(leading_text)
-    return [leading_text, *later_roles] if later_roles and is_role else [text]
+    ends_at_semicolon = bool(leading_text) and text.removeprefix(leading_text).lstrip().startswith(";")
+    begins_with_role = (
+        ends_at_semicolon or names_role(leading_text) or guess_user_role(leading_text) or may_name_role(leading_text)
+    )
+    return [leading_text, *later_roles] if later_roles and begins_with_role else [text]
 
 
 def _split_role_and_workplace(roles: Column, text: str) -> tuple[str, str]:

@@ -107,6 +107,7 @@ class _PeoplePlanner:
         self._central_offices = {office.role.value: str(office) for office in offices if office.role not in UNIT_ROLES}
 
     def add_row(self, row: SpreadsheetEntry) -> None:
+        """Plan the account or appointment that the row asks for, or record that it is invalid or changes nothing."""
         name = row.values["name"]
         office = self._central_offices.get(row.values["office"]) or f"{row.values['office']}/{row.values['unit']}"
         role = _ListedRole(row.origin, name, office, workplace=row.values["unit"] or self._workplaces[row.origin])
@@ -169,13 +170,13 @@ class _PeoplePlanner:
             return
 
         name = row.values["name"]
-        owner = self._people.get(login)
+        login_owner = self._people.get(login)
         required_fields = ["name", "office", "unit"] if row.values["office"] in UNIT_ROLES else ["name", "office"]
         yield from (row.build_cell_error(field, "fault.missing") for field in required_fields if not row.values[field])
         if not name:
             return
 
-        if owner is None:
+        if login_owner is None:
             yield from find_all_caps_name_errors(row, "name", is_person=True)
             yield from find_unprintable_name_errors(self._ctx, row, "name")
             if not LOGIN_PATTERN.fullmatch(login):
@@ -189,10 +190,10 @@ class _PeoplePlanner:
         elif not row.values["login"]:
             # Without a login, a namesake cannot be told from one person with two offices.
             yield row.build_cell_error("login", "cell_fault.namesake", login=login)
-        elif not is_same_name(owner.name, name):
-            yield row.build_cell_error("login", "cell_fault.login_of_another", login=login, owner=owner.name)
-        elif owner.stage is PersonStage.GONE:
-            yield row.build_cell_error("login", "cell_fault.account_closed", login=login, owner=owner.name)
+        elif not is_same_name(login_owner.name, name):
+            yield row.build_cell_error("login", "cell_fault.login_of_another", login=login, owner=login_owner.name)
+        elif login_owner.stage is PersonStage.GONE:
+            yield row.build_cell_error("login", "cell_fault.account_closed", login=login, owner=login_owner.name)
 
     def _plan_account_or_appointment(self, login: str, name: str, office: str) -> ImportStep:
         """Plan to admit or to appoint a person. Raises what doing so would raise."""

@@ -293,7 +293,10 @@ def build_proposal_spreadsheet_format(
 def _ignore_grounds(
     header: Header, samples: Mapping[int, Sequence[str]], fields: Mapping[int, str], titles: Mapping[str, str]
 ) -> dict[int, str]:
-    """Leave a column such as “Căn cứ” or “Danh hiệu năm 2025” unread if none of its cells has the title's award."""
+    """Ignore award columns that list earlier awards as grounds, such as “Căn cứ” or “Danh hiệu năm 2025”.
+
+    A column is ignored only if none of its sampled cells names the award that the spreadsheet's title proposes.
+    """
     title = titles.get("award_id", "")
     proposed_award_id = phrases.guess_award(title) if count_awards(title) == 1 else ""
 
@@ -348,7 +351,8 @@ class _ProposalRefiner:
             texts["initiatives"] = ""
 
         stated_kind = find_code("subject_kind", texts["subject_kind"]) if texts["subject_kind"] else ""
-        if stated_kind or not texts["subject_kind"]:
+        is_kind_understood_or_blank = stated_kind or not texts["subject_kind"]
+        if is_kind_understood_or_blank:
             reading = self._read_subject_kind(texts[NAME], texts.get("post", ""), rule, stated_kind)
             texts["subject_kind"] = choose_subject_kind_text(texts[NAME], reading)
 
@@ -372,6 +376,7 @@ class _ProposalRefiner:
                 texts["state_order"] = texts["award_id"]  # “Huân chương Lao động hạng Ba”
 
     def _read_subject_kind(self, name: str, post: str, rule: AwardRule | None, stated_kind: str) -> Reading:
+        """Infer the kind of nominee from the name and post, preferring a kind that the award allows."""
         allowed_kinds = rule.subjects if rule else tuple(SubjectKind)
         if is_name_of_unit(name, [self.unit_name], "") and not stated_kind:
             if SubjectKind.ENTERPRISE in allowed_kinds and phrases.is_unit_name(name):
@@ -395,6 +400,7 @@ class _ProposalRefiner:
         return Read(allowed_kinds[0])
 
     def _normalise_individual_row(self, texts: dict[str, str], find_code: FindCode) -> None:
+        """Sort the texts of a person's row into name, honorific, post, workplace (``address``) and occupation."""
         person = phrases.split_person_cell(texts["subject_name"])
         texts["subject_name"] = person.name
         texts["honorific"] = texts["honorific"] or person.honorific

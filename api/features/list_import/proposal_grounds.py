@@ -46,18 +46,23 @@ class SpreadsheetGrounds:
         labels_by_name = {}
         for ground in grounds_by_id.values():
             labels_by_name[ground.name_vi] = ground.name_vi if self._ctx.language == "vi" else ground.name_en
-        text = f"{rule.id}, {subject_kind}, {guessed_ground.id}"
-        answer = self._answers.get(text, "")
-        if len(grounds_by_id) == 1:  # the only ground is no guess
+        question_key = f"{rule.id}, {subject_kind}, {guessed_ground.id}"
+        answer = self._answers.get(question_key, "")
+        if len(grounds_by_id) == 1:  # With only one ground, the user has nothing to confirm.
             answer = guessed_ground.name_vi
         elif answer not in labels_by_name:
             answer = ""
 
         label = self._ctx.say("list.ground_of", award=self._ctx.get_label("award", rule.id))
         new_question = Question(
-            field=GROUND, text=text, guess=guessed_ground.name_vi, answer=answer, options=labels_by_name, label=label
+            field=GROUND,
+            text=question_key,
+            guess=guessed_ground.name_vi,
+            answer=answer,
+            options=labels_by_name,
+            label=label,
         )
-        question = self._questions.setdefault(text, new_question)
+        question = self._questions.setdefault(question_key, new_question)
         question.rows += 1
         result.questions.append(question)
 

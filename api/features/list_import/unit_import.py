@@ -52,9 +52,9 @@ def list_unit_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
         for bloc_year in bloc_years:
             if unit_id in bloc_year.member_unit_ids:
                 row["bloc"] = ctx.name_lookup.get_bloc_name(bloc_year.bloc_id)
-                places = {bloc_year.leader_unit_id: LEADER, bloc_year.deputy_unit_id: DEPUTY}
-                if place := places.get(unit_id):
-                    row["place"] = ctx.say(f"page.bloc_page.{place}")
+                bloc_roles_by_unit_id = {bloc_year.leader_unit_id: LEADER, bloc_year.deputy_unit_id: DEPUTY}
+                if bloc_role := bloc_roles_by_unit_id.get(unit_id):
+                    row["place"] = ctx.say(f"page.bloc_page.{bloc_role}")
         yield row
 
 
@@ -119,7 +119,7 @@ def _plan_new_blocs(
     for unit_id, row in unit_rows:
         if row.values["bloc"]:
             rows_by_bloc_id[bloc_matcher.find_code(row.values["bloc"])][unit_id] = row
-        elif row.values["place"]:
+        elif row.values["place"]:  # The unit is marked as leader or deputy, but of no bloc.
             plan.faults.append(row.build_cell_error("bloc", "cell_fault.bloc_missing"))
 
     for bloc_id, member_rows in list(rows_by_bloc_id.items()):
@@ -127,8 +127,9 @@ def _plan_new_blocs(
             continue
         first_row = next(iter(member_rows.values()))
         bloc_name = first_row.values["bloc"]
-        is_only_a_heading = "bloc" in first_row.lacking and not any(row.values["place"] for row in member_rows.values())
-        if is_only_a_heading:  # a new bloc needs its leaders
+        lacks_bloc_column = "bloc" in first_row.lacking
+        is_only_a_heading = lacks_bloc_column and not any(row.values["place"] for row in member_rows.values())
+        if is_only_a_heading:  # No row names a leader or deputy, which a new bloc needs.
             plan.skipped_blocs.append(bloc_name)
             del rows_by_bloc_id[bloc_id]
         else:

@@ -155,7 +155,8 @@ def _describe_details(ctx: PageContext, exception: AuditException) -> Iterator[s
     match exception.source, exception.due_at:
         case ExceptionSource.LATE_DOSSIER, datetime() as due_at:
             yield ctx.say("page.exceptions.last_day", day=ctx.to_hanoi_date(due_at))
-            yield ctx.say("page.exceptions.waived" if exception.by else "page.exceptions.not_waived")
+            is_lateness_accepted = bool(exception.by)
+            yield ctx.say("page.exceptions.waived" if is_lateness_accepted else "page.exceptions.not_waived")
         case ExceptionSource.MISSED_DEADLINE, _:
             yield from _describe_missed_deadline(ctx, exception)
         case ExceptionSource.ALLOWANCE, _:

@@ -93,7 +93,8 @@ def exchange_code_for_claims(
     claims = {**(userinfo or {}), **claims}
     if missing_claims := provider.find_missing_claims(claims):
         log.warning("sign_in.claims_absent", extra={"provider": provider.id, "claims": sorted(missing_claims)})
-    return claims if userinfo is None else provider.fill_absent_role_claims(claims)
+    has_userinfo_failed = userinfo is None  # After a failure, an absent role claim is unknown rather than empty.
+    return claims if has_userinfo_failed else provider.fill_absent_role_claims(claims)
 
 
 def _is_supported_key(key: Mapping[str, Any]) -> bool:

@@ -30,7 +30,7 @@ def list_certificates(ctx: SignedIn) -> Response:
     bindings = ctx.container.database.certificates.all_bound(province_id)
     holders = list_signers_and_seal_holder(ctx, province_id)
     health = ctx.container.health
-    is_fetching = ctx.container.paper_sources.office_of.get_document_settings(province_id).fetches_revocations
+    fetches_revocations = ctx.container.paper_sources.office_of.get_document_settings(province_id).fetches_revocations
 
     return ctx.render_page(
         "province/certificates.html",
@@ -47,7 +47,7 @@ def list_certificates(ctx: SignedIn) -> Response:
         without_file={
             binding.certificate.fingerprint
             for binding in bindings
-            if is_fetching and not ctx.container.database.certificates.file(binding.certificate.fingerprint)
+            if fetches_revocations and not ctx.container.database.certificates.file(binding.certificate.fingerprint)
         },
         authorities=f"/provinces/{province_id}/authorities",
         ends_soon=ctx.now + EXPIRY_WARNING_PERIOD,

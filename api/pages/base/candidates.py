@@ -45,6 +45,7 @@ def load_candidate_profiles(ctx: PageContext, candidates: Iterable[Candidate]) -
 def build_candidate_profiles(
     ctx: PageContext, cases: Collection[Nomination], *, checks_conditions: bool = True
 ) -> dict[str, CandidateProfile]:
+    """Build a profile for each nomination id, with a distinguishing detail where two nominees look the same."""
     queries = ctx.queries_as_of_day
     summaries = ctx.load_case_summaries(cases, checks_conditions=checks_conditions)
     rounds = queries.find_rounds_by_id({case.round_id for case in cases})
@@ -52,10 +53,10 @@ def build_candidate_profiles(
         case.id: _build_candidate_profile(case, rounds.get(case.round_id), summaries[case.id]) for case in cases
     }
 
-    lines = {case_id: f"{profile.name}, {profile.details}" for case_id, profile in profiles.items()}
-    labels = queries.label_nominees(lines)
+    plain_labels = {case_id: f"{profile.name}, {profile.details}" for case_id, profile in profiles.items()}
+    distinct_labels = queries.label_nominees(plain_labels)
     return {
-        case_id: replace(profile, distinction=labels[case_id].removeprefix(lines[case_id]))
+        case_id: replace(profile, distinction=distinct_labels[case_id].removeprefix(plain_labels[case_id]))
         for case_id, profile in profiles.items()
     }
 

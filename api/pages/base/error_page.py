@@ -39,6 +39,7 @@ MAX_SUGGESTIONS = 5
 
 
 def suggest_pages_after_404(ctx: PageContext, status: int) -> tuple[Found, ...]:
+    """Search for the words of the unknown path after the first, dropping words from the end until something matches."""
     if status != 404 or not ctx.is_signed_in:
         return ()
     path = unquote(ctx.request.url.path)[:MAX_SEARCH_LENGTH]

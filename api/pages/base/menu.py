@@ -131,6 +131,7 @@ def build_menu(actor: Actor, task_counts: Counter[str], now: datetime) -> Menu:
         return item.roles == _EVERYBODY or not item.roles.isdisjoint(roles)
 
     def complete(item: MenuItem) -> MenuItem:
+        """Add the item's task count, and drop the tabs that are not for the user's roles."""
         count = task_counts.total() if item is TASKS else sum(task_counts[case_type] for case_type in item.case_types)
         return replace(item, count=count, tabs=tuple(filter(is_offered, item.tabs)))
 

@@ -34,13 +34,19 @@ class SigningOptions:
 
 
 def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOptions:
+    """Work out how the decision can be signed now or, after the signing stage, sealed."""
     methods = ctx.container.database.unsigned_drafts.get_signing_options(decision, ctx.now)
     if decision.stage is not DecisionStage.IN_SIGNING:
         has_key = ctx.container.has_key(seal_holder_id(decision.province_id))
         methods = replace(methods, digital=True, on_paper=False)
         return SigningOptions(methods, has_key, methods.seal_has_certificate, print_url="")
 
-    if decision.refers_to and not ctx.past_day and ctx.container.database.unsigned_drafts.is_change_obsolete(decision):
+    is_correction_or_cancellation = bool(decision.refers_to)
+    if (
+        is_correction_or_cancellation
+        and not ctx.past_day
+        and ctx.container.database.unsigned_drafts.is_change_obsolete(decision)
+    ):
         methods = replace(methods, digital=False, on_paper=False)
         return SigningOptions(methods, has_key=False, has_certificate=False, print_url="", is_overtaken=True)
 

@@ -217,7 +217,8 @@ class HistorySummary:
 def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummary | None:
     """Group the action's audit entries by who did it; None if there is no other filter or too many entries match.
 
-    The result reads as an answer, so a search with unused words gets none unless it names a case.
+    Users take the summary for the answer to their question. So a search with words that were not understood gets no
+    summary, unless it asks about an action on a named case (the parameter `about`).
     """
     action = params.get("about") or params.get("act", "")
     if params.get("about") == "voted" or action == "awarded":  # the cases' summaries name the votes and recipients
@@ -228,7 +229,8 @@ def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummar
         return None
 
     page = ctx.container.case_queries.list_audit_entries(parse_audit_filter(ctx, action), limit=MAX_SUMMARY_ENTRIES)
-    if page.next_cursor:
+    has_too_many_entries = bool(page.next_cursor)
+    if has_too_many_entries:
         return None
 
     entries_by_performer: dict[ActionPerformer, list[SealedEntry]] = {}
@@ -245,19 +247,19 @@ def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry)
     clerk.
     """
     entry = audit_entry.entry
-    cause = audit_entry.caused_by
+    causing_act = audit_entry.caused_by
     signature = audit_entry.signature
     if entry.tag in COLLECTIVE_RESULT_TAGS:
         return ActionPerformer("", "", result_tag=entry.tag)
-    if signature and not cause and action not in {*SIGNING_ACTIONS, "approved"}:
+    if signature and not causing_act and action not in {*SIGNING_ACTIONS, "approved"}:
         return ActionPerformer(
             entry.account_id, entry.account_name, ctx.name_lookup.get_role_scope_name(entry.role, entry.scope_id)
         )
     if signature:
         chairman = ctx.name_lookup.names_by_account_id.get(signature.on_behalf_of, "")
         return ActionPerformer(signature.account_id, signature.name, chairman)
-    name = cause.name if cause and cause.name else ctx.actors.format_name(audit_entry)
-    return ActionPerformer((cause or entry).account_id, name, ctx.actors.format_represented_party(audit_entry))
+    name = causing_act.name if causing_act and causing_act.name else ctx.actors.format_name(audit_entry)
+    return ActionPerformer((causing_act or entry).account_id, name, ctx.actors.format_represented_party(audit_entry))
 
 
 def has_valid_entry_hash(audit_entry: SealedEntry) -> bool:

@@ -20,18 +20,18 @@ def list_offered_requests(
 ) -> list[type[OnNomination]]:
     """List the acts that get a form on the nomination's page, in display order."""
     possible_acts = ctx.list_possible_acts(case)
-    offered_kinds: list[type[OnNomination]] = []
-    for kind in REQUESTS:
-        if kind in MAIN_REQUESTS:
-            # A stage's main form stays while something else must be done first, because its refusal says what.
-            if ctx.caller_steps.has_role_for(case, kind.act):
-                offered_kinds.append(kind)
-        elif kind.act not in possible_acts:
+    offered_requests: list[type[OnNomination]] = []
+    for request_class in REQUESTS:
+        if request_class in MAIN_REQUESTS:
+            # A stage's main form is shown even while its act is blocked: the refusal tells the user what to do first.
+            if ctx.caller_steps.has_role_for(case, request_class.act):
+                offered_requests.append(request_class)
+        elif request_class.act not in possible_acts:
             continue
-        elif kind is JustifyExcess and needs_allowance_reason:
-            # The need for a first reason depends on other cases, which `is_called_for` cannot see.
-            offered_kinds.insert(0, kind)
-        elif kind.is_called_for(case):
+        elif request_class is JustifyExcess and needs_allowance_reason:
+            # Whether the allowance is exceeded depends on other cases, which `is_called_for` cannot see.
+            offered_requests.insert(0, request_class)
+        elif request_class.is_called_for(case):
             # An act that would be accepted but serves no purpose is left out.
-            offered_kinds.append(kind)
-    return offered_kinds
+            offered_requests.append(request_class)
+    return offered_requests

@@ -74,14 +74,14 @@ def fill_proposal_defaults(
         finder, fill_in_only_allowed_kinds(candidature, rule, omitted), omitted, doubt_new_details
     )
     if candidature.round_id or candidature.home_unit_id or not route_begins_in_bloc(candidature, rule):
-        # The kind, which is known only now, says which day is the last and whether an earlier year needs one.
+        # The default year depends on the commendation type, which was filled in only just above.
         default_year = today.year if needs_date_for_earlier_year(candidature, rule) else year_under_review
         return fill_in_year(candidature, today, default_year)
 
     chosen_year = year if candidature.stated_last_day else candidature.year
     open_rounds = queries.list_open_rounds(queries.list_round_ids_of_units_or_blocs([candidature.unit_id]))
     for open_round in sorted(open_rounds, key=lambda round_: round_.year > year):  # later years come last
-        has_right_year = chosen_year in {0, open_round.year}
+        has_right_year = chosen_year in {0, open_round.year}  # An omitted year is 0, and fits any round.
         if has_right_year and can_unit_still_propose(open_round, candidature.unit_id, candidature.award_id):
             return replace(candidature, round_id=open_round.id, year=open_round.year)
     raise BlocNotAcceptingNominations(
@@ -123,7 +123,8 @@ def _fill_nominee(
         return match.candidature
 
     details = (candidature.birth, candidature.staff_number, candidature.home_unit_id)
-    if "ask_about_namesakes" in omitted_fields and not any(details):
+    is_older_client = "ask_about_namesakes" in omitted_fields and not any(details)
+    if is_older_client:
         namesakes = [record for record in match.matches if is_same_name(record.name, name)]
         if candidature.workplace:
             namesakes = [record for record in namesakes if is_same_name(record.workplace, match.as_new.workplace)]

@@ -113,6 +113,7 @@ class ProvinceActs:
             case EnterAuthority():
                 self.remember_revocations(request.parts)
             case DropFile():
+                # The file may be a revocation list, whose entries must be stored before it is removed.
                 self.remember_revocations(())
             case _:
                 self._validate_document_setting(province_id, request, now)

@@ -86,12 +86,13 @@ class SigningActs:
         # Load the case before the receipt, or a concurrent retry could cause a false refusal.
         decision = self._sender.load_case(sent_act)
         if receipt := self._sender.find_receipt(sent_act):
+            # Reload the decision, because the act may have been recorded after the first load.
             return self._sender.load_case(sent_act), receipt
 
         request = sent_act.request
         now = datetime.now(UTC)
         try:
-            # Numbering and sealing are open in any province, so that a signed decision can still be issued.
+            # The signing mode does not restrict numbering and sealing, so that a signed decision can still be issued.
             if isinstance(request, Prepare | Sign | IssueOnPaper) and decision.stage is DecisionStage.IN_SIGNING:
                 methods = self._get_signing_methods(decision, now)
                 if isinstance(request, IssueOnPaper):
@@ -104,7 +105,8 @@ class SigningActs:
             if isinstance(request, Prepare | Sign | Number | Issue) and decision.stage in STAGES_BEFORE_ISSUE:
                 self._run_final_check(decision)  # now, so that no signature or number is wasted
         except errors.DomainError:
-            _choose_first_step(request, decision).require_permission(decision, now)  # before revealing anything
+            # An unauthorised user gets the permission error instead, which reveals nothing about the decision.
+            _choose_first_step(request, decision).require_permission(decision, now)
             raise
         return decision, None
 

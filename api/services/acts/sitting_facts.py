@@ -16,7 +16,11 @@ SittingVote = RecordPresence | EnterPaperCount | ConfirmPaperCount
 
 
 def add_sitting_facts(database: Database, sitting: Sitting, request: SittingVote) -> SittingVote:
-    """Add the places that the allowances leave and, to a vote on paper, its earliest day and later withdrawals."""
+    """Return the vote request with the number of awards that the allowances still permit.
+
+    A vote on paper also gets the earliest day on which it can have been held. Items that were withdrawn after that
+    vote count as still on the agenda.
+    """
     queries = database.case_queries
     cases_by_id = queries.find_nominations_by_id(sitting.numbers)
     nominations = _list_cases_on_agenda(sitting, cases_by_id)

@@ -41,17 +41,19 @@ class WorkflowActs:
             raise
 
     async def _send_act(self, act: SentAct) -> Receipt:
+        """Send the act to its case's workflow, restarting the workflow if the case is closed."""
         act = replace(act, request=await self.enricher.enrich_request(act))
-        stored_case, is_new = await run_in_threadpool(self._check_input_and_load_case, act)
-        if is_new and act.request.actor.has_inherited_roles:
+        stored_case, is_new_act = await run_in_threadpool(self._check_input_and_load_case, act)
+        if is_new_act and act.request.actor.has_inherited_roles:
             act = await run_in_threadpool(self._limit_inherited_roles, act, stored_case)
 
-        if stored_case and stored_case.is_closed:  # a long list may be about to reopen it
+        if stored_case and stored_case.is_closed:
+            # A round, sitting or decision that is still updating its nominations may be about to reopen this case.
             await self.sender.wait_for_pending_updates(act)
             stored_case = await run_in_threadpool(self.sender.load_case, act)
         if stored_case and stored_case.is_closed:
             return await self._restart_and_send(act, stored_case)
-        return await self.sender.send_act(act, is_new=is_new)
+        return await self.sender.send_act(act, is_new=is_new_act)
 
     def _check_input_and_load_case(self, act: SentAct) -> tuple[Nomination | BlocRound | Decision | None, bool]:
         """Check an act's files and text; return (case, whether the act is new).
