@@ -85,8 +85,8 @@ def verify_paper_matches_print(
     else:
         # Another may sign in the named signer's place, and prizes follow a corrected day.
         ignored_parts = {ChangedPart.SIGNER}
-        was_entry_corrected = bool(decision.numbers_before)
-        if was_entry_corrected:
+        was_number_or_date_corrected = bool(decision.numbers_before)
+        if was_number_or_date_corrected:
             ignored_parts.add(ChangedPart.PRIZE)
         changes = list_changes_since_print(printed, extract_print_content(decision))
         changed_parts = {change.what for change in changes} - ignored_parts

@@ -39,8 +39,8 @@ def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
         case DecisionAct.ISSUE | DecisionAct.ISSUE_ON_PAPER | DecisionAct.CORRECT_ENTRY:
             changes_earlier_awards = not decision.kind.takes_from_lists
             yield Signals(list_acts_on_issue(decision), reopens=changes_earlier_awards)
-            was_entry_corrected = bool(decision.numbers_before)
-            if was_entry_corrected:
+            was_number_or_date_corrected = bool(decision.numbers_before)
+            if was_number_or_date_corrected:
                 yield Signals(list_acts_on_renumbering(decision), reopens=True)
         case DecisionAct.ANNUL_ENTRY:
             yield Signals(list_acts_on_annulment(decision), reopens=True)

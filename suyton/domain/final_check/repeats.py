@@ -144,8 +144,8 @@ def _list_repeat_kinds(
     decisions = {
         (honour.award_id, honour.decision_number, honour.decided_on) for honour in (own_honour, other_honour) if honour
     }
-    are_on_same_decision = len(decisions) == 1
-    if own_honour and own_honour.decision_number and are_on_same_decision:
+    is_same_award_and_decision = len(decisions) == 1
+    if own_honour and own_honour.decision_number and is_same_award_and_decision:
         yield Repeated.DECISION
 
 
