@@ -58,18 +58,18 @@ _LETTER_OF_PRAISE = re.compile(r"(?is)(gi[ấa]y khen|gk)\b(.*)")
 class HistoryFormat:
     """Builds the spreadsheet format for a province's earlier awards, and parses its province-specific cells."""
 
-    def __init__(self, setting: HistoryImportContext, mapping: SpreadsheetMapping) -> None:
-        self._setting = setting
+    def __init__(self, ctx: HistoryImportContext, mapping: SpreadsheetMapping) -> None:
+        self._setting = ctx
         self._mapping = mapping
-        self.units = UnitFinder(setting)
+        self.units = UnitFinder(ctx)
 
         self._award_choices: dict[str, str] = {}
-        for rule in setting.awards:
-            names = (rule.name_vi, rule.name_en) if setting.language == "vi" else (rule.name_en, rule.name_vi)
+        for rule in ctx.awards:
+            names = (rule.name_vi, rule.name_en) if ctx.language == "vi" else (rule.name_en, rule.name_vi)
             for name in names:
                 self._award_choices[name] = rule.id
-        self._award_ids = index_awards_by_name(setting.awards)
-        self._awards = AwardReader(setting.province_names, set(self._award_choices.values()))
+        self._award_ids = index_awards_by_name(ctx.awards)
+        self._awards = AwardReader(ctx.province_names, set(self._award_choices.values()))
 
         self._read_years = cache(self._read_year_text)
         self._split_name = cache(self._split_name_cell)
@@ -403,10 +403,10 @@ class HistoryFormat:
                 person.honorific or office_phrases.is_unit_name(cell) or stated_kind not in {"", SubjectKind.INDIVIDUAL}
             )
             name = cell if is_whole_cell_a_name else person.name
-            reading = Read(SubjectKind.COLLECTIVE) if is_unit else self._read_kind(name, stated_kind)
-            if has_personal_data and not stated_kind and not isinstance(reading, Read):
-                reading = Read(SubjectKind.INDIVIDUAL)
-            texts["subject_kind"] = choose_subject_kind_text(name, reading)
+            inferred_kind = Read(SubjectKind.COLLECTIVE) if is_unit else self._read_kind(name, stated_kind)
+            if has_personal_data and not stated_kind and not isinstance(inferred_kind, Read):
+                inferred_kind = Read(SubjectKind.INDIVIDUAL)
+            texts["subject_kind"] = choose_subject_kind_text(name, inferred_kind)
 
         kind = find_code("subject_kind", texts["subject_kind"])
         if kind == SubjectKind.INDIVIDUAL:
@@ -440,7 +440,7 @@ class HistoryFormat:
                 texts["unit"] = unit_name
                 texts["workplace"] = ""
                 return
-            if unit_name and not workplace:  # “Phòng Kế hoạch, Sở Y tế”
+            if unit_name and not workplace:  # The name's cell has the form “division, unit”.
                 texts[NAME] = name
                 workplace = unit_name
 

@@ -29,7 +29,7 @@ class _DescribedFact(NamedTuple):
 
 
 def list_differences(
-    setting: HistoryImportContext,
+    ctx: HistoryImportContext,
     stored: Iterable[RecordChange],
     rows: Iterable[HistoryRow],
     waiting_names: Collection[str],
@@ -45,34 +45,34 @@ def list_differences(
     for change in stored:
         facts = (*change.facts, *change.copies, *(change.overlap.facts if change.overlap else ()))
         stored_facts_by_name[build_name_key(change.subject.name)] += (
-            (change.subject, _describe_fact(setting, fact)) for fact in facts
+            (change.subject, _describe_fact(ctx, fact)) for fact in facts
         )
 
     parsed_facts_by_name: defaultdict[str, list[tuple[SubjectIdentity, _DescribedFact]]] = defaultdict(list)
     for row in rows:
         parsed_facts_by_name[build_name_key(row.identity.name)] += (
-            (row.identity, _describe_fact(setting, fact)) for fact in row.facts
+            (row.identity, _describe_fact(ctx, fact)) for fact in row.facts
         )
 
     differences = []
     waiting_name_keys = set(map(build_name_key, waiting_names))
     if waiting_name_keys:
-        differences.append(PlannedChange(setting.say("list.not_compared"), "; ".join(sorted(waiting_names)[:20])))
+        differences.append(PlannedChange(ctx.say("list.not_compared"), "; ".join(sorted(waiting_names)[:20])))
     for name_key in {**stored_facts_by_name, **parsed_facts_by_name}:
         if name_key not in waiting_name_keys:
             differences += _compare_namesakes(
-                setting, stored_facts_by_name[name_key], parsed_facts_by_name[name_key], has_unread_dates
+                ctx, stored_facts_by_name[name_key], parsed_facts_by_name[name_key], has_unread_dates
             )
 
     shown_differences = differences[:MAX_DIFFERENCES_SHOWN]
     hidden_count = len(differences) - MAX_DIFFERENCES_SHOWN
     if hidden_count > 0:
-        shown_differences.append(PlannedChange(setting.say("list.more_differences", count=hidden_count), ""))
+        shown_differences.append(PlannedChange(ctx.say("list.more_differences", count=hidden_count), ""))
     return shown_differences
 
 
 def _compare_namesakes(
-    setting: HistoryImportContext,
+    ctx: HistoryImportContext,
     stored_facts: list[tuple[Subject, _DescribedFact]],
     parsed_facts: list[tuple[SubjectIdentity, _DescribedFact]],
     needs_birth: bool,
@@ -80,17 +80,17 @@ def _compare_namesakes(
     """Yield the facts of one name that are only stored, and then those that are only in the file."""
 
     def fits(identity: SubjectIdentity, record: Subject) -> bool:
-        has_no_unit_or_workplace = record.unit_id == setting.province.id and not record.workplace
+        has_no_unit_or_workplace = record.unit_id == ctx.province.id and not record.workplace
         is_workplace_only_in_file = has_no_unit_or_workplace and identity.workplace
         is_birth_only_stored = needs_birth and record.birth and not identity.birth
         return _fits(identity, record) and not (is_workplace_only_in_file or is_birth_only_stored)
 
     for record, fact in dict.fromkeys(stored_facts):
         if not any(fact.covers(parsed_fact) and fits(identity, record) for identity, parsed_fact in parsed_facts):
-            yield PlannedChange(setting.say("list.only_stored"), f"{_describe_recipient(setting, record)}: {fact}")
+            yield PlannedChange(ctx.say("list.only_stored"), f"{_describe_recipient(ctx, record)}: {fact}")
     for identity, fact in dict.fromkeys(parsed_facts):
         if not any(stored_fact.covers(fact) and fits(identity, record) for record, stored_fact in stored_facts):
-            yield PlannedChange(setting.say("list.only_read"), f"{_describe_recipient(setting, identity)}: {fact}")
+            yield PlannedChange(ctx.say("list.only_read"), f"{_describe_recipient(ctx, identity)}: {fact}")
 
 
 def _fits(identity: SubjectIdentity, record: Subject) -> bool:
@@ -114,14 +114,10 @@ def _fits(identity: SubjectIdentity, record: Subject) -> bool:
     )
 
 
-def _describe_recipient(setting: HistoryImportContext, recipient: Subject | SubjectIdentity) -> str:
-    unit_name = (
-        setting.unit_names[recipient.unit_id][0]
-        if recipient.unit_id in setting.unit_names
-        else setting.say("list.no_unit")
-    )
+def _describe_recipient(ctx: HistoryImportContext, recipient: Subject | SubjectIdentity) -> str:
+    unit_name = ctx.unit_names[recipient.unit_id][0] if recipient.unit_id in ctx.unit_names else ctx.say("list.no_unit")
     details = (
-        setting.get_label("subject_kind", recipient.kind),
+        ctx.get_label("subject_kind", recipient.kind),
         format_birth(recipient.birth),
         recipient.workplace,
         unit_name,
@@ -129,16 +125,16 @@ def _describe_recipient(setting: HistoryImportContext, recipient: Subject | Subj
     return f"{recipient.name} ({', '.join(filter(None, details))})"
 
 
-def _describe_fact(setting: HistoryImportContext, fact: ListedFact) -> _DescribedFact:
-    return _DescribedFact(_format_listed_fact(setting, fact), "" if isinstance(fact, Rating) else fact.decided_by)
+def _describe_fact(ctx: HistoryImportContext, fact: ListedFact) -> _DescribedFact:
+    return _DescribedFact(_format_listed_fact(ctx, fact), "" if isinstance(fact, Rating) else fact.decided_by)
 
 
-def _format_listed_fact(setting: HistoryImportContext, fact: ListedFact) -> str:
+def _format_listed_fact(ctx: HistoryImportContext, fact: ListedFact) -> str:
     if isinstance(fact, Honour):
         day = f"{fact.decided_on:%d/%m/%Y}" if fact.decided_on else ""
         return ", ".join(
-            filter(None, (setting.get_label("award", fact.award_id), str(fact.year), fact.decision_number, day))
+            filter(None, (ctx.get_label("award", fact.award_id), str(fact.year), fact.decision_number, day))
         )
     if isinstance(fact, Rating):
-        return f"{setting.get_label('rating_level', fact.level)}, {fact.year}"
-    return f"{fact.name}, {setting.get_label('initiative_scope', fact.scope)}, {fact.recognised_on.year}"
+        return f"{ctx.get_label('rating_level', fact.level)}, {fact.year}"
+    return f"{fact.name}, {ctx.get_label('initiative_scope', fact.scope)}, {fact.recognised_on.year}"

@@ -52,7 +52,8 @@ def read_year_label(label: str) -> str:
     is_title = find_all(
         "danh sách|ds|tổng hợp|khen thưởng|thi đua|xếp loại|sáng kiến|có thành tích", words
     ) or find_award_name(rest)
-    if not (is_title or re.fullmatch(r"\W*(\w{1,5}\W*)?", trim(rest))):
+    has_at_most_one_short_word = re.fullmatch(r"\W*(\w{1,5}\W*)?", trim(rest))
+    if not (is_title or has_at_most_one_short_word):
         return ""
 
     # A title with several years does not say which of them is a row's.

@@ -12,14 +12,14 @@ from suyton.adapters.spreadsheets.workbook import format_cell_reference
 from suyton.domain.rules.terms import AwardCategory
 
 
-def warn_of_rival_titles(setting: HistoryImportContext, filled: ParsedSpreadsheet) -> Iterator[str]:
+def warn_of_rival_titles(ctx: HistoryImportContext, spreadsheet: ParsedSpreadsheet) -> Iterator[str]:
     """Warn if a row gives its recipient emulation titles for one year in several columns.
 
     Each set of columns gets one warning, which names the first recipient concerned.
     """
-    title_ids = {award.id for award in setting.awards if award.category is AwardCategory.TITLE}
+    title_ids = {award.id for award in ctx.awards if award.category is AwardCategory.TITLE}
     cells_by_year: defaultdict[tuple[tuple[int, int], str, str], set[str]] = defaultdict(set)
-    for entry in filled.rows:
+    for entry in spreadsheet.rows:
         if entry.values[AWARD] in title_ids and entry.values[YEAR]:
             cells_by_year[entry.origin, entry.values[NAME], entry.values[YEAR]].add(entry.places[AWARD])
 
@@ -27,10 +27,10 @@ def warn_of_rival_titles(setting: HistoryImportContext, filled: ParsedSpreadshee
     for ((table_number, row_number), name, year), cells in cells_by_year.items():
         if len(cells) < 2:
             continue
-        columns = "; ".join(_name_columns(filled.tables[table_number - 1], row_number, cells))
+        columns = "; ".join(_name_columns(spreadsheet.tables[table_number - 1], row_number, cells))
         if columns not in reported_columns:
             reported_columns.add(columns)
-            yield setting.say("list.titles_in_two_columns", columns=columns, name=name, year=year)
+            yield ctx.say("list.titles_in_two_columns", columns=columns, name=name, year=year)
 
 
 def _name_columns(table: Table, row_number: int, cells: set[str]) -> Iterator[str]:

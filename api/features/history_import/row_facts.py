@@ -294,6 +294,7 @@ class RowFacts:
             facts = _replace_part_with_copies(facts, parts[0], copies)
             parts = copies
 
+        # Pair values with facts in order, or share a single value. Any other count is marked as unclear.
         if len(values) == len(parts):
             is_doubtful |= len(parts) > 1 and "\n" not in text
         elif len(values) == 1:
@@ -408,6 +409,7 @@ class RowFacts:
             texts.setdefault("scope", inherited_texts.get("scope", ""))
             self._inherit_decision(part, inherited_texts.get(NUMBER, ""))
 
+        # The year in the column's heading applies, unless the fact's own cell states a year.
         if YEAR in slot.named and part.columns.get(YEAR) != slot.column:
             texts[YEAR] = slot.named[YEAR]
         elif not texts.get(YEAR):

@@ -21,14 +21,14 @@ from suyton.domain.text.written_dates import convert_to_day, convert_to_stored_b
 class HistoryRowReader:
     """Reads one entry after another, and collects their errors in `faults`."""
 
-    def __init__(self, setting: HistoryImportContext, units: UnitFinder) -> None:
+    def __init__(self, ctx: HistoryImportContext, units: UnitFinder) -> None:
         self.faults: list[CellError] = []
-        self._setting = setting
+        self._setting = ctx
         self._units = units
         self._names_discipline = cache(names_disciplinary_measure)
         # Only people are told from the rest: a list rarely says whether a collective is an enterprise.
         self._is_person_options_by_award: defaultdict[str, set[bool]] = defaultdict(set)
-        for award in setting.awards:
+        for award in ctx.awards:
             self._is_person_options_by_award[award.id] |= {kind is SubjectKind.INDIVIDUAL for kind in award.subjects}
 
     def read_row(self, entry: SpreadsheetEntry) -> HistoryRow | None:

@@ -67,18 +67,18 @@ def load_history_import_context(ctx: ImportContext, province: Province) -> Histo
 class UnitFinder:
     """Finds a province's units, also ended ones, by any name that they have had."""
 
-    def __init__(self, setting: HistoryImportContext) -> None:
-        self._parent_ids = setting.parent_ids
-        self._suffix = re.compile(f" ({'|'.join(map(normalize_phrase, setting.province_names))})$")
+    def __init__(self, ctx: HistoryImportContext) -> None:
+        self._parent_ids = ctx.parent_ids
+        self._suffix = re.compile(f" ({'|'.join(map(normalize_phrase, ctx.province_names))})$")
 
         keys_and_unit_ids = []
-        for unit_id, names in setting.unit_names.items():
+        for unit_id, names in ctx.unit_names.items():
             keys_and_unit_ids += [(self._build_key(name), unit_id) for name in names]
         # A name that two units have had means the one that has it now.
         self._ids = dict(reversed(keys_and_unit_ids))
         self._ids_without_accents = {fold_for_search(key): unit_id for key, unit_id in reversed(keys_and_unit_ids)}
 
-        self._names = setting.unit_names
+        self._names = ctx.unit_names
         self.read_unit = cache(self._read_unit)
         self.split_workplace = cache(self._split_workplace)
         self.split_post = cache(self._split_post)

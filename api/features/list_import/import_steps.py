@@ -235,23 +235,23 @@ async def run_import_steps(
     return bulk_act
 
 
-def summarize_steps_for_preview(ctx: ImportContext, outcome: ImportPlan) -> Iterator[tuple[str, str]]:
+def summarize_steps_for_preview(ctx: ImportContext, plan: ImportPlan) -> Iterator[tuple[str, str]]:
     """Yield the preview rows: each kind of step with its count and names."""
     names_by_kind: dict[str, list[str]] = {}
-    doubtful_names = {doubt.name for doubt in outcome.doubts if not doubt.answer}
-    for step in outcome.steps:
+    doubtful_names = {doubt.name for doubt in plan.doubts if not doubt.answer}
+    for step in plan.steps:
         if certain_names := [name for name in step.names if name not in doubtful_names]:
             names_by_kind.setdefault(step.kind, []).extend(certain_names)
 
     for kind, names in names_by_kind.items():
         yield (
-            ctx.say(f"list_step.{kind}", count=len(names), year=str(outcome.year)),
+            ctx.say(f"list_step.{kind}", count=len(names), year=str(plan.year)),
             join_first_names_and_count_rest(ctx, names, MAX_NAMES_SHOWN),
         )
-    if outcome.skipped_blocs:
-        yield ctx.say("list.skipped_blocs"), "; ".join(outcome.skipped_blocs)
-    if outcome.known or not names_by_kind:
-        yield ctx.say("list_step.known"), str(len(outcome.known))
+    if plan.skipped_blocs:
+        yield ctx.say("list.skipped_blocs"), "; ".join(plan.skipped_blocs)
+    if plan.known or not names_by_kind:
+        yield ctx.say("list_step.known"), str(len(plan.known))
 
 
 def format_grouped_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> list[str]:

@@ -144,7 +144,8 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
         texts["name"] = fix_all_caps(person.name, is_person=True) if mapping.fix_capitals else person.name
         end_of_post = re.split("[,:] | [-–] ", person.post)[-1]
         if guess_user_role(end_of_post) and end_of_post != person.post:
-            texts["office"] = texts["office"] or end_of_post  # “Ông Lê Văn An, Giám đốc Sở Y tế - Ủy viên”
+            # The name's cell ends with the role, as in “name, post - role”.
+            texts["office"] = texts["office"] or end_of_post
         elif is_unit_name(person.post):
             texts["unit"] = texts["unit"] or person.post
 

@@ -46,20 +46,20 @@ def _make_login(name: str) -> str:
     return slugify_name(name).replace("-", ".")
 
 
-def plan_people_import(ctx: ImportContext, filled: ParsedSpreadsheet) -> ImportPlan:
+def plan_people_import(ctx: ImportContext, spreadsheet: ParsedSpreadsheet) -> ImportPlan:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
-    planner = _PeoplePlanner(ctx, filled)
-    for row in filled.rows:
+    planner = _PeoplePlanner(ctx, spreadsheet)
+    for row in spreadsheet.rows:
         if row.values["name"] or row.values["login"]:  # otherwise the office stays empty
             planner.add_row(row)
     return planner.finish()
 
 
-def _read_workplaces(filled: ParsedSpreadsheet) -> dict[tuple[int, int], str]:
+def _read_workplaces(spreadsheet: ParsedSpreadsheet) -> dict[tuple[int, int], str]:
     """Read each row's unit, as its id or else its name. An entry has the unit only if its role is held there."""
-    units = next(column for column in filled.spreadsheet_format.columns if column.id == "unit")
+    units = next(column for column in spreadsheet.spreadsheet_format.columns if column.id == "unit")
     workplaces = {}
-    for table in filled.tables:
+    for table in spreadsheet.tables:
         column = next((number for number, name in table.columns.items() if name == units.id), 0)
         for row in table.rows:
             text = row.cells[column].text if column in row.cells else row.inherited.get(units.id, "")
@@ -85,10 +85,10 @@ class _ListedRole:
 class _PeoplePlanner:
     """Plans row by row, trying each act on the accounts as the earlier rows would leave them."""
 
-    def __init__(self, ctx: ImportContext, filled: ParsedSpreadsheet) -> None:
-        self.outcome = ImportPlan()
-        self._answers = filled.mapping.answers.get("login", {})
-        self._workplaces = _read_workplaces(filled)
+    def __init__(self, ctx: ImportContext, spreadsheet: ParsedSpreadsheet) -> None:
+        self._import_plan = ImportPlan()
+        self._answers = spreadsheet.mapping.answers.get("login", {})
+        self._workplaces = _read_workplaces(spreadsheet)
         self._roles_by_login: dict[str, list[_ListedRole]] = {}
         self._logins_by_cell: dict[tuple[tuple[int, int], str], str] = {}
         self._changing_rows: set[tuple[int, int]] = set()
@@ -118,24 +118,24 @@ class _PeoplePlanner:
         row = replace(row, values=row.values | {"login": self._logins_by_cell[cell]})
         login = row.values["login"] or _make_login(name)
         if errors := list(self._find_row_errors(row, login)):
-            self.outcome.faults += errors
+            self._import_plan.faults += errors
             return
 
         self._roles_by_login.setdefault(login, []).append(role)
         if self._holds_office(self._people.get(login), office):
-            self.outcome.known.append(row.origin)
+            self._import_plan.known.append(row.origin)
             return
 
         self._changing_rows.add(row.origin)
         try:
-            self.outcome.steps.append(self._plan_account_or_appointment(login, name, office))
+            self._import_plan.steps.append(self._plan_account_or_appointment(login, name, office))
         except DomainError as refusal:
-            self.outcome.faults.append(convert_refusal_to_cell_error(self._ctx, row, "office", refusal))
+            self._import_plan.faults.append(convert_refusal_to_cell_error(self._ctx, row, "office", refusal))
 
     def finish(self) -> ImportPlan:
-        known_origins = [origin for origin in self.outcome.known if origin not in self._changing_rows]
-        recipients = {} if self.outcome.faults else {"people": len(self._roles_by_login)}
-        return replace(self.outcome, known=known_origins, recipients=recipients)
+        known_origins = [origin for origin in self._import_plan.known if origin not in self._changing_rows]
+        recipients = {} if self._import_plan.faults else {"people": len(self._roles_by_login)}
+        return replace(self._import_plan, known=known_origins, recipients=recipients)
 
     def _choose_login(self, role: _ListedRole) -> str:
         """Choose the login for a row without one; return "" while the user has yet to give it."""
@@ -154,9 +154,9 @@ class _PeoplePlanner:
         guess = login if earlier_roles and all(map(role.may_share_holder, earlier_roles)) else ""
         text = f"{role.name}, {self._office_names.get(role.office, '')}"
         question = Question("login", text, guess=guess, answer=self._answers.get(text, "").lower(), rows=1)
-        self.outcome.questions[role.origin] = question
+        self._import_plan.questions[role.origin] = question
         if guess and not question.answer:
-            self.outcome.notes[role.origin] = self._ctx.say("list.person_of_row", row=self._get_first_row(login))
+            self._import_plan.notes[role.origin] = self._ctx.say("list.person_of_row", row=self._get_first_row(login))
         return question.value
 
     def _get_first_row(self, login: str) -> str:

@@ -61,21 +61,21 @@ _NO_RESULT = RowResult()
 
 
 def build_spreadsheet_preview(
-    ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings, row_filter: RowFilter | None = None
+    ctx: Translator, spreadsheet: ParsedSpreadsheet, findings: SpreadsheetFindings, row_filter: RowFilter | None = None
 ) -> ListPreview:
-    rows = _Rows(ctx, filled, findings)
-    is_long = filled.spreadsheet_format.is_long
+    rows = _Rows(ctx, spreadsheet, findings)
+    is_long = spreadsheet.spreadsheet_format.is_long
     if is_long:
         shown_origins, page_count = rows.select_page(row_filter or RowFilter())
     else:
         shown_origins = set(rows.states)
         page_count = 1
 
-    questions = _Questions(ctx, filled, findings, rows.list_questions(sorted(shown_origins, key=rows.rank)))
-    tables = [_build_table_preview(table, rows, shown_origins, questions) for table in filled.tables]
-    title_columns = _list_title_columns(filled)
+    questions = _Questions(ctx, spreadsheet, findings, rows.list_questions(sorted(shown_origins, key=rows.rank)))
+    tables = [_build_table_preview(table, rows, shown_origins, questions) for table in spreadsheet.tables]
+    title_columns = _list_title_columns(spreadsheet)
 
-    warnings = [*_warn_of_unused_words(ctx, filled), *_warn_of_unread_text(ctx, tables), *findings.warnings]
+    warnings = [*_warn_of_unused_words(ctx, spreadsheet), *_warn_of_unread_text(ctx, tables), *findings.warnings]
     if questions.omitted_guess_count:
         warnings.append(ctx.say("list.guesses_without_room", count=questions.omitted_guess_count))
     errors = format_grouped_cell_errors(ctx, findings.faults)
@@ -83,20 +83,20 @@ def build_spreadsheet_preview(
 
     return ListPreview(
         tables=tables,
-        fields=_list_field_options(ctx, filled.spreadsheet_format.columns),
+        fields=_list_field_options(ctx, spreadsheet.spreadsheet_format.columns),
         questions=questions.previews,
-        has_capitals=_has_name_in_capitals(filled) or not filled.mapping.fix_capitals,
+        has_capitals=_has_name_in_capitals(spreadsheet) or not spreadsheet.mapping.fix_capitals,
         errors=errors[:ROWS_PER_PAGE] if is_long else errors,
         warnings=warnings,
         missing_papers=list(findings.missing_papers),
         changes=[PlannedChange(*change) for change in findings.summary],
         confirms=list(findings.hashes),
-        is_ready=findings.is_ready and bool(filled.tables),
-        recipients=findings.recipients or _count_recipients(filled),
+        is_ready=findings.is_ready and bool(spreadsheet.tables),
+        recipients=findings.recipients or _count_recipients(spreadsheet),
         row_counts={state: rows.counts[state] for state in RowState},
         pages=page_count,
         list_errors=format_grouped_cell_errors(ctx, faults_outside_rows),
-        titles=list(_describe_titles(filled, title_columns, rows.list_titles(shown_origins))),
+        titles=list(_describe_titles(spreadsheet, title_columns, rows.list_titles(shown_origins))),
         title_fields=[
             TitleField(TITLE_PREFIX + column.id, column.heading, list(column.labels.values()))
             for column in title_columns
@@ -176,17 +176,17 @@ def _count_recipients(spreadsheet: ParsedSpreadsheet) -> dict[str, int]:
 class _Rows:
     """The rows of the tables that are read, each with its entries, errors and state."""
 
-    def __init__(self, ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings) -> None:
+    def __init__(self, ctx: Translator, spreadsheet: ParsedSpreadsheet, findings: SpreadsheetFindings) -> None:
         """Index the entries and errors by origin (table and row number), and work out each row's state."""
         self._ctx = ctx
-        self._columns = {column.id: column for column in filled.spreadsheet_format.columns}
+        self._columns = {column.id: column for column in spreadsheet.spreadsheet_format.columns}
         self._unanswered_names = {name.name for name in findings.similar_names if not name.answer}
 
         self._entries: defaultdict[Origin, list[tuple[SpreadsheetEntry, RowResult]]] = defaultdict(list)
-        for position, entry in enumerate(filled.rows):
+        for position, entry in enumerate(spreadsheet.rows):
             self._entries[entry.origin].append((entry, findings.results.get(position, _NO_RESULT)))
         self._dropped_entries: defaultdict[Origin, list[SpreadsheetEntry]] = defaultdict(list)
-        for entry in filled.dropped:
+        for entry in spreadsheet.dropped:
             self._dropped_entries[entry.origin].append(entry)
 
         self._errors_by_cell: defaultdict[str, list[str]] = defaultdict(list)
@@ -194,7 +194,7 @@ class _Rows:
             self._errors_by_cell[fault.place].append(ctx.say(fault.sentence, **fault.facts))
 
         self._rows: dict[Origin, tuple[Table, SheetRow]] = {}
-        for table in filled.tables:
+        for table in spreadsheet.tables:
             if table.should_be_imported:
                 for row in table.rows:
                     self._rows[table.mapping.table, row.number] = table, row
@@ -205,6 +205,7 @@ class _Rows:
             self.places.update(self._list_cells_with_errors(origin))
 
         self.states = {origin: self._find_state(origin) for origin in self._rows}
+        # Reversed, so that of the rows with the same errors, the first overwrites the others.
         first_origins_by_errors = {
             self._list_error_texts(origin): origin for origin in reversed(self._entries) if self._errors_by_cell
         }
@@ -371,17 +372,17 @@ class _Questions:
     """
 
     def __init__(
-        self, ctx: Translator, filled: ParsedSpreadsheet, findings: SpreadsheetFindings, shown: Iterable[Question]
+        self, ctx: Translator, spreadsheet: ParsedSpreadsheet, findings: SpreadsheetFindings, shown: Iterable[Question]
     ) -> None:
         """Build the previews of the questions that fit on the page, preferring those of the rows that are shown."""
         self._ctx = ctx
-        self._columns = {column.id: column for column in filled.spreadsheet_format.columns}
+        self._columns = {column.id: column for column in spreadsheet.spreadsheet_format.columns}
         self._options = {field_id: self._list_choices(column) for field_id, column in self._columns.items()}
         self.previews = [self._describe_similar_name(name) for name in findings.similar_names]
         self._positions = {(SAME_AS, preview.text): position for position, preview in enumerate(self.previews)}
         self.omitted_guess_count = 0
 
-        all_questions = list(filled.questions)
+        all_questions = list(spreadsheet.questions)
         for result in findings.results.values():
             all_questions += result.questions
         chosen_questions = self._choose_questions([*sorted(shown, key=_has_guess), *_rank_questions(all_questions)])

@@ -344,6 +344,7 @@ class _ProposalRefiner:
     fix_capitals: bool
 
     def normalise_row(self, texts: dict[str, str], find_code: FindCode) -> None:
+        """Rewrite a row's ``texts`` (by field id) in place, so that the award and the nominee can be parsed."""
         texts["award_id"] = _add_body_to_award(texts["award_id"], texts["giver"], find_code)
         rule = self.awards.get(find_code("award_id", texts["award_id"]))
         initiatives_text = texts.get("initiatives", "")
@@ -353,8 +354,8 @@ class _ProposalRefiner:
         stated_kind = find_code("subject_kind", texts["subject_kind"]) if texts["subject_kind"] else ""
         is_kind_understood_or_blank = stated_kind or not texts["subject_kind"]
         if is_kind_understood_or_blank:
-            reading = self._read_subject_kind(texts[NAME], texts.get("post", ""), rule, stated_kind)
-            texts["subject_kind"] = choose_subject_kind_text(texts[NAME], reading)
+            inferred_kind = self._read_subject_kind(texts[NAME], texts.get("post", ""), rule, stated_kind)
+            texts["subject_kind"] = choose_subject_kind_text(texts[NAME], inferred_kind)
 
         kind = find_code("subject_kind", texts["subject_kind"])
         if kind == SubjectKind.INDIVIDUAL and "occupation" in texts:
@@ -365,15 +366,15 @@ class _ProposalRefiner:
         if is_same_name(texts["address"], self.unit_name):
             texts["address"] = ""
         if self.fix_capitals:
-            name = texts["subject_name"]
-            is_person = kind in NON_UNIT_SUBJECT_KINDS
-            texts["subject_name"] = fix_all_caps(name, is_person=is_person)
+            texts[NAME] = fix_all_caps(texts[NAME], is_person=kind in NON_UNIT_SUBJECT_KINDS)
 
+        # Some awards also need the name of a state order, such as the Labour Order, third class.
         if texts.get("state_order") == "":
             if not (rule and requires_state_order(rule)):
                 del texts["state_order"]
             elif not self.columns["award_id"].find_choice(texts["award_id"]):
-                texts["state_order"] = texts["award_id"]  # “Huân chương Lao động hạng Ba”
+                # The award's cell is not one of the standard labels, so its text is taken as the order's name.
+                texts["state_order"] = texts["award_id"]
 
     def _read_subject_kind(self, name: str, post: str, rule: AwardRule | None, stated_kind: str) -> Reading:
         """Infer the kind of nominee from the name and post, preferring a kind that the award allows."""
@@ -383,10 +384,10 @@ class _ProposalRefiner:
                 return Read(phrases.guess_subject_kind(name))
             return Read(SubjectKind.COLLECTIVE)
 
-        reading = phrases.read_subject_kind(name, stated_kind)
-        kind = get_value(reading)
+        kind_from_name = phrases.read_subject_kind(name, stated_kind)
+        kind = get_value(kind_from_name)
         if stated_kind:
-            return reading
+            return kind_from_name
         if kind == SubjectKind.ENTERPRISE and kind not in allowed_kinds:
             kind = SubjectKind.COLLECTIVE
 
@@ -394,15 +395,17 @@ class _ProposalRefiner:
         is_person = kind == SubjectKind.INDIVIDUAL and (len(name.split()) > 2 or phrases.is_job_title(post))
         if SubjectKind.INDIVIDUAL in allowed_kinds:
             has_post = kind in {"", SubjectKind.INDIVIDUAL} and phrases.is_job_title(post)
-            return Read(kind or SubjectKind.INDIVIDUAL) if has_post or isinstance(reading, Read) else reading
+            return (
+                Read(kind or SubjectKind.INDIVIDUAL) if has_post or isinstance(kind_from_name, Read) else kind_from_name
+            )
         if kind in allowed_kinds or (is_person and SubjectKind.HOUSEHOLD not in allowed_kinds):
             return Read(kind)
         return Read(allowed_kinds[0])
 
     def _normalise_individual_row(self, texts: dict[str, str], find_code: FindCode) -> None:
         """Sort the texts of a person's row into name, honorific, post, workplace (``address``) and occupation."""
-        person = phrases.split_person_cell(texts["subject_name"])
-        texts["subject_name"] = person.name
+        person = phrases.split_person_cell(texts[NAME])
+        texts[NAME] = person.name
         texts["honorific"] = texts["honorific"] or person.honorific
 
         post = person.post
@@ -415,7 +418,7 @@ class _ProposalRefiner:
             texts["occupation"] = texts["occupation"] or post
             post = ""
         if not texts["occupation"]:
-            # “Giám đốc” tells nothing without the workplace.
+            # A job title such as “Giám đốc” (director) shows the occupation only together with the workplace.
             post_with_workplace = f"{post}, {texts['address'] or self.unit_name}"
             needs_place = phrases.is_job_title(post) and not find_code("occupation", post)
             texts["occupation"] = post_with_workplace if needs_place else post

@@ -64,10 +64,10 @@ def _get_province_unit_histories(ctx: ImportContext) -> dict[str, UnitHistory]:
     return {unit_id: ctx.name_lookup.unit_histories.get_history(unit_id) for unit_id in unit_ids}
 
 
-def plan_units_import(ctx: ImportContext, filled: ParsedSpreadsheet) -> ImportPlan:
+def plan_units_import(ctx: ImportContext, spreadsheet: ParsedSpreadsheet) -> ImportPlan:
     """Plan the import: new units, then new blocs, then each bloc's members."""
-    rows = filled.rows
-    answers = filled.mapping.answers
+    rows = spreadsheet.rows
+    answers = spreadsheet.mapping.answers
     plan = ImportPlan()
     stored_units = _get_province_unit_histories(ctx)
     bloc_ids = ctx.database.case_queries.list_administered_blocs(ctx.province_id)
@@ -103,7 +103,7 @@ def plan_units_import(ctx: ImportContext, filled: ParsedSpreadsheet) -> ImportPl
     plan.known = _list_unchanged_origins(rows, plan.steps)
 
     plan_bloc_membership_changes(ctx, rows_by_bloc_id, histories, plan)
-    if plan.year and (title_year := find_other_title_year(filled, plan.year)):
+    if plan.year and (title_year := find_other_title_year(spreadsheet, plan.year)):
         plan.warnings.append(ctx.say("list.other_bloc_year", named=str(title_year), year=str(plan.year)))
     return plan
 
@@ -215,6 +215,7 @@ def _plan_parent_changes(
 
         parent_id = known_names.find_code_by_name(parent_name)
         if not parent_id:
+            # Guess the parent only if its name was typed without accents.
             guess = known_names.find_code_by_similar_name(parent_name) if parent_name.isascii() else ""
             answer = answers[parent_name] if answers.get(parent_name) in {*options, IGNORED} else ""
             new_question = Question(field="parent", text=parent_name, guess=guess, answer=answer, options=options)

@@ -283,11 +283,11 @@ class _TableReader:
             used_texts.update(entry.texts.values(), self._format.list_implied_texts(entry.values))
 
         unused_texts = []
-        for number, field_id in self._table.columns.items():
-            if number not in cells:
+        for column, field_id in self._table.columns.items():
+            if column not in cells:
                 continue
             if text := find_unused_words(
-                self._columns[field_id], cells[number], used_texts, is_name=field_id == self._name_field
+                self._columns[field_id], cells[column], used_texts, is_name=field_id == self._name_field
             ):
                 unused_texts.append(text)
 
@@ -312,22 +312,23 @@ class _TableReader:
         table = self._table
         cells = {}
         faults = []
-        places = {field_id: self._locate(number, row) for number, field_id in reversed(list(table.columns.items()))}
-        for number, cell in sorted(row.cells.items()):
+        # Reversed, so that a field with several columns keeps the cell reference of its first column.
+        places = {field_id: self._locate(column, row) for column, field_id in reversed(list(table.columns.items()))}
+        for column, cell in sorted(row.cells.items()):
             text = normalize_text_keeping_lines(cell.text)
-            if number in table.columns and cell.fault:
-                faults.append(CellError(self._locate(number, row), f"cell_fault.{cell.fault}", {"given": text}))
-            elif number in self._date_columns:
-                cells[number] = self._date_columns[number].read(cell, text)
-            elif number in table.columns or number not in table.hidden_columns:
-                cells[number] = text
+            if column in table.columns and cell.fault:
+                faults.append(CellError(self._locate(column, row), f"cell_fault.{cell.fault}", {"given": text}))
+            elif column in self._date_columns:
+                cells[column] = self._date_columns[column].read(cell, text)
+            elif column in table.columns or column not in table.hidden_columns:
+                cells[column] = text
 
         # Errors about a column that the table lacks point at the row's name.
         name_place = places.get(self._name_field) or self._locate(min(row.cells), row)
         unread_texts = tuple(
             text
-            for number, text in cells.items()
-            if number not in table.columns and number not in self._row_number_columns
+            for column, text in cells.items()
+            if column not in table.columns and column not in self._row_number_columns
         )
         origin = table.mapping.table, row.number
         return cells, SpreadsheetEntry(
@@ -345,9 +346,9 @@ class _TableReader:
     def _read_row_wide_fields(self, cells: Mapping[int, str]) -> dict[str, str]:
         """Return the texts that all entries of a row share, by field id."""
         texts = dict.fromkeys(self._columns, "")
-        for number, field_id in self._table.columns.items():
+        for column_number, field_id in self._table.columns.items():
             column = self._columns[field_id]
-            text = cells.get(number, "")
+            text = cells.get(column_number, "")
             if not text or field_id in self._split_fields:
                 continue
 
@@ -357,7 +358,7 @@ class _TableReader:
             if column.has_names or field_id == self._name_field:
                 text = trim_name(text)
             if column.choices:
-                text = self._read_tick(field_id, number, text)
+                text = self._read_tick(field_id, column_number, text)
 
             if not texts[field_id]:
                 texts[field_id] = text
@@ -509,10 +510,10 @@ class _EntryBuilder:
         original_name = " ".join(texts[self._name_field].split())
         refined_texts, new_guesses = self._apply_cross_field_rules(texts)
         name = refined_texts[self._name_field].replace("\n", " ")
-        has_doubtful_name = self._format.has_doubtful_name
+        doubtful_name_predicate = self._format.has_doubtful_name
 
         answer = normalize_text_keeping_lines(self._mapping.answers.get(self._name_field, {}).get(original_name, ""))
-        is_doubtful = bool(name and has_doubtful_name and has_doubtful_name(refined_texts, self._find_code))
+        is_doubtful = bool(name and doubtful_name_predicate and doubtful_name_predicate(refined_texts, self._find_code))
         # The preview asks about a name that the user has retyped, that is doubtful, or that the rules have changed.
         if answer or is_doubtful or name not in {original_name, strip_honorific(original_name)}:
             question = Question(self._name_field, original_name, "" if is_doubtful else name, answer, is_name=True)

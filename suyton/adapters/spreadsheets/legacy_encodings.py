@@ -59,7 +59,8 @@ def decode_legacy_font(text: str, font: str) -> str:
         return text
     if font.startswith(".Vn"):
         decoded_text = text.translate(_TCVN3)
-        return decoded_text.upper() if font.endswith("H") else decoded_text
+        is_capitals_font = font.endswith("H")
+        return decoded_text.upper() if is_capitals_font else decoded_text
     if font.upper().startswith("VNI"):
         text_with_marks = _VNI_MARKED.sub(lambda match: match[1] + _VNI_MARKS[match[2].lower()], text)
         return unicodedata.normalize("NFC", text_with_marks.translate(_VNI))

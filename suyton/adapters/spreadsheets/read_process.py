@@ -55,6 +55,7 @@ def read_worksheets_to_compressed_json(data: bytes, guess_encoding: bool, is_lon
 def parse_worksheets_from_output(output: bytes) -> tuple[WorksheetPage, ...]:
     """Return the worksheets in the process's output, or raise the FileUnusable that it reports."""
     pages: list[WorksheetPage] = []
+    # Each JSON line holds cells of the latest worksheet (a list), an error, or the start of a new worksheet.
     for line in map(json.loads, zlib.decompress(output).splitlines()):
         if isinstance(line, list):
             _add_cells_from_json(pages[-1].rows, pages[-1].title, line)

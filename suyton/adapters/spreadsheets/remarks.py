@@ -104,27 +104,31 @@ class RemarkFinder:
         yield from self._list_title_remarks(row.labels, self._decision_field in row.inherited)
         yield from self._table_remarks
 
-        is_decided = self._has_own_decision(row)
+        has_own_decision = self._has_own_decision(row)
         is_skipped_by_default = bool(row.reason)
         for column in sorted(texts.keys() - self._table.columns.keys()):
-            for remark in self._read_cell(column, texts[column], is_decided):
+            for remark in self._read_cell(column, texts[column], has_own_decision):
                 # The user has already chosen to import a skipped row, so its cells do not block it again.
                 yield Remark(remark.text, stops=False) if is_skipped_by_default else remark
 
         footnotes = (self._footnotes.get(mark) for mark in re.findall(_MARK, row.text)) if self._footnotes else ()
         for note in filter(None, (*footnotes, *self._comments_by_row.get(row.number, ()))):
-            yield Remark(note, self._stops(note, is_decided))
+            yield Remark(note, self._refuses_award(note, has_own_decision))
 
         # An outcome or a decision number that other rows have, and this row lacks, is a remark too.
         empty_columns = [column for column in self._expected_outcome_columns if column not in texts]
-        if self._are_most_decided and not (is_decided or self._decision_field in row.inherited):
+        if self._are_most_decided and not (has_own_decision or self._decision_field in row.inherited):
             empty_columns += self._decision_columns[:1]
         yield from (Remark(f"{self._get_heading(column)}: –") for column in empty_columns)
 
-    def _stops(self, text: str, is_decided: bool = False) -> bool:
-        """Return whether a text refuses an award. Beside a decision's number, “proposed” is about another award."""
-        is_refused = says_not_granted if self._decision_field and not is_decided else says_refused
-        return is_refused(text) or says_revoked(text)
+    def _refuses_award(self, text: str, has_own_decision: bool = False) -> bool:
+        """Return whether a text says that an award was refused or revoked.
+
+        In a list of granted awards, a word such as “proposed” also counts, unless the row has its own decision.
+        """
+        lists_granted_awards = bool(self._decision_field)
+        refusal_predicate = says_not_granted if lists_granted_awards and not has_own_decision else says_refused
+        return refusal_predicate(text) or says_revoked(text)
 
     def _is_answered(self, text: str) -> bool:
         return bool(self._answered_texts) and to_question_text(text) in self._answered_texts
@@ -150,16 +154,16 @@ class RemarkFinder:
         """Return whether a column of outcomes is also filled for rows that passed, so that an empty cell stands out."""
         heading = self._get_heading(column)
         texts = self._collect_texts(column)
-        return not self._stops(heading) and any(
-            _is_short(text) and not (self._stops(text) or NO_TICK.fullmatch(text)) for text in texts
+        return not self._refuses_award(heading) and any(
+            _is_short(text) and not (self._refuses_award(text) or NO_TICK.fullmatch(text)) for text in texts
         )
 
-    def _read_cell(self, column: int, text: str, is_decided: bool) -> Iterator[Remark]:
+    def _read_cell(self, column: int, text: str, has_own_decision: bool) -> Iterator[Remark]:
         """Yield the remark, if any, in a cell whose column belongs to no field."""
         heading = self._get_heading(column)
         if column in self._outcome_columns and is_tick_or_blank(text):
             is_ticked = bool(TICK.fullmatch(text))
-            is_refusal_heading = self._stops(heading)
+            is_refusal_heading = self._refuses_award(heading)
             # A tick under a heading that refuses speaks against the row, as does a missing tick under any other.
             if is_ticked == is_refusal_heading:
                 is_plain_refusal = is_ticked or (
@@ -167,15 +171,17 @@ class RemarkFinder:
                 )
                 yield Remark(f"{heading}: {text}", stops=bool(is_plain_refusal))
         elif column in self._remark_columns or column in self._outcome_columns:
-            stops = self._stops(text, is_decided)
+            is_refusal = self._refuses_award(text, has_own_decision)
             has_words = len(text) > 1 and any(map(str.isalpha, text))
             # An answer to the text “heading: …” applies to the whole column.
-            if not (stops or is_decided) and self._is_answered(column_remark := f"{heading}: …"):
+            if not (is_refusal or has_own_decision) and self._is_answered(column_remark := f"{heading}: …"):
                 yield Remark(column_remark)
             elif (
-                stops or self._is_answered(text) or (has_words and (column in self._remark_columns or _is_short(text)))
+                is_refusal
+                or self._is_answered(text)
+                or (has_words and (column in self._remark_columns or _is_short(text)))
             ):
-                yield Remark(text, stops)
+                yield Remark(text, is_refusal)
         elif self._is_answered(text) or (_is_short(text) and says_refused(text)):
             yield Remark(text)
 
@@ -185,7 +191,7 @@ class RemarkFinder:
         for text in chain.from_iterable(labels):
             words = normalize_phrase(text)
             is_annex_of_draft = self._decision_field and not has_decision and find_all("kèm theo quyết định", words)
-            if self._stops(text) and not self._table.header.is_template:
+            if self._refuses_award(text) and not self._table.header.is_template:
                 # A general paragraph may only state a rule, so it does not block the import.
                 remarks.append(Remark(text, stops=not match_start(_GENERAL, words)))
             elif is_annex_of_draft or self._is_answered(text):
@@ -200,9 +206,9 @@ class RemarkFinder:
         table = self._table
         name_columns = (column for column, field_id in table.columns.items() if field_id == name_field)
         yield from (
-            Remark(heading, stops=self._stops(heading))
+            Remark(heading, stops=self._refuses_award(heading))
             for heading in map(self._get_heading, name_columns)
-            if self._stops(heading) or self._is_answered(heading)
+            if self._refuses_award(heading) or self._is_answered(heading)
         )
 
         # A row's `reason` says why the row is skipped, so the table ends at the last row without one.
@@ -212,7 +218,7 @@ class RemarkFinder:
         lists_granted_awards = bool(self._decision_field)
         for note in (*notes, *sheet_comments):
             is_about_some_rows = any(footnote in note for footnote in self._footnotes.values())
-            if (self._stops(note) or self._is_answered(note)) and not is_about_some_rows:
+            if (self._refuses_award(note) or self._is_answered(note)) and not is_about_some_rows:
                 blocks_import = lists_granted_awards and match_start(_ABOUT_THE_LIST, normalize_phrase(note))
                 yield Remark(note, stops=bool(blocks_import))
 

@@ -273,9 +273,9 @@ class RowClassifier:
             return "note"
         return "" if filled_fields else "blank"
 
-    def _has_plausible_value(self, row: Row, filled: set[str]) -> bool:
+    def _has_plausible_value(self, row: Row, filled_fields: set[str]) -> bool:
         """Return whether a row has an award, or a name and a plausible value in another needed field."""
-        has_name = self._name_heading.id in filled
+        has_name = self._name_heading.id in filled_fields
         return any(
             heading.is_typical_cell_text(row[column].text)
             if heading.clues.recognize

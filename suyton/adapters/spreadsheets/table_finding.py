@@ -443,7 +443,7 @@ class _TableFinder:
 
         # These rows have no names, so the name's column is placed beyond the last cell.
         group = parse_group_title_row(row, self._headings, max(row) + 1)
-        if group and group.level:
+        if group and group.level:  # Only a numbered group row has a level.
             self._groups.enter_row_group(group)
         else:
             texts = [cell.text for cell in row.values()]
@@ -539,6 +539,7 @@ def _carry_values_down(rows: Iterable[SheetRow], column: int) -> None:
     Do nothing if a value already repeats within a group, since the author then left the empty cells empty on
     purpose.
     """
+    # A group's title row has the reason "part", and separates two sections.
     parts = groupby((row for row in rows if row.reason in {"part", *_ENTRY_REASONS}), lambda row: row.reason == "part")
     sections = [list(section) for is_group_row, section in parts if not is_group_row]
     texts_by_section = (
