@@ -114,9 +114,8 @@ class ArchivedRulebooks:
                 return edition.id, edition.sha256
 
         # The province's rules file has changed since, so only the archive can have that edition.
-        if archived_edition := self._archive.find_edition(
-            edition_id.partition("+")[0] + extract_own_suffix(case.pack_id)
-        ):
+        national_edition_id, _, _own_suffix = edition_id.partition("+")
+        if archived_edition := self._archive.find_edition(national_edition_id + extract_own_suffix(case.pack_id)):
             return archived_edition.id, archived_edition.sha256
         raise OwnRulesNotKept()
 

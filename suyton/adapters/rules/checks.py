@@ -94,7 +94,8 @@ def is_looser(key: str, value: object, other: object) -> bool:
 
     Keys without an order, such as ``tie`` and ``form``, are never looser.
     """
-    match key.rpartition(".")[2], value, other:
+    _, _, rule_name = key.rpartition(".")
+    match rule_name, value, other:
         case "quota", int() | None, int() | None:
             return (value or inf) > (other or inf)
         case "publication", int(), int():

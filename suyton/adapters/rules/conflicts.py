@@ -140,7 +140,7 @@ def _is_cap_on(award: AwardRule, cap: Allowance, allowance: Allowance) -> bool:
             refuses_first and replace(cap, **{name: getattr(allowance, name) for name in ignored_fields}) == allowance
         )
 
-    if cap.except_ground or not cap.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, ""):
+    if cap.except_ground or not cap.counts(CommendationKind.MERIT, SubjectKind.COLLECTIVE, ground_id=""):
         return False
     # An allowance that names no bloc is the default for all blocs, for which "" stands here.
     have_common_bloc = bool(set(cap.bloc_ids or [""]) & set(allowance.bloc_ids or [""]))
@@ -171,7 +171,7 @@ def _applies_to_any_case(award: AwardRule, allowance: Allowance) -> bool:
 
     for kind in kinds:
         has_route = any(stations is None or stations.intersection(route) for route in award.ways(kind).values())
-        if has_route and any(allowance.counts(kind, subject, "") for subject in subjects):
+        if has_route and any(allowance.counts(kind, subject, ground_id="") for subject in subjects):
             return True
     return False
 

@@ -126,6 +126,11 @@ def _list_settable_ballot_rules(body: str) -> Iterator[SettableRule]:
 
 
 def _list_settable_rules() -> Iterator[SettableRule]:
+    """Yield each rule that a province can set in a form, with the format (`Shape`) of its value.
+
+    `ONE` and `MANY` choose among options, `WAY` is a route, and `MULTIPLE` is a multiple of the base wage.
+    ``more`` is the format of an optional second value, such as the English form of a name.
+    """
     yield from _list_settable_ballot_rules("council_ballot")
     yield from _list_settable_ballot_rules("bloc_ballot")
     yield SettableRule("bloc_ballot.recusal", Shape.ONE, _list_enum_values(Recusal))
@@ -156,8 +161,8 @@ def _list_settable_rules() -> Iterator[SettableRule]:
         yield SettableRule(f"policy.{name}", Shape.ONE, tables.ROLES_IN_EVERY_CASE)
     for name, enum_type in tables.POLICY_ENUMS.items():
         if enum_type is not RulesBy:  # the Law says which of its rules judge a year
-            companion_shape = Shape.TEXT if name in _COMPANION_RULES else None
-            yield SettableRule(f"policy.{name}", Shape.ONE, _list_enum_values(enum_type), companion_shape)
+            second_value_shape = Shape.TEXT if name in _COMPANION_RULES else None
+            yield SettableRule(f"policy.{name}", Shape.ONE, _list_enum_values(enum_type), more=second_value_shape)
 
     yield SettableRule("policy.school_year_units", Shape.MANY, _list_enum_values(UnitKind))
     yield SettableRule("policy.fund", Shape.TEXT)
@@ -260,6 +265,7 @@ def build_rule_path(rule: str, award_id: str = "") -> str:
 
 def _parse_rule_value(own_rule: OwnRule, rule: str, shape: Shape, form_values: tuple[str, ...]) -> Provision:
     """Parse a form's values by building the rules file that would hold them. Raises RuleValueWrong."""
+    # The parser needs an award's id in the path, so "any" serves as a placeholder.
     path = f"award.any.{rule}" if get_settable_rule(own_rule.rule).is_set_per_award else rule
     try:
         table = (
@@ -310,7 +316,8 @@ def _build_toml_table(shape: Shape, form_values: tuple[str, ...]) -> dict[str, A
                 _require_regex_match(text.strip(), WAGE_MULTIPLE_PATTERN).replace(",", ".")
                 for text in form_values[0].split(";")
             ]
-            return {"multiple": multiples[-1]} | ({"by_class": multiples} if multiples[1:] else {})
+            has_multiple_per_class = len(multiples) > 1
+            return {"multiple": multiples[-1]} | ({"by_class": multiples} if has_multiple_per_class else {})
         case Shape.WAGE:
             vnd = _require_regex_match(re.sub(r"[ .,]", "", form_values[0]), r"\d{6,9}")
             return {"vnd": int(vnd), "valid_from": date.fromisoformat(form_values[1])}

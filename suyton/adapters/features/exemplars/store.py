@@ -75,11 +75,12 @@ class Exemplars(Queries):
             return []
 
         row = NominationRow
+        is_outside_round = row.round_id == ""
         awarded_cases_query = (
             select(row.state)
             .where(row.year == year, row.stage == NominationStage.AWARDED, row.decision_id != "")
             .where(*build_visibility_conditions(visibility))
-            .order_by(row.round_id == "", row.decided_at.desc())
+            .order_by(is_outside_round, row.decided_at.desc())
             .limit(MAX_ACTS_SCANNED)
         )
 

@@ -52,11 +52,12 @@ def find_late_dossiers(session: Session, scope: SearchScope) -> Iterator[AuditEx
     chain = literal("nomination:").concat(NominationRow.id)
     field_names = ("received_at", "last_day", "waived_by", "reason")
     lateness_columns = [NominationRow.state["lateness", name].as_string() for name in field_names]
+    received_at_column, *_ = lateness_columns
     query = select(chain, *lateness_columns).where(
         # Columns narrow the search before any state is read. A day of receipt may precede the proposal.
         NominationRow.proposed_at < scope.before + timedelta(days=366),
         or_(NominationRow.stage_since >= scope.since, ~NominationRow.is_closed),
-        lateness_columns[0] != "",  # in this form PostgreSQL uses the index of late dossiers
+        received_at_column != "",  # in this form PostgreSQL uses the index of late dossiers
         scope.match_chain(chain),
     )
 
@@ -83,17 +84,21 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
         return
     spans_by_deadline = _map_overdue_spans(session, scope, period_end)
 
-    # The daily states hold only a case's first deadline; the tasks hold all that run now.
+    # The spans come from each case's end-of-day history, which stores only its first deadline.
+    # The open tasks add every other deadline that is still running.
+    task_deadline = TaskRow.until
     tasks_query = select(*_TASK_COLUMNS).where(
-        TaskRow.until < period_end, ~IS_INVITATION, scope.match_chain(TaskRow.subject)
+        task_deadline < period_end, ~IS_INVITATION, scope.match_chain(TaskRow.subject)
     )
     tasks_by_deadline: dict[tuple[str, datetime], list[Task]] = {deadline: [] for deadline in spans_by_deadline}
     for task in starmap(Task, session.execute(tasks_query.order_by(TaskRow.id))):
-        tasks_by_deadline.setdefault((task.subject, task.until or period_end), []).append(task)
+        due_at = task.until or period_end
+        tasks_by_deadline.setdefault((task.subject, due_at), []).append(task)
 
     today = _to_day(scope.now)
     for (chain, due_at), open_tasks in tasks_by_deadline.items():
         span = spans_by_deadline.get((chain, due_at))
+        delay_end_day = span.until if span and not open_tasks else None
         yield AuditException(
             ExceptionKind.LATE,
             ExceptionSource.MISSED_DEADLINE,
@@ -101,7 +106,7 @@ def find_missed_deadlines(session: Session, scope: SearchScope) -> Iterator[Audi
             chain,
             due_at=due_at,
             stage=span.stage if span else "",
-            ended_on=span.until if span and not open_tasks and span.until <= today else None,
+            ended_on=delay_end_day if delay_end_day and delay_end_day <= today else None,
             awaited=tuple(open_tasks),
         )
 
@@ -149,12 +154,12 @@ def _read_list_spans(session: Session, scope: SearchScope) -> Iterator[_Deadline
     """Yield, for each stored state of a decision or round, its deadline and the day until which the state lasted."""
     row = CaseSnapshotRow
     field_names = ("stage", "scores_due_at", "due_at")
-    decision_chains = select(literal("decision:").concat(DecisionRow.id)).where(
+    decision_chains_query = select(literal("decision:").concat(DecisionRow.id)).where(
         DecisionRow.drafted_at < scope.before, or_(DecisionRow.stage_since >= scope.since, ~DecisionRow.is_closed)
     )
-    chains = decision_chains.union_all(select(literal("round:").concat(RoundRow.id)))
+    chains_query = decision_chains_query.union_all(select(literal("round:").concat(RoundRow.id)))
     query = select(row.chain, row.since, *(row.state[name].as_string().label(name) for name in field_names))
-    query = query.where(row.chain.in_(chains), scope.match_chain(row.chain)).order_by(row.chain, row.since)
+    query = query.where(row.chain.in_(chains_query), scope.match_chain(row.chain)).order_by(row.chain, row.since)
 
     for snapshot, next_snapshot in pairwise([*session.execute(query), None]):
         deadline_field = _DEADLINE_FIELD_BY_STAGE.get(snapshot.stage) if snapshot else None

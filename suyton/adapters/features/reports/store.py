@@ -184,9 +184,11 @@ class Statistics(Queries):
         row = NominationRow
         cases_query = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
         # Materialised first: in ``stage_since`` order, years of closed cases precede them.
-        open_cases = cases_query.where(*open_conditions).cte().prefix_with("MATERIALIZED")
+        open_cases_query = cases_query.where(*open_conditions).cte().prefix_with("MATERIALIZED")
         longest_waiting_query = (
-            select(open_cases).order_by(open_cases.c.stage_since, open_cases.c.id).limit(MAX_CASES_LISTED)
+            select(open_cases_query)
+            .order_by(open_cases_query.c.stage_since, open_cases_query.c.id)
+            .limit(MAX_CASES_LISTED)
         )
 
         with self._transactions.open_read_session() as session:
@@ -208,7 +210,7 @@ class Statistics(Queries):
 
     def collect_metrics(self, now: datetime) -> WorkloadMetrics:
         """Collect metrics from precomputed counts and tables of open work only, as this runs every few seconds."""
-        overdue_cases = select(TaskRow.subject).where(TaskRow.until < now, ~IS_INVITATION).distinct().subquery()
+        overdue_cases_query = select(TaskRow.subject).where(TaskRow.until < now, ~IS_INVITATION).distinct().subquery()
         refusal_conditions = SentEmailRow.refusal != "", SentEmailRow.sent_at > now - timedelta(days=1)
         undelivered_queries = {
             "receiver": select(func.count()).select_from(UnsentEventRow),
@@ -224,7 +226,7 @@ class Statistics(Queries):
 
             return WorkloadMetrics(
                 cases=case_counts,
-                overdue=_count_rows_by_column(session, extract_case_type(overdue_cases.c.subject)),
+                overdue=_count_rows_by_column(session, extract_case_type(overdue_cases_query.c.subject)),
                 tasks=_count_rows_by_column(session, TaskRow.role),
                 unsignalled_votes=session.scalar(select(func.count()).select_from(TurnoutRow)) or 0,
                 undelivered={
@@ -370,7 +372,7 @@ def _list_last_twelve_months(now: datetime) -> list[date]:
 
 def _average_days_per_stage(session: Session, filters: NominationFilter) -> Pace:
     row = choose_current_or_past_table(filters)
-    latest_chains = (
+    latest_chains_query = (
         select(literal("nomination:").concat(row.id))
         .where(*build_nomination_conditions(filters, row))
         .order_by(row.proposed_at.desc())
@@ -379,7 +381,7 @@ def _average_days_per_stage(session: Session, filters: NominationFilter) -> Pace
     date_conditions = [EntryRow.at <= end_of_day(filters.on)] if filters.on else []
     steps_query = (
         select(EntryRow.chain, EntryRow.stage_to, EntryRow.at)
-        .where(EntryRow.chain.in_(latest_chains), *date_conditions)
+        .where(EntryRow.chain.in_(latest_chains_query), *date_conditions)
         .order_by(EntryRow.chain, EntryRow.sequence)
     )
 

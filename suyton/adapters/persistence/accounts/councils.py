@@ -135,10 +135,12 @@ def restore_posts(session: Session, council: Council, sitting: Sitting, at: date
         return council
 
     if earlier_seatings:
-        facts = earlier_seatings[-1]
-        vice_chairs = facts.get("vice_chairs", "").split(", ")
-        committee = facts.get("committee", "").split(", ")
-        past_council = council.with_posts(facts.get("decision_number", ""), facts["chair"], vice_chairs, committee)
+        last_seating = earlier_seatings[-1]
+        vice_chairs = last_seating.get("vice_chairs", "").split(", ")
+        committee = last_seating.get("committee", "").split(", ")
+        past_council = council.with_posts(
+            last_seating.get("decision_number", ""), last_seating["chair"], vice_chairs, committee
+        )
     else:  # the first posts were loaded from a file
         past_council = sync_council_members(
             Council(

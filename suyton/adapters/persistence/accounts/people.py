@@ -138,25 +138,28 @@ def _find_planned_departure(session: Session, request: OnPerson, case: Person, a
 
     entries = [sealed_entry.entry for sealed_entry in read_chain_entries(session, case.chain)]
     dismissal = [entry for entry in entries if entry.tag == DISMISSED_TAG][-1]
-    succession_entries = select(EntryRow.chain, EntryRow.facts).where(
+    # The dismissal also appointed the successors, in audit entries whose idempotency keys begin with its own.
+    successions_query = select(EntryRow.chain, EntryRow.facts).where(
         EntryRow.tag == APPOINTED_TAG,
         EntryRow.at == dismissal.at,
         EntryRow.key.startswith(dismissal.key, autoescape=True),
     )
-    successions = {(chain, facts["office"]) for chain, facts in session.execute(succession_entries)}
+    successions = {(chain, facts["office"]) for chain, facts in session.execute(successions_query)}
 
-    later_appointments = select(AppointmentRow).where(
-        AppointmentRow.account_id != case.id, AppointmentRow.in_place_of == "", AppointmentRow.valid_from >= closes_at
+    is_not_substitute = AppointmentRow.in_place_of == ""
+    later_appointments_query = select(AppointmentRow).where(
+        AppointmentRow.account_id != case.id, is_not_substitute, AppointmentRow.valid_from >= closes_at
     )
     successors = []
-    filled_offices = set()
-    for row in session.scalars(later_appointments.order_by(AppointmentRow.role, AppointmentRow.scope_id)):
+    offices_given_to_others = set()
+    for row in session.scalars(later_appointments_query.order_by(AppointmentRow.role, AppointmentRow.scope_id)):
         office = Office(row.role, row.scope_id)
         if row.valid_from == closes_at and (account_chain_id(row.account_id), str(office)) in successions:
             successors.append(Successor(str(office), row.account_id))
         elif row.role in SINGLE_HOLDER_ROLES:
-            filled_offices.add(office)
-    return PlannedLeaving(closes_at, entries, tuple(successors), frozenset(filled_offices))
+            # The person does not get this office back, even if the departure is cancelled.
+            offices_given_to_others.add(office)
+    return PlannedLeaving(closes_at, entries, tuple(successors), frozenset(offices_given_to_others))
 
 
 def _apply_request_to_account(
@@ -271,10 +274,10 @@ def _load_people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
 
     provinces = read_provinces(session)
     province_by_scope = _map_scopes_to_provinces(session)
-    chains = select(ChainRow.chain, ChainRow.length).where(
+    chain_lengths_query = select(ChainRow.chain, ChainRow.length).where(
         ChainRow.chain.in_([account_chain_id(account_id) for account_id in account_ids])
     )
-    chain_lengths = dict(session.execute(chains).all())
+    chain_lengths = dict(session.execute(chain_lengths_query).all())
     now = datetime.now(UTC)
     return [
         Person(

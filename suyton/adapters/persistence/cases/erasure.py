@@ -114,17 +114,17 @@ def _list_unneeded_record_ids(session: Session, case: Nomination) -> list[str]:
         return []
 
     last_year = max([case.year, *(year for year, _ in other_dossiers)])
-    needed_facts = select(FactRow.id).where(
+    needed_facts_query = select(FactRow.id).where(
         FactRow.subject_id.in_(record_ids),
         FactRow.standing != FactStanding.STRUCK,
         or_(FactRow.kind == FactKind.HONOUR, FactRow.year > last_year),
     )
-    imports_in_force = select(ImportedRecordRow.import_id).where(
+    imports_in_force_query = select(ImportedRecordRow.import_id).where(
         ImportedRecordRow.subject_id.in_(record_ids),
         ImportedRecordRow.import_id == HistoryImportRow.id,
         IS_IMPORT_IN_FORCE,
     )
-    is_needed = session.scalar(needed_facts.limit(1)) or session.scalar(imports_in_force.limit(1))
+    is_needed = session.scalar(needed_facts_query.limit(1)) or session.scalar(imports_in_force_query.limit(1))
     return [] if is_needed else record_ids
 
 

@@ -50,11 +50,13 @@ def check_lost_steps_repeated(session: Session, before: DecisionStage | None, de
         case _:
             return
 
-    superseded_at = (
+    superseded_at_query = (
         select(func.max(EntryRow.at)).where(match_chains_and_tags([decision.chain], superseding_tags)).scalar_subquery()
     )
-    lost_tags = select(LostActRow.tag).filter_by(chain=decision.chain).order_by(LostActRow.at)
-    if tag := session.scalar(lost_tags.where(LostActRow.tag.in_(acts_by_tag), LostActRow.at > superseded_at)):
+    lost_tags_query = select(LostActRow.tag).filter_by(chain=decision.chain).order_by(LostActRow.at)
+    if tag := session.scalar(
+        lost_tags_query.where(LostActRow.tag.in_(acts_by_tag), LostActRow.at > superseded_at_query)
+    ):
         raise StepMissing(act=acts_by_tag[tag], role=role)
 
 
@@ -109,6 +111,7 @@ def take_reserved_golden_numbers(session: Session, decision: Decision, year: int
     """End the reservations of the decision's certificates and return their numbers, unless the clerk typed others."""
     rows_highest_first = reversed(_list_reservations(session, decision, year, GOLDEN_BOOK_SERIES))
     holder_prefix = _name_holder(decision)
+    # A reservation's `decision_id` holds this prefix and, after the next colon, the nomination's id.
     lowest_rows_by_case_id = {
         row.decision_id.removeprefix(holder_prefix).partition(":")[2]: row for row in rows_highest_first
     }

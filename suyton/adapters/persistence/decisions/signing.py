@@ -141,7 +141,8 @@ def _assign_decision_number(session: Session, step: Step[Decision], year: int) -
 
     series = NumberSeries(decision.province_id, year, decision.symbol)
     last_number = read_last_number_of_series(session, series)
-    requested_number = int(decision.number.partition("/")[0] or 0)
+    typed_digits, _, _symbol = decision.number.partition("/")
+    requested_number = int(typed_digits or 0)  # 0 asks for the next free number.
     settings_row = session.get(OwnPapersRow, decision.province_id)
     if not requested_number and settings_row and settings_row.settings.is_register_shared:
         # Other papers share this number series, so the clerk must type the number.

@@ -173,9 +173,9 @@ class AuditLogOrder(Queries):
             raise Unknown(noun="event", id=str(position))
 
         end_position = last_position if filters.chain else min(start_position + BATCH_SIZE, last_position)
-        columns = select(_POSITION, EntryRow.tag, EntryRow.at, EntryRow.chain)
+        columns_query = select(_POSITION, EntryRow.tag, EntryRow.at, EntryRow.chain)
         query = (
-            columns.join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
+            columns_query.join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
             .where(AuditPositionRow.place > start_position, AuditPositionRow.place <= end_position)
             .where(*build_audit_filter_conditions(filters))
             .order_by(AuditPositionRow.place)

@@ -78,11 +78,11 @@ def _find_unrecorded_doubts(session: Session, checks: list[FinalCheck]) -> Itera
 def find_renamings_without_warning(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:
     """Find the corrections that gave a nominee, without a warning, the name of somebody who was on record before."""
     awarded_cases = {case.chain: case for case in cases if case.stage is NominationStage.AWARDED and case.subject_name}
-    corrections = select(EntryRow.chain, EntryRow.at, EntryRow.facts).where(
+    corrections_query = select(EntryRow.chain, EntryRow.at, EntryRow.facts).where(
         EntryRow.chain.in_(awarded_cases), EntryRow.tag.in_(CORRECTION_TAGS)
     )
     renamings = []
-    for chain, at, facts in session.execute(corrections):
+    for chain, at, facts in session.execute(corrections_query):
         case = awarded_cases[chain]
         gave_current_name = facts.get("after") == case.subject_name and facts.get("before") != case.subject_name
         if gave_current_name and UNMET_CONDITIONS_FACT not in facts:

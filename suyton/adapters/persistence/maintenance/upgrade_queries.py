@@ -43,8 +43,8 @@ def read_stored_rule_use(engine: Engine) -> StoredRuleUse:
         cases_query = (
             select(NominationRow.state).where(NominationRow.stage.not_in(CLOSED_STAGES)).order_by(NominationRow.id)
         )
-        round_ids_of_open_cases = select(NominationRow.round_id).where(NominationRow.stage.not_in(CLOSED_STAGES))
-        rounds_query = select(RoundRow.state).where(~RoundRow.is_closed | RoundRow.id.in_(round_ids_of_open_cases))
+        open_case_round_ids_query = select(NominationRow.round_id).where(NominationRow.stage.not_in(CLOSED_STAGES))
+        rounds_query = select(RoundRow.state).where(~RoundRow.is_closed | RoundRow.id.in_(open_case_round_ids_query))
         edition_queries = (select(table.pack_id, table.pack_sha256).distinct() for table in (NominationRow, RoundRow))
         rulebooks = session.scalars(select(RulebookRow.content).order_by(RulebookRow.kept_at))
         attestations_query = select(FactRow.content["what"].as_string()).where(

@@ -62,7 +62,7 @@ class SqlVerifications(Queries):
         self,
         documents: DocumentStore | None = None,
         earlier_hash: str = "",
-        on_progress: Callable[[int], object] = int,
+        on_progress: Callable[[int], object] = lambda _count: None,
         checkpoints: Iterable[Checkpoint] = (),
     ) -> Iterator[BrokenLink]:
         """Verify each chain, then the audit log as a whole, and yield the broken links.
@@ -79,7 +79,7 @@ class SqlVerifications(Queries):
         self,
         documents: DocumentStore | None = None,
         earlier_hash: str = "",
-        on_progress: Callable[[int], object] = int,
+        on_progress: Callable[[int], object] = lambda _count: None,
         checkpoints: Iterable[Checkpoint] = (),
     ) -> Iterator[BrokenLink]:
         """Yield the broken links, then record the heads of the intact chains and sign a checkpoint."""

@@ -219,8 +219,8 @@ def _backfill_history_batch(transactions: Transactions, after_id: str) -> str:
         ids = session.scalars(ids_query.order_by(NominationRow.id).limit(BACKFILL_BATCH_SIZE)).all()
         # Lock the chains, so that a concurrent act is either read here or written afterwards.
         chains = [f"nomination:{case_id}" for case_id in ids]
-        heads = select(ChainRow.chain).where(ChainRow.chain.in_(chains)).order_by(ChainRow.chain)
-        session.execute(heads.with_for_update())
+        heads_query = select(ChainRow.chain).where(ChainRow.chain.in_(chains)).order_by(ChainRow.chain)
+        session.execute(heads_query.with_for_update())
 
         logs = _read_entries_by_chain(session, chains)
         rows = session.scalars(select(NominationRow).where(NominationRow.id.in_(ids)))

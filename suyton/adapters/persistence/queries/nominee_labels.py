@@ -34,7 +34,8 @@ def read_nominee_labels(session: Session, labels: Mapping[str, str]) -> dict[str
         nominee_key = f"{subject_id} {labels[case_id]}"
         nominee_keys[case_id] = nominee_key
         labels_by_nominee[nominee_key] = labels[case_id]
-        details_by_nominee[nominee_key] = (workplace, post or "", birth[:4], staff_number)
+        birth_year = birth[:4]
+        details_by_nominee[nominee_key] = (workplace, post or "", birth_year, staff_number)
 
     distinct_labels = tell_namesakes_apart(labels_by_nominee, details_by_nominee)
     return dict(labels) | {case_id: distinct_labels[nominee_key] for case_id, nominee_key in nominee_keys.items()}

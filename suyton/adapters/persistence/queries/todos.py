@@ -115,16 +115,16 @@ class Todos(Queries):
 
         # Choose the page first, without joining the cases if possible: there may be thousands.
         needs_join = order is CaseOrder.NAME or category.award_id
-        task_ids = _join_nominations(select(TaskRow.id)) if needs_join else select(TaskRow.id)
-        task_ids = task_ids.where(
+        task_ids_query = _join_nominations(select(TaskRow.id)) if needs_join else select(TaskRow.id)
+        task_ids_query = task_ids_query.where(
             build_recipient_filter(actor, at, TaskRow), *_build_todo_conditions(category, actor, at)
         )
-        page_ids = task_ids.order_by(*sort_order).offset(start).limit(limit)
+        page_ids_query = task_ids_query.order_by(*sort_order).offset(start).limit(limit)
 
-        casework = select_assigned_nomination_ids(at).where(_IS_CASEWORK, CaseworkRow.id == _TASK_NOMINATION_ID)
-        officer_id = casework.with_only_columns(CaseworkRow.officer_id).scalar_subquery()
-        query = _join_nominations(select(TASK_COLUMNS, LIST_ROW_COLUMNS, officer_id))
-        query = query.where(TaskRow.id.in_(page_ids)).order_by(*sort_order)
+        casework_query = select_assigned_nomination_ids(at).where(_IS_CASEWORK, CaseworkRow.id == _TASK_NOMINATION_ID)
+        officer_id_query = casework_query.with_only_columns(CaseworkRow.officer_id).scalar_subquery()
+        query = _join_nominations(select(TASK_COLUMNS, LIST_ROW_COLUMNS, officer_id_query))
+        query = query.where(TaskRow.id.in_(page_ids_query)).order_by(*sort_order)
         with self._transactions.open_read_session() as session:
             return tuple(_add_awaited_agencies(session, _read_todos(session, query)))
 

@@ -124,9 +124,11 @@ def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set
         ),
     )
 
-    suspects = select(SubjectRow.id).join(FactRow, FactRow.subject_id == SubjectRow.id)
+    suspects_query = select(SubjectRow.id).join(FactRow, FactRow.subject_id == SubjectRow.id)
     honour_conditions = FactRow.kind == FactKind.HONOUR, FactRow.standing == FactStanding.CONFIRMED
-    people = read_linked_records(session, session.scalars(suspects.where(*honour_conditions, *where, may_be_copy)))
+    people = read_linked_records(
+        session, session.scalars(suspects_query.where(*honour_conditions, *where, may_be_copy))
+    )
     honours = read_facts_by_record(session, people, FactRow.kind == FactKind.HONOUR)
 
     copy_ids: set[str] = set()

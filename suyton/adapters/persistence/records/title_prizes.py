@@ -54,9 +54,11 @@ def read_same_day_prizes(
 
 def map_printed_titles(session: Session, decisions: Collection[Decision]) -> dict[str, tuple[str, ...]]:
     """Map each title nomination on these decisions to the award ids of its nominee's other titles on printed drafts."""
-    printed_ids = select(DecisionPrintRow.decision_id).where(DecisionPrintRow.shows_version)
+    printed_ids_query = select(DecisionPrintRow.decision_id).where(DecisionPrintRow.shows_version)
     drafts_query = select(DecisionRow.state).filter_by(stage=DecisionStage.IN_SIGNING, kind=DecisionKind.GRANT)
-    printed_drafts = session.scalars(drafts_query.where(DecisionRow.id.in_(printed_ids))).all() if decisions else ()
+    printed_drafts = (
+        session.scalars(drafts_query.where(DecisionRow.id.in_(printed_ids_query))).all() if decisions else ()
+    )
     nominees = map_nominees(session, [*decisions, *printed_drafts]) if printed_drafts else {}
     title_ids = _map_title_ids(session, nominees)
 
@@ -78,11 +80,11 @@ def _map_title_ids(session: Session, nomination_ids: Iterable[str]) -> dict[str,
     A draft's `is_title` is not used, since it is set only when the prizes are calculated.
     """
     row = NominationRow
-    columns = select(row.id, row.award_id, row.pack_id, row.pack_sha256)
+    cases_query = select(row.id, row.award_id, row.pack_id, row.pack_sha256)
     cases = [
         case
         for batch in split_for_queries(nomination_ids)
-        for case in session.execute(columns.where(row.id.in_(batch)))
+        for case in session.execute(cases_query.where(row.id.in_(batch)))
     ]
     editions = {(case.pack_id, case.pack_sha256) for case in cases}
     rulebooks = {edition: find_archived_rulebook(session, *edition) for edition in editions}
