@@ -74,14 +74,14 @@ def check_history_spreadsheet(
     check: HistoryCheck, worksheets: bytes, imports: SqlHistoryImports, begin_step: Callable[[CheckStep], object]
 ) -> CheckedHistory:
     """Check the ``worksheets`` that the sandboxed process has read. An unusable file is an error of the preview."""
-    setting = check.setting
+    ctx = check.setting
     history_format = HistoryFormat(check.setting, check.mapping)
     spreadsheet = ParsedSpreadsheet(history_format.build(), check.mapping)
 
     begin_step(CheckStep.READING)
     try:
         pages = parse_worksheets_from_output(worksheets)
-        owner_id = _find_letterhead_unit(pages, history_format.units) or setting.province.id
+        owner_id = _find_letterhead_unit(pages, history_format.units) or ctx.province.id
         saved_mapping = check.saved.get(owner_id, SavedMapping())
         spreadsheet = parse_worksheets(pages, spreadsheet.spreadsheet_format, check.mapping, saved_mapping)
         check_column_mapping(spreadsheet)
@@ -89,8 +89,8 @@ def check_history_spreadsheet(
         return describe_unusable_spreadsheet(check, error, spreadsheet)
 
     spreadsheet = _drop_entries_without_facts(spreadsheet)
-    ask_about_namesakes(setting, spreadsheet.rows, check.mapping.answers.get(SAME_PERSON, {}))
-    reader = HistoryRowReader(setting, history_format.units)
+    ask_about_namesakes(ctx, spreadsheet.rows, check.mapping.answers.get(SAME_PERSON, {}))
+    reader = HistoryRowReader(ctx, history_format.units)
     rows_by_position = {}
     for position, entry in enumerate(spreadsheet.rows):
         if row := reader.read_row(entry):
@@ -99,13 +99,13 @@ def check_history_spreadsheet(
     begin_step(CheckStep.COMPARING)
     faults = [*islice(find_discipline_errors(spreadsheet.tables, check.complete_years), NAMES_SHOWN), *reader.faults]
     findings, batches = _plan_import(check, spreadsheet, rows_by_position, faults, imports)
-    preview = build_spreadsheet_preview(setting, spreadsheet, findings, check.row_filter)
+    preview = build_spreadsheet_preview(ctx, spreadsheet, findings, check.row_filter)
     if check.stored_batches is not None:
         differences = _compare_with_import(check, check.stored_batches, spreadsheet, rows_by_position)
-        warnings = [setting.say("list.imported_differently")] if differences and check.is_imported else []
+        warnings = [ctx.say("list.imported_differently")] if differences and check.is_imported else []
         preview = replace(preview, differences=differences, warnings=[*warnings, *preview.warnings])
 
-    error_count = len(format_grouped_cell_errors(setting, findings.faults))
+    error_count = len(format_grouped_cell_errors(ctx, findings.faults))
     return CheckedHistory(
         preview=preview,
         error_count=error_count,
@@ -179,23 +179,21 @@ def _plan_import(
     imports: SqlHistoryImports,
 ) -> tuple[SpreadsheetFindings, list[bytes]]:
     """Plan the import; return its findings and encoded batches. ``rows`` is keyed by index in ``spreadsheet.rows``."""
-    setting = check.setting
+    ctx = check.setting
     positions = list(rows)
-    warnings = [setting.say("list.years_stay_open")] if spreadsheet.rows and not check.complete_years else []
-    warnings += islice(warn_of_rival_titles(setting, spreadsheet), NAMES_SHOWN)
+    warnings = [ctx.say("list.years_stay_open")] if spreadsheet.rows and not check.complete_years else []
+    warnings += islice(warn_of_rival_titles(ctx, spreadsheet), NAMES_SHOWN)
     if faults or not rows:
         faults = faults or [CellError("", "cell_fault.no_history_rows", {})]
         return SpreadsheetFindings(faults=faults, warnings=warnings), []
 
-    plan = imports.plan_import(
-        list(rows.values()), setting.province.standing_body_id, check.complete_years, setting.awards
-    )
+    plan = imports.plan_import(list(rows.values()), ctx.province.standing_body_id, check.complete_years, ctx.awards)
     if plan.conflicts:
         conflicting_entries = (spreadsheet.rows[positions[row_index]] for row_index in plan.conflicts)
         faults = [entry.build_cell_error("rating", "cell_fault.rating_conflict") for entry in conflicting_entries]
         return SpreadsheetFindings(faults=faults, warnings=warnings), []
 
-    results = {positions[row_index]: RowResult(setting.say("list.kept_apart")) for row_index in plan.kept_apart}
+    results = {positions[row_index]: RowResult(ctx.say("list.kept_apart")) for row_index in plan.kept_apart}
     results |= {positions[row_index]: RowResult(is_known=True) for row_index in plan.known}
 
     batches = encode_batches(plan.changes)
@@ -222,7 +220,7 @@ def _summarize_plan(check: HistoryCheck, plan: HistoryPlan) -> Iterator[tuple[st
 
 def _count_changes_by_kind(check: HistoryCheck, plan: HistoryPlan) -> dict[str, tuple[int, list[str]]]:
     """Map each kind of change to its count and the names of what it concerns."""
-    setting = check.setting
+    ctx = check.setting
     counts_by_award_id: Counter[str] = Counter()
     counts_by_workplace_without_unit: Counter[str] = Counter()
     namesake_names = []
@@ -233,14 +231,14 @@ def _count_changes_by_kind(check: HistoryCheck, plan: HistoryPlan) -> dict[str, 
             counts_by_award_id[honour.award_id] += 1
         if change.namesake_id:
             namesake_names.append(", ".join(filter(None, (subject.name, subject.workplace))))
-        has_no_unit = subject.unit_id == setting.province.id
+        has_no_unit = subject.unit_id == ctx.province.id
         if has_no_unit:
             counts_by_workplace_without_unit[subject.workplace] += 1
         if change.closed_years:
             closed_record_count += 1
 
     award_names = [
-        f"{setting.get_label('award', award_id)} ({count})" for award_id, count in counts_by_award_id.most_common()
+        f"{ctx.get_label('award', award_id)} ({count})" for award_id, count in counts_by_award_id.most_common()
     ]
     workplaces = [workplace for workplace, _ in counts_by_workplace_without_unit.most_common() if workplace]
     years = check.complete_years

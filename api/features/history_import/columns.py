@@ -137,10 +137,15 @@ class HistoryFormat:
 
     def _list_recipient_columns(self) -> list[Column]:
         """List the columns about the recipient. The unit choices include the province, for records without a unit."""
-        setting = self._setting
-        unit_ids_by_name = {names[0]: unit_id for unit_id, names in reversed(list(setting.unit_names.items()))}
+        ctx = self._setting
+        # A unit's names begin with its current name, and active units are listed before ended ones.
+        # Of units that share a name, the first keeps the plain name: in reverse order it overwrites the others,
+        # which are then offered as "name (id)".
+        unit_ids_by_name = {all_names[0]: unit_id for unit_id, all_names in reversed(list(ctx.unit_names.items()))}
         repeated_names_by_unit_id = {
-            unit_id: names[0] for unit_id, names in setting.unit_names.items() if unit_ids_by_name[names[0]] != unit_id
+            unit_id: all_names[0]
+            for unit_id, all_names in ctx.unit_names.items()
+            if unit_ids_by_name[all_names[0]] != unit_id
         }
         unit_choices = dict(sorted(unit_ids_by_name.items())) | {
             f"{name} ({unit_id})": unit_id for unit_id, name in repeated_names_by_unit_id.items()
@@ -148,14 +153,14 @@ class HistoryFormat:
         workplace_pattern = "(tên )?(đơn vị|cơ quan)( đơn vị)?( công tác)?$|nơi (công tác|làm)|địa chỉ|phòng ban|bộ phận|(khoa )?phòng$|trường$"
 
         return [
-            build_name_column(setting, NAME),
-            build_subject_kind_column(setting, self._map_labels_to_codes("subject_kind", SubjectKind), NAME),
-            *list_personal_columns(setting, NAME),
-            build_honorific_column(setting, self._map_labels_to_codes("honorific", Honorific), NAME),
+            build_name_column(ctx, NAME),
+            build_subject_kind_column(ctx, self._map_labels_to_codes("subject_kind", SubjectKind), NAME),
+            *list_personal_columns(ctx, NAME),
+            build_honorific_column(ctx, self._map_labels_to_codes("honorific", Honorific), NAME),
             Column(
                 "post",
                 self._heading("post"),
-                also_headed=(setting.say("field.post"),),
+                also_headed=(ctx.say("field.post"),),
                 clues=replace(POST_CLUES, recognize=None),
                 has_names=True,
                 shown_under=NAME,
@@ -180,7 +185,7 @@ class HistoryFormat:
                 "unit",
                 self._heading("unit"),
                 width=30,
-                choices=unit_choices | {setting.say("list.no_unit"): setting.province.id},
+                choices=unit_choices | {ctx.say("list.no_unit"): ctx.province.id},
                 parse=self._read_unit,
                 derived_from="workplace",
                 asks_if_empty=True,

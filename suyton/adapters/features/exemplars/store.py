@@ -74,13 +74,13 @@ class Exemplars(Queries):
         if not visibility.is_provincial_staff:
             return []
 
-        row = NominationRow
-        is_outside_round = row.round_id == ""
+        table = NominationRow
+        is_outside_round = table.round_id == ""
         awarded_cases_query = (
-            select(row.state)
-            .where(row.year == year, row.stage == NominationStage.AWARDED, row.decision_id != "")
+            select(table.state)
+            .where(table.year == year, table.stage == NominationStage.AWARDED, table.decision_id != "")
             .where(*build_visibility_conditions(visibility))
-            .order_by(is_outside_round, row.decided_at.desc())
+            .order_by(is_outside_round, table.decided_at.desc())
             .limit(MAX_ACTS_SCANNED)
         )
 

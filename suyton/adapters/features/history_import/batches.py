@@ -237,17 +237,17 @@ def _read_skipped_duplicates(
 
     Imports that were undone are left out.
     """
-    link = ImportedRecordRow
-    imports = HistoryImportRow
-    query = select(link.import_id, link.subject_id, link.overlap).where(
-        link.subject_id.in_(subject_ids),
-        link.overlap != "",
-        link.import_id == imports.id,
-        imports.stage.in_([ImportStage.IMPORTING, ImportStage.IMPORTED]),
+    link_table = ImportedRecordRow
+    imports_table = HistoryImportRow
+    query = select(link_table.import_id, link_table.subject_id, link_table.overlap).where(
+        link_table.subject_id.in_(subject_ids),
+        link_table.overlap != "",
+        link_table.import_id == imports_table.id,
+        imports_table.stage.in_([ImportStage.IMPORTING, ImportStage.IMPORTED]),
     )
-    rows = session.execute(query.order_by(imports.started_at)).all()
+    rows = session.execute(query.order_by(imports_table.started_at)).all()
 
-    states = session.scalars(select(imports.state).where(imports.id.in_({row.import_id for row in rows})))
+    states = session.scalars(select(imports_table.state).where(imports_table.id.in_({row.import_id for row in rows})))
     imports_by_id = {case.id: case for case in states}
     return [
         (imports_by_id[import_id], subject_id, _OVERLAP.validate_json(overlap_json))
@@ -301,9 +301,9 @@ def _restore_skipped_duplicates(
 
 def _find_unused_imported_records(session: Session, subject_ids: Collection[str]) -> set[str]:
     """Find the records that an import created, and that no nomination, other act or other import has used since."""
-    link = ImportedRecordRow
-    creations_query = select(link.subject_id, HistoryImportRow.started_at).where(
-        link.subject_id.in_(subject_ids), link.is_new, link.import_id == HistoryImportRow.id
+    link_table = ImportedRecordRow
+    creations_query = select(link_table.subject_id, HistoryImportRow.started_at).where(
+        link_table.subject_id.in_(subject_ids), link_table.is_new, link_table.import_id == HistoryImportRow.id
     )
     creation_rows = session.execute(creations_query).all()
     if not creation_rows:

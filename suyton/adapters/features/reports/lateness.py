@@ -126,14 +126,14 @@ def _map_overdue_spans(
 
 
 def _read_nomination_spans(session: Session, scope: SearchScope, period_end: datetime) -> Iterator[_DeadlineSpan]:
-    row = NominationHistoryRow
-    chain = literal("nomination:").concat(row.nomination_id)
+    table = NominationHistoryRow
+    chain = literal("nomination:").concat(table.nomination_id)
     # PostgreSQL has an index for exactly this comparison; SQLite stores times in UTC.
-    utc_due_at = func.timezone("UTC", row.due_at) if session.get_bind().dialect.name == "postgresql" else row.due_at
-    query = select(chain, row.stage, row.due_at, row.until).where(
-        row.due_at < period_end,
-        row.until >= scope.since.date(),
-        row.until >= func.date(utc_due_at),
+    utc_due_at = func.timezone("UTC", table.due_at) if session.get_bind().dialect.name == "postgresql" else table.due_at
+    query = select(chain, table.stage, table.due_at, table.until).where(
+        table.due_at < period_end,
+        table.until >= scope.since.date(),
+        table.until >= func.date(utc_due_at),
         scope.match_chain(chain),
     )
     return (
@@ -152,14 +152,16 @@ _DEADLINE_FIELD_BY_STAGE = {
 
 def _read_list_spans(session: Session, scope: SearchScope) -> Iterator[_DeadlineSpan]:
     """Yield, for each stored state of a decision or round, its deadline and the day until which the state lasted."""
-    row = CaseSnapshotRow
+    table = CaseSnapshotRow
     field_names = ("stage", "scores_due_at", "due_at")
     decision_chains_query = select(literal("decision:").concat(DecisionRow.id)).where(
         DecisionRow.drafted_at < scope.before, or_(DecisionRow.stage_since >= scope.since, ~DecisionRow.is_closed)
     )
     chains_query = decision_chains_query.union_all(select(literal("round:").concat(RoundRow.id)))
-    query = select(row.chain, row.since, *(row.state[name].as_string().label(name) for name in field_names))
-    query = query.where(row.chain.in_(chains_query), scope.match_chain(row.chain)).order_by(row.chain, row.since)
+    query = select(table.chain, table.since, *(table.state[name].as_string().label(name) for name in field_names))
+    query = query.where(table.chain.in_(chains_query), scope.match_chain(table.chain)).order_by(
+        table.chain, table.since
+    )
 
     for snapshot, next_snapshot in pairwise([*session.execute(query), None]):
         deadline_field = _DEADLINE_FIELD_BY_STAGE.get(snapshot.stage) if snapshot else None

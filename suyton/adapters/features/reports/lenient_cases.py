@@ -15,16 +15,16 @@ from suyton.domain.rules.leniency import LegalProcedures, list_leniencies
 
 def find_lenient_cases(session: Session, scope: SearchScope, laws: LegalProcedures) -> Iterator[AuditException]:
     """Yield an exception for each nomination of the period and each leniency of the rules that it follows."""
-    row = NominationRow
+    table = NominationRow
     chain = literal("nomination:").concat(NominationRow.id)
-    period_conditions = (row.proposed_at >= scope.since, row.proposed_at < scope.before)
+    period_conditions = (table.proposed_at >= scope.since, table.proposed_at < scope.before)
 
     for edition, sha256 in session.execute(
-        select(row.pack_id, row.pack_sha256).where(*period_conditions).distinct()
+        select(table.pack_id, table.pack_sha256).where(*period_conditions).distinct()
     ).all():
         rulebook = find_archived_rulebook(session, edition, sha256)
         for leniency in list_leniencies([rulebook] if rulebook else [], laws):
-            cases_query = select(row.state, row.proposed_at).filter_by(
+            cases_query = select(table.state, table.proposed_at).filter_by(
                 pack_id=edition, pack_sha256=sha256, award_id=leniency.award_id
             )
             for case, at in session.execute(cases_query.where(*period_conditions, scope.match_chain(chain))):

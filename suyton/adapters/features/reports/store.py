@@ -167,9 +167,9 @@ class WorkloadMetrics:
 
 class Statistics(Queries):
     def count_by_report_category(self, filters: NominationFilter) -> Mapping[HonourCategory, int]:
-        row = choose_current_or_past_table(filters)
-        category = (row.award_id, row.kind, row.subject_kind, row.occupation)
-        query = select(*category, func.count()).where(*build_nomination_conditions(filters, row)).group_by(*category)
+        table = choose_current_or_past_table(filters)
+        category = (table.award_id, table.kind, table.subject_kind, table.occupation)
+        query = select(*category, func.count()).where(*build_nomination_conditions(filters, table)).group_by(*category)
         return {
             HonourCategory(award_id, kind, subject_kind, occupation): count
             for award_id, kind, subject_kind, occupation, count in self._list_rows(query)
@@ -181,8 +181,8 @@ class Statistics(Queries):
         """Measure how long the year's latest awards of each kind took, and list the longest-waiting open cases."""
         honours_filter = NominationFilter(year=year, stages=HONOURED_STAGES, visible_to=visibility)
         open_conditions = build_nomination_conditions(NominationFilter(is_open=True, visible_to=visibility))
-        row = NominationRow
-        cases_query = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
+        table = NominationRow
+        cases_query = select(table.id, table.title, table.award_id, table.kind, table.stage, table.stage_since)
         # Materialised first: in ``stage_since`` order, years of closed cases precede them.
         open_cases_query = cases_query.where(*open_conditions).cte().prefix_with("MATERIALIZED")
         longest_waiting_query = (
@@ -291,15 +291,15 @@ _OPEN_CASE_QUERIES: Mapping[str, Select[Any, int]] = {
 
 
 def _count_honours_by_category(session: Session, filters: NominationFilter) -> list[Honoured]:
-    row, case_count, conditions = choose_count_source(filters)
-    unit_column: Any = row.unit_id
+    table, case_count, conditions = choose_count_source(filters)
+    unit_column: Any = table.unit_id
     if filters.credits_successor_units:  # the precomputed counts lack the date of the decision
-        row = choose_current_or_past_table(filters)
+        table = choose_current_or_past_table(filters)
         case_count = func.count()
-        conditions = build_nomination_conditions(filters, row)
-        unit_column = build_credited_unit_column(filters.units, row)
+        conditions = build_nomination_conditions(filters, table)
+        unit_column = build_credited_unit_column(filters.units, table)
 
-    category_columns = (row.bloc_id, unit_column, row.award_id, row.kind, row.subject_kind)
+    category_columns = (table.bloc_id, unit_column, table.award_id, table.kind, table.subject_kind)
     query = select(*category_columns, case_count).where(*conditions).group_by(*category_columns).having(case_count > 0)
     return [Honoured(*count_row) for count_row in session.execute(query.order_by(*category_columns))]
 
@@ -312,13 +312,13 @@ def _count_cases_by_year(session: Session, filters: NominationFilter) -> dict[in
 
 
 def _count_worker_honourees_by_year(session: Session, filters: NominationFilter) -> tuple[Working, ...]:
-    row = choose_current_or_past_table(filters)
-    worker_count = func.count().filter(row.occupation == Occupation.WORKER)
+    table = choose_current_or_past_table(filters)
+    worker_count = func.count().filter(table.occupation == Occupation.WORKER)
     query = (
-        select(row.year, func.count(), worker_count)
-        .where(row.occupation.is_not(None), *build_nomination_conditions(filters, row))
-        .group_by(row.year)
-        .order_by(row.year.desc())
+        select(table.year, func.count(), worker_count)
+        .where(table.occupation.is_not(None), *build_nomination_conditions(filters, table))
+        .group_by(table.year)
+        .order_by(table.year.desc())
         .limit(YEARS_COMPARED)
     )
     return tuple(Working(*count_row) for count_row in session.execute(query))
@@ -326,21 +326,21 @@ def _count_worker_honourees_by_year(session: Session, filters: NominationFilter)
 
 def _count_open_cases_by_age(session: Session, filters: NominationFilter, now: datetime) -> list[OpenCases]:
     open_filter = replace(filters, is_open=True)
-    row = choose_current_or_past_table(open_filter)
-    since = row.stage_since
+    table = choose_current_or_past_table(open_filter)
+    since = table.stage_since
     month_ago = now - MONTH
     quarter_ago = now - QUARTER
     query = (
         select(
-            row.stage,
+            table.stage,
             func.count().filter(since > month_ago),
             func.count().filter(since <= month_ago, since > quarter_ago),
             func.count().filter(since <= quarter_ago),
             func.min(since),
         )
-        .where(*build_nomination_conditions(open_filter, row))
-        .group_by(row.stage)
-        .order_by(row.stage)
+        .where(*build_nomination_conditions(open_filter, table))
+        .group_by(table.stage)
+        .order_by(table.stage)
     )
     return [OpenCases(*count_row) for count_row in session.execute(query)]
 
@@ -350,8 +350,8 @@ def _count_overdue_by_month(session: Session, filters: NominationFilter, now: da
     months = _list_last_twelve_months(now)
     month_starts = [datetime(month.year, month.month, 1, tzinfo=HANOI) for month in months]
     overdue_filter = replace(filters, is_open=True, late=now)
-    row = choose_current_or_past_table(overdue_filter)
-    is_due_before = partial(match_nominations_due_before, overdue_filter, row)
+    table = choose_current_or_past_table(overdue_filter)
+    is_due_before = partial(match_nominations_due_before, overdue_filter, table)
 
     count_columns = []
     for start, end in pairwise([*month_starts, now]):
@@ -360,7 +360,7 @@ def _count_overdue_by_month(session: Session, filters: NominationFilter, now: da
             conditions.append(~is_due_before(start))
         count_columns.append(func.count().filter(*conditions))
 
-    counts = session.execute(select(*count_columns).where(*build_nomination_conditions(overdue_filter, row))).one()
+    counts = session.execute(select(*count_columns).where(*build_nomination_conditions(overdue_filter, table))).one()
     return tuple(Month(month, count) for month, count in zip(months, counts, strict=True))
 
 
@@ -371,11 +371,11 @@ def _list_last_twelve_months(now: datetime) -> list[date]:
 
 
 def _average_days_per_stage(session: Session, filters: NominationFilter) -> Pace:
-    row = choose_current_or_past_table(filters)
+    table = choose_current_or_past_table(filters)
     latest_chains_query = (
-        select(literal("nomination:").concat(row.id))
-        .where(*build_nomination_conditions(filters, row))
-        .order_by(row.proposed_at.desc())
+        select(literal("nomination:").concat(table.id))
+        .where(*build_nomination_conditions(filters, table))
+        .order_by(table.proposed_at.desc())
         .limit(MAX_CASES_TIMED)
     )
     date_conditions = [EntryRow.at <= end_of_day(filters.on)] if filters.on else []

@@ -76,8 +76,8 @@ class Subscriptions(Queries):
 
     def list_for_provinces(self, province_ids: Collection[str]) -> tuple[Subscription, ...]:
         """List the subscriptions of these provinces, the newest first, ended ones included."""
-        row = SubscriptionRow
-        subscriptions = self._list_values(select(row.state).where(row.province_id.in_(province_ids)))
+        table = SubscriptionRow
+        subscriptions = self._list_values(select(table.state).where(table.province_id.in_(province_ids)))
         return tuple(sorted(subscriptions, key=lambda subscription: subscription.stage_since, reverse=True))
 
     def get_subscription(self, subscription_id: str) -> Subscription:
@@ -85,15 +85,15 @@ class Subscriptions(Queries):
         return require_found(self._find_first_value(query), "subscription", subscription_id)
 
     def list_active_chains(self) -> tuple[str, ...]:
-        row = SubscriptionRow
-        subscriptions = self._list_values(select(row.state).where(~row.is_closed))
+        table = SubscriptionRow
+        subscriptions = self._list_values(select(table.state).where(~table.is_closed))
         return tuple(subscription.chain for subscription in subscriptions)
 
     def get_delivery_state(self, subscription_id: str) -> Receiver:
-        row = SubscriptionRow
-        query = select(row.state, row.reached, row.signing_keys, row.rests_until)
+        table = SubscriptionRow
+        query = select(table.state, table.reached, table.signing_keys, table.rests_until)
         with self._transactions.open_read_session() as session:
-            values = session.execute(query.where(row.id == subscription_id)).one_or_none()
+            values = session.execute(query.where(table.id == subscription_id)).one_or_none()
             return Receiver(*require_found(values, "subscription", subscription_id))
 
     def apply_request(
@@ -176,9 +176,13 @@ class Subscriptions(Queries):
 
     def list_events_awaiting_receiver(self, subscription_id: str) -> tuple[Unsent, ...]:
         """List the events that wait for a retry because the receiver was unavailable."""
-        row = UnsentEventRow
-        waiting = row.subscription_id == subscription_id, row.answer.in_(UNAVAILABLE_RESULTS), row.due_at.is_not(None)
-        return self._list_as_dataclasses(Unsent, select(row).where(*waiting).order_by(row.place))
+        table = UnsentEventRow
+        waiting = (
+            table.subscription_id == subscription_id,
+            table.answer.in_(UNAVAILABLE_RESULTS),
+            table.due_at.is_not(None),
+        )
+        return self._list_as_dataclasses(Unsent, select(table).where(*waiting).order_by(table.place))
 
     def count_undelivered(self, subscription_id: str) -> Mapping[str, int]:
         """Count the undelivered events of each case."""
@@ -259,11 +263,11 @@ def _get_or_add_unsent_event(
 
 
 def _build_unsent_event_delete(subscription_id: str, position: int) -> Delete:
-    row = UnsentEventRow
-    return delete(row).where(row.subscription_id == subscription_id, row.place == position)
+    table = UnsentEventRow
+    return delete(table).where(table.subscription_id == subscription_id, table.place == position)
 
 
 def _advance_position(session: Session, subscription_id: str, position: int) -> None:
-    row = SubscriptionRow
-    statement = update(row).where(row.id == subscription_id, row.reached < position)
+    table = SubscriptionRow
+    statement = update(table).where(table.id == subscription_id, table.reached < position)
     session.execute(statement.values(reached=position))

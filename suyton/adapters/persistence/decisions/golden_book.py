@@ -132,14 +132,14 @@ def _find_last_number_including_legacy(session: Session, series: NumberSeries, l
 
     Earlier versions stored no number unless the clerk typed one, and such a decision's certificates count from 1.
     """
-    row = DecisionRow
-    is_in_year = row.dated_on.between(date(series.year, 1, 1), date(series.year, 12, 31))
-    longer_grants_query = select(row.state).where(
-        row.province_id == series.province_id,
-        row.kind == DecisionKind.GRANT,
-        row.stage.in_([stage for stage in DecisionStage if stage.has_number]),
-        or_(is_in_year, row.dated_on.is_(None)),
-        row.names > last,
+    table = DecisionRow
+    is_in_year = table.dated_on.between(date(series.year, 1, 1), date(series.year, 12, 31))
+    longer_grants_query = select(table.state).where(
+        table.province_id == series.province_id,
+        table.kind == DecisionKind.GRANT,
+        table.stage.in_([stage for stage in DecisionStage if stage.has_number]),
+        or_(is_in_year, table.dated_on.is_(None)),
+        table.names > last,
     )
     unnumbered_grants = (
         grant for grant in session.scalars(longer_grants_query) if not grant.current_recipients[0].golden_number

@@ -24,9 +24,11 @@ class PrizeQueries(Queries):
 
     def sum_prizes(self, filters: NominationFilter) -> int:
         """Sum what `map_prizes` returns, without reading the names of a decision whose recipients all match."""
-        row = choose_current_or_past_table(filters)
-        matches_per_decision = select(row.decision_id, func.count()).where(*build_nomination_conditions(filters, row))
-        is_whole = tuple_(DecisionRow.id, DecisionRow.names).in_(matches_per_decision.group_by(row.decision_id))
+        table = choose_current_or_past_table(filters)
+        matches_per_decision = select(table.decision_id, func.count()).where(
+            *build_nomination_conditions(filters, table)
+        )
+        is_whole = tuple_(DecisionRow.id, DecisionRow.names).in_(matches_per_decision.group_by(table.decision_id))
         whole_decisions_sum = select(func.sum(DecisionRow.total_vnd)).where(
             is_whole, *_build_readable_conditions(filters)
         )
@@ -47,12 +49,12 @@ def _select_prizes(
     session: Session, filters: NominationFilter, decision_conditions: list[ColumnElement[bool]]
 ) -> Select[str, int]:
     """Select each matching nomination's id and prize from the JSON of its decision."""
-    row = choose_current_or_past_table(filters)
-    matching_cases = select(row.decision_id, row.id).where(*build_nomination_conditions(filters, row))
+    table = choose_current_or_past_table(filters)
+    matching_cases = select(table.decision_id, table.id).where(*build_nomination_conditions(filters, table))
     # Materialised, so that the database unpacks only these decisions.
     recipient_lists = (
         select(DecisionRow.id, type_coerce(DecisionRow.state, JSON)["recipients"].label("recipients"))
-        .where(DecisionRow.id.in_(matching_cases.with_only_columns(row.decision_id)), *decision_conditions)
+        .where(DecisionRow.id.in_(matching_cases.with_only_columns(table.decision_id)), *decision_conditions)
         .cte()
         .prefix_with("MATERIALIZED")
     )

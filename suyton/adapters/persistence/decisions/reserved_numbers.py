@@ -109,26 +109,28 @@ def take_reserved_number(session: Session, decision: Decision, year: int, reques
 
 def take_reserved_golden_numbers(session: Session, decision: Decision, year: int) -> list[int]:
     """End the reservations of the decision's certificates and return their numbers, unless the clerk typed others."""
-    rows_highest_first = reversed(_list_reservations(session, decision, year, GOLDEN_BOOK_SERIES))
+    reservations_highest_first = reversed(_list_reservations(session, decision, year, GOLDEN_BOOK_SERIES))
     holder_prefix = _name_holder(decision)
-    # A reservation's `decision_id` holds this prefix and, after the next colon, the nomination's id.
-    lowest_rows_by_case_id = {
-        row.decision_id.removeprefix(holder_prefix).partition(":")[2]: row for row in rows_highest_first
+    # A reservation's `decision_id` is "<holder_prefix><year>/<number>:<nomination id>".
+    # If a nomination has several reservations, the lowest number comes last and overwrites the others.
+    reservations_by_nomination_id = {
+        reservation.decision_id.removeprefix(holder_prefix).partition(":")[2]: reservation
+        for reservation in reservations_highest_first
     }
-    rows = [
-        lowest_rows_by_case_id[recipient.nomination_id]
+    reservations = [
+        reservations_by_nomination_id[recipient.nomination_id]
         for recipient in decision.current_recipients
-        if recipient.nomination_id in lowest_rows_by_case_id
+        if recipient.nomination_id in reservations_by_nomination_id
     ]
 
     # Every recipient needs a reservation. The first golden number is 0 unless the clerk typed one.
-    if len(rows) < len(decision.current_recipients) or decision.current_recipients[0].golden_number not in {
+    if len(reservations) < len(decision.current_recipients) or decision.current_recipients[0].golden_number not in {
         0,
-        rows[0].number,
+        reservations[0].number,
     }:
         return []
-    _end_reservations(session, rows)
-    return [row.number for row in rows]
+    _end_reservations(session, reservations)
+    return [reservation.number for reservation in reservations]
 
 
 def _list_reservations(session: Session, decision: Decision, year: int, symbol: str) -> list[NumberGivenRow]:

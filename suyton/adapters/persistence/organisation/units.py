@@ -333,10 +333,10 @@ def store_members_of_round(session: Session, step: Step[BlocRound]) -> None:
 
 def _store_bloc_year(session: Session, year: BlocYear) -> None:
     session.merge(to_row(year, BlocYearRow))
-    member = BlocMemberRow
+    member_table = BlocMemberRow
     of_year = {"bloc_id": year.bloc_id, "year": year.year}
-    session.execute(delete(member).filter_by(**of_year))
-    session.add_all(member(unit_id=unit_id, **of_year) for unit_id in year.member_unit_ids)
+    session.execute(delete(member_table).filter_by(**of_year))
+    session.add_all(member_table(unit_id=unit_id, **of_year) for unit_id in year.member_unit_ids)
 
 
 _NO_PROVINCE = Province(id="", name="", standing_body_id="", standing_body_name="", council_id="")

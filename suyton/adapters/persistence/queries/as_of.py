@@ -250,8 +250,8 @@ def _build_history_rows(row: NominationRow, entries: Sequence[Entry]) -> Iterato
 
 # Built once: building a frequent statement costs more than running it.
 _SELECT_STATE: dict[type[CaseRow], Select[Any]] = {
-    row: select(row.state).where(row.id == bindparam("id"))
-    for row in (NominationRow, RoundRow, SittingRow, DecisionRow)
+    table: select(table.state).where(table.id == bindparam("id"))
+    for table in (NominationRow, RoundRow, SittingRow, DecisionRow)
 }
 
 

@@ -24,17 +24,17 @@ def select_possible_copies(case: Nomination, visibility: Visibility) -> Select[N
     Only cases of earlier years count, and cases of other units whose dossier does not share this case's proposal
     list.
     """
-    row = NominationRow
+    table = NominationRow
     other_case = aliased(NominationRow)
     match_queries = [_select_cases_using(list_report_hashes(case))]
     if summary_hash := hash_summary(case.summary):
         match_queries.append(select(other_case.id).where(other_case.summary_hash == summary_hash))
     ids_with_same_list = _select_cases_using({paper.sha256 for paper in case.dossier if paper.kind == "proposal_list"})
     return (
-        select(row.state)
-        .where(row.id.in_(union(*match_queries)), *build_visibility_conditions(visibility))
-        .where(or_(row.year < case.year, (row.unit_id != case.unit_id) & row.id.not_in(ids_with_same_list)))
-        .order_by(row.year.desc(), row.sort_name)
+        select(table.state)
+        .where(table.id.in_(union(*match_queries)), *build_visibility_conditions(visibility))
+        .where(or_(table.year < case.year, (table.unit_id != case.unit_id) & table.id.not_in(ids_with_same_list)))
+        .order_by(table.year.desc(), table.sort_name)
         .limit(MAX_COPIES)
     )
 

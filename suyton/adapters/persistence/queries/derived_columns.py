@@ -91,11 +91,11 @@ def parse_state(state_type: type, stored_json: object) -> Any:
 
 def _backfill_name_keys(transactions: Transactions) -> None:
     """Recompute the name search keys of the records that an earlier version added or renamed."""
-    row = SubjectRow
+    table = SubjectRow
     with transactions.open_read_session() as session:
-        records = session.execute(select(row.id, row.name, row.name_key, row.plain_name_key)).all()
+        records = session.execute(select(table.id, table.name, table.name_key, table.plain_name_key)).all()
     for record_id, name, *stored_keys in records:
         keys = {"name_key": build_name_key(name), "plain_name_key": build_plain_name_key(name)}
         if stored_keys != [*keys.values()]:
             with transactions.open_write_session() as session:
-                session.execute(update(row).filter_by(id=record_id, name=name).values(keys))
+                session.execute(update(table).filter_by(id=record_id, name=name).values(keys))

@@ -23,9 +23,13 @@ def read_nominee_labels(session: Session, labels: Mapping[str, str]) -> dict[str
     if not namesake_ids:
         return dict(labels)
 
-    record = SubjectRow
-    query = select(NominationRow.id, record.id, record.workplace, _POST, record.birth, record.staff_number)
-    rows = session.execute(query.join(record, record.id == _SUBJECT_ID).where(NominationRow.id.in_(namesake_ids))).all()
+    record_table = SubjectRow
+    query = select(
+        NominationRow.id, record_table.id, record_table.workplace, _POST, record_table.birth, record_table.staff_number
+    )
+    rows = session.execute(
+        query.join(record_table, record_table.id == _SUBJECT_ID).where(NominationRow.id.in_(namesake_ids))
+    ).all()
 
     nominee_keys = {}
     labels_by_nominee = {}

@@ -30,17 +30,21 @@ def list_possible_duplicates(session: Session, record: Subject) -> list[Subject]
 
 
 def _read_possible_duplicates(session: Session, records: Sequence[Subject]) -> list[dict[Subject, Resemblance]]:
-    """Find each record's possible duplicates. A person appears once, by the record that resembles it most."""
+    """Find each record's possible duplicates.
+
+    Linked records belong to one person, so only the most similar of them is listed.
+    """
     records_with_namesakes = _pair_with_namesake_ids(session, records)
     record_ids: set[str] = set()
     for record, namesake_ids in records_with_namesakes:
         if namesake_ids:
             record_ids.update((record.id, *namesake_ids))
 
-    people = read_linked_records(session, record_ids)
-    successors = read_merged_units(session) if record_ids else {}
+    linked_records_by_id = read_linked_records(session, record_ids)
+    successor_ids_by_unit_id = read_merged_units(session) if record_ids else {}
     return [
-        _rank_namesakes(record, namesake_ids, people, successors) for record, namesake_ids in records_with_namesakes
+        _rank_namesakes(record, namesake_ids, linked_records_by_id, successor_ids_by_unit_id)
+        for record, namesake_ids in records_with_namesakes
     ]
 
 
@@ -173,13 +177,13 @@ def read_cases_of_people(
     session: Session, people: Collection[LinkedRecords], *where: ColumnElement[bool]
 ) -> list[tuple[Nomination, ...]]:
     """Read each person's matching cases on all their records, oldest first."""
-    row = NominationRow
+    table = NominationRow
     cases_by_id = dict[str, Nomination]()
     for records in split_for_queries({record for person in people for record in person.records}):
         record_ids = {record.id for record in records}
         unit_ids = {record.unit_id for record in records}
-        is_theirs = or_(row.unit_id.in_(record_ids & unit_ids), row.state["subject_id"].as_string().in_(record_ids))
-        query = select(row.state).where(build_record_unit_filter(unit_ids), *where, is_theirs)
+        is_theirs = or_(table.unit_id.in_(record_ids & unit_ids), table.state["subject_id"].as_string().in_(record_ids))
+        query = select(table.state).where(build_record_unit_filter(unit_ids), *where, is_theirs)
         for case in session.scalars(query):
             cases_by_id[case.id] = case
 

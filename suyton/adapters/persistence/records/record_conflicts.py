@@ -22,9 +22,9 @@ from suyton.ports import Notice
 
 def list_live_cases(session: Session, person: LinkedRecords, *where: ColumnElement[bool]) -> list[Nomination]:
     """List a person's open, forwarded and awarded cases, oldest first."""
-    row = NominationRow
-    is_live = or_(~row.is_closed, row.stage.in_(GRANTED_STAGES))
-    return [*read_cases_of_people(session, [person], is_live, row.stage != NominationStage.IN_RECOVERY, *where)[0]]
+    table = NominationRow
+    is_live = or_(~table.is_closed, table.stage.in_(GRANTED_STAGES))
+    return [*read_cases_of_people(session, [person], is_live, table.stage != NominationStage.IN_RECOVERY, *where)[0]]
 
 
 def list_case_conflicts(session: Session, person: LinkedRecords) -> list[tuple[Nomination, Finding]]:

@@ -112,7 +112,7 @@ def find_copied_honour_ids(session: Session, *where: ColumnElement[bool]) -> set
     ``where`` may use the columns of the fact and of its record.
     """
     other_fact = aliased(FactRow)
-    import_conditions = [row.source.startswith("history_import:") for row in (FactRow, other_fact)]
+    import_conditions = [table.source.startswith("history_import:") for table in (FactRow, other_fact)]
     may_be_copy = or_(
         match_linked_records(),
         exists().where(
@@ -179,10 +179,12 @@ def _collect_initiative_ids(files: Iterable[SubjectFile]) -> set[str]:
 
 def _read_initiative_holders(session: Session, initiative_ids: Iterable[str]) -> dict[str, str]:
     """Map initiatives' ids to the id of the case that has reserved each exclusively."""
-    claim = ClaimedAchievementRow
+    claim_table = ClaimedAchievementRow
     case_ids = dict[str, str]()
     for batch in split_for_queries(initiative_ids):
-        query = select(claim.key, claim.nomination_id).where(claim.what == "initiative", claim.key.in_(batch))
+        query = select(claim_table.key, claim_table.nomination_id).where(
+            claim_table.what == "initiative", claim_table.key.in_(batch)
+        )
         case_ids |= dict(session.execute(query).all())
     return case_ids
 

@@ -79,12 +79,12 @@ def _map_title_ids(session: Session, nomination_ids: Iterable[str]) -> dict[str,
 
     A draft's `is_title` is not used, since it is set only when the prizes are calculated.
     """
-    row = NominationRow
-    cases_query = select(row.id, row.award_id, row.pack_id, row.pack_sha256)
+    table = NominationRow
+    cases_query = select(table.id, table.award_id, table.pack_id, table.pack_sha256)
     cases = [
         case
         for batch in split_for_queries(nomination_ids)
-        for case in session.execute(cases_query.where(row.id.in_(batch)))
+        for case in session.execute(cases_query.where(table.id.in_(batch)))
     ]
     editions = {(case.pack_id, case.pack_sha256) for case in cases}
     rulebooks = {edition: find_archived_rulebook(session, *edition) for edition in editions}
@@ -139,9 +139,9 @@ def list_titles_in_force(session: Session, day: date, *where: ColumnElement[bool
 
 def map_nominees(session: Session, decisions: Iterable[Decision]) -> dict[str, tuple[str, int]]:
     """Map each nomination on these decisions to its person and the year that it rewards."""
-    row = NominationRow
-    columns = select(row.id, row.state["subject_id"].as_string().label("subject_id"), row.unit_id, row.year)
+    table = NominationRow
+    columns = select(table.id, table.state["subject_id"].as_string().label("subject_id"), table.unit_id, table.year)
     ids = {recipient.nomination_id for recipient in _iter_recipients(decisions)}
-    cases = [case for batch in split_for_queries(ids) for case in session.execute(columns.where(row.id.in_(batch)))]
+    cases = [case for batch in split_for_queries(ids) for case in session.execute(columns.where(table.id.in_(batch)))]
     person_ids = map_person_ids(session, (case.subject_id or case.unit_id for case in cases))
     return {case.id: (person_ids[case.subject_id or case.unit_id], case.year) for case in cases}
