@@ -18,16 +18,15 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.sharing import CaseRules, list_sitting_refusals
-from suyton.domain.sitting import requests as of_sitting
-from suyton.domain.sitting.state import Sitting
+from suyton.domain.sitting.items import can_add_items
+from suyton.domain.sitting.procedure import PROCEDURE, SittingAct
+from suyton.domain.sitting.state import Sitting, build_role_scopes
 
 
 def list_sittings_taking_items(ctx: PageContext) -> list[Sitting]:
     """List the open sittings to whose agenda the user can add a waiting nomination."""
     queries = ctx.container.case_queries
-    sittings = [
-        sitting for sitting in queries.list_open_sittings(ctx.visibility) if ctx.can_do(sitting, of_sitting.AddItems)
-    ]
+    sittings = [sitting for sitting in queries.list_open_sittings(ctx.visibility) if _may_add_items(ctx, sitting)]
     if not sittings:
         return []
     agendas = list_rules_of_agendas(queries, ctx.container.rulebooks, sittings)
@@ -42,6 +41,12 @@ def list_sittings_taking_items(ctx: PageContext) -> list[Sitting]:
         if len(taking_ids) == len(sittings):
             break
     return [sitting for sitting in sittings if sitting.id in taking_ids]
+
+
+def _may_add_items(ctx: PageContext, sitting: Sitting) -> bool:
+    """Ask only the procedure, because trying the act would run several queries for each sitting."""
+    acts = PROCEDURE.open_acts(sitting.stage, ctx.actor_for_forms, build_role_scopes(sitting), ctx.now)
+    return SittingAct.ADD_ITEMS in acts and can_add_items(sitting)
 
 
 def _fits_agenda(ctx: PageContext, case: Nomination, sitting: Sitting, agenda: Sequence[CaseRules]) -> bool:
