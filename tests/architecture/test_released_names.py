@@ -61,7 +61,9 @@ def test_the_product_uses_no_released_name_of_a_class_or_function():
                 case ast.alias(name=name) | ast.Attribute(attr=name) if name in released and name not in HOMONYMS:
                     used.append(f"{source.place(node)} {name}")
                 case ast.Name(id=name, ctx=ast.Load()) if name in released and source in WITH_ALIASES:
-                    used.append(f"{source.place(node)} {name}")
+                    own_aliases = {get_defined_name(alias) for _, alias in list_aliases(source)}
+                    if name not in HOMONYMS or name in own_aliases:
+                        used.append(f"{source.place(node)} {name}")
     assert used == []
 
 
