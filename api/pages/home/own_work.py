@@ -21,7 +21,7 @@ def list_user_todos(ctx: PageContext) -> tuple[Todo, ...]:
 
 @dataclass(frozen=True)
 class LedBlocs:
-    """What the user has to do next in the blocs that they lead."""
+    """The user's next steps in the blocs that they lead."""
 
     next_steps: list[tuple[BlocRound, RoundLink | None]]
     notes_by_round_id: dict[str, str]

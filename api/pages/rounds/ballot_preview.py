@@ -16,7 +16,6 @@ from suyton.domain.ballot.ballot import (
     Tally,
 )
 from suyton.domain.ballot.ballot import split_paper_by_award as paper_parts
-from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.ballot.published import Revealing
 from suyton.domain.nomination.explanation import explain_vote_rules
 from suyton.domain.nomination.limits import ExplanationLine
@@ -58,7 +57,7 @@ def build_ballot_preview(
 ) -> BallotPreview | None:
     """Preview the ballot as if it opened now; None if the user may not open one."""
     rulebook = find_case_rulebook(ctx, round_)
-    if round_.stage is RoundStage.ADOPTED and not find_pending_count(round_.paper_counts):
+    if round_.stage is RoundStage.ADOPTED and not round_.has_pending_count:
         # Without a candidate the act is refused, and the preview says why.
         acts = set(list_allowed_round_acts(ctx, round_))
     if RoundAct.OPEN_BALLOT not in acts or rulebook is None:

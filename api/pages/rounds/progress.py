@@ -5,7 +5,6 @@ from collections.abc import Iterable
 from api.pages.base.case_page import ProgressStep, build_progress_steps
 from api.pages.base.context import PageContext
 from suyton.domain.audit import SealedEntry
-from suyton.domain.ballot.paper_count import find_pending_count
 from suyton.domain.round.bloc_round import (
     BlocRound,
 )
@@ -108,7 +107,7 @@ def _get_current_scoring_step(self_scored_count: int, cross_checked_count: int, 
 def _format_ballot_status(ctx: PageContext, round_: BlocRound) -> str:
     if round_.stage is RoundStage.BALLOTING and round_.ballot_closes_at is not None:
         return ctx.say("page.round.way.open_until", until=round_.ballot_closes_at)
-    if find_pending_count(round_.paper_counts):
+    if round_.has_pending_count:
         return ctx.say("page.round.way.to_confirm")
     is_tied = round_.stage is RoundStage.TIED
     return ctx.say("page.round.way.tied" if is_tied else "page.round.way.to_open")
