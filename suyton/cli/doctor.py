@@ -10,6 +10,7 @@ from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.operator_errors import describe_operator_error, is_database_damage
 from suyton.cli.base import command, format_console_message, get_console_language, var_option
 from suyton.cli.doctor_checks import Check, Diagnosis, ServiceChecks, Severity
+from suyton.cli.progress import clear_progress, show_progress
 from suyton.cli.terminal import make_printable
 
 MAX_DETAILS = 10
@@ -40,6 +41,7 @@ def report_checks(checks: Mapping[str, Check]) -> Iterator[Severity]:
     first_title_by_cause: dict[str, str] = {}
     for name, check in checks.items():
         title = format_console_message(f"console.doctor.check.{name}")
+        show_progress(f"{title} …")
         diagnoses = list[Diagnosis]()
         try:
             for diagnosis in check():
@@ -52,6 +54,7 @@ def report_checks(checks: Mapping[str, Check]) -> Iterator[Severity]:
             )
             diagnoses.append(failure if first_title == title else same_cause)
 
+        clear_progress()
         for diagnosis in diagnoses or [Diagnosis(Severity.OK, "")]:
             for line in _format_diagnosis(title, diagnosis):
                 click.echo(make_printable(line))

@@ -30,6 +30,7 @@ from suyton.cli.base import (
 )
 from suyton.cli.database_location import locate_database
 from suyton.cli.invariants import report_violations
+from suyton.cli.progress import clear_progress, show_count
 from suyton.cli.service_settings import find_public_url
 from suyton.cli.terminal import format_refusal
 from suyton.demo import province
@@ -143,18 +144,19 @@ def verify_audit_log_and_documents(
     chain_count = database.case_queries.count_audit_chains()
     saved_hash = read_saved_hash(hash_file)
     error_count = 0
-    print_progress = partial(_print_audit_chain_progress, chain_count)
+    on_progress = partial(show_count, "audit_log", total=chain_count)
     try:
-        for link in database.verifications.verify_log_and_record_heads(
-            documents, saved_hash, print_progress, checkpoints
-        ):
+        for link in database.verifications.verify_log_and_record_heads(documents, saved_hash, on_progress, checkpoints):
             error_count += 1
+            clear_progress()
             click.echo(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
     except Exception as error:
         if not error_count:
             raise
         _report_failed_check(error)
         return 1
+    finally:
+        clear_progress()
 
     for chain, column in database.verifications.list_stale_columns():
         click.echo(f"! {chain}: another version left its list column {column} stale. Run `suyton migrate`.", err=True)
@@ -172,11 +174,6 @@ def verify_audit_log_and_documents(
 
 def read_saved_hash(hash_file: Path | None) -> str:
     return hash_file.read_text().strip() if hash_file and hash_file.exists() else ""
-
-
-def _print_audit_chain_progress(total_chains: int, done: int) -> None:
-    if sys.stderr.isatty():
-        sys.stderr.write(f"\r{done} of {total_chains} chains\r")
 
 
 @province_group.command("load")

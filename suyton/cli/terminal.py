@@ -1,10 +1,11 @@
-"""Localised terminal output of commands: messages, tables and progress."""
+"""Localised terminal output of commands: messages and tables."""
 
 import json
 import sys
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from suyton.cli.progress import clear_progress
 from suyton.domain.errors import DomainError
 from suyton.wording import Language, Wording
 
@@ -45,15 +46,9 @@ class Terminal:
     def print_lines(self, *lines: str) -> None:
         sys.stdout.writelines(f"{make_printable(line)}\n" for line in lines)
 
-    def print_progress(self, message: str) -> None:
-        """Overwrite the progress line, if standard error is a terminal."""
-        if sys.stderr.isatty():
-            sys.stderr.write(f"\r\033[K{make_printable(message)}")
-            sys.stderr.flush()
-
     def print_results(self, results: Sequence[Any], *columns: str, rows: Iterable[Sequence[str]]) -> None:
         """Print the results as JSON, or as a table with these columns."""
-        self.print_progress("")
+        clear_progress()
         if self.prints_json:
             sys.stdout.write(json.dumps(results, ensure_ascii=False, indent=2) + "\n")
             return

@@ -131,6 +131,12 @@ def test_the_number_of_workers_and_the_port_are_read_from_dot_env():
     assert fill(services["api"]["ports"][0], {"API_ADDRESS": "10.0.0.2:81"}) == "10.0.0.2:81:8080"
 
 
+def test_the_pools_of_temporals_four_services_leave_connections_for_a_backup():
+    settings = read_service_settings("temporal")
+    connections_per_service = int(settings["SQL_MAX_CONNS"]) + int(settings["SQL_VIS_MAX_CONNS"])
+    assert 4 * connections_per_service <= 90  # PostgreSQL allows 100 by default
+
+
 def test_temporals_page_is_read_only_and_its_cli_is_at_hand():
     services = load_compose()["services"]
     assert services["temporal-ui"]["environment"]["TEMPORAL_DISABLE_WRITE_ACTIONS"] == "true"
