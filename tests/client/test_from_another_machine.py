@@ -20,10 +20,8 @@ from tests.support.papers.plain_papers import SECRET, build_plain_pdf
 
 pytestmark = pytest.mark.slow
 
-DOCS = Path(__file__).parents[2] / "docs"
 KINDS = ("submission_letter", "achievement_report", "achievement_confirmation")
 YEAR = datetime.now(HANOI).year
-Output = pytest.CaptureFixture[str]
 
 
 @pytest.fixture

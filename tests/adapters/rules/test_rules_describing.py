@@ -15,7 +15,6 @@ EDITIONS = PACKS.list_editions()
 ELSEWHERE = RulePacks.load(overlay="son-ha").list_editions()
 """Those of the province that overrides what can be overridden."""
 OLD = EDITIONS[0]
-NEW = EDITIONS[1]
 WORDING = Wording.load()
 CALLED_OTHERWISE = {"route", "prize", "ground", "requirement", "base_wage", "unconfirmed_cut_off"}
 """Groups whose rows are named by kind, subject or ground, not by the last word of their path."""

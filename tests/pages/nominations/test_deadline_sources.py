@@ -14,7 +14,6 @@ pytestmark = pytest.mark.slow
 
 RULEBOOK = load_rule_packs().select_rulebook_for_year(2023)
 APPRAISAL = RULEBOOK.appraisal_limit_working_days.citation.source
-SIGNING = RULEBOOK.signing_limit_working_days.citation.source
 RETURNED = "2023.vhxh.so-y-te.provincial_certificate_of_merit"
 
 
