@@ -47,6 +47,15 @@ async def test_twelve_people_and_their_columns_fit_in_1350_pixels_and_are_answer
         await expect(page.locator("#answer")).to_have_text("12 người, không cần chọn thêm")
 
 
+async def test_each_row_shows_its_printed_line_without_a_click_and_does_not_repeat_the_post(browser, live_site):
+    async with open_window(browser, live_site.base_url, width=1366, height=768) as page:
+        await preview_twelve(page)
+        await expect(page.locator(".printed-line:visible")).to_have_count(9)  # the other three rows need a choice
+        name_cell = page.locator("td:has(.printed-line)").first
+        await expect(name_cell).to_have_text("Bà Lò Thị An, Công chức Tư pháp - Hộ tịch, Sở Y tế")
+        await expect(name_cell.locator("strong")).to_have_text("Lò Thị An")
+
+
 async def test_the_preview_is_accessible_on_a_phone(browser, live_site):
     async with open_window(browser, live_site.base_url, width=360, script=True) as page:
         await preview_twelve(page)
