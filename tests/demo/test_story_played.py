@@ -258,6 +258,13 @@ async def test_the_first_example_takes_the_whole_route_and_can_be_run_again(play
     assert "http://temporal.test/namespaces/default/workflows/nomination%3A" in first
     assert await run_from_root(sys.executable, "docs/whole_route.py", played.base_url) == first
 
+    _command, *readme_lines = read_code_blocks("README.md", "The whole route")["console"].splitlines()
+    assert {*map(mask_years_and_ids, readme_lines)} <= {*map(mask_years_and_ids, first.splitlines())}
+
+
+def mask_years_and_ids(line):
+    return re.sub(r"\d{4}\b|[sd]-[0-9a-f]{10}", "…", line)
+
 
 @pytest.mark.usefixtures("patient_receipts")
 async def test_each_early_act_is_told_the_missing_step_and_each_case_offers_the_next(users):
