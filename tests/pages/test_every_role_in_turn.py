@@ -99,7 +99,7 @@ async def propose(unit, name):
     await unit.fill(achievement="Phong trào hiến máu", summary="Vận động được 300 người hiến máu.")
     # Count before attaching the papers: each gets a checkbox once the autosave has stored it.
     fields = unit.page.locator("#propose :is(input, select, textarea):visible:not([type=file], [type=radio])")
-    await expect(fields).to_have_count(7)
+    await expect(fields).to_have_count(8)
     for paper in await unit.page.locator("#papers [type=file]").all():
         await paper.set_input_files(build_pdf_attachment("giay-to.pdf"))
     await unit.click()
