@@ -10,8 +10,7 @@ from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.operator_errors import describe_operator_error, is_database_damage
 from suyton.cli.base import command, format_console_message, get_console_language, var_option
 from suyton.cli.doctor_checks import Check, Diagnosis, ServiceChecks, Severity
-from suyton.cli.progress import clear_progress, show_progress
-from suyton.cli.terminal import make_printable
+from suyton.cli.terminal import clear_progress, make_printable, show_progress
 
 MAX_DETAILS = 10
 

@@ -30,9 +30,8 @@ from suyton.cli.base import (
 )
 from suyton.cli.database_location import locate_database
 from suyton.cli.invariants import report_violations
-from suyton.cli.progress import clear_progress, show_count
 from suyton.cli.service_settings import find_public_url
-from suyton.cli.terminal import format_refusal
+from suyton.cli.terminal import clear_progress, format_refusal, show_count
 from suyton.demo import province
 from suyton.demo.province_file import ProvinceFile, read_province_file
 from suyton.domain.authority import SYSTEM_ACTOR, Role

@@ -1,16 +1,18 @@
-"""Localised terminal output of commands: messages and tables."""
+"""Localised terminal output of commands: messages, tables and progress."""
 
 import json
 import sys
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from suyton.cli.progress import clear_progress
+from suyton.cli.base import format_console_message
 from suyton.domain.errors import DomainError
 from suyton.wording import Language, Wording
 
 if TYPE_CHECKING:
     from suyton.adapters.rules.pack import Pack
+
+ERASE_LINE = "\r\033[K"
 
 
 class Terminal:
@@ -63,6 +65,22 @@ class Terminal:
         for row in table:
             cells = (cell.ljust(width) for cell, width in zip(row, widths, strict=True))
             self.print_lines("  ".join(cells).rstrip())
+
+
+def show_progress(message: str) -> None:
+    """Overwrite the line of progress, if standard error is a terminal."""
+    if sys.stderr.isatty():
+        sys.stderr.write(f"{ERASE_LINE}{make_printable(message)}")
+        sys.stderr.flush()
+
+
+def show_count(step: str, done: int, total: int) -> None:
+    """Show how far a step has come. Its message has the wording key ``console.progress.STEP``."""
+    show_progress(format_console_message(f"console.progress.{step}", done=done, total=total))
+
+
+def clear_progress() -> None:
+    show_progress("")
 
 
 def load_wording_with_awards(language: Language, packs: "Iterable[Pack]") -> Wording:
