@@ -25,6 +25,8 @@ SITTING_LEAD_TIME = timedelta(seconds=15)
 """A sitting must be convened for a future time, and opened on that day."""
 VOTING_TIME = timedelta(days=1)
 TOP_SCORE = 96
+FORM_ATTESTATIONS = ("movement_result",)
+"""The visitor nominates with the form, which defaults to the standard for emulation movements."""
 
 
 class DemoColleagues:
@@ -64,7 +66,7 @@ class DemoColleagues:
     def _perform_task(self, staff: Staff, unit_id: str, award_id: str, task: Task) -> None:
         if task.act == "open_round":
             save_blocs_and_accounts(self._database, staff.province, datetime.now(UTC))
-            record_facts_for_award_conditions(staff.player, unit_id, award_id, staff.year)
+            record_facts_for_award_conditions(staff.player, unit_id, award_id, staff.year, FORM_ATTESTATIONS)
             open_round_with_cross_checks(staff, extract_bloc_id(task.scope_id))
         else:
             _TASK_HANDLERS[task.act](staff, _find_login(staff, task), asdict(task))

@@ -11,11 +11,13 @@ ATTESTATIONS_BY_AWARD = {
 CONFIRMATION = "Giấy xác nhận giả định của Suy Tôn. Tài liệu minh họa, không có giá trị pháp lý.\n"
 
 
-def record_facts_for_award_conditions(player: StoryPlayer, unit_id: str, award_id: str, year: int) -> None:
+def record_facts_for_award_conditions(
+    player: StoryPlayer, unit_id: str, award_id: str, year: int, further_names: tuple[str, ...] = ()
+) -> None:
     """Have the unit declare the facts that its record lacks for the award, and the standing body confirm them."""
     path = f"/subjects/{unit_id}"
     unit_officer = player.site.get_or_sign_in_user(unit_id)
-    required_names = ATTESTATIONS_BY_AWARD[award_id]
+    required_names = (*ATTESTATIONS_BY_AWARD[award_id], *further_names)
 
     def list_attestations() -> dict[str, Json]:
         facts = (fact for fact in unit_officer.fetch_json(path)["facts"] if fact["kind"] == "attestation")

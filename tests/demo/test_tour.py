@@ -60,7 +60,8 @@ async def test_a_visitor_takes_the_whole_route_and_can_take_it_again(tourist):
     no = {"choices": {}, "rest": "no"}
 
     async def act(login, path, body):
-        assert (await (await users.get(login)).post_act(path, body)).is_success
+        answer = await (await users.get(login)).post_act(path, body)
+        assert answer.is_success, answer.text
 
     _, page = await press_twice(tourist, step=1)
     form = page.form("propose")
