@@ -144,10 +144,9 @@ def fill_in(action: Action, answered: frozenset[str] | set[str] = frozenset()) -
 
 
 def _find_answer(action: Action, field_name: str) -> Answer | None:
+    form_names = (action.name, action.route, action.target)
     for forms, answers in ANSWERS.items():
-        if any(
-            fnmatchcase(name, form_pattern) for name in (action.name, action.route) for form_pattern in forms.split()
-        ):
+        if any(fnmatchcase(name, form_pattern) for name in form_names for form_pattern in forms.split()):
             for pattern, answer in answers.items():
                 if fnmatchcase(field_name, pattern):
                     return answer

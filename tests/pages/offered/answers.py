@@ -19,6 +19,7 @@ def in_days(days: int, pattern: str = "%Y-%m-%d") -> Callable[[int], str]:
 
 # fmt: off
 ANSWERS: dict[str, dict[str, Answer]] = {
+    "/rounds/*.kinh-te/paper-count/*": {"ballot_papers": "3", "yes:*": "2", "no:*": "1", "abstain:*": "0"},  # 4 units
     "/rounds/*/paper-count/*": {
         "ballot_papers": "9", "spoilt_papers": "1", "yes:*": "6", "no:*": "2", "abstain:*": "1", "not_voted_on": KEEP,
     },
@@ -69,7 +70,7 @@ ANSWERS: dict[str, dict[str, Answer]] = {
     "subscribe": {"address": "https://van-thu.invalid/suyton", "types": "unit:nomination:proposed"},
     "*": {"birth": "1985", "points:*": lambda number: f"{number % 2},{1 + number % 9}"},
 }
-"""By the names or routes of forms, and then by the names of fields. The first pattern that matches counts."""
+"""By the names, routes or targets of forms, and then by the names of fields. The first pattern that matches counts."""
 # fmt: on
 
 NOT_STORED = {
