@@ -58,7 +58,7 @@ def _merge_template_folders(province_dir: Path, root: Path) -> None:
 
     for name in _list_shared_templates():
         if (province_dir / name).is_file():
-            _prepend_import_of_original(root / name)
+            _update_earlier_copy(root / name)
 
 
 def _list_shared_templates() -> set[str]:
@@ -66,11 +66,14 @@ def _list_shared_templates() -> set[str]:
     return names - {f"{kind.value}.typ" for kind in DocumentKind}
 
 
-def _prepend_import_of_original(template: Path) -> None:
-    """Give a copy from an earlier release the names that built-in templates have come to use since."""
+def _update_earlier_copy(template: Path) -> None:
+    """Give a copy from an earlier release the names and arguments that built-in templates have come to use since."""
+    source = template.read_text("utf-8-sig")
+    source = source.replace("#let bases(list) =", "#let bases(list, last: none) =")
+
     statement = f'#import "{ORIGINALS_SUBFOLDER}/{template.name}": *;'
     # The import shares the first line, so that errors keep their line numbers.
-    template.write_text(statement + template.read_text("utf-8-sig"), "utf-8")
+    template.write_text(statement + source, "utf-8")
 
 
 def _check_no_package_imports(template: Path, name: str) -> None:
