@@ -90,3 +90,25 @@ async def test_a_year_that_ended_begins_with_its_plan_if_the_rules_demand_one(vi
     rulebook = replace(rules.select_rulebook_for_year(ENDED), year_plan=YearPlan.NEEDED)
     monkeypatch.setattr(type(rules), "select_rulebook_for_year", lambda *_: rulebook)
     assert f"/blocs/kinh-te?year={ENDED}#launch_year" in (await open_as(visitor, MEMBERS[0], "/tasks")).links
+
+
+async def test_the_standing_body_is_reminded_of_both_years_of_a_bloc_without_leaders(visitor):
+    links = (await open_as(visitor, "so-noi-vu", "/tasks")).links
+    assert find_years([link for link in links if link.startswith("/blocs/vhxh?")]) == [ENDED, RUNS]
+    assert not [link for link in links if link.startswith("/blocs/kinh-te?")]
+
+
+async def test_the_list_of_blocs_keeps_an_unfinished_round_beside_a_later_one(visitor):
+    links = (await open_as(visitor, "so-noi-vu", "/blocs")).links
+    assert {"/rounds/2024.kinh-te", "/rounds/2025.kinh-te", "/rounds/2023.noi-chinh"} <= set(links)
+    assert "/rounds/2023.vhxh" not in links  # reported, and neither the latest nor of an open year
+
+
+async def test_the_list_of_blocs_names_the_open_years_without_a_round(visitor):
+    text = (await open_as(visitor, "so-noi-vu", "/blocs")).text
+    assert set(re.findall(r"(\d{4})\s+Chưa mở kỳ xét", text)) == {str(ENDED), str(RUNS)}  # "No round opened yet"
+
+
+@pytest.mark.parametrize("url", ["/blocs", "/blocs/vhxh"])
+async def test_whoever_may_not_read_a_round_is_not_told_that_there_is_none(visitor, url):
+    assert "Chưa mở kỳ xét" not in (await open_as(visitor, MEMBERS[0], url)).text

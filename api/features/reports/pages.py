@@ -70,6 +70,7 @@ def show_statistics(ctx: SignedIn) -> Response:
         honoured=_build_honour_bars(ctx, filters, figures.honoured, colours_by_award),
         waiting=_build_waiting_time_bars(ctx, figures.open),
         pace=_build_processing_time_chart(ctx, figures.pace),
+        worker_shares=_map_years_to_worker_shares(figures),
         sorts=_count_honours_by_kind(figures.honoured),
         models=count_exemplars(ctx.container, ctx.province_id, filters.year, ctx.past_day),
         imported=_count_imported_awards(ctx, filters.year),
@@ -87,6 +88,14 @@ def _list_years_on_axis(ctx: PageContext, figures: Figures) -> range:
     """List every year from the first award to the year under review, also those without awards."""
     last = max((*figures.years, min(ctx.year, (ctx.past_day or ctx.today).year)))
     return range(min((*figures.years, figures.year)), last + 1)[-YEARS_ON_AXIS:]
+
+
+def _map_years_to_worker_shares(figures: Figures) -> dict[int, int | None]:
+    """Map each year from the first to the last counted one to its percentage of workers, or None without people."""
+    shares = {count.year: round(100 * count.workers / count.people) for count in figures.working}
+    if not shares:
+        return {}
+    return {year: shares.get(year) for year in range(min(shares), max(shares) + 1)}
 
 
 def _count_imported_awards(ctx: PageContext, default_year: int) -> dict[str, int]:

@@ -57,6 +57,12 @@ async def test_a_list_of_a_past_day_names_its_day_and_offers_no_act(visitor, the
         assert PAST_DAY_BANNER not in (await visitor.get(f"/nominations?on={no_day}")).text
 
 
+async def test_the_blocs_of_a_past_day_have_their_unfinished_rounds(visitor, then):
+    links = (await open_as(visitor, "so-noi-vu", f"/blocs?on={then}")).links
+    assert {f"/rounds/2023.noi-chinh?on={then}", f"/rounds/2024.noi-chinh?on={then}"} <= set(links)
+    assert f"/rounds/2023.vhxh?on={then}" not in links
+
+
 async def test_a_figure_of_a_day_opens_the_list_of_that_day(visitor, then):
     page = await open_as(visitor, "kiem-toan", f"/statistics?on={then}")
     behind = [link for link in page.links if link.startswith("/nominations?")]

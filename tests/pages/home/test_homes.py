@@ -190,9 +190,9 @@ async def test_the_secretary_sees_a_coming_sitting_but_gets_its_task_only_on_its
 
 
 async def test_the_standing_body_is_led_to_a_bloc_that_has_no_members_for_the_year(visitor):
-    for login, count in (("so-noi-vu", 1), ("thu-ky", 0)):
+    for login, is_reminded in (("so-noi-vu", True), ("thu-ky", False)):
         links = (await open_as(visitor, login, "/tasks")).links
         rotation_urls = [link for link in links if re.fullmatch(r"/blocs/vhxh\?year=\d{4}#rotate_bloc", link)]
-        assert len(rotation_urls) == count
+        assert bool(rotation_urls) is is_reminded
         for url in rotation_urls:
             assert (await open_page(visitor, url)).form("rotate_bloc").value("year") in url
