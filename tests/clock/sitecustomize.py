@@ -14,16 +14,18 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from temporalio.worker._workflow_instance import _WorkflowInstanceImpl
 
 OFFSET = int(os.environ["TEST_CLOCK_OFFSET"])
-MOVED_AT_NS = int(os.environ["TEST_CLOCK_MOVED_AT_NS"])
+MOVES = [tuple(map(int, line.split())) for line in os.environ["TEST_CLOCK_MOVES"].splitlines()]
 to_datetime = Timestamp.ToDatetime
 workflow_time_ns = _WorkflowInstanceImpl.workflow_time_ns
 
 
 def get_moved_workflow_time_ns(instance):
-    """Move the time of new events only, so that a recorded history or a released folder replays as it ran."""
+    """Move an event's time as it was moved when it happened, so that every history replays as it ran."""
     now = workflow_time_ns(instance)
-    is_recorded = now < MOVED_AT_NS or instance.workflow_info().namespace == "ReplayNamespace"
-    return now if is_recorded else now + OFFSET * 10**9
+    offsets = [offset for moved_at_ns, offset in MOVES if moved_at_ns <= now]
+    if not offsets or instance.workflow_info().namespace == "ReplayNamespace":
+        return now
+    return now + offsets[-1] * 10**9
 
 
 if "tests.simulation" not in sys.orig_argv:  # it has a calendar of its own

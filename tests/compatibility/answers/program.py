@@ -9,16 +9,16 @@ from hashlib import sha256
 import httpx
 
 from tests.fixtures.province import PASSWORD
-from tests.support.servers.embedded import serve_at_fixed_date
+from tests.support.servers.embedded import START, serve_at_fixed_date
 
 WAIT_SECONDS = 90
 
 
 @contextmanager
-def run_program(folder, environ=None, *, is_empty=False):
+def run_program(folder, environ=None, *, is_empty=False, start=START):
     """Yield a program and its own new service, whose code ``environ`` may select."""
     with (
-        serve_at_fixed_date(folder, environ or {}, is_empty=is_empty) as url,
+        serve_at_fixed_date(folder, environ or {}, is_empty=is_empty, start=start) as url,
         httpx.Client(base_url=f"{url}/api/v1", timeout=WAIT_SECONDS) as http,
     ):
         yield Program(url, http, folder / "var" / "suyton.db")

@@ -12,14 +12,14 @@ START = "2026-12-22T09:00"
 
 
 @contextmanager
-def serve_at_fixed_date(folder, environ, *, is_empty=False):
+def serve_at_fixed_date(folder, environ, *, is_empty=False, start=START):
     """Yield the URL of the demonstration's province without any case, or of a service without a province.
 
-    Its data is in ``folder / "var"``.
+    Its data is in ``folder / "var"``. The same folder can be served again from a later ``start``.
     """
     port = find_free_port()
     url = f"http://127.0.0.1:{port}"
-    set_clock = [sys.executable, str(HOME / "tests/clock/__main__.py"), START]
+    set_clock = [sys.executable, str(HOME / "tests/clock/__main__.py"), "--moves", str(folder / "clock-moves"), start]
     content_flag = "--empty" if is_empty else "--no-story"
     serve = build_suyton_command("serve", "--var", str(folder / "var"), "--port", str(port), content_flag)
 
