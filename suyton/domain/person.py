@@ -306,6 +306,15 @@ class Appoint(OnPerson):
     def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         return _add_appointment(case, self.office, self.begins_on, self.ends_on, act.at)
 
+    def is_already_held_by(self, case: Person, at: datetime) -> bool:
+        """Return whether the person holds the office in their own right when it is to begin."""
+        office = parse_role_and_scope(self.office)
+        begins_at = max(start_of_day(self.begins_on), at)
+        return any(
+            office.matches_appointment(appointment) and appointment.is_live(begins_at) and not appointment.in_place_of
+            for appointment in case.offices
+        )
+
     def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
         return _relieve_previous_holder(self, case)
 
@@ -429,8 +438,8 @@ class RenamePerson(OnPerson):
 class DismissPerson(OnPerson):
     """Close the account and end all its offices after `last_day`, or now.
 
-    Successors take over from then on. A new last day moves the offices' ends and the successors'
-    starts.
+    Successors take over from then on; one who already holds the office keeps their own term. A new last day moves
+    the offices' ends and the successors' starts.
     """
 
     reason: Reason

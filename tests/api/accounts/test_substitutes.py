@@ -203,3 +203,28 @@ async def test_a_chairman_who_stays_does_not_regain_a_role_given_to_another(admi
     at = start_of_day(TODAY + timedelta(5))
     held = sqlite_database.accounts.list_role_holders({Role.CHAIRMAN}, "bac-kan", at)
     assert [account.id for account, _ in held] == ["pho-chu-tich"]
+
+
+async def test_a_successor_who_already_holds_the_role_is_accepted_and_keeps_it_if_nobody_leaves(admin, sqlite_database):
+    clerk = "records_clerk/bac-kan"
+    await admin.post_act_ok("/people", {"login": "lan", "name": "Lan", "office": clerk} | build_period(0, 30), 201)
+    leaves = {"reason": "Nghỉ hưu", "successors": [{"office": clerk, "account_id": "van-thu"}]}
+
+    await admin.post_act_ok_twice("/people/lan/dismissal", leaves | {"last_day": f"{TODAY + timedelta(3)}"})
+    await admin.post_act_ok_twice("/people/lan/return", {"reason": "Ở lại"})
+    assert is_clerk(sqlite_database, "van-thu", 3, 4) == [True, True]
+    await admin.post_act_ok_twice("/people/lan/dismissal", leaves)
+    assert is_clerk(sqlite_database, "lan", 1) == [False]
+
+
+async def test_the_authority_of_a_vice_chairman_who_has_left_is_not_shown_as_in_force(admin, client_without_temporal):
+    chairman = await sign_in_client(client_without_temporal, "chu-tich")
+    authority = {"signer_id": "pho-chu-tich", "valid_from": datetime.now(UTC).isoformat()}
+    await chairman.post_act_ok("/assignments", authority, 201)
+    in_force = "Đang có hiệu lực"  # "In force"
+    assert in_force in (await open_as(client_without_temporal, "chu-tich", "/assignments")).words
+
+    await admin.post_act_ok("/people/pho-chu-tich/dismissal", {"reason": "Nghỉ hưu"})
+    words = (await open_as(client_without_temporal, "chu-tich", "/assignments")).words
+    assert in_force not in words
+    assert "không giữ vai trò Phó Chủ tịch" in words  # "is not a vice-chairman"

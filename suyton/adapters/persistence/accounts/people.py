@@ -112,6 +112,8 @@ class People(Queries):
                 other_person = _load_person(session, require_account(session, account_id))
                 if other_person.province_id != case.province_id:
                     raise Unknown(noun="account", id=account_id)
+                if isinstance(follow_up, Appoint) and follow_up.is_already_held_by(other_person, at):
+                    continue  # a successor who has the office needs no new appointment
                 # One account may get several entries, and a key is unique within its chain.
                 follow_up_key = f"{key}:{number}" if number else key
                 _apply_request_to_account(
