@@ -9,7 +9,9 @@ from pathlib import Path
 from suyton.domain.calendar import HANOI
 
 parser = argparse.ArgumentParser(prog="python -m tests.clock", description=__doc__)
-parser.add_argument("--moves", type=Path, help="a file that remembers each move, for a folder that runs at several dates")
+parser.add_argument(
+    "--moves", type=Path, help="a file that remembers each move, for a folder that runs at several dates"
+)
 parser.add_argument("time", type=datetime.fromisoformat)
 parser.add_argument("program")
 parser.add_argument("arguments", nargs=argparse.REMAINDER)

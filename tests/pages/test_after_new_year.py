@@ -112,3 +112,9 @@ async def test_the_list_of_blocs_names_the_open_years_without_a_round(visitor):
 @pytest.mark.parametrize("url", ["/blocs", "/blocs/vhxh"])
 async def test_whoever_may_not_read_a_round_is_not_told_that_there_is_none(visitor, url):
     assert "Chưa mở kỳ xét" not in (await open_as(visitor, MEMBERS[0], url)).text
+
+
+@pytest.mark.parametrize(("month", "act"), [(10, "launch_year"), (12, "open_round")])
+async def test_a_year_that_is_nearly_over_begins_with_scoring(visitor, monkeypatch, month, act):
+    monkeypatch.setattr(FourthOfJanuary, "now", lambda _: datetime(RUNS, month, 22, 3, tzinfo=UTC))
+    assert f"/blocs/kinh-te?year={RUNS}#{act}" in (await open_as(visitor, MEMBERS[0], "/tasks")).links

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import date
 
 from api.pages.base.context import PageContext
 from api.pages.rounds.next_steps import RoundLink, find_next_step
@@ -13,6 +14,8 @@ from suyton.domain.round.procedure import RoundAct
 from suyton.domain.rules.terms import YearPlan
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.text.alphabet import vietnamese_sort_key
+
+FIRST_MONTH_OF_SCORING = 11
 
 
 def list_user_todos(ctx: PageContext) -> tuple[Todo, ...]:
@@ -42,7 +45,7 @@ def load_led_blocs(ctx: PageContext, own_rounds: Sequence[BlocRound]) -> LedBloc
 def list_own_open_rounds(ctx: PageContext) -> list[BlocRound]:
     if not ctx.visibility.round_ids:
         return []
-    rounds = ctx.container.case_queries.list_open_rounds(ctx.visibility.round_ids)
+    rounds = map(ctx.mark_ended_members, ctx.container.case_queries.list_open_rounds(ctx.visibility.round_ids))
     return sorted(rounds, key=lambda round_: (-round_.year, vietnamese_sort_key(round_.bloc_name)))
 
 
@@ -66,8 +69,8 @@ def _list_led_blocs_without_round(ctx: PageContext) -> list[tuple[str, int]]:
 
 
 def _choose_opening_act(ctx: PageContext, year: int) -> RoundAct:
-    """Begin a year that has ended with its scores, unless the rules demand a plan."""
-    if year >= ctx.today.year:
+    """Begin a year that is over, or nearly over, with its scores, unless the rules demand a plan."""
+    if ctx.today < date(year, FIRST_MONTH_OF_SCORING, 1):
         return RoundAct.LAUNCH
     rulebook = ctx.rules_in_force.select_rulebook_for_year(year)
     return RoundAct.LAUNCH if rulebook.year_plan is YearPlan.NEEDED else RoundAct.OPEN

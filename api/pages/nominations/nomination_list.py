@@ -57,7 +57,6 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
         "nomination/list.html",
         prizes=queries.map_prizes(replace(filters, ids=case_ids)) if shows_prizes else {},
         prize_total=queries.sum_prizes(filters) if shows_prizes else 0,
-        may_propose=bool(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)),
         cases=cases,
         total=counts_by_award.get(filters.award_id, 0) if filters.award_id else sum(counts_by_award.values()),
         years=[(year, str(year)) for year in reversed(queries.get_visible_year_range(ctx.visibility))],

@@ -20,6 +20,7 @@ from suyton.domain.round.scores import (
     are_checks_unassigned,
     count_scores_awaited,
     is_scoring_method_open,
+    list_checks_due_from,
 )
 from suyton.domain.task import Task
 
@@ -100,10 +101,9 @@ def _list_scoring_links(ctx: PageContext, round_: BlocRound) -> Iterator[RoundLi
         yield link_unit(
             RoundAct.SUBMIT_SELF_SCORE, line, is_missing, "" if is_missing else ctx.say("page.round.rescore")
         )
-    for line in round_.scores:
-        if line.checker in own_unit_ids and line.awaits_cross_check:
-            label = ctx.say("page.round.check", unit=line.unit_name)
-            yield link_unit(RoundAct.CROSS_CHECK_SCORE, line, is_awaited=True, words=label)
+    for line in list_checks_due_from(round_, own_unit_ids):
+        label = ctx.say("page.round.check", unit=line.unit_name)
+        yield link_unit(RoundAct.CROSS_CHECK_SCORE, line, is_awaited=True, words=label)
 
     if may_adopt and not is_complete:
         label = ctx.say("page.scores.enter_missing")

@@ -12,8 +12,8 @@ from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.scores import (
     are_checks_unassigned,
     count_scores_awaited,
-    count_unchecked_scores,
     is_scoring_method_open,
+    list_unchecked_scores,
 )
 
 
@@ -27,11 +27,16 @@ def describe_missing_scores(ctx: PageContext, round_: BlocRound) -> str:
     sentences = []
     if awaited_count := count_scores_awaited(round_, ctx.now):
         sentences.append(ctx.say("page.round.scores_awaited", count=awaited_count, until=round_.scores_due_at))
-    elif unchecked_count := count_unchecked_scores(round_):
-        sentences.append(ctx.say("page.round.checks_missing", count=unchecked_count))
+    elif unchecked_note := describe_unchecked_scores(ctx, round_):
+        sentences.append(unchecked_note)
     if are_checks_unassigned(round_):
         sentences.append(ctx.say("page.round.checks_unassigned"))
     return " ".join(sentences)
+
+
+def describe_unchecked_scores(ctx: PageContext, round_: BlocRound) -> str:
+    names = [line.unit_name for line in list_unchecked_scores(round_)]
+    return ctx.say("page.round.checks_missing", count=len(names), units="; ".join(names)) if names else ""
 
 
 _STEP_BY_STAGE = {
@@ -52,7 +57,7 @@ def build_round_progress_steps(
     last_day_by_tag = {
         sealed_entry.entry.tag: ctx.build_deadline_view(sealed_entry.entry.at).day for sealed_entry in entries
     }
-    lines = [line for line in round_.scores if line.ended_on is None or line.self_score is not None]
+    lines = round_.competitors
     unit_count = len(lines)
     self_scored_count = sum(line.self_score is not None for line in lines)
     checked_count = sum(line.cross_score is not None for line in lines)

@@ -1,5 +1,7 @@
 """The units, roles and rules with which a user acts in a round."""
 
+from collections.abc import Iterable
+
 from api.pages.base.context import PageContext
 from api.services.queries.explanations import find_rulebook
 from api.services.queries.open_awards import list_awards_left_to_propose
@@ -11,6 +13,8 @@ from suyton.domain.round.bloc_round import (
 )
 from suyton.domain.round.parents import limit_actor_to_round
 from suyton.domain.round.procedure import PROCEDURE, RoundAct
+from suyton.domain.round.score_table import ScoreLine
+from suyton.domain.round.scores import may_cross_check
 from suyton.domain.rules.rulebook import Rulebook
 
 
@@ -43,7 +47,15 @@ def list_own_cross_checker_units(ctx: PageContext, round_: BlocRound, units: tup
     unit_ids_by_role = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
     scope = build_bloc_year_scope(round_.bloc_id, round_.year)
     leading_unit_ids = (unit_id for role, unit_id in unit_ids_by_role.items() if ctx.actor.holds(role, scope, ctx.now))
-    unit_ids = dict.fromkeys((*units, *leading_unit_ids))
+    unit_ids = filter(ctx.name_lookup.is_unit_active, dict.fromkeys((*units, *leading_unit_ids)))
     return [
         unit_id for unit_id in unit_ids if RoundAct.CROSS_CHECK_SCORE in list_allowed_round_acts(ctx, round_, unit_id)
     ]
+
+
+def list_possible_checkers(ctx: PageContext, round_: BlocRound, line: ScoreLine, unit_ids: Iterable[str]) -> list[str]:
+    """List those of the user's units that may check this score. A successor may not check a unit that it absorbed."""
+    is_own_score = limit_actor_to_round(ctx.actor, round_, ctx.now).holds(Role.UNIT_OFFICER, line.unit_id, ctx.now)
+    if line.self_score is None or is_own_score:
+        return []
+    return [unit_id for unit_id in unit_ids if may_cross_check(round_, line, unit_id)]

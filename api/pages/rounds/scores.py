@@ -95,6 +95,8 @@ class ScoreGrid:
         return [(name, [*rows]) for name, rows in groupby(self.rows, lambda row: row.criterion.group)]
 
     def list_unit_cells(self, line: ScoreLine) -> list[ScoreCell]:
+        if line not in self.units:  # it has ended without a score
+            return [ScoreCell(line, row.criterion, own=None, cross=None, final=None) for row in self.rows]
         column = self.units.index(line)
         return [row.cells[column] for row in self.rows]
 
@@ -111,7 +113,7 @@ def build_score_grid(ctx: PageContext, round_: BlocRound) -> ScoreGrid:
     table = round_.table or _build_total_only_table(ctx, round_)
     sheets = _load_sheet_lines(ctx, round_)
     ranks_by_unit = compute_unit_ranks(round_.scores)
-    units = sorted(round_.scores, key=lambda line: ranks_by_unit.get(line.unit_id, len(round_.scores)))
+    units = sorted(round_.competitors, key=lambda line: ranks_by_unit.get(line.unit_id, len(round_.scores)))
 
     def build_cell(line: ScoreLine, criterion: Criterion) -> ScoreCell:
         own_line = sheets.get((line.unit_id, SheetKind.SELF), {}).get(criterion.code)

@@ -110,8 +110,8 @@ class DepartedVoterSignaller(PeriodicTask):
 class MemberWatch(PeriodicTask):
     """Polls for mergers and appointments, which can take effect on a date without any act.
 
-    It invites new members of a council to its coming sittings, gives a tie to whoever chairs now, and takes merged
-    units off open ballots.
+    It invites new members of a council to its coming sittings, gives a tie to whoever chairs now, takes merged
+    units off open ballots, and passes on the cross-checks of units that have ended.
     """
 
     name = "members"
@@ -126,6 +126,7 @@ class MemberWatch(PeriodicTask):
 
     def _follow_changes(self, now: datetime) -> None:
         self._database.ballot_box.drop_absorbed_voters(now)
+        self._database.round_tasks.refresh_tasks(now)
         for sitting in self._database.case_queries.list_open_sittings(EVERYTHING):
             council = self._database.accounts.get_council_for_sitting(sitting.council_id, now)
             if notices := [*invite_new_members(sitting, council, now)]:

@@ -5,9 +5,9 @@ criterion is the total. All three scores of a unit are stored, and each differen
 one needs a reason.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import datetime
+from datetime import date, datetime
 from decimal import Decimal
 
 from suyton.domain import errors
@@ -171,8 +171,18 @@ def apply_self_score(round_: BlocRound, scale: Scale, filled: FilledSheet) -> Sc
     return _build_score_change(round_, line, score)
 
 
-def apply_cross_check(round_: BlocRound, scale: Scale, filled: FilledSheet, by_unit: str, role: Role) -> ScoredChange:
-    """Apply a cross-check. Leader and deputy may check only in their own unit's name."""
+def apply_cross_check(
+    round_: BlocRound,
+    scale: Scale,
+    filled: FilledSheet,
+    by_unit: str,
+    role: Role,
+    endings: Mapping[str, date] | None = None,
+) -> ScoredChange:
+    """Apply a cross-check. Leader and deputy may check only in their own unit's name.
+
+    ``endings`` decide who may check. They are not stored, since a merger may still be taken back.
+    """
     round_.line(by_unit)  # raises NotAMember
     unit_ids_by_role = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
     if unit_ids_by_role.get(role, by_unit) != by_unit:
@@ -181,8 +191,10 @@ def apply_cross_check(round_: BlocRound, scale: Scale, filled: FilledSheet, by_u
     line = round_.line(filled.unit_id)
     if by_unit == line.unit_id:
         raise errors.OwnScore(unit=line.unit_name)
-    if not may_cross_check(line, by_unit):
-        raise errors.CheckedByAnother(unit=line.unit_name, by=round_.line(line.checker).unit_name)
+    round_today = round_.with_endings(endings)
+    checker_id = round_today.find_checker_id(round_today.line(line.unit_id))
+    if checker_id and by_unit not in {checker_id, line.checker}:
+        raise errors.CheckedByAnother(unit=line.unit_name, by=round_.line(checker_id).unit_name)
     if line.self_score is None:
         raise errors.ScoreMissing(units=errors.ListFact([line.unit_name]), unit_ids=errors.ListFact([line.unit_id]))
 
@@ -198,9 +210,14 @@ def check_not_own_score(round_: BlocRound, unit_id: str, actor: Actor, at: datet
         raise errors.OwnScore(unit=round_.line(unit_id).unit_name)
 
 
-def may_cross_check(line: ScoreLine, by_unit: str) -> bool:
-    """Return whether ``by_unit`` is another unit and, if a checker is assigned, that one."""
-    return by_unit != line.unit_id and line.checker in ("", by_unit)
+def may_cross_check(round_: BlocRound, line: ScoreLine, by_unit: str) -> bool:
+    """Return whether ``by_unit`` is another unit and, if one has to do the check, that one."""
+    return by_unit != line.unit_id and round_.find_checker_id(line) in {None, by_unit}
+
+
+def list_checks_due_from(round_: BlocRound, unit_ids: Collection[str]) -> list[ScoreLine]:
+    """List the self-scores that these units still have to cross-check."""
+    return [line for line in round_.scores if line.awaits_cross_check and round_.find_checker_id(line) in unit_ids]
 
 
 def _build_score_change(round_: BlocRound, line: ScoreLine, scored: SheetScore, **extra_facts: str) -> ScoredChange:
@@ -216,8 +233,8 @@ def count_scores_awaited(round_: BlocRound, at: datetime) -> int:
     return sum(line.latest is None for line in round_.voters) if at < round_.scores_due_at else 0
 
 
-def count_unchecked_scores(round_: BlocRound) -> int:
-    return sum(line.self_score is not None and line.cross_score is None for line in round_.scores)
+def list_unchecked_scores(round_: BlocRound) -> list[ScoreLine]:
+    return [line for line in round_.scores if line.awaits_cross_check]
 
 
 def is_scoring_method_open(round_: BlocRound) -> bool:
@@ -228,7 +245,7 @@ def is_scoring_method_open(round_: BlocRound) -> bool:
 def are_checks_unassigned(round_: BlocRound) -> bool:
     """Return whether a cross-check is still to come, and no unit has been assigned one."""
     is_check_missing = any(line.cross_score is None for line in round_.voters)
-    return is_check_missing and not any(line.checker for line in round_.scores)
+    return is_check_missing and not any(line.checker for line in round_.voters)
 
 
 def adopt_final_scores(

@@ -1,0 +1,63 @@
+"""The stored tasks and notices of a round. They follow mergers and dissolutions, which are no acts on the round."""
+
+from collections.abc import Sequence
+from datetime import date, datetime
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import lock_audit_chain, replace_tasks
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_endings
+from suyton.adapters.persistence.tables.audit_log import TaskRow
+from suyton.adapters.persistence.tables.cases import RoundRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.calendar import to_local_date
+from suyton.domain.chains import parse_chain
+from suyton.domain.notices import Notice
+from suyton.domain.round.bloc_round import BlocRound, list_open_tasks
+from suyton.domain.round.notices import CALLS_TO_MEMBERS, leave_out_ended_members
+from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION
+from suyton.domain.task import Task, merge_alike_tasks
+
+
+def mark_ended_members(session: Session, round_: BlocRound, day: date) -> BlocRound:
+    """Return the round with the members that have ended by ``day``. From the adoption on, it records them itself."""
+    if round_.stage not in STAGES_BEFORE_ADOPTION:
+        return round_
+    endings = read_unit_endings(session).items()
+    return round_.with_endings({unit_id: ending.ended_on for unit_id, ending in endings if ending.ended_on <= day})
+
+
+def derive_round_tasks(session: Session, round_: BlocRound, at: datetime) -> tuple[Task, ...]:
+    return list_open_tasks(mark_ended_members(session, round_, to_local_date(at)))
+
+
+def drop_calls_to_ended_members(session: Session, notices: Sequence[Notice]) -> Sequence[Notice]:
+    """Correct the reminders of a round's workflow, which does not know which members have ended."""
+    times_by_chain = {notice.subject: notice.at for notice in notices if notice.code in CALLS_TO_MEMBERS}
+    for chain, at in times_by_chain.items():
+        if row := session.get(RoundRow, parse_chain(chain).id):
+            notices = leave_out_ended_members(mark_ended_members(session, row.state, to_local_date(at)), notices)
+    return notices
+
+
+def _has_outdated_tasks(session: Session, round_: BlocRound, at: datetime) -> bool:
+    if round_.stage not in STAGES_BEFORE_ADOPTION:
+        return False
+    tasks = merge_alike_tasks(derive_round_tasks(session, round_, at)).values()
+    stored_rows = session.execute(select(TaskRow.act, TaskRow.scope_id, TaskRow.title).filter_by(subject=round_.chain))
+    return {(task.act, task.scope_id, task.title) for task in tasks} != set(map(tuple, stored_rows))
+
+
+class RoundTasks(Queries):
+    def refresh_tasks(self, at: datetime) -> None:
+        """Update the tasks of the rounds in which a member has ended, or its ending was taken back."""
+        with self._transactions.open_read_session() as session:
+            rounds = session.scalars(select(RoundRow.state).where(~RoundRow.is_closed)).all()
+            outdated_rounds = [round_ for round_ in rounds if _has_outdated_tasks(session, round_, at)]
+
+        for round_ in outdated_rounds:
+            with self._transactions.open_write_session() as session:
+                lock_audit_chain(session, round_.chain)
+                current_round = session.get_one(RoundRow, round_.id).state
+                replace_tasks(session, round_.chain, derive_round_tasks(session, current_round, at))
