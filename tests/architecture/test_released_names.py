@@ -18,8 +18,9 @@ HOMONYMS = {
     "Register": "suyton.ports.repositories",
     "Signature": "suyton.transparency.notes",
     "Signer": "suyton.ports.documents",
+    "workers": "suyton.adapters.temporal.connection",
 }
-"""Released names that another class has today, with the module from which they must not be imported."""
+"""Released names that another class or a field has today, with the module from which they must not be imported."""
 LIBRARY_METHODS = {"having", "new"}
 
 

@@ -4,7 +4,7 @@ import httpx
 
 from tests.compatibility.answers.steps import CLERK, OFFICE, SECRETARY, SIGNER, YEAR, id_of
 from tests.fixtures.province import PASSWORD
-from tests.pages.first_year.official import Official
+from tests.pages.two_years.official import Official
 
 
 class ByPages:

@@ -1,17 +1,13 @@
-"""An empty province gets through its first year by the pages, with the forms' defaults."""
+"""An empty province's first year by the pages, with the forms' defaults."""
 
 import re
 
 import httpx
-import pytest
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
-from tests.compatibility.answers.program import run_program
 from tests.factories.blanks import FLAG, MERIT
-from tests.pages.first_year.official import Official
+from tests.pages.two_years.official import Official
 from tests.support.papers.plain_papers import build_plain_pdf
-
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 PROVINCE = "/provinces/tinh-son-ha"
 ROUND = "/rounds/2026.khoi-cac-so"
@@ -22,11 +18,13 @@ UNIT_LIST = [
     ("Sở Y tế", "Khối các sở", "Khối trưởng"),
     ("Sở Xây dựng", "Khối các sở", "Khối phó"),
     ("Sở Tư pháp", "Khối các sở", ""),
+    ("Sở Giao thông", "Khối các sở", ""),
 ]
 PEOPLE_LIST = [
     ("Họ và tên", "Đơn vị", "Vai trò"),
     ("Lê Văn An", "", "Chủ tịch UBND tỉnh; Thành viên Hội đồng"),
     ("Phạm Thị Bình", "", "Phó Chủ tịch UBND tỉnh; Thành viên Hội đồng"),
+    ("Vi Văn Cường", "", "Phó Chủ tịch UBND tỉnh"),
     ("Ngô Thị Hạnh", "", "Cơ quan thường trực"),
     ("Ngô Thị Hạnh", "", "Thư ký Hội đồng"),
     ("Bùi Thị Khuyên", "", "Văn thư"),
@@ -34,6 +32,7 @@ PEOPLE_LIST = [
     ("Trần Thị Mai", "Sở Y tế", "Cán bộ thi đua; Thành viên Hội đồng"),
     ("Lý Văn Nam", "Sở Xây dựng", "Cán bộ thi đua"),
     ("Hà Thị Oanh", "Sở Tư pháp", "Cán bộ thi đua"),
+    ("Mã Văn Sơn", "Sở Giao thông", "Cán bộ thi đua"),
 ]
 SCORE_TABLE = [
     ("TT", "Nội dung tiêu chí", "Điểm chuẩn"),
@@ -45,43 +44,39 @@ NOMINEE_LIST = [
     ("DANH SÁCH ĐỀ NGHỊ TẶNG BẰNG KHEN CỦA CHỦ TỊCH UBND TỈNH NĂM 2026",),
     ("STT", "Họ và tên", "Chức vụ", "Đơn vị công tác", "Thành tích"),
     (1, "Bà Hà Thị Oanh", "Chuyên viên", "Văn phòng Sở", "Số hóa toàn bộ sổ hộ tịch"),
+    (2, "Ông Vũ Văn Phúc", "Chuyên viên", "Văn phòng Sở", "Rà soát văn bản của tỉnh"),
+    (3, "Bà Đỗ Thị Quế", "Kế toán", "Văn phòng Sở", "Quyết toán trước thời hạn"),
 ]
 
 CHAIRMAN = "le.van.an"
 SIGNER = "pham.thi.binh"
+NEXT_SIGNER = "vi.van.cuong"
 OFFICE = "ngo.thi.hanh"
 CLERK = "bui.thi.khuyen"
 AUDITOR = "dinh.van.long"
 LEADER = "tran.thi.mai"
 MEMBERS = [CHAIRMAN, SIGNER, LEADER]
-UNIT_OFFICERS = [LEADER, "ly.van.nam", "ha.thi.oanh"]
+DEPUTY = "ly.van.nam"
+JUSTICE_OFFICER = "ha.thi.oanh"
+UNIT_OFFICERS = [LEADER, DEPUTY, JUSTICE_OFFICER, "ma.van.son"]
 
 
-def test_an_empty_province_ends_its_first_year_without_a_task_or_a_needless_exception(tmp_path):
-    with run_program(tmp_path, is_empty=True) as program:
-        log = tmp_path / "serve.log"
-        program.wait_until(lambda: INVITATION.search(log.read_text()), "the administrator's link")
-        administrator = Official.join(program, INVITATION.search(log.read_text())[0])
+def play_first_year(program, log):
+    """Set up the province, and take every nomination of 2026 to its decision. Return the people by login."""
+    program.wait_until(lambda: INVITATION.search(log.read_text()), "the administrator's link")
+    invitation = INVITATION.search(log.read_text())
+    administrator = Official.join(program, invitation[0])
 
-        people = set_up_province(program, administrator)
-        score_the_year(people)
-        nominate(people)
-        enter_vote_of_bloc(people)
-        appraise_in_bulk(people[OFFICE])
-        hold_sitting(people)
-        program.wait_until(lambda: list_stages(people[OFFICE]) == ["awaiting_decision"] * 4, "the council's count")
-        decide_on_paper(people, FLAG, number="2051")
-        decide_on_paper(people, MERIT, number="2052")
-
-        assert list_stages(people[OFFICE]) == ["awarded"] * 4
-        for login, official in people.items():
-            assert official.read_api("/tasks")["items"] == [], login
-        exceptions = people[AUDITOR].read_api("/exceptions")["items"]
-        assert {exception["kind"] for exception in exceptions} == {"on_paper"}
-
-        # In English: "who approved". This nominee also has an account.
-        answer = people[AUDITOR].open("/history?q=ai đã duyệt Hà Thị Oanh?")
-        assert "2052/QĐ-UBND" in answer.words
+    people = set_up_province(program, administrator)
+    score_the_year(people)
+    nominate(people)
+    enter_vote_of_bloc(people, ROUND, LEADER, held_at="2026-12-22T08:30", voter_count=4)
+    appraise_in_bulk(people[OFFICE], case_count=6)
+    hold_sitting(people, MEMBERS, meets_at="2026-12-22T09:30")
+    program.wait_until(lambda: list_stages(people[OFFICE]) == ["awaiting_decision"] * 6, "the council's count")
+    decide_on_paper(people, FLAG, SIGNER, number="2051")
+    decide_on_paper(people, MERIT, SIGNER, number="2052")
+    return people | {invitation["login"]: administrator}
 
 
 def set_up_province(program, administrator):
@@ -100,7 +95,7 @@ def set_up_province(program, administrator):
     administrator.review_and_do("enter_people", files=attach_sheet("people_list", PEOPLE_LIST))
     invitations = INVITATION.finditer(administrator.page.words)
     people = {invitation["login"]: Official.join(program, invitation[0]) for invitation in invitations}
-    assert set(people) == {*MEMBERS, OFFICE, CLERK, AUDITOR, *UNIT_OFFICERS}
+    assert set(people) == {*MEMBERS, NEXT_SIGNER, OFFICE, CLERK, AUDITOR, *UNIT_OFFICERS}
 
     administrator.open(PROVINCE)
     administrator.do("seat_council", {"founding_decision": "12/QĐ-UBND", "chair": CHAIRMAN})
@@ -127,7 +122,7 @@ def score_the_year(people):
     leader.follow("/checks")
     leader.do("assign_checks")
 
-    for login, points in zip(UNIT_OFFICERS, ("690", "670", "650"), strict=True):
+    for login, points in zip(UNIT_OFFICERS, ("690", "670", "650", "630"), strict=True):
         people[login].open(f"{ROUND}/mine/submit_self_score")
         people[login].do("submit_self_sheet", {"points:I": points, "points:II": "250", "points:III": "45"})
     for login in UNIT_OFFICERS:
@@ -139,64 +134,67 @@ def score_the_year(people):
     assert "985" in leader.open(ROUND).words
 
 
-def nominate(people):
-    """Let each unit nominate itself and declare its conduct, and let the last one send a list."""
-    for login, award_id in zip(UNIT_OFFICERS, (FLAG, MERIT, MERIT), strict=True):
-        officer = people[login]
-        officer.follow_from_home("/proposals")
-        form = officer.follow(f"award_id={award_id}").form("propose")
-        declarations = {name: "yes" for name in form.fields if name.startswith("fact:attestation:conduct:")}
-        paper_kinds = [name.removeprefix("paper:") for name in form.fields if name.startswith("paper:")]
-        typed = {"summary": "Hoàn thành vượt mức kế hoạch năm.", **declarations}
-        officer.review_and_do("propose", typed, attach_scans(login, *paper_kinds))
+def nominate_own_unit(officer, award_id, scan_name):
+    """Nominate the officer's unit for the year under review, and declare its conduct."""
+    officer.follow_from_home("/proposals")
+    form = officer.follow(f"award_id={award_id}").form("propose")
+    declarations = {name: "yes" for name in form.fields if name.startswith("fact:attestation:conduct:")}
+    paper_kinds = [name.removeprefix("paper:") for name in form.fields if name.startswith("paper:")]
+    typed = {"summary": "Hoàn thành vượt mức kế hoạch năm.", **declarations}
+    officer.review_and_do("propose", typed, attach_scans(scan_name, *paper_kinds))
 
-    officer = people[UNIT_OFFICERS[-1]]
+
+def nominate(people):
+    for login, award_id in ((LEADER, FLAG), (DEPUTY, MERIT), (JUSTICE_OFFICER, MERIT)):
+        nominate_own_unit(people[login], award_id, scan_name=login)
+
+    officer = people[JUSTICE_OFFICER]
     officer.open("/proposals/list")
     scans = attach_scans("list", "submission_letter", "selection_minutes", "achievement_report")
     officer.review_and_do("propose", files=attach_sheet("proposal_list", NOMINEE_LIST) | scans)
-    officer.wait_for_words("1 xong")  # "1 done"
+    officer.wait_for_words("3 xong")  # "3 done"
 
 
-def enter_vote_of_bloc(people):
-    leader = people[LEADER]
-    leader.open(ROUND)
+def enter_vote_of_bloc(people, round_path, leader_login, held_at, voter_count):
+    leader = people[leader_login]
+    leader.open(round_path)
     nomination_ids = leader.follow("/paper-count").form("enter_paper_count").fields["not_voted_on"]
-    votes = {f"yes:{nomination_id}": "3" for nomination_id in nomination_ids}
-    typed = {"held_at": "2026-12-22T08:30", "ballot_papers": "3", **votes}
-    leader.do("enter_paper_count", typed, attach_scans("bloc", "ballot_minutes"))
+    votes = {f"yes:{nomination_id}": str(voter_count) for nomination_id in nomination_ids}
+    typed = {"held_at": held_at, "ballot_papers": str(voter_count), **votes}
+    leader.do("enter_paper_count", typed, attach_scans(round_path, "ballot_minutes"))
 
-    deputy = people[UNIT_OFFICERS[1]]
-    assert f"{ROUND}/paper-count" in deputy.open("/tasks").links
-    people[OFFICE].follow_from_home(f"{ROUND}/paper-count")
+    (deputy_login,) = {LEADER, DEPUTY} - {leader_login}
+    assert f"{round_path}/paper-count" in people[deputy_login].open("/tasks").links
+    people[OFFICE].follow_from_home(f"{round_path}/paper-count")
     people[OFFICE].do("confirm_paper_count")
-    leader.follow_from_home(ROUND)
+    leader.follow_from_home(round_path)
     leader.review_and_do("report_round")
 
 
-def appraise_in_bulk(office):
+def appraise_in_bulk(office, case_count):
     (task_list,) = [form for form in office.open("/tasks").forms if form.action == "/many"]
     office.open(httpx.URL("/many", params=task_list.fields | {"act": "pass_appraisal"}))
     office.do("pass_appraisal", office.tick_all("pass_appraisal", "conditions_proven"))
-    office.wait_for_words("4 xong")  # "4 done"
+    office.wait_for_words(f"{case_count} xong")  # "done"
 
 
-def hold_sitting(people):
+def hold_sitting(people, members, meets_at):
     secretary = people[OFFICE]
     secretary.follow_from_home("/sittings/new")
-    secretary.do("convene", {"meets_at": "2026-12-22T09:30"})
-    for login in MEMBERS:
+    secretary.do("convene", {"meets_at": meets_at})
+    for login in members:
         assert secretary.path in people[login].open("/tasks").links
-    secretary.do("record_presence", {"present": MEMBERS})
+    secretary.do("record_presence", {"present": members})
 
-    for login in MEMBERS:
+    for login in members:
         paper = people[login].follow_from_home("/ballots/").form("cast")
         people[login].do("cast", {name: "yes" for name in paper.fields if name.startswith("choice:")})
 
 
-def decide_on_paper(people, award_id, number):
+def decide_on_paper(people, award_id, signer_login, number):
     office = people[OFFICE]
     office.open(f"/decisions/new?award_id={award_id}")
-    office.review_and_do("draft", {"signer_id": SIGNER})
+    office.review_and_do("draft", {"signer_id": signer_login})
 
     clerk = people[CLERK]
     clerk.download(f"{office.path}/papers/drawn/printed_draft")
