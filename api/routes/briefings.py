@@ -11,7 +11,6 @@ from api.schemas import examples
 from api.schemas.briefings import BriefingCandidate, BriefingRecipient, BriefingWarning, DecisionBriefing, VoterBriefing
 from api.services.papers.of_decisions import add_expected_names_and_prizes
 from api.services.papers.sources import Reader
-from api.services.queries.act_warnings import ActWarnings
 from api.services.queries.briefings import find_next_number, list_decision_warnings, load_briefings
 from api.services.queries.candidates import (
     CandidateExit,
@@ -26,6 +25,7 @@ from api.web.auth.identity import SignedIn, get_request_language
 from api.web.container import AppContainer, Container
 from api.web.route_docs import describe
 from api.web.routing import JsonRoute
+from api.web.warnings import WarningsDep
 from suyton.domain import errors
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.ballot.paper_count import find_pending_count
@@ -134,7 +134,12 @@ def get_ballot_briefing(
     responses=describe(examples.VOTER_BRIEFING, errors.Unknown),
 )
 def get_sitting_briefing(
-    sitting_id: str, request: Request, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
+    sitting_id: str,
+    request: Request,
+    caller: SignedIn,
+    visibility: CallerVisibility,
+    container: AppContainer,
+    act_warnings: WarningsDep,
 ) -> VoterBriefing:
     """Get each item's deed, results, score, bloc vote and warnings, as the sitting's pages show them."""
     sitting = get_visible_sitting(container.case_queries, visibility, sitting_id)
@@ -144,7 +149,7 @@ def get_sitting_briefing(
     if find_pending_count(sitting.paper_counts) is None:
         return briefing
 
-    warnings = ActWarnings(container.paper_sources, container.wording, language).list_for_council_count(sitting.id)
+    warnings = act_warnings.list_for_council_count(sitting.id)
     return replace(briefing, warnings=tuple(BriefingWarning(warning.code, None, warning.text) for warning in warnings))
 
 

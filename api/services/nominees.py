@@ -39,6 +39,8 @@ class TypedNominee:
     candidature: Candidature
     states_workplace: bool
     """Whether an empty address means the unit itself, rather than that nobody said."""
+    record_id: str | None = None
+    """The record for which the spreadsheet template wrote this row. The user may have overwritten the name since."""
 
     def to_identity(self) -> SubjectIdentity:
         candidature = self.candidature

@@ -5,14 +5,17 @@ from typing import Annotated
 from fastapi import Depends, Request
 
 from api.services.queries.act_warnings import ActWarnings
-from api.web.auth.identity import get_request_language
+from api.services.queries.returning_nominees import MoveWarnings
+from api.web.auth.identity import SignedIn, get_request_language
 from api.web.container import get_app_container
 
 
-async def _get_act_warnings(request: Request) -> ActWarnings:
+async def _get_act_warnings(request: Request, caller: SignedIn) -> ActWarnings:
     # Async, so that FastAPI does not run it in the thread pool.
     container = get_app_container(request)
-    return ActWarnings(container.paper_sources, container.wording, get_request_language(request))
+    language = get_request_language(request)
+    moves = MoveWarnings(container.database, container.wording, language, caller.actor, caller.at)
+    return ActWarnings(container.paper_sources, container.wording, language, moves)
 
 
 WarningsDep = Annotated[ActWarnings, Depends(_get_act_warnings)]

@@ -44,6 +44,7 @@ UNDO_RULES: Mapping[str, UndoRule] = {
     "decision:nomination:cancellation_undone": UndoRule({"decision:nomination:cancelled"}),
     "standing:history:undone": UndoRule({"standing:history:started"}),
     "standing:record:parted": UndoRule({"standing:record:joined", "standing:record:carried"}),
+    "unit:record:leaving_taken_back": UndoRule({"unit:record:left"}),
     unit_changes.TAKEN_BACK: UndoRule({unit_changes.RENAMED, unit_changes.MERGED, unit_changes.DISSOLVED}),
     "administrator:rule:taken_back": UndoRule(),
     "administrator:day:taken_back": UndoRule(),

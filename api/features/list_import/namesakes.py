@@ -13,7 +13,7 @@ from suyton.domain.record.identity import describe_record, format_birth
 
 
 class RowMatcher:
-    """Matches rows to records in order. Rows that differ in workplace or post always count as different nominees."""
+    """Matches rows to records in order. Unless they name one, rows that differ in workplace or post are two nominees."""
 
     def __init__(
         self, ctx: ImportContext, finder: NomineeFinder, rows: Collection[TypedNominee], answers: Mapping[str, str]
@@ -33,8 +33,8 @@ class RowMatcher:
                 self._posts[case.subject_id].append(case.particulars.post)
 
         claimants_by_record_id: defaultdict[str, list[Candidature]] = defaultdict(list)
-        for match in matches:
-            if record := self._find_certain_record(match):
+        for row, match in zip(rows, matches, strict=True):
+            if record := self._find_certain_record(row, match):
                 claimants_by_record_id[record.id].append(match.as_new)
         self._contested_ids = {
             record_id for record_id, claimants in claimants_by_record_id.items() if _are_different_people(claimants)
@@ -45,7 +45,7 @@ class RowMatcher:
     def match_row(self, row: TypedNominee) -> Candidature | None:
         """Return the row's candidature, linked to an existing or new record; None until the user says who is meant."""
         match = self._finder.find(row)
-        record = self._find_certain_record(match)
+        record = self._find_certain_record(row, match)
         is_certain = record is not None and record.id not in self._contested_ids
         candidature = match.use_record(record) if record and is_certain else self._ask_about_namesakes(match)
         if candidature and candidature.subject_id and not candidature.is_other_unit_itself:
@@ -54,9 +54,13 @@ class RowMatcher:
             self._posts[candidature.subject_id].append(candidature.particulars.post)
         return candidature
 
-    def _find_certain_record(self, match: NomineeMatch) -> Subject | None:
+    def _find_certain_record(self, row: TypedNominee, match: NomineeMatch) -> Subject | None:
         """Find the record that certainly is the row's nominee, also comparing posts; None if there is doubt."""
         nominee = match.as_new
+        for record in (*match.matches, *match.namesakes):
+            if record.id == row.record_id and is_same_name(record.name, nominee.subject_name):
+                return record
+
         records_with_same_post = [
             record
             for record in match.matches

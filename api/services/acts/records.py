@@ -18,6 +18,16 @@ def perform_record_act(records: SqlSubjectRecords, subject_id: str, key: str, re
             return records.confirm(subject_id, request.fact_id, actor, act_id, now)
         case requests.StrikeFact():
             return records.strike(subject_id, request.fact_id, request.reason, actor, act_id, now)
+        case requests.CloseYear():
+            return records.close_year(subject_id, request.year, actor, act_id, now)
+    return _perform_act_on_identity(records, subject_id, key, request)
+
+
+def _perform_act_on_identity(
+    records: SqlSubjectRecords, subject_id: str, key: str, request: requests.OnRecord
+) -> Receipt:
+    actor, act_id, now = get_actor_key_and_time(request.actor, key)
+    match request:
         case requests.CarryRecord():
             return records.carry(subject_id, request.unit_id, actor, act_id, now)
         case requests.JoinRecords():
@@ -27,6 +37,8 @@ def perform_record_act(records: SqlSubjectRecords, subject_id: str, key: str, re
             return records.correct_details(subject_id, details, actor, act_id, now)
         case requests.PartRecords():
             return records.part(subject_id, request.reason, actor, act_id, now)
-        case requests.CloseYear():
-            return records.close_year(subject_id, request.year, actor, act_id, now)
+        case requests.RecordLeaving():
+            return records.record_leaving(subject_id, request.year, actor, act_id, now)
+        case requests.TakeBackLeaving():
+            return records.take_back_leaving(subject_id, actor, act_id, now)
     raise TypeError(type(request))

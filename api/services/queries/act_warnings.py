@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from api.services.annulled_votes import mark_annulled_results
 from api.services.papers.sources import PaperSources
 from api.services.queries.briefings import list_warnings_for_drafter
+from api.services.queries.returning_nominees import MoveWarnings
 from api.services.queries.warnings import WarningShown
 from api.services.shared_rules import load_sitting_rulebook
 from api.services.texts.briefing_text import format_unusual_fact
@@ -26,6 +27,7 @@ class ActWarnings:
     sources: PaperSources
     wording: Wording
     language: Language
+    moves: MoveWarnings
 
     def list_for_proposal(self, receipt: Receipt, *, typed_name: str, summary: str) -> tuple[WarningShown, ...]:
         case = self.sources.case_queries.get_nomination(receipt.id)
@@ -38,7 +40,10 @@ class ActWarnings:
             warnings.append(self._build_warning("summary_missing"))
         if not case.ground_id and must_choose_ground(self.sources.rulebooks.of(case).award(case.award_id), case):
             warnings.append(self._build_warning("ground_missing"))
-        return tuple(warnings)
+        return (*warnings, *self.moves.list_warnings([case]))
+
+    def list_for_unit_decision(self, receipt: Receipt) -> tuple[WarningShown, ...]:
+        return self.moves.list_warnings([self.sources.case_queries.get_nomination(receipt.id)])
 
     def list_for_bloc_vote(self, receipt: Receipt) -> tuple[WarningShown, ...]:
         """Warn of each returned dossier that a ballot or a count from paper left out without a reason."""

@@ -147,10 +147,15 @@ class Subject:
     """A person's date of birth (``1985-03-08``) or its year (``1985``); empty if unknown."""
     staff_number: str = ""
     """A person's number in the employer's personnel system; empty if unknown."""
+    left_in: int | None = None
+    """The year in which the subject retired or left, if the unit has said so. It refuses no nomination."""
 
     @property
     def chain(self) -> str:
         return f"subject:{self.id}"
+
+    def has_left_before(self, year: int) -> bool:
+        return self.left_in is not None and self.left_in < year
 
 
 @dataclass(frozen=True)

@@ -3,6 +3,8 @@
 from collections import defaultdict
 from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass
+from datetime import date
+from itertools import takewhile
 
 from suyton.domain.record.fact_acts import ClosedYear, RecordedFact, Subject
 from suyton.domain.record.identity import do_births_agree
@@ -55,6 +57,21 @@ class LinkedRecords:
             if record.unit_id in unit_ids:
                 readable_ids.update(_list_own_and_earlier_ids(record, records_by_id))
         return LinkedRecords(tuple(record for record in self.records if record.id in readable_ids))
+
+    def list_records_after_unit_of(self, record_id: str, successor_ids: Mapping[str, str]) -> tuple[Subject, ...]:
+        """List the records that are newer than all those at this record's unit. Merged units count as one."""
+        unit_ids = {record.id: successor_ids.get(record.unit_id, record.unit_id) for record in self.records}
+        return tuple(takewhile(lambda record: unit_ids[record.id] != unit_ids[record_id], self.records))
+
+
+@dataclass(frozen=True)
+class Move:
+    """A person's move away from a unit, to which they have not returned."""
+
+    day: date
+    """When the standing body carried the record."""
+    later_records: LinkedRecords
+    """The person's records at the units where they have been since."""
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""The acts on a record's identity: link two records of one subject, unlink them, or correct the details.
+"""The acts on a record's identity: link two records of one subject, unlink them, correct the details, or note a leaving.
 
 Each unit has its own records, so that no unit reads another's. The standing body links a record to
 the one at the previous unit, or to a duplicate, and unlinks it after a mistake. No fact moves.
@@ -21,13 +21,14 @@ from suyton.domain.errors import (
     RatingsDiffer,
     RecordNotMovable,
     RecordsNotJoinable,
+    StepNotNeeded,
 )
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject, build_role_scopes
 from suyton.domain.record.identity import check_personal_details, do_births_agree, format_birth
 from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
 from suyton.domain.record.naming import can_subject_be_both_kinds
-from suyton.domain.record.record import Rating
+from suyton.domain.record.record import Rating, check_year_in_range
 
 
 class RecordStanding(StrEnum):
@@ -40,6 +41,8 @@ class RecordAct(StrEnum):
     JOIN = "join_records"
     CORRECT = "correct_record_details"
     PART = "part_records"
+    RECORD_LEAVING = "record_leaving"
+    TAKE_BACK_LEAVING = "take_back_leaving"
 
 
 _STANDING = (Role.STANDING_OFFICER,)
@@ -49,6 +52,8 @@ CARRIED = "standing:record:carried"
 PARTED = "standing:record:parted"
 JOINED = "standing:record:joined"
 CORRECTED = "unit:record:corrected"
+LEFT = "unit:record:left"
+LEAVING_TAKEN_BACK = "unit:record:leaving_taken_back"
 
 PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
     "record",
@@ -84,6 +89,20 @@ PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
             by=_STANDING,
             tag=PARTED,
             needs_reason=True,
+            departure=UNDO,
+        ),
+        define_transition(
+            RecordAct.RECORD_LEAVING,
+            at=set(RecordStanding),
+            by=(Role.UNIT_OFFICER, *_STANDING),
+            tag=LEFT,
+            departure=USUAL,
+        ),
+        define_transition(
+            RecordAct.TAKE_BACK_LEAVING,
+            at=set(RecordStanding),
+            by=(Role.UNIT_OFFICER, *_STANDING),
+            tag=LEAVING_TAKEN_BACK,
             departure=UNDO,
         ),
     ),
@@ -192,6 +211,29 @@ def correct_record_details(file: SubjectFile, details: RecordDetails, act: Act) 
 
     corrected_record = replace(record, **vars(details))
     return Step(corrected_record, build_audit_entry(permission, act, record.chain, status, status, {}))
+
+
+def record_leaving(record: Subject, year: int, act: Act) -> Step[Subject]:
+    """Note the year in which a subject left the unit; raise NotAuthorised, StepNotNeeded or FactInvalid."""
+    status = get_record_link_status(record)
+    permission = PROCEDURE.permit(RecordAct.RECORD_LEAVING, status, act.actor, build_role_scopes(record), act.at)
+    if record.id == record.unit_id:
+        raise StepNotNeeded(why="unit_cannot_leave")
+    if record.left_in is not None:
+        raise StepNotNeeded(why="has_left")
+    check_year_in_range(year, to_local_date(act.at))
+
+    entry = build_audit_entry(permission, act, record.chain, status, status, {"year": str(year)})
+    return Step(replace(record, left_in=year), entry)
+
+
+def take_back_leaving(record: Subject, act: Act) -> Step[Subject]:
+    """Undo `record_leaving`; raise NotAuthorised or StepNotNeeded."""
+    status = get_record_link_status(record)
+    permission = PROCEDURE.permit(RecordAct.TAKE_BACK_LEAVING, status, act.actor, build_role_scopes(record), act.at)
+    if record.left_in is None:
+        raise StepNotNeeded(why="has_not_left")
+    return Step(replace(record, left_in=None), build_audit_entry(permission, act, record.chain, status, status, {}))
 
 
 def unlink_earlier_record(subject: Subject, act: Act) -> Step[Subject]:

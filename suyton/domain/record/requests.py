@@ -92,6 +92,27 @@ class PartRecords(OnRecord):
     refusals = [errors.WrongStage]
 
 
+class RecordLeaving(OnRecord):
+    """The record's unit or the standing body says that the subject has retired or left.
+
+    The pages and the spreadsheet template no longer suggest them for later years. The API still lists them, and
+    no nomination is refused.
+    """
+
+    year: int
+    """The year in which they left, which is the last for which they are suggested."""
+    endpoint = Endpoint("/leaving", "Record that a nominee has retired or left")
+    example = {"year": 2024}
+    refusals = [errors.StepNotNeeded, errors.FactInvalid]
+
+
+class TakeBackLeaving(OnRecord):
+    """The record's unit or the standing body undoes `RecordLeaving`, after a mistake or a return."""
+
+    endpoint = Endpoint("/staying", "Undo the record of a nominee's leaving")
+    refusals = [errors.StepNotNeeded]
+
+
 class CloseYear(OnRecord):
     """The standing body declares a year's record complete. Missing facts then count as absent."""
 
@@ -109,5 +130,7 @@ REQUESTS: tuple[type[OnRecord], ...] = (
     JoinRecords,
     CorrectRecordDetails,
     PartRecords,
+    RecordLeaving,
+    TakeBackLeaving,
     CloseYear,
 )

@@ -29,6 +29,7 @@ class SubjectRow(Base):
     workplace: Mapped[str] = mapped_column(server_default="")
     birth: Mapped[str] = mapped_column(server_default="")
     staff_number: Mapped[str] = mapped_column(server_default="")
+    left_in: Mapped[int | None]
     name_key: Mapped[str] = mapped_column(
         default=lambda context: build_name_key(context.get_current_parameters()["name"]), server_default=""
     )

@@ -1,0 +1,82 @@
+"""What a unit is told about a nominee who is on its records: their latest details, and whether they have moved."""
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from api.services.queries.warnings import WarningShown
+from api.services.visibility import compute_visibility, may_read_nomination, may_read_unit_data
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.domain.authority import Actor
+from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.linked_records import Move
+from suyton.wording import Language, Wording
+
+
+def map_default_details(
+    database: Database, visibility: Visibility, records: Sequence[Subject]
+) -> dict[str, dict[str, str]]:
+    """Map each record's id to what a new proposal would repeat, by the field's name in the form and the template.
+
+    The workplace is the record's, where it can be corrected. The rest is that of the latest readable nomination.
+    """
+    details_by_record_id = {}
+    for record, cases in zip(records, database.subject_records.list_nominations(records), strict=True):
+        details = {"address": record.workplace}
+        if readable_cases := [case for case in cases if may_read_nomination(visibility, case)]:
+            latest_case = readable_cases[-1]
+            details |= {
+                "honorific": latest_case.particulars.honorific or "",
+                "post": latest_case.particulars.post,
+                "nationality": latest_case.particulars.nationality,
+                "occupation": latest_case.occupation or "",
+            }
+        details_by_record_id[record.id] = details
+    return details_by_record_id
+
+
+@dataclass(frozen=True)
+class MoveWarnings:
+    """Warns a unit that its nominee has moved to another unit, which may reward them too."""
+
+    database: Database
+    wording: Wording
+    language: Language
+    actor: Actor
+    at: datetime
+
+    def list_warnings(self, cases: Collection[Candidature | Nomination]) -> tuple[WarningShown, ...]:
+        subject_ids = {case.subject_id for case in cases if case.subject_id}
+        moves = self.database.subject_records.map_moves(subject_ids) if subject_ids else {}
+        if not moves:
+            return ()
+
+        visibility = compute_visibility(self.database.case_queries, self.actor, self.at)
+        warnings: list[WarningShown] = []
+        for case in cases:
+            if case.subject_id in moves and may_read_unit_data(visibility, case.record_unit_id):
+                move = moves[case.subject_id]
+                warnings.append(self._build_warning("nominee_moved", name=case.subject_name, day=move.day))
+                warnings += self._warn_of_other_nominations(case, move, visibility)
+        return tuple(dict.fromkeys(warnings))
+
+    def _warn_of_other_nominations(
+        self, case: Candidature | Nomination, move: Move, visibility: Visibility
+    ) -> Iterator[WarningShown]:
+        if not may_read_unit_data(visibility, move.later_records.oldest.unit_id):
+            return
+        for other_case in self.database.subject_records.list_live_cases(move.later_records):
+            if other_case.year == case.year and may_read_unit_data(visibility, other_case.unit_id):
+                yield self._build_warning(
+                    "nominated_by_new_unit",
+                    unit=other_case.unit_name,
+                    name=case.subject_name,
+                    award=other_case.award_id,
+                    year=str(other_case.year),
+                )
+
+    def _build_warning(self, code: str, **facts: object) -> WarningShown:
+        return WarningShown(code, self.wording.format_message(self.language, f"act_warning.{code}", **facts))

@@ -1,0 +1,407 @@
+"""A nominee of an earlier year arrives filled in; one who has gone is no longer suggested, and a move is warned of.
+
+The tests start from the cases of tests/seed-data.md.
+"""
+
+import re
+from datetime import UTC, datetime
+from html import unescape
+from io import BytesIO
+from itertools import count
+from uuid import uuid4
+
+import pytest
+from openpyxl import load_workbook
+from playwright.async_api import expect
+
+from api.schemas.examples import example_receipt
+from api.services.acts.dispatcher import Acts
+from api.services.acts.openings import CaseOpener
+from api.services.queries.returning_nominees import MoveWarnings
+from suyton.domain.calendar import HANOI
+from suyton.domain.nomination.procedure import NominationAct
+from tests.api.callers import MERIT, read_problem, sign_in_client
+from tests.factories.registrar import PAPER
+from tests.fixtures.browser import PATIENCE_MS, open_window
+from tests.fixtures.province import get_this_year
+from tests.pages.page_reading import drop_file_fields, open_page, read_page
+from tests.pages.signing_in import sign_in, sign_in_browser
+from tests.support.not_run import needs_chromium
+from tests.support.papers.plain_papers import build_plain_pdf
+
+pytestmark = pytest.mark.slow
+
+UNIT = "so-y-te"
+NEW_UNIT = "so-van-hoa"
+YEAR = get_this_year()
+PRAISE = "letter_of_praise"
+FORM_URL = f"/proposals?unit_id={UNIT}&award_id={MERIT}&kind=sudden&year={YEAR}&subject_kind=individual"
+LIST_QUERY = f"unit_id={UNIT}&year={YEAR}&kind=merit"
+DETAILS = {"honorific": "ms", "post": "Điều dưỡng trưởng", "occupation": "worker", "address": "Khoa Nội"}
+WHO_IS_MEANT = "Đây là ai?"
+HAS_MOVED = "đã chuyển sang đơn vị khác"
+GIVEN_NAMES = (
+    f"{first} {second}" for first in ("Thu", "Kim", "Ngọc", "Mỹ", "Bích") for second in ("An", "Hà", "Lý", "Vy", "Nga")
+)
+DEED_NUMBERS = count()
+
+
+@pytest.fixture
+def name():
+    """A name of its own for each test, because they share a database."""
+    return f"Ma Thị {next(GIVEN_NAMES)}"
+
+
+class Office:
+    """A unit's officer, on the pages and the API, and the standing body."""
+
+    def __init__(self, visitor, registrar, api):
+        self.visitor = visitor
+        self.database = registrar.database
+        self.api = api
+        self.cases = []
+
+    async def nominate(self, name, client=None, unit_id=UNIT, **fields):
+        client = client or self.api
+        body = await client.build_sudden_proposal(unit_id, f"Cứu người lần {next(DEED_NUMBERS)}")
+        body |= {"subject_kind": "individual", "subject_name": name, "summary": "Cứu người", **DETAILS, **fields}
+        self.receipt = await client.post_act_ok("/nominations", body, 201)
+        return self.database.case_queries.get_nomination(self.cases[-1].id)
+
+    def carry(self, case, year, unit_id=NEW_UNIT):
+        officer = self.database.accounts.get_actor("so-noi-vu")
+        at = datetime(year, 1, 1, 3, tzinfo=UTC)
+        return self.database.subject_records.carry(case.subject_id, unit_id, officer, uuid4().hex, at).id
+
+    async def send(self, form, typed, review="first"):
+        papers = [name for name in form.fields if name.startswith("paper:")]
+        files = dict.fromkeys(papers, ("a.pdf", build_plain_pdf(), "application/pdf"))
+        deed = {"achievement": f"Chữa cháy lần {next(DEED_NUMBERS)}", "summary": "Chữa cháy", "review": review}
+        answer = await self.visitor.post(form.action, data=drop_file_fields(form.untouched) | deed | typed, files=files)
+        return read_page(answer.text)
+
+    async def confirm(self, review):
+        form = review.form("propose")
+        assert "confirms" in form.fields, review.words
+        assert (await self.visitor.post(form.action, data=form.untouched)).status_code == 303
+        return self.cases[-1]
+
+    async def open_empty_form(self):
+        return (await open_page(self.visitor, f"{FORM_URL}&draft_id={uuid4().hex}")).form("propose")
+
+    async def list_suggestions(self, url):
+        datalist = re.search(r'<datalist id="people">(.*?)</datalist>', (await self.visitor.get(url)).text, re.DOTALL)
+        return [unescape(value) for value in re.findall(r'value="([^"]*)"', datalist[1])]
+
+    async def download_template(self):
+        return load_workbook(BytesIO((await self.visitor.get(f"/proposals/list.xlsx?{LIST_QUERY}")).content))
+
+    async def find_where_suggested(self, name):
+        template_names = [cell.value for cell in (await self.download_template()).worksheets[0]["A"]]
+        names_by_place = {
+            "start": await self.list_suggestions("/proposals"),
+            "form": await self.list_suggestions(FORM_URL),
+            "template": template_names,
+        }
+        return {place for place, names in names_by_place.items() if name in names}
+
+    async def preview_template(self, name, **cells):
+        """Send the template back with an award and a summary in the rows of this name."""
+        workbook = await self.download_template()
+        sheet = workbook.worksheets[0]
+        columns = {cell.value: cell.column for cell in sheet[2]}
+        for row in [cell.row for cell in sheet["A"] if cell.value == name]:
+            for field, text in {"award_id": "Giấy khen", "summary": "Tận tụy", **cells}.items():
+                sheet.cell(row, columns[field]).value = text
+        content = BytesIO()
+        workbook.save(content)
+
+        form = (await open_page(self.visitor, f"/proposals/list?{LIST_QUERY}")).form("propose")
+        files = {field: ("a.pdf", build_plain_pdf()) for field in form.fields if field.startswith("paper:")}
+        files["paper:proposal_list"] = ("danh-sach.xlsx", content.getvalue())
+        data = drop_file_fields(form.untouched) | {"review": "first"}
+        return read_page((await self.visitor.post(form.action, data=data, files=files)).text)
+
+
+@pytest.fixture
+async def office(visitor, populated, monkeypatch):
+    """Sign the unit in, and store its proposals without Temporal."""
+
+    async def store_as_its_workflow_would(_opener, sent_act, build_case):
+        draft = build_case().nomination
+        act = populated.build_act(sent_act.request.actor, "", PAPER)
+        populated.record_nomination_act(draft, NominationAct.PROPOSE, act)
+        office.cases.append(draft)
+        return example_receipt(draft.chain, "unit:nomination:proposed", "in_appraisal")
+
+    monkeypatch.setattr(CaseOpener, "_start_case_workflow", store_as_its_workflow_would)
+    office = Office(visitor, populated, await sign_in_client(visitor, UNIT))
+    await sign_in(visitor, UNIT)
+    return office
+
+
+def count_ready_rows(preview):
+    fields = preview.form("propose").fields
+    # Every list shows which standard it will claim.
+    assert all(question.startswith("ground_id:") for question in fields["question"])
+    return len({*fields["confirms"]} - {"preview"})
+
+
+def read_details(case):
+    particulars = case.particulars
+    return {
+        "honorific": particulars.honorific,
+        "post": particulars.post,
+        "occupation": case.occupation,
+        "address": particulars.address,
+    }
+
+
+async def test_a_nominee_picked_on_the_first_page_arrives_with_the_latest_details_and_no_question(office, name):
+    await office.nominate(name, post="Điều dưỡng")
+    earlier = await office.nominate(name)
+
+    start = await open_page(office.visitor, "/proposals", {"subject_name": name, "occasion": "sudden"})
+    assert WHO_IS_MEANT not in start.words
+    page = await open_page(office.visitor, next(link for link in start.links if "ground_id" in link and MERIT in link))
+    form = page.form("propose")
+    assert {field: form.untouched[field][0] for field in DETAILS} == DETAILS
+    assert WHO_IS_MEANT not in page.words
+
+    case = await office.confirm(await office.send(form, {"post": "", "address": "Khoa Nhi"}))
+    assert case.subject_id == earlier.subject_id
+    assert read_details(case) == DETAILS | {"post": "", "address": "Khoa Nhi"}
+
+
+async def test_a_name_picked_on_the_form_is_filled_in_without_javascript(office, name):
+    earlier = await office.nominate(name, nationality="Lào")
+    review = await office.send(await office.open_empty_form(), {"subject_name": name})
+    assert f"Bà {name}, Điều dưỡng trưởng" in review.words
+
+    case = await office.confirm(review)
+    assert (case.subject_id, read_details(case), case.particulars.nationality) == (earlier.subject_id, DETAILS, "Lào")
+
+
+async def test_the_details_of_one_nominee_do_not_stay_with_the_next(office, name):
+    await office.nominate(name)
+    form = (await office.send(await office.open_empty_form(), {"subject_name": name}, "look")).form("propose")
+    assert form.value("post") == DETAILS["post"]
+
+    form = (await office.send(form, {"subject_name": "Lý Văn Mới"}, "look")).form("propose")
+    assert not any("".join(form.untouched[field]) for field in DETAILS)
+
+
+async def test_each_of_two_namesakes_can_be_picked(office, name):
+    await office.nominate(name)
+    other = await office.nominate(name, address="Khoa Dược", post="Dược sĩ")
+    _, label = sorted((label for label in await office.list_suggestions(FORM_URL) if name in label), reverse=True)
+
+    start = await open_page(office.visitor, "/proposals", {"subject_name": label, "occasion": "sudden"})
+    assert f"/subjects/{other.subject_id}" in start.links
+    case = await office.confirm(await office.send(await office.open_empty_form(), {"subject_name": label}))
+    assert (case.subject_id, case.subject_name, case.particulars.post) == (other.subject_id, name, "Dược sĩ")
+
+
+async def test_the_answer_about_namesakes_can_be_changed_after_the_form_was_filled_in(office, name):
+    first = await office.nominate(name)
+    other = await office.nominate(name, address="Khoa Dược", post="Dược sĩ")
+    page = await office.send(await office.open_empty_form(), {"subject_name": name})
+    assert WHO_IS_MEANT in page.words
+
+    for case in (first, other):
+        page = await office.send(page.form("propose"), {"same_as": case.subject_id}, "look")
+        assert page.form("propose").value("post") == case.particulars.post
+
+
+async def test_a_new_namesake_is_not_taken_for_the_nominee_on_record(office, name):
+    earlier = await office.nominate(name)
+    driver = {"subject_name": name, "post": "Lái xe", "occupation": "entrepreneur"}
+    assert WHO_IS_MEANT in (await office.send(await office.open_empty_form(), driver)).words
+
+    form = (await office.send(await office.open_empty_form(), {"subject_name": name}, "look")).form("propose")
+    case = await office.confirm(await office.send(form, driver | {"is_somebody_else": "yes"}))
+    assert case.subject_id != earlier.subject_id
+    assert (case.particulars.post, case.particulars.address) == ("Lái xe", "")
+
+
+async def test_the_api_fills_in_nothing(office, name):
+    earlier = await office.nominate(name)
+    case = await office.nominate(name, honorific=None, post="", occupation=None)
+    assert (case.subject_id, case.particulars.post, case.occupation) == (earlier.subject_id, "", None)
+
+
+async def test_the_template_is_ready_with_only_the_deeds_even_for_namesakes_of_one_workplace(office, name):
+    await office.nominate(name, birth="1980")
+    await office.nominate(name, birth="1991")
+    preview = await office.preview_template(name)
+    assert count_ready_rows(preview) == 2
+    assert f"Bà {name}, Điều dưỡng trưởng" in preview.words
+
+
+async def test_a_row_of_the_template_keeps_its_record_with_a_new_post_but_not_with_another_name(office, name):
+    await office.nominate(name)
+    promoted = await office.preview_template(name, post="Trưởng khoa", address="Khoa Nhi")
+    assert f"Bà {name}, Trưởng khoa" in promoted.words
+    assert count_ready_rows(promoted) == 1
+    assert "Bà Lý Thị Khác, Điều dưỡng" in (await office.preview_template(name, subject_name="Lý Thị Khác")).words
+
+
+async def test_the_nominees_of_a_merged_unit_arrive_filled_in_at_its_successor(office, name):
+    merged_unit = await sign_in_client(office.visitor, "so-xay-dung")
+    earlier = await office.nominate(name, merged_unit, "so-xay-dung", post="", address="")
+    standing_body = await sign_in_client(office.visitor, "so-noi-vu")
+    merger = {"successor_id": UNIT, "ended_on": datetime.now(HANOI).date().isoformat(), "decision_number": "1/QĐ"}
+    await standing_body.post_act_ok("/units/so-xay-dung/merger", merger)
+
+    preview = await office.preview_template(name)
+    assert count_ready_rows(preview) == 1
+    assert f"Bà {name}, Sở Y tế" in preview.words
+    case = await office.confirm(await office.send(await office.open_empty_form(), {"subject_name": name}))
+    assert (case.subject_id, case.particulars.honorific) == (earlier.subject_id, "ms")
+
+
+@pytest.mark.exhaustive
+@needs_chromium
+async def test_with_javascript_a_picked_name_fills_the_form_at_once(office, name, browser, site):
+    earlier = await office.nominate(name)
+    async with open_window(browser, site, script=True) as page:
+        await sign_in_browser(page, UNIT)
+        await page.goto(f"{FORM_URL}&draft_id={earlier.subject_id}")
+        await page.locator("[name=subject_name]").fill(name)
+        await expect(page.locator("[name=post]")).to_have_value(DETAILS["post"], timeout=PATIENCE_MS)
+        await page.locator("[name=is_somebody_else]").check()
+        await expect(page.locator("[name=post]")).to_have_value("", timeout=PATIENCE_MS)
+
+
+async def test_the_new_unit_gets_nothing_from_a_nomination_that_it_may_not_read(office, name):
+    office.carry(await office.nominate(name), YEAR)
+    await sign_in(office.visitor, NEW_UNIT)
+    form = (await open_page(office.visitor, f"{FORM_URL.replace(UNIT, NEW_UNIT)}&subject_name={name}")).form("propose")
+    assert (bool(form.value("filled_from")), form.value("post")) == (True, "")
+
+
+async def test_whoever_has_left_is_not_suggested_for_later_years_until_the_unit_takes_that_back(office, name):
+    url = f"/subjects/{(await office.nominate(name)).subject_id}"
+    everywhere = {"start", "form", "template"}
+    receipts = [await office.api.post_act(f"{url}/leaving", {"year": YEAR - 1}, key="leaving") for _ in "12"]
+    assert receipts[0].json() == receipts[1].json()
+    assert not await office.find_where_suggested(name)
+
+    listed = await office.api.read_list("/subjects", unit_id=UNIT)
+    assert [subject["left_in"] for subject in listed if subject["name"] == name] == [YEAR - 1]
+    assert url.endswith((await office.nominate(name)).subject_id)
+
+    await office.api.post_act_ok(f"{url}/staying", {})
+    assert await office.find_where_suggested(name) == everywhere
+    await office.api.post_act_ok(f"{url}/leaving", {"year": YEAR})
+    assert await office.find_where_suggested(name) == everywhere
+
+
+async def test_a_leaving_that_makes_no_sense_or_comes_from_another_unit_is_refused(office, name):
+    url = f"/subjects/{(await office.nominate(name)).subject_id}"
+    other_unit = await sign_in_client(office.visitor, NEW_UNIT)
+    assert (await other_unit.post_act(f"{url}/leaving", {"year": YEAR})).status_code == 404
+    assert read_problem(await office.api.post_act(f"{url}/leaving", {"year": YEAR + 2})) == (422, "fact_invalid")
+    assert read_problem(await office.api.post_act(f"{url}/staying", {})) == (409, "not_called_for")
+    unit_itself = await office.api.post_act(f"/subjects/{UNIT}/leaving", {"year": YEAR})
+    assert read_problem(unit_itself) == (409, "not_called_for")
+
+
+@pytest.mark.completes("/subjects/{subject_id}/leaving", "/subjects/{subject_id}/staying")
+async def test_a_leaving_is_recorded_and_taken_back_on_the_page_of_the_record(office, name):
+    subject_id = (await office.nominate(name)).subject_id
+    for act, left_in in (("record_leaving", YEAR), ("take_back_leaving", None)):
+        form = (await open_page(office.visitor, f"/subjects/{subject_id}")).form(act)
+        assert (await office.visitor.post(form.action, data=form.untouched)).status_code == 303
+        assert office.database.subject_records.subject(subject_id).left_in == left_in
+
+
+async def test_only_the_page_of_who_is_due_omits_whoever_has_left(office, name):
+    subject_id = (await office.nominate(name)).subject_id
+    url = f"/subjects/{subject_id}"
+    standing_body = await sign_in_client(office.visitor, "so-noi-vu")
+    for year in (YEAR - 2, YEAR - 1):
+        title = {"kind": "honour", "content": {"award_id": "grassroots_emulation_fighter", "year": year}}
+        fact_id = (await standing_body.post_act_ok(f"{url}/facts", title, 201))["fact_id"]
+        await standing_body.post_act_ok(f"{url}/facts/{fact_id}/confirm", {})
+    assert url in (await open_page(office.visitor, "/prospects")).links
+
+    await office.api.post_act_ok(f"{url}/leaving", {"year": YEAR - 1})
+    assert url not in (await open_page(office.visitor, "/prospects")).links
+    assert subject_id in {prospect["subject_id"] for prospect in await office.api.read_list("/prospects")}
+
+
+async def test_whoever_was_carried_away_is_not_suggested_for_later_years_until_the_records_are_parted(office, name):
+    case = await office.nominate(name)
+    new_id = office.carry(case, YEAR - 1)
+    assert not await office.find_where_suggested(name)
+
+    standing_body = await sign_in_client(office.visitor, "so-noi-vu")
+    await standing_body.post_act_ok(f"/subjects/{new_id}/parting", {"reason": "Nhầm người"})
+    assert len(await office.find_where_suggested(name)) == 3
+    office.carry(case, YEAR)
+    assert len(await office.find_where_suggested(name)) == 3
+
+
+async def test_whoever_has_moved_back_is_suggested_once_and_without_a_warning(office, name):
+    case = await office.nominate(name)
+    office.carry(case, YEAR - 2)
+    office.carry(case, YEAR - 1, UNIT)
+    assert [label for label in await office.list_suggestions(FORM_URL) if name in label] == [name]
+    review = await office.send(await office.open_empty_form(), {"subject_name": name})
+    assert f"Bà {name}" in review.words
+    assert HAS_MOVED not in review.words
+
+
+async def test_the_old_unit_is_warned_of_a_move_wherever_it_nominates(office, name):
+    office.carry(await office.nominate(name), YEAR)
+    review = await office.send(await office.open_empty_form(), {"subject_name": name})
+    assert HAS_MOVED in review.words
+    await office.confirm(review)
+    assert HAS_MOVED in (await office.preview_template(name)).words
+
+    await office.nominate(name)
+    assert [warning["code"] for warning in office.receipt["warnings"]] == ["nominee_moved"]
+
+
+async def test_the_old_unit_is_warned_of_a_move_wherever_it_records_its_decision(office, name, monkeypatch):
+    case = await office.nominate(name, award_id=PRAISE)
+    urls = f"/nominations/{case.id}", f"/many?act=record_unit_decision&nomination_id={case.id}"
+    for url in urls:
+        assert HAS_MOVED not in (await open_page(office.visitor, url)).words
+    office.carry(case, YEAR)
+    for url in urls:
+        assert HAS_MOVED in (await open_page(office.visitor, url)).form("record_unit_decision").text
+
+    async def accept(*_args):
+        return example_receipt(case.chain, "unit:nomination:decided", "awarded")
+
+    monkeypatch.setattr(Acts, "perform_act", accept)
+    decision = {"number": "12/QĐ-SYT", "decided_on": f"{YEAR}-01-01"}
+    receipt = await office.api.post_act_ok(f"/nominations/{case.id}/unit-decision", decision)
+    assert [warning["code"] for warning in receipt["warnings"]] == ["nominee_moved"]
+
+
+async def test_only_a_reader_of_both_records_is_told_of_the_other_nomination(office, name, app):
+    case = await office.nominate(name)
+    new_id = office.carry(case, YEAR)
+    await office.nominate(name, await sign_in_client(office.visitor, NEW_UNIT), NEW_UNIT, subject_id=new_id)
+
+    def warn(login):
+        actor = office.database.accounts.get_actor(login)
+        moves = MoveWarnings(office.database, app.state.container.wording, "vi", actor, datetime.now(UTC))
+        return " ".join(warning.text for warning in moves.list_warnings([case]))
+
+    assert HAS_MOVED in warn(UNIT)
+    assert "Văn hóa" not in warn(UNIT)
+    assert "Văn hóa" in warn("so-noi-vu")
+    assert not warn("ban-dan-toc")
+
+
+async def test_ticked_facts_follow_a_change_of_the_year(office, name):
+    form = (await open_page(office.visitor, FORM_URL.replace(f"={YEAR}", f"={YEAR - 1}"))).form("propose")
+    ticks = {field: "yes" for field in form.fields if field.startswith("fact:attestation")}
+    typed = {"subject_name": name, "occupation": "worker", "year": str(YEAR), "achieved_from": f"{YEAR}-01-01"}
+    case = await office.confirm(await office.send(form, typed | ticks))
+    facts = office.database.subject_records.file(case.subject_id).facts
+    assert [fact.year for fact in facts] == [YEAR] * len(ticks) != []
