@@ -199,7 +199,7 @@ def list_proposal_columns(
         Column("initiatives", ctx.say("list.initiatives"), width=40, shown_under="summary"),
         Column("ground_id", ctx.say("list.ground_id"), width=44, choices=ground_choices, shown_under="award_id"),
         *_list_particulars_columns(ctx, rules, build_choices),
-        Column("record_id", ctx.say("list.record_id"), width=36, shown_under=NAME),
+        Column("record_id", ctx.say("list.record_id"), shown_under=NAME),
     ]
 
     unused_fields = _find_unused_fields(rules, kind, has_grounds=bool(ground_choices))

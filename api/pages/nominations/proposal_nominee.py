@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from api.pages.base.context import PageContext
 from api.pages.base.forms import Form
 from api.pages.nominations.proposal_input import match_nominee, parse_candidature
-from api.services.queries.returning_nominees import map_default_details
+from api.services.returning_nominees import map_default_details
 from suyton.domain.names import canonicalize_name, is_same_name
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.fact_acts import Subject
@@ -99,7 +99,8 @@ def _answer_who_is_meant(ctx: PageContext, form: Form, candidature: Candidature)
 
 
 def _has_other_post_or_workplace(form: Form, details: Mapping[str, str]) -> bool:
-    return any(
-        form.get_text(field) and details.get(field) and not is_same_name(form.get_text(field), details[field])
-        for field in ("post", "address")
-    )
+    post = form.get_text("post")
+    workplace = form.get_text("address")
+    is_other_post = post and details.get("post") and not is_same_name(post, details["post"])
+    is_other_workplace = workplace and not is_same_name(workplace, details["address"])
+    return bool(is_other_post or is_other_workplace)

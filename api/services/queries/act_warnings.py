@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from api.services.annulled_votes import mark_annulled_results
 from api.services.papers.sources import PaperSources
 from api.services.queries.briefings import list_warnings_for_drafter
-from api.services.queries.returning_nominees import MoveWarnings
 from api.services.queries.warnings import WarningShown
+from api.services.returning_nominees import MoveWarnings
 from api.services.shared_rules import load_sitting_rulebook
 from api.services.texts.briefing_text import format_unusual_fact
 from api.services.typed_proposals import (
