@@ -1,5 +1,10 @@
 """The province's second year, in which units merge, people move and retire, and the signer changes."""
 
+from io import BytesIO
+
+from openpyxl import load_workbook
+
+from tests.adapters.spreadsheets.file_builders import save_workbook
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.two_years.first_year import (
     CHAIRMAN,
@@ -72,7 +77,7 @@ def score_with_merger(people):
     leader.open(ROUND)
     leader.do("open_scoring", {"scores_due_at": "2028-01-11T17:00"})
     leader.follow("/score-table")
-    leader.do("adopt_score_table", leader.tick_all("adopt_score_table", "scale"))  # last year's rows are filled in
+    leader.do("adopt_score_table")  # last year's rows are filled in
     leader.open(f"{ROUND}/checks")
     leader.do("assign_checks")
 
@@ -90,15 +95,41 @@ def score_with_merger(people):
             officer.open(links[0])
             officer.do("cross_check_sheet")
 
+    assert leader.read_api(ROUND)["unchecked_unit_ids"] == []
     leader.follow_from_home(f"{ROUND}/scores")
     leader.do("adopt_scores")
-    scores = leader.read_api(ROUND)["scores"]
-    print(scores)
+
+
+def let_people_move_and_retire(people):
+    officer = people[JUSTICE_OFFICER]
+    record_ids = {record["name"]: record["id"] for record in officer.read_api("/subjects?unit_id=so-tu-phap")["items"]}
+    officer.open(f"/subjects/{record_ids['Đỗ Thị Quế']}")
+    officer.do("record_leaving", {"year": "2026"})
+
+    office = people[OFFICE]
+    office.open(f"/subjects/{record_ids['Vũ Văn Phúc']}")
+    office.do("carry_record", {"unit_id": "so-y-te"})
 
 
 def nominate_returning_people(people):
+    """Send the template back with nothing added but the award and the deed."""
     nominate_own_unit(people[NEW_LEADER], FLAG, scan_name="flag of 2027")
-    nominate_own_unit(people[LEADER], MERIT, scan_name="merit of 2027")
+
+    officer = people[JUSTICE_OFFICER]
+    (template_url,) = [link for link in officer.open("/proposals/list").links if "/list.xlsx" in link]
+    workbook = load_workbook(BytesIO(officer.download(template_url)))
+    sheet = workbook.worksheets[0]
+    columns = {cell.value: cell.column for cell in sheet[2]}
+    names = [cell for cell in sheet["A"] if cell.value in {"Hà Thị Oanh", "Vũ Văn Phúc", "Đỗ Thị Quế"}]
+    assert [cell.value for cell in names] == ["Hà Thị Oanh"]
+    sheet.cell(names[0].row, columns["award_id"]).value = "Bằng khen của Chủ tịch UBND tỉnh"
+    sheet.cell(names[0].row, columns["summary"]).value = "Số hóa hồ sơ công chứng"
+
+    scans = attach_scans("list of 2027", "submission_letter", "selection_minutes", "achievement_report")
+    files = {"paper:proposal_list": ("danh-sach.xlsx", save_workbook(workbook)), **scans}
+    review = officer.review_and_do("propose", files=files)
+    assert "Bà Hà Thị Oanh, Chuyên viên, Văn phòng Sở" in review.words
+    officer.wait_for_words("1 xong")  # "1 done"
 
 
 def open_next_year(people):

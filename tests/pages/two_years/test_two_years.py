@@ -25,6 +25,7 @@ def test_an_empty_province_ends_each_of_two_years_without_a_task_or_a_needless_e
         second_year.launch_year(people[second_year.NEW_LEADER], 2027)
         second_year.hand_over_signing(people, people["quan-tri"])
         second_year.finish_case_of_last_year(people)
+        second_year.let_people_move_and_retire(people)
         del people[second_year.SIGNER]
 
     with run_program(tmp_path, is_empty=True, start="2028-01-04T09:00") as program:
@@ -33,7 +34,7 @@ def test_an_empty_province_ends_each_of_two_years_without_a_task_or_a_needless_e
         second_year.nominate_returning_people(people)
         second_year.open_next_year(people)
         second_year.decide(program, people)
-        assert_all_is_done(people, awarded_count=10)
+        assert_all_is_done(people, awarded_count=9)
 
 
 def sign_in_all(program, logins):
