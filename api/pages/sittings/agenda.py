@@ -56,7 +56,14 @@ def _fits_agenda(ctx: PageContext, case: Nomination, sitting: Sitting, agenda: S
 def list_agenda_rule_conflicts(
     ctx: PageContext, cases: Sequence[Nomination], agenda: Sequence[CaseRules] = ()
 ) -> list[MixedRules | None]:
-    return list_sitting_refusals([*agenda, *list_case_rules(ctx.container.rulebooks, cases)])[len(agenda) :]
+    """List why each case cannot join the agenda and the cases before it. Cases under the same rules are judged once."""
+    keys = [(case.province_id, case.pack_id, case.pack_sha256, case.award_id, case.subject_kind) for case in cases]
+    cases_by_key = dict(zip(keys, cases, strict=True))
+
+    rules = list_case_rules(ctx.container.rulebooks, cases_by_key.values())
+    conflicts = list_sitting_refusals([*agenda, *rules])[len(agenda) :]
+    conflicts_by_key = dict(zip(cases_by_key, conflicts, strict=True))
+    return [conflicts_by_key[key] for key in keys]
 
 
 def _build_awaiting_council_filter(ctx: PageContext) -> NominationFilter:

@@ -46,11 +46,10 @@ def build_candidate_profiles(
     }
 
     plain_labels = {case_id: f"{profile.name}, {profile.details}" for case_id, profile in profiles.items()}
-    distinct_labels = queries.label_nominees(plain_labels)
-    return {
-        case_id: replace(profile, distinction=distinct_labels[case_id].removeprefix(plain_labels[case_id]))
-        for case_id, profile in profiles.items()
-    }
+    for case_id, label in queries.label_nominees(plain_labels).items():
+        if distinction := label.removeprefix(plain_labels[case_id]):
+            profiles[case_id] = replace(profiles[case_id], distinction=distinction)
+    return profiles
 
 
 def _format_nominee_and_affiliation(case: Nomination, bloc_name: str) -> tuple[str, str]:

@@ -24,6 +24,7 @@ from suyton.domain.errors import Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, OPEN_STAGES_PAST_APPRAISAL, NominationStage
 from suyton.domain.nomination.summary import (
+    APPRAISAL_TAGS,
     CITATION_TAGS,
     AwardGrant,
     CaseSummary,
@@ -46,9 +47,17 @@ from suyton.ports import Rulebooks
 
 
 def load_case_summaries(
-    queries: CaseQueries, rulebooks: Rulebooks, visibility: Visibility, cases: Collection[Nomination]
+    queries: CaseQueries,
+    rulebooks: Rulebooks,
+    visibility: Visibility,
+    cases: Collection[Nomination],
+    *,
+    with_citations: bool = True,
 ) -> dict[str, CaseSummary]:
-    """Map each case's id to its summary. The caller has checked that the reader may open these cases."""
+    """Map each case's id to its summary. The caller has checked that the reader may open these cases.
+
+    Without citations, which are slow to build, `merit` is empty unless a decision names the case.
+    """
     if not cases:
         return {}
 
@@ -59,14 +68,15 @@ def load_case_summaries(
     meetings: list[BlocRound | Sitting] = [*rounds, *sittings]
     ballot_ids_by_chain = _map_ballot_ids_by_chain(meetings)
     case_chains = [case.chain for case in cases]
-    entries_by_chain = queries.map_entries_by_chain([*ballot_ids_by_chain, *case_chains], {COUNTED_TAG, *CITATION_TAGS})
+    case_tags = CITATION_TAGS if with_citations else APPRAISAL_TAGS
+    entries_by_chain = queries.map_entries_by_chain([*ballot_ids_by_chain, *case_chains], {COUNTED_TAG, *case_tags})
     votes = _map_votes_by_meeting(rulebooks, meetings, ballot_ids_by_chain, entries_by_chain)
 
     decisions = _map_readable_decisions(queries, visibility, cases)
     issued_ids = [decision.id for decision in decisions.values() if decision.stage is DecisionStage.ISSUED]
     changes = queries.list_issued_changes(issued_ids)
     recipients = _map_recipients([*decisions.values(), *changes])
-    citations = _map_readable_citations(queries, visibility, cases, entries_by_chain)
+    citations = _map_readable_citations(queries, visibility, cases, entries_by_chain) if with_citations else {}
     bloc_names = {round_.id: round_.bloc_name for round_ in rounds}
 
     summaries = {}
@@ -80,9 +90,11 @@ def load_case_summaries(
             for _, changed_recipient in case_changes:
                 recipient = correct_recipient(recipient, changed_recipient)
             merit = recipient.merit
-        else:
+        elif with_citations:
             bloc_name = bloc_names.get(case.round_id, "")
             merit = citations.get(case.id) or _find_proposed_merit(rulebooks, case, appraisal_entry, bloc_name)
+        else:
+            merit = ""
 
         summaries[case.id] = CaseSummary(
             nomination_id=case.id,

@@ -9,6 +9,9 @@ from suyton.domain.final_check.doubts import reveals_discipline
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Finding
 
+MOST_CASES_CHECKED = 50
+"""With more waiting nominations, a form checks their conditions only on request, since each takes a millisecond."""
+
 
 def load_findings(
     database: Database, reader: Reader, cases: Iterable[Nomination], decisions: Collection[Decision] = ()
