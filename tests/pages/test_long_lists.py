@@ -12,6 +12,7 @@ import pytest
 
 from api.pages.base.bulk_acts import build_bulk_act_url
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting.procedure import SittingStage
 from tests.factories.blanks import FLAG
 from tests.pages.page_reading import open_page
@@ -89,13 +90,15 @@ async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_
     assert page.links.count(f"/nominations/{own.id}") == 1
 
 
-async def test_every_bloc_is_listed_with_its_latest_year_however_many_others_have(registrar, visitor):
+async def test_every_bloc_is_listed_with_its_latest_and_unfinished_rounds_however_many_others_have(registrar, visitor):
     like = registrar.database.case_queries.get_round("2025.kinh-te")
-    for year in range(2026, 2080):
-        put(registrar, like, id=f"{year}.kinh-te", year=year)
+    for year in range(1960, 2014):
+        put(registrar, like, id=f"{year}.kinh-te", year=year, stage=RoundStage.REPORTED)
+    put(registrar, like, id="2079.kinh-te", year=2079, stage=RoundStage.REPORTED)
     page = await open_as(visitor, "so-noi-vu", "/blocs")
     rounds = {link for link in page.links if link.startswith("/rounds/")}
-    assert rounds == {"/rounds/2079.kinh-te", "/rounds/2024.vhxh", "/rounds/2024.noi-chinh"}
+    unfinished_ids = ("2023.noi-chinh", "2024.noi-chinh", "2024.vhxh", "2024.kinh-te", "2025.kinh-te")
+    assert rounds == {f"/rounds/{round_id}" for round_id in (*unfinished_ids, "2079.kinh-te")}
 
 
 async def test_a_unit_with_more_cases_than_its_page_shows_leads_to_all(registrar, visitor):

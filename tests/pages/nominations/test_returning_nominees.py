@@ -333,13 +333,13 @@ async def test_only_the_page_of_who_is_due_omits_whoever_has_left(office, name):
 
 async def test_whoever_was_carried_away_is_not_suggested_for_later_years_until_the_records_are_parted(office, name):
     case = await office.nominate(name)
-    new_id = office.carry(case, YEAR)
+    new_id = office.carry(case, YEAR - 1)
     assert not await office.find_where_suggested(name)
 
     standing_body = await sign_in_client(office.visitor, "so-noi-vu")
     await standing_body.post_act_ok(f"/subjects/{new_id}/parting", {"reason": "Nhầm người"})
     assert len(await office.find_where_suggested(name)) == 3
-    office.carry(case, YEAR + 1)
+    office.carry(case, YEAR)
     assert len(await office.find_where_suggested(name)) == 3
 
 

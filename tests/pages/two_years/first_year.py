@@ -199,7 +199,7 @@ def decide_on_paper(people, award_id, signer_login, number):
     clerk = people[CLERK]
     clerk.download(f"{office.path}/papers/drawn/printed_draft")
     clerk.follow_from_home("#issue_on_paper")
-    clerk.review_and_do("issue_on_paper", {"number": number}, attach_scans(number, "paper_original"))
+    clerk.review_and_do("issue_on_paper", {"number": number}, attach_scans(office.path, "paper_original"))
 
 
 def list_stages(office):

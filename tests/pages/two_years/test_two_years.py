@@ -18,6 +18,7 @@ def test_an_empty_province_ends_each_of_two_years_without_a_task_or_a_needless_e
         assert "2052/QĐ-UBND" in people[AUDITOR].open("/history?q=ai đã duyệt Hà Thị Oanh?").words
 
         second_year.leave_case_unfinished(people)
+        second_year.let_people_move_and_retire(people)
 
     with run_program(tmp_path, is_empty=True, start="2027-01-05T09:00") as program:
         people = sign_in_all(program, people)
@@ -25,7 +26,6 @@ def test_an_empty_province_ends_each_of_two_years_without_a_task_or_a_needless_e
         second_year.launch_year(people[second_year.NEW_LEADER], 2027)
         second_year.hand_over_signing(people, people["quan-tri"])
         second_year.finish_case_of_last_year(people)
-        second_year.let_people_move_and_retire(people)
         del people[second_year.SIGNER]
 
     with run_program(tmp_path, is_empty=True, start="2028-01-04T09:00") as program:
