@@ -44,6 +44,7 @@ def sign_in_all(program, logins):
 def assert_all_is_done(people, awarded_count):
     assert list_stages(people[OFFICE]) == ["awarded"] * awarded_count
     for login, official in people.items():
-        assert official.read_api("/tasks")["items"] == [], login
+        subjects = {task["subject"] for task in official.read_api("/tasks")["items"]}
+        assert subjects <= {"round:2028.khoi-cac-so"}, login  # the year that has just begun
     exceptions = people[AUDITOR].read_api("/exceptions")["items"]
     assert {exception["kind"] for exception in exceptions} == {"on_paper"}
