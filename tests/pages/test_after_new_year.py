@@ -118,3 +118,11 @@ async def test_whoever_may_not_read_a_round_is_not_told_that_there_is_none(visit
 async def test_a_year_that_is_nearly_over_begins_with_scoring(visitor, monkeypatch, month, act):
     monkeypatch.setattr(FourthOfJanuary, "now", lambda _: datetime(RUNS, month, 22, 3, tzinfo=UTC))
     assert f"/blocs/kinh-te?year={RUNS}#{act}" in (await open_as(visitor, MEMBERS[0], "/tasks")).links
+
+
+async def test_statistics_open_on_the_year_under_review_once_it_has_a_case(visitor, populated):
+    like = populated.database.case_queries.get_nomination("2024.vhxh.ban-dan-toc.provincial_emulation_flag")
+    populated.overwrite(replace(like, id=f"{ENDED}.ban-dan-toc", year=ENDED, revision=1), "k")
+    page = await open_as(visitor, "so-noi-vu", "/statistics")
+    assert page.headings[0] == f"Thống kê năm {ENDED}"  # "Statistics of"
+    assert f"/statistics?year={RUNS}" in page.links

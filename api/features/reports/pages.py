@@ -65,6 +65,7 @@ def show_statistics(ctx: SignedIn) -> Response:
         prize_total=ctx.container.case_queries.sum_prizes(replace(filters, stages=HONOURED_STAGES, is_credited=True)),
         is_narrowed=_has_filters_besides(ctx, "year", "on"),
         years=_list_years_on_axis(ctx, figures),
+        open_years=[] if ctx.past_day else list(ctx.open_award_years),
         shades=colours_by_award,
         by="unit" if filters.bloc_id or filters.unit_id else "bloc",
         honoured=_build_honour_bars(ctx, filters, figures.honoured, colours_by_award),
@@ -122,6 +123,10 @@ def show_timeliness_report(ctx: SignedIn, year: str = "") -> Response:
 def _load_filtered_statistics(ctx: PageContext) -> tuple[NominationFilter, Figures]:
     filters = ctx.parse_nomination_filter(ctx.query_params)
     ctx.past_day = filters.on
+    if not filters.year and not filters.on:
+        years_with_cases = ctx.container.case_queries.get_visible_year_range(ctx.visibility)
+        filters = replace(filters, year=ctx.year if ctx.year in years_with_cases else 0)
+
     figures = ctx.container.case_queries.compute_statistics(filters, ctx.as_of_time, ctx.open_award_years)
     return replace(filters, year=figures.year), figures
 

@@ -1,6 +1,6 @@
 """A round's candidates, grouped by award."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 from api.pages.base.context import PageContext
@@ -21,10 +21,11 @@ from suyton.domain.round.bloc_round import (
     build_award_ballot_rule,
     count_leading_places,
     list_awaited_candidates,
+    list_rivals,
 )
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import ScoreLine
-from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.rulebook import AwardRule, CandidateRule, Rulebook
 
 
 @dataclass(frozen=True)
@@ -53,6 +54,8 @@ class SlateSection:
     award: AwardRule | None = None
     winner_quota: int | None = None
     leading_places: int = 1
+    trailing_unit_ids: Collection[str] = ()
+    """While the bloc scores: the units whose scores so far would keep them off the ballot for this award."""
 
 
 def group_candidates_by_award(
@@ -83,12 +86,24 @@ def group_candidates_by_award(
     for award in awards:
         if award.id in rows_by_award_id:
             quota = build_award_ballot_rule(round_, award).quota
-            sections.append(SlateSection(rows_by_award_id[award.id], award, quota, count_leading_places(round_, award)))
+            leading_places = count_leading_places(round_, award)
+            trailing_unit_ids = _list_trailing_units(round_, award, leading_places)
+            sections.append(SlateSection(rows_by_award_id[award.id], award, quota, leading_places, trailing_unit_ids))
 
     other_rows = tuple(row for row in rows if not is_on_ballot_paper(row))
     if other_rows:
         sections.append(SlateSection(other_rows))
     return sections
+
+
+def _list_trailing_units(round_: BlocRound, award: AwardRule, leading_places: int) -> list[str]:
+    if round_.stage is not RoundStage.SCORING or award.candidates is not CandidateRule.TOP_SCORER:
+        return []
+    return [
+        line.unit_id
+        for line in round_.scores
+        if score_table.compute_unit_ranks(list_rivals(round_, line.unit_id)).get(line.unit_id, 0) > leading_places
+    ]
 
 
 def _build_ranked_rows(

@@ -10,6 +10,7 @@ from api.services.queries.display_names import DisplayNames
 from api.services.queries.findings import load_doubts
 from api.services.queries.retention import list_missing_papers
 from api.services.queries.warnings import WarningShown
+from api.services.returning_nominees import MoveWarnings
 from api.services.texts.actor_text import ActorFormatter
 from api.services.texts.return_text import describe_return
 from suyton.adapters.persistence.database import Database
@@ -149,6 +150,9 @@ class AppraisalDoubts:
     def _list_doubts_about_nominee(self, case: Nomination) -> Iterator[WarningShown]:
         for finding in load_doubts(self.database, self.reader, case):
             yield WarningShown(finding.code, self._say(f"finding.{finding.code}", **dict(finding.facts)))
+
+        moves = MoveWarnings(self.database, self.wording, self.language, self.reader.actor, self.reader.at)
+        yield from moves.list_warnings([case])
 
         if namesakes := self.database.subject_records.list_nominee_namesakes(case):
             text = self._say("page.identity.possible_duplicates", count=len(namesakes))

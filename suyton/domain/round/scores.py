@@ -192,7 +192,7 @@ def apply_cross_check(
     if by_unit == line.unit_id:
         raise errors.OwnScore(unit=line.unit_name)
     round_today = round_.with_endings(endings)
-    checker_id = round_today.find_checker_id(round_today.line(line.unit_id))
+    checker_id = _find_sole_checker_id(round_today, round_today.line(line.unit_id))
     if checker_id and by_unit not in {checker_id, line.checker}:
         raise errors.CheckedByAnother(unit=line.unit_name, by=round_.line(checker_id).unit_name)
     if line.self_score is None:
@@ -212,7 +212,12 @@ def check_not_own_score(round_: BlocRound, unit_id: str, actor: Actor, at: datet
 
 def may_cross_check(round_: BlocRound, line: ScoreLine, by_unit: str) -> bool:
     """Return whether ``by_unit`` is another unit and, if one has to do the check, that one."""
-    return by_unit != line.unit_id and round_.find_checker_id(line) in {None, by_unit}
+    return by_unit != line.unit_id and _find_sole_checker_id(round_, line) in {None, by_unit}
+
+
+def _find_sole_checker_id(round_: BlocRound, line: ScoreLine) -> str | None:
+    """Any member may check an ended unit's score, because the assigned one may have absorbed that unit."""
+    return None if line.ended_on else round_.find_checker_id(line)
 
 
 def list_checks_due_from(round_: BlocRound, unit_ids: Collection[str]) -> list[ScoreLine]:

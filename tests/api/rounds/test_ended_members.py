@@ -9,7 +9,7 @@ import pytest
 
 from suyton.domain.calendar import to_local_date
 from suyton.domain.round.notices import RoundNotices
-from tests.api.callers import MERIT, format_days_ahead
+from tests.api.callers import FLAG, MERIT, format_days_ahead
 from tests.api.nominations.stages import BLOC, DEPUTY, LEADER, STANDING_BODY, UNIT
 from tests.api.rounds.bloc import LEADERS, Bloc, format_today
 from tests.fixtures.province import get_this_year
@@ -117,6 +117,34 @@ async def test_a_successor_has_no_task_to_check_the_unit_that_it_has_absorbed(bl
     await bloc.end_unit(UNIT, successor_id=DEPUTY)
     assert await list_checks_to_do(own_province, DEPUTY) == []
     await bloc.post_act_ok("cross-checks", {"unit_id": UNIT, "by_unit_id": LEADER, "score": 89})
+
+
+async def test_the_score_of_a_merged_unit_is_still_checked_and_can_get_another_checker(bloc, own_province):
+    await bloc.score({UNIT: 89})
+    await bloc.post_act_ok("checks", RING)
+    await bloc.end_unit(UNIT, successor_id=LEADER)
+    assert await list_checks_to_do(own_province, DEPUTY) == [await get_name(bloc, UNIT)]
+    form = (await open_as(own_province.client, LEADER, f"{bloc.path}/checks")).form("assign_checks")
+    assert form.untouched[f"checker:{UNIT}"] == [DEPUTY]
+
+
+async def test_whoever_takes_over_a_cross_check_is_notified_once(bloc, own_province):
+    await bloc.score({LEADER: 95})
+    await bloc.post_act_ok("checks", RING)
+    await bloc.end_unit(UNIT)
+    own_province.database.round_tasks.refresh_tasks(datetime.now(UTC))
+    notices = await (await own_province.sign_in(DEPUTY)).read_list("/notices")
+    checked_names = [notice["facts"]["unit"] for notice in notices if notice["code"] == "check_assigned"]
+    assert checked_names == [await get_name(bloc, LEADER), await get_name(bloc, UNIT)]
+
+
+async def test_a_merged_units_higher_score_is_not_said_to_keep_the_leading_unit_off_the_ballot(bloc, own_province):
+    await bloc.propose(DEPUTY, FLAG)
+    await bloc.score({UNIT: 99, DEPUTY: 95, LEADER: 90})
+    forecast = "sẽ không được lên phiếu"  # "will not be on the ballot"
+    assert forecast in (await open_as(own_province.client, LEADER, bloc.path)).words
+    await bloc.end_unit(UNIT, successor_id=LEADER)
+    assert forecast not in (await open_as(own_province.client, LEADER, bloc.path)).words
 
 
 async def test_no_page_of_the_leader_awaits_the_score_of_a_merged_unit(bloc, own_province):

@@ -25,7 +25,7 @@ from tests.factories.registrar import PAPER
 from tests.fixtures.browser import PATIENCE_MS, open_window
 from tests.fixtures.province import get_this_year
 from tests.pages.page_reading import drop_file_fields, open_page, read_page
-from tests.pages.signing_in import sign_in, sign_in_browser
+from tests.pages.signing_in import open_as, sign_in, sign_in_browser
 from tests.support.not_run import needs_chromium
 from tests.support.papers.plain_papers import build_plain_pdf
 
@@ -310,7 +310,7 @@ async def test_a_leaving_that_makes_no_sense_or_comes_from_another_unit_is_refus
 @pytest.mark.completes("/subjects/{subject_id}/leaving", "/subjects/{subject_id}/staying")
 async def test_a_leaving_is_recorded_and_taken_back_on_the_page_of_the_record(office, name):
     subject_id = (await office.nominate(name)).subject_id
-    for act, left_in in (("record_leaving", YEAR), ("take_back_leaving", None)):
+    for act, left_in in (("record_leaving", datetime.now(HANOI).year), ("take_back_leaving", None)):
         form = (await open_page(office.visitor, f"/subjects/{subject_id}")).form(act)
         assert (await office.visitor.post(form.action, data=form.untouched)).status_code == 303
         assert office.database.subject_records.subject(subject_id).left_in == left_in
@@ -396,6 +396,12 @@ async def test_only_a_reader_of_both_records_is_told_of_the_other_nomination(off
     assert "Văn hóa" not in warn(UNIT)
     assert "Văn hóa" in warn("so-noi-vu")
     assert not warn("ban-dan-toc")
+
+    appraisal_page = await open_as(office.visitor, "so-noi-vu", f"/nominations/{case.id}")
+    assert "cũng đã đề nghị" in appraisal_page.words  # "has also nominated"
+    standing_body = await sign_in_client(office.visitor, "so-noi-vu")
+    doubts = (await standing_body.read(f"/nominations/{case.id}/eligibility"))["doubts"]
+    assert {"nominee_moved", "nominated_by_new_unit"} <= {doubt["code"] for doubt in doubts}
 
 
 async def test_ticked_facts_follow_a_change_of_the_year(office, name):

@@ -6,7 +6,7 @@ from datetime import date, datetime
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import lock_audit_chain, replace_tasks
+from suyton.adapters.persistence.audit.log import insert_notice, lock_audit_chain, replace_tasks
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_endings
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import RoundRow
@@ -14,8 +14,9 @@ from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.calendar import to_local_date
 from suyton.domain.chains import parse_chain
 from suyton.domain.notices import Notice
+from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound, list_open_tasks
-from suyton.domain.round.notices import CALLS_TO_MEMBERS, leave_out_ended_members
+from suyton.domain.round.notices import CALLS_TO_MEMBERS, RoundNotices, leave_out_ended_members
 from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION
 from suyton.domain.task import Task, merge_alike_tasks
 
@@ -24,8 +25,7 @@ def mark_ended_members(session: Session, round_: BlocRound, day: date) -> BlocRo
     """Return the round with the members that have ended by ``day``. From the adoption on, it records them itself."""
     if round_.stage not in STAGES_BEFORE_ADOPTION:
         return round_
-    endings = read_unit_endings(session).items()
-    return round_.with_endings({unit_id: ending.ended_on for unit_id, ending in endings if ending.ended_on <= day})
+    return bloc_round.mark_ended_members(round_, read_unit_endings(session), day)
 
 
 def derive_round_tasks(session: Session, round_: BlocRound, at: datetime) -> tuple[Task, ...]:
@@ -59,5 +59,9 @@ class RoundTasks(Queries):
         for round_ in outdated_rounds:
             with self._transactions.open_write_session() as session:
                 lock_audit_chain(session, round_.chain)
-                current_round = session.get_one(RoundRow, round_.id).state
-                replace_tasks(session, round_.chain, derive_round_tasks(session, current_round, at))
+                current_round = mark_ended_members(
+                    session, session.get_one(RoundRow, round_.id).state, to_local_date(at)
+                )
+                replace_tasks(session, round_.chain, list_open_tasks(current_round))
+                for notice in RoundNotices(current_round, at).list_passed_on_checks():
+                    insert_notice(session, notice)
