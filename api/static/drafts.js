@@ -173,7 +173,11 @@ function showUploads(uploads, page) {
 function follow(page) {
   for (const old of document.querySelectorAll("[data-follows]")) {
     const fresh = page.getElementById(old.id);
-    if (!fresh || old.contains(document.activeElement)) continue;
+    if (!fresh) continue;
+    if (old.contains(document.activeElement)) {
+      if (old.dataset.follows === "values") copyValues(fresh, old);
+      continue;
+    }
     for (const unfolded of old.querySelectorAll("details[id][open]")) page.getElementById(unfolded.id)?.setAttribute("open", "");
     // A paper changes only by an upload, so that the refusal of a file stays in sight.
     for (const input of old.querySelectorAll('[data-paper] [type="file"]')) {
@@ -181,5 +185,16 @@ function follow(page) {
     }
     // Left alone if unchanged: a file dialog that is open belongs to the old input.
     if (!old.isEqualNode(fresh)) old.replaceChildren(...fresh.childNodes);
+  }
+}
+
+// Updates a section that cannot be replaced, because it has the focus. What is being typed stays.
+function copyValues(fresh, old) {
+  for (const source of fresh.querySelectorAll("input[name], select[name]")) {
+    const isChoice = source.matches('[type="radio"], [type="checkbox"]');
+    const target = old.querySelector(`[name="${source.name}"]` + (isChoice ? `[value="${source.value}"]` : ""));
+    if (!target) continue;
+    if (isChoice) target.checked = source.checked;
+    else if (target !== document.activeElement || !target.value) target.value = source.value;
   }
 }

@@ -45,7 +45,7 @@ def load_led_blocs(ctx: PageContext, own_rounds: Sequence[BlocRound]) -> LedBloc
 def list_own_open_rounds(ctx: PageContext) -> list[BlocRound]:
     if not ctx.visibility.round_ids:
         return []
-    rounds = map(ctx.mark_ended_members, ctx.container.case_queries.list_open_rounds(ctx.visibility.round_ids))
+    rounds = map(ctx.with_unit_changes, ctx.container.case_queries.list_open_rounds(ctx.visibility.round_ids))
     return sorted(rounds, key=lambda round_: (-round_.year, vietnamese_sort_key(round_.bloc_name)))
 
 

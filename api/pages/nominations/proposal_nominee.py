@@ -10,6 +10,7 @@ from api.services.returning_nominees import map_default_details
 from suyton.domain.names import canonicalize_name, is_same_name
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.identity import do_births_agree
 from suyton.domain.rules.terms import SubjectKind
 
 FILLED_FROM = "filled_from"
@@ -50,7 +51,7 @@ def fill_in_returning_nominee(ctx: PageContext, form: Form, unit_id: str, award_
     candidature = parse_candidature(ctx, form, None, unit_id, award_id)
     records_by_id = {record.id: record for record in ctx.container.database.subject_records.subjects_of(unit_id)}
     former_record = records_by_id.get(form.get_text(FILLED_FROM))
-    if former_record and _still_means(form, former_record):
+    if former_record and _still_means(form, former_record) and not _contradicts(candidature, former_record):
         return form.with_values({"same_as": former_record.id})
 
     if former_record:
@@ -67,6 +68,11 @@ def fill_in_returning_nominee(ctx: PageContext, form: Form, unit_id: str, award_
 def _still_means(form: Form, record: Subject) -> bool:
     has_other_answer = form.get_text("is_somebody_else") or form.get_text("same_as") not in {"", record.id}
     return is_same_name(record.name, form.get_text("subject_name")) and not has_other_answer
+
+
+def _contradicts(candidature: Candidature, record: Subject) -> bool:
+    staff_numbers = {number.casefold() for number in (candidature.staff_number, record.staff_number) if number}
+    return len(staff_numbers) > 1 or not do_births_agree(candidature.birth, record.birth)
 
 
 def _load_details(ctx: PageContext, record: Subject) -> dict[str, str]:

@@ -11,8 +11,9 @@ from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
 from suyton.domain.ballot.paper_count import find_paper_count, list_confirmed_counts
+from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentKind
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.bloc_round import BlocRound, with_member_names
 from suyton.domain.round.places import list_deciding_ballots
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.sitting.procedure import SittingStage
@@ -93,6 +94,8 @@ def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, vi
     office = sources.get_issuing_office(round_)
     award_names = sources.get_award_names_by_case(cases.values())
     counted_at = _get_ballot_count_time(sources, round_)
+    units = sources.case_queries.get_unit_histories()
+    round_ = with_member_names(round_, units, to_local_date(counted_at))
     rulebook = find_rulebook(sources.rulebooks, round_)
     for candidate in round_.slate:
         if candidate.nomination_id not in award_names:  # a row of the minutes whose dossier has not come
@@ -103,11 +106,11 @@ def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, vi
     if paper is RoundPaper.VOTE_COUNT_RECORD:
         content = build_round_vote_record(round_, counted_at, office, award_names, rulebook)
     else:
+        names_by_unit_id = {line.unit_id: line.unit_name for line in round_.scores}
         non_voters = {}
         for view in sources.case_queries.list_ballot_views(round_.chain):
-            non_voters[view.ballot.id] = [voter.name for voter in view.turnout.awaited]
+            non_voters[view.ballot.id] = [names_by_unit_id.get(voter.id, voter.name) for voter in view.turnout.awaited]
         entries = [sealed_entry.entry for sealed_entry in sources.case_queries.list_chain_entries(round_.chain)]
-        units = sources.case_queries.get_unit_histories()
         content = build_bloc_minutes(
             round_, counted_at, non_voters, office, award_names, rulebook, entries, units, [*cases.values()]
         )

@@ -217,6 +217,23 @@ async def test_the_minutes_do_not_name_a_merged_unit_as_deputy(bloc, own_provinc
     assert "Khối phó" not in minutes  # "Deputy leader"
 
 
+async def test_pages_and_minutes_use_the_name_that_a_member_got_during_the_round(bloc, own_province):
+    old_name = await get_name(bloc, LEADER)
+    renaming = {"name": "Sở Tên Mới", "valid_from": format_today(), "decision_number": "7/QĐ-UBND"}
+    await bloc.office.post_act_ok(f"/units/{LEADER}/names", renaming, 201)
+    await bloc.propose(UNIT, MERIT)
+    scores = {LEADER: 95, DEPUTY: 90, UNIT: 89}
+    await bloc.score(scores)
+    assert old_name not in (await open_as(own_province.client, DEPUTY, f"{bloc.path}/checks")).words
+
+    await bloc.adopt(scores)
+    await bloc.open_ballot()
+    await bloc.vote_yes([LEADER, DEPUTY, UNIT])
+    minutes = " ".join((await own_province.read_paper(bloc.path, "bloc_minutes", "papers")).split())
+    assert "Sở Tên Mới" in minutes
+    assert old_name not in minutes
+
+
 async def test_a_planned_year_offers_no_ended_unit_as_member_or_leader(own_province):
     year = get_this_year()
     await own_province.office.post_act_ok(f"/blocs/{BLOC}/years/{year}/leaders", LEADERS)

@@ -224,6 +224,16 @@ async def test_a_new_namesake_is_not_taken_for_the_nominee_on_record(office, nam
     assert (case.particulars.post, case.particulars.address) == ("Lái xe", "")
 
 
+@pytest.mark.parametrize("details", [{"birth": "1999"}, {"staff_number": "XD-5"}])
+async def test_another_birth_or_staff_number_is_not_taken_for_the_nominee_that_was_filled_in(office, name, details):
+    earlier = await office.nominate(name, birth="1988", staff_number=uuid4().hex[:8])
+    form = (await office.send(await office.open_empty_form(), {"subject_name": name}, "look")).form("propose")
+    typed = {"honorific": "mr", "post": "Lái xe", "occupation": "entrepreneur", "address": "Đội xe", **details}
+    case = await office.confirm(await office.send(form, typed))
+    assert case.subject_id != earlier.subject_id
+    assert office.database.subject_records.subject(earlier.subject_id).workplace == DETAILS["address"]
+
+
 async def test_the_api_fills_in_nothing(office, name):
     earlier = await office.nominate(name)
     case = await office.nominate(name, honorific=None, post="", occupation=None)
@@ -271,6 +281,20 @@ async def test_with_javascript_a_picked_name_fills_the_form_at_once(office, name
         await expect(page.locator("[name=post]")).to_have_value(DETAILS["post"], timeout=PATIENCE_MS)
         await page.locator("[name=is_somebody_else]").check()
         await expect(page.locator("[name=post]")).to_have_value("", timeout=PATIENCE_MS)
+
+
+@pytest.mark.exhaustive
+@needs_chromium
+async def test_the_details_are_filled_in_while_one_of_them_has_the_focus(office, name, browser, site):
+    earlier = await office.nominate(name)
+    async with open_window(browser, site, script=True) as page:
+        await sign_in_browser(page, UNIT)
+        await page.goto(f"{FORM_URL}&draft_id={earlier.subject_id}")
+        await page.locator("[name=subject_name]").fill(name)
+        await page.locator("[name=post]").focus()
+        await expect(page.locator("[name=post]")).to_have_value(DETAILS["post"], timeout=PATIENCE_MS)
+        await expect(page.locator("[name=occupation]")).to_have_value(DETAILS["occupation"])
+        await expect(page.locator("[name=post]")).to_be_focused()
 
 
 async def test_the_new_unit_gets_nothing_from_a_nomination_that_it_may_not_read(office, name):
