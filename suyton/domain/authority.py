@@ -31,6 +31,8 @@ class Role(StrEnum):
     """Signs for the Chairman under a live assignment (scope: province id)."""
     RECORDS_CLERK = "records_clerk"
     """Numbers signed decisions, puts the office's seal on them and issues them (scope: province id)."""
+    DRAFT_REVIEWER = "draft_reviewer"
+    """Clears draft decisions before their signer (scope: the standing body's id, or a unit's)."""
     AUDITOR = "auditor"
     """Reads every audit history, but cannot act (scope: province id)."""
     ADMINISTRATOR = "administrator"

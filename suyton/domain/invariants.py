@@ -24,6 +24,7 @@ class Invariant(StrEnum):
     MONEY_FOLLOWS_DATE = "money_follows_date"
     ONE_SOURCE = "one_source"
     PAPER_MATCHES_PRINT = "paper_matches_print"
+    CLEARED_BEFORE_SIGNING = "cleared_before_signing"
     UNIQUE_NUMBERS = "unique_numbers"
     ONCE_ONLY = "once_only"
     NO_DEAD_END = "no_dead_end"
@@ -63,6 +64,10 @@ _STATEMENTS = {
         "A case, its nominee's record and its decisions agree on whether the award stands, and on its number, date, name and kind of nominee. A case agrees with the count of its bloc. A unit is not nominated as a collective within itself."
     ),
     Invariant.PAPER_MATCHES_PRINT: ("A decision entered from paper has the same content as the signed printout."),
+    Invariant.CLEARED_BEFORE_SIGNING: (
+        "No draft is signed or entered from paper before each of its reviewing bodies has cleared its last wording, by"
+        " the order of the audit entries. Its reviewers differ from each other, from its authors and from its signer."
+    ),
     Invariant.UNIQUE_NUMBERS: ("No decision number and no golden-book number is given twice in a province and year."),
     Invariant.ONCE_ONLY: (
         "On all their records together, nobody has two awards for one achievement or one year's merit, two from one "

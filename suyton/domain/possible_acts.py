@@ -62,6 +62,7 @@ _REFUSALS_OF_ANY_INPUT = (
     # decisions
     *(errors.NotTheSigner, errors.NotAGrant, errors.LastRecipient, errors.NotPublished, errors.CannotPublish),
     *(errors.NotOnPaper, errors.EntryOfOtherSigner, errors.AnnulmentPending, errors.NoAnnulmentPending),
+    *(errors.NotYourTurn, errors.CannotReview),
 )
 """Any other refusal of a trial may be due to a placeholder, so its act counts as possible."""
 

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Mapping, Set
 from dataclasses import dataclass, field, replace
 
+from suyton.domain.decision.review import DraftReview, ReviewStep
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import CommendationKind, Limit, Route, Station, TieRule
 from tests.domain import cases
@@ -40,6 +41,8 @@ class Scenario:
     """Changes to the rulebook."""
     nominee: Mapping[str, object] = field(default_factory=dict)
     """Changes to the nominations, which are otherwise for their units themselves."""
+    reviewing_bodies: tuple[str, ...] = ()
+    """The bodies that must clear each draft, in order."""
     alter: Callable | None = None
     """Changes the main nomination after the opening, to a state that only an earlier release could store."""
 
@@ -53,7 +56,10 @@ class Scenario:
 
     def build_world(self, path=()):
         """Play the opening and then ``path``, which may be the rest of a violation's path."""
-        world = World(self._build_rulebook(), cases.NOW, {case.chain: case for case in self._list_blank_cases()})
+        review = DraftReview(tuple(ReviewStep(body_id, body_id) for body_id in self.reviewing_bodies))
+        world = World(
+            self._build_rulebook(), cases.NOW, {case.chain: case for case in self._list_blank_cases()}, review
+        )
         world = _play_path(world, self.opening)
         if self.alter:
             world.cases[world.main.chain] = self.alter(world.main)

@@ -19,7 +19,7 @@ from suyton.domain import errors
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
-from suyton.domain.decision.decision import Decision, check_actor_is_signer
+from suyton.domain.decision.decision import Decision, check_actor_is_signer, check_cleared
 from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE, DecisionStage
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.decision.revisions import check_unchanged_since
@@ -98,6 +98,7 @@ class SigningActs:
         try:
             # The signing mode does not restrict numbering and sealing, so that a signed decision can still be issued.
             if isinstance(request, Prepare | Sign | IssueOnPaper) and decision.stage is DecisionStage.IN_SIGNING:
+                check_cleared(decision)
                 methods = self._get_signing_methods(decision, now)
                 if isinstance(request, IssueOnPaper):
                     methods.check_paper_allowed()

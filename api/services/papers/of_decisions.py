@@ -16,7 +16,7 @@ from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.citing import sync_change_with_grant
-from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.decision import Decision, DecisionKind, check_cleared
 from suyton.domain.decision.issue import (
     check_may_print_certificates,
     deduct_other_title_prizes,
@@ -133,6 +133,8 @@ def apply_later_amendments(sources: PaperSources, decision: Decision) -> Decisio
 def list_papers_for_reader(sources: PaperSources, decision: Decision, reader: Reader) -> tuple[DecisionPaper, ...]:
     """List the papers that the user can get; certificates need permission to print them."""
     papers = list_renderable_decision_papers(sources, decision)
+    if decision.pending_review:
+        return (DecisionPaper.DRAFT,)
     if DecisionPaper.PRINTED_DRAFT in papers and not _get_allowed_signing_methods(sources, decision).on_paper:
         return (DecisionPaper.DRAFT,)
     if may_print_certificates(decision, reader.actor, reader.at):
@@ -160,6 +162,7 @@ def render_decision_pdf(
     decision = get_visible_decision(sources.case_queries, reader.visibility, decision_id)
     check_paper_available(paper, list_renderable_decision_papers(sources, decision))
     if paper is DecisionPaper.PRINTED_DRAFT:
+        check_cleared(decision)
         _get_allowed_signing_methods(sources, decision).check_paper_allowed()
     if paper in _CERTIFICATES:
         check_may_print_certificates(decision, reader.actor, reader.at)

@@ -19,7 +19,14 @@ from suyton.domain.decision.prints import (
     extract_print_content,
     list_changes_since_print,
 )
-from suyton.domain.decision.procedure import ISSUED_ON_PAPER, DecisionStage
+from suyton.domain.decision.procedure import (
+    CLEARED,
+    ISSUED_ON_PAPER,
+    MERIT_WORDED,
+    SIGNED,
+    SIGNED_FILE_HANDED_IN,
+    DecisionStage,
+)
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.nomination import Nomination
@@ -50,6 +57,26 @@ def verify_drafter_is_not_signer(decision: Decision, log: Sequence[LoggedAct]) -
     if decision.is_on_paper and issuers and issuers[-1] == log[0].account_id:
         detail = f"the account {issuers[-1]} both drafted it and issued it on paper"
         yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
+
+
+def verify_cleared_before_signing(decision: Decision, log: Sequence[LoggedAct]) -> Iterator[Violation]:
+    """Check that every step was done by another account, after the last rewording and before the signature."""
+    author_ids = {log[0].account_id}
+    reviewer_ids: set[str] = set()
+    reviewer_ids_at_signing: set[str] = set()
+    for act in log:
+        if act.tag == MERIT_WORDED:
+            author_ids.add(act.account_id)
+            reviewer_ids = set()
+        elif act.tag == CLEARED:
+            reviewer_ids.add(act.account_id)
+        elif act.tag in {SIGNED, SIGNED_FILE_HANDED_IN, ISSUED_ON_PAPER}:
+            reviewer_ids_at_signing = reviewer_ids - author_ids - {decision.signer_id}
+
+    step_count = len(decision.review.steps)
+    if len(reviewer_ids_at_signing) < step_count:
+        detail = f"it was signed with {len(reviewer_ids_at_signing)} of its {step_count} clearances"
+        yield Violation(Invariant.CLEARED_BEFORE_SIGNING, decision.chain, detail, remedies.REVIEW)
 
 
 def verify_decision_date(

@@ -72,7 +72,7 @@ def _list_notices_to_former_signers(decision: Decision, notices: Sequence[Notice
     if decision.stage is not DecisionStage.IN_SIGNING:
         return
     for notice in _list_newest(notices, {*_TO_SIGN, "no_longer_to_sign"}):
-        if notice.code in _TO_SIGN and notice.account_id != decision.signer_id:
+        if notice.code in _TO_SIGN and (decision.pending_review or notice.account_id != decision.signer_id):
             yield notice
 
 

@@ -10,7 +10,7 @@ from suyton.domain.procedure import Step
 
 
 def announce_decision(before: Decision, step: Step[Decision]) -> Iterator[Notice]:
-    """Notify a signer or the records clerk that a decision no longer needs their signature or issuing."""
+    """Notify a reviewing body, a signer or the records clerk that a decision no longer waits for them."""
     after = step.state
     entry = step.entry
     facts = {"title": step.state.title}
@@ -18,7 +18,10 @@ def announce_decision(before: Decision, step: Step[Decision]) -> Iterator[Notice
     is_reassigned = after.stage is DecisionStage.IN_SIGNING and after.signer_id != before.signer_id
     is_ended_by_another = is_over and before.signer_id != entry.account_id
 
-    if before.stage is DecisionStage.IN_SIGNING and (is_reassigned or is_ended_by_another):
+    review_step = before.pending_review
+    if review_step and review_step != after.pending_review and entry.role != Role.DRAFT_REVIEWER:
+        yield from announce("no_longer_to_review", [Addressee(Role.DRAFT_REVIEWER, review_step.body_id)], step, facts)
+    if before.is_with_signer and (is_reassigned or is_ended_by_another or after.pending_review):
         signer = Addressee(before.signer_role, before.province_id, before.signer_id)
         yield from announce("no_longer_to_sign", [signer], step, facts)
     if before.stage is DecisionStage.SIGNED and is_over:

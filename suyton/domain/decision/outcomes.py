@@ -7,7 +7,7 @@ from suyton.domain.decision.changes import correct_recipient
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
-from suyton.domain.nomination.incidents import DRAFT_TAKEN_BACK, LEFT_DRAFT, Outcome
+from suyton.domain.nomination.incidents import DRAFT_RETURNED, DRAFT_TAKEN_BACK, LEFT_DRAFT, Outcome
 from suyton.domain.nomination.list_acts import AddressedAct, ListAct
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.signals import ListChange, Signals
@@ -34,7 +34,7 @@ def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
             yield Signals(list_acts_on_drafting(decision))
         case DecisionAct.STRIKE_RECIPIENT:
             yield Signals(list_acts_on_strike(decision))
-        case DecisionAct.SEND_BACK | DecisionAct.TAKE_BACK:
+        case DecisionAct.SEND_BACK | DecisionAct.RETURN | DecisionAct.TAKE_BACK:
             yield Signals(list_acts_on_send_back(decision))
         case DecisionAct.ISSUE | DecisionAct.ISSUE_ON_PAPER | DecisionAct.CORRECT_ENTRY:
             changes_earlier_awards = not decision.kind.takes_from_lists
@@ -62,6 +62,10 @@ def list_acts_on_drafting(decision: Decision) -> Iterator[AddressedAct]:
 
 def list_acts_on_send_back(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the acts that make the nominations of a returned draft await another decision."""
+    if decision.review.is_sent_back:  # units read the nomination's reason, so it is not the reviewer's
+        act = _build_nomination_act(decision, NominationAct.SEND_BACK, DRAFT_RETURNED)
+        return _address_to_all_recipients(decision, replace(act, outcome=Outcome.SENT_BACK_BY_REVIEWER.value))
+
     # The nomination's act needs a reason, and a draft can be taken back without one.
     reason = decision.reason if decision.reason.strip() else DRAFT_TAKEN_BACK
     act = _build_nomination_act(decision, NominationAct.SEND_BACK, reason)

@@ -10,6 +10,7 @@ from suyton.domain.procedure import Procedure, define_transition
 class DecisionStage(StrEnum):
     NEW = "new"
     IN_SIGNING = "in_signing"
+    """An unsigned draft, which is with its reviewers, if it has any, and then with its signer."""
     SIGNED = "signed"
     """Signed, and awaiting its number and the office's seal."""
     NUMBERED = "numbered"
@@ -27,6 +28,8 @@ class DecisionStage(StrEnum):
 
 class DecisionAct(StrEnum):
     DRAFT = "draft"
+    CLEAR = "clear_draft"
+    RETURN = "return_draft"
     STRIKE = "strike"
     PREPARE = "prepare"
     SIGN = "sign"
@@ -60,6 +63,7 @@ ENDED_EARLY_STAGES = frozenset({DecisionStage.SENT_BACK, DecisionStage.LAPSED})
 SIGNED_STAGES = frozenset({DecisionStage.SIGNED, DecisionStage.NUMBERED, DecisionStage.ISSUED})
 
 
+CLEARED = "reviewer:decision:cleared"
 SIGNED = "signer:decision:signed"
 NUMBERED = "clerk:decision:numbered"
 RENUMBERED = "clerk:decision:renumbered"
@@ -90,6 +94,14 @@ PROCEDURE: Procedure[DecisionAct, DecisionStage] = Procedure(
         define_transition(
             Act.TAKE_BACK, at={Stage.IN_SIGNING}, to=Stage.SENT_BACK, by=(Role.STANDING_OFFICER,),
             tag="standing:decision:taken_back", departure=UNDO,
+        ),
+        define_transition(
+            Act.CLEAR, at={Stage.IN_SIGNING}, by=(Role.DRAFT_REVIEWER,),
+            tag=CLEARED, departure=USUAL,
+        ),
+        define_transition(
+            Act.RETURN, at={Stage.IN_SIGNING}, to=Stage.SENT_BACK, by=(Role.DRAFT_REVIEWER,),
+            tag="reviewer:decision:returned", needs_reason=True, departure=USUAL,
         ),
         define_transition(
             Act.STRIKE, at={Stage.IN_SIGNING}, by=(Role.PROCESS,),

@@ -9,6 +9,7 @@ from dataclasses import replace
 from suyton.domain.audit import SealedEntry
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import RENUMBERED
+from suyton.domain.decision.review import DraftReview
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
 
 _TAGS_WITH_PUBLIC_FACTS = frozenset({*SIGNATURE_TAGS, RENUMBERED, "clerk:decision:numbered", "clerk:decision:issued"})
@@ -16,9 +17,14 @@ _TAGS_WITH_PUBLIC_FACTS = frozenset({*SIGNATURE_TAGS, RENUMBERED, "clerk:decisio
 
 
 def redact_decision(decision: Decision) -> Decision:
-    """Return the decision without struck names, annulments and internal reasons."""
+    """Return the decision without struck names, annulments, its review and internal reasons."""
     return replace(
-        decision, recipients=decision.current_recipients, reason="", annulment_request=None, annulled_entries=()
+        decision,
+        recipients=decision.current_recipients,
+        reason="",
+        annulment_request=None,
+        annulled_entries=(),
+        review=DraftReview(),
     )
 
 

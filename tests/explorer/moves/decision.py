@@ -34,7 +34,8 @@ def list_drafts(world):
         kind = choose_grant_or_forward(waiting)
         recipients = build_recipients(waiting)
         draft = replace(BLANK, id=str(world.now.date()), kind=kind, recipients=recipients)
-        yield by_user(draft, requests.Draft(STANDING_OFFICER, named=requests.NamedCases(waiting)), "decision")
+        request = requests.Draft(STANDING_OFFICER, named=requests.NamedCases(waiting))
+        yield by_user(replace(draft, review=world.review), request, "decision")
     if main.stage is NominationStage.AWARDED and (grant := world.cases.get(f"decision:{main.decision_id}")):
         request = requests.Draft(STANDING_OFFICER, named=requests.NamedCases((main,), grant))
         yield by_user(_build_change(world, grant, DecisionKind.CORRECT), request, "correction")
@@ -51,6 +52,7 @@ def _build_change(world, grant, kind):
         refers_to=grant.id,
         explanation=world.reason,
         ground=CancellationGround.LATER_FINDING,
+        review=world.review,
     )
 
 
@@ -58,6 +60,7 @@ def list_moves(world, case):
     if case.stage is DecisionStage.ISSUED:
         yield from _list_moves_after_issue(world, case)
     else:
+        yield from _list_review_moves(world, case)
         yield from _list_draft_moves(world, case)
         yield from _list_signing_moves(world, case)
 
@@ -66,13 +69,20 @@ def _get_signer(case):
     return CHAIRMAN if case.signer_role is Role.CHAIRMAN else SIGNER
 
 
+def _list_review_moves(world, case):
+    for step in case.review.steps:
+        reviewer = replace(cases.build_actor(Role.DRAFT_REVIEWER, step.body_id), account_id=f"of-{step.body_id}")
+        yield by_user(case, requests.ClearDraft(reviewer), step.body_id)
+        yield by_user(case, requests.ReturnDraft(reviewer, world.reason), step.body_id)
+
+
 def _list_draft_moves(world, case):
     reason = world.reason
     signer = _get_signer(case)
     yield by_user(case, requests.TakeBackDraft(STANDING_OFFICER))
     yield by_user(case, requests.SendBack(signer, reason))
     yield by_user(case, requests.StrikeRecipient(signer, world.main.id, reason))
-    yield by_user(case, requests.WordMerit(STANDING_OFFICER, "Another citation"))
+    yield by_user(case, requests.WordMerit(STANDING_OFFICER, f"Citation of {world.now.date()}"))
     yield by_user(
         case,
         requests.Reassign(

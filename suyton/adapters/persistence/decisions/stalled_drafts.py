@@ -1,4 +1,4 @@
-"""The tasks of unsigned drafts, which depend on who can sign and on how the province signs."""
+"""The tasks of unsigned drafts, which depend on who can review, on who can sign and on how the province signs."""
 
 from collections import defaultdict
 from collections.abc import Sequence
@@ -8,8 +8,9 @@ from functools import cache, partial
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit.log import insert_notice, lock_audit_chain, replace_tasks
+from suyton.adapters.persistence.audit.log import insert_notice, insert_notices, lock_audit_chain, replace_tasks
 from suyton.adapters.persistence.decisions.changes import is_change_obsolete, lock_unissued_grant_changes
+from suyton.adapters.persistence.decisions.reviewers import read_reviewers
 from suyton.adapters.persistence.decisions.signing import find_live_assignment
 from suyton.adapters.persistence.decisions.signing_modes import read_signing_options, read_signing_setup
 from suyton.adapters.persistence.tables.audit_log import TaskRow
@@ -23,14 +24,17 @@ from suyton.domain.decision.decision import (
     SignerAuthority,
     list_obsolete_draft_tasks,
     list_open_tasks,
+    list_review_tasks,
     list_signing_task_names,
 )
+from suyton.domain.decision.notices import DecisionNotices
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.task import Task
 from suyton.ports import Notice
 
 _DRAFT_TASK_ACTS = (*SIGNER_TASKS, DecisionAct.ISSUE_ON_PAPER.value, DecisionAct.REASSIGN.value)
+_REVIEW_TASK_ACTS = (DecisionAct.CLEAR.value, DecisionAct.TAKE_BACK.value)
 
 
 class UnsignedDrafts(Queries):
@@ -68,24 +72,41 @@ class UnsignedDrafts(Queries):
         for chain, stored_acts in stored_acts_by_chain.items():
             if stored_acts != expected_acts_by_chain.get(chain):
                 self._refresh_tasks_of_draft(chain, stored_acts, at)
+        self._refresh_review_tasks(at)
+
+    def _refresh_review_tasks(self, at: datetime) -> None:
+        stored_tasks_by_chain: dict[str, set[tuple[str, str]]] = defaultdict(set)
+        outdated_drafts = []
+        with self._transactions.open_read_session() as session:
+            for task in session.scalars(select(TaskRow).where(TaskRow.act.in_(_REVIEW_TASK_ACTS))):
+                stored_tasks_by_chain[task.subject].add((task.act, task.account_id))
+            for chain, stored_tasks in stored_tasks_by_chain.items():
+                draft = session.get_one(DecisionRow, chain.removeprefix("decision:")).state
+                if stored_tasks != {(task.act, task.account_id) for task in _derive_tasks(session, draft, at)}:
+                    outdated_drafts.append(draft)
+
+        for draft in outdated_drafts:
+            with self._transactions.open_write_session() as session:
+                lock_audit_chain(session, draft.chain)
+                _update_tasks_of_one_decision(session, session.get_one(DecisionRow, draft.id).state, at)
 
     def _refresh_tasks_of_draft(self, chain: str, stored_acts: set[str], at: datetime) -> None:
         with self._transactions.open_write_session() as session:
             lock_audit_chain(session, chain)
             row = session.get(DecisionRow, chain.removeprefix("decision:"))
-            if row is None or row.stage is not DecisionStage.IN_SIGNING:
+            if row is None or not row.state.is_with_signer:
                 return
 
             draft = row.state
             if is_change_obsolete(session, draft):
-                _save_tasks_and_notify_clerk(session, draft, list_obsolete_draft_tasks(draft), at)
+                _save_tasks_and_notify(session, draft, list_obsolete_draft_tasks(draft), at)
                 return
 
             authority = _read_signer_authority(session, at, draft.signer_id, draft.signer_role, draft.province_id)
             tasks = list_open_tasks(draft, authority, read_signing_options(session, draft, at))
             if {task.act for task in tasks} == stored_acts:
                 return
-            _save_tasks_and_notify_clerk(session, draft, tasks, at)
+            _save_tasks_and_notify(session, draft, tasks, at)
             if authority is not SignerAuthority.READY:
                 insert_notice(session, make_signer_unable_notice(draft, at))
 
@@ -105,19 +126,26 @@ def update_pending_change_tasks(session: Session, grant_id: str, at: datetime) -
 
 
 def _update_tasks_of_one_decision(session: Session, decision: Decision, at: datetime) -> None:
+    _save_tasks_and_notify(session, decision, _derive_tasks(session, decision, at), at)
+
+
+def _derive_tasks(session: Session, decision: Decision, at: datetime) -> Sequence[Task]:
     if is_change_obsolete(session, decision):
-        tasks = list_obsolete_draft_tasks(decision)
-    else:
-        is_draft = decision.stage is DecisionStage.IN_SIGNING
-        methods = read_signing_options(session, decision, at) if is_draft else AllowedSigningMethods()
-        tasks = list_open_tasks(decision, methods=methods)
-    _save_tasks_and_notify_clerk(session, decision, tasks, at)
+        return list_obsolete_draft_tasks(decision)
+    if step := decision.pending_review:
+        return list_review_tasks(decision, read_reviewers(session, decision.province_id, step.body_id, at))
+    is_draft = decision.stage is DecisionStage.IN_SIGNING
+    methods = read_signing_options(session, decision, at) if is_draft else AllowedSigningMethods()
+    return list_open_tasks(decision, methods=methods)
 
 
-def _save_tasks_and_notify_clerk(session: Session, decision: Decision, tasks: Sequence[Task], at: datetime) -> None:
+def _save_tasks_and_notify(session: Session, decision: Decision, tasks: Sequence[Task], at: datetime) -> None:
     replace_tasks(session, decision.chain, tasks)
-    if any(task.act == DecisionAct.ISSUE_ON_PAPER for task in tasks):
+    acts = {task.act for task in tasks}
+    if DecisionAct.ISSUE_ON_PAPER in acts:
         insert_notice(session, make_clerk_print_request_notice(decision, at))
+    if acts == set(_REVIEW_TASK_ACTS):
+        insert_notices(session, DecisionNotices(decision, at).list_for_missing_reviewer())
 
 
 def _read_signer_authority(
@@ -145,10 +173,11 @@ def make_signer_unable_notice(draft: Decision, at: datetime) -> Notice:
 
 
 def make_clerk_print_request_notice(draft: Decision, at: datetime) -> Notice:
-    """Build the notice that asks the records clerk to print a draft; a change of signer gives a new notice."""
+    """Build the notice that asks the records clerk to print a draft; a new signer or clearance gives a new notice."""
     until = draft.due_at.isoformat() if draft.due_at else ""
+    ready_since = max([draft.stage_since, *(clearance.at for clearance in draft.review.clearances)])
     return Notice(
-        key=f"{draft.chain}:decision_to_print:{draft.signer_id}:{draft.stage_since.timestamp()}",
+        key=f"{draft.chain}:decision_to_print:{draft.signer_id}:{ready_since.timestamp()}",
         role=Role.RECORDS_CLERK,
         scope_id=draft.province_id,
         subject=draft.chain,

@@ -25,6 +25,9 @@ from suyton.domain.decision.requests.on_paper import DeclineAnnulment as Decline
 from suyton.domain.decision.requests.on_paper import IssueOnPaper as IssueOnPaper
 from suyton.domain.decision.requests.on_paper import OnPaper as OnPaper
 from suyton.domain.decision.requests.on_paper import RequestAnnulment as RequestAnnulment
+from suyton.domain.decision.requests.review import ClearDraft as ClearDraft
+from suyton.domain.decision.requests.review import OnReview as OnReview
+from suyton.domain.decision.requests.review import ReturnDraft as ReturnDraft
 from suyton.domain.decision.requests.route import Draft as Draft
 from suyton.domain.decision.requests.route import HandInSigned as HandInSigned
 from suyton.domain.decision.requests.route import Issue as Issue
@@ -38,6 +41,8 @@ from suyton.domain.decision.requests.route import check_draft_nominations as che
 
 REQUESTS: tuple[type[OnDecision], ...] = (
     Draft,
+    ClearDraft,
+    ReturnDraft,
     Prepare,
     Sign,
     HandInSigned,

@@ -9,6 +9,7 @@ from suyton.domain.decision.decision import Decision, check_role_may_sign, check
 from suyton.domain.decision.requests.base import OnDecision
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint
 from suyton.domain.merit import check_merit_length, normalize_merit
+from suyton.domain.nomination.limits import signing_deadline
 from suyton.domain.procedure import Act, Change
 from suyton.domain.request import LookedUp, Reason, Remark, Text
 from suyton.domain.rules.rulebook import Rulebook
@@ -46,14 +47,14 @@ class PublishDecision(OnDecision):
 
 
 class WordMerit(OnDecision):
-    """The standing body changes the citations, before the decision is signed."""
+    """The standing body changes the citations, before the decision is signed. Its reviewers must clear it again."""
 
     merit: Text
     nomination_ids: tuple[str, ...] = ()
     """The nominations to change; empty for all."""
     endpoint = Endpoint("/merits", "Change the citation")
     example = {"merit": "Đã hoàn thành xuất sắc nhiệm vụ năm 2023", "nomination_ids": [EXAMPLE_ID]}
-    refusals = [errors.MeritTooLong, errors.NotARecipient, errors.NotAGrant]
+    refusals = [errors.MeritTooLong, errors.NotARecipient, errors.NotAGrant, errors.CitationUnchanged]
 
     @property
     def citation(self) -> str:
@@ -83,7 +84,14 @@ class WordMerit(OnDecision):
         facts = {"merit": self.citation, "recipients": str(len(chosen_ids))}
         if len(self.nomination_ids) == 1:
             facts |= {"nomination": self.nomination_ids[0], "unit": names_by_id[self.nomination_ids[0]]}
-        return Change(replace(case, recipients=recipients, paper=None), facts)
+        after = replace(case, recipients=recipients, paper=None)
+        if lapsed_names := [step.body_name for step in case.review.steps if step.clearance]:
+            if after.current_recipients == case.current_recipients:
+                raise errors.CitationUnchanged()
+            facts["lapsed_clearances"] = "; ".join(lapsed_names)
+            after = replace(after, due_at=signing_deadline(act.at, rulebook))
+        review = case.review.without_clearances().with_author(self.name_author(case, act.at))
+        return Change(replace(after, review=review), facts)
 
 
 class Reassign(OnDecision):
@@ -95,12 +103,19 @@ class Reassign(OnDecision):
     signer_role: Annotated[Role, LookedUp] = Role.VICE_CHAIRMAN
     endpoint = Endpoint("/reassignment", "Send a draft to another signer")
     example = {"signer_id": "chu-tich", "reason": "Phó Chủ tịch đi công tác"}
-    refusals = [errors.SameSigner, errors.DrafterCannotSign, errors.OnlyChairmanMaySign, errors.NoLiveAssignment]
+    refusals = [
+        errors.SameSigner,
+        errors.DrafterCannotSign,
+        errors.ReviewerCannotSign,
+        errors.OnlyChairmanMaySign,
+        errors.NoLiveAssignment,
+    ]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.signer_id == case.signer_id:
             raise errors.SameSigner(signer=self.signer_name)
         check_role_may_sign(self.signer_role, case.award_id, rulebook)
+        case.review.check_may_sign(self.signer_id, self.signer_name)
         after = replace(
             case, signer_id=self.signer_id, signer_name=self.signer_name, signer_role=self.signer_role, paper=None
         )
@@ -158,7 +173,7 @@ class SendBack(OnDecision):
 
 
 class TakeBackDraft(OnDecision):
-    """The standing body takes its draft back from the signer, as long as it is not signed."""
+    """The standing body takes its draft back from a reviewer or the signer, as long as it is not signed."""
 
     remark: Remark = ""
     endpoint = Endpoint("/taking-back", "Withdraw a draft")

@@ -13,6 +13,7 @@ from suyton.domain.decision.decision import (
     AnnulmentRequest,
     Decision,
     Signer,
+    check_cleared,
     check_role_may_sign,
     format_decision_number,
 )
@@ -72,6 +73,7 @@ class OnPaper(OnDecision):
         errors.CheckerBusy,
         errors.PrizeUncertain,
         errors.DrafterCannotSign,
+        errors.ReviewerCannotSign,
     ]
 
     def check_before_accepting(self, case: Decision, at: datetime) -> None:
@@ -92,6 +94,7 @@ class OnPaper(OnDecision):
             raise errors.DayAhead(day=f"{self.signed_on:%d/%m/%Y}")
         signer = self.signer or Signer(case.signer_id, case.signer_name, case.signer_role)
         check_role_may_sign(signer.role, case.award_id, rulebook)
+        case.review.check_may_sign(signer.account_id, signer.name)
 
         after = replace(
             with_paper_signer_and_capacity(case, signer, self.assignment, self.signed_on),
@@ -135,6 +138,7 @@ class IssueOnPaper(OnPaper):
                "scan": example_file("paper_original", "quyet-dinh.pdf"), "publish": True,
                "print_version": 1}  # fmt: skip
     refusals = [
+        errors.StepMissing,
         errors.SignsDigitally,
         errors.DossierIncomplete,
         errors.AlreadyCancelled,
@@ -145,6 +149,7 @@ class IssueOnPaper(OnPaper):
     ]
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        check_cleared(case)
         if self.drawn is not None:
             if case.revision != self.drawn.draft.revision:
                 raise errors.DocumentNotPrepared(title=case.title)

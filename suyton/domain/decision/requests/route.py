@@ -11,6 +11,7 @@ from suyton.domain.decision.decision import (
     Decision,
     DecisionKind,
     check_actor_is_signer,
+    check_cleared,
     check_role_may_sign,
     check_signer_or_drafting_office,
     format_decision_number,
@@ -52,7 +53,7 @@ def check_draft_nominations(decision: Decision, named_cases: NamedCases) -> None
 
 
 class Draft(OnDecision):
-    """The standing body sends the draft to its signer."""
+    """The standing body sends the draft to its first reviewing body, or else to its signer."""
 
     remark: Remark = ""
     named: Annotated[NamedCases | None, LookedUp] = None
@@ -69,8 +70,11 @@ class Draft(OnDecision):
             case,
             due_at=signing_deadline(act.at, rulebook),
             exchange_due_at=artefact_exchange_deadline(act.at, rulebook) if is_correction else None,
+            review=case.review.with_author(self.name_author(case, act.at)),
         )
         facts = {"signer": case.signer_name, "recipients": str(len(case.recipients))}
+        if case.review.steps:
+            facts["reviewing_bodies"] = "; ".join(step.body_name for step in case.review.steps)
         return Change(with_base_wage(after, rulebook, act.at), facts)
 
 
@@ -85,6 +89,7 @@ class Prepare(OnDecision):
     """The base wages known now, including any entered after the draft was made."""
     endpoint = Endpoint("/preparation", "Prepare the signing copy")
     refusals = [
+        errors.StepMissing,
         errors.NotTheSigner,
         errors.NoLiveAssignment,
         errors.PrizeUncertain,
@@ -97,6 +102,7 @@ class Prepare(OnDecision):
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_signer_or_drafting_office(case, act.actor, self.require_permission(case, act.at).capacity.role)
+        check_cleared(case)
         if self.drawn is None:
             return Change(case)
 
@@ -138,6 +144,7 @@ class Sign(OnDecision):
     def validate_and_apply(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
         permission = self.require_permission(case, act.at)
         self.check_actor(case, act)
+        check_cleared(case)
         check_role_may_sign(case.signer_role, case.award_id, rulebook)
         if not self.is_looked_up:  # in the validator, which cannot read the database
             return build_case_step(case, case, permission, act, {})

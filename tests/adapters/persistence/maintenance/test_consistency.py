@@ -16,8 +16,9 @@ from suyton.domain.authority import Appointment, Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.consistency import remedies
 from suyton.domain.decision.decision import DecisionKind
-from suyton.domain.decision.procedure import ISSUED_ON_PAPER, DecisionStage
+from suyton.domain.decision.procedure import CLEARED, ISSUED_ON_PAPER, DecisionStage
 from suyton.domain.decision.requests import Draft
+from suyton.domain.decision.review import DraftReview, ReviewStep
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.nomination import without_personal_data
@@ -324,6 +325,13 @@ def test_a_decision_drafted_and_issued_on_paper_by_one_account_is_listed(awards)
     grant = awards.grant()
     awards.rewrite(grant.chain, {"tag": ISSUED_ON_PAPER, "by": STANDING_OFFICER})
     assert summarise_violations(awards) == [(Invariant.TWO_ACCOUNTS, grant.chain, remedies.REVIEW)]
+
+
+def test_a_decision_that_was_cleared_only_after_its_signature_is_listed(awards):
+    grant = awards.grant()
+    cleared = {"tag": CLEARED, "by": samples.build_actor_with_roles("soat-xet")}
+    awards.rewrite(grant.chain, cleared, review=DraftReview((ReviewStep("van-phong", "Văn phòng"),)))
+    assert summarise_violations(awards) == [(Invariant.CLEARED_BEFORE_SIGNING, grant.chain, remedies.REVIEW)]
 
 
 def test_a_role_given_to_oneself_is_listed(awards):

@@ -1,0 +1,24 @@
+"""Who reviews drafts for a body today."""
+
+from datetime import datetime
+
+from sqlalchemy import or_, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.tables.bodies import AppointmentRow, OwnPapersRow
+from suyton.domain.authority import Author, Role
+
+
+def read_reviewers(session: Session, province_id: str, body_id: str, at: datetime) -> list[Author]:
+    """List a body's reviewers and their substitutes; none once it is off the list, since they cannot read drafts."""
+    papers = session.get(OwnPapersRow, province_id)
+    if papers is None or body_id not in papers.settings.reviewer_body_ids:
+        return []
+
+    query = select(AppointmentRow.account_id, AppointmentRow.in_place_of).where(
+        AppointmentRow.role == Role.DRAFT_REVIEWER,
+        AppointmentRow.scope_id == body_id,
+        AppointmentRow.valid_from <= at,
+        or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > at),
+    )
+    return [Author(account_id, in_place_of) for account_id, in_place_of in session.execute(query)]
