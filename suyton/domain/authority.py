@@ -1,9 +1,9 @@
 """Roles and permissions: an account holds roles at a unit, bloc, standing body or council."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
-from enum import StrEnum
+from enum import IntEnum, StrEnum, auto
 
 from suyton.domain.documents import DocumentReference
 
@@ -39,7 +39,82 @@ class Role(StrEnum):
     """The system itself: timers, counts and the effects of other cases. No user holds it."""
 
 
-BLOC_ROLES = frozenset({Role.BLOC_LEADER, Role.BLOC_DEPUTY})
+class ScopeKind(IntEnum):
+    """What the scope id of a role names. Pages list roles in this order."""
+
+    PROVINCE = auto()
+    STANDING_BODY = auto()
+    COUNCIL = auto()
+    UNIT = auto()
+    BLOC = auto()
+    NONE = auto()
+
+
+@dataclass(frozen=True)
+class RoleProperties:
+    """What holds for a role everywhere. The procedures' tables say which acts it may do."""
+
+    scope: ScopeKind
+    reads_province: bool = False
+    """Whether its holders always read every case of their province."""
+    may_have_substitute: bool = False
+    """Personal roles never pass to a substitute: council votes, signing, auditing, administration."""
+    may_need_passkey: bool = False
+    """Whether a province may require a passkey besides the password."""
+    is_required: bool = False
+    """Whether a case cannot finish without a holder in the province's central bodies."""
+    is_operator: bool = False
+    """Whether its holders watch over the service. They see its health, and substitute for nobody."""
+    has_single_holder: bool = False
+    is_named_by_role: bool = False
+    """Whether a page says that a case waits for the role, because the name of its scope would not say who is meant."""
+
+
+# fmt: off
+ROLE_PROPERTIES: Mapping[Role, RoleProperties] = {
+    Role.UNIT_OFFICER: RoleProperties(ScopeKind.UNIT, may_have_substitute=True),
+    Role.AGENCY_OFFICER: RoleProperties(ScopeKind.UNIT, may_have_substitute=True),
+    Role.BLOC_LEADER: RoleProperties(ScopeKind.BLOC),
+    Role.BLOC_DEPUTY: RoleProperties(ScopeKind.BLOC),
+    Role.STANDING_OFFICER: RoleProperties(
+        ScopeKind.STANDING_BODY, reads_province=True, may_have_substitute=True, may_need_passkey=True, is_required=True,
+    ),
+    Role.COUNCIL_SECRETARY: RoleProperties(
+        ScopeKind.COUNCIL, reads_province=True, may_have_substitute=True, may_need_passkey=True, is_required=True,
+    ),
+    Role.COUNCIL_MEMBER: RoleProperties(
+        ScopeKind.COUNCIL, reads_province=True, may_need_passkey=True, is_required=True,
+    ),
+    Role.CHAIRMAN: RoleProperties(
+        ScopeKind.PROVINCE, reads_province=True, may_need_passkey=True, is_required=True, has_single_holder=True,
+    ),
+    Role.VICE_CHAIRMAN: RoleProperties(ScopeKind.PROVINCE, reads_province=True, may_need_passkey=True),
+    Role.RECORDS_CLERK: RoleProperties(
+        ScopeKind.PROVINCE, reads_province=True, may_have_substitute=True, may_need_passkey=True, is_required=True,
+        is_named_by_role=True,
+    ),
+    Role.AUDITOR: RoleProperties(ScopeKind.PROVINCE, reads_province=True, may_need_passkey=True, is_operator=True),
+    Role.ADMINISTRATOR: RoleProperties(ScopeKind.PROVINCE, may_need_passkey=True, is_operator=True),
+    Role.PROCESS: RoleProperties(ScopeKind.NONE),
+}
+"""One row for each role. The tuples below keep this order, which pages and refusals show."""
+# fmt: on
+
+BLOC_ROLES = frozenset(role for role, row in ROLE_PROPERTIES.items() if row.scope is ScopeKind.BLOC)
+UNIT_LEVEL_ROLES = frozenset(role for role, row in ROLE_PROPERTIES.items() if row.scope is ScopeKind.UNIT)
+"""Roles held at a unit. A successor's officers also hold them at the units merged into it."""
+CENTRAL_ROLES = tuple(role for role, row in ROLE_PROPERTIES.items() if row.reads_province)
+STAND_IN_ROLES = tuple(role for role, row in ROLE_PROPERTIES.items() if row.may_have_substitute)
+REQUIRED_ROLES = tuple(role for role, row in ROLE_PROPERTIES.items() if row.is_required)
+OPERATOR_ROLES = frozenset(role for role, row in ROLE_PROPERTIES.items() if row.is_operator)
+SINGLE_HOLDER_ROLES = frozenset(role for role, row in ROLE_PROPERTIES.items() if row.has_single_holder)
+PASSKEY_ROLES = tuple(
+    sorted(
+        (role for role, row in ROLE_PROPERTIES.items() if row.may_need_passkey),
+        key=lambda role: (role is Role.AUDITOR, ROLE_PROPERTIES[role].scope),
+    )
+)
+"""In the order of their scopes. The auditor, who cannot act, comes last."""
 
 
 def build_bloc_year_scope(bloc_id: str, year: int) -> str:

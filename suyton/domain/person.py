@@ -15,7 +15,7 @@ from typing import Any, ClassVar
 
 from suyton.domain import errors
 from suyton.domain.audit import Entry
-from suyton.domain.authority import Appointment, Role
+from suyton.domain.authority import OPERATOR_ROLES, ROLE_PROPERTIES, STAND_IN_ROLES, Appointment, Role, ScopeKind
 from suyton.domain.calendar import check_deadline_in_future, start_of_day, to_local_date
 from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
@@ -46,19 +46,10 @@ class PersonAct(StrEnum):
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 _APPOINTING_ROLES = (Role.ADMINISTRATOR, Role.PROCESS)
 """PROCESS assigns an identity provider's roles, and resets passwords for ``suyton access``."""
-STAND_IN_ROLES = (
-    Role.UNIT_OFFICER,
-    Role.AGENCY_OFFICER,
-    Role.STANDING_OFFICER,
-    Role.COUNCIL_SECRETARY,
-    Role.RECORDS_CLERK,
-)
-"""Roles that pass to a stand-in. Personal ones never do: council votes, signing, auditing, administration."""
 _ABSENCE_ENTERING_ROLES = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
 ABSENCE_TAG = "account:absence:entered"
 DISMISSED_TAG = "administrator:account:closed"
 APPOINTED_TAG = "administrator:office:given"
-SINGLE_HOLDER_ROLES = frozenset({Role.CHAIRMAN})
 
 # fmt: off
 PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
@@ -123,17 +114,18 @@ class Office:
         return (appointment.role, appointment.scope_id) == (self.role, self.scope_id)
 
 
-def list_assignable_offices(province: Province, unit_ids: Iterable[str]) -> Iterator[Office]:
-    for role in (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.RECORDS_CLERK):
-        yield Office(role, province.id)
-    yield Office(Role.STANDING_OFFICER, province.standing_body_id)
-    yield Office(Role.COUNCIL_SECRETARY, province.council_id)
-    yield Office(Role.COUNCIL_MEMBER, province.council_id)
-    for unit_id in unit_ids:
-        yield Office(Role.UNIT_OFFICER, unit_id)
-        yield Office(Role.AGENCY_OFFICER, unit_id)
-    for role in (Role.AUDITOR, Role.ADMINISTRATOR):
-        yield Office(role, province.id)
+def list_assignable_offices(province: Province, unit_ids: Iterable[str]) -> list[Office]:
+    """List the offices of the province, its standing body, its council and each unit, and then the operators'."""
+    scopes = [
+        (ScopeKind.PROVINCE, province.id),
+        (ScopeKind.STANDING_BODY, province.standing_body_id),
+        (ScopeKind.COUNCIL, province.council_id),
+        *((ScopeKind.UNIT, unit_id) for unit_id in unit_ids),
+    ]
+    offices = []
+    for kind, scope_id in scopes:
+        offices += [Office(role, scope_id) for role, row in ROLE_PROPERTIES.items() if row.scope is kind]
+    return sorted(offices, key=lambda office: office.role in OPERATOR_ROLES)
 
 
 @dataclass(frozen=True)
@@ -188,10 +180,7 @@ class Person:
         return (
             (self.id != absent.id and self.province_id == absent.province_id)
             and self.stage is PersonStage.AT_WORK
-            and not any(
-                appointment.role in {Role.AUDITOR, Role.ADMINISTRATOR}
-                for appointment in self.list_unexpired_appointments(at)
-            )
+            and not any(appointment.role in OPERATOR_ROLES for appointment in self.list_unexpired_appointments(at))
         )
 
     def is_absent_during(self, begins: datetime, ends: datetime) -> bool:

@@ -10,7 +10,7 @@ from api.features.list_import.proposal_columns import NAME_HEADINGS, NAME_PARTS,
 from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, RowPart, SpreadsheetFormat
-from suyton.domain.authority import Role
+from suyton.domain.authority import UNIT_LEVEL_ROLES, Role
 from suyton.domain.features.list_import.similar_names import SimilarUnitNames
 from suyton.domain.names import KnownNames, fix_all_caps
 from suyton.domain.person import Office
@@ -30,8 +30,6 @@ from suyton.domain.text.phrases import (
 )
 from suyton.domain.text.readings import get_value
 
-UNIT_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
-"""The roles that are held at a unit. Each of the others has one scope in a province."""
 _COMMITTEE = "(ubnd|ủy ban nhân dân) (tỉnh|thành phố)"
 _WORKPLACES: dict[str, str] = {
     Role.CHAIRMAN: _COMMITTEE,
@@ -58,7 +56,7 @@ def list_template_columns(ctx: ImportContext) -> list[Column]:
 def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
     province_id = ctx.get_staff_user_province_id()
     roles = dict.fromkeys(office.role for office in ctx.name_lookup.list_assignable_roles(province_id))
-    roles |= dict.fromkeys(sorted(UNIT_ROLES))  # understood even before the province has a unit
+    roles |= dict.fromkeys(sorted(UNIT_LEVEL_ROLES))  # understood even before the province has a unit
     roles_by_label: dict[str, str] = {}
     for language in ctx.languages:
         for role in roles:
@@ -167,7 +165,7 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
             )
         )
         texts["office"] = f"{role_text}, {workplace}" if works_elsewhere else role_text
-        if find_code("office", texts["office"]) not in UNIT_ROLES:
+        if find_code("office", texts["office"]) not in UNIT_LEVEL_ROLES:
             del texts["unit"]
 
     def split_row_by_role(texts: dict[str, str]) -> list[RowPart]:

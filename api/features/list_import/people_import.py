@@ -13,15 +13,14 @@ from api.features.list_import.import_steps import (
     find_all_caps_name_errors,
     find_unprintable_name_errors,
 )
-from api.features.list_import.people_columns import UNIT_ROLES, format_role_and_scope
+from api.features.list_import.people_columns import format_role_and_scope
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, Question, SpreadsheetEntry
-from suyton.domain.authority import Role
+from suyton.domain.authority import REQUIRED_ROLES, UNIT_LEVEL_ROLES, Role
 from suyton.domain.errors import DomainError, OfficeUnknown
 from suyton.domain.names import canonicalize_name, is_same_name, slugify_name
 from suyton.domain.person import LOGIN_PATTERN, AdmitPerson, Appoint, Office, Person, PersonStage
 from suyton.domain.text.readings import get_value
-from suyton.domain.units.province_settings import REQUIRED_ROLES
 
 SEATS = 9
 """The number of template rows for a council without members. Rows left empty are skipped."""
@@ -102,9 +101,11 @@ class _PeoplePlanner:
         self._rulebook = ctx.rulebooks.packs()[-1]
 
         offices = ctx.name_lookup.list_assignable_roles(self._province_id)
-        self._has_units = any(office.role in UNIT_ROLES for office in offices)
+        self._has_units = any(office.role in UNIT_LEVEL_ROLES for office in offices)
         self._office_names = {str(office): format_role_and_scope(ctx, office) for office in offices}
-        self._central_offices = {office.role.value: str(office) for office in offices if office.role not in UNIT_ROLES}
+        self._central_offices = {
+            office.role.value: str(office) for office in offices if office.role not in UNIT_LEVEL_ROLES
+        }
 
     def add_row(self, row: SpreadsheetEntry) -> None:
         """Plan the account or appointment that the row asks for, or record that it is invalid or changes nothing."""
@@ -165,13 +166,13 @@ class _PeoplePlanner:
 
     def _find_row_errors(self, row: SpreadsheetEntry, login: str) -> Iterator[CellError]:
         """Yield errors for missing cells, and for a login or a name that cannot be used."""
-        if row.values["office"] in UNIT_ROLES and not self._has_units:
+        if row.values["office"] in UNIT_LEVEL_ROLES and not self._has_units:
             yield row.build_cell_error("office", "cell_fault.no_units_yet")
             return
 
         name = row.values["name"]
         login_owner = self._people.get(login)
-        required_fields = ["name", "office", "unit"] if row.values["office"] in UNIT_ROLES else ["name", "office"]
+        required_fields = ["name", "office", "unit"] if row.values["office"] in UNIT_LEVEL_ROLES else ["name", "office"]
         yield from (row.build_cell_error(field, "fault.missing") for field in required_fields if not row.values[field])
         if not name:
             return

@@ -3,11 +3,11 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from api.services.visibility import CENTRAL_ROLES
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, YearExceptions
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.rules.rule_packs import load_legal_procedures
+from suyton.domain.authority import CENTRAL_ROLES
 from suyton.domain.departures import ExceptionKind
 from suyton.domain.errors import NotAuthorised
 

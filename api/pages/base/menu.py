@@ -5,9 +5,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from api.services.visibility import CENTRAL_ROLES, OPERATOR_ROLES
 from suyton.adapters.persistence.accounts.personal import Bookmark
-from suyton.domain.authority import BLOC_ROLES, Actor, Role
+from suyton.domain.authority import BLOC_ROLES, CENTRAL_ROLES, OPERATOR_ROLES, Actor, Role
 
 MAX_WORK_ENTRIES = 6
 _EVERYBODY = frozenset(Role)

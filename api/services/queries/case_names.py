@@ -7,7 +7,7 @@ from datetime import datetime
 from api.services.visibility import check_may_view_person, compute_visibility, may_read_unit_data
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
-from suyton.domain.authority import Actor, Role
+from suyton.domain.authority import UNIT_LEVEL_ROLES, Actor, Role
 from suyton.domain.errors import Unknown
 from suyton.wording import Language, Wording
 
@@ -15,8 +15,6 @@ ID_FACT_KEYS = frozenset({"nomination", "round", "holder", "subject"})
 """Keys of refusal facts that may hold the id of a case or a person."""
 REUSE_FACT_KEYS = frozenset({"achievement", "initiative"})
 """With these keys the nomination may be another unit's, which must not be named."""
-
-_UNIT_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
 
 
 def add_reader_roles(facts: Mapping[str, str], reader: Actor, at: datetime) -> dict[str, str]:
@@ -27,7 +25,7 @@ def add_reader_roles(facts: Mapping[str, str], reader: Actor, at: datetime) -> d
     own_roles = [role for role in Role if role in facts["roles"].split(", ") and reader.scopes(role, at)]
     if not own_roles:
         variant = "other_role"
-    elif _UNIT_ROLES.issuperset(own_roles):
+    elif UNIT_LEVEL_ROLES.issuperset(own_roles):
         variant = "other_unit"
     else:
         variant = "other_body"

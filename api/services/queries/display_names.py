@@ -6,7 +6,7 @@ from functools import cached_property
 
 from suyton.adapters.persistence.accounts.accounts import Accounts
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.domain.authority import BLOC_ROLES, Role
+from suyton.domain.authority import BLOC_ROLES, UNIT_LEVEL_ROLES
 from suyton.domain.calendar import end_of_day
 from suyton.domain.person import Office, list_assignable_offices
 from suyton.domain.text.alphabet import vietnamese_sort_key
@@ -63,7 +63,7 @@ class DisplayNames:
 
     def list_assignable_roles(self, province_id: str) -> list[Office]:
         """List the offices that can be assigned in a province."""
-        return list(list_assignable_offices(self.provinces_by_id[province_id], self.list_active_units(province_id)))
+        return list_assignable_offices(self.provinces_by_id[province_id], self.list_active_units(province_id))
 
     def join_unit_names(self, unit_ids: Iterable[str]) -> str:
         return ", ".join(map(self.get_unit_name, unit_ids))
@@ -82,7 +82,7 @@ class DisplayNames:
         return self.blocs_by_id[bloc_id].name if bloc_id in self.blocs_by_id else bloc_id
 
     def get_role_scope_name(self, role: str, scope_id: str) -> str:
-        if role in {Role.UNIT_OFFICER, Role.AGENCY_OFFICER}:
+        if role in UNIT_LEVEL_ROLES:
             return self.get_unit_name(scope_id)
         if role in BLOC_ROLES:
             bloc_id, _, year = scope_id.partition("/")

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from api.services.queries.display_names import DisplayNames
 from api.services.queries.explanations import DeadlineSources
-from suyton.domain.authority import Role
+from suyton.domain.authority import ROLE_PROPERTIES, Role
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.rules.terms import Citation
 from suyton.domain.task import Task
@@ -22,6 +22,10 @@ class PendingAct:
     """The names of the units, bodies or people who have to act."""
     source: Citation | None = None
     """The clause behind the deadline; None if the deadline was set by hand."""
+
+    @property
+    def is_named_by_role(self) -> bool:
+        return ROLE_PROPERTIES[Role(self.role)].is_named_by_role
 
 
 def group_pending_tasks(

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
 
-from suyton.domain.authority import Appointment, Role, build_bloc_year_scope
+from suyton.domain.authority import UNIT_LEVEL_ROLES, Appointment, Role, build_bloc_year_scope
 from suyton.domain.calendar import start_of_day
 from suyton.domain.errors import UnitDissolved, UnitMerged, Unknown
 from suyton.domain.rules.terms import Station, UnitKind
@@ -272,10 +272,6 @@ class UnitHistories:
         if not successor_id:
             raise UnitDissolved(unit=name, day=ended_on)
         raise UnitMerged(unit=name, day=ended_on, successor=self.get_history(successor_id).name_on(day))
-
-
-UNIT_LEVEL_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
-"""Roles held at a unit. A successor's officers also hold them at the units merged into it."""
 
 
 def derive_merged_unit_roles(appointments: Iterable[Appointment], units: UnitHistories) -> tuple[Appointment, ...]:

@@ -35,7 +35,7 @@ from suyton.adapters.persistence.tables.bodies import (
 )
 from suyton.adapters.persistence.transactions import Queries, Transactions, require_found
 from suyton.domain.audit import Receipt, hash_user_input
-from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Assignment, Role
+from suyton.domain.authority import SYSTEM_ACTOR, UNIT_LEVEL_ROLES, Actor, Appointment, Assignment, Role
 from suyton.domain.calendar import start_of_day
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.errors import IdempotencyKeyReused
@@ -44,7 +44,6 @@ from suyton.domain.procedure import Act, Step
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.text.alphabet import vietnamese_sort_key
 from suyton.domain.units.organisation import (
-    UNIT_LEVEL_ROLES,
     BlocYear,
     Council,
     Province,

@@ -36,13 +36,12 @@ from suyton.adapters.persistence.tables.bodies import (
 )
 from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import Appointment, extract_bloc_id
+from suyton.domain.authority import SINGLE_HOLDER_ROLES, Appointment, extract_bloc_id
 from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteAway, SubstituteUnfit, Unknown
 from suyton.domain.leaving import PlannedLeaving
 from suyton.domain.person import (
     APPOINTED_TAG,
     DISMISSED_TAG,
-    SINGLE_HOLDER_ROLES,
     AdmitPerson,
     Appoint,
     DismissPerson,
