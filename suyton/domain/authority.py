@@ -31,6 +31,8 @@ class Role(StrEnum):
     """Signs for the Chairman under a live assignment (scope: province id)."""
     RECORDS_CLERK = "records_clerk"
     """Numbers signed decisions, puts the office's seal on them and issues them (scope: province id)."""
+    DRAFT_REVIEWER = "draft_reviewer"
+    """Reviews drafts before their signer, for a body that the province lists (scope: standing body id or unit id)."""
     AUDITOR = "auditor"
     """Reads every audit history, but cannot act (scope: province id)."""
     ADMINISTRATOR = "administrator"
@@ -46,6 +48,7 @@ class ScopeKind(IntEnum):
     STANDING_BODY = auto()
     COUNCIL = auto()
     UNIT = auto()
+    STANDING_BODY_OR_UNIT = auto()
     BLOC = auto()
     NONE = auto()
 
@@ -92,6 +95,9 @@ ROLE_PROPERTIES: Mapping[Role, RoleProperties] = {
     Role.RECORDS_CLERK: RoleProperties(
         ScopeKind.PROVINCE, reads_province=True, may_have_substitute=True, may_need_passkey=True, is_required=True,
         is_named_by_role=True,
+    ),
+    Role.DRAFT_REVIEWER: RoleProperties(
+        ScopeKind.STANDING_BODY_OR_UNIT, may_have_substitute=True, may_need_passkey=True,
     ),
     Role.AUDITOR: RoleProperties(ScopeKind.PROVINCE, reads_province=True, may_need_passkey=True, is_operator=True),
     Role.ADMINISTRATOR: RoleProperties(ScopeKind.PROVINCE, may_need_passkey=True, is_operator=True),

@@ -7,7 +7,7 @@ Bloc leader and deputy are not offices: they are derived from the bloc's year.
 """
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from enum import StrEnum
@@ -114,13 +114,15 @@ class Office:
         return (appointment.role, appointment.scope_id) == (self.role, self.scope_id)
 
 
-def list_assignable_offices(province: Province, unit_ids: Iterable[str]) -> list[Office]:
+def list_assignable_offices(province: Province, unit_ids: Collection[str]) -> list[Office]:
     """List the offices of the province, its standing body, its council and each unit, and then the operators'."""
+    body_ids = dict.fromkeys((province.standing_body_id, *unit_ids))  # the standing body may be a unit too
     scopes = [
         (ScopeKind.PROVINCE, province.id),
         (ScopeKind.STANDING_BODY, province.standing_body_id),
         (ScopeKind.COUNCIL, province.council_id),
         *((ScopeKind.UNIT, unit_id) for unit_id in unit_ids),
+        *((ScopeKind.STANDING_BODY_OR_UNIT, body_id) for body_id in body_ids),
     ]
     offices = []
     for kind, scope_id in scopes:

@@ -122,13 +122,13 @@ def test_no_one_is_called_by_an_office_and_each_commune_stands_for_itself():
     assert {unit_id.partition("-")[0] for unit_id in cluster.member_unit_ids} == {"xa", "phuong"}
 
 
-def test_every_role_that_people_hold_is_held_by_someone():
+def test_every_role_but_the_optional_reviewer_is_held_by_someone():
     held = {
         appointment.role
         for officer in province_file().officers
         for appointment in actor(officer.account.login).appointments
     }
-    assert held == set(Role) - {Role.PROCESS}
+    assert held == set(Role) - {Role.PROCESS, Role.DRAFT_REVIEWER}
 
 
 @pytest.mark.parametrize(

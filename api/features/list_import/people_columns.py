@@ -165,8 +165,14 @@ def build_staff_spreadsheet_format(ctx: ImportContext, mapping: SpreadsheetMappi
             )
         )
         texts["office"] = f"{role_text}, {workplace}" if works_elsewhere else role_text
-        if find_code("office", texts["office"]) not in UNIT_LEVEL_ROLES:
+        if not is_held_at_unit(find_code("office", texts["office"]), workplace):
             del texts["unit"]
+
+    def is_held_at_unit(role: str, workplace: str) -> bool:
+        """Return whether the role's scope is a unit. A reviewer's is the standing body unless the row names a unit."""
+        if role == Role.DRAFT_REVIEWER:
+            return normalize_heading_text(workplace) not in {"", scope_names_by_role[Role.STANDING_OFFICER]}
+        return role in UNIT_LEVEL_ROLES
 
     def split_row_by_role(texts: dict[str, str]) -> list[RowPart]:
         if " ".join(texts["office"].split()) in mapping.answers.get("office", {}):

@@ -103,14 +103,17 @@ class _PeoplePlanner:
         offices = ctx.name_lookup.list_assignable_roles(self._province_id)
         self._has_units = any(office.role in UNIT_LEVEL_ROLES for office in offices)
         self._office_names = {str(office): format_role_and_scope(ctx, office) for office in offices}
-        self._central_offices = {
-            office.role.value: str(office) for office in offices if office.role not in UNIT_LEVEL_ROLES
-        }
+        self._central_offices: dict[str, str] = {}
+        for office in offices:
+            if office.role not in UNIT_LEVEL_ROLES:
+                self._central_offices.setdefault(office.role, str(office))  # the standing body is before the units
 
     def add_row(self, row: SpreadsheetEntry) -> None:
         """Plan the account or appointment that the row asks for, or record that it is invalid or changes nothing."""
         name = row.values["name"]
-        office = self._central_offices.get(row.values["office"]) or f"{row.values['office']}/{row.values['unit']}"
+        office = f"{row.values['office']}/{row.values['unit']}"
+        if not row.values["unit"]:
+            office = self._central_offices.get(row.values["office"], office)
         role = _ListedRole(row.origin, name, office, workplace=row.values["unit"] or self._workplaces[row.origin])
 
         cell = (row.origin, name)

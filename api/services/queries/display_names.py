@@ -6,8 +6,9 @@ from functools import cached_property
 
 from suyton.adapters.persistence.accounts.accounts import Accounts
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.domain.authority import BLOC_ROLES, UNIT_LEVEL_ROLES
+from suyton.domain.authority import BLOC_ROLES, UNIT_LEVEL_ROLES, Role
 from suyton.domain.calendar import end_of_day
+from suyton.domain.names import is_same_name
 from suyton.domain.person import Office, list_assignable_offices
 from suyton.domain.text.alphabet import vietnamese_sort_key
 from suyton.domain.units.organisation import Bloc, Province, UnitHistories
@@ -62,8 +63,19 @@ class DisplayNames:
         return sorted(active, key=lambda unit_id: vietnamese_sort_key(self.get_unit_name(unit_id)))
 
     def list_assignable_roles(self, province_id: str) -> list[Office]:
-        """List the offices that can be assigned in a province."""
-        return list_assignable_offices(self.provinces_by_id[province_id], self.list_active_units(province_id))
+        """List the offices that can be assigned in a province.
+
+        A unit with the standing body's name is that body, so its reviewers are offered once, as the standing body's.
+        """
+        province = self.provinces_by_id[province_id]
+        unit_ids = self.list_active_units(province_id)
+        duplicates = [
+            Office(Role.DRAFT_REVIEWER, unit_id)
+            for unit_id in unit_ids
+            if unit_id != province.standing_body_id
+            and is_same_name(self.get_unit_name(unit_id), province.standing_body_name)
+        ]
+        return [office for office in list_assignable_offices(province, unit_ids) if office not in duplicates]
 
     def join_unit_names(self, unit_ids: Iterable[str]) -> str:
         return ", ".join(map(self.get_unit_name, unit_ids))
@@ -84,6 +96,8 @@ class DisplayNames:
     def get_role_scope_name(self, role: str, scope_id: str) -> str:
         if role in UNIT_LEVEL_ROLES:
             return self.get_unit_name(scope_id)
+        if role == Role.DRAFT_REVIEWER:
+            return self._body_names_by_id.get(scope_id) or self.get_unit_name(scope_id)
         if role in BLOC_ROLES:
             bloc_id, _, year = scope_id.partition("/")
             return f"{self.get_bloc_name(bloc_id)}, {year}" if year else self.get_bloc_name(bloc_id)
