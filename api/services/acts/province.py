@@ -30,6 +30,7 @@ from suyton.domain.units.own_rule_requests import OnOwnRules, SetAllowance, SetR
 from suyton.domain.units.province_procedure import ProvinceStage
 from suyton.domain.units.province_settings import (
     AuthorityPart,
+    ChooseReviewingBodies,
     ChooseSigningMode,
     ContinueNumbers,
     DemandKeys,
@@ -110,6 +111,8 @@ class ProvinceActs:
                 today = to_local_date(now)
                 dossiers = list_awaiting_handover(self.database, self.rulebooks, province_id, request.year, today)
                 request = replace(request, awaiting=tuple(dossier.chain for dossier in dossiers))
+            case ChooseReviewingBodies():
+                request = replace(request, active_unit_names=self._map_active_unit_names(province_id, now))
             case EnterAuthority():
                 self.remember_revocations(request.parts)
             case DropFile():
@@ -119,9 +122,15 @@ class ProvinceActs:
                 self._validate_document_setting(province_id, request, now)
 
         receipt = self._record_act(case, key, request)
-        if isinstance(request, ChooseSigningMode):
+        if isinstance(request, ChooseSigningMode | ChooseReviewingBodies):
             self.database.unsigned_drafts.refresh_draft_tasks(datetime.now(UTC))
         return receipt
+
+    def _map_active_unit_names(self, province_id: str, now: datetime) -> dict[str, str]:
+        queries = self.database.case_queries
+        today = to_local_date(now)
+        units = map(queries.get_unit_histories().get_history, queries.list_administered_units(province_id))
+        return {unit.unit_id: unit.name_on(today) for unit in units if unit.is_active_on(today)}
 
     def _change_own_rules(self, case: ProvinceSettings, key: str, request: OnOwnRules) -> Receipt:
         """Change one of the province's own rules, if national law allows it."""

@@ -25,6 +25,12 @@ class ParentCycle(Invalid):
     concerns = ("parent_id",)
 
 
+class ReviewingBodyUnfit(Invalid):
+    """A reviewing body is listed twice, or is neither the standing body nor an active unit of the province."""
+
+    concerns = ("reviewer_body_ids",)
+
+
 class ChangeGivesOwnRole(Forbidden):
     """The change to a unit or bloc would give the acting user a new role."""
 

@@ -101,3 +101,5 @@ class OwnPapers:
     fetches_revocations: bool = False
     """Whether the service fetches revocation lists and OCSP answers from the authorities."""
     signing: SigningPolicy = field(default_factory=SigningPolicy)
+    reviewer_body_ids: tuple[str, ...] = ()
+    """The bodies whose reviewers clear a new draft before its signer, in order."""

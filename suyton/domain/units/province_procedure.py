@@ -21,6 +21,7 @@ class ProvinceAct(StrEnum):
     CONTINUE_NUMBERS = "continue_numbers"
     SHARE_REGISTER = "share_register"
     CHOOSE_SIGNING = "choose_signing_mode"
+    CHOOSE_REVIEWERS = "choose_reviewing_bodies"
     SET_RULE = "set_rule"
     TAKE_BACK_RULE = "take_back_rule"
     SET_AWARD = "set_award"
@@ -78,6 +79,10 @@ PROCEDURE: Procedure[ProvinceAct, ProvinceStage] = Procedure(
         define_transition(
             ProvinceAct.CHOOSE_SIGNING, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
             tag=SIGNING_MODE_CHOSEN, departure=USUAL,
+        ),
+        define_transition(
+            ProvinceAct.CHOOSE_REVIEWERS, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,
+            tag="administrator:reviewing_bodies:chosen", departure=USUAL,
         ),
         define_transition(
             ProvinceAct.SET_RULE, at={ProvinceStage.STANDING}, by=_ADMINISTRATOR,

@@ -4,16 +4,19 @@ Words of the lists. Họ tên: name; Vai trò: role; Đơn vị: unit; Người 
 """
 
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 
 import pytest
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.tables.bodies import ProvinceRow
-from suyton.domain.authority import ROLE_PROPERTIES, Role
+from suyton.adapters.persistence.mapping import to_row
+from suyton.adapters.persistence.tables.bodies import ProvinceRow, UnitEndingRow
+from suyton.domain.authority import ROLE_PROPERTIES, Appointment, Role
 from suyton.domain.calendar import to_local_date
+from suyton.domain.units.organisation import UnitEnding
 from suyton.domain.units.province_settings import is_passkey_required
-from tests.api.callers import sign_in_client
+from tests.api.callers import read_problem, sign_in_client
+from tests.pages.page_reading import read_page, submit_form
 from tests.pages.signing_in import open_as
 
 pytestmark = pytest.mark.slow
@@ -21,6 +24,8 @@ pytestmark = pytest.mark.slow
 STANDING_BODY = "so-noi-vu"
 UNIT = "so-y-te"
 REVIEWER = "so-van-hoa"
+SIGNING = "/provinces/bac-kan/signing"
+BODIES = "/provinces/bac-kan/reviewing-bodies"
 
 
 def format_today():
@@ -84,3 +89,54 @@ async def test_a_province_may_require_a_passkey_of_a_units_reviewer(admin, sqlit
 
     assert not is_passkey_required(reviewer, [province], now)
     assert is_passkey_required(reviewer, [replace(province, keyed_roles=(Role.DRAFT_REVIEWER,))], now)
+
+
+async def test_only_the_administrator_lists_the_reviewing_bodies_and_their_order_is_kept(admin, standing_body):
+    assert (await admin.read(SIGNING))["reviewer_body_ids"] == []
+    bodies = {"reviewer_body_ids": [UNIT, STANDING_BODY]}
+    assert read_problem(await standing_body.post_act(BODIES, bodies)) == (403, "not_authorised")
+
+    await admin.post_act_ok_twice(BODIES, bodies)
+    await admin.post_act_ok(SIGNING, {"signing_mode": "paper"})
+    assert (await standing_body.read(SIGNING))["reviewer_body_ids"] == [UNIT, STANDING_BODY]
+
+
+async def test_a_repeated_unknown_or_dissolved_body_is_refused(admin, sqlite_database):
+    with Session(sqlite_database.engine) as session, session.begin():
+        ending = UnitEnding(date(2024, 1, 1), "1/QĐ-UBND", "")
+        session.add(to_row(ending, UnitEndingRow, unit_id="ban-dan-toc"))
+
+    for body_ids in ([UNIT, UNIT], ["bac-kan"], ["ban-dan-toc"]):
+        answer = await admin.post_act(BODIES, {"reviewer_body_ids": body_ids})
+        assert read_problem(answer) == (422, "reviewing_body_unfit")
+
+
+async def test_an_administrator_cannot_add_the_body_for_which_they_review(admin, sqlite_database):
+    await admin.post_act_ok(BODIES, {"reviewer_body_ids": [STANDING_BODY]})
+    for body_id in (STANDING_BODY, UNIT):
+        later_role = Appointment(Role.DRAFT_REVIEWER, body_id, datetime(2999, 1, 1, tzinfo=UTC))
+        sqlite_database.accounts.add_appointment("quan-tri", later_role)
+
+    answer = await admin.post_act(BODIES, {"reviewer_body_ids": [STANDING_BODY, UNIT]})
+    assert read_problem(answer) == (403, "own_unit_gains")
+    await admin.post_act_ok(BODIES, {"reviewer_body_ids": ["ban-dan-toc", STANDING_BODY]})
+
+
+async def test_the_page_sets_and_empties_the_list_and_marks_a_body_without_a_reviewer(client_without_temporal, admin):
+    async def choose(*body_ids):
+        page = await open_as(client_without_temporal, "quan-tri", SIGNING)
+        form = page.form("choose_reviewing_bodies")
+        assert "chỉ áp dụng cho dự thảo mới" in page.text  # "applies to new drafts only"
+        return await submit_form(client_without_temporal, form, {"reviewer_body_ids": list(body_ids)})
+
+    await appoint_reviewer(admin, REVIEWER, UNIT)
+    assert "mỗi cơ quan một lần" in read_page((await choose(UNIT, UNIT, "")).text).text  # "each once"
+    assert (await choose(UNIT, "", STANDING_BODY)).status_code == 303
+
+    page = await open_as(client_without_temporal, "quan-tri", SIGNING)
+    # In English: "Step 1: Health. Step 2: Home Affairs. This body has no reviewer today"
+    assert "Sở Y tế Bước 2: Sở Nội vụ Cơ quan này hiện chưa có người soát xét" in page.words
+    assert "Sở Y tế; Sở Nội vụ" in (await open_as(client_without_temporal, "quan-tri", "/provinces/bac-kan")).text
+
+    assert (await choose("", "", "")).status_code == 303
+    assert (await admin.read(SIGNING))["reviewer_body_ids"] == []
