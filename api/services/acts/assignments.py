@@ -36,7 +36,7 @@ class AssignmentActs:
         """Return the id of the actor's province, or "" if there is none, so that the domain refuses the act."""
         if request.paper:
             with suppress(Unknown):
-                return get_staff_province_id(self.database.case_queries.list_provinces(), request.actor, at)
+                return get_staff_province_id(self.database.case_queries, request.actor, at)
         return next(iter(request.actor.scopes(Role.CHAIRMAN, at)), "")
 
     def _find_recorded_start(self, province_id: str, assignment_id: str) -> datetime | None:

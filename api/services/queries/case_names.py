@@ -62,7 +62,7 @@ def replace_ids_with_names(
             )
         if "holder" in facts:
             person = database.people.get_person(facts["holder"])
-            check_may_view_person(queries.list_provinces(), reader, person, at)
+            check_may_view_person(queries, reader, person, at)
             named_facts["holder"] = person.name
     return named_facts
 

@@ -3,12 +3,16 @@
 Words of the lists. Họ tên: name; Vai trò: role; Đơn vị: unit; Người soát xét dự thảo: draft reviewer.
 """
 
+from collections import Counter
 from dataclasses import replace
 from datetime import UTC, date, datetime
 
 import pytest
 from sqlalchemy.orm import Session
 
+from api.pages.base.menu import build_menu
+from api.services.visibility import compute_visibility
+from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.mapping import to_row
 from suyton.adapters.persistence.tables.bodies import ProvinceRow, UnitEndingRow
 from suyton.domain.authority import ROLE_PROPERTIES, Appointment, Role
@@ -16,8 +20,10 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.units.organisation import UnitEnding
 from suyton.domain.units.province_settings import is_passkey_required
 from tests.api.callers import read_problem, sign_in_client
+from tests.fixtures.province import PASSWORD
 from tests.pages.page_reading import read_page, submit_form
 from tests.pages.signing_in import open_as
+from tests.support.people import LONG_AGO
 
 pytestmark = pytest.mark.slow
 
@@ -140,3 +146,40 @@ async def test_the_page_sets_and_empties_the_list_and_marks_a_body_without_a_rev
 
     assert (await choose("", "", "")).status_code == 303
     assert (await admin.read(SIGNING))["reviewer_body_ids"] == []
+
+
+async def test_reviewers_and_substitutes_read_as_the_clerk_only_while_their_body_is_listed(
+    client_without_temporal, admin, sqlite_database
+):
+    def read_visibility(login):
+        actor = sqlite_database.accounts.get_actor(login)
+        return compute_visibility(sqlite_database.case_queries, actor, datetime.now(UTC))
+
+    await appoint_reviewer(admin, REVIEWER, UNIT)
+    absence = {"substitute": "ban-dan-toc", "begins_on": format_today(), "ends_on": "2199-01-01", "reason": "Nghỉ phép"}
+    await admin.post_act_ok(f"/people/{REVIEWER}/absences", absence)
+    reviewer = await sign_in_client(client_without_temporal, REVIEWER)
+
+    for body_ids, may_read in (([STANDING_BODY], False), ([STANDING_BODY, UNIT], True), ([], False)):
+        await admin.post_act_ok(BODIES, {"reviewer_body_ids": body_ids})
+        for login in (REVIEWER, "ban-dan-toc"):
+            assert read_visibility(login).can_read_whole_province("bac-kan") is may_read
+        for path in (SIGNING, "/people"):
+            assert (await reviewer.get(path)).status_code == (200 if may_read else 404)
+
+
+async def test_a_reviewer_of_an_unlisted_standing_body_has_a_home_but_reads_no_case(
+    client_without_temporal, admin, sqlite_database
+):
+    sqlite_database.accounts.save_account(Account("soat-xet", "soat-xet", "Lò Văn An"), PASSWORD)
+    sqlite_database.accounts.add_appointment("soat-xet", Appointment(Role.DRAFT_REVIEWER, STANDING_BODY, LONG_AGO))
+    reviewer = sqlite_database.accounts.get_actor("soat-xet")
+    now = datetime.now(UTC)
+
+    assert not compute_visibility(sqlite_database.case_queries, reviewer, now).is_provincial_staff
+    assert [item.address for item in build_menu(reviewer, Counter(), now).work] == ["/tasks", "/decisions"]
+    assert "Sở Nội vụ" in (await open_as(client_without_temporal, "soat-xet", "/tasks")).headings
+
+    await admin.post_act_ok(BODIES, {"reviewer_body_ids": [STANDING_BODY]})
+    for path in ("/tasks", "/decisions", "/people/soat-xet", SIGNING):
+        assert (await client_without_temporal.get(path)).status_code == 200
