@@ -21,7 +21,8 @@ def map_default_details(
 ) -> dict[str, dict[str, str]]:
     """Map each record's id to what a new proposal would repeat, by the field's name in the form and the template.
 
-    The workplace is the record's, where it can be corrected. The rest is that of the latest readable nomination.
+    They are those of the latest readable nomination. If that has a workplace, it is taken from the record, where it
+    can be corrected.
     """
     details_by_record_id = {}
     for record, cases in zip(records, database.subject_records.list_nominations(records), strict=True):
@@ -29,6 +30,7 @@ def map_default_details(
         if readable_cases := [case for case in cases if may_read_nomination(visibility, case)]:
             latest_case = readable_cases[-1]
             details |= {
+                "address": record.workplace if latest_case.particulars.address else "",
                 "honorific": latest_case.particulars.honorific or "",
                 "post": latest_case.particulars.post,
                 "nationality": latest_case.particulars.nationality,

@@ -41,7 +41,9 @@ DETAILS = {"honorific": "ms", "post": "Điều dưỡng trưởng", "occupation"
 WHO_IS_MEANT = "Đây là ai?"
 HAS_MOVED = "đã chuyển sang đơn vị khác"
 GIVEN_NAMES = (
-    f"{first} {second}" for first in ("Thu", "Kim", "Ngọc", "Mỹ", "Bích") for second in ("An", "Hà", "Lý", "Vy", "Nga")
+    f"{first} {second}"
+    for first in ("Thu", "Kim", "Ngọc", "Mỹ", "Bích", "Thúy")
+    for second in ("An", "Hà", "Lý", "Vy", "Nga")
 )
 DEED_NUMBERS = count()
 
@@ -232,6 +234,13 @@ async def test_another_birth_or_staff_number_is_not_taken_for_the_nominee_that_w
     case = await office.confirm(await office.send(form, typed))
     assert case.subject_id != earlier.subject_id
     assert office.database.subject_records.subject(earlier.subject_id).workplace == DETAILS["address"]
+
+
+async def test_a_workplace_that_was_emptied_does_not_come_back(office, name):
+    earlier = await office.nominate(name)
+    await office.nominate(name, subject_id=earlier.subject_id, post="Phó Giám đốc", address="")
+    form = (await office.send(await office.open_empty_form(), {"subject_name": name}, "look")).form("propose")
+    assert (form.value("post"), form.value("address")) == ("Phó Giám đốc", "")
 
 
 async def test_the_api_fills_in_nothing(office, name):
