@@ -49,8 +49,8 @@ def get_decision_briefing(
 ) -> DecisionBriefing:
     """Get each recipient's words, votes and expected prize, and every warning. Only the central offices may read it.
 
-    Send its `revision` as `expected_revision` with the signature or the issue. Words are in the language of
-    `Accept-Language`.
+    Send its `revision` as `expected_revision` with a clearance, the signature or the issue. Words are in the language
+    of `Accept-Language`.
     """
     database = container.database
     stored = get_visible_decision(container.case_queries, visibility, decision_id)
@@ -83,6 +83,7 @@ def get_decision_briefing(
         next_number=find_next_number(container.paper_sources, decision, caller.at),
         warnings=(*decision_warnings, *_list_recipient_warnings(wording, language, briefing)),
         recipients=tuple(_build_recipient(wording, language, recipient) for recipient in briefing.recipients),
+        review_steps=decision.review.steps,
     )
 
 

@@ -6,6 +6,7 @@ from decimal import Decimal
 from api.schemas.nomination_summary import VoteSummary
 from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.review import ReviewStep
 
 
 @dataclass(frozen=True)
@@ -51,7 +52,7 @@ class DecisionBriefing:
     id: str
     """The decision's id."""
     revision: int
-    """Send it as `expected_revision` with the signature or the issue."""
+    """Send it as `expected_revision` with a clearance, the signature or the issue."""
     stage: DecisionStage
     """The code of its stage."""
     kind: DecisionKind
@@ -76,6 +77,8 @@ class DecisionBriefing:
     """Those about the whole decision, and then those about each recipient, the gravest first."""
     recipients: tuple[BriefingRecipient, ...]
     """In the decision's order, without those who were struck."""
+    review_steps: tuple[ReviewStep, ...] = ()
+    """The bodies that review the draft before its signer, in order, each with who cleared it and when."""
 
 
 @dataclass(frozen=True)

@@ -144,7 +144,8 @@ def _list_cover_lines(container: Container, reader: Reader, case: Nomination | D
     label = container.paper_sources.get_vietnamese_label
     if isinstance(case, Decision):
         yield wording.format_message("vi", "summary.award"), label("award", case.award_id)
-        yield wording.format_message("vi", "summary.stage"), label("stage.decision", case.stage)
+        stage = "in_review" if case.pending_review else case.stage
+        yield wording.format_message("vi", "summary.stage"), label("stage.decision", stage)
         names = "; ".join(recipient.honoured_name for recipient in case.current_recipients[:NAMES_ON_COVER])
         other_count = case.names - NAMES_ON_COVER
         recipients_line = (

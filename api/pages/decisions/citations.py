@@ -45,7 +45,13 @@ def show_merit_citation_form(decision_id: str, ctx: SignedIn) -> Response:
             (recipient for recipient in decision.current_recipients if recipient.nomination_id == chosen_id), None
         ),
         alike=len(_list_with_same_citation(decision, chosen_id)),
+        lapse_warning=_warn_of_lapsing_clearances(ctx, decision),
     )
+
+
+def _warn_of_lapsing_clearances(ctx: PageContext, decision: Decision) -> str | None:
+    body_names = [step.body_name for step in decision.review.steps if step.clearance]
+    return ctx.say("page.draft_review.will_lapse", bodies="; ".join(body_names)) if body_names else None
 
 
 @router.post("/{decision_id}/citations")
@@ -86,7 +92,7 @@ def _build_old_and_new_citation_rows(ctx: PageContext, decision_id: str, request
     old_citation = next(
         recipient.merit for recipient in decision.current_recipients if recipient.nomination_id in nomination_ids
     )
-    return [
+    rows = [
         (
             ctx.say("page.citation.names", count=len(nomination_ids)),
             "; ".join(labels[nomination_id] for nomination_id in nomination_ids),
@@ -94,3 +100,6 @@ def _build_old_and_new_citation_rows(ctx: PageContext, decision_id: str, request
         (ctx.say("page.citation.old"), old_citation),
         (ctx.say("page.citation.new"), request.citation),
     ]
+    if warning := _warn_of_lapsing_clearances(ctx, decision):
+        rows.append((ctx.say("page.draft_review.cleared"), warning))
+    return rows

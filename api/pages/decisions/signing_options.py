@@ -50,6 +50,10 @@ def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOption
         methods = replace(methods, digital=False, on_paper=False)
         return SigningOptions(methods, has_key=False, has_certificate=False, print_url="", is_overtaken=True)
 
+    if decision.pending_review:
+        methods = replace(methods, digital=False, on_paper=False)
+        return SigningOptions(methods, has_key=False, has_certificate=False, print_url="")
+
     has_key = ctx.container.has_key(decision.signer_id)
     url = build_printable_draft_url(decision)
     return SigningOptions(methods, has_key, methods.signer_has_certificate, url if methods.on_paper else "")
