@@ -19,6 +19,7 @@ from api.pages.home.own_work import (
 from api.pages.rounds.adoption import name_score_draft
 from api.pages.rounds.next_steps import FRESH_BALLOT_ACT
 from api.pages.rounds.roles import has_award_left_to_propose
+from api.services.queries.explanations import find_ids_with_draft_in_review
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.adapters.persistence.queries.nomination_queries import (
     CaseIndexRow,
@@ -71,6 +72,7 @@ def render_unit_home(ctx: PageContext) -> Response:
         sittings=list_sittings_of_member(ctx),
         drafts=_list_named_drafts(ctx),
         missed=missed_chains,
+        ids_in_review=find_ids_with_draft_in_review(ctx.container.case_queries, (case for case, _ in case_rows)),
         open_round_ids={round_.id for round_ in rounds},
         open_rounds=open_rounds,
         invited=_map_invited_awards(rounds),

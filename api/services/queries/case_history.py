@@ -10,7 +10,7 @@ from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.audit import Cause, SealedEntry
-from suyton.domain.decision.procedure import NUMBER_RELEASED, RENUMBERED
+from suyton.domain.decision.procedure import CLEARED, MERIT_WORDED, NUMBER_RELEASED, RENUMBERED
 from suyton.domain.decision.signatures import SIGNATURE_TAGS, SUPERSEDING_TAGS
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.appraisal import build_eligibility_check_input
@@ -22,7 +22,7 @@ from suyton.domain.record.record import Fact, build_fact_code
 from suyton.domain.rules.rulebook import Rulebook
 
 COLLECTIVE_APPROVAL_TAGS = ("bloc:nomination:acclaimed", "council:nomination:recommended")
-APPROVAL_TAGS = ("standing:nomination:appraised", *COLLECTIVE_APPROVAL_TAGS, *SIGNATURE_TAGS)
+APPROVAL_TAGS = ("standing:nomination:appraised", *COLLECTIVE_APPROVAL_TAGS, CLEARED, *SIGNATURE_TAGS)
 
 _CONFIRMATION_TAGS = frozenset(
     {"standing:fact:confirmed", "standing:fact:struck", "standing:fact:lapsed", "standing:fact:restored"}
@@ -120,7 +120,21 @@ def _list_decision_steps(
             recipient.nomination_id == case.id for recipient in decision.current_recipients
         ):
             entries = queries.list_chain_entries(decision.chain, visibility)
-            yield [sealed_entry for sealed_entry in entries if sealed_entry.entry.tag in _SIGNING_AND_ISSUE_TAGS]
+            steps = [sealed_entry for sealed_entry in entries if sealed_entry.entry.tag in _SIGNING_AND_ISSUE_TAGS]
+            is_central = visibility.can_read_whole_province(decision.province_id)
+            clearances = _select_valid_clearances(entries) if is_central else []
+            yield sorted([*clearances, *steps], key=lambda sealed_entry: sealed_entry.sequence)
+
+
+def _select_valid_clearances(entries: Sequence[SealedEntry]) -> list[SealedEntry]:
+    """Select a decision's clearances, without those that a later rewording made lapse."""
+    clearances: list[SealedEntry] = []
+    for sealed_entry in entries:
+        if sealed_entry.entry.tag == CLEARED:
+            clearances.append(sealed_entry)
+        elif sealed_entry.entry.tag == MERIT_WORDED:
+            clearances.clear()
+    return clearances
 
 
 def _drop_shown_signer(sealed: SealedEntry, signed_chains: set[str]) -> SealedEntry:

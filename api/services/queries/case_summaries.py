@@ -8,7 +8,7 @@ from datetime import datetime
 from api.services.annulled_votes import mark_annulled_results
 from api.services.papers.sources import Reader
 from api.services.queries.draft_citations import map_worded_citations
-from api.services.queries.explanations import find_rulebook
+from api.services.queries.explanations import find_ids_with_draft_in_review, find_rulebook
 from api.services.queries.findings import load_findings
 from api.services.visibility import may_read_decision, may_read_round, may_read_unit_data
 from suyton.adapters.persistence.case_queries import CaseQueries
@@ -20,6 +20,7 @@ from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.changes import correct_recipient
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
+from suyton.domain.decision.review import DraftReview
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, OPEN_STAGES_PAST_APPRAISAL, NominationStage
@@ -77,6 +78,8 @@ def load_case_summaries(
     changes = queries.list_issued_changes(issued_ids)
     recipients = _map_recipients([*decisions.values(), *changes])
     citations = _map_readable_citations(queries, visibility, cases, entries_by_chain) if with_citations else {}
+    unread_cases = [case for case in cases if case.decision_id not in decisions]
+    ids_in_review = find_ids_with_draft_in_review(queries, unread_cases)
     bloc_names = {round_.id: round_.bloc_name for round_ in rounds}
 
     summaries = {}
@@ -96,6 +99,8 @@ def load_case_summaries(
         else:
             merit = ""
 
+        decision = decisions.get(case.decision_id)
+        is_central = visibility.can_read_whole_province(case.province_id)
         summaries[case.id] = CaseSummary(
             nomination_id=case.id,
             name=case.honoured_name,
@@ -106,10 +111,12 @@ def load_case_summaries(
             results=case.summary,
             votes=tuple(_list_votes(case, votes)),
             unclear=find_pass_with_unproven_conditions(appraisal_entry),
-            grant=_find_grant(case, decisions.get(case.decision_id), recipient, case_changes),
+            grant=_find_grant(case, decision, recipient, case_changes),
             stage=case.stage,
             needs_vote=Station.BLOC in case.route or case.review_body is not None,
             appraisal=PassedAppraisal(appraisal_entry.account_name, appraisal_entry.at) if appraisal_entry else None,
+            is_draft_in_review=decision.pending_review is not None if decision else case.id in ids_in_review,
+            review=decision.review if decision and is_central else DraftReview(),
         )
     return summaries
 

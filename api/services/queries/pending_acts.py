@@ -1,12 +1,13 @@
 """The acts that a case waits for, with the names of those who must do them."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
 from api.services.queries.display_names import DisplayNames
 from api.services.queries.explanations import DeadlineSources
 from suyton.domain.authority import ROLE_PROPERTIES, Role
+from suyton.domain.decision.review import DraftReview
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.rules.terms import Citation
 from suyton.domain.task import Task
@@ -46,6 +47,15 @@ def group_pending_tasks(
         people = tuple(dict.fromkeys(names_by_group[group]))
         pending_acts.append(PendingAct(act=act, role=role, since=since, until=until, people=people, source=source))
     return pending_acts
+
+
+def date_tasks_from_last_clearance(tasks: Iterable[Task], review: DraftReview) -> tuple[Task, ...]:
+    """Date a draft's tasks from when their holder got it. As stored, they date from the drafting."""
+    clearance_times = [clearance.at for clearance in review.clearances]
+    return tuple(
+        replace(task, since=max([task.since, *clearance_times])) if task.case_type == "decision" else task
+        for task in tasks
+    )
 
 
 def is_units_own_task(task: Task, unit_id: str) -> bool:

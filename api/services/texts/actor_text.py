@@ -25,6 +25,8 @@ class ActorFormatter:
             source = entry.tag.partition(":")[0]  # a reader who may not know who acted there still knows the body
             label = ("voted_in", source) if source in {Station.BLOC, Station.COUNCIL} else ("role", entry.role)
             return self.wording.get_label(self.language, *label)
+        if not entry.account_id and entry.role == Role.DRAFT_REVIEWER:  # hidden from this reader
+            return self.wording.get_label(self.language, "role", entry.role)
         return ", ".join((entry.account_name or self._say("page.history.destroyed"), *extra_phrases))
 
     def format_name_and_capacity(self, sealed: SealedEntry) -> str:

@@ -40,6 +40,13 @@ def list_summary_lines(wording: Wording, language: Language, summary: CaseSummar
         approvals.insert(len(bloc_votes), (say("summary.appraiser"), text))
     yield from approvals
 
+    for step in summary.review.steps:
+        if clearance := step.clearance:
+            text = say("page.draft_review.clearance", name=clearance.name, body=step.body_name, at=clearance.at)
+            yield say("page.draft_review.cleared"), text
+    if summary.is_draft_in_review and summary.review.next_step:
+        yield label("stage.office", "in_review"), summary.review.next_step.body_name
+
     yield from list_warning_lines(wording, language, summary)
     if summary.grant:
         yield from list_grant_lines(wording, language, summary.grant)
@@ -58,19 +65,21 @@ def format_status(
     wording: Wording,
     language: Language,
     case: Nomination,
-    grant: AwardGrant | None,
+    summary: CaseSummary,
     *,
     is_own: bool,
     is_off_ballot: bool,
 ) -> str:
-    """Format a case's status: its stage, unless it is on hold, missed the ballot, or is signed but not issued."""
+    """Format a case's status: its stage, unless it is on hold, missed the ballot, is in review or is not issued."""
     label = partial(wording.get_label, language)
     reader = "unit" if is_own else "office"
     if case.is_held and not case.is_closed:
         return label(f"outcome.{reader}", "held" if case.open_holds else "hold_confirmed")
     if is_off_ballot:
         return wording.format_message(language, "page.nomination.off_ballot")
-    if grant and not grant.is_issued:
+    if summary.is_draft_in_review:
+        return label(f"stage.{reader}", "in_review")
+    if summary.grant and not summary.grant.is_issued:
         return label("stage.decision", "signed")
     return label(f"stage.{reader}", case.stage)
 

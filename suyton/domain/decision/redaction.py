@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from suyton.domain.audit import SealedEntry
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.procedure import RENUMBERED
+from suyton.domain.decision.procedure import CLEARED, RENUMBERED
 from suyton.domain.decision.review import DraftReview
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
 
@@ -29,11 +29,13 @@ def redact_decision(decision: Decision) -> Decision:
 
 
 def redact_decision_entry(sealed_entry: SealedEntry) -> SealedEntry:
-    """Reduce an audit entry of a decision to what was done, when and by whom."""
+    """Reduce an audit entry of a decision to what was done, when and by whom; a reviewer stays unnamed."""
     entry = replace(sealed_entry.entry, reason="", attachments=())
     if entry.tag not in _TAGS_WITH_PUBLIC_FACTS:
         # The key of an entry that strikes a name contains the nomination's id.
         entry = replace(entry, facts={}, key="")
+    if entry.tag == CLEARED:
+        entry = replace(entry, account_id="", account_name="", scope_id="", on_behalf_of="")
     if entry == sealed_entry.entry:
         return sealed_entry
     return replace(sealed_entry, entry=replace(entry, salt=""), is_outline=True)

@@ -5,8 +5,13 @@ from dataclasses import dataclass, replace
 from datetime import date, datetime
 
 from suyton.domain import errors
+from suyton.domain.audit import Entry
 from suyton.domain.authority import Author
+from suyton.domain.decision.procedure import CLEARED, MERIT_WORDED
 from suyton.domain.units.organisation import Province, UnitHistories
+
+RESTART_TAGS = (CLEARED, MERIT_WORDED)
+"""The tags of the audit entries that `count_signing_restarts` needs."""
 
 
 @dataclass(frozen=True)
@@ -88,3 +93,8 @@ def plan_review(body_ids: Iterable[str], province: Province, units: UnitHistorie
         name = province.standing_body_name if is_standing_body else units.get_history(body_id).name_on(day)
         steps.append(ReviewStep(body_id, name))
     return DraftReview(tuple(steps))
+
+
+def count_signing_restarts(entries: Iterable[Entry]) -> int:
+    """Count a draft's audit entries that started the signing limit anew: clearances, and rewordings that undid any."""
+    return sum(entry.tag == CLEARED or "lapsed_clearances" in entry.facts for entry in entries)

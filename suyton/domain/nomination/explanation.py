@@ -122,6 +122,8 @@ def explain_case_status(
     tasks: Iterable[Task],
     now: datetime,
     last_station_stage: NominationStage | None = None,
+    *,
+    is_draft_in_review: bool = False,
 ) -> Explanation:
     """Explain a case's route, deadlines and blockers; ``tasks`` include its round's, sitting's or decision's."""
     route = _explain_route(nomination, rulebook, last_station_stage)
@@ -131,7 +133,7 @@ def explain_case_status(
         route=route,
         pack=build_explanation_line("pack", pack=nomination.pack_id, reason=nomination.pack_reason),
         dates=_explain_case_dates(nomination),
-        awaited=_list_awaited_parties(nomination, rulebook, tuple(tasks), now),
+        awaited=_list_awaited_parties(nomination, rulebook, tuple(tasks), now, is_draft_in_review=is_draft_in_review),
         clocks=explain_time_limits(nomination, rulebook, now),
         stopped=explain_blockers(nomination, rulebook),
         ahead=_explain_next_step(nomination, rulebook, route),
@@ -146,7 +148,9 @@ _STATIONS_WITHOUT_FIXED_END = (
 _LAST_STAGES = (NominationStage.IN_APPRAISAL, NominationStage.AWAITING_DECISION, NominationStage.IN_SIGNING)
 
 
-def forecast_decision(nomination: Nomination, rulebook: Rulebook, now: datetime) -> ExplanationLine | None:
+def forecast_decision(
+    nomination: Nomination, rulebook: Rulebook, now: datetime, signing_restarts: int = 0
+) -> ExplanationLine | None:
     """Forecast the latest day of the decision from the time limits, or else name the step on which that day depends.
 
     Return None for a case that is not on its way to a decision.
@@ -166,7 +170,7 @@ def forecast_decision(nomination: Nomination, rulebook: Rulebook, now: datetime)
 
     limits = []
     for remaining_stage in _LAST_STAGES[_LAST_STAGES.index(stage) :]:
-        if limit := find_max_time_at_stage(remaining_stage, rulebook):
+        if limit := find_max_time_at_stage(remaining_stage, rulebook, signing_restarts):
             limits.append(limit)
         else:
             return build_explanation_line("decision_after.draft")
@@ -277,15 +281,16 @@ _DEFAULT_AWAITED_BY_STAGE: dict[NominationStage, tuple[str, Role]] = {
     NominationStage.IN_SIGNING: ("sign", Role.VICE_CHAIRMAN),
 }
 """The act and role awaited at a stage when the body has no task of its own for the case."""
+_AWAITED_IN_REVIEW = ("clear_draft", Role.DRAFT_REVIEWER)
 
 
 def _list_awaited_parties(
-    nomination: Nomination, rulebook: Rulebook, tasks: tuple[Task, ...], now: datetime
+    nomination: Nomination, rulebook: Rulebook, tasks: tuple[Task, ...], now: datetime, *, is_draft_in_review: bool
 ) -> tuple[AwaitedParty, ...]:
     """List who must act: the owners of the tasks and, if no task blocks the case, the stage's usual actor."""
     parties = [_build_awaited_party(task, nomination, rulebook, now) for task in tasks]
     if nomination.stage in _DEFAULT_AWAITED_BY_STAGE and not any(task.blocks for task in tasks):
-        act, role = _DEFAULT_AWAITED_BY_STAGE[nomination.stage]
+        act, role = _AWAITED_IN_REVIEW if is_draft_in_review else _DEFAULT_AWAITED_BY_STAGE[nomination.stage]
         scope_id = nomination.bloc_id if role is Role.BLOC_LEADER else ""
         if act == "propose":
             scope_id = nomination.unit_id

@@ -4,7 +4,7 @@ Every page and paper that sums up a case shows this one value.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, datetime
 
 from suyton.domain.audit import Entry
@@ -12,6 +12,7 @@ from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.ballot.ties import OPEN_TIE_RESULTS
 from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.review import DraftReview
 from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
@@ -131,6 +132,9 @@ class CaseSummary:
     unmet: tuple[Finding, ...] = ()
     """What speaks against the award today although the case has passed its appraisal."""
     appraisal: PassedAppraisal | None = None
+    is_draft_in_review: bool = False
+    review: DraftReview = field(default_factory=DraftReview)
+    """The review of its decision. Only for the central offices."""
 
 
 def map_ballot_ids(voters: BlocRound | Sitting) -> dict[str, str]:

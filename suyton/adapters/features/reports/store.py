@@ -11,6 +11,7 @@ from typing import Any
 from sqlalchemy import JSON, ColumnElement, Select, func, literal, select, type_coerce
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
+from suyton.adapters.persistence.audit.log import chained_entry_from_row
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
 from suyton.adapters.persistence.queries.nomination_queries import (
     NominationFilter,
@@ -37,9 +38,11 @@ from suyton.adapters.persistence.tables.subscriptions import PortalBacklogRow, U
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.decision.review import RESTART_TAGS, count_signing_restarts
 from suyton.domain.features.reports.timeliness import Arrivals, KindTime, measure_award_processing_times
+from suyton.domain.nomination.causes import find_causing_chain_id
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.yearly_table import HonourCategory
@@ -198,10 +201,14 @@ class Statistics(Queries):
                 for kind in CommendationKind
                 if kind in awarded_kinds
             }
+            timed_chains = []
+            for cases in arrivals_by_kind.values():
+                timed_chains.extend(case.chain for case, _ in cases)
+            signing_restarts = _read_signing_restarts(session, timed_chains)
             waiting_cases = tuple(LyingCase(*case_row) for case_row in session.execute(longest_waiting_query))
 
         timings = (
-            measure_award_processing_times(kind, cases, get_rulebook)
+            measure_award_processing_times(kind, cases, get_rulebook, signing_restarts)
             for kind, cases in arrivals_by_kind.items()
             if cases
         )
@@ -396,6 +403,25 @@ def _average_days_per_stage(session: Session, filters: NominationFilter) -> Pace
         stage: total_time / timedelta(days=1) / len(chains) for stage, total_time in time_by_stage.items() if total_time
     }
     return Pace(len(chains), days_by_stage)
+
+
+def _read_signing_restarts(session: Session, case_chains: Sequence[str]) -> dict[tuple[str, datetime], int]:
+    """Map a case's chain and the time when it was put on a draft to how often that draft's signing limit restarted."""
+    listings_query = select(EntryRow).where(
+        EntryRow.chain.in_(case_chains), EntryRow.tag.in_(list_audit_tags(NominationAct.PLACE_ON_DECISION))
+    )
+    listings = [chained_entry_from_row(row).entry for row in session.scalars(listings_query)]
+
+    draft_chains = {find_causing_chain_id(listing) for listing in listings}
+    restarts_query = select(EntryRow).where(EntryRow.chain.in_(draft_chains), EntryRow.tag.in_(RESTART_TAGS))
+    entries_by_chain = defaultdict(list)
+    for row in session.scalars(restarts_query):
+        entries_by_chain[row.chain].append(chained_entry_from_row(row).entry)
+
+    return {
+        (listing.chain, listing.at): count_signing_restarts(entries_by_chain[find_causing_chain_id(listing)])
+        for listing in listings
+    }
 
 
 def _read_stage_histories(session: Session, filters: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
