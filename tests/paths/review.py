@@ -24,7 +24,9 @@ async def cleared_again_after_rewording(office: Office) -> None:
     chain = f"decision:{draft}"
     await office.send_update(chain, ClearDraft(HEAD))
     status = await office.environment.client.get_workflow_handle(chain).query(DecisionWorkflow.status)
-    assert status.waits_for == "a reviewer of van-phong to clear it, or to send it back; cleared for so-noi-vu by giam-doc"
+    assert (
+        status.waits_for == "a reviewer of van-phong to clear it, or to send it back; cleared for so-noi-vu by giam-doc"
+    )
 
     await office.send_update(chain, ClearDraft(CHIEF_OF_OFFICE))
     await office.send_update(chain, WordMerit(office.standing, "Đã cứu người trong lũ"))
