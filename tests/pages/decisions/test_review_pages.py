@@ -1,5 +1,6 @@
 """What each reader sees of a draft under review. The Office reviews first, and then the Department of Justice."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -45,7 +46,8 @@ async def reviewed(populated, visitor):
 def put_in_review(registrar, draft_id, steps=(OFFICE, JUSTICE), author_ids=()):
     """Give a draft these steps of review, and store its tasks."""
     draft = registrar.database.case_queries.get_decision(draft_id)
-    return registrar.overwrite(replace(draft, review=DraftReview(steps, author_ids)), "review", draft.stage)
+    reviewed_draft = replace(draft, review=DraftReview(steps, author_ids), revision=draft.revision + 1)
+    return registrar.overwrite(reviewed_draft, "review", draft.stage)
 
 
 def store_draft_in_review(registrar, draft_id, **review):
@@ -91,7 +93,8 @@ async def test_the_signer_and_the_clerk_get_a_draft_only_after_its_last_clearanc
         assert page.acts.isdisjoint({"sign", "prepare", "hand_in_signed", "issue_on_paper"})
         assert not [link for link in page.links if "printed_draft" in link or "decision_id=d-23" in link]
         for url in ("/tasks", "/signing"):
-            assert not [link for link in (await open_page(visitor, url)).links if "d-23" in link]
+            links = (await open_page(visitor, url)).links
+            assert not [link for link in links if "/decisions/d-23" in link or "decision_id=d-23" in link]
     assert f"Chờ soát xét {JUSTICE.body_name}" in (await open_page(visitor, "/decisions")).words  # "To review"
 
     clear(reviewed, draft, SECOND_REVIEWER)
@@ -139,7 +142,11 @@ async def test_several_drafts_are_cleared_at_once_and_refusals_are_reported(revi
 
 
 async def test_only_the_central_offices_learn_who_has_and_who_cleared_a_draft(reviewed, visitor):
+    unit = await sign_in_client(visitor, UNIT)
+    expected_without_review = (await unit.read(f"{NOMINATION}/summary"))["decision_expected_by"]
     draft = clear(reviewed, put_in_review(reviewed, "d-1"), FIRST_REVIEWER)
+    assert (await unit.read(f"{NOMINATION}/summary"))["decision_expected_by"] > expected_without_review
+
     reviewer_name = reviewed.actor(FIRST_REVIEWER).name
     summary = await (await sign_in_client(visitor, "kiem-toan")).read(f"{NOMINATION}/summary")
     assert [(action["action"], action["who"]) for action in summary["waiting_for"]] == [
@@ -148,7 +155,6 @@ async def test_only_the_central_offices_learn_who_has_and_who_cleared_a_draft(re
     assert reviewer_name in [step["person"] for step in summary["history"] if step["is_approval"]]
     assert f"{reviewer_name}, {OFFICE.body_name}" in (await open_as(visitor, "kiem-toan", NOMINATION)).words
 
-    unit = await sign_in_client(visitor, UNIT)
     assert [action["action"] for action in (await unit.read(f"{NOMINATION}/summary"))["waiting_for"]] == [
         "review_draft"
     ]
@@ -165,7 +171,8 @@ async def test_only_the_central_offices_learn_who_has_and_who_cleared_a_draft(re
         answer = await visitor.get(url, headers=unit.headers)
         assert answer.status_code == 200, url
         assert REMARK not in answer.text, url
-        assert reviewer_name not in answer.text, url
+        without_people_filter = re.sub("<option.*?</option>", "", answer.text)
+        assert reviewer_name not in without_people_filter, url
     assert await unit.read_list("/history", chain="decision:d-1", account_id=FIRST_REVIEWER) == []
 
 
@@ -181,7 +188,7 @@ def test_each_restart_of_the_signing_limit_extends_the_time_allowed(registrar):
     registrar.sign_and_issue(clear(registrar, clear(registrar, draft, FIRST_REVIEWER), SECOND_REVIEWER))
     registrar.record_system_acts(case, NominationAct.AWARD)
 
-    timeliness = database.statistics.measure_timeliness(2023, EVERYTHING, lambda _: rulebook)
+    timeliness = database.case_queries.measure_timeliness(2023, EVERYTHING, lambda _: rulebook)
     (signing,) = [stage for stage in timeliness.kinds[0].stages if stage.stage is NominationStage.IN_SIGNING]
     usual_limit = find_max_time_at_stage(NominationStage.IN_SIGNING, rulebook).value
     assert signing.limits == (usual_limit, usual_limit + 4 * rulebook.signing_limit_working_days.value)

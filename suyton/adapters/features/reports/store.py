@@ -201,7 +201,7 @@ class Statistics(Queries):
                 for kind in CommendationKind
                 if kind in awarded_kinds
             }
-            timed_chains = []
+            timed_chains: list[str] = []
             for cases in arrivals_by_kind.values():
                 timed_chains.extend(case.chain for case, _ in cases)
             signing_restarts = _read_signing_restarts(session, timed_chains)
