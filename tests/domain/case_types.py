@@ -53,7 +53,7 @@ class CaseType(NamedTuple):
 
 AT_NOMINATION = nomination.build_role_scopes(cases.build_nomination(), cases.AGENCY)
 AT_ROUND = bloc_round.build_role_scopes(cases.build_round(), UNIT)
-AT_DECISION = decision.build_role_scopes(cases.build_decision())
+AT_DECISION = {**decision.build_role_scopes(cases.build_decision()), Role.DRAFT_REVIEWER: cases.BODY}
 AT_ASSIGNMENT = assignment.build_role_scopes(cases.build_assignment(), "so-noi-vu")
 AT_CERTIFICATE = certificates.build_role_scopes(cases.bound_certificate())
 AT_RECORD = fact_keeping.build_role_scopes(cases.subject())
