@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_notice, insert_notices, lock_audit_chain, replace_tasks
 from suyton.adapters.persistence.decisions.changes import is_change_obsolete, lock_unissued_grant_changes
-from suyton.adapters.persistence.decisions.reviewers import is_body_listed, read_reviewers
+from suyton.adapters.persistence.decisions.reviewers import read_reviewers
 from suyton.adapters.persistence.decisions.signing import find_live_assignment
 from suyton.adapters.persistence.decisions.signing_modes import read_signing_options, read_signing_setup
 from suyton.adapters.persistence.tables.audit_log import TaskRow
@@ -30,7 +30,6 @@ from suyton.domain.decision.decision import (
 from suyton.domain.decision.notices import DecisionNotices
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
-from suyton.domain.errors import ReviewingBodyUnlisted
 from suyton.domain.task import Task
 from suyton.ports import Notice
 
@@ -47,12 +46,6 @@ class UnsignedDrafts(Queries):
         """Return whether a correction or cancellation can no longer be issued."""
         with self._transactions.open_read_session() as session:
             return is_change_obsolete(session, amending_decision)
-
-    def check_reviewing_body_listed(self, draft: Decision) -> None:
-        """Raise ReviewingBodyUnlisted if the body that has the draft is off the province's list, and so reviews no more."""
-        with self._transactions.open_read_session() as session:
-            if (step := draft.pending_review) and not is_body_listed(session, draft.province_id, step.body_id):
-                raise ReviewingBodyUnlisted(body=step.body_name)
 
     def refresh_draft_tasks(self, at: datetime) -> None:
         """Update the tasks of unsigned drafts after a change in who can sign, or how.
