@@ -56,6 +56,7 @@ WEIGHTS = {
     "province.set_allowance": 0.4,
     "nomination.justify_excess": 0.8,
     "province.take_back_rule": 0.3,
+    "province.choose_reviewing_bodies": 0.4,
     "unit.merge": 0.3,
 }
 """By move, else by noun, else ``RARE``. They put most steps after a nomination's first outcome."""
@@ -206,7 +207,10 @@ class Player:
         if case.stage == "in_signing":
             draft = self._view.states[f"decision:{case.state.decision_id}"]
             case = Case(draft.chain, draft.stage, draft)
-            act = self._pick((act, act, "issue_on_paper")) if act == "sign" else act
+            if draft.pending_review:
+                act = "clear_draft"
+            elif act == "sign":
+                act = self._pick((act, act, "issue_on_paper"))
         return self._start(MOVES.get(f"nomination.{act}") or MOVES[f"decision.{act}"], case)
 
     def _disturb(self) -> Step:
@@ -429,6 +433,8 @@ def list_holders(view: View, now: datetime, move: Move, roles: tuple[Role, ...],
     places = {Role.UNIT_OFFICER: units}
     if move.noun != "account" and hasattr(state, "year"):
         places[Role.BLOC_LEADER] = places[Role.BLOC_DEPUTY] = {f"{BLOC}/{state.year}"}
+    if review_step := getattr(state, "pending_review", None):
+        places[Role.DRAFT_REVIEWER] = {review_step.body_id}
     signers = [state.signer_id] if Role.VICE_CHAIRMAN in roles and move.noun == "decision" else []
     return signers + [
         login

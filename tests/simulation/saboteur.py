@@ -25,7 +25,7 @@ SIGNALLING_MOVES = {
     *(f"round.{act}" for act in ("open_ballot", "break_tie", "report_round", "confirm_paper_count")),
     *(f"sitting.{act}" for act in ("convene", "add_items", "set_aside_item", "postpone", "cancel", "break_tie")),
     *(f"decision.{act}" for act in ("draft", "strike_recipient", "send_back", "take_back_draft", "issue")),
-    *(f"decision.{act}" for act in ("issue_on_paper", "correct_entry", "annul_entry")),
+    *(f"decision.{act}" for act in ("return_draft", "issue_on_paper", "correct_entry", "annul_entry")),
     *("round.take_back_round_act", "sitting.take_back_sitting_act", "sitting.confirm_paper_count"),
 }
 
