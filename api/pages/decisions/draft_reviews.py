@@ -1,5 +1,6 @@
 """The page on which a reviewer clears several drafts at once."""
 
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 
@@ -17,7 +18,7 @@ from api.web.routing import SnapshotRoute
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.decision.requests import ClearDraft
-from suyton.domain.errors import AccountRequiresPasskey, DomainError
+from suyton.domain.errors import AccountRequiresPasskey, DomainError, Unknown
 
 router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 
@@ -43,8 +44,8 @@ def _render_drafts_to_clear(ctx: PageContext, results: ClearingResults) -> Respo
     drafts = []
     warnings_by_id = {}
     for draft_id in list(task_ids)[:MAX_DRAFTS_LISTED]:
-        stored = container.case_queries.get_decision(draft_id)
-        if ctx.visibility.can_read_whole_province(stored.province_id):
+        with suppress(Unknown):  # a body that is no longer listed keeps its task, but cannot read the draft
+            stored = ctx.get_visible_decision(draft_id)
             draft = add_expected_names_and_prizes(container.paper_sources, stored, ctx.now)
             warnings = list_decision_warnings(container.database, container.paper_sources, stored, draft, ctx.now)
             warnings_by_id[draft_id] = [ctx.say(warning.message_key, **warning.facts) for warning in warnings]
