@@ -17,7 +17,8 @@ from suyton.domain.rules.rulebook import Rulebook
 class OnReview(OnDecision):
     """Base class of the acts of the body whose turn it is to review a draft."""
 
-    refusals = [errors.NotYourTurn, errors.CannotReview]
+    refusals = [errors.NotYourTurn, errors.CannotReview, errors.ReviewingBodyUnlisted]
+    is_reviewed_on_own_page = True
 
     def get_role_scopes(self, case: Decision) -> Scopes:
         """Let the reviewer of another listed body pass the check of roles, to learn that it is not their turn."""
