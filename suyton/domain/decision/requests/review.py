@@ -17,7 +17,7 @@ from suyton.domain.rules.rulebook import Rulebook
 class OnReview(OnDecision):
     """Base class of the acts of the body whose turn it is to review a draft."""
 
-    refusals = [errors.NotYourTurn, errors.CannotReview, errors.ReviewingBodyUnlisted]
+    refusals = [errors.NotYourTurn, errors.CannotReview]
     is_reviewed_on_own_page = True
 
     def get_role_scopes(self, case: Decision) -> Scopes:
