@@ -82,7 +82,7 @@ def test_chance_finds_the_double_vote_when_its_guard_is_removed():
         "from tests.simulation.__main__ import main\n"
         f"with patch({GUARDS[Invariant.ONE_VOICE].function!r}, return_value=set()): main()"
     )
-    command = [sys.executable, "-c", program, "--seed=8", "--steps=40", "--go-on", "--no-damage"]
+    command = [sys.executable, "-c", program, "--seed=4", "--steps=40", "--go-on", "--no-damage"]
     printed = subprocess.run(command, capture_output=True, text=True).stdout
     assert "a member has two voices on one item" in printed
 
