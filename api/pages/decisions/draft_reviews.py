@@ -1,6 +1,5 @@
 """The page on which a reviewer clears several drafts at once."""
 
-from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 
@@ -18,7 +17,7 @@ from api.web.routing import SnapshotRoute
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.decision.requests import ClearDraft
-from suyton.domain.errors import AccountRequiresPasskey, DomainError, Unknown
+from suyton.domain.errors import AccountRequiresPasskey, DomainError
 
 router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 
@@ -44,12 +43,11 @@ def _render_drafts_to_clear(ctx: PageContext, results: ClearingResults) -> Respo
     drafts = []
     warnings_by_id = {}
     for draft_id in list(task_ids)[:MAX_DRAFTS_LISTED]:
-        with suppress(Unknown):  # a body that is no longer listed keeps its task, but cannot read the draft
-            stored = ctx.get_visible_decision(draft_id)
-            draft = add_expected_names_and_prizes(container.paper_sources, stored, ctx.now)
-            warnings = list_decision_warnings(container.database, container.paper_sources, stored, draft, ctx.now)
-            warnings_by_id[draft_id] = [ctx.say(warning.message_key, **warning.facts) for warning in warnings]
-            drafts.append(draft)
+        stored = ctx.get_visible_decision(draft_id)
+        draft = add_expected_names_and_prizes(container.paper_sources, stored, ctx.now)
+        warnings = list_decision_warnings(container.database, container.paper_sources, stored, draft, ctx.now)
+        warnings_by_id[draft_id] = [ctx.say(warning.message_key, **warning.facts) for warning in warnings]
+        drafts.append(draft)
 
     return ctx.render_page(
         "decision/clearances.html",

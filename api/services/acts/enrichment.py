@@ -29,6 +29,7 @@ from suyton.domain.decision.requests import (
     IssueOnPaper,
     Number,
     OnDecision,
+    OnReview,
     Prepare,
     Reassign,
 )
@@ -136,6 +137,9 @@ class RequestEnricher:
     def _enrich_decision_request(self, act: SentAct, request: OnDecision) -> OnDecision:
         decision, receipt = self.signing.load_and_check(act)
         match request:
+            case OnReview() if receipt is None:
+                request.require_permission(decision, datetime.now(UTC))
+                self.database.unsigned_drafts.check_reviewing_body_listed(decision)
             case Reassign():
                 return self._check_and_add_new_signer(decision, request, receipt)
             case IssueOnPaper() | CorrectEntry() if receipt is None:

@@ -36,4 +36,6 @@ class AccountActs:
         if isinstance(request, AdmitPerson | RenamePerson):
             check_names_printable(self.check_name, name=request.name)
         _, act_id, now = get_actor_key_and_time(request.actor, key)
-        return self.database.people.apply_request(person, request, act_id, now, self.rulebooks.packs()[-1])
+        receipt = self.database.people.apply_request(person, request, act_id, now, self.rulebooks.packs()[-1])
+        self.database.unsigned_drafts.refresh_review_tasks(datetime.now(UTC))
+        return receipt

@@ -9,10 +9,14 @@ from suyton.adapters.persistence.tables.bodies import AppointmentRow, OwnPapersR
 from suyton.domain.authority import Author, Role
 
 
+def is_body_listed(session: Session, province_id: str, body_id: str) -> bool:
+    papers = session.get(OwnPapersRow, province_id)
+    return papers is not None and body_id in papers.settings.reviewer_body_ids
+
+
 def read_reviewers(session: Session, province_id: str, body_id: str, at: datetime) -> list[Author]:
     """List a body's reviewers and their substitutes; none once it is off the list, since they cannot read drafts."""
-    papers = session.get(OwnPapersRow, province_id)
-    if papers is None or body_id not in papers.settings.reviewer_body_ids:
+    if not is_body_listed(session, province_id, body_id):
         return []
 
     query = select(AppointmentRow.account_id, AppointmentRow.in_place_of).where(

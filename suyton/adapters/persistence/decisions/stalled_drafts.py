@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit.log import insert_notice, insert_notices, lock_audit_chain, replace_tasks
 from suyton.adapters.persistence.decisions.changes import is_change_obsolete, lock_unissued_grant_changes
-from suyton.adapters.persistence.decisions.reviewers import read_reviewers
+from suyton.adapters.persistence.decisions.reviewers import is_body_listed, read_reviewers
 from suyton.adapters.persistence.decisions.signing import find_live_assignment
 from suyton.adapters.persistence.decisions.signing_modes import read_signing_options, read_signing_setup
 from suyton.adapters.persistence.tables.audit_log import TaskRow
@@ -30,6 +30,7 @@ from suyton.domain.decision.decision import (
 from suyton.domain.decision.notices import DecisionNotices
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
+from suyton.domain.errors import ReviewingBodyUnlisted
 from suyton.domain.task import Task
 from suyton.ports import Notice
 
@@ -46,6 +47,12 @@ class UnsignedDrafts(Queries):
         """Return whether a correction or cancellation can no longer be issued."""
         with self._transactions.open_read_session() as session:
             return is_change_obsolete(session, amending_decision)
+
+    def check_reviewing_body_listed(self, draft: Decision) -> None:
+        """Raise ReviewingBodyUnlisted if the body that has the draft is off the province's list, and so reviews no more."""
+        with self._transactions.open_read_session() as session:
+            if (step := draft.pending_review) and not is_body_listed(session, draft.province_id, step.body_id):
+                raise ReviewingBodyUnlisted(body=step.body_name)
 
     def refresh_draft_tasks(self, at: datetime) -> None:
         """Update the tasks of unsigned drafts after a change in who can sign, or how.
@@ -72,9 +79,10 @@ class UnsignedDrafts(Queries):
         for chain, stored_acts in stored_acts_by_chain.items():
             if stored_acts != expected_acts_by_chain.get(chain):
                 self._refresh_tasks_of_draft(chain, stored_acts, at)
-        self._refresh_review_tasks(at)
+        self.refresh_review_tasks(at)
 
-    def _refresh_review_tasks(self, at: datetime) -> None:
+    def refresh_review_tasks(self, at: datetime) -> None:
+        """Update the tasks of the drafts under review, after a change in who reviews."""
         stored_tasks_by_chain: dict[str, set[tuple[str, str]]] = defaultdict(set)
         outdated_drafts = []
         with self._transactions.open_read_session() as session:
@@ -144,7 +152,7 @@ def _save_tasks_and_notify(session: Session, decision: Decision, tasks: Sequence
     acts = {task.act for task in tasks}
     if DecisionAct.ISSUE_ON_PAPER in acts:
         insert_notice(session, make_clerk_print_request_notice(decision, at))
-    if acts == set(_REVIEW_TASK_ACTS):
+    if DecisionAct.TAKE_BACK in acts and not is_change_obsolete(session, decision):
         insert_notices(session, DecisionNotices(decision, at).list_for_missing_reviewer())
 
 

@@ -17,7 +17,7 @@ from suyton.domain.rules.rulebook import Rulebook
 class OnReview(OnDecision):
     """Base class of the acts of the body whose turn it is to review a draft."""
 
-    refusals = [errors.NotYourTurn, errors.CannotReview]
+    refusals = [errors.NotYourTurn, errors.CannotReview, errors.ReviewingBodyUnlisted]
     is_reviewed_on_own_page = True
 
     def get_role_scopes(self, case: Decision) -> Scopes:
@@ -68,3 +68,6 @@ class ReturnDraft(OnReview):
         step = self.require_own_step(case, act)
         after = replace(case, reason=self.reason, review=replace(case.review, is_sent_back=True))
         return Change(after, {"reviewing_body": step.body_name})
+
+    def build_notice_facts(self, case: Decision) -> dict[str, str]:
+        return {"by": self.actor.name}
