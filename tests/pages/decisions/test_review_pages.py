@@ -113,7 +113,7 @@ async def test_the_drafter_learns_who_reviews_what_lapses_and_who_sent_back(revi
     reviewed.record_request(draft, ReturnDraft(reviewed.actor(SECOND_REVIEWER), "Thiếu căn cứ"))
     assert "/decisions/new?sent_back=d-24" in (await open_page(visitor, "/decisions/d-24")).links
     page = await open_page(visitor, "/decisions/new?sent_back=d-24")
-    assert "Người soát xét trả lại" in page.words  # "A reviewer sent back"
+    assert "đã soát xét và trả lại" in page.words  # "reviewed and sent back"
 
     review = await open_review(visitor, page.form("draft"), {"signer_id": SIGNER})
     assert f"→ {JUSTICE.body_name}" in review.words
