@@ -9,6 +9,7 @@ from tests.pages.signing_in import open_as
 pytestmark = pytest.mark.slow
 
 
+@pytest.mark.completes("/decisions/clearances", status=200)
 async def test_a_draft_that_changed_since_it_was_listed_is_refused_and_the_other_is_cleared(own_province):
     await appoint_reviewer(own_province, HEAD, STANDING_BODY)
     await list_bodies(own_province, STANDING_BODY)

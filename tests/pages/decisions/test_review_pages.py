@@ -120,7 +120,6 @@ async def test_the_drafter_learns_who_reviews_what_lapses_and_who_sent_back(revi
     assert "Người ký nhận ngay" not in review.words  # "The signer gets it at once"
 
 
-@pytest.mark.completes("/decisions/clearances", status=200)
 async def test_several_drafts_are_cleared_at_once_and_refusals_are_reported(reviewed, recording_visitor, recorded):
     store_draft_in_review(reviewed, "d-25")
     draft = store_draft_in_review(reviewed, "d-26")
