@@ -21,6 +21,7 @@ class Clearance:
     author: Author
     name: str
     at: datetime
+    remark: str | None = None
 
 
 @dataclass(frozen=True)

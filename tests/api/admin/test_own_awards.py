@@ -115,7 +115,8 @@ async def test_an_award_is_given_once_and_stays_readable_when_retired(tmp_path):
         issued = await standing_body.read(draft)
         record = "/subjects/" + (await standing_body.read(first))["subject_id"]
         await sign_in(browser, "so-noi-vu")
-        for url in (first, draft, "/nominations", "/decisions", "/statistics", record, f"/verify/{issued['code']}"):
+        statistics = f"/statistics?year={year}"
+        for url in (first, draft, "/nominations", "/decisions", statistics, record, f"/verify/{issued['code']}"):
             words = (await open_page(browser, url)).words
             assert NAME in words, url
             assert " own_" not in words, url  # no code in place of a name

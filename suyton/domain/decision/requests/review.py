@@ -51,7 +51,7 @@ class ClearDraft(OnReview):
 
     def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         step = self.require_own_step(case, act)
-        clearance = Clearance(self.name_author(case, act.at), act.actor.name, act.at)
+        clearance = Clearance(self.name_author(case, act.at), act.actor.name, act.at, self.remark.strip() or None)
         after = replace(case, review=case.review.with_clearance(clearance), due_at=signing_deadline(act.at, rulebook))
         return Change(after, {"reviewing_body": step.body_name})
 
