@@ -33,7 +33,7 @@ def test_a_code_in_the_audit_log_is_displayed_in_words(name, code, language):
     words.container = SimpleNamespace(wording=Wording.load())
     words.language = language
     words.now = datetime.now(UTC)
-    words.name_lookup = SimpleNamespace(names_by_account_id={}, get_unit_name=str)
+    words.name_lookup = SimpleNamespace(names_by_account_id={}, get_unit_name=str, get_role_scope_name=str)
     assert words.format_audit_fact_value(name, code.value) != code.value
 
 
@@ -41,7 +41,9 @@ def test_a_login_is_not_replaced_by_the_name_of_its_account():
     words: Any = PageFormatter()
     words.container = SimpleNamespace(wording=Wording.load())
     words.language = "vi"
-    words.name_lookup = SimpleNamespace(names_by_account_id={"le.van.an": "Lê Văn An"}, get_unit_name=str)
+    words.name_lookup = SimpleNamespace(
+        names_by_account_id={"le.van.an": "Lê Văn An"}, get_unit_name=str, get_role_scope_name=str
+    )
     assert words.format_audit_fact_value("login", "le.van.an") == "le.van.an"
 
 
