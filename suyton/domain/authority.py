@@ -42,7 +42,7 @@ class Role(StrEnum):
 
 
 class ScopeKind(IntEnum):
-    """What the scope id of a role names. Pages list roles in this order."""
+    """The kind of body at which a role is held. Pages list roles in this order."""
 
     PROVINCE = auto()
     STANDING_BODY = auto()
@@ -55,7 +55,7 @@ class ScopeKind(IntEnum):
 
 @dataclass(frozen=True)
 class RoleProperties:
-    """What holds for a role everywhere. The procedures' tables say which acts it may do."""
+    """The general properties of a role. The procedures' tables say which acts it may do."""
 
     scope: ScopeKind
     reads_province: bool = False
