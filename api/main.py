@@ -14,9 +14,9 @@ from types import FrameType
 
 from fastapi import FastAPI
 
-from api.configured import build_app, connect_database
+from api.from_settings import build_app, connect_database
 from suyton.adapters.monitoring.logs import configure_logging
-from suyton.adapters.monitoring.monitor import monitor_process
+from suyton.adapters.monitoring.setup import monitor_process
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.process import detect_console_language
 from suyton.settings import Settings

@@ -10,11 +10,11 @@ import psycopg
 from sqlalchemy import Connection, Engine, text
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.tables.bodies import AccountRow, UnitRow
+from suyton.adapters.persistence.tables.organisation import AccountRow, UnitRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.demo.dossiers import generate_person_names
 from suyton.domain.names import fold_for_search
-from suyton.domain.text.alphabet import vietnamese_sort_key
+from suyton.domain.text.sort_keys import vietnamese_sort_key
 from tests.factories.databases import open_test_database
 from tests.factories.populated import populate
 from tests.factories.postgres_cluster import Cluster

@@ -20,8 +20,7 @@ from suyton.domain.record.record import (
     Share,
     SubjectRecord,
 )
-from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
-from suyton.domain.rules.terms import (
+from suyton.domain.rules.award_rules import (
     Citation,
     CommendationKind,
     Condition,
@@ -33,6 +32,7 @@ from suyton.domain.rules.terms import (
     Ratio,
     SubjectKind,
 )
+from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
 
 YEAR = 2024
 CHECKS = 10_000

@@ -22,7 +22,7 @@ from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.adapters.documents.signing.number_fields import NumberFields
 from suyton.adapters.documents.signing.signer import PadesSigner
-from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing.trust_store import TrustFolder
 from suyton.adapters.documents.store import FolderStore
 from suyton.demo.keys import PASSWORD, build_certificate_path, create_demo_keys_and_ca
 from suyton.domain.decision.certificates import seal_holder_id

@@ -9,11 +9,11 @@ from pathlib import Path
 from statistics import median
 
 from bench.measuring import PYTHON
-from suyton.adapters.documents.offices import read_office_file
+from suyton.adapters.documents.letterheads import read_office_file
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.rules import RulePacks
-from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision, Recipient
 from suyton.papers.decision import build_decision_content
 from tests.factories.blanks import MERIT, blank_decision
 

@@ -7,7 +7,7 @@ from functools import partial
 from bench.measuring import seconds_of
 from bench.world import running
 from suyton.client import Json
-from suyton.demo.site import Site, SiteUser
+from suyton.demo.api_client import Site, SiteUser
 from suyton.demo.stories.council_story import KEY_PASSWORD, RECORDS_CLERK, STANDING_OFFICER
 from tests.factories.workload import PASSWORD, Workload, draft, units_of
 

@@ -23,7 +23,7 @@ LIBRARIES = "fastapi, sqlalchemy.orm, temporalio.client, jinja2"
 CREATE_APP = """
 import asyncio
 from api.app import create_app
-from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
+from suyton.adapters.documents.wiring import build_decision_pdf_adapters
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.settings import Settings

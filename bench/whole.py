@@ -22,7 +22,7 @@ from bench.load import TimedPlayer
 from bench.measuring import MACHINE, row, seconds_of
 from bench.world import World, running
 from suyton.adapters.temporal.connection import connect
-from suyton.demo.site import Site
+from suyton.demo.api_client import Site
 from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.process import PROJECT_ROOT
 from tests.factories.workload import PASSWORD, Workload, play_blocs, sign_in_all

@@ -45,11 +45,11 @@ cli = CommandGroup(
         "witness": ("witness:run_transparency_log_witness", "Check and cosign another office's transparency log."),
         "certificate": ("certificates:certificate", "Link signing certificates to people."),
         "rules": ("rules:rules", "Check, list, explain and compare the rule packs."),
-        "sign-in": ("client:sign_in", "Save an API token for the other client commands."),
-        "tasks": ("client:list_tasks", "List the tasks that wait for you."),
-        "submit": ("client:submit_nominations", "Submit nominations, one for each file."),
-        "sign": ("client:sign_decisions", "Download decisions to read, then sign them."),
-        "history": ("client:show_history", "Show who did what, from the audit log."),
+        "sign-in": ("client_commands:sign_in", "Save an API token for the other client commands."),
+        "tasks": ("client_commands:list_tasks", "List the tasks that wait for you."),
+        "submit": ("client_commands:submit_nominations", "Submit nominations, one for each file."),
+        "sign": ("client_commands:sign_decisions", "Download decisions to read, then sign them."),
+        "history": ("client_commands:show_history", "Show who did what, from the audit log."),
     },
 )
 click.option("--lang", "global_language", type=LANGUAGES, help="The language of the command's answers.")(cli)

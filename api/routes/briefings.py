@@ -9,8 +9,8 @@ from api.routes.nomination_summary import build_vote_summaries
 from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.schemas.briefings import BriefingCandidate, BriefingRecipient, BriefingWarning, DecisionBriefing, VoterBriefing
-from api.services.papers.of_decisions import add_expected_names_and_prizes
-from api.services.papers.sources import Reader
+from api.services.papers.decisions import add_expected_names_and_prizes
+from api.services.papers.dependencies import Reader
 from api.services.queries.briefings import find_next_number, list_decision_warnings, load_briefings
 from api.services.queries.candidates import (
     CandidateExit,

@@ -18,7 +18,7 @@ from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain import errors
 from suyton.domain.audit import SealedEntry
 from suyton.domain.nomination.casework import AssignOfficer, CaseOfficer, ReleaseOfficer, build_casework_chain
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 
 router = APIRouter(prefix="/nominations", tags=["nominations"], route_class=JsonRoute)
 _EXAMPLE = CaseworkStatus(CaseOfficer("so-noi-vu", "Chuyên viên Sở Nội vụ", examples.AT), ("so-noi-vu",))

@@ -12,8 +12,8 @@ from api.routes.next_acts import add_links_to_tasks
 from api.routes.paging import OptionalPage, RequestedPage, paginate_list
 from api.routes.query_params import CallerVisibility, narrow_to_case
 from api.schemas import examples
-from api.schemas.people import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
 from api.schemas.responses import Listed, TaskShown
+from api.schemas.sessions import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
 from api.services.queries.explanations import DeadlineSources
 from api.services.queries.recent_acts import RecentAct, list_recent_acts
 from api.web.act_links import Links
@@ -23,8 +23,8 @@ from api.web.invalid_requests import EMPTY_ID_MESSAGE, build_validation_error
 from api.web.route_docs import describe, describe_errors, describe_list
 from api.web.routing import JsonRoute
 from api.web.unknown_params import NOT_FILTERS
-from suyton.adapters.persistence.accounts.accounts import Account
 from suyton.adapters.persistence.accounts.credentials import TokenInfo
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.domain import errors
 from suyton.domain.audit import SealedEntry

@@ -4,9 +4,9 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from api.schemas.nomination_summary import VoteSummary
-from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.review import ReviewStep
+from suyton.domain.decision.state import DecisionKind
 
 
 @dataclass(frozen=True)

@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from suyton.domain.audit import Receipt
+from suyton.domain.decision.certificate_revocation import RevocationSource
 from suyton.domain.decision.certificates import BoundCertificate
-from suyton.domain.decision.revocation import RevocationSource
 
 
 @dataclass(frozen=True)

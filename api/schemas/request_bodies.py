@@ -23,8 +23,8 @@ from api.schemas.subject_records import DeclaredFact
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, example_file
 from suyton.domain.nomination.candidature import Candidature
-from suyton.domain.nomination.particulars import Honorific, Particulars
-from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
+from suyton.domain.nomination.nominee_details import Honorific, Particulars
+from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 
 
 def _require_whole_year(year: int) -> int:

@@ -5,7 +5,7 @@ from typing import TypeVar
 
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.nomination.annulled_votes import ANNULMENT_HISTORY_TAGS, mark_annulled_lines
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.state import BlocRound
 from suyton.domain.sitting.state import Sitting
 
 VotersT = TypeVar("VotersT", BlocRound, Sitting)

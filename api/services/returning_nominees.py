@@ -10,7 +10,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.nomination.candidature import Candidature
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.linked_records import Move
 from suyton.wording import Language, Wording

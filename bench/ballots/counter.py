@@ -19,7 +19,7 @@ from bench.ballots.slates import new_ballot, paper
 from bench.measuring import seconds_of
 from bench.world import running
 from suyton.adapters.temporal.connection import connect
-from suyton.demo.site import Site
+from suyton.demo.api_client import Site
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Ballot
 from tests.factories.workload import PASSWORD, Workload

@@ -6,8 +6,8 @@ from datetime import UTC, datetime, timedelta
 
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Choices, Voter
+from suyton.domain.rules.award_rules import Citation, Ratio
 from suyton.domain.rules.rulebook import BallotRule
-from suyton.domain.rules.terms import Citation, Ratio
 
 AWARD = "provincial_certificate_of_merit"
 LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)

@@ -17,8 +17,8 @@ from bench.december.run import CASES
 from bench.measuring import MACHINE, row, seconds_of, temporary_home
 from bench.world import World, running_service
 from suyton.adapters.persistence.database import Database
-from suyton.demo.player import StoryPlayer
-from suyton.demo.site import Site
+from suyton.demo.act_player import StoryPlayer
+from suyton.demo.api_client import Site
 from suyton.demo.stories import council_story
 from suyton.settings import Settings
 from tests.factories.postgres_cluster import QUICK

@@ -14,7 +14,7 @@ from suyton.adapters.documents.store import DISK_FULL_ERRNOS
 from suyton.adapters.lazy import psycopg
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.adapters.payloads.rules_by_hash import RulesMissingFromDatabase
-from suyton.adapters.persistence.maintenance.page_check import DatabaseDamaged
+from suyton.adapters.persistence.maintenance.corruption_check import DatabaseDamaged
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.errors import DomainError, StoreUnavailable
 from suyton.process import CannotStart

@@ -11,9 +11,9 @@ import uvicorn
 import uvloop
 
 from api.app import warm_up
-from api.configured import build_app, connect_database
+from api.from_settings import build_app, connect_database
 from suyton.adapters.monitoring.logs import configure_logging
-from suyton.adapters.monitoring.monitor import monitor_process
+from suyton.adapters.monitoring.setup import monitor_process
 from suyton.adapters.outages import retry_during_outages
 from suyton.adapters.payloads.keys import PayloadKeys, read_payload_keys
 from suyton.adapters.toml_reader import DataFileFault

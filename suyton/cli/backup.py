@@ -25,7 +25,7 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.operator_errors import describe_operator_error
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance import backup as copying
-from suyton.adapters.persistence.maintenance.page_check import DatabaseDamaged
+from suyton.adapters.persistence.maintenance.corruption_check import DatabaseDamaged
 from suyton.adapters.persistence.maintenance.scheduled_jobs import Job
 from suyton.cli.backup_folder import DOCUMENTS, MAIN_DATABASE, NAME_FORMAT, BackupFolder
 from suyton.cli.base import command, format_console_message, get_console_language, var_option

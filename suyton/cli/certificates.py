@@ -8,11 +8,11 @@ from pathlib import Path
 
 import click
 
-from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.documents.mirrored_files import MirroredFiles
-from suyton.adapters.documents.signing.binding import CertificateBinder, find_signing_certificate_problem
+from suyton.adapters.documents.signing.certificate_binding import CertificateBinder, find_signing_certificate_problem
 from suyton.adapters.documents.signing.certificates import read_x509_certificate
-from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing.trust_store import TrustFolder
 from suyton.adapters.persistence.database import Database
 from suyton.cli.base import CommandGroup, exit_on_errors, reason_option
 from suyton.cli.terminal import format_refusal

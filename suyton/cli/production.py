@@ -10,12 +10,12 @@ from pathlib import Path
 
 import click
 
-from suyton.adapters.documents.configured import build_document_store
-from suyton.adapters.documents.offices import IssuingOffices, read_office_file, render_sample_papers
+from suyton.adapters.documents.from_settings import build_document_store
+from suyton.adapters.documents.letterheads import IssuingOffices, read_office_file, render_sample_papers
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.operator_errors import describe_operator_error, is_database_damage
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.maintenance.page_check import check_pages_readable
+from suyton.adapters.persistence.maintenance.corruption_check import check_pages_readable
 from suyton.adapters.persistence.schema_revision import is_schema_current
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.toml_reader import DataFileFault
@@ -34,13 +34,13 @@ from suyton.cli.service_settings import find_public_url
 from suyton.cli.terminal import clear_progress, format_refusal, show_count
 from suyton.demo import province
 from suyton.demo.province_file import ProvinceFile, read_province_file
+from suyton.domain.accounts import RenewAccess
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DomainError, StoreUnavailable
-from suyton.domain.person import RenewAccess
 from suyton.ports import DocumentStore
 from suyton.process import CannotStart
 from suyton.settings import DatabaseSettings, SettingsFault, StoreSettings
-from suyton.transparency.notes import Checkpoint
+from suyton.transparency.signed_notes import Checkpoint
 from suyton.transparency.tree import ProofFault
 from suyton.wording import Wording
 

@@ -18,8 +18,8 @@ from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import check_edition_unchanged
 from suyton.cli.rules import list_rule_faults
 from suyton.domain.rules.edition import extract_pack_name
+from suyton.domain.rules.list_rules import CaseRules
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.sharing import CaseRules
 from suyton.domain.rules.upgrade_effects import (
     CaseEffect,
     compare_case_rules,

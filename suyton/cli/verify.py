@@ -13,9 +13,9 @@ from suyton.cli.base import VAR_HELP, CommandGroup, var_option
     cls=CommandGroup,
     invoke_without_command=True,
     lazy_commands={
-        "case": ("cases:verify_case", "Verify an exported case file, and print its history."),
-        "count": ("counts:verify_ballot_count_file", "Recount a published ballot from its file alone."),
-        "paper": ("paper_proof:verify_paper", "Check that an issued PDF is in a transparency log."),
+        "case": ("verify_case:verify_case", "Verify an exported case file, and print its history."),
+        "count": ("verify_count:verify_ballot_count_file", "Recount a published ballot from its file alone."),
+        "paper": ("verify_paper:verify_paper", "Check that an issued PDF is in a transparency log."),
     },
 )
 @var_option

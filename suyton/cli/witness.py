@@ -14,9 +14,9 @@ from starlette.routing import Route
 
 from suyton.cli.base import PORT, command, exit_on_errors, print_error
 from suyton.settings import SettingsFault
-from suyton.transparency.configured import create_log_key_file
+from suyton.transparency.from_settings import create_log_key_file
 from suyton.transparency.tree import ProofFault
-from suyton.transparency.witnessing import WitnessResponse, WitnessState
+from suyton.transparency.witness_server import WitnessResponse, WitnessState
 
 MAX_CHECKPOINT_BYTES = 64 * 1024
 """The size limit of a checkpoint with its proof: enough for 60 hashes and 100 signatures."""

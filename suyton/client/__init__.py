@@ -1,4 +1,4 @@
-"""The Python client of the API, :class:`Suyton`. Its command line is in ``suyton.cli.client``."""
+"""The Python client of the API, :class:`Suyton`. Its command line is in ``suyton.cli.client_commands``."""
 
 from suyton.client.connection import Json, NoAnswer, Refused
 from suyton.client.models import Receipt

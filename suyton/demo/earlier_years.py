@@ -14,7 +14,7 @@ from suyton.domain.features.history_import.plan import HistoryRow, ListedFact
 from suyton.domain.procedure import Act
 from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour, Initiative, Rating, RatingLevel, build_initiative_id, get_fact_year
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.units.organisation import Unit
 from suyton.ports import DocumentStore
 

@@ -16,7 +16,7 @@ from cryptography.x509.oid import NameOID
 from PIL import Image, ImageDraw, ImageFont
 
 from suyton.adapters.documents.font_loading import BUNDLED_FONTS_DIR
-from suyton.adapters.documents.signing.trust import CRLS, ROOTS
+from suyton.adapters.documents.signing.trust_store import CRLS, ROOTS
 from suyton.domain.decision.certificates import SEAL_HOLDER_PREFIX
 
 MARK = "BẢN MINH HỌA - KHÔNG CÓ GIÁ TRỊ PHÁP LÝ"

@@ -6,9 +6,9 @@ from itertools import chain
 from typing import Any
 
 from suyton.client import Json
+from suyton.demo.act_player import extract_case_id, format_time_from_now
 from suyton.demo.dossiers import Dossier, Fate, get_award_route
-from suyton.demo.player import extract_case_id, format_time_from_now
-from suyton.demo.staff import Staff
+from suyton.demo.simulated_users import Staff
 from suyton.demo.stories.bloc_story import SCORING_TIME
 from suyton.domain.calendar import HANOI
 from suyton.domain.names import fold_for_search

@@ -5,11 +5,11 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.toml_reader import Section
 from suyton.domain.authority import REQUIRED_ROLES, Appointment, Assignment, Role
 from suyton.domain.calendar import start_of_day
-from suyton.domain.rules.terms import UnitKind
+from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units.organisation import POSTS, Bloc, BlocYear, Council, Province, Seat, Unit, UnitName
 
 ASSIGNABLE_ROLES = tuple(role.value for role in Role if role is not Role.PROCESS)

@@ -13,14 +13,14 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from suyton.client import Json, NoAnswer, Refused
+from suyton.demo.act_player import Echo, Overdue, StoryPlayer, explain_story_failure
+from suyton.demo.api_client import Site
 from suyton.demo.dossiers import Dossier, cycle_nomination_variants, generate_dossiers
 from suyton.demo.phases import Phase
-from suyton.demo.player import Echo, Overdue, StoryPlayer, explain_story_failure
 from suyton.demo.proposals import build_subject_id, open_round_with_cross_checks, submit_dossier
 from suyton.demo.province import BAC_KAN, DEMO_PROVINCE_FILES
 from suyton.demo.province_file import read_province_file
-from suyton.demo.site import Site
-from suyton.demo.staff import TASK_HANDLERS, UNPROMPTED_ACTS, Staff
+from suyton.demo.simulated_users import TASK_HANDLERS, UNPROMPTED_ACTS, Staff
 from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.demo.subjects import read_subjects
 from suyton.domain.errors import EffectsPending

@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from suyton.adapters.documents.signing.certificates import read_x509_certificate
-from suyton.adapters.persistence.accounts.accounts import Accounts
+from suyton.adapters.persistence.accounts.directory import Accounts
 from suyton.demo.keys import build_certificate_path, create_demo_keys_and_ca
 from suyton.demo.province_file import ProvinceFile
 from suyton.domain.authority import Role

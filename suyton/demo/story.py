@@ -4,14 +4,14 @@ from itertools import chain
 from pathlib import Path
 
 from suyton.client import Json, NoAnswer, Refused
-from suyton.demo.conditions import record_facts_for_award_conditions
-from suyton.demo.player import Echo, Overdue, StoryPlayer, explain_story_failure
+from suyton.demo.act_player import Echo, Overdue, StoryPlayer, explain_story_failure
+from suyton.demo.api_client import Site
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
-from suyton.demo.site import Site
+from suyton.demo.qualifying_facts import record_facts_for_award_conditions
 from suyton.demo.stories import bloc_story, council_story, score_table_story
+from suyton.demo.story_comparison import list_story_differences
 from suyton.demo.story_file import Story, read_story
-from suyton.demo.verdict import list_story_differences
 from suyton.wording import Wording
 
 STORY_FILES = {"bac-kan-2023": Path(__file__).with_name("bac_kan_2023.toml")}

@@ -3,10 +3,10 @@
 from dataclasses import dataclass, replace
 from itertools import chain
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.demo.province_file import Officer, ProvinceFile
 from suyton.domain.authority import Role
-from suyton.domain.rules.terms import UnitKind
+from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units.organisation import Bloc, BlocYear, Unit
 
 OFFICER_NAMES = ("Nguyễn Thị Thu Hằng", "Lê Văn Thắng", "Ma Thị Duyên", "Đinh Công Hậu")

@@ -5,7 +5,7 @@ from datetime import UTC, date, datetime, time
 from functools import cache
 from pathlib import Path
 
-from suyton.adapters.documents.offices import read_office_file
+from suyton.adapters.documents.letterheads import read_office_file
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.demo.province_file import ProvinceFile
 from suyton.domain.authority import Role

@@ -18,8 +18,8 @@ from suyton.domain.audit import (
     SealedEntry,
 )
 from suyton.domain.case_types import PROCEDURES
-from suyton.domain.departures import CORRECTION, Departure, ExceptionKind
 from suyton.domain.event import EVENT_TYPES
+from suyton.domain.exception_kinds import CORRECTION, Departure, ExceptionKind
 from suyton.domain.task import Task
 from suyton.domain.undo_links import LinkedAct
 

@@ -3,8 +3,8 @@
 from datetime import UTC, date, datetime, time, timedelta, timezone
 
 from suyton.domain.errors import DeadlineInPast, DeadlineNotLater
+from suyton.domain.rules.award_rules import CutOff
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CutOff
 
 HANOI = timezone(timedelta(hours=7), "Asia/Ho_Chi_Minh")
 """Vietnam keeps UTC+7 all year and has had no summer time since 1975, so a fixed offset is exact."""

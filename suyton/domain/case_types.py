@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote
 
-from suyton.domain import person
-from suyton.domain.decision import assignment, certificates
+from suyton.domain import accounts
+from suyton.domain.decision import certificates, signing_assignments
 from suyton.domain.decision import procedure as decision_procedure
 from suyton.domain.endpoint import EXAMPLE_ID
 from suyton.domain.features.exemplars import model as exemplar
@@ -54,8 +54,8 @@ CASE_TYPES = {
     "unit": CaseType((changes.PROCEDURE,), "/units/{}", "ban-dan-toc"),
     "bloc": CaseType((blocs.PROCEDURE,), "/blocs/{}", "vhxh"),
     "province": CaseType((units_province_procedure.PROCEDURE,), "/provinces/{}", "bac-kan"),
-    "account": CaseType((person.PROCEDURE,), "/people/{}", "van-thu"),
-    "assignment": CaseType((assignment.PROCEDURE,), "/assignments#{}", "a-1"),
+    "account": CaseType((accounts.PROCEDURE,), "/people/{}", "van-thu"),
+    "assignment": CaseType((signing_assignments.PROCEDURE,), "/assignments#{}", "a-1"),
     "certificate": CaseType((certificates.PROCEDURE,), example_id="3b1f0c5e" * 8),
     "subscription": CaseType((subscription.PROCEDURE,), "/subscriptions/{}", "s-5f0c2b1e9a", has_tasks=True),
     "casework": CaseType((casework.PROCEDURE,), "/nominations/{}", EXAMPLE_ID),

@@ -17,17 +17,17 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.paper_count import PaperVotes
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision import requests as of_decision
-from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.request import LookedUp, Request, map_field_markers, map_input_field_types
 from suyton.domain.round import requests as of_round
-from suyton.domain.round import sheets
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round import score_sheet_requests
 from suyton.domain.round.paper_vote import list_possible_rows, list_replaceable_counts
 from suyton.domain.round.score_table import FinalScore, FinalSheet
+from suyton.domain.round.state import BlocRound
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.state import Sitting
@@ -38,7 +38,7 @@ REQUESTS_BY_CASE: Mapping[type, tuple[type[Request[Any]], ...]] = {
     Nomination: tuple(
         request_type for request_type in of_nomination.REQUESTS if request_type is not of_nomination.Propose
     ),
-    BlocRound: (*of_round.REQUESTS, *sheets.SHEET_REQUESTS),
+    BlocRound: (*of_round.REQUESTS, *score_sheet_requests.SHEET_REQUESTS),
     Sitting: of_sitting.REQUESTS,
     Decision: of_decision.REQUESTS,
 }
@@ -187,7 +187,7 @@ class Trial:
                 return [round_.leader_unit_id]
             case "table_version":
                 return [round_.table.version if round_.table else 0]
-            case "finals" if kind is sheets.AdoptSheets:
+            case "finals" if kind is score_sheet_requests.AdoptSheets:
                 return [tuple(FinalSheet(unit_id, (), _TEXT) for unit_id in unit_ids)]
             case "finals":
                 return [tuple(FinalScore(unit_id, Decimal(0), _TEXT) for unit_id in unit_ids)]

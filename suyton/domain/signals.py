@@ -1,6 +1,6 @@
 """The messages between cases. Each is stored with the act that causes it, and then announced by a signal.
 
-A round, sitting or decision says in its `outcomes.py`, with `derive_signals`, what follows from each of its acts.
+A round, sitting or decision says in its `outgoing_signals.py`, with `derive_signals`, what follows from each of its acts.
 """
 
 from collections.abc import Iterable, Iterator
@@ -10,8 +10,8 @@ from typing import Generic
 
 from suyton.domain.nomination import incidents
 from suyton.domain.nomination.list_acts import PLACING_ACTS, AddressedAct, ListAct
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import StateT
 
 LIST_SIGNALS = {row.act: row.signal for row in PROCEDURE.transitions if row.signal}

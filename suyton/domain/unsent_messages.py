@@ -7,19 +7,19 @@ missing. A message that repeats a recorded act is dropped by its key.
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
-from suyton.domain.decision import outcomes as decision_outcomes
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision import outgoing_signals as decision_outcomes
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
+from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.list_acts import AddressedAct, ListAct
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import IN_ROUND_STAGES, NominationStage
-from suyton.domain.round import outcomes as round_outcomes
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.round import outgoing_signals as round_outcomes
 from suyton.domain.round.ballot import SlateExclusion, find_ballot_exclusion_reason
-from suyton.domain.round.bloc_round import BlocRound, list_unwithdrawn_candidates
 from suyton.domain.round.procedure import RoundStage
+from suyton.domain.round.state import BlocRound, list_unwithdrawn_candidates
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.signals import ListChange
-from suyton.domain.sitting import outcomes as sitting_outcomes
+from suyton.domain.sitting import outgoing_signals as sitting_outcomes
 from suyton.domain.sitting.procedure import COUNTED_STAGES, SittingStage
 from suyton.domain.sitting.state import Aside, Sitting
 

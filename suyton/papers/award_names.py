@@ -3,10 +3,10 @@
 import re
 from collections.abc import Collection
 
-from suyton.domain.decision.decision import Recipient
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.decision.state import Recipient
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import AwardCategory
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import AwardCategory
 from suyton.papers.phrases import Content
 
 Honoured = Collection[Nomination | Recipient]

@@ -9,12 +9,12 @@ from dataclasses import asdict
 from datetime import date
 
 from suyton.domain.calendar import format_official_date
-from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.names import strip_namesake_suffix
+from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import SubjectKind
 from suyton.papers.award_names import build_award_fields, format_award_name, format_granting_verb
-from suyton.papers.office import IssuingOffice
+from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.phrases import (
     Content,
     build_recipient_fields,

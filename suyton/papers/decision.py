@@ -9,9 +9,9 @@ from datetime import date
 from unicodedata import normalize
 
 from suyton.domain.calendar import format_official_date
-from suyton.domain.decision.decision import NO_CORRECTIONS, CorrectedDetails, Decision, DecisionKind, Recipient
-from suyton.domain.decision.issue import get_decision_date
-from suyton.domain.decision.prints import build_print_qr_url
+from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.printed_drafts import build_print_qr_url
+from suyton.domain.decision.state import NO_CORRECTIONS, CorrectedDetails, Decision, DecisionKind, Recipient
 from suyton.domain.documents import DocumentKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.papers.award_names import (
@@ -21,7 +21,7 @@ from suyton.papers.award_names import (
     format_award_in_sentence,
     format_granting_verb,
 )
-from suyton.papers.office import IssuingOffice
+from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.phrases import (
     Content,
     build_correction_fields,

@@ -5,19 +5,19 @@ from datetime import UTC, date, datetime, time
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.documents import DocumentKind, DocumentReference
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import Unit
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.decision import build_decision_content
 from suyton.papers.flag_order import build_flag_order_sheet
+from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.money_table import build_prize_money_table
-from suyton.papers.office import IssuingOffice
 from suyton.papers.phrases import Content, TermLookup
 from suyton.papers.submission_letter import build_submission_letter
 

@@ -2,10 +2,10 @@
 
 from datetime import date
 
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.state import Decision
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.papers.award_names import build_award_fields
-from suyton.papers.office import IssuingOffice
+from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.phrases import Content, build_decision_reference, build_recipient_fields
 
 

@@ -4,12 +4,12 @@ import re
 from dataclasses import replace
 
 from suyton.domain.names import split_commune_name
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.recipient_line import is_division
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.identity import strip_collective_words
-from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, SubjectKind, UnitKind
+from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, SubjectKind, UnitKind
 from suyton.domain.units.organisation import Unit
-from suyton.papers.office import GENERAL_HEAD_TITLE, IssuingBody, IssuingOffice, derive_head_title
+from suyton.papers.issuing_office import GENERAL_HEAD_TITLE, IssuingBody, IssuingOffice, derive_head_title
 
 _NO_LETTERHEAD = IssuingBody(name="", lines=(), symbol="", head="Đại diện tập thể")
 _PLACE_AFTER_NAME = re.compile(r", (xã(?! hội)|phường|đặc khu|thị trấn|thị xã|huyện|quận|thành phố|tỉnh) .*")

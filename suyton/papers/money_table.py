@@ -2,12 +2,12 @@
 
 from datetime import date
 
-from suyton.domain.decision.decision import Decision, Recipient
-from suyton.domain.decision.issue import find_base_wage
+from suyton.domain.decision.issuing import find_base_wage
+from suyton.domain.decision.state import Decision, Recipient
+from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import SubjectKind
 from suyton.papers.award_names import build_award_fields
-from suyton.papers.office import IssuingOffice
+from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.phrases import (
     Content,
     build_decision_reference,

@@ -9,13 +9,13 @@ from dataclasses import replace
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.ballot.paper_count import list_confirmed_counts
 from suyton.domain.calendar import format_official_date, to_local_date
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import DECIDED_STAGES, NominationStage
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.state import Sitting
 from suyton.papers.council_minutes import name_proceedings
-from suyton.papers.office import IssuingOffice
+from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.phrases import (
     Awards,
     Content,

@@ -2,8 +2,8 @@
 
 from datetime import date
 
-from suyton.domain.yearly_table import CategoryCounts, YearlyTable, get_reporting_period
-from suyton.papers.office import IssuingOffice
+from suyton.domain.ministry_tables import CategoryCounts, YearlyTable, get_reporting_period
+from suyton.papers.issuing_office import IssuingOffice
 from suyton.papers.phrases import Content
 
 HONOURS = {"rows_by": "Đối tượng, phương thức", "left_out": ""}

@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.round.state import BlocRound
 
 
 def format_year_span(case: Nomination | BlocRound, years_before: int = 0) -> str:

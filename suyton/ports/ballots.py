@@ -8,7 +8,7 @@ from typing import Protocol
 from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import Ballot, BallotReceipt, Choice, Choices, Tally, Turnout
 from suyton.domain.ballot.box import BoxStatus, OwnerState
-from suyton.domain.ballot.published import PublishedBallotPaper, PublishedCount
+from suyton.domain.ballot.published_count import PublishedBallotPaper, PublishedCount
 
 
 @dataclass(frozen=True)

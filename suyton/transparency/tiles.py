@@ -2,8 +2,8 @@
 
 import re
 
+from suyton.transparency.http_client import send_http_request
 from suyton.transparency.tree import HASHES_PER_TILE, Hashes, ProofFault, ReadTile
-from suyton.transparency.web import send_http_request
 
 HASH_BYTES = 32
 

@@ -1,7 +1,7 @@
 """Messages about a published vote count, shared by the command line and the pages."""
 
 from suyton.domain.ballot.ballot import Ballot, TallyLine
-from suyton.domain.ballot.published import CountFinding, RecountedLine
+from suyton.domain.ballot.published_count import CountFinding, RecountedLine
 from suyton.wording.locale_formats import Language
 from suyton.wording.wording import Wording
 

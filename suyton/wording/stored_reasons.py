@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from datetime import datetime
 
 from suyton.domain.nomination import incidents
-from suyton.domain.rules import choice
+from suyton.domain.rules import pack_choice
 
 _PLACEHOLDER_PATTERNS = {"": "(?P<{}>.*)", "pack": r"(?P<{}>[\w-]+)\S*", "day": r"(?P<{}>\d\d/\d\d/\d{{4}})"}
 """The pattern of each kind of placeholder; of an edition, only the pack is captured."""
@@ -27,7 +27,7 @@ def _compile_template_to_regex(text: str) -> re.Pattern[str]:
 
 _REASON_PATTERNS = {
     code: _compile_template_to_regex(text)
-    for code, text in {**incidents.STORED_REASONS, **choice.STORED_REASONS}.items()
+    for code, text in {**incidents.STORED_REASONS, **pack_choice.STORED_REASONS}.items()
 }
 
 

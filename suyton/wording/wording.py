@@ -24,7 +24,7 @@ from functools import cache, cached_property
 from pathlib import Path
 from typing import Any
 
-from suyton.domain.text.written_points import format_stored_scores
+from suyton.domain.text.points_parsing import format_stored_scores
 from suyton.wording.locale_formats import (
     Language,
     format_date_with_weekday,

@@ -5,7 +5,7 @@ A test's province is its own, and has the people of tests/seed-data.md and no ca
 
 import pytest
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from tests.api.callers import API, MERIT, make_unique_key, read_problem
 
 URL_ENCODED = {"Content-Type": "application/x-www-form-urlencoded"}

@@ -16,7 +16,7 @@ OWNER_VARIABLES = {"SqlCaseRepository": "cases"}
 """The usual variable for an instance, where that is not the class's name in lower case."""
 HOMONYMS = {
     "Register": "suyton.ports.repositories",
-    "Signature": "suyton.transparency.notes",
+    "Signature": "suyton.transparency.signed_notes",
     "Signer": "suyton.ports.documents",
     "workers": "suyton.adapters.temporal.connection",
 }

@@ -4,13 +4,13 @@ import ast
 
 import pytest
 
-from api.pages.base.reviews import require_review_confirmed
+from api.pages.base.review_step import require_review_confirmed
 from tests.architecture.source import list_sources
 
 pytestmark = pytest.mark.slow  # parsing the whole source takes seconds
 
 COMPARING = {
-    "api/pages/base/reviews.py",
+    "api/pages/base/review_step.py",
     "api/pages/decisions/paper_entries.py",  # by the hash of the print
 }
 

@@ -6,8 +6,8 @@ import pytest
 
 from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
-from suyton.transparency.configured import read_log_signing_key
-from suyton.transparency.witnesses import LogKeys
+from suyton.transparency.from_settings import read_log_signing_key
+from suyton.transparency.witness_client import LogKeys
 from tests.adapters.documents.signing.kit import DATE_LINE, FIELDS, NUMBER_GIVEN, SEAL_HOLDER, SigningKit
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.history.audited_data import EDITED

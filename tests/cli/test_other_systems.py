@@ -8,7 +8,7 @@ import pytest
 
 from suyton.__main__ import run
 from suyton.adapters import sandbox
-from suyton.cli import client
+from suyton.cli import client_commands
 from tests.architecture.source import ROOT
 
 WITHOUT_UNIX_MODULES = """
@@ -28,14 +28,14 @@ def test_the_commands_for_a_desk_start_without_the_modules_of_unix():
 
 def test_the_client_reads_its_token_on_windows_where_every_file_looks_readable_to_all(tmp_path, monkeypatch, capsys):
     def stop_before_connecting(url, token, **_):
-        raise client.UsageFault(f"read {token}")
+        raise client_commands.UsageFault(f"read {token}")
 
     token = tmp_path / "token"
     token.write_text("abc")
     token.chmod(0o666)
-    monkeypatch.setattr(client, "Suyton", stop_before_connecting)
+    monkeypatch.setattr(client_commands, "Suyton", stop_before_connecting)
     monkeypatch.setattr(sys, "platform", "win32")
-    run(["tasks"], {client.TOKEN_FILE: str(token)})
+    run(["tasks"], {client_commands.TOKEN_FILE: str(token)})
     assert "read abc" in capsys.readouterr().err
 
 

@@ -16,16 +16,16 @@ from botocore.config import Config
 from api.features.single_sign_on.flow import ProviderRefused, start_authorization
 from api.features.single_sign_on.service import OpenIdProvider
 from suyton.__main__ import run
-from suyton.adapters.documents.configured import build_document_store
-from suyton.adapters.documents.signing.configured import build_signing_adapters
+from suyton.adapters.documents.from_settings import build_document_store
+from suyton.adapters.documents.signing.from_settings import build_signing_adapters
 from suyton.adapters.features.email.sender import SmtpServer
-from suyton.adapters.features.portal.interface import PortalSession
+from suyton.adapters.features.portal.http_client import PortalSession
 from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.monitoring.traces import Traces
 from suyton.adapters.persistence.maintenance.backup import back_up_database
 from suyton.domain.features.webhooks.model import check_webhook_url
 from suyton.settings import Settings, SettingsFault, to_env_var_name
-from suyton.transparency.configured import create_log_key_file, load_log_key_and_witnesses
+from suyton.transparency.from_settings import create_log_key_file, load_log_key_and_witnesses
 from tests.adapters.documents.signing.kit import CHAIRMAN, SECRET, SIGNED_AT, SigningKit
 from tests.cli.environment import REQUIRED_SETTINGS
 from tests.support.servers.small_servers import reserve_closed_address, serve_in_thread

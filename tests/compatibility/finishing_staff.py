@@ -6,12 +6,19 @@ from contextlib import contextmanager
 from functools import partial
 
 from suyton.client import Refused
+from suyton.demo.act_player import StoryPlayer, format_time_from_now
+from suyton.demo.api_client import Site
 from suyton.demo.phases import Phase
-from suyton.demo.player import StoryPlayer, format_time_from_now
 from suyton.demo.province import DEMO_PROVINCE_FILES
 from suyton.demo.province_file import read_province_file
-from suyton.demo.site import Site
-from suyton.demo.staff import DAY, TASK_HANDLERS, Staff, build_task_case_path, convene_sittings, draft_decisions
+from suyton.demo.simulated_users import (
+    DAY,
+    TASK_HANDLERS,
+    Staff,
+    build_task_case_path,
+    convene_sittings,
+    draft_decisions,
+)
 from suyton.domain.nomination.procedure import CLOSED_STAGES
 
 

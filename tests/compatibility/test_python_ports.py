@@ -8,8 +8,8 @@ from temporalio.converter import DataConverter
 
 from activities.cases import CaseActivities
 from api.app import create_app
-from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.decision_papers import DecisionRenderer
+from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.documents.signing.signer import PadesSigner
 from suyton.adapters.payloads.rules_by_hash import RulesByHashCodec
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository

@@ -8,7 +8,7 @@ import pytest
 from suyton.adapters.rules import DataFileFault, RulePacks
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Attestation, Claim, SubjectRecord
-from suyton.domain.rules.terms import Condition, Ground, Route, SubjectKind
+from suyton.domain.rules.award_rules import Condition, Ground, Route, SubjectKind
 from tests.architecture.source import ROOT
 from tests.compatibility.released_code import RELEASES
 from tests.compatibility.renamed_rules import COMMUNE, NEW_NAME, OLD_NAME, load_override

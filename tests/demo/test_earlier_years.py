@@ -2,7 +2,7 @@
 
 import pytest
 
-from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.documents.from_settings import build_document_store
 from suyton.cli.serve import migrate_and_seed_database
 from suyton.domain.record.prospects import ProspectFinder
 from tests.api.callers import sign_in_client

@@ -8,8 +8,8 @@ import httpx
 import pytest
 
 from suyton.client import NoAnswer, Refused
-from suyton.demo.player import Overdue, StoryPlayer
-from suyton.demo.site import Site
+from suyton.demo.act_player import Overdue, StoryPlayer
+from suyton.demo.api_client import Site
 
 NOW = datetime(2024, 1, 5, 3, tzinfo=UTC)
 DATE = {"date": "Fri, 05 Jan 2024 03:00:00 GMT"}
@@ -112,7 +112,7 @@ def test_waiting_ends_when_the_process_has_moved_on():
 
 
 def test_waiting_gives_up_with_the_stage_it_stuck_at(monkeypatch):
-    monkeypatch.setattr("suyton.demo.player.STAGE_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr("suyton.demo.act_player.STAGE_TIMEOUT_SECONDS", 0)
     service = Answers(lambda request: httpx.Response(200, json={"stage": "balloting"}))
     with service.counter() as counter:
         player = StoryPlayer(counter, "s", lambda line: None)

@@ -8,15 +8,15 @@ import pytest
 from argon2 import PasswordHasher
 
 from suyton.__main__ import run
-from suyton.adapters.documents.offices import BUILT_IN_OFFICES_DIR
+from suyton.adapters.documents.letterheads import BUILT_IN_OFFICES_DIR
 from suyton.adapters.persistence.accounts import passwords
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.demo.province import BAC_KAN, DEMO_PROVINCE_FILES, load_province_file
 from suyton.demo.province_file import read_province_file
+from suyton.domain.accounts import Relieve
 from suyton.domain.authority import Role
-from suyton.domain.person import Relieve
 from tests.factories.databases import QUICK_HASHER
 from tests.fixtures.province import PASSWORD, actor, load_rule_packs, province_file
 

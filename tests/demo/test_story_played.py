@@ -14,16 +14,16 @@ import httpx
 import pytest
 
 from suyton.client import Json
-from suyton.demo.player import StoryPlayer
+from suyton.demo.act_player import StoryPlayer
+from suyton.demo.api_client import Site
+from suyton.demo.console_output import DemoTour, Stopped
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
-from suyton.demo.site import Site
 from suyton.demo.stories.council_story import STANDING_OFFICER
 from suyton.demo.stories.second_round import STORY_ID, play_year_leaving_open_tasks
 from suyton.demo.story import STORY_FILES, play_story_and_print_result
+from suyton.demo.story_comparison import list_story_differences
 from suyton.demo.story_file import Story, read_story
-from suyton.demo.tour import DemoTour, Stopped
-from suyton.demo.verdict import list_story_differences
 from tests.api.callers import MERIT, format_days_ahead
 from tests.demo.api_route import Users, find_route_name, run_from_root
 from tests.fixtures.demonstration import DEMO_URLS, Played

@@ -3,12 +3,15 @@
 from enum import StrEnum
 from typing import Any, NamedTuple
 
+from suyton.domain.accounts import PROCEDURE as OF_PEOPLE
+from suyton.domain.accounts import PersonAct, PersonStage
 from suyton.domain.authority import Role
-from suyton.domain.decision import assignment, certificates, decision
+from suyton.domain.decision import certificates, signing_assignments
 from suyton.domain.decision import procedure as decision_procedure
-from suyton.domain.decision.assignment import AssignmentAct, AssignmentStage
+from suyton.domain.decision import state as decision_state
 from suyton.domain.decision.certificates import CertificateAct, CertificateStage
 from suyton.domain.decision.procedure import DecisionAct, DecisionStage
+from suyton.domain.decision.signing_assignments import AssignmentAct, AssignmentStage
 from suyton.domain.features.exemplars import model as exemplar
 from suyton.domain.features.exemplars.model import ExemplarAct, ExemplarStage
 from suyton.domain.features.history_import import model as history_import
@@ -17,18 +20,17 @@ from suyton.domain.features.webhooks import model as subscription
 from suyton.domain.features.webhooks.model import SubscriptionAct, SubscriptionStage
 from suyton.domain.movement import movement
 from suyton.domain.movement.movement import MovementAct, MovementStage
-from suyton.domain.nomination import casework, nomination
+from suyton.domain.nomination import casework
 from suyton.domain.nomination import procedure as nomination_procedure
+from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.person import PROCEDURE as OF_PEOPLE
-from suyton.domain.person import PersonAct, PersonStage
 from suyton.domain.procedure import Procedure, Scopes
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record import linking
 from suyton.domain.record.fact_acts import FactAct, FactStanding, YearAct, YearStanding
 from suyton.domain.record.linking import RecordAct, RecordStanding
-from suyton.domain.round import bloc_round
 from suyton.domain.round import procedure as round_procedure
+from suyton.domain.round import state as round_state
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.sitting.procedure import PROCEDURE, SittingAct, SittingStage
 from suyton.domain.sitting.state import build_role_scopes
@@ -51,10 +53,10 @@ class CaseType(NamedTuple):
     scopes: Scopes
 
 
-AT_NOMINATION = nomination.build_role_scopes(cases.build_nomination(), cases.AGENCY)
-AT_ROUND = bloc_round.build_role_scopes(cases.build_round(), UNIT)
-AT_DECISION = {**decision.build_role_scopes(cases.build_decision()), Role.DRAFT_REVIEWER: cases.BODY}
-AT_ASSIGNMENT = assignment.build_role_scopes(cases.build_assignment(), "so-noi-vu")
+AT_NOMINATION = nomination_state.build_role_scopes(cases.build_nomination(), cases.AGENCY)
+AT_ROUND = round_state.build_role_scopes(cases.build_round(), UNIT)
+AT_DECISION = {**decision_state.build_role_scopes(cases.build_decision()), Role.DRAFT_REVIEWER: cases.BODY}
+AT_ASSIGNMENT = signing_assignments.build_role_scopes(cases.build_assignment(), "so-noi-vu")
 AT_CERTIFICATE = certificates.build_role_scopes(cases.bound_certificate())
 AT_RECORD = fact_keeping.build_role_scopes(cases.subject())
 ADMINISTRATION = {Role.ADMINISTRATOR: cases.PROVINCE}
@@ -66,7 +68,7 @@ CASE_TYPES = {
     "round": CaseType(round_procedure.PROCEDURE, RoundAct, RoundStage, AT_ROUND),
     "sitting": CaseType(PROCEDURE, SittingAct, SittingStage, build_role_scopes(cases.build_sitting())),
     "decision": CaseType(decision_procedure.PROCEDURE, DecisionAct, DecisionStage, AT_DECISION),
-    "assignment": CaseType(assignment.PROCEDURE, AssignmentAct, AssignmentStage, AT_ASSIGNMENT),
+    "assignment": CaseType(signing_assignments.PROCEDURE, AssignmentAct, AssignmentStage, AT_ASSIGNMENT),
     "certificate": CaseType(certificates.PROCEDURE, CertificateAct, CertificateStage, AT_CERTIFICATE),
     "subscription": CaseType(subscription.PROCEDURE, SubscriptionAct, SubscriptionStage, ADMINISTRATION),
     "province": CaseType(

@@ -8,19 +8,19 @@ from decimal import Decimal
 from suyton.domain.authority import Actor, Appointment, Assignment, Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Ranking, Tally, Voter, tally_ballot
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
-from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.request import Request
-from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import ScoreLine
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import Citation, Limit, Ratio, SubjectKind, TieRule
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
-from suyton.domain.rules.terms import Citation, Limit, Ratio, SubjectKind, TieRule
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import BlocYear, Council, Seat

@@ -16,8 +16,7 @@ from suyton.domain.record.record import (
     SubjectRecord,
     Verdict,
 )
-from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import (
+from suyton.domain.rules.award_rules import (
     Citation,
     CommendationKind,
     Condition,
@@ -27,6 +26,7 @@ from suyton.domain.rules.terms import (
     Measure,
     SubjectKind,
 )
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from tests.domain import cases
 
 YEAR = 2024

@@ -9,15 +9,15 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, pr
 
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.decision.decision import DecisionKind
-from suyton.domain.decision.prints import extract_print_content
+from suyton.domain.decision.printed_drafts import extract_print_content
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.incidents import HoldConclusion
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.terms import Silence, Station
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import Silence, Station
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import SetAsideItem
 from suyton.domain.sitting.state import Aside

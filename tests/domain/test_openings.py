@@ -4,19 +4,19 @@ from datetime import UTC, datetime
 
 import pytest
 
-from suyton.domain import openings
+from suyton.domain import case_creation
 from suyton.domain.authority import Actor
-from suyton.domain.decision.decision import CorrectedDetails
+from suyton.domain.decision.state import CorrectedDetails
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.sitting.state import Guest
 
 AT = datetime(2030, 1, 5, 10, tzinfo=UTC)
 FORGED = CancellationGround.FORGED_EVIDENCE
 IN_THE_BOOK = {
-    "fc035105d6a1": openings.YearWithScores("b", 2030, AT),
-    "45a2badafe40": openings.YearWithPlan("b", 2030, "plan"),
-    "94f0725bae68": openings.Convening("c", AT, ("n",), guests=(Guest("G"),)),
-    "a2755a0dd01a": openings.Granting(
+    "fc035105d6a1": case_creation.YearWithScores("b", 2030, AT),
+    "45a2badafe40": case_creation.YearWithPlan("b", 2030, "plan"),
+    "94f0725bae68": case_creation.Convening("c", AT, ("n",), guests=(Guest("G"),)),
+    "a2755a0dd01a": case_creation.Granting(
         title="T",
         signer_id="s",
         award_id="flag",
@@ -26,7 +26,7 @@ IN_THE_BOOK = {
         copies_to=("x",),
         sent_back="d-0",
     ),
-    "a29ef68b644e": openings.Correction(
+    "a29ef68b644e": case_creation.Correction(
         title="T",
         signer_id="s",
         decision_id="d",
@@ -34,7 +34,7 @@ IN_THE_BOOK = {
         names={"n": "N"},
         corrections={"m": CorrectedDetails("P")},
     ),
-    "e0420b8d6802": openings.Cancellation(
+    "e0420b8d6802": case_creation.Cancellation(
         title="T", signer_id="s", decision_id="d", reason="why", nomination_ids=("n",), ground=FORGED
     ),
 }

@@ -7,17 +7,17 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import LineResult
-from suyton.domain.decision import outcomes as decision_outcomes
+from suyton.domain.decision import outgoing_signals as decision_outcomes
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
 from suyton.domain.nomination.list_acts import AddressedAct
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
-from suyton.domain.round import outcomes as round_outcomes
+from suyton.domain.round import outgoing_signals as round_outcomes
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.sitting import outcomes as sitting_outcomes
+from suyton.domain.sitting import outgoing_signals as sitting_outcomes
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, SetAside
 from suyton.wording import Wording

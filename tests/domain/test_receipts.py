@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import BallotReceipt
-from suyton.domain.ballot.published import CAST_TAG, build_ballot_receipt, list_own_ballot_receipts
+from suyton.domain.ballot.published_count import CAST_TAG, build_ballot_receipt, list_own_ballot_receipts
 from tests.adapters.persistence.samples import LONG_AGO, NOW, add_to_now, build_actor_with_roles, build_officer
 
 

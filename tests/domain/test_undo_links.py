@@ -6,8 +6,8 @@ import pytest
 
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.audit_exceptions import DECLARED_DEPARTURES, EXCEPTION_RULES, list_tags_of_kind
-from suyton.domain.departures import ExceptionKind
 from suyton.domain.event import EVENT_TYPES
+from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.undo_links import LINKED_TAGS, UNDO_RULES, UndoLinks
 
 TAGS = {tag for tags in EVENT_TYPES.values() for tag in tags}

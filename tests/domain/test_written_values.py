@@ -5,9 +5,9 @@ from datetime import date
 import pytest
 
 from suyton.domain.features.history_import.phrases import read_rating, read_years
+from suyton.domain.text.date_parsing import read_birth
 from suyton.domain.text.office_phrases import guess_occupation
-from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read
-from suyton.domain.text.written_dates import read_birth
+from suyton.domain.text.parse_results import Empty, Guessed, NotUnderstood, Read
 
 TODAY = date(2026, 12, 1)
 

@@ -8,8 +8,8 @@ from dataclasses import replace
 
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.ballot.ties import SecondBallot
+from suyton.domain.rules.award_rules import Ratio, TieRule
 from suyton.domain.rules.rulebook import BallotRule
-from suyton.domain.rules.terms import Ratio, TieRule
 from tests.domain.cases import MERIT, build_ballot, build_ballot_rule, build_candidate, tally_of
 
 ELECTORATE = 10

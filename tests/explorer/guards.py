@@ -1,10 +1,11 @@
 """The refusals that need a second case, and that the repository or an activity therefore makes."""
 
 from suyton.domain import errors
-from suyton.domain.decision import annulment, citing
+from suyton.domain.decision import annulment, grant_references
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionAct
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.round import bloc_round, leading
+from suyton.domain.round import state as round_state
+from suyton.domain.round import top_rank_awards
 
 
 def check_record(world, record):
@@ -19,14 +20,14 @@ def _check_nomination_record(world, record):
     case = record.after
     round_ = world.cases.get(f"round:{case.round_id}")
     if record.row.act is NominationAct.PROPOSE and round_:
-        bloc_round.check_may_propose(round_, case.unit_id)
+        round_state.check_may_propose(round_, case.unit_id)
     if record.row.act is NominationAct.CLOSE_HOLD and record.before.has_lost_lead and not case.has_lost_lead:
         _check_leads(world, case)
     if record.row.act is NominationAct.TAKE_BACK:
-        if round_ and bloc_round.is_undo_overtaken(round_, record.before, case):
+        if round_ and round_state.is_undo_overtaken(round_, record.before, case):
             raise errors.ActedOnSince()
         if case.is_closed and not record.before.decision_id:
-            citing.check_undo_keeps_current_number(case, world.list_cases("decision"))
+            grant_references.check_undo_keeps_current_number(case, world.list_cases("decision"))
 
 
 def _check_decision_record(world, record):
@@ -40,12 +41,14 @@ def _check_decision_record(world, record):
         annulment.check_entry_annullable(decision, nominations, changes)
     advances = record.changes_stage and record.after.stage in SIGNED_STAGES
     if decision.refers_to and (advances or record.row.act is DecisionAct.DRAFT):
-        citing.check_awards_changeable(decision, changes, nominations)
+        grant_references.check_awards_changeable(decision, changes, nominations)
     if not decision.refers_to and advances and not record.after.is_on_paper:
         for case in nominations:
             _check_leads(world, case)
 
 
 def _check_leads(world, case):
-    if case.round_id and leading.lacks_required_lead(case, world.cases[f"round:{case.round_id}"], world.rulebook):
+    if case.round_id and top_rank_awards.lacks_required_lead(
+        case, world.cases[f"round:{case.round_id}"], world.rulebook
+    ):
         raise errors.NotLeading()

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 
 from suyton.domain.decision.review import DraftReview, ReviewStep
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.terms import CommendationKind, Limit, Route, Station, TieRule
+from suyton.domain.rules.award_rules import CommendationKind, Limit, Route, Station, TieRule
 from tests.domain import cases
 from tests.explorer.moves import list_moves
 from tests.explorer.world import World

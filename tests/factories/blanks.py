@@ -4,13 +4,13 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.nomination.nomination import Nomination, build_nomination_id
+from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.round.bloc_round import BlocRound, build_round_id
+from suyton.domain.nomination.state import Nomination, build_nomination_id
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import ScoreLine
+from suyton.domain.round.state import BlocRound, build_round_id
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting

@@ -13,8 +13,8 @@ from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.messages import MessageRow
 from suyton.demo import province
-from suyton.transparency.notes import LOG, SigningKey
-from suyton.transparency.witnesses import LogKeys
+from suyton.transparency.signed_notes import LOG, SigningKey
+from suyton.transparency.witness_client import LogKeys
 
 QUICK_HASHER = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1)
 """Production uses the cost that argon2 recommends."""

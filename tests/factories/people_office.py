@@ -12,22 +12,22 @@ from suyton.adapters.rules import RulePacks
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR, Actor
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import Decision, DecisionKind
-from suyton.domain.decision.issue import record_numbered_paper
+from suyton.domain.decision.issuing import record_numbered_paper
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number
+from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.features.history_import.plan import HistoryRow, ListedFact
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Propose
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
 from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Fact
 from suyton.domain.rules.allowance import IfExceeded
-from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
+from suyton.domain.rules.province_rules import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.units.own_rule_requests import SetAllowance
 from tests.factories.blanks import MERIT, blank_nomination, pack_of
 from tests.factories.held_files import HeldFiles

@@ -8,12 +8,12 @@ from pathlib import Path
 
 from argon2 import PasswordHasher
 
-from suyton.adapters.documents.offices import BUILT_IN_OFFICES_DIR
+from suyton.adapters.documents.letterheads import BUILT_IN_OFFICES_DIR
 from suyton.adapters.persistence.database import Database
 from suyton.demo import province, signing
-from suyton.demo.player import StoryPlayer, extract_case_id
+from suyton.demo.act_player import StoryPlayer, extract_case_id
+from suyton.demo.api_client import SiteUser
 from suyton.demo.province_file import read_province_file
-from suyton.demo.site import SiteUser
 from suyton.demo.stories import bloc_story, council_story
 from suyton.demo.stories.council_story import COUNCIL, RECORDS_CLERK, SECRETARY, STANDING_OFFICER
 from suyton.demo.story_file import CandidateScript, DecisionScript, RoundScript

@@ -1,6 +1,6 @@
 """Lead the demonstration's economic bloc to its ballot, and vote in it."""
 
-from suyton.demo.player import StoryPlayer
+from suyton.demo.act_player import StoryPlayer
 from suyton.demo.stories import bloc_story
 from suyton.demo.stories.second_round import ECONOMY
 

@@ -13,8 +13,8 @@ import httpx
 
 from suyton.client import Json, Refused
 from suyton.client.connection import content_of
-from suyton.demo.player import Overdue, StoryPlayer
-from suyton.demo.site import Site, SiteUser
+from suyton.demo.act_player import Overdue, StoryPlayer
+from suyton.demo.api_client import Site, SiteUser
 from tests.factories.workload import PASSWORD, Workload, play_bloc, play_province, script_of
 
 CREWS = 3

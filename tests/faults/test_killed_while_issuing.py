@@ -13,7 +13,7 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect
 from suyton.client import Json
-from suyton.demo.site import Site, SiteUser
+from suyton.demo.api_client import Site, SiteUser
 from suyton.demo.stories.council_story import KEY_PASSWORD
 from tests.fixtures.province import PASSWORD, load_rule_packs
 from tests.support.case_driver import store_dossier

@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 import pytest
 
 from suyton.client import Json
-from suyton.demo.site import Site, SiteUser
+from suyton.demo.api_client import Site, SiteUser
 from suyton.demo.stories.council_story import KEY_PASSWORD, STANDING_OFFICER
 from suyton.domain.decision.signing import BATCH_HEARTBEAT_TIMEOUT, SigningBatchStatus
 from tests.factories.workload import draft

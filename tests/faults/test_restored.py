@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from suyton.demo.player import StoryPlayer
-from suyton.demo.site import Site
+from suyton.demo.act_player import StoryPlayer
+from suyton.demo.api_client import Site
 from suyton.demo.stories import bloc_story
 from suyton.demo.stories.second_round import ECONOMY
 from tests.faults.bloc_vote import ROUND_URL, cast, play_to_first_paper

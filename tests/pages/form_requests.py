@@ -5,18 +5,18 @@ from decimal import Decimal
 from typing import Any, NamedTuple
 
 from suyton.domain.authority import Actor
+from suyton.domain.case_creation import Cancellation, Convening, Correction
 from suyton.domain.decision.requests import Number, Prepare, Reassign, SendBack, WordMerit
 from suyton.domain.movement.movement import JoinMovement, ReviewMovement
 from suyton.domain.nomination.incidents import CancellationGround, HoldCause, RefusalGround
 from suyton.domain.nomination.requests import Complain, Consult, OpenHold, PassAppraisal, Refuse, ReturnForSupplement
-from suyton.domain.nomination.requests.route import ProvenFact
-from suyton.domain.openings import Cancellation, Convening, Correction
+from suyton.domain.nomination.requests.main_steps import ProvenFact
 from suyton.domain.request import Request, get_request_name
 from suyton.domain.round import requests as of_round
 from suyton.domain.round.requests import AssignChecks, CrossCheckScore, ExtendBallot, ExtendScoring, SubmitSelfScore
+from suyton.domain.round.score_sheet_requests import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.round.score_table import Check, Criterion, CriterionKind, FinalSheet, SheetLine
-from suyton.domain.round.sheets import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
-from suyton.domain.rules.terms import Station, VoteBy
+from suyton.domain.rules.award_rules import Station, VoteBy
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.requests import (
     CloseItem,

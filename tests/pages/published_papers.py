@@ -3,7 +3,7 @@
 from dataclasses import dataclass, replace
 from io import BytesIO
 
-from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.ports import DocumentStore

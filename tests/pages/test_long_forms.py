@@ -19,7 +19,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.summary import APPRAISAL_TAGS
 from suyton.domain.procedure import Step
 from suyton.domain.record.record import Discipline
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.factories.blanks import MERIT
 from tests.factories.registrar import PAPER
 from tests.pages.decisions.stored_drafts import SIGNER

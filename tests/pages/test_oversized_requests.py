@@ -6,8 +6,8 @@ issued as 01/QĐ-UBND, and the draft `d-1` awaits its signature.
 
 import pytest
 
-from api.pages.base.forms import MAX_DRAFT_CHARS
-from suyton.adapters.persistence.accounts.personal import MAX_BOOKMARKS
+from api.pages.base.form_parsing import MAX_DRAFT_CHARS
+from suyton.adapters.persistence.accounts.user_data import MAX_BOOKMARKS
 from tests.pages.page_reading import fetch_csrf_token, open_page
 from tests.pages.signing_in import sign_in
 

@@ -9,7 +9,7 @@ import pytest
 from fastapi import FastAPI
 from playwright.async_api import Browser, FilePayload, Page
 
-from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.temporal.connection import connect
 from suyton.wording import Language, Wording
 from tests.adapters.documents.signing.kit import SigningKit

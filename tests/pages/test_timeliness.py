@@ -11,9 +11,9 @@ import pytest
 
 from api.pages.nominations import nomination_list
 from suyton.domain.features.reports.timeliness import StageTime, measure_award_processing_times
-from suyton.domain.nomination.nomination import Hold, HoldCause
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.rules.terms import CommendationKind, Station
+from suyton.domain.nomination.state import Hold, HoldCause
+from suyton.domain.rules.award_rules import CommendationKind, Station
 from tests.api.callers import sign_in_client
 from tests.factories.populated import AWARDED
 from tests.pages.signing_in import sign_in

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.documents import DocumentKind as Kind
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.terms import Station
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.timeline import SittingTimeline
 from suyton.domain.units.organisation import Unit
 from suyton.papers.achievement_report import UnitScore, build_achievement_report

@@ -7,10 +7,10 @@ from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.documents import DocumentKind as Kind
+from suyton.domain.ministry_tables import HonourCategory
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 from suyton.domain.sitting.minutes import LineMinutes
-from suyton.domain.yearly_table import HonourCategory
 from suyton.papers.case_history import build_case_history_paper
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.flag_order import build_flag_order_sheet

@@ -19,7 +19,7 @@ from suyton.domain.record.record import (
 )
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.score_table import Criterion, CriterionKind, KeptSheet, ScoreLine, ScoreTable
-from suyton.domain.rules.terms import Ratio, SubjectKind
+from suyton.domain.rules.award_rules import Ratio, SubjectKind
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Aside, DifferingOpinion, Guest, Opinion, SetAside, Sitting, StandIn, TieBreak
 from suyton.domain.units.organisation import BlocYear, Seat, Unit

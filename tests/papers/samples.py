@@ -3,14 +3,14 @@
 from dataclasses import replace
 from datetime import UTC, date, datetime
 
-from suyton.adapters.documents.offices import read_office_file
+from suyton.adapters.documents.letterheads import read_office_file
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision, DecisionKind, Recipient
 from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import SubjectKind
 from suyton.papers.decision import build_decision_content
 from suyton.papers.phrases import Content
 

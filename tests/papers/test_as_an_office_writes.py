@@ -6,20 +6,20 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.domain.ballot.ties import SecondBallot
-from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, sort_by_subject_kind
+from suyton.domain.decision.state import CorrectedDetails, DecisionKind, sort_by_subject_kind
 from suyton.domain.nomination import incidents
 from suyton.domain.record.record import Honour
-from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, Station, SubjectKind
 from suyton.domain.units.organisation import Province, Unit
 from suyton.papers.achievement_report import build_achievement_report
 from suyton.papers.award_names import format_award_in_sentence
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.certificate import build_certificate_pages
+from suyton.papers.citations import format_merit_citation
 from suyton.papers.decision import format_cancellation_title, format_correction_title, format_grant_title
+from suyton.papers.issuing_office import build_default_issuing_office
 from suyton.papers.letterheads import build_unit_issuing_body
-from suyton.papers.merits import format_merit_citation
 from suyton.papers.notices import build_award_notice
-from suyton.papers.office import build_default_issuing_office
 from suyton.papers.phrases import build_recipient_fields
 from suyton.papers.submission_letter import build_submission_letter
 from suyton.papers.vote_count import build_round_vote_record

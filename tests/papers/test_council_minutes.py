@@ -9,7 +9,7 @@ from pypdf import PdfReader
 
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentKind
-from suyton.domain.round.bloc_round import Withdrawal
+from suyton.domain.round.state import Withdrawal
 from suyton.domain.sitting.state import Aside, SetAside
 from suyton.domain.sitting.timeline import SittingTimeline, read_sitting_timeline
 from suyton.papers.bloc_minutes import build_bloc_minutes

@@ -7,7 +7,7 @@ import pytest
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.errors import NoLiveAssignment, NotForThisBody
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.requests import Cancel
 from tests.paths import over_time
 from tests.support.case_driver import FIRST_UNIT, TWO_DAYS

@@ -15,7 +15,7 @@ from suyton.domain.nomination.requests import (
     ReturnForSupplement,
     TakeBack,
 )
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.requests import AddItems, Cancel, TakeBackSittingAct
 from suyton.domain.sitting.state import Aside
 from tests.paths import over_time

@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.errors import NominationNotReady, OpinionRequired
 from suyton.domain.nomination.requests import AnswerConsultation, ConcludeOpinions, TakeBack
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.award_rules import CommendationKind
 from tests.factories.blanks import MERIT
 from tests.support.case_driver import DOSSIER, FIRST_UNIT
 from tests.support.office import Office

@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.errors import EligibilityUnproven, NotEligible
 from suyton.domain.nomination.incidents import RefusalGround
 from suyton.domain.record.record import Fact, Honour, Initiative, Rating, RatingLevel
-from suyton.domain.rules.terms import (
+from suyton.domain.rules.award_rules import (
     CommendationKind,
     Condition,
     GeneralRule,

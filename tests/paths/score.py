@@ -8,8 +8,8 @@ import pytest
 
 from suyton.domain.errors import CheckedByAnother, CriterionUnexplained, ScoredByTable
 from suyton.domain.round.requests import AssignChecks, SubmitSelfScore, suggest_cross_checkers
+from suyton.domain.round.score_sheet_requests import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.round.score_table import FinalSheet, ScoreTable, SheetKind, SheetLine
-from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from tests.factories.blanks import FLAG
 from tests.factories.sheets import FIVE_CRITERIA_TABLE, build_self_score, build_sheet_lines
 from tests.support.acting import build_adoption_request

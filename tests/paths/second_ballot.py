@@ -5,7 +5,7 @@ import pytest
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import NotInTheChair, SecondBallotDue, WrongStage
 from suyton.domain.round import requests as round_requests
-from suyton.domain.rules.terms import TieRule
+from suyton.domain.rules.award_rules import TieRule
 from tests.paths import over_time
 from tests.paths.tie import WHY, tie_in_bloc
 from tests.support.case_driver import TWO_DAYS, UNITS

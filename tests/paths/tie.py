@@ -4,7 +4,7 @@ import pytest
 
 from suyton.domain.errors import NotInTheChair, TieBreakWrong
 from suyton.domain.round import requests as round_requests
-from suyton.domain.rules.terms import TieRule
+from suyton.domain.rules.award_rules import TieRule
 from suyton.domain.sitting import requests as sitting_requests
 from tests.support.office import Office
 

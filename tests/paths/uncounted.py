@@ -5,7 +5,7 @@ from pathlib import Path as File
 
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.domain.ballot.ballot import BallotStage
-from suyton.domain.rules.terms import TieRule, VoteBy
+from suyton.domain.rules.award_rules import TieRule, VoteBy
 from tests.paths import over_time
 from tests.paths.tie import tie_in_bloc
 from tests.support.office import Office

@@ -4,7 +4,7 @@ from datetime import timedelta
 
 import pytest
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import NotAuthorised

@@ -4,7 +4,7 @@ import pytest
 
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import ScanOfAnotherMember
-from suyton.domain.rules.terms import VoteBy
+from suyton.domain.rules.award_rules import VoteBy
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.requests import CloseItem, CorrectPresence, RecordOpinion, RemoveOpinion, TakeBackSittingAct
 from tests.support.office import Office

@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from suyton.domain.rules.terms import CommendationKind, UnitKind
+from suyton.domain.rules.award_rules import CommendationKind, UnitKind
 from tests.adapters.rules.own_awards import load_file
 
 

@@ -6,8 +6,8 @@ from typing import Any
 from suyton.domain.authority import Actor
 from suyton.domain.procedure import Act
 from suyton.domain.request import Request
+from suyton.domain.round.score_sheet_requests import AdoptScoreTable
 from suyton.domain.round.score_table import ScoreTable
-from suyton.domain.round.sheets import AdoptScoreTable
 
 
 def act_of(request: Request[Any], at: datetime, key: str = "k1") -> Act:

@@ -6,9 +6,9 @@ from hashlib import sha256
 
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Choices, Voter, tally_ballot
-from suyton.domain.ballot.published import PublishedBallotPaper, PublishedCount
+from suyton.domain.ballot.published_count import PublishedBallotPaper, PublishedCount
+from suyton.domain.rules.award_rules import Citation, Ratio
 from suyton.domain.rules.rulebook import BallotRule
-from suyton.domain.rules.terms import Citation, Ratio
 from tests.factories.blanks import FLAG
 
 OPENED = datetime(2023, 11, 2, 1, 0, tzinfo=UTC)

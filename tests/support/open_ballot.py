@@ -9,7 +9,7 @@ from fastapi import FastAPI
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import Ballot
-from suyton.domain.ballot.published import CAST_TAG
+from suyton.domain.ballot.published_count import CAST_TAG
 from tests.factories.blanks import MERIT
 from tests.factories.databases import set_up_province
 from tests.factories.registrar import Registrar

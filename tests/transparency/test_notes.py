@@ -7,9 +7,9 @@ from hashlib import sha256
 import pytest
 from cryptography.hazmat.primitives.asymmetric.mldsa import MLDSA44PrivateKey
 
-from suyton.transparency.notes import LOG, WITNESS, Note, NoteSignature, SigningKey, Verifier, encode_base64
+from suyton.transparency.signed_notes import LOG, WITNESS, Note, NoteSignature, SigningKey, Verifier, encode_base64
 from suyton.transparency.tree import ProofFault
-from suyton.transparency.witnesses import Witness
+from suyton.transparency.witness_client import Witness
 
 PETER_PUBLIC_KEY = "PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW"
 PETER_PRIVATE_KEY = "PRIVATE+KEY+PeterNeumann+c74f20a3+AYEKFALVFGyNhPJEMzD1QIDr+Y7hfZx09iUvxdXHKDFz"

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as some
 from tamperlog import merkle
 
-from suyton.transparency.notes import decode_base64_or_empty
+from suyton.transparency.signed_notes import decode_base64_or_empty
 from suyton.transparency.tree import (
     EMPTY_ROOT,
     HASHES_PER_TILE,

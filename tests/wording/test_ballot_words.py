@@ -2,8 +2,8 @@
 
 import pytest
 
-from suyton.domain.ballot.published import Leak
-from suyton.domain.rules.terms import PaperForm, Recusal
+from suyton.domain.ballot.published_count import Leak
+from suyton.domain.rules.award_rules import PaperForm, Recusal
 from suyton.wording import LANGUAGES, Wording
 
 WORDING = Wording.load()

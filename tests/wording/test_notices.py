@@ -9,7 +9,7 @@ from suyton.domain.authority import Role
 from suyton.domain.nomination.list_acts import ListAct
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from suyton.ports import Notice
 from suyton.wording import LANGUAGES, Wording
 from tests.domain.cases import (

@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.nomination import incidents
-from suyton.domain.rules import choice
+from suyton.domain.rules import pack_choice
 from suyton.wording import LANGUAGES, Wording
 
 WORDING = Wording.load()
@@ -28,7 +28,9 @@ FACTS = {
 
 
 @pytest.mark.parametrize(
-    ("code", "text"), [*incidents.STORED_REASONS.items(), *choice.STORED_REASONS.items()], ids=lambda text: text[:20]
+    ("code", "text"),
+    [*incidents.STORED_REASONS.items(), *pack_choice.STORED_REASONS.items()],
+    ids=lambda text: text[:20],
 )
 def test_every_text_that_a_case_stores_exists_in_both_languages(code, text):
     written = text.format(**FACTS)
@@ -39,7 +41,7 @@ def test_every_text_that_a_case_stores_exists_in_both_languages(code, text):
         assert "{" not in translated
 
 
-@pytest.mark.parametrize("module", [incidents, choice])
+@pytest.mark.parametrize("module", [incidents, pack_choice])
 def test_no_text_that_a_case_stores_is_forgotten(module):
     public = {name: value for name, value in vars(module).items() if name[0].isalpha()}
     written = {name for name, value in public.items() if isinstance(value, str)}

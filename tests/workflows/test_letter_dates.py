@@ -8,7 +8,7 @@ from suyton.domain.decision.requests import CorrectEntry
 from suyton.domain.errors import LetterDatedAfterItsAnswer
 from suyton.domain.nomination.requests import RecordHigherDecision
 from suyton.domain.procedure import Act
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 
 pytestmark = pytest.mark.slow
 

@@ -5,8 +5,8 @@ from decimal import Decimal
 import pytest
 from temporalio.contrib.pydantic import pydantic_data_converter
 
+from suyton.domain.round.score_sheet_requests import AdoptSheets, SubmitSelfSheet
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
-from suyton.domain.round.sheets import AdoptSheets, SubmitSelfSheet
 from tests.factories.sheets import PROOF, build_self_score, build_sheet_lines
 from tests.fixtures.offices import run_office
 from tests.paths.score import adopt_table, cross_check_sheet, submit_all_self_sheets, submit_self_sheet

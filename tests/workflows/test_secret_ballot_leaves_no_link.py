@@ -18,7 +18,7 @@ from temporalio.client import Client
 from temporalio.contrib.pydantic import pydantic_data_converter
 from temporalio.testing import WorkflowEnvironment
 
-from suyton.adapters.ballot_encryption import count_file, paper
+from suyton.adapters.ballot_encryption import count_file, plaintext
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.monitoring.logs import PlainFormatter
 from suyton.adapters.monitoring.traces import Traces
@@ -26,7 +26,7 @@ from suyton.adapters.payloads.codec import AesGcmCodec, with_payload_encryption
 from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
-from suyton.domain.ballot.published import PublishedBallotPaper, verify_published_count
+from suyton.domain.ballot.published_count import PublishedBallotPaper, verify_published_count
 from suyton.domain.units.organisation import Bloc, BlocYear
 from tests.adapters.persistence import samples
 from tests.api.callers import read_problem, sign_in_client
@@ -197,7 +197,7 @@ async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_vote
     database = polling.database
     papers = build_distinct_papers(office)
     assert len({tuple(choices.values()) for choices in papers.values()}) == len(office.units)
-    size = paper.compute_padded_size(database.case_queries.get_ballot_view(polling.ballot_id).ballot)
+    size = plaintext.compute_padded_size(database.case_queries.get_ballot_view(polling.ballot_id).ballot)
     revealing = list_revealing_values(papers, size)
 
     await refused(polling, papers)
@@ -257,7 +257,7 @@ CHOICES: Choices = {"2023.a": Choice.YES, "2023.b": Choice.ABSTAIN, "2023.c": Ch
         b"u1 yes,abstain,no",
         hashlib.sha256(b"yes,abstain,no").hexdigest().encode(),
         base64.b64encode(b"yes,abstain,no"),
-        hashlib.md5(paper.serialize_padded_ballot_paper(PublishedBallotPaper(CHOICES), size=200)).digest(),
+        hashlib.md5(plaintext.serialize_padded_ballot_paper(PublishedBallotPaper(CHOICES), size=200)).digest(),
     ],
 )
 def test_the_search_finds_what_would_reveal_a_paper(planted):

@@ -2,9 +2,9 @@
 
 import pytest
 
-from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.state import DecisionKind
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from tests.paths.decision import create_awarded_nomination
 from tests.paths.paper import correct_paper_entry
 from tests.support.case_driver import FIRST_UNIT

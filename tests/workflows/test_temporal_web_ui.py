@@ -8,7 +8,7 @@ import httpx
 import pytest
 from temporalio.client import WorkflowHandle
 
-from suyton.domain.round.bloc_round import build_round_id
+from suyton.domain.round.state import build_round_id
 from tests.api.callers import format_days_ahead, sign_in_client
 from tests.fixtures.service import run_service
 from tests.fixtures.temporal import running_dev_server

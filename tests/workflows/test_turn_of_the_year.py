@@ -7,8 +7,8 @@ import pytest
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.calendar import HANOI, end_of_day, format_official_date
-from suyton.domain.decision.issue import get_decision_date, get_signing_date
-from suyton.domain.yearly_table import get_reporting_period
+from suyton.domain.decision.issuing import get_decision_date, get_signing_date
+from suyton.domain.ministry_tables import get_reporting_period
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.money_table import build_prize_money_table
 from tests.fixtures.offices import run_office

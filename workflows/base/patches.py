@@ -13,7 +13,7 @@ from suyton.domain.nomination.requests import AnswerComplaint, PassAppraisal
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
 from suyton.domain.sitting import requests as on_sitting
-from suyton.domain.sitting.items import is_item_by_item
+from suyton.domain.sitting.agenda_items import is_item_by_item
 
 STORES_MESSAGES = "store-messages-with-their-acts"
 """Before it, a list made up the withdrawal of a nomination that it could not signal.

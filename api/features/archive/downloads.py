@@ -7,7 +7,8 @@ from typing import BinaryIO
 from fastapi.responses import StreamingResponse
 
 from api.errors import CaseFileRestricted, LogUnsigned
-from api.services.papers.of_meetings import (
+from api.services.papers.dependencies import FILE_NAMES, Reader
+from api.services.papers.rounds_and_sittings import (
     RoundPaper,
     SittingPaper,
     list_round_paper_kinds,
@@ -15,7 +16,6 @@ from api.services.papers.of_meetings import (
     render_round_pdf,
     render_sitting_pdf,
 )
-from api.services.papers.sources import FILE_NAMES, Reader
 from api.services.queries.case_summaries import load_case_summaries, load_summaries_for_today, summarise_decision
 from api.services.texts.finding_text import format_entry_actor
 from api.services.texts.summary_text import list_grant_lines, list_summary_lines
@@ -28,11 +28,11 @@ from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.ballot.paper_count import list_confirmed_counts
-from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference, make_safe_file_name
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.rules.terms import Station
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.state import Sitting
 from suyton.papers.case_history import build_case_history_paper
 from suyton.papers.years import format_year_span

@@ -8,7 +8,7 @@ from api.features.archive import downloads as case_files
 from api.features.archive.package import stream_archive_package
 from api.routes.query_params import CallerVisibility
 from api.schemas.fields import Year
-from api.services.papers.sources import Reader
+from api.services.papers.dependencies import Reader
 from api.services.visibility import check_visible
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from api.services.acts.callers import DoAct, get_actor_key_and_time
+from api.services.acts.caller_context import DoAct, get_actor_key_and_time
 from api.services.visibility import check_visible, compute_visibility, get_visible_nomination, may_read_unit_data
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool

@@ -6,12 +6,12 @@ from dataclasses import replace
 from datetime import date
 from functools import cache, partial
 
-from api.features.history_import import labels
+from api.features.history_import import title_facts
 from api.features.history_import.fact_columns import guess_fact_columns
-from api.features.history_import.labels import NAME
-from api.features.history_import.layout import HistoryLayout
+from api.features.history_import.province_data import HistoryImportContext, UnitFinder
 from api.features.history_import.row_facts import split_award_cell
-from api.features.history_import.setting import HistoryImportContext, UnitFinder
+from api.features.history_import.row_splitting import HistoryLayout
+from api.features.history_import.title_facts import NAME
 from api.features.list_import.proposal_columns import (
     POST_CLUES,
     build_honorific_column,
@@ -22,11 +22,11 @@ from api.features.list_import.proposal_columns import (
 )
 from suyton.adapters.spreadsheets.column_guesses import ADDRESS
 from suyton.adapters.spreadsheets.headings import Clues, Header, normalize_heading_text
-from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SpreadsheetMapping
 from suyton.adapters.spreadsheets.spreadsheet_format import REMARK, Column, FindCode, SpreadsheetFormat
+from suyton.adapters.spreadsheets.user_mapping import IGNORED, UNCLEAR_MARK, SpreadsheetMapping
 from suyton.domain.features.history_import import phrases as history_phrases
 from suyton.domain.names import fix_all_caps, strip_namesake_suffix
-from suyton.domain.nomination.particulars import Honorific
+from suyton.domain.nomination.nominee_details import Honorific
 from suyton.domain.record.award_names import index_awards_by_name
 from suyton.domain.record.earlier_awards import (
     BODY_MARK,
@@ -40,14 +40,14 @@ from suyton.domain.record.earlier_awards import (
     strip_purpose,
 )
 from suyton.domain.record.record import FIRST_YEAR, INITIATIVE_SCOPES, RatingLevel
-from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
+from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
 from suyton.domain.text import office_phrases
+from suyton.domain.text.abbreviations import canonicalize_award_name
+from suyton.domain.text.date_parsing import read_day
+from suyton.domain.text.parse_results import Guessed, NotUnderstood, Read, Reading, get_value
 from suyton.domain.text.personal_names import has_common_family_name, is_single_person_name
 from suyton.domain.text.phrases import find_all, match_start, normalize_phrase, split_at_first_separator, trim
-from suyton.domain.text.readings import Guessed, NotUnderstood, Read, Reading, get_value
-from suyton.domain.text.reservations import says_not_granted
-from suyton.domain.text.short_forms import canonicalize_award_name
-from suyton.domain.text.written_dates import read_day
+from suyton.domain.text.refusal_phrases import says_not_granted
 
 SECTION = "section"
 """The unit or workplace that a letterhead, a sheet's name or a group row gives to its rows."""
@@ -95,7 +95,7 @@ class HistoryFormat:
             build_splitter=partial(
                 HistoryLayout, read_years=self._read_years, answered=self._mapping.answers.get(REMARK, {})
             ),
-            decision_field=labels.NUMBER,
+            decision_field=title_facts.NUMBER,
             doubt_error="cell_fault.not_granted",
             guess_more_columns=self._guess_more_columns,
             labels=[
@@ -110,10 +110,10 @@ class HistoryFormat:
                     ),
                 ),
                 Column(
-                    labels.AWARDING_BODY,
+                    title_facts.AWARDING_BODY,
                     self._heading("decided_by"),
                     clues=Clues(read_label=self._read_body_label, is_label_also_a_name=True),
-                    shown_under=labels.NUMBER,
+                    shown_under=title_facts.NUMBER,
                 ),
             ],
         )
@@ -246,7 +246,7 @@ class HistoryFormat:
                 ambiguous="cell_fault.which_year",
                 asks_if_empty=True,
                 lists_values=True,
-                clues=Clues(year_pattern, read_label=labels.read_year_label, spans_rows=True, repeats=True),
+                clues=Clues(year_pattern, read_label=title_facts.read_year_label, spans_rows=True, repeats=True),
             ),
             Column(
                 "award",
@@ -257,7 +257,10 @@ class HistoryFormat:
                 not_understood="cell_fault.no_own_award",
                 keeps_other_texts=True,
                 clues=Clues(
-                    award_pattern, recognize=find_award_name, read_label=labels.read_award_label, split=split_award_cell
+                    award_pattern,
+                    recognize=find_award_name,
+                    read_label=title_facts.read_award_label,
+                    split=split_award_cell,
                 ),
             ),
             Column(
@@ -277,7 +280,7 @@ class HistoryFormat:
                     Read(levels_by_text[text]) if text in levels_by_text else history_phrases.read_rating(text)
                 ),
                 clues=Clues(
-                    labels.RATING_HEADING,
+                    title_facts.RATING_HEADING,
                     recognize=history_phrases.guess_rating,
                     repeats=True,
                 ),
@@ -292,7 +295,7 @@ class HistoryFormat:
                 "initiative",
                 self._heading("initiative"),
                 width=40,
-                clues=Clues(labels.INITIATIVE_HEADING, repeats=True),
+                clues=Clues(title_facts.INITIATIVE_HEADING, repeats=True),
                 shown_under="award",
             ),
             Column(
@@ -303,7 +306,7 @@ class HistoryFormat:
                 clues=Clues(
                     "phạm vi|cấp (sáng kiến|công nhận)",
                     recognize=_recognize_no_cell,
-                    read_label=labels.read_scope_label,
+                    read_label=title_facts.read_scope_label,
                     repeats=True,
                 ),
                 asks_if_empty=True,
@@ -319,7 +322,7 @@ class HistoryFormat:
                 "decision_number",
                 self._heading("decision_number"),
                 parse=lambda text: NotUnderstood() if UNCLEAR_MARK in text else Read(text),
-                clues=Clues(number_pattern, read_label=labels.read_decision_label, repeats=True),
+                clues=Clues(number_pattern, read_label=title_facts.read_decision_label, repeats=True),
             ),
             Column(
                 "decided_on",
@@ -371,7 +374,7 @@ class HistoryFormat:
 
     def _is_answered(self, award: str) -> bool:
         """Return whether the user has said what this text means, so that it is looked up as it is written."""
-        return award in self._mapping.answers.get(labels.AWARD, {})
+        return award in self._mapping.answers.get(title_facts.AWARD, {})
 
     def _read_section_label(self, label: str) -> str:
         """Return the last line of a title or group row that names a unit, or "".
@@ -395,11 +398,11 @@ class HistoryFormat:
 
     def _nest_section(self, section: str, outer: str) -> str:
         """Keep a group row's division within the unit above it, unless the user has given it a unit."""
-        stands_alone = labels.read_body_label(section) or section in self._mapping.answers.get("unit", {})
+        stands_alone = title_facts.read_body_label(section) or section in self._mapping.answers.get("unit", {})
         return f"{section}, {outer}" if not stands_alone and self.units.may_be_division(section, outer) else section
 
     def _read_body_label(self, label: str) -> str:
-        awarding_body = labels.read_body_label(label)
+        awarding_body = title_facts.read_body_label(label)
         is_letterhead = (
             awarding_body.split() == label.split()
             and label.isupper()
@@ -527,7 +530,7 @@ class HistoryFormat:
     def _refine_award(self, texts: dict[str, str], kind: str, find_code: FindCode) -> None:
         """Normalize the award's name in ``texts``, and fill in the kind and deciding body that its wording implies."""
         award_text = texts["award"]
-        awarding_body = texts.pop(labels.AWARDING_BODY, "")
+        awarding_body = texts.pop(title_facts.AWARDING_BODY, "")
         if not award_text:
             return
 

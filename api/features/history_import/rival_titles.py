@@ -3,13 +3,13 @@
 from collections import defaultdict
 from collections.abc import Iterator
 
-from api.features.history_import.labels import AWARD, NAME, YEAR
-from api.features.history_import.setting import HistoryImportContext
-from suyton.adapters.spreadsheets.builder import format_column_letters
+from api.features.history_import.province_data import HistoryImportContext
+from api.features.history_import.title_facts import AWARD, NAME, YEAR
 from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet
 from suyton.adapters.spreadsheets.table_finding import Table
 from suyton.adapters.spreadsheets.workbook import format_cell_reference
-from suyton.domain.rules.terms import AwardCategory
+from suyton.adapters.spreadsheets.workbook_builder import format_column_letters
+from suyton.domain.rules.award_rules import AwardCategory
 
 
 def warn_of_rival_titles(ctx: HistoryImportContext, spreadsheet: ParsedSpreadsheet) -> Iterator[str]:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 
-from api.features.history_import.labels import (
+from api.features.history_import.title_facts import (
     AWARD,
     AWARDING_BODY,
     BODY,
@@ -25,9 +25,9 @@ from api.features.history_import.labels import (
 )
 from suyton.adapters.spreadsheets.column_guesses import NO_TICK, TICK
 from suyton.adapters.spreadsheets.headings import normalize_heading_text
-from suyton.adapters.spreadsheets.mapping import UNCLEAR_MARK
 from suyton.adapters.spreadsheets.spreadsheet_format import RowPart
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.adapters.spreadsheets.user_mapping import UNCLEAR_MARK
 from suyton.domain.features.history_import.phrases import (
     ONE_DECISION,
     find_stated_year,
@@ -41,11 +41,11 @@ from suyton.domain.features.history_import.phrases import (
     split_off_years,
 )
 from suyton.domain.record.earlier_awards import BODY_MARK, count_awards, depends_on_body, find_award_name, is_body_name
+from suyton.domain.text.date_parsing import is_date_or_year, split_day_order
 from suyton.domain.text.office_phrases import normalize_award_phrase
+from suyton.domain.text.parse_results import NotUnderstood, Reading, get_value
 from suyton.domain.text.phrases import find_all, match_start, trim
-from suyton.domain.text.readings import NotUnderstood, Reading, get_value
-from suyton.domain.text.reservations import says_not_granted, says_revoked
-from suyton.domain.text.written_dates import is_date_or_year, split_day_order
+from suyton.domain.text.refusal_phrases import says_not_granted, says_revoked
 
 _NAMED_AFTER_A_YEAR = (
     "(?<!pháp )(?<!kỷ )luật|hiến pháp|pháp lệnh|nghị (quyết|định)|chỉ thị|chiến lược|chương trình|đề án"

@@ -5,7 +5,7 @@ import time
 from collections.abc import Callable
 from concurrent.futures import Future
 
-from api.features.history_import.check import CheckedHistory, CheckStep
+from api.features.history_import.list_check import CheckedHistory, CheckStep
 
 WAIT_SECONDS = 3
 """How long a request waits for the result before it shows the progress instead."""

@@ -6,9 +6,9 @@ from datetime import datetime
 from hashlib import sha256
 from io import BytesIO
 
-from api.features.history_import.starter import HistoryImportStarter
-from api.services.acts.callers import get_actor_key_and_time
-from api.services.acts.openings import derive_id_from_key
+from api.features.history_import.workflow_starter import HistoryImportStarter
+from api.services.acts.caller_context import get_actor_key_and_time
+from api.services.acts.case_creation import derive_id_from_key
 from api.services.visibility import check_visible, compute_visibility
 from suyton.adapters.features.history_import.store import decode_batch
 from suyton.adapters.persistence.database import Database

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from functools import cached_property
 
-from api.features.list_import.localized import Localized
+from api.features.list_import.messages import Localized
 from api.services.acts.dispatcher import Acts
 from api.services.background.tasks import BulkActRunner
 from api.services.files import FileAccess

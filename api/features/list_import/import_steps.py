@@ -12,9 +12,9 @@ from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.skipped_rows import MAX_NAMES_SHOWN, Translator, format_cell_place, join_first_names_and_count_rest
 from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
 from api.services.texts.finding_text import format_refusal_facts
-from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import Question, SpreadsheetEntry
-from suyton.domain import person
+from suyton.domain import accounts
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.bulk_acts import BulkAct
@@ -219,7 +219,7 @@ async def run_import_steps(
         return receipts[-1] if receipts else None
 
     if kind == "people":  # a background task cannot ask for the passkey
-        person.PROCEDURE.check_proved(ctx.actor)
+        accounts.PROCEDURE.check_proved(ctx.actor)
     names = {str(index): step.names[0] for index, step in enumerate(steps)}
     bulk_act = BulkAct(
         id=derive_bulk_act_id(ctx.actor.account_id, key),

@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping, Sequence
 
 from api.features.list_import.context import ImportContext
 from api.features.list_import.import_steps import NEW, AmbiguousName
-from api.services.nominees import NomineeFinder, NomineeMatch, TypedNominee
+from api.services.nominee_matching import NomineeFinder, NomineeMatch, TypedNominee
 from suyton.domain.names import canonicalize_name, is_same_name
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.fact_acts import Subject

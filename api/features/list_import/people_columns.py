@@ -8,12 +8,12 @@ from functools import partial
 from api.features.list_import.context import ImportContext
 from api.features.list_import.proposal_columns import NAME_HEADINGS, NAME_PARTS, NAME_PATTERN
 from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
-from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, RowPart, SpreadsheetFormat
+from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
+from suyton.domain.accounts import Office
 from suyton.domain.authority import UNIT_LEVEL_ROLES, Role
 from suyton.domain.features.list_import.similar_names import SimilarUnitNames
 from suyton.domain.names import KnownNames, fix_all_caps
-from suyton.domain.person import Office
 from suyton.domain.text.office_phrases import (
     guess_user_role,
     has_several_names_or_remark,
@@ -21,6 +21,7 @@ from suyton.domain.text.office_phrases import (
     is_unit_name,
     split_person_cell,
 )
+from suyton.domain.text.parse_results import get_value
 from suyton.domain.text.phrases import (
     MAX_PHRASE_LENGTH,
     find_all,
@@ -28,7 +29,6 @@ from suyton.domain.text.phrases import (
     match_start,
     normalize_phrase,
 )
-from suyton.domain.text.readings import get_value
 
 _COMMITTEE = "(ubnd|ủy ban nhân dân) (tỉnh|thành phố)"
 _WORKPLACES: dict[str, str] = {

@@ -14,13 +14,13 @@ from api.features.list_import.import_steps import (
     find_unprintable_name_errors,
 )
 from api.features.list_import.people_columns import format_role_and_scope
-from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, Question, SpreadsheetEntry
+from suyton.domain.accounts import LOGIN_PATTERN, AdmitPerson, Appoint, Office, Person, PersonStage
 from suyton.domain.authority import REQUIRED_ROLES, UNIT_LEVEL_ROLES, Role
 from suyton.domain.errors import DomainError, OfficeUnknown
 from suyton.domain.names import canonicalize_name, is_same_name, slugify_name
-from suyton.domain.person import LOGIN_PATTERN, AdmitPerson, Appoint, Office, Person, PersonStage
-from suyton.domain.text.readings import get_value
+from suyton.domain.text.parse_results import get_value
 
 SEATS = 9
 """The number of template rows for a council without members. Rows left empty are skipped."""

@@ -21,12 +21,10 @@ from api.features.list_import.list_preview import (
     TitleField,
     TitlePreview,
 )
-from api.features.list_import.list_review import RowResult, SpreadsheetFindings
+from api.features.list_import.service import RowResult, SpreadsheetFindings
 from api.services.skipped_rows import Translator, format_cell_place
-from suyton.adapters.spreadsheets.builder import format_column_letters
 from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.headings import is_row_number_heading
-from suyton.adapters.spreadsheets.mapping import IGNORED
 from suyton.adapters.spreadsheets.remarks import to_question_text
 from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS
 from suyton.adapters.spreadsheets.spreadsheet_format import (
@@ -39,10 +37,12 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
     SpreadsheetEntry,
 )
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+from suyton.adapters.spreadsheets.user_mapping import IGNORED
+from suyton.adapters.spreadsheets.workbook_builder import format_column_letters
 from suyton.domain.names import canonicalize_name, fold_for_search
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
+from suyton.domain.text.parse_results import get_value
 from suyton.domain.text.phrases import trim
-from suyton.domain.text.readings import get_value
 
 SAMPLES_SHOWN = 3
 UNUSED_TEXTS_SHOWN = 10

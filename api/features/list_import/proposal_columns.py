@@ -11,19 +11,24 @@ from typing import Protocol
 from api.features.list_import.context import ImportContext
 from suyton.adapters.spreadsheets.column_guesses import PLACES_AND_CONTACTS, TICK
 from suyton.adapters.spreadsheets.headings import Clues, Header
-from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SpreadsheetMapping
 from suyton.adapters.spreadsheets.spreadsheet_format import Column, FindCode, SpreadsheetFormat
+from suyton.adapters.spreadsheets.user_mapping import IGNORED, UNCLEAR_MARK, SpreadsheetMapping
 from suyton.domain.names import fix_all_caps, is_same_name
-from suyton.domain.nomination.particulars import INDIVIDUAL_ONLY_FIELDS, Honorific, Particulars, requires_state_order
+from suyton.domain.nomination.nominee_details import (
+    INDIVIDUAL_ONLY_FIELDS,
+    Honorific,
+    Particulars,
+    requires_state_order,
+)
 from suyton.domain.nomination.recipient_line import build_recipient_line
 from suyton.domain.record.earlier_awards import count_awards
 from suyton.domain.record.identity import is_name_of_unit
+from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
 from suyton.domain.text import office_phrases as phrases
+from suyton.domain.text.date_parsing import read_birth
+from suyton.domain.text.parse_results import Guessed, Read, Reading, get_value
 from suyton.domain.text.phrases import find_all, match_start, match_whole, normalize_phrase
-from suyton.domain.text.readings import Guessed, Read, Reading, get_value
-from suyton.domain.text.written_dates import read_birth
 from suyton.wording import Language
 
 NAME = "subject_name"

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from api.features.list_import.context import ImportContext
-from api.features.list_import.list_review import RowResult
+from api.features.list_import.service import RowResult
 from suyton.adapters.spreadsheets.spreadsheet_format import Question
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature

@@ -12,15 +12,15 @@ from api.features.list_import.import_steps import (
     run_import_steps,
     summarize_steps_for_preview,
 )
-from api.features.list_import.list_review import RowResult, SpreadsheetImport, SpreadsheetPlan, SpreadsheetSource
-from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
-from suyton.adapters.spreadsheets.sheet_reading import CellError
+from api.features.list_import.service import RowResult, SpreadsheetImport, SpreadsheetPlan, SpreadsheetSource
+from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import (
     Column,
     ParsedSpreadsheet,
     SpreadsheetEntry,
     SpreadsheetFormat,
 )
+from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
 from suyton.domain.authority import Role
 from suyton.domain.errors import NotAuthorised, Unknown
 from suyton.domain.units.changes import UNIT_MANAGER_ROLES

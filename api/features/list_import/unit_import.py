@@ -16,15 +16,15 @@ from api.features.list_import.import_steps import (
     find_all_caps_name_errors,
     find_unprintable_name_errors,
 )
-from api.features.list_import.list_review import find_other_title_year
+from api.features.list_import.service import find_other_title_year
 from api.features.list_import.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
-from suyton.adapters.spreadsheets.mapping import IGNORED
-from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import ParsedSpreadsheet, Question, SpreadsheetEntry
+from suyton.adapters.spreadsheets.user_mapping import IGNORED
 from suyton.domain.errors import DomainError
 from suyton.domain.names import KnownNames, canonicalize_name
-from suyton.domain.rules.terms import UnitKind
+from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units import changes
 from suyton.domain.units.kinds import guess_unit_kind
 from suyton.domain.units.organisation import Unit, UnitHistories, UnitHistory

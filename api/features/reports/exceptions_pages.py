@@ -12,7 +12,7 @@ from api.features.reports.exceptions_service import find_procedure_departures
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
-from api.pages.base.forms import parse_year
+from api.pages.base.form_parsing import parse_year
 from api.pages.history.filters import parse_filter_period
 from api.web.routing import SnapshotRoute
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, ExceptionPeriod, YearExceptions
@@ -21,7 +21,7 @@ from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.calendar import start_of_day
-from suyton.domain.departures import ExceptionKind
+from suyton.domain.exception_kinds import ExceptionKind
 
 router = APIRouter(route_class=SnapshotRoute)
 

@@ -18,7 +18,7 @@ from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.domain import errors
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.calendar import HANOI
-from suyton.domain.departures import ExceptionKind
+from suyton.domain.exception_kinds import ExceptionKind
 
 router = APIRouter(prefix="/exceptions", tags=["exceptions"], route_class=JsonRoute)
 

@@ -8,8 +8,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.adapters.rules.rule_packs import load_legal_procedures
 from suyton.domain.authority import CENTRAL_ROLES
-from suyton.domain.departures import ExceptionKind
 from suyton.domain.errors import NotAuthorised
+from suyton.domain.exception_kinds import ExceptionKind
 
 
 def find_procedure_departures(

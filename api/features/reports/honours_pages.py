@@ -11,7 +11,7 @@ from api.pages.base.exports import FileKind, export_rows_as_file
 from api.web.routing import SnapshotRoute
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.authority import Role
-from suyton.domain.record.honoured import YearsHonoured
+from suyton.domain.record.honours_by_year import YearsHonoured
 
 router = APIRouter(prefix="/honours", route_class=SnapshotRoute)
 

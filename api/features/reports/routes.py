@@ -16,7 +16,7 @@ from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.features.exemplars.model import ExemplarCounts
 from suyton.domain.features.reports.timeliness import KindTime, StageTime
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.award_rules import CommendationKind
 
 router = APIRouter(prefix="/statistics", tags=["statistics"], route_class=JsonRoute)
 

@@ -3,7 +3,7 @@
 from api.schemas.examples import AT
 from suyton.adapters.features.reports.store import Figures, Honoured, Month, OpenCases, Pace, Working
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 
 STATISTICS = Figures(
     year=2023,

@@ -7,7 +7,7 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.forms import parse_year
+from api.pages.base.form_parsing import parse_year
 from api.pages.base.nomination_filter import YearlyTableCell
 from api.pages.movements import list_movements_launched_in
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response, build_paper_or_page_response
@@ -19,8 +19,14 @@ from suyton.adapters.spreadsheets.writers import list_writing
 from suyton.domain.calendar import start_of_day
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import Unknown
+from suyton.domain.ministry_tables import (
+    CategoryCounts,
+    TableLine,
+    YearlyTable,
+    classify_movement,
+    get_reporting_period,
+)
 from suyton.domain.units.organisation import Province
-from suyton.domain.yearly_table import CategoryCounts, TableLine, YearlyTable, classify_movement, get_reporting_period
 from suyton.papers.yearly_table import build_yearly_table_paper
 
 router = APIRouter(prefix="/statistics/tables", route_class=SnapshotRoute)

@@ -16,7 +16,7 @@ from api.routes import nominations, subject_records
 from api.routes.admin import units
 from api.schemas import examples
 from api.schemas.fields import Id, build_example_config
-from api.services.acts.openings import derive_fact_id
+from api.services.acts.case_creation import derive_fact_id
 from api.web.auth.identity import SignedIn
 from api.web.container import ActsDep
 from api.web.route_docs import describe, list_errors

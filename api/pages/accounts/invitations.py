@@ -9,12 +9,12 @@ from starlette.responses import Response
 from api.pages.accounts.accounts import build_invitation_link_view
 from api.pages.base.context import PageContext, PasskeyConfirmed
 from api.pages.base.form_handling import form_route
-from api.pages.base.forms import AnyReceipt, Form
-from api.schemas.people import LinkShown
+from api.pages.base.form_parsing import AnyReceipt, Form
+from api.schemas.sessions import LinkShown
 from api.services.visibility import check_visible
 from api.web.routing import SnapshotRoute
+from suyton.domain.accounts import Person, PersonStage, RenewAccess
 from suyton.domain.authority import Role
-from suyton.domain.person import Person, PersonStage, RenewAccess
 
 router = APIRouter(prefix="/people/invitations", route_class=SnapshotRoute)
 

@@ -4,11 +4,11 @@ from dataclasses import asdict, replace
 
 from api.pages.base.act_forms import ActForm, FormOptions, build_act_form
 from api.pages.base.context import PageContext
-from suyton.adapters.rules.own import list_required_paper_kinds
-from suyton.adapters.rules.own_awards import OWN_AWARD_CONDITIONS
+from suyton.adapters.rules.province_awards import OWN_AWARD_CONDITIONS
+from suyton.adapters.rules.province_rules import list_required_paper_kinds
+from suyton.domain.rules.award_rules import AwardCategory, CommendationKind, SubjectKind
 from suyton.domain.rules.edition import Edition
-from suyton.domain.rules.own import AwardAdviser, OwnAward
-from suyton.domain.rules.terms import AwardCategory, CommendationKind, SubjectKind
+from suyton.domain.rules.province_rules import AwardAdviser, OwnAward
 from suyton.domain.units.own_rule_requests import SetAward
 
 _FIELD_ORDER = (

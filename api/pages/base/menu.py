@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from suyton.adapters.persistence.accounts.personal import Bookmark
+from suyton.adapters.persistence.accounts.user_data import Bookmark
 from suyton.domain.authority import BLOC_ROLES, CENTRAL_ROLES, OPERATOR_ROLES, Actor, Role
 
 MAX_WORK_ENTRIES = 6

@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from starlette.datastructures import QueryParams
 
-from api.pages.base.forms import find_choice, parse_year
+from api.pages.base.form_parsing import find_choice, parse_year
 from api.schemas.fields import MAX_NOMINATIONS_PER_CASE, MAX_SEARCH_LENGTH
 from api.services.queries.display_names import DisplayNames
 from suyton.adapters.persistence.queries.nomination_queries import (
@@ -21,11 +21,11 @@ from suyton.adapters.persistence.transactions import Page
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI, end_of_day, has_day_ended
+from suyton.domain.ministry_tables import MovementCategory, TableLine, YearlyTable, get_reporting_period
 from suyton.domain.nomination.casework import OfficerFilter
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
-from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
-from suyton.domain.yearly_table import MovementCategory, TableLine, YearlyTable, get_reporting_period
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 
 STAGES_BY_STATION: Mapping[str, tuple[NominationStage, ...]] = {
     "bloc": (

@@ -9,14 +9,14 @@ from starlette.responses import Response
 from api.pages.base.act_forms import submit_acts_in_order
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
-from api.pages.base.forms import AnyReceipt, Form, Review
-from api.pages.base.reviews import require_review_confirmed
+from api.pages.base.form_parsing import AnyReceipt, Form, Review
+from api.pages.base.review_step import require_review_confirmed
 from api.pages.decisions.recipient_labels import build_recipient_labels
 from api.services.queries.history_search import matches_search_query
 from api.web.routing import SnapshotRoute
-from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionAct
 from suyton.domain.decision.requests import WordMerit
+from suyton.domain.decision.state import Decision
 
 router = APIRouter(prefix="/decisions", route_class=SnapshotRoute)
 

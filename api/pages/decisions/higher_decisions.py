@@ -4,11 +4,11 @@ from collections.abc import Mapping
 
 from api.pages.base.bulk_acts import build_bulk_act_url
 from api.pages.base.context import PageContext
-from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import RecordHigherDecision
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.request import get_request_name
 
 

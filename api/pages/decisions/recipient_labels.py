@@ -2,8 +2,8 @@
 
 from api.pages.base.context import PageContext
 from suyton.domain.decision.changes import apply_later_decisions
-from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.namesakes import find_namesake_positions
+from suyton.domain.decision.state import Decision
 
 
 def build_recipient_labels(ctx: PageContext, decision: Decision) -> dict[str, str]:

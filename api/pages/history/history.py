@@ -14,9 +14,8 @@ from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file, format_export_time, truncate_export
 from api.pages.base.form_handling import form_route
-from api.pages.base.forms import Form
+from api.pages.base.form_parsing import Form
 from api.pages.base.grouping import group_by
-from api.pages.history.answers import Topic, list_most_honoured, load_cases_answer, load_log_status
 from api.pages.history.filters import (
     COLLECTIVE_RESULT_TAGS,
     SIGNING_ACTIONS,
@@ -31,7 +30,8 @@ from api.pages.history.filters import (
     suggest_exception_chips,
     suggest_period_chips,
 )
-from api.pages.history.questions import DeclinedSearch, resolve_search
+from api.pages.history.search_answers import Topic, list_most_honoured, load_cases_answer, load_log_status
+from api.pages.history.search_redirects import DeclinedSearch, resolve_search
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.visibility import may_see_service_health

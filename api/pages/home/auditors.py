@@ -3,8 +3,8 @@
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext
-from api.pages.history.answers import Topic, load_log_status
-from api.pages.home.own_work import list_user_todos
+from api.pages.history.search_answers import Topic, load_log_status
+from api.pages.home.user_tasks import list_user_todos
 
 
 def render_auditor_home(ctx: PageContext) -> Response:

@@ -3,7 +3,7 @@
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext
-from api.pages.home.own_work import list_sittings_of_member, list_user_todos
+from api.pages.home.user_tasks import list_sittings_of_member, list_user_todos
 
 
 def render_council_home(ctx: PageContext) -> Response:

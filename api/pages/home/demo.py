@@ -27,7 +27,7 @@ from api.web.demonstration import Colleagues, Demonstration
 from api.web.routing import SnapshotRoute
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.domain.authority import Role
-from suyton.domain.decision.issue import may_print_certificates
+from suyton.domain.decision.issuing import may_print_certificates
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.procedure import NominationStage

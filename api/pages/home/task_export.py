@@ -7,9 +7,9 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows_as_file
 from api.pages.home.standing_body import list_queued_tasks
 from api.web.routing import SnapshotRoute
-from suyton.adapters.persistence.queries.todos import Todo
+from suyton.adapters.persistence.queries.task_queue import Todo
 from suyton.adapters.spreadsheets.cells import Value
-from suyton.domain.nomination.nomination import Deed
+from suyton.domain.nomination.state import Deed
 
 router = APIRouter(route_class=SnapshotRoute)
 

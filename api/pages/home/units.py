@@ -9,16 +9,16 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext
 from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import OPEN_STATIONS, STAGES_BY_STATION
-from api.pages.home.own_work import (
+from api.pages.home.user_tasks import (
     LedBlocs,
     list_own_open_rounds,
     list_sittings_of_member,
     list_user_todos,
     load_led_blocs,
 )
-from api.pages.rounds.adoption import name_score_draft
 from api.pages.rounds.next_steps import FRESH_BALLOT_ACT
 from api.pages.rounds.roles import has_award_left_to_propose
+from api.pages.rounds.score_adoption import name_score_draft
 from api.services.queries.explanations import find_ids_with_draft_in_review
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
 from suyton.adapters.persistence.queries.nomination_queries import (
@@ -27,12 +27,12 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     NominationFilter,
     sort_urgent_first,
 )
-from suyton.adapters.persistence.queries.todos import Todo
+from suyton.adapters.persistence.queries.task_queue import Todo
 from suyton.domain.authority import Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.ballot import has_missed_ballot
-from suyton.domain.round.bloc_round import BlocRound, list_awaited_winners
 from suyton.domain.round.procedure import RoundAct
+from suyton.domain.round.state import BlocRound, list_awaited_winners
 
 MOST_SHOWN = 40
 MOST_READ = 500

@@ -29,9 +29,9 @@ from suyton.adapters.persistence.queries.nomination_queries import (
 from suyton.adapters.persistence.transactions import Page, iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.authority import Role
-from suyton.domain.nomination.nomination import Deed
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.nomination.state import Deed
+from suyton.domain.rules.award_rules import CommendationKind
 
 PAGE_SIZE = 100
 

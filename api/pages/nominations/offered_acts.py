@@ -1,7 +1,6 @@
 """The acts that pages offer on a nomination: those of `next_acts`, with a few deliberate differences."""
 
 from api.pages.base.context import PageContext
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.requests import (
     REQUESTS,
     ConcludeOpinions,
@@ -10,6 +9,7 @@ from suyton.domain.nomination.requests import (
     PassAppraisal,
     RecordUnitDecision,
 )
+from suyton.domain.nomination.state import Nomination
 
 MAIN_REQUESTS = (PassAppraisal, ConcludeOpinions, RecordUnitDecision)
 """The acts that complete a stage."""

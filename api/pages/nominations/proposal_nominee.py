@@ -4,14 +4,14 @@ from collections import Counter
 from collections.abc import Mapping
 
 from api.pages.base.context import PageContext
-from api.pages.base.forms import Form
+from api.pages.base.form_parsing import Form
 from api.pages.nominations.proposal_input import match_nominee, parse_candidature
 from api.services.returning_nominees import map_default_details
 from suyton.domain.names import canonicalize_name, is_same_name
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import do_births_agree
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 
 FILLED_FROM = "filled_from"
 """The hidden field with the id of the record whose details the form has shown, so that an emptied field stays empty."""

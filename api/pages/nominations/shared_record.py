@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 
 from api.pages.base.context import PageContext
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.record import Honour
 

@@ -16,19 +16,19 @@ from suyton.domain.ballot.ballot import (
     Tally,
 )
 from suyton.domain.ballot.ballot import split_paper_by_award as paper_parts
-from suyton.domain.ballot.published import Revealing
-from suyton.domain.nomination.explanation import explain_vote_rules
-from suyton.domain.nomination.limits import ExplanationLine
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.ballot.published_count import Revealing
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.status_explanation import explain_vote_rules
+from suyton.domain.nomination.time_limits import ExplanationLine
 from suyton.domain.round.ballot import (
     list_candidates_tied_by_score,
     preview_bloc_ballot,
 )
-from suyton.domain.round.bloc_round import (
+from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.round.state import (
     BlocRound,
 )
-from suyton.domain.round.procedure import RoundAct, RoundStage
-from suyton.domain.rules.terms import TieRule
+from suyton.domain.rules.award_rules import TieRule
 
 
 @dataclass(frozen=True)

@@ -9,9 +9,6 @@ from api.pages.rounds.roles import has_award_left_to_propose, list_allowed_round
 from api.web.templating import build_task_url
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.round.bloc_round import (
-    BlocRound,
-)
 from suyton.domain.round.paper_vote import list_replaceable_counts
 from suyton.domain.round.procedure import STAGES_WITH_RESULT, RoundAct, RoundStage
 from suyton.domain.round.requests import EnterPaperCount
@@ -21,6 +18,9 @@ from suyton.domain.round.scores import (
     count_scores_awaited,
     is_scoring_method_open,
     list_checks_due_from,
+)
+from suyton.domain.round.state import (
+    BlocRound,
 )
 from suyton.domain.task import Task
 

@@ -5,15 +5,15 @@ from collections.abc import Iterable
 from api.pages.base.case_page import ProgressStep, build_progress_steps
 from api.pages.base.context import PageContext
 from suyton.domain.audit import SealedEntry
-from suyton.domain.round.bloc_round import (
-    BlocRound,
-)
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.scores import (
     are_checks_unassigned,
     count_scores_awaited,
     is_scoring_method_open,
     list_unchecked_scores,
+)
+from suyton.domain.round.state import (
+    BlocRound,
 )
 
 

@@ -6,15 +6,15 @@ from api.pages.base.context import PageContext
 from api.services.queries.explanations import find_rulebook
 from api.services.queries.open_awards import list_awards_left_to_propose
 from suyton.domain.authority import Role, build_bloc_year_scope
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.round.bloc_round import (
-    BlocRound,
-    build_role_scopes,
-)
-from suyton.domain.round.parents import limit_actor_to_round
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.round.parent_units import limit_actor_to_round
 from suyton.domain.round.procedure import PROCEDURE, RoundAct
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import may_cross_check
+from suyton.domain.round.state import (
+    BlocRound,
+    build_role_scopes,
+)
 from suyton.domain.rules.rulebook import Rulebook
 
 

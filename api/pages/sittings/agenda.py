@@ -9,16 +9,16 @@ from api.pages.base.nomination_filter import list_cases_with_selected
 from api.pages.rounds.ballots import (
     list_candidate_options,
 )
-from api.services.shared_rules import list_agenda_rules, list_case_rules, list_rules_of_agendas, load_sitting_rulebook
+from api.services.list_rules import list_agenda_rules, list_case_rules, list_rules_of_agendas, load_sitting_rulebook
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import iterate_pages
-from suyton.domain.decision.decision import build_ballot_candidate
+from suyton.domain.decision.state import build_ballot_candidate
 from suyton.domain.errors import MixedRules
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.list_rules import CaseRules, list_sitting_refusals
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.sharing import CaseRules, list_sitting_refusals
-from suyton.domain.sitting.items import can_add_items
+from suyton.domain.sitting.agenda_items import can_add_items
 from suyton.domain.sitting.procedure import PROCEDURE, SittingAct
 from suyton.domain.sitting.state import Sitting, build_role_scopes
 

@@ -9,12 +9,12 @@ from starlette.responses import Response
 from api.pages.base.act_forms import (
     parse_vote_choices,
 )
-from api.pages.base.candidates import (
+from api.pages.base.candidate_views import (
     load_candidate_profiles,
 )
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route, store_uploaded_files
-from api.pages.base.forms import AnyReceipt, Form, FormError
+from api.pages.base.form_parsing import AnyReceipt, Form, FormError
 from api.pages.rounds.ballots import (
     build_blank_vote_line_errors,
     group_consecutive_items,
@@ -26,7 +26,7 @@ from api.web.routing import SnapshotRoute
 from suyton.domain.ballot.ballot import BallotPaperSection, Choice, split_paper_by_award
 from suyton.domain.errors import PaperIncomplete
 from suyton.domain.request import Request
-from suyton.domain.sitting import items as sitting_items
+from suyton.domain.sitting import agenda_items as sitting_items
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import vote_entitlement
 from suyton.domain.sitting.ballot import list_opinion_items_and_rules

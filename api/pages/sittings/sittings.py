@@ -14,7 +14,7 @@ from api.pages.base.act_forms import (
 from api.pages.base.case_page import Tab
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route
-from api.pages.base.forms import AnyReceipt, Form, FormError
+from api.pages.base.form_parsing import AnyReceipt, Form, FormError
 from api.pages.rounds.ballots import (
     REFRESH_SECONDS,
 )
@@ -23,8 +23,8 @@ from api.pages.sittings.convening import list_convenable_provinces
 from api.pages.sittings.forms import build_sitting_act_forms
 from api.pages.sittings.opinions import find_seat_awaiting_opinion
 from api.pages.sittings.voting import build_secrecy_warning, build_voting_template_context, list_non_voters
-from api.services.papers.of_meetings import list_sitting_paper_kinds
-from api.services.queries.seats import load_sitting_minutes
+from api.services.papers.rounds_and_sittings import list_sitting_paper_kinds
+from api.services.queries.council_voters import load_sitting_minutes
 from api.web.routing import SnapshotRoute
 from api.web.templating import build_case_url
 from suyton.adapters.persistence.case_queries import BallotView

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from api.pages.base.candidates import (
+from api.pages.base.candidate_views import (
     build_candidate_results,
     group_by_award_and_bloc,
     load_candidate_profiles,
@@ -13,9 +13,9 @@ from api.pages.rounds.ballots import (
 )
 from suyton.adapters.persistence.case_queries import BallotView
 from suyton.domain.ballot.ballot import LineResult
-from suyton.domain.ballot.published import Revealing
+from suyton.domain.ballot.published_count import Revealing
 from suyton.domain.errors import Unknown
-from suyton.domain.sitting import items as sitting_items
+from suyton.domain.sitting import agenda_items as sitting_items
 from suyton.domain.sitting import vote_entitlement
 from suyton.domain.sitting.procedure import COUNTED_STAGES, SittingAct
 from suyton.domain.sitting.sitting import (

@@ -13,7 +13,7 @@ from api.schemas import examples
 from api.schemas.certificates import BindingReceipt, CertificateProblem, CertificateShown, RevocationFetching
 from api.schemas.request_bodies import NewCertificate, Signature
 from api.schemas.responses import Listed
-from api.services.papers.sources import PDF
+from api.services.papers.dependencies import PDF
 from api.services.visibility import check_visible, get_own_signing_certificate
 from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import ActsDep, AppContainer, Container, DatabaseDep, PaperSourcesDep
@@ -25,8 +25,8 @@ from suyton.adapters.documents.signing.authorities import Authority
 from suyton.domain import errors
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
+from suyton.domain.decision.certificate_revocation import FetchFailure, RevocationSource, SourceKind
 from suyton.domain.decision.certificates import BoundCertificate, Unbind
-from suyton.domain.decision.revocation import FetchFailure, RevocationSource, SourceKind
 
 certificates_router = APIRouter(prefix="/certificates", tags=["certificates"], route_class=JsonRoute)
 

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from api.services.acts.callers import get_actor_key_and_time
+from api.services.acts.caller_context import get_actor_key_and_time
 from api.services.visibility import compute_visibility, get_visible_nomination
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt, hash_user_input

@@ -8,15 +8,15 @@ from io import BytesIO
 
 from asn1crypto import x509
 
-from api.services.acts.callers import DoAct, find_administered_province, get_actor_key_and_time
+from api.services.acts.caller_context import DoAct, find_administered_province, get_actor_key_and_time
 from api.services.visibility import check_administers_account
 from suyton.adapters.documents.signing.authority_files import split_authority_file
-from suyton.adapters.documents.signing.binding import CertificateBinder
-from suyton.adapters.documents.signing.bundles import split_der_objects
+from suyton.adapters.documents.signing.certificate_binding import CertificateBinder
+from suyton.adapters.documents.signing.certificate_bundles import split_der_objects
 from suyton.adapters.documents.signing.certificates import parse_first_certificate
 from suyton.adapters.documents.signing.revocation_lists import parse_crl_cached
 from suyton.adapters.documents.signing.revocation_memory import list_possible_crl_signers, remember_revocations
-from suyton.adapters.documents.signing.trust import CRLS, TrustFolder, TrustSnapshot, parse_certificate
+from suyton.adapters.documents.signing.trust_store import CRLS, TrustFolder, TrustSnapshot, parse_certificate
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from api.services.acts.callers import find_managed_province, get_actor_key_and_time
+from api.services.acts.caller_context import find_managed_province, get_actor_key_and_time
 from api.services.files import FileAccess
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -11,7 +11,7 @@ from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import to_local_date
 from suyton.domain.movement.movement import LaunchMovement, Movement, OnMovement, SetMovementAllowance
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.award_rules import CommendationKind
 from suyton.ports import Rulebooks
 
 

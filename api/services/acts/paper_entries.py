@@ -5,17 +5,17 @@ from dataclasses import replace
 from datetime import datetime
 
 from api.services.files import FileAccess
-from api.services.papers.of_decisions import fill_in_names_and_prizes, get_decision_rulebook
-from api.services.papers.sources import PaperSources
+from api.services.papers.decisions import fill_in_names_and_prizes, get_decision_rulebook
+from api.services.papers.dependencies import PaperSources
 from suyton.domain.calendar import end_of_day
-from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.prints import (
+from suyton.domain.decision.printed_drafts import (
     Print,
     check_scan_is_not_draft,
     choose_print_version,
     read_print_version_from_qr,
 )
 from suyton.domain.decision.requests import CorrectEntry, IssueOnPaper
+from suyton.domain.decision.state import Decision
 from suyton.domain.procedure import Step
 
 

@@ -4,9 +4,9 @@ from collections.abc import Collection
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from api.services.nominees import NomineeFinder, TypedNominee
+from api.services.nominee_matching import NomineeFinder, TypedNominee
+from api.services.proposal_parsing import match_achievement
 from api.services.queries.open_awards import can_unit_still_propose
-from api.services.typed_proposals import match_achievement
 from api.services.years import get_year_under_review
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Role
@@ -22,7 +22,7 @@ from suyton.domain.nomination.candidature import (
 )
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.record.identity import describe_record
-from suyton.domain.round.bloc_round import build_round_id
+from suyton.domain.round.state import build_round_id
 from suyton.ports import Rulebooks
 
 

@@ -12,22 +12,22 @@ from datetime import UTC, datetime
 from operator import attrgetter
 
 from api.services.rate_limits import RateLimit
-from api.services.temporal.sender import ActSender, SentAct
+from api.services.temporal.act_sender import ActSender, SentAct
 from suyton.adapters.persistence.decisions.signing import ReadDrafts
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain import errors
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
-from suyton.domain.decision.decision import Decision, check_actor_is_signer, check_cleared
 from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE, DecisionStage
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
-from suyton.domain.decision.revisions import check_unchanged_since
 from suyton.domain.decision.signing import OpenedPaper
 from suyton.domain.decision.signing_mode import AllowedSigningMethods
+from suyton.domain.decision.stale_reads import check_unchanged_since
+from suyton.domain.decision.state import Decision, check_actor_is_signer, check_cleared
 from suyton.domain.documents import DocumentReference
 from suyton.domain.request import Request
-from suyton.domain.rules.terms import BaseWage
+from suyton.domain.rules.award_rules import BaseWage
 from suyton.ports import Certificates, Paperwork, SignatureSpec
 from suyton.ports.documents import SEAL, SIGNATURE
 from workflows.base.ids import build_update_id

@@ -4,20 +4,20 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 
-from api.services.acts.enrichment import RequestEnricher
 from api.services.acts.printable_text import check_printable
+from api.services.acts.request_enrichment import RequestEnricher
 from api.services.files import FileAccess
-from api.services.shared_rounds import limit_request_to_case
-from api.services.temporal.sender import ActSender, SentAct
-from api.services.temporal.starts import build_workflow_input
+from api.services.parent_roles import limit_request_to_case
+from api.services.temporal.act_sender import ActSender, SentAct
+from api.services.temporal.workflow_starts import build_workflow_input
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.requests import REQUESTS_AFTER_ISSUE
+from suyton.domain.decision.state import Decision
 from suyton.domain.errors import DomainError, Unsettled
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.round.state import BlocRound
 from suyton.ports import Rulebooks
 
 WORKFLOW_CASE_TYPES = frozenset({"nomination", "round", "sitting", "decision"})

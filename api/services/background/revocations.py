@@ -4,9 +4,9 @@ from contextlib import suppress
 from datetime import UTC, datetime
 
 from api.services.periodic_task import PeriodicTask
-from suyton.adapters.documents.signing.fetching import RevocationFetcher
+from suyton.adapters.documents.signing.revocation_fetching import RevocationFetcher
 from suyton.adapters.documents.signing.revocation_memory import remember_revocations
-from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing.trust_store import TrustFolder
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 

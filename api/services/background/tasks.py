@@ -20,7 +20,7 @@ from api.services.periodic_task import PeriodicTask, RunningTasks
 from api.services.temporal.errors import send_signal
 from api.services.temporal.repairs import RestartWorkflow
 from api.services.visibility import redact_refusal
-from suyton.adapters.persistence.accounts.personal import UserDataStore
+from suyton.adapters.persistence.accounts.user_data import UserDataStore
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.ballot_box import TurnoutOutbox, TurnoutUpdate
 from suyton.adapters.persistence.database import Database
@@ -33,7 +33,7 @@ from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.procedure import PROCEDURE as DECISIONS
 from suyton.domain.decision.signing import BatchAct, SigningBatch
 from suyton.domain.errors import DomainError, TemporalUnavailable, Unsettled
-from suyton.domain.sitting.announcements import invite_new_members
+from suyton.domain.sitting.change_notices import invite_new_members
 from workflows.base.ids import build_update_id
 from workflows.bloc_round import BlocRoundWorkflow
 from workflows.messages import VotersLeft, VotesCast

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from hashlib import sha256
 from itertools import pairwise
 
-from suyton.adapters.documents.page_pictures import PageText, extract_page_texts, render_page_png
+from suyton.adapters.documents.page_images import PageText, extract_page_texts, render_page_png
 
 
 @dataclass(frozen=True)

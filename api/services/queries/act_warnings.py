@@ -3,18 +3,18 @@
 from dataclasses import dataclass
 
 from api.services.annulled_votes import mark_annulled_results
-from api.services.papers.sources import PaperSources
-from api.services.queries.briefings import list_warnings_for_drafter
-from api.services.queries.warnings import WarningShown
-from api.services.returning_nominees import MoveWarnings
-from api.services.shared_rules import load_sitting_rulebook
-from api.services.texts.briefing_text import format_unusual_fact
-from api.services.typed_proposals import (
+from api.services.list_rules import load_sitting_rulebook
+from api.services.papers.dependencies import PaperSources
+from api.services.proposal_parsing import (
     lacks_occupation,
     lacks_summary,
     must_choose_ground,
     suggest_fix_for_all_caps_name,
 )
+from api.services.queries.briefings import list_warnings_for_drafter
+from api.services.queries.warnings import WarningShown
+from api.services.returning_nominees import MoveWarnings
+from api.services.texts.briefing_text import format_unusual_fact
 from suyton.domain.audit import OPEN_DOSSIERS_FACT, Receipt
 from suyton.domain.sitting.shared_quotas import get_meeting_day, list_shared_quotas
 from suyton.wording import Language, Wording

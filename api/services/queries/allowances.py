@@ -8,8 +8,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.nomination.allowance_use import AllowanceUse, is_excess_justified, is_excess_refused
 from suyton.domain.nomination.incidents import AllowanceReason
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.allowance import Allowance, AllowanceScope
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import date
 
-from api.services.acts.openings import choose_nomination_rulebook
+from api.services.acts.case_creation import choose_nomination_rulebook
 from api.services.queries.open_awards import AwardOpening
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.errors import AwardOnlyForBlocUnits
@@ -12,9 +12,9 @@ from suyton.domain.nomination.candidature import Candidature, route_begins_in_bl
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Claim, SubjectRecord
 from suyton.domain.record.suggestions import AwardFit, suggest_awards, suits_nominee
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import UnitKind
 from suyton.ports import Rulebooks
 
 

@@ -5,9 +5,9 @@ from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from functools import cache
 
-from api.services.papers.sources import PaperSources, Reader
+from api.services.papers.dependencies import PaperSources, Reader
 from api.services.queries.case_summaries import load_case_summaries
-from api.services.queries.findings import load_findings
+from api.services.queries.final_check_findings import load_findings
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Entry
@@ -23,12 +23,17 @@ from suyton.domain.decision.briefing import (
     list_name_facts,
     list_unusual_facts,
 )
-from suyton.domain.decision.decision import Decision, Recipient, has_signer_left
-from suyton.domain.decision.issue import with_recipients
-from suyton.domain.decision.precedents import PRECEDENT_TAGS, list_earlier_acts, list_nominee_facts, list_source_chains
+from suyton.domain.decision.issuing import with_recipients
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.recipient_names import rename_recipients
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.decision.state import Decision, Recipient, has_signer_left
+from suyton.domain.decision.unusual_facts import (
+    PRECEDENT_TAGS,
+    list_earlier_acts,
+    list_nominee_facts,
+    list_source_chains,
+)
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.procedure import TIE_BROKEN
 from suyton.domain.units.organisation import UnitHistories
 from suyton.ports import Rulebooks

@@ -7,10 +7,10 @@ from decimal import Decimal
 
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.domain.chains import parse_chain
-from suyton.domain.nomination.nomination import Deed, Nomination
+from suyton.domain.nomination.state import Deed, Nomination
 from suyton.domain.nomination.summary import CaseSummary
-from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import compute_unit_ranks
+from suyton.domain.round.state import BlocRound
 from suyton.domain.sitting.state import Aside
 
 

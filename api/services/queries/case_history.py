@@ -15,9 +15,9 @@ from suyton.domain.decision.signatures import SIGNATURE_TAGS, SUPERSEDING_TAGS
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.appraisal import build_eligibility_check_input
 from suyton.domain.nomination.casework import build_casework_chain
-from suyton.domain.nomination.explanation import list_facts_needed_for_award
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.record.declarations import SUPPORTING_FACT_KINDS
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.status_explanation import list_facts_needed_for_award
+from suyton.domain.record.declared_facts import SUPPORTING_FACT_KINDS
 from suyton.domain.record.record import Fact, build_fact_code
 from suyton.domain.rules.rulebook import Rulebook
 

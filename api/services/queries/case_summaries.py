@@ -6,10 +6,10 @@ from dataclasses import replace
 from datetime import datetime
 
 from api.services.annulled_votes import mark_annulled_results
-from api.services.papers.sources import Reader
+from api.services.papers.dependencies import Reader
 from api.services.queries.draft_citations import map_worded_citations
 from api.services.queries.explanations import find_ids_with_draft_in_review, find_rulebook
-from api.services.queries.findings import load_findings
+from api.services.queries.final_check_findings import load_findings
 from api.services.visibility import may_read_decision, may_read_round, may_read_unit_data
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
@@ -18,12 +18,12 @@ from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.audit import Entry
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.changes import correct_recipient
-from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
 from suyton.domain.decision.review import DraftReview
+from suyton.domain.decision.state import Decision, DecisionKind, Recipient
 from suyton.domain.errors import Unknown
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, OPEN_STAGES_PAST_APPRAISAL, NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.summary import (
     APPRAISAL_TAGS,
     CITATION_TAGS,
@@ -38,12 +38,12 @@ from suyton.domain.nomination.summary import (
     map_ballot_ids,
     map_vote_results,
 )
-from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.rules.terms import Station
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.minutes import LineMinutes, build_round_minutes, build_sitting_minutes
 from suyton.domain.sitting.procedure import COUNTED_STAGES
 from suyton.domain.sitting.state import Sitting
-from suyton.papers.merits import format_appraised_citation
+from suyton.papers.citations import format_appraised_citation
 from suyton.ports import Rulebooks
 
 

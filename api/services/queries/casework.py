@@ -8,8 +8,8 @@ from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import NotAuthorised
 from suyton.domain.nomination.casework import CaseOfficer, needs_officer
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.state import Nomination
 
 
 @dataclass(frozen=True)

@@ -2,8 +2,8 @@
 
 from api.services.queries.next_steps import NextStep
 from suyton.adapters.persistence.case_queries import StoredCase
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.state import Nomination
 
 
 def keep_steps_of_1_4(case: StoredCase, steps: list[NextStep]) -> list[NextStep]:

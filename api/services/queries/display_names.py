@@ -4,13 +4,13 @@ from collections.abc import Callable, Iterable
 from datetime import date
 from functools import cached_property
 
-from suyton.adapters.persistence.accounts.accounts import Accounts
+from suyton.adapters.persistence.accounts.directory import Accounts
 from suyton.adapters.persistence.case_queries import CaseQueries
+from suyton.domain.accounts import Office, list_assignable_offices
 from suyton.domain.authority import BLOC_ROLES, UNIT_LEVEL_ROLES, Role
 from suyton.domain.calendar import end_of_day
 from suyton.domain.names import is_same_name
-from suyton.domain.person import Office, list_assignable_offices
-from suyton.domain.text.alphabet import vietnamese_sort_key
+from suyton.domain.text.sort_keys import vietnamese_sort_key
 from suyton.domain.units.organisation import Bloc, Province, UnitHistories
 
 

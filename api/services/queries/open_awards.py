@@ -12,12 +12,12 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.candidature import is_ready_for_new_attempt
-from suyton.domain.nomination.nomination import Nomination, build_nomination_id
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.round.bloc_round import STAGES_TAKING_NOMINATIONS, BlocRound, check_may_propose, list_awards_asked_of
-from suyton.domain.round.parents import limit_actor_to_round
+from suyton.domain.nomination.state import Nomination, build_nomination_id
+from suyton.domain.round.parent_units import limit_actor_to_round
+from suyton.domain.round.state import STAGES_TAKING_NOMINATIONS, BlocRound, check_may_propose, list_awards_asked_of
+from suyton.domain.rules.award_rules import CommendationKind, Station, UnitKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import CommendationKind, Station, UnitKind
 from suyton.domain.units.kinds import is_award_open_to_unit_kind
 from suyton.ports import Rulebooks
 

@@ -9,7 +9,7 @@ from api.services.queries.explanations import DeadlineSources
 from suyton.domain.authority import ROLE_PROPERTIES, Role
 from suyton.domain.decision.review import DraftReview
 from suyton.domain.round.procedure import RoundAct
-from suyton.domain.rules.terms import Citation
+from suyton.domain.rules.award_rules import Citation
 from suyton.domain.task import Task
 
 

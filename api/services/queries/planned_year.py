@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Sequence
 
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.domain.round.bloc_round import build_round_id
+from suyton.domain.round.state import build_round_id
 
 
 def find_year_to_plan(queries: CaseQueries, bloc_ids: Iterable[str], years: Sequence[int]) -> int:

@@ -5,12 +5,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from api.services.queries.ways_back import find_undo_act
+from api.services.queries.undo_options import find_undo_act
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.audit import SealedEntry
-from suyton.domain.ballot.published import CAST_TAG
+from suyton.domain.ballot.published_count import CAST_TAG
 
 RECENT_PERIOD = timedelta(days=7)
 MAX_ENTRIES = 200

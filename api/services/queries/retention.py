@@ -11,11 +11,11 @@ from suyton.adapters.persistence.queries.nomination_queries import NominationFil
 from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.calendar import to_local_date
-from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.procedure import ONCE_GRANTED_STAGES
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.units.province_settings import Handover
 from suyton.ports import Rulebooks
 

@@ -2,8 +2,8 @@
 
 from suyton.adapters.persistence.audit.log import build_receipt
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
-from suyton.domain.decision.decision import Decision
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.decision.state import Decision
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.signals import find_awaited_chain
 from suyton.domain.sitting.procedure import SittingStage

@@ -7,7 +7,7 @@ from textwrap import shorten
 from api.services.texts.finding_text import format_finding, format_what_would_change_finding
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.calendar import to_local_date
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.summary import (
     AwardGrant,
     CaseSummary,
@@ -17,7 +17,7 @@ from suyton.domain.nomination.summary import (
 )
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import FactKind
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from suyton.wording import Language, Wording
 from suyton.wording.locale_formats import format_local_time
 

@@ -17,9 +17,9 @@ from api.services.visibility import compute_visibility
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import READ_METHODS, Container, get_app_container
 from api.web.openapi import KEY, KEY_LENGTH
-from suyton.adapters.persistence.accounts.accounts import Account
-from suyton.adapters.persistence.accounts.callers import Identity
+from suyton.adapters.persistence.accounts.caller_permissions import Identity
 from suyton.adapters.persistence.accounts.credentials import LAST_USE_UPDATE_INTERVAL, SignInSession
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.queries.nomination_queries import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import to_local_date

@@ -11,7 +11,7 @@ from typing import Any, NoReturn
 from pydantic import TypeAdapter, ValidationError
 
 from suyton.domain.audit import to_canonical_json
-from suyton.domain.ballot.published import PublishedCount
+from suyton.domain.ballot.published_count import PublishedCount
 from suyton.domain.hashing import hash_text
 
 FORMATS = (1, 2)

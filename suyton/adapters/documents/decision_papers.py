@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.domain.calendar import format_official_date, to_local_date
 from suyton.domain.decision.certificates import BoundCertificate
-from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.issue import build_verification_url
+from suyton.domain.decision.issuing import build_verification_url
+from suyton.domain.decision.state import Decision
 from suyton.domain.documents import DocumentKind
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.papers.decision import build_decision_content
-from suyton.papers.office import IssuingOffice
+from suyton.papers.issuing_office import IssuingOffice
 from suyton.ports.compatibility import with_released_methods
 
 if TYPE_CHECKING:

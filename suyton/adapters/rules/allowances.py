@@ -5,7 +5,7 @@ from enum import StrEnum
 from typing import Any
 
 from suyton.adapters.rules.provision import Provision, read_citation
-from suyton.adapters.rules.values import parse_enum
+from suyton.adapters.rules.value_parsing import parse_enum
 from suyton.adapters.toml_reader import DataFileFault, Section
 from suyton.domain.errors import AllowanceInvalid
 from suyton.domain.rules.allowance import (
@@ -18,8 +18,8 @@ from suyton.domain.rules.allowance import (
     ShareBase,
     check_allowance,
 )
+from suyton.domain.rules.award_rules import CommendationKind, UnitKind
 from suyton.domain.rules.edition import extract_award_id
-from suyton.domain.rules.terms import CommendationKind, UnitKind
 
 _OPTIONAL_ENUM_TERMS: Mapping[str, type[StrEnum]] = {
     "recipients": RecipientGroup,

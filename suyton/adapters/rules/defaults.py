@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from suyton.adapters.rules.assembling import find_award_provision
-from suyton.adapters.rules.checks import is_looser, keep_silent_members_in_count
-from suyton.adapters.rules.describing import describe_provision
+from suyton.adapters.rules.descriptions import describe_provision
 from suyton.adapters.rules.pack import Pack
 from suyton.adapters.rules.provision import Provision
+from suyton.adapters.rules.rulebook_builder import find_award_provision
+from suyton.adapters.rules.validation import is_looser, keep_silent_members_in_count
+from suyton.domain.rules.award_rules import CutOff
 from suyton.domain.rules.edition import Origin
-from suyton.domain.rules.terms import CutOff
 
 TIGHTENED_SUFFIX = "+r2"
 """Marks the editions whose rules differ from what releases before 1.5.0 read in the same file.

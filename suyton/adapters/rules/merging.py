@@ -7,8 +7,8 @@ from suyton.adapters.rules.allowances import check_allowance_references
 from suyton.adapters.rules.pack import AwardName, Overlay, Pack
 from suyton.adapters.rules.provision import Provisions
 from suyton.adapters.toml_reader import DataFileFault
+from suyton.domain.rules.award_rules import Condition
 from suyton.domain.rules.edition import Origin, extract_award_id
-from suyton.domain.rules.terms import Condition
 
 
 def merge_packs_with_bases(packs: Iterable[Pack]) -> tuple[Pack, ...]:

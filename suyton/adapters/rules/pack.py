@@ -5,11 +5,11 @@ from dataclasses import dataclass, replace
 from datetime import date
 from pathlib import Path
 
-from suyton.adapters.rules import tables, values
+from suyton.adapters.rules import table_parsing, value_parsing
 from suyton.adapters.rules.provision import Provision, Provisions, read_citation
-from suyton.adapters.rules.reference import check_keys_known
+from suyton.adapters.rules.rule_keys import check_keys_known
 from suyton.adapters.toml_reader import DataFileFault, Section
-from suyton.domain.rules.terms import AwardCategory, Citation
+from suyton.domain.rules.award_rules import AwardCategory, Citation
 
 MAIN_FILE_NAME = "pack.toml"
 """A pack's main file. Other files in its folder only add awards and provisions."""
@@ -141,7 +141,7 @@ def _parse_pack_header(root: Section, folder: str) -> Pack:
 
 
 def parse_awards_and_provisions(root: Section) -> tuple[tuple[AwardName, ...], dict[str, Provision]]:
-    provisions = tables.parse_non_award_provisions(root)
+    provisions = table_parsing.parse_non_award_provisions(root)
     award_names: list[AwardName] = []
     if root.has_key("award"):
         awards_table = root.get_table("award")
@@ -149,7 +149,7 @@ def parse_awards_and_provisions(root: Section) -> tuple[tuple[AwardName, ...], d
             award_table = awards_table.get_table(award_id)
             if any(award_table.has_key(name) for name in AWARD_NAME_KEYS):
                 award_names.append(_parse_award_name(award_id, award_table))
-            provisions |= tables.parse_award_provisions(award_table)
+            provisions |= table_parsing.parse_award_provisions(award_table)
     root.check_all_keys_read("does not belong in this file")
     return tuple(award_names), provisions
 
@@ -157,7 +157,7 @@ def parse_awards_and_provisions(root: Section) -> tuple[tuple[AwardName, ...], d
 def _parse_award_name(award_id: str, award: Section) -> AwardName:
     name_vi = award.get_text("name_vi")
     name_en = award.get_text("name_en")
-    category = values.parse_enum(award, "category", AwardCategory)
+    category = value_parsing.parse_enum(award, "category", AwardCategory)
     origin_table = award.get_table("created_by")
     citation = read_citation(origin_table)
     phrase = origin_table.get_text("phrase", "")

@@ -3,10 +3,10 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from suyton.adapters.rules.quotation import read_cited_text
+from suyton.adapters.rules.legal_texts import read_cited_text
 from suyton.adapters.toml_reader import Section
+from suyton.domain.rules.award_rules import Citation, Limit
 from suyton.domain.rules.edition import Origin
-from suyton.domain.rules.terms import Citation, Limit
 
 
 @dataclass(frozen=True)

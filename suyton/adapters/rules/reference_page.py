@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from itertools import groupby
 
-from suyton.adapters.rules.reference import RULE_FILE, SOURCE, KeySpec, TableSpec
+from suyton.adapters.rules.rule_keys import RULE_FILE, SOURCE, KeySpec, TableSpec
 
 _INTRODUCTION = """# Keys of a rule file
 

@@ -9,9 +9,9 @@ from pathlib import Path
 from suyton.adapters.rules.provision import read_citation
 from suyton.adapters.toml_reader import Section
 from suyton.domain.calendar import HANOI
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import ONCE_GRANTED_STAGES
-from suyton.domain.rules.terms import LAST_STATION_BY_AUTHORITY, Citation
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import LAST_STATION_BY_AUTHORITY, Citation
 
 
 @dataclass(frozen=True)

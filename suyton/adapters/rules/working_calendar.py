@@ -12,8 +12,8 @@ from pathlib import Path
 
 from suyton.adapters.rules.provision import read_citation
 from suyton.adapters.toml_reader import Section
-from suyton.domain.rules.own import OwnDay
-from suyton.domain.rules.terms import Citation
+from suyton.domain.rules.award_rules import Citation
+from suyton.domain.rules.province_rules import OwnDay
 
 SWAPPED_DAY_NAME_PREFIX = "Ngày nghỉ (thay cho"
 """The prefix of the package's name for a day off that was swapped with a weekend day."""

@@ -9,8 +9,8 @@ from typing import TypeVar
 
 from suyton.adapters.rules.provision import read_citation
 from suyton.adapters.toml_reader import Section
-from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
-from suyton.domain.yearly_table import Length, Reach, TableLine, YearlyTable
+from suyton.domain.ministry_tables import Length, Reach, TableLine, YearlyTable
+from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 
 TermT = TypeVar("TermT", bound=StrEnum)
 

@@ -6,7 +6,7 @@ from decimal import Decimal
 
 from suyton.domain.names import fold_for_search
 from suyton.domain.round.score_table import CriterionKind
-from suyton.domain.text.written_points import parse_points
+from suyton.domain.text.points_parsing import parse_points
 
 _AT_MOST = r"(?:(?:toi da|khong qua|den|max|0 ?-|[≤<]=?):? ?)?"
 _POINTS = re.compile(

@@ -8,9 +8,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import chain
 
 from suyton.adapters.spreadsheets.cells import Cell, DateStyle
-from suyton.adapters.spreadsheets.mapping import Answers
 from suyton.adapters.spreadsheets.spreadsheet_format import DAY_FIRST, DAY_ORDER, EACH_DATE, MONTH_FIRST, Question
-from suyton.domain.text.written_dates import (
+from suyton.adapters.spreadsheets.user_mapping import Answers
+from suyton.domain.text.date_parsing import (
     DayOrder,
     append_day_order,
     decide_day_order,

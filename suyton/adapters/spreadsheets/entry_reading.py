@@ -14,10 +14,9 @@ from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.column_guesses import convert_tick_to_heading_value
 from suyton.adapters.spreadsheets.date_columns import DateColumn, infer_displayed_day_order
 from suyton.adapters.spreadsheets.headings import Heading, is_row_number_heading
-from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
 from suyton.adapters.spreadsheets.remarks import Remark, RemarkFinder, to_question_text
 from suyton.adapters.spreadsheets.row_kinds import HEADING_REASONS, has_row_number
-from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.spreadsheet_format import (
     NO_NAME,
     REMARK,
@@ -33,11 +32,12 @@ from suyton.adapters.spreadsheets.spreadsheet_format import (
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
 from suyton.adapters.spreadsheets.titles import TitleReader
 from suyton.adapters.spreadsheets.unused_words import find_unused_words
+from suyton.adapters.spreadsheets.user_mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
 from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.names import normalize_typed_text, strip_honorific
+from suyton.domain.text.parse_results import Empty, Guessed, NotUnderstood, Read, get_value
 from suyton.domain.text.phrases import split_at_first_separator, trim, trim_name
-from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read, get_value
-from suyton.domain.text.reservations import says_revoked
+from suyton.domain.text.refusal_phrases import says_revoked
 
 ENTRIES_PER_ROW = 3
 """One cell can name many awards or units. This and the extra entries keep the work proportional to the rows."""

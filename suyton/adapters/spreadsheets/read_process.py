@@ -14,10 +14,10 @@ from itertools import chain, islice
 from typing import Any
 
 from suyton.adapters.sandbox import apply_resource_limits
-from suyton.adapters.spreadsheets.builder import format_cell_reference
 from suyton.adapters.spreadsheets.cells import Cell, DateStyle, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_rows
 from suyton.adapters.spreadsheets.limits import get_read_limits
+from suyton.adapters.spreadsheets.workbook_builder import format_cell_reference
 
 GUESS_ENCODING = "--guess-encoding"
 LONG_SPREADSHEET = "--long-list"

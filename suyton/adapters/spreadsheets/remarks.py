@@ -17,7 +17,7 @@ from suyton.adapters.spreadsheets.spreadsheet_format import SpreadsheetFormat
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
 from suyton.domain.names import normalize_typed_text
 from suyton.domain.text.phrases import find_all, match_start, match_whole, normalize_phrase
-from suyton.domain.text.reservations import says_not_granted, says_refused, says_revoked
+from suyton.domain.text.refusal_phrases import says_not_granted, says_refused, says_revoked
 
 _REMARK = "ghi chú|chú thích|lưu ý|nhận xét|diễn giải|note|lý do(?! (khen|tặng|được))"
 _OUTCOME = "kết quả|tình trạng|trạng thái|ý kiến|kết luận|hội đồng|^xét|thẩm định|duyệt|đồng ý"

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
 from suyton.adapters.spreadsheets.headings import Heading, get_name_heading, normalize_heading_text
-from suyton.adapters.spreadsheets.mapping import IGNORED
+from suyton.adapters.spreadsheets.user_mapping import IGNORED
 from suyton.domain.text.phrases import match_start, trim_name
 
 HEADING_REASONS = frozenset({"title", "heading", "part", "total"})

@@ -13,7 +13,6 @@ from io import BytesIO
 from itertools import groupby
 from typing import BinaryIO
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder, format_cell_reference
 from suyton.adapters.spreadsheets.cells import Cell, DisplayedValue, FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.criteria_phrases import (
     are_alternative_grades,
@@ -24,9 +23,10 @@ from suyton.adapters.spreadsheets.criteria_phrases import (
 from suyton.adapters.spreadsheets.headings import Heading
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
 from suyton.adapters.spreadsheets.workbook import read_worksheets
+from suyton.adapters.spreadsheets.workbook_builder import WorkbookBuilder, format_cell_reference
 from suyton.domain.names import fold_for_search, normalize_typed_text
 from suyton.domain.round.score_table import CriterionKind
-from suyton.domain.text.written_points import parse_points
+from suyton.domain.text.points_parsing import parse_points
 
 
 @dataclass(frozen=True)

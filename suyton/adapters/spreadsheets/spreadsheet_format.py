@@ -7,12 +7,12 @@ from functools import cached_property
 from typing import Protocol, Self
 
 from suyton.adapters.spreadsheets.headings import Clues, list_column_keys
-from suyton.adapters.spreadsheets.mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
-from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.score_sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import ColumnGuesser, SheetRow, Table
+from suyton.adapters.spreadsheets.user_mapping import IGNORED, UNCLEAR_MARK, SavedMapping, SpreadsheetMapping
 from suyton.domain.names import fold_for_search
-from suyton.domain.text.readings import Empty, Read, Reading, guess_or_not_understood
-from suyton.domain.text.short_forms import canonicalize_award_name, index_name_variants
+from suyton.domain.text.abbreviations import canonicalize_award_name, index_name_variants
+from suyton.domain.text.parse_results import Empty, Read, Reading, guess_or_not_understood
 
 REMARK = "remark"
 NO_NAME = "no_name"

@@ -23,7 +23,6 @@ from suyton.adapters.spreadsheets.headings import (
     list_column_keys,
     normalize_heading_text,
 )
-from suyton.adapters.spreadsheets.mapping import IGNORED, TableMapping
 from suyton.adapters.spreadsheets.row_kinds import (
     Labels,
     OpenGroups,
@@ -33,6 +32,7 @@ from suyton.adapters.spreadsheets.row_kinds import (
     is_column_numbering,
     parse_group_title_row,
 )
+from suyton.adapters.spreadsheets.user_mapping import IGNORED, TableMapping
 from suyton.domain.text.phrases import find_all, match_whole, normalize_phrase, trim_name
 
 HEADINGS_WITHIN = 30

@@ -6,11 +6,11 @@ from dataclasses import replace
 from itertools import chain
 
 from suyton.adapters.spreadsheets.headings import Clues
-from suyton.adapters.spreadsheets.mapping import IGNORED, Answers
 from suyton.adapters.spreadsheets.remarks import to_question_text
 from suyton.adapters.spreadsheets.row_kinds import is_frame_text
 from suyton.adapters.spreadsheets.spreadsheet_format import TITLE_PREFIX, Column, Title
 from suyton.adapters.spreadsheets.table_finding import Table
+from suyton.adapters.spreadsheets.user_mapping import IGNORED, Answers
 from suyton.domain.text.phrases import strip_bullet
 
 

@@ -7,10 +7,10 @@ from functools import lru_cache
 from typing import BinaryIO
 
 from suyton.adapters.sandbox import SandboxedProcess
-from suyton.adapters.spreadsheets.builder import format_cell_reference
 from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.limits import LIMITS, LONG_SPREADSHEET_LIMITS, MB, get_read_limits
 from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, LONG_SPREADSHEET, parse_worksheets_from_output
+from suyton.adapters.spreadsheets.workbook_builder import format_cell_reference
 from suyton.domain.errors import FileTooComplex
 
 __all__ = ["TABLE_ENDINGS", "format_cell_reference", "read_encoded_worksheets", "read_worksheets"]

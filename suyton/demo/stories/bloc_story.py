@@ -4,7 +4,7 @@ from collections.abc import Callable
 from datetime import timedelta
 
 from suyton.client import Json
-from suyton.demo.player import StoryPlayer, format_time_from_now
+from suyton.demo.act_player import StoryPlayer, format_time_from_now
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
 from suyton.demo.story_file import CandidateScript, RoundScript

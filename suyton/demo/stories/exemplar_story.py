@@ -3,7 +3,7 @@
 from datetime import timedelta
 
 from suyton.client import Json, Refused
-from suyton.demo.player import StoryPlayer
+from suyton.demo.act_player import StoryPlayer
 from suyton.domain.errors import NotAwarded
 from suyton.domain.features.exemplars.model import build_exemplar_id
 

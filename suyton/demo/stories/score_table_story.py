@@ -4,7 +4,7 @@ from decimal import Decimal
 from typing import cast
 
 from suyton.client import Json
-from suyton.demo.player import StoryPlayer
+from suyton.demo.act_player import StoryPlayer
 from suyton.demo.stories.bloc_story import CHECK_REASON, act_on_round, submit_check_and_adopt_scores
 from suyton.demo.story_file import CandidateScript, RoundScript
 

@@ -3,9 +3,9 @@
 from datetime import datetime, timedelta
 from decimal import Decimal
 
-from suyton.demo.conditions import record_facts_for_award_conditions
-from suyton.demo.player import StoryPlayer
+from suyton.demo.act_player import StoryPlayer
 from suyton.demo.province_file import ProvinceFile
+from suyton.demo.qualifying_facts import record_facts_for_award_conditions
 from suyton.demo.stories import bloc_story, council_story, exceptions_story, score_table_story
 from suyton.demo.stories.exemplar_story import play_exemplar_story
 from suyton.demo.story_file import CandidateScript, DecisionScript, RoundScript

@@ -8,8 +8,8 @@ from enum import StrEnum
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
 from suyton.domain.procedure import drop_empty_values
+from suyton.domain.rules.award_rules import PaperForm, Recusal, TieRule
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
-from suyton.domain.rules.terms import PaperForm, Recusal, TieRule
 
 
 class Choice(StrEnum):

@@ -9,10 +9,9 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.changes import apply_later_decisions
-from suyton.domain.decision.decision import SIGNER_TASKS, Decision, DecisionKind, Recipient, list_open_tasks
-from suyton.domain.decision.issue import find_base_wage, get_decision_date
-from suyton.domain.decision.outcomes import list_acts_on_renumbering
-from suyton.domain.decision.prints import (
+from suyton.domain.decision.issuing import find_base_wage, get_decision_date
+from suyton.domain.decision.outgoing_signals import list_acts_on_renumbering
+from suyton.domain.decision.printed_drafts import (
     DRAFT_CHANGE_TAGS,
     ChangedPart,
     PrintContent,
@@ -27,11 +26,12 @@ from suyton.domain.decision.procedure import (
     SIGNED_FILE_HANDED_IN,
     DecisionStage,
 )
+from suyton.domain.decision.state import SIGNER_TASKS, Decision, DecisionKind, Recipient, list_open_tasks
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.list_acts import ListAct
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, GRANTED_STAGES, NominationStage
-from suyton.domain.rules.terms import BaseWage
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import BaseWage
 from suyton.domain.task import Task
 
 

@@ -6,9 +6,9 @@ from dataclasses import replace
 from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.appraisal import build_eligibility_check_input
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.claim_facts import ClaimFacts
-from suyton.domain.record.measures import choose_initiatives
+from suyton.domain.record.condition_measures import choose_initiatives
 from suyton.domain.record.record import InitiativeUse, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
 

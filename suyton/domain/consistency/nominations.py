@@ -12,9 +12,8 @@ from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.movement.matching import is_misnamed_in_case, is_named_by, limits_award
 from suyton.domain.movement.movement import Movement
-from suyton.domain.nomination import receipt, vote_order
+from suyton.domain.nomination import receipt_date, vote_order
 from suyton.domain.nomination.candidature import find_contradicting_year
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ScanUse
 from suyton.domain.nomination.procedure import (
     PROCEDURE,
@@ -23,9 +22,10 @@ from suyton.domain.nomination.procedure import (
     NominationStage,
     list_audit_tags,
 )
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.rules.award_rules import CommendationKind, Station
 from suyton.domain.rules.edition import extract_own_suffix
-from suyton.domain.rules.terms import CommendationKind, Station
 from suyton.domain.signals import find_awaited_chain
 from suyton.domain.task import Task, identify_task
 
@@ -179,12 +179,12 @@ def verify_day_of_receipt(case: Nomination, entries: Sequence[Entry]) -> Iterato
     Entering that day must not have changed the case's provincial rules, and the appraisal deadline must count from
     that day.
     """
-    entry = receipt.find_last_receipt_entry(entries)
-    if entry is None or receipt.LIMIT_FROM_FACT in entry.facts:
+    entry = receipt_date.find_last_receipt_entry(entries)
+    if entry is None or receipt_date.LIMIT_FROM_FACT in entry.facts:
         return
 
-    beginning = receipt.read_original_rules_and_arrival(case, entries)
-    period_start_day = to_local_date(receipt.get_appraisal_period_start(case, beginning))
+    beginning = receipt_date.read_original_rules_and_arrival(case, entries)
+    period_start_day = to_local_date(receipt_date.get_appraisal_period_start(case, beginning))
     if extract_own_suffix(case.pack_id) != extract_own_suffix(beginning.pack_id):
         detail = f"its day of receipt moved it from {beginning.pack_id} to {case.pack_id}, whose own rules may differ"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, _choose_remedy(case, remedies.REENTER_RECEIPT))

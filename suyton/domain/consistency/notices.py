@@ -5,14 +5,14 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain.consistency import remedies
-from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.notices import Notice
-from suyton.domain.round.announcements import build_round_notice_facts
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.change_notices import build_round_notice_facts
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.sitting.announcements import build_sitting_notice_facts
+from suyton.domain.round.state import BlocRound
+from suyton.domain.sitting.change_notices import build_sitting_notice_facts
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting
 

@@ -7,17 +7,17 @@ from datetime import datetime
 
 from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
 from suyton.domain.consistency import remedies
-from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.final_check.check import FinalCheck, SameDayPrizes
-from suyton.domain.final_check.doubts import list_holds_and_measures
+from suyton.domain.final_check.duplicate_awards import Progress, Repeat, Repeated
 from suyton.domain.final_check.namesakes import list_namesake_repeats
-from suyton.domain.final_check.repeats import Progress, Repeat, Repeated
+from suyton.domain.final_check.warnings import list_holds_and_measures
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.linked_records import SubjectFile
 from suyton.domain.record.linking import list_differing_births, list_years_rated_differently
 from suyton.domain.record.record import NAMESAKE, Honour
-from suyton.domain.rules.terms import GeneralRuleId
+from suyton.domain.rules.award_rules import GeneralRuleId
 
 _DETAILS = {
     Repeated.AWARD: "its award is given only once, and {other} gave it already",

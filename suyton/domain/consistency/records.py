@@ -7,17 +7,17 @@ from datetime import datetime
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import find_decision_date
-from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision, Recipient
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.appraisal import build_honour_from_nomination, build_honour_id
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.identity import is_name_of_unit
-from suyton.domain.record.naming import RecordNames, can_subject_be_both_kinds
+from suyton.domain.record.name_check import RecordNames, can_subject_be_both_kinds
 from suyton.domain.record.record import Honour
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.units.organisation import UnitHistories
 
 

@@ -9,9 +9,9 @@ from suyton.domain.ballot.paper_count import PaperCounts, list_confirmed_counts
 from suyton.domain.consistency import remedies
 from suyton.domain.consistency.nominations import SentNotice
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.leading import lacks_required_lead
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.round.state import BlocRound
+from suyton.domain.round.top_rank_awards import lacks_required_lead
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import Sitting

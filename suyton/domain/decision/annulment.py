@@ -9,12 +9,12 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain import errors
-from suyton.domain.decision.decision import AnnulledEntry, Decision, DecisionKind, check_all_at_stage
-from suyton.domain.decision.issue import with_signer
+from suyton.domain.decision.issuing import with_signer
 from suyton.domain.decision.procedure import ENDED_EARLY_STAGES
-from suyton.domain.nomination.limits import signing_deadline
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.decision.state import AnnulledEntry, Decision, DecisionKind, check_all_at_stage
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.time_limits import signing_deadline
 from suyton.domain.rules.rulebook import Rulebook
 
 STAGE_AFTER_ISSUE = {

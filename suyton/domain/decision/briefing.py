@@ -7,12 +7,12 @@ from enum import StrEnum
 
 from suyton.domain.audit import Entry
 from suyton.domain.decision.changes import prints_same_words_twice
-from suyton.domain.decision.decision import Recipient
+from suyton.domain.decision.state import Recipient
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.incidents import AgencyAnswer, SpellingCorrection
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ANSWER_TAGS
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.summary import (
     APPRAISAL_TAGS,
     CaseSummary,
@@ -21,7 +21,7 @@ from suyton.domain.nomination.summary import (
     find_valid_appraisal_entry,
 )
 from suyton.domain.record.record import NAMESAKE, Finding
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting.state import DifferingOpinion
 
 _OBJECTION_TAGS = list_audit_tags(NominationAct.RECORD_OBJECTION)

@@ -10,8 +10,8 @@ from enum import StrEnum
 
 from suyton.domain import errors
 from suyton.domain.authority import Role
-from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
+from suyton.domain.exception_kinds import USUAL
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
 from suyton.domain.request import BaseRequest, Reason
 

@@ -3,7 +3,7 @@
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from suyton.domain.nomination.particulars import Particulars
+    from suyton.domain.nomination.nominee_details import Particulars
 
 
 def format_released_details(self: "Particulars", unit_name: str, name: str = "") -> str:

@@ -4,9 +4,9 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from suyton.domain.decision.decision import Recipient
+from suyton.domain.decision.state import Recipient
 from suyton.domain.names import canonicalize_name, strip_namesake_suffix
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 
 
 @dataclass(frozen=True)

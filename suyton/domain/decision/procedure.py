@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from suyton.domain.authority import Role
-from suyton.domain.departures import CORRECTION, ON_PAPER, UNDO, USUAL
+from suyton.domain.exception_kinds import CORRECTION, ON_PAPER, UNDO, USUAL
 from suyton.domain.procedure import Procedure, define_transition
 
 

@@ -4,8 +4,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import date
 
-from suyton.domain.decision.decision import Recipient
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.decision.state import Recipient
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.units.organisation import UnitHistories
 
 

@@ -3,10 +3,10 @@
 from collections.abc import Iterable
 from datetime import date
 
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.identity import strip_collective_words
-from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
-from suyton.domain.text.alphabet import vietnamese_sort_key
+from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS
+from suyton.domain.text.sort_keys import vietnamese_sort_key
 from suyton.domain.units.organisation import UnitHistories
 from suyton.domain.units.parents import list_ancestor_ids
 

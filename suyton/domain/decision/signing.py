@@ -11,7 +11,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 
 from suyton.domain import errors
-from suyton.domain.decision.decision import NO_CORRECTIONS, Decision
+from suyton.domain.decision.state import NO_CORRECTIONS, Decision
 from suyton.domain.hashing import hash_text
 
 BATCH_HEARTBEAT_TIMEOUT = timedelta(seconds=60)

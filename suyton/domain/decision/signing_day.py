@@ -9,8 +9,8 @@ from datetime import date
 
 from suyton.domain import errors
 from suyton.domain.audit import Entry
-from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.state import Decision
 from suyton.domain.nomination.vote_order import EarliestDay, find_last_vote_or_appraisal
 
 

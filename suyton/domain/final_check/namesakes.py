@@ -4,7 +4,14 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from suyton.domain.final_check.doubts import (
+from suyton.domain.final_check.duplicate_awards import (
+    Progress,
+    Repeat,
+    Repeated,
+    list_competing_cases,
+    list_repeated_honours,
+)
+from suyton.domain.final_check.warnings import (
     build_doubt,
     list_holds_and_measures,
     list_similar_cancelled_cases,
@@ -12,16 +19,15 @@ from suyton.domain.final_check.doubts import (
     list_unnamed_awards,
     reveals_discipline,
 )
-from suyton.domain.final_check.repeats import Progress, Repeat, Repeated, list_competing_cases, list_repeated_honours
 from suyton.domain.nomination import appraisal
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.reservations import RELEASING_STAGES
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import RecordedFact
 from suyton.domain.record.identity import Resemblance
 from suyton.domain.record.record import NAMESAKE, Answer, Finding, SubjectRecord
+from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind
 
 _SLIP_IN_DATES = timedelta(days=31)
 

@@ -8,8 +8,8 @@ from suyton.domain.errors import ListFact, MovementKindNeeded, MovementNotEntere
 from suyton.domain.movement.movement import Movement
 from suyton.domain.names import slugify_name
 from suyton.domain.nomination.candidature import Candidature, get_stated_period
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import CommendationKind
 
 _GENERIC_PHRASES = ("phong-trao", "thi-dua", "giai-doan")
 

@@ -16,16 +16,16 @@ from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.authority import Role
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, move_off_day_of_rest
-from suyton.domain.departures import CORRECTION, USUAL
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import Endpoint, example_file
+from suyton.domain.exception_kinds import CORRECTION, USUAL
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
 from suyton.domain.request import Files, Reason, Request, Text
 from suyton.domain.round.plan import Registration
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, AllowanceTerms, check_allowance
+from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.domain.task import Task
 
 

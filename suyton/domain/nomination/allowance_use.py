@@ -12,11 +12,11 @@ from datetime import datetime
 from functools import cached_property
 
 from suyton.domain.errors import AllowanceReasonNeeded, AllowanceUsedUp
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 
 STAGES_ON_DECISION = frozenset(
     {NominationStage.IN_SIGNING, NominationStage.AWARDED, NominationStage.FORWARDED, NominationStage.NOT_GRANTED}

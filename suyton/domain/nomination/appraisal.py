@@ -15,17 +15,17 @@ from suyton.domain.audit import RESTORED_NAME_FACT
 from suyton.domain.calendar import to_local_date
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationAct, NominationStage, list_audit_tags
 from suyton.domain.nomination.reservations import RESERVING_STAGES
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import fact_acts
 from suyton.domain.record.claim_facts import combine_answers_with_and
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.record import NAMESAKE, Answer, Claim, Finding, Honour, SubjectRecord, Verdict
+from suyton.domain.rules.award_rules import CommendationKind, GeneralRuleId, Measure, Unproven
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, Unproven
 
 PASSED_STAGES = RESERVING_STAGES | {NominationStage.NOT_RECOMMENDED, NominationStage.NOT_GRANTED}
 """The stages in which a case's appraisal stands. A later body's no leaves it standing; a cancelled award does not."""

@@ -11,9 +11,9 @@ from enum import StrEnum
 from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Actor, Role
-from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.exception_kinds import USUAL
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import Act, Procedure, build_audit_entry, define_transition, drop_empty_values
 from suyton.domain.request import BaseRequest, Id

@@ -10,8 +10,8 @@ from dataclasses import dataclass
 
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
 from suyton.domain.undo_links import UndoLinks
 

@@ -7,8 +7,8 @@ from suyton.domain.errors import HomeUnitMustPropose
 from suyton.domain.names import KnownNames, canonicalize_name
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.record.identity import find_name_prefix, is_bare_section, strip_collective_words
+from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, Station
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, Station
 from suyton.domain.units.organisation import UnitHistories
 from suyton.domain.units.parents import is_unit_above
 

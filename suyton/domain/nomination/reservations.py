@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from suyton.domain import errors
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import (
     CLOSED_STAGES,
     STAGES_PAST_APPRAISAL,
     NominationStage,
 )
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.periods import AchievementPeriod
 
 RESERVING_STAGES = STAGES_PAST_APPRAISAL

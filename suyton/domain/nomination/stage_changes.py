@@ -6,10 +6,10 @@ Each field says in its annotation to which stages it belongs, and each `Part` in
 from dataclasses import replace
 from datetime import datetime
 
-from suyton.domain.nomination.limits import pause_clock, resume_clock, start_stage_clock
-from suyton.domain.nomination.nomination import Clock, Nomination, apply_nomination_act
 from suyton.domain.nomination.opinions import advance_opinions
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.state import Clock, Nomination, apply_nomination_act
+from suyton.domain.nomination.time_limits import pause_clock, resume_clock, start_stage_clock
 from suyton.domain.procedure import Act, Change, Step
 from suyton.domain.rules.rulebook import Rulebook
 

@@ -11,15 +11,15 @@ from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.ballot.ties import OPEN_TIE_RESULTS
-from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.review import DraftReview
+from suyton.domain.decision.state import DecisionKind
 from suyton.domain.nomination.incidents import Outcome
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import Answer, Finding
-from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.rules.terms import Station
-from suyton.domain.sitting.items import find_item_vote
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import Station
+from suyton.domain.sitting.agenda_items import find_item_vote
 from suyton.domain.sitting.minutes import LineMinutes
 from suyton.domain.sitting.state import Sitting
 

@@ -10,14 +10,14 @@ from datetime import date, datetime
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.paper_count import PAPER_COUNT_FACT
 from suyton.domain.calendar import to_local_date
-from suyton.domain.nomination import receipt
+from suyton.domain.nomination import receipt_date
 from suyton.domain.nomination.candidature import get_stated_period
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import CommendationKind
 
 _ENDORSEMENT_TAGS = list_audit_tags(NominationAct.ACCLAIM, NominationAct.NOTE_NEW_COUNT)
-VOTE_ORDER_TAGS = receipt.RECEIPT_HISTORY_TAGS | _ENDORSEMENT_TAGS
+VOTE_ORDER_TAGS = receipt_date.RECEIPT_HISTORY_TAGS | _ENDORSEMENT_TAGS
 """The audit entries that `find_earliest_council_day` reads."""
 _RECOMMENDATION_TAGS = list_audit_tags(NominationAct.RECOMMEND)
 _APPRAISAL_TAGS = list_audit_tags(NominationAct.PASS_APPRAISAL)
@@ -38,20 +38,20 @@ def find_earliest_council_day(case: Nomination, entries: Sequence[Entry]) -> Ear
     It is the latest of the achievement's date, the bloc's vote, and any day of receipt that the standing body
     entered.
     """
-    entries = receipt.list_entries_since_proposal(entries)
+    entries = receipt_date.list_entries_since_proposal(entries)
     deed_ended_on = get_stated_period(case)[1] if case.kind is CommendationKind.SUDDEN else None
-    days = [EarliestDay(deed_ended_on or receipt.get_first_day_of_achievement(case), "achievement")]
+    days = [EarliestDay(deed_ended_on or receipt_date.get_first_day_of_achievement(case), "achievement")]
 
     if endorsement := _find_last_entry(entries, _ENDORSEMENT_TAGS):
         days.append(EarliestDay(get_day_of_vote(endorsement), "bloc_vote"))
-    if case.received_at and receipt.find_last_receipt_entry(entries):
+    if case.received_at and receipt_date.find_last_receipt_entry(entries):
         days.append(EarliestDay(to_local_date(case.received_at), "receipt"))
     return max(days)
 
 
 def find_last_vote_or_appraisal(entries: Sequence[Entry]) -> EarliestDay | None:
     """Return the day of a case's last vote or, if it had none, of its appraisal."""
-    entries = receipt.list_entries_since_proposal(entries)
+    entries = receipt_date.list_entries_since_proposal(entries)
     if vote := _find_last_entry(entries, _RECOMMENDATION_TAGS) or _find_last_entry(entries, _ENDORSEMENT_TAGS):
         return EarliestDay(get_day_of_vote(vote), "vote")
     if appraisal := _find_last_entry(entries, _APPRAISAL_TAGS):

@@ -9,9 +9,9 @@ from dataclasses import replace
 from functools import lru_cache
 
 from suyton.domain.record.record import Honour, SubjectRecord
-from suyton.domain.rules.own import OwnAward, OwnRules
+from suyton.domain.rules.province_rules import OwnAward, OwnRules
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.text.short_forms import canonicalize_award_name
+from suyton.domain.text.abbreviations import canonicalize_award_name
 
 AwardIdsByName = Mapping[str, str]
 """Award ids by the canonical form of their names."""

@@ -16,8 +16,8 @@ from suyton.domain.record.record import (
     SubjectRecord,
     build_initiative_key,
 )
+from suyton.domain.rules.award_rules import CommendationKind, GeneralRuleId, Holding
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Holding
 
 KINDS_NOT_TOWARD_MERIT = (CommendationKind.SUDDEN, CommendationKind.MOVEMENT)
 """Kinds of honour that do not count toward a merit award, if the rule pack says so."""

@@ -6,6 +6,7 @@ from enum import Enum, auto
 from functools import lru_cache
 
 from suyton.domain.text.office_phrases import ANY_AWARD, guess_award, is_unit_name, normalize_award_phrase
+from suyton.domain.text.parse_results import Guessed, NotUnderstood, Read, Reading
 from suyton.domain.text.phrases import (
     MAX_PHRASE_LENGTH,
     find_all,
@@ -15,7 +16,6 @@ from suyton.domain.text.phrases import (
     strip_start,
     trim,
 )
-from suyton.domain.text.readings import Guessed, NotUnderstood, Read, Reading
 
 BODY_MARK = " – "
 """Joins an award and the body that gave it, as in “Bằng khen – Bộ Y tế”."""

@@ -19,10 +19,10 @@ from suyton.domain.record.claim_facts import (
     list_discipline_remedies,
     reject_as_already_rewarded,
 )
-from suyton.domain.record.measures import MEASURE_JUDGES
+from suyton.domain.record.condition_measures import MEASURE_JUDGES
 from suyton.domain.record.record import NAMESAKE, Answer, Claim, Finding, SubjectRecord, Verdict
+from suyton.domain.rules.award_rules import Citation, CommendationKind, Condition, GeneralRuleId, Ground
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import Citation, CommendationKind, Condition, GeneralRuleId, Ground
 
 _ANSWER_RANKS = {Answer.ELIGIBLE: 0, Answer.CANNOT_TELL: 1, Answer.NOT_ELIGIBLE: 2}
 

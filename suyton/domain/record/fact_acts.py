@@ -12,8 +12,8 @@ from enum import StrEnum
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import to_local_date
-from suyton.domain.departures import CORRECTION, USUAL
 from suyton.domain.documents import DocumentReference
+from suyton.domain.exception_kinds import CORRECTION, USUAL
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
 from suyton.domain.record.record import (
     Attestation,
@@ -32,7 +32,7 @@ from suyton.domain.record.record import (
     get_fact_kind,
     get_fact_year,
 )
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.task import Task
 
 

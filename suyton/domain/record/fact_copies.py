@@ -10,8 +10,8 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.names import fold_for_search
 from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, FactStanding, RecordedFact
 from suyton.domain.record.record import Attestation, Fact, Honour, Initiative, Rating
+from suyton.domain.text.abbreviations import canonicalize_award_name
 from suyton.domain.text.office_phrases import guess_award
-from suyton.domain.text.short_forms import canonicalize_award_name
 
 
 def drop_copies(facts: Iterable[RecordedFact]) -> list[RecordedFact]:

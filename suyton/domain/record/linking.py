@@ -13,7 +13,6 @@ from itertools import product
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import to_local_date
-from suyton.domain.departures import CORRECTION, UNDO, USUAL
 from suyton.domain.errors import (
     BirthsDiffer,
     ListFact,
@@ -23,11 +22,12 @@ from suyton.domain.errors import (
     RecordsNotJoinable,
     StepNotNeeded,
 )
+from suyton.domain.exception_kinds import CORRECTION, UNDO, USUAL
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject, build_role_scopes
 from suyton.domain.record.identity import check_personal_details, do_births_agree, format_birth
 from suyton.domain.record.linked_records import LinkedRecords, SubjectFile
-from suyton.domain.record.naming import can_subject_be_both_kinds
+from suyton.domain.record.name_check import can_subject_be_both_kinds
 from suyton.domain.record.record import Rating, check_year_in_range
 
 

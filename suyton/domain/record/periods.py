@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from datetime import date
 
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.award_rules import CommendationKind
 
 
 @dataclass(frozen=True)

@@ -10,11 +10,11 @@ from datetime import date
 from itertools import chain
 
 from suyton.domain.record.award_names import index_awards_by_name, resolve_award_ids_by_index
+from suyton.domain.record.discipline_disclosure import codes_reveal_discipline
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Claim, Finding, SubjectRecord
-from suyton.domain.record.revealing import codes_reveal_discipline
+from suyton.domain.rules.award_rules import CommendationKind, Condition, GeneralRuleId, Holding, Measure, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import CommendationKind, Condition, GeneralRuleId, Holding, Measure, SubjectKind
 
 Gap = tuple[str, ...]
 """One missing fact, as the codes of the alternatives that would supply it."""

@@ -14,7 +14,7 @@ from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.errors import FactInvalid
 from suyton.domain.names import canonicalize_name, slugify_name
 from suyton.domain.record.periods import AchievementPeriod
-from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, Ratio, SubjectKind
 
 
 class FactKind(StrEnum):

@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from decimal import Decimal
 from enum import StrEnum
 
-from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import (
     ZERO,
     Criterion,
@@ -16,6 +15,7 @@ from suyton.domain.round.score_table import (
     compute_total_score,
     list_cross_check_changes,
 )
+from suyton.domain.round.state import BlocRound
 
 
 class CriterionAdvice(StrEnum):

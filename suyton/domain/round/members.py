@@ -4,11 +4,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from suyton.domain import errors
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Change, drop_empty_values
-from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION
 from suyton.domain.round.score_table import ScoreLine
+from suyton.domain.round.state import BlocRound
 from suyton.domain.units.organisation import BlocYear
 
 

@@ -5,8 +5,8 @@ from datetime import UTC, date, datetime, time
 
 from suyton.domain.calendar import HANOI, deadline_in_working_days
 from suyton.domain.documents import DocumentReference
+from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
 
 @dataclass(frozen=True)

@@ -15,8 +15,7 @@ from suyton.domain.audit import ABOVE_CHECK_FACT, CORRECTED_SCORES_FACT, UNRANKE
 from suyton.domain.authority import Actor, Role
 from suyton.domain.procedure import Change, drop_empty_values
 from suyton.domain.round import score_table
-from suyton.domain.round.bloc_round import BlocRound, with_unit_scores
-from suyton.domain.round.parents import limit_actor_to_round
+from suyton.domain.round.parent_units import limit_actor_to_round
 from suyton.domain.round.procedure import RoundAct
 from suyton.domain.round.score_table import (
     ZERO,
@@ -28,8 +27,9 @@ from suyton.domain.round.score_table import (
     SheetKind,
     SheetLine,
 )
+from suyton.domain.round.state import BlocRound, with_unit_scores
+from suyton.domain.rules.award_rules import EqualScores
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import EqualScores
 
 NO_SCORE = "–"
 """Stands in a refusal for a score that was never given."""

@@ -13,7 +13,7 @@ from typing import Any
 
 from suyton.domain.audit import HASHED_IF_SET
 from suyton.domain.errors import AllowanceInvalid
-from suyton.domain.rules.terms import CommendationKind, SubjectKind, UnitKind
+from suyton.domain.rules.award_rules import CommendationKind, SubjectKind, UnitKind
 
 
 class AllowanceScope(StrEnum):

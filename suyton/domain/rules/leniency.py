@@ -4,9 +4,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
+from suyton.domain.rules.award_rules import Station
 from suyton.domain.rules.edition import extract_pack_name
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Station
 
 _DECIDERS_LOWEST_FIRST = ("unit_head", "commune_chairman", "chairman", "prime_minister", "government", "president")
 

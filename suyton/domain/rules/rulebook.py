@@ -13,8 +13,8 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import AwardOnlyForBlocUnits, AwardRetired, AwardUnknown, ListFact, RouteUnknown
 from suyton.domain.rules.allowance import Allowance, AllowanceScope, IfExceeded, Milestone, select_allowances_for_bloc
 
-# These types are defined in terms.py and re-exported here.
-from suyton.domain.rules.terms import (
+# These types are defined in award_rules.py and re-exported here.
+from suyton.domain.rules.award_rules import (
     MERIT_ROUTE,
     AwardCategory,
     BaseWage,

@@ -11,10 +11,10 @@ from datetime import datetime
 
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.ballot.paper_count import find_paper_count
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import Recusal
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Recusal
-from suyton.domain.sitting.items import find_item_vote
+from suyton.domain.sitting.agenda_items import find_item_vote
 from suyton.domain.sitting.state import DifferingOpinion, Guest, Opinion, SetAside, Sitting, StandIn, TieBreak
 from suyton.domain.sitting.timeline import TimelineBallot
 from suyton.domain.sitting.vote_entitlement import list_seats_asked_in_writing, list_seats_owing_opinion

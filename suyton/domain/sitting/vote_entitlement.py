@@ -10,7 +10,7 @@ from dataclasses import replace
 from suyton.domain.ballot.ballot import Candidate, Turnout, Voter
 from suyton.domain.ballot.paper_count import find_paper_count
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.sitting.items import list_absent_voter_ids, list_agenda_or_revote_items
+from suyton.domain.sitting.agenda_items import list_absent_voter_ids, list_agenda_or_revote_items
 from suyton.domain.sitting.state import ItemVote, Opinion, Sitting
 from suyton.domain.units.organisation import Seat
 

@@ -10,8 +10,10 @@ from functools import lru_cache
 
 from suyton.domain.authority import Role
 from suyton.domain.names import fix_all_caps, fold_for_search, strip_honorific, strip_namesake_suffix
-from suyton.domain.nomination.particulars import Honorific
-from suyton.domain.rules.terms import Occupation, SubjectKind
+from suyton.domain.nomination.nominee_details import Honorific
+from suyton.domain.rules.award_rules import Occupation, SubjectKind
+from suyton.domain.text.abbreviations import ABBREVIATIONS
+from suyton.domain.text.parse_results import Guessed, NotUnderstood, Read, Reading
 from suyton.domain.text.personal_names import (
     has_common_family_name,
     is_single_person_name,
@@ -28,8 +30,6 @@ from suyton.domain.text.phrases import (
     split_at_first_separator,
     strip_start,
 )
-from suyton.domain.text.readings import Guessed, NotUnderstood, Read, Reading
-from suyton.domain.text.short_forms import ABBREVIATIONS
 from suyton.domain.units.kinds import guess_unit_kind
 
 _ABBREVIATIONS = {

@@ -11,8 +11,8 @@ from enum import StrEnum
 
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.calendar import to_local_date
-from suyton.domain.departures import USUAL
 from suyton.domain.errors import ChangeGivesOwnRole, LeaderIsAlsoDeputy, MemberElsewhere, NameTaken, NotAMember
+from suyton.domain.exception_kinds import USUAL
 from suyton.domain.names import is_same_name
 from suyton.domain.procedure import Act, Procedure, Scopes, Step, build_audit_entry, define_transition
 from suyton.domain.units.changes import UNIT_MANAGER_ROLES, build_role_scopes

@@ -5,8 +5,8 @@ from itertools import chain
 
 from suyton.domain.errors import AwardForOthers
 from suyton.domain.names import canonicalize_name, is_same_name
+from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.organisation import UnitHistory
 
 _NAME_PREFIXES: Mapping[UnitKind, tuple[str, ...]] = {

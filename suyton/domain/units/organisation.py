@@ -7,7 +7,7 @@ from datetime import UTC, date, datetime
 from suyton.domain.authority import UNIT_LEVEL_ROLES, Appointment, Role, build_bloc_year_scope
 from suyton.domain.calendar import start_of_day
 from suyton.domain.errors import UnitDissolved, UnitMerged, Unknown
-from suyton.domain.rules.terms import Station, UnitKind
+from suyton.domain.rules.award_rules import Station, UnitKind
 
 
 @dataclass(frozen=True)

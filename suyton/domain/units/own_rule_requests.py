@@ -11,7 +11,8 @@ from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, drop_empty_values
 from suyton.domain.request import LookedUp, Remark
 from suyton.domain.rules.allowance import Allowance, AllowanceTerms, check_allowance
-from suyton.domain.rules.own import (
+from suyton.domain.rules.award_rules import AwardCategory, Citation
+from suyton.domain.rules.province_rules import (
     ALLOWANCE_RULE,
     AwardAdviser,
     OwnAward,
@@ -21,7 +22,6 @@ from suyton.domain.rules.own import (
     move_wage_date_to_path,
 )
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import AwardCategory, Citation
 from suyton.domain.units.province_settings import OnProvinceSettings, ProvinceSettings
 
 

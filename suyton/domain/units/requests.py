@@ -6,7 +6,7 @@ from typing import Annotated
 from suyton.domain import errors
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.request import BaseRequest, Id, Line, Reason, Text, Year
-from suyton.domain.rules.terms import UnitKind
+from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units import blocs, changes
 
 _NAME_REFUSALS = (errors.CharacterUnprintable, errors.NameHasLineBreak)

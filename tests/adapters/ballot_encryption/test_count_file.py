@@ -15,7 +15,7 @@ from suyton.adapters.ballot_encryption.count_file import (
     serialize_published_count,
 )
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.ballot.published import PublishedBallotPaper
+from suyton.domain.ballot.published_count import PublishedBallotPaper
 from tests.support.counts import HEALTH, build_published_count_from_letters
 
 COUNT = build_published_count_from_letters()

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from suyton.adapters.ballot_encryption.encrypt_only import KeysOutOfReach, NoKeys
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
-from suyton.adapters.ballot_encryption.no_keys import KeysOutOfReach, NoKeys
 from suyton.adapters.ballot_encryption.sealed_box import (
     KeyPair,
     decrypt_ballot_paper,

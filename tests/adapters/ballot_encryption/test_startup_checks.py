@@ -5,7 +5,7 @@ import os
 import pytest
 
 import worker
-from suyton.adapters.ballot_encryption.configured import BallotKeysFault, build_ballot_key_store
+from suyton.adapters.ballot_encryption.from_settings import BallotKeysFault, build_ballot_key_store
 from suyton.settings import Settings
 
 NEEDED = {"SUYTON_DATABASE_URL": "sqlite://", "SUYTON_TEMPORAL_ADDRESS": "127.0.0.1:1", "SUYTON_STORE_DIR": "documents"}

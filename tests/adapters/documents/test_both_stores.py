@@ -12,7 +12,7 @@ import boto3
 import pytest
 from moto.server import ThreadedMotoServer
 
-from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.documents.from_settings import build_document_store
 from suyton.adapters.documents.s3_store import S3Store
 from suyton.adapters.documents.store import FolderStore
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreUnavailable

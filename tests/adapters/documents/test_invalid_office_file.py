@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.wiring import build_decision_pdf_adapters
 from suyton.domain.errors import TemplateFailed
 from tests.fixtures.province import load_rule_packs
 from tests.fixtures.service import build_test_settings

@@ -9,7 +9,7 @@ import pypdfium2
 import pypdfium2.raw as pdfium
 import pytest
 
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.adapters.documents.samples import render_paper, sample_pdf
 from tests.papers.before_decision import EARLIER
 from tests.papers.decision_contents import DRAWN

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from suyton.adapters.documents.offices import BUILT_IN_OFFICES_DIR, IssuingOffices, read_office_file
+from suyton.adapters.documents.letterheads import BUILT_IN_OFFICES_DIR, IssuingOffices, read_office_file
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.errors import BasesMissing, PeriodReversed, SymbolFaulty, TemplateFailed
 from suyton.domain.units.document_settings import OwnBasis, OwnOffice
 from suyton.domain.units.organisation import Province
-from suyton.papers.office import build_default_issuing_office
+from suyton.papers.issuing_office import build_default_issuing_office
 
 each_province = pytest.mark.parametrize("province", [file.stem for file in sorted(BUILT_IN_OFFICES_DIR.glob("*.toml"))])
 SHIPPED_OFFICE_FILE = (BUILT_IN_OFFICES_DIR / "bac-kan.toml").read_text("utf-8")

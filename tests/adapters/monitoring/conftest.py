@@ -14,7 +14,7 @@ from temporalio.common import RetryPolicy
 from temporalio.service import RPCError
 from temporalio.worker import UnsandboxedWorkflowRunner, Worker
 
-from suyton.adapters.monitoring.monitor import monitor_process
+from suyton.adapters.monitoring.setup import monitor_process
 from suyton.adapters.monitoring.traces import Traces
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.temporal.connection import connect

@@ -3,7 +3,7 @@
 from datetime import datetime
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.state import Decision
 from suyton.domain.procedure import Step
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW

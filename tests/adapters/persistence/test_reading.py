@@ -9,8 +9,8 @@ from suyton.adapters.persistence.decisions.queries import DecisionFilter, Decisi
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
 from suyton.adapters.persistence.transactions import Page, iterate_pages
-from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision
 from suyton.domain.errors import CursorInvalid, Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.sitting.state import Sitting

@@ -9,10 +9,10 @@ from sqlalchemy import bindparam, cast, select, text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.types import Integer, String
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.base import UtcDateTime
-from suyton.adapters.persistence.tables.bodies import UnitRow
+from suyton.adapters.persistence.tables.organisation import UnitRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.errors import Unrecordable
 from tests.support.not_run import needs_postgresql

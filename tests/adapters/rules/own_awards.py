@@ -1,8 +1,8 @@
 """A province's own award, and functions that load rule files written by a test."""
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.rules.own import AwardAdviser, OwnAward
-from suyton.domain.rules.terms import AwardCategory, Citation
+from suyton.domain.rules.award_rules import AwardCategory, Citation
+from suyton.domain.rules.province_rules import AwardAdviser, OwnAward
 
 
 def write_rules(*rules):

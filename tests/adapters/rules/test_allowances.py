@@ -7,8 +7,8 @@ import pytest
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.errors import RuleBelowLaw
-from suyton.domain.rules.own import OwnRule, OwnRules
-from suyton.domain.rules.terms import Citation
+from suyton.domain.rules.award_rules import Citation
+from suyton.domain.rules.province_rules import OwnRule, OwnRules
 from suyton.wording import Wording
 from suyton.wording.provisions import format_provision
 

@@ -6,8 +6,8 @@ import pytest
 
 from suyton.adapters.rules import DataFileFault, RulePacks
 from suyton.domain.errors import RuleConflict
-from suyton.domain.rules.own import OwnRule, OwnRules
-from suyton.domain.rules.terms import Citation
+from suyton.domain.rules.award_rules import Citation
+from suyton.domain.rules.province_rules import OwnRule, OwnRules
 from tests.adapters.rules.own_awards import allow, load_rules
 from tests.factories.blanks import FLAG, MERIT
 

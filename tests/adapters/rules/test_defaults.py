@@ -6,9 +6,9 @@ import pytest
 
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
-from suyton.domain.rules.own import OwnRule, OwnRules
+from suyton.domain.rules.award_rules import Citation, CommendationKind, Ratio, TieRule, UnitKind
+from suyton.domain.rules.province_rules import OwnRule, OwnRules
 from suyton.domain.rules.rulebook import CandidateRule
-from suyton.domain.rules.terms import Citation, CommendationKind, Ratio, TieRule, UnitKind
 from tests.adapters.rules.own_awards import load_file, write_rules
 from tests.factories.blanks import FLAG, MERIT
 from tests.provinces.province import FILES

@@ -8,13 +8,13 @@ import pytest
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain import errors
 from suyton.domain.consistency.people import verify_awarded_once
-from suyton.domain.decision.issue import calculate_prize
-from suyton.domain.final_check.repeats import Progress, Repeat, Repeated
-from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.decision.issuing import calculate_prize
+from suyton.domain.final_check.duplicate_awards import Progress, Repeat, Repeated
+from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Attestation, Claim, Discipline, Honour, SubjectRecord
-from suyton.domain.rules.own import OwnRule, OwnRules
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
+from suyton.domain.rules.province_rules import OwnRule, OwnRules
 from tests.adapters.rules.own_awards import CITED, CITIZEN, SOURCE, load_file
 from tests.domain import cases
 from tests.fixtures.province import load_rule_packs

@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.own import (
+from suyton.adapters.rules.province_rules import (
     SETTABLE_RULES,
     build_rule_path,
     describe_rule_without_citation,
@@ -15,7 +15,7 @@ from suyton.adapters.rules.own import (
     list_valid_routes,
 )
 from suyton.domain.calendar import is_working_day
-from suyton.domain.decision.issue import calculate_prize
+from suyton.domain.decision.issuing import calculate_prize
 from suyton.domain.errors import (
     AwardUnknown,
     RequiredRuleMissing,
@@ -24,10 +24,10 @@ from suyton.domain.errors import (
     RuleValueWrong,
     Unknown,
 )
+from suyton.domain.rules.award_rules import Citation, PaperForm, Ratio, SubjectKind, TieRule
 from suyton.domain.rules.edition import Origin, list_edition_differences
-from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules
+from suyton.domain.rules.province_rules import OwnDay, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Citation, PaperForm, Ratio, SubjectKind, TieRule
 from suyton.domain.units.own_rule_requests import SetRule
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.persistence.samples import STANDING_OFFICER

@@ -3,7 +3,7 @@
 import pytest
 
 from suyton.adapters.rules import DataFileFault, RulePacks
-from suyton.adapters.rules.reference import ANY_NAME, RULE_FILE
+from suyton.adapters.rules.rule_keys import ANY_NAME, RULE_FILE
 from suyton.adapters.rules.rule_packs import BUILT_IN_RULES_DIR
 from suyton.adapters.toml_reader import Section
 from tests.adapters.rules.own_awards import allow, load_rules

@@ -6,10 +6,10 @@ from decimal import Decimal
 
 import pytest
 
-from suyton.adapters.rules.fingerprint import hash_rule_pack
 from suyton.adapters.rules.pack import AwardName, Pack
+from suyton.adapters.rules.pack_hash import hash_rule_pack
 from suyton.adapters.rules.provision import Provision
-from suyton.domain.rules.terms import (
+from suyton.domain.rules.award_rules import (
     BaseWage,
     Citation,
     CommendationKind,

@@ -10,7 +10,7 @@ import pytest
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
 from suyton.domain.errors import RulesMissing
-from suyton.domain.rules.terms import (
+from suyton.domain.rules.award_rules import (
     CommendationKind,
     EqualScores,
     PaperForm,

@@ -2,8 +2,8 @@
 
 import re
 
+from suyton.adapters.rules.legal_texts import read_cited_text
 from suyton.adapters.rules.pack import Pack
-from suyton.adapters.rules.quotation import read_cited_text
 from tests.fixtures.province import load_rule_packs
 from tests.support.rows import check_each_row
 

@@ -8,10 +8,10 @@ from api.features.list_import.people_columns import build_staff_spreadsheet_form
 from api.features.list_import.proposal_columns import build_proposal_spreadsheet_format
 from api.features.list_import.unit_columns import build_unit_spreadsheet_format
 from suyton.adapters.spreadsheets.entry_reading import parse_spreadsheet
-from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping
+from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping
+from suyton.domain.accounts import Office
 from suyton.domain.authority import Role
-from suyton.domain.person import Office
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.award_rules import CommendationKind
 from suyton.wording import Wording
 from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook
 from tests.wording.awards import ALL_AWARD_RULES

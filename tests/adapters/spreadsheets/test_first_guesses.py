@@ -4,7 +4,7 @@ import pytest
 from openpyxl.styles import Font
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.mapping import SpreadsheetMapping, TableMapping
+from suyton.adapters.spreadsheets.user_mapping import SpreadsheetMapping, TableMapping
 from tests.adapters.spreadsheets.list_reading import MERIT, build_book, parse_book, pick_fields
 
 WORKER = "advanced_worker"

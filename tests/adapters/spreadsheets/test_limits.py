@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 from openpyxl.styles import Font
 
-from suyton.adapters.spreadsheets import builder, limits, table_finding
+from suyton.adapters.spreadsheets import limits, table_finding, workbook_builder
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.headings import Heading
 from suyton.adapters.spreadsheets.limits import LIMITS
@@ -23,7 +23,7 @@ MERGED = build_ods_row("x", cell=f'table:number-rows-spanned="{TRILLION}"')
     ("rows", "code", "limit"),
     [
         (build_ods_row("x", row=DOWN), "too_many_rows", LIMITS.rows),
-        (build_ods_row("x", cell=ACROSS), "too_many_columns", builder.MAX_COLUMNS),
+        (build_ods_row("x", cell=ACROSS), "too_many_columns", workbook_builder.MAX_COLUMNS),
         (build_ods_row(f'x<text:s text:c="{TRILLION}"/>y'), "cell_too_long", 10_000),
         (build_ods_row("x" * 9_000, row=DOWN), "too_much_text", LIMITS.characters),
         (MERGED + build_ods_row(text="", row=DOWN) + MERGED, "too_many_cells", LIMITS.cells),

@@ -17,10 +17,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from openpyxl import Workbook, load_workbook
 
-from suyton.adapters.spreadsheets import sheet_reading, sheet_writing
+from suyton.adapters.spreadsheets import score_sheet_reading, score_sheet_writing
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.limits import LIMITS
-from suyton.adapters.spreadsheets.sheet_layout import SheetToFill
+from suyton.adapters.spreadsheets.score_sheet_layout import SheetToFill
 from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
@@ -41,11 +41,11 @@ EMPTY = SheetToFill("2024.vhxh", "so-y-te", SCORE_TABLE)
 
 
 def build_sheet_file(lines: tuple[SheetLine, ...]) -> bytes:
-    return sheet_writing.build_score_sheet_xlsx(replace(EMPTY, lines=lines), LABELS)
+    return score_sheet_writing.build_score_sheet_xlsx(replace(EMPTY, lines=lines), LABELS)
 
 
 def parse_sheet_file(content: bytes, wanted: SheetToFill = EMPTY) -> tuple[SheetLine, ...]:
-    return sheet_reading.parse_score_sheet_file(BytesIO(content), wanted)
+    return score_sheet_reading.parse_score_sheet_file(BytesIO(content), wanted)
 
 
 def list_faults(content: bytes, wanted: SheetToFill = EMPTY) -> list[tuple[str, str]]:

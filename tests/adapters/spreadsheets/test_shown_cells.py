@@ -4,10 +4,10 @@ from datetime import date
 
 import pytest
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.formats.detection import read_worksheets_of_any_format
 from suyton.adapters.spreadsheets.limits import ReadLimits
+from suyton.adapters.spreadsheets.workbook_builder import WorkbookBuilder
 from tests.adapters.spreadsheets.file_builders import (
     build_ods,
     build_ods_row,

@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from pypdfium2 import PdfDocument
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.procedure import Act

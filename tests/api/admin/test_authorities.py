@@ -13,7 +13,7 @@ from asn1crypto import pem
 from cryptography import x509
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.tables.bodies import OwnPapersRow
+from suyton.adapters.persistence.tables.organisation import OwnPapersRow
 from suyton.domain.units.document_settings import OwnPapers
 from tests.api.admin.certificates import upload_authorities
 from tests.api.callers import make_unique_key, read_problem

@@ -14,8 +14,8 @@ from openpyxl import load_workbook
 
 from suyton.adapters.features.archive.case_file import verify_case_file
 from suyton.adapters.persistence.database import Database
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from tests.adapters.persistence import samples
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.databases import LOG_KEYS

@@ -12,9 +12,9 @@ from sqlalchemy.orm import Session
 
 from api.pages.base.menu import build_menu
 from api.services.visibility import compute_visibility
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.mapping import to_row
-from suyton.adapters.persistence.tables.bodies import ProvinceRow, UnitEndingRow
+from suyton.adapters.persistence.tables.organisation import ProvinceRow, UnitEndingRow
 from suyton.domain.authority import ROLE_PROPERTIES, Appointment, Role
 from suyton.domain.calendar import to_local_date
 from suyton.domain.units.organisation import UnitEnding

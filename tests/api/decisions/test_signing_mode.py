@@ -11,8 +11,8 @@ from datetime import UTC, date, datetime
 import httpx
 import pytest
 
-from suyton.adapters.documents.configured import build_document_store
-from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
+from suyton.adapters.documents.from_settings import build_document_store
+from suyton.adapters.documents.wiring import build_decision_pdf_adapters
 from suyton.adapters.features.email.sender import SmtpMailer
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_holder_id

@@ -9,12 +9,12 @@ import pytest
 from temporalio.testing import WorkflowEnvironment
 
 from api.app import create_app
-from suyton.adapters.documents.paperwork import build_decision_pdf_adapters
 from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.wiring import build_decision_pdf_adapters
 from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
-from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull
 from tests.api.callers import ApiClient, Json, make_unique_key, read_problem, sign_in_client

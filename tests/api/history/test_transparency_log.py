@@ -10,12 +10,12 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.cli.witness import create_witness_app
-from suyton.transparency import witnesses as asking
-from suyton.transparency.notes import Checkpoint
+from suyton.transparency import witness_client as asking
+from suyton.transparency.signed_notes import Checkpoint
 from suyton.transparency.tiles import format_tile_path, parse_tile_path
 from suyton.transparency.tree import ProofFault, hash_leaf
-from suyton.transparency.witnesses import LogKeys, Witness
-from suyton.transparency.witnessing import WitnessState
+from suyton.transparency.witness_client import LogKeys, Witness
+from suyton.transparency.witness_server import WitnessState
 from tests.adapters.persistence import samples
 from tests.factories.databases import LOG_KEYS
 from tests.fixtures.browser import serve_app

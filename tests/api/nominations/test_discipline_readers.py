@@ -12,7 +12,7 @@ from google.protobuf.json_format import MessageToDict
 from sqlalchemy import delete
 from temporalio.api.common.v1 import Payloads
 
-from suyton.adapters.persistence.tables.personal import DisciplineAccessLogRow
+from suyton.adapters.persistence.tables.user_data import DisciplineAccessLogRow
 from suyton.domain.record.record import Discipline, Honour, Rating, RatingLevel
 from tests.api.callers import API, make_unique_key, read_problem, sign_in_client
 from tests.api.nominations.stages import UNIT, advance_nomination, create_nomination_at

@@ -11,8 +11,8 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.nomination.list_acts import find_dossier_lateness, record_dossier_arrival
 from suyton.domain.round.scores import TotalScale, get_total_only_scale
-from suyton.domain.rules.terms import CommendationKind, UnitKind
-from suyton.papers.merits import format_merit_citation
+from suyton.domain.rules.award_rules import CommendationKind, UnitKind
+from suyton.papers.citations import format_merit_citation
 from tests.adapters.persistence import samples
 from tests.adapters.rules.own_awards import CITED, load_file
 from tests.api.callers import MERIT, read_problem, sign_in_client

@@ -11,9 +11,9 @@ import pytest
 from sqlalchemy import update
 
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository
-from suyton.adapters.persistence.tables.bodies import AppointmentRow
+from suyton.adapters.persistence.tables.organisation import AppointmentRow
 from suyton.domain.calendar import HANOI, start_of_day
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from tests.api.callers import do_with_retries, format_days_ahead, read_problem
 from tests.api.nominations.stages import SECRETARY
 from tests.api.rounds.bloc import format_today, list_notice_codes

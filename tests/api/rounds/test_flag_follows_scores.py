@@ -11,9 +11,9 @@ from decimal import Decimal
 import pytest
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.cases import consequences
+from suyton.adapters.persistence.cases import outgoing_messages
 from suyton.adapters.persistence.tables.cases import RoundRow
-from suyton.domain.round.bloc_round import with_unit_scores
+from suyton.domain.round.state import with_unit_scores
 from tests.api.callers import FLAG, MERIT, do_with_retries, format_days_ahead
 from tests.api.nominations.stages import BLOC_UNITS, DEPUTY, LEADER, STANDING_BODY, UNIT, advance_nomination
 from tests.api.rounds.bloc import list_notice_codes
@@ -318,6 +318,6 @@ async def test_a_fresh_ballot_that_had_to_wait_opens_with_the_same_key_after_the
     leader = await bloc.province.sign_in(LEADER)
     body = {"closes_at": format_days_ahead(1)}
     with monkeypatch.context() as meanwhile:
-        meanwhile.setattr(consequences, "list_awaited_receivers", lambda *_: {"nomination:late"})
+        meanwhile.setattr(outgoing_messages, "list_awaited_receivers", lambda *_: {"nomination:late"})
         assert (await leader.post_act_ok(f"{bloc.path}/ballot", body, 503, key="once"))["code"] == "unsettled"
     await leader.post_act_ok(f"{bloc.path}/ballot", body, key="once")

@@ -8,7 +8,7 @@ import pytest
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, tally_ballot
-from suyton.domain.ballot.published import PublishedCount
+from suyton.domain.ballot.published_count import PublishedCount
 from tests.api.callers import read_problem, sign_in_client
 from tests.support.in_process import open_http_client
 from tests.support.open_ballot import OpenBallotApp, start_open_ballot

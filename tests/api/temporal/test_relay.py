@@ -5,7 +5,7 @@ from unittest.mock import AsyncMock, Mock
 
 import pytest
 
-from api.services.temporal.relay import FIRST_WAIT_PASSES, MessageRelay
+from api.services.temporal.message_relay import FIRST_WAIT_PASSES, MessageRelay
 from suyton.adapters.persistence.cases.messages import Backlog
 from suyton.domain.signals import Message, NominationWithdrawn
 

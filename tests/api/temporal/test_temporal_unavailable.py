@@ -6,7 +6,7 @@ test's own province, which has no cases. The logins are those of tests/seed-data
 
 import pytest
 
-from suyton.domain.round.bloc_round import build_round_id
+from suyton.domain.round.state import build_round_id
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import format_days_ahead, make_unique_key, read_problem, sign_in_client
 from tests.support.in_process import build_app, open_http_client

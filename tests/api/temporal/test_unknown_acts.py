@@ -14,7 +14,7 @@ from temporalio.service import RPCStatusCode
 from temporalio.worker import Worker
 
 from api.services.temporal.errors import translate_temporal_errors
-from api.services.temporal.unknown_acts import list_cases_with_unknown_act
+from api.services.temporal.unrecorded_acts import list_cases_with_unknown_act
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.transactions import Page
 from suyton.domain.audit import Entry, SealedEntry

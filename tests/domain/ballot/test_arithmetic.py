@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from suyton.domain.ballot.ballot import LineResult, tally_ballot
-from suyton.domain.ballot.published import Arithmetic, LineSum, QuotaSum, explain_tally_arithmetic
-from suyton.domain.rules.terms import Ratio
+from suyton.domain.ballot.published_count import Arithmetic, LineSum, QuotaSum, explain_tally_arithmetic
+from suyton.domain.rules.award_rules import Ratio
 from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, build_candidate, tally_of
 
 SLATE = (build_candidate("a", FLAG), *(build_candidate(name, MERIT) for name in "bcd"))

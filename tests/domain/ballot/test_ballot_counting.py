@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Candidate, Choice, Choices, LineResult, Ranking, Voter, tally_ballot
+from suyton.domain.rules.award_rules import Ratio
 from suyton.domain.rules.rulebook import BallotRule
-from suyton.domain.rules.terms import Ratio
 from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, build_candidate, tally_of
 from tests.domain.tied_cases import list_results
 

@@ -15,8 +15,8 @@ from suyton.domain.ballot.ballot import (
     validate_ballot_paper,
 )
 from suyton.domain.errors import BallotPaperHasUnknownNames, NotAMark, NotOnRoll, PaperIncomplete, TooManyMarks
+from suyton.domain.rules.award_rules import PaperForm
 from suyton.domain.rules.rulebook import BallotRule
-from suyton.domain.rules.terms import PaperForm
 from tests.domain.cases import (
     COUNCIL,
     DAY,

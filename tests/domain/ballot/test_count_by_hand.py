@@ -21,14 +21,14 @@ from suyton.domain.ballot.ballot import (
     tally_ballot,
     validate_ballot_paper,
 )
-from suyton.domain.ballot.published import (
+from suyton.domain.ballot.published_count import (
     PublishedBallotPaper,
     build_published_count,
     recount_published_votes,
     verify_published_count,
 )
+from suyton.domain.rules.award_rules import PaperForm, Ratio, Recusal, TieRule
 from suyton.domain.rules.rulebook import BallotRule
-from suyton.domain.rules.terms import PaperForm, Ratio, Recusal, TieRule
 from tests.domain.cases import FLAG, MERIT, build_ballot, build_ballot_rule, build_candidate
 from tests.domain.reference_count import HandRule, paper_error, results_of
 

@@ -15,7 +15,7 @@ from suyton.domain.ballot.paper_count import PaperVotes, check_paper_count, tall
 from suyton.domain.consistency.votes import verify_paper_counts_confirmed
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import AnnulPaperVote
-from suyton.domain.rules.terms import PaperForm, Recusal
+from suyton.domain.rules.award_rules import PaperForm, Recusal
 from suyton.domain.sitting import paper_vote
 from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.procedure import SittingStage

@@ -8,14 +8,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.ballot.ballot import Candidate, Choice, Voter
-from suyton.domain.ballot.published import (
+from suyton.domain.ballot.published_count import (
     PublishedBallotPaper,
     PublishedCount,
     is_receipt_published,
     verify_published_count,
 )
-from suyton.domain.ballot.published import build_published_count as lay_open
-from suyton.domain.rules.terms import Recusal
+from suyton.domain.ballot.published_count import build_published_count as lay_open
+from suyton.domain.rules.award_rules import Recusal
 from tests.support.counts import CULTURE, FLAG, HEALTH, build_published_count_from_letters, fake_paper_hash, with_votes
 
 HONEST_COUNT = build_published_count_from_letters()

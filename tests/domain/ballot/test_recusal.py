@@ -14,7 +14,7 @@ from suyton.domain.ballot.ballot import (
     tally_ballot,
     validate_ballot_paper,
 )
-from suyton.domain.ballot.published import (
+from suyton.domain.ballot.published_count import (
     PublishedBallotPaper,
     PublishedCount,
     PublishedLine,
@@ -24,7 +24,7 @@ from suyton.domain.ballot.published import (
     verify_published_count,
 )
 from suyton.domain.errors import PaperIncomplete, VoteOnOwnNomination
-from suyton.domain.rules.terms import Ratio, Recusal
+from suyton.domain.rules.award_rules import Ratio, Recusal
 from tests.domain.cases import MERIT, build_ballot, build_ballot_rule, build_candidate
 
 UNITS = tuple(f"u{n}" for n in range(5))

@@ -6,8 +6,8 @@ from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.list_acts import record_agency_silence
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from tests.domain.cases import AGENCY, apply_request, build_act, build_actor, build_nomination, build_rulebook
 
 STANDING_OFFICER = build_actor(Role.STANDING_OFFICER)

@@ -16,13 +16,13 @@ from suyton.domain.ballot.ballot import Tally
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.nomination import incidents
 from suyton.domain.procedure import Step
-from suyton.domain.round import bloc_round as year
-from suyton.domain.round import outcomes
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round import outgoing_signals
+from suyton.domain.round import state as year
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import BreakTie, HoldSecondBallot, ReportRound
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import PaperForm, TieRule
 from suyton.domain.rules.rulebook import BallotRule
-from suyton.domain.rules.terms import PaperForm, TieRule
 from tests.domain.cases import (
     DAY,
     FLAG,
@@ -227,7 +227,7 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
         assert (after.entry.tag, after.entry.facts["cast"]) == ("bloc:ballot:quorum_missed", "4")
         assert (after.state.stage, after.state.tally) == (RoundStage.TIED, build_tied_round().tally)
         assert [task.act for task in year.list_open_tasks(after.state)] == ["hold_second_ballot"]
-        signals = dict(outcomes.list_acts_on_count(after.state, count_first_ballot(build_tie_rule(times=1))))
+        signals = dict(outgoing_signals.list_acts_on_count(after.state, count_first_ballot(build_tie_rule(times=1))))
         assert [*signals] == [B, C]
         assert {(signal.act, signal.outcome, signal.reason) for signal in signals.values()} == {
             ("note_tie", "ballot_without_quorum", "too few")
@@ -244,7 +244,7 @@ def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
         hold_second_ballot(build_tied_round()), build_act(SYSTEM_ACTOR, incidents.UNCOUNTED)
     )
     assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")
-    (signal, _) = outcomes.list_acts_on_count(void.state, count_first_ballot(build_tie_rule(times=1)))
+    (signal, _) = outgoing_signals.list_acts_on_count(void.state, count_first_ballot(build_tie_rule(times=1)))
     assert signal[1].outcome == "ballot_uncounted"
     before = hold_second_ballot(build_tied_round()).second
     after = hold_second_ballot(void.state).second
@@ -261,5 +261,5 @@ def test_a_tied_round_may_be_reported_only_after_a_void_second_ballot():
     assert reported.stage is RoundStage.REPORTED
     assert reported.tally
     assert list_results(reported.tally) == ["carried", "tie_lost", "tie_lost", "below_threshold"]
-    signals = dict(outcomes.list_acts_on_count(reported, reported.tally))
+    signals = dict(outgoing_signals.list_acts_on_count(reported, reported.tally))
     assert [signals[name].act for name in (A, B, C)] == ["acclaim", "not_acclaim", "not_acclaim"]

@@ -7,7 +7,7 @@ from itertools import product
 import pytest
 
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.ballot.published import Leak, assess_ballot_secrecy
+from suyton.domain.ballot.published_count import Leak, assess_ballot_secrecy
 from tests.domain.cases import build_ballot_rule
 
 SECRET_RULE = build_ballot_rule()

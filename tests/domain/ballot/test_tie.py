@@ -11,10 +11,10 @@ from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.errors import NotInTheChair, TieBreakWrong
-from suyton.domain.round import bloc_round as year
 from suyton.domain.round import requests as round_requests
+from suyton.domain.round import state as year
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.rules.terms import Ratio, TieRule
+from suyton.domain.rules.award_rules import Ratio, TieRule
 from suyton.domain.sitting import requests as sitting_requests
 from suyton.domain.sitting import sitting as council
 from suyton.domain.sitting.procedure import SittingStage

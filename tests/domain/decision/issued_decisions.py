@@ -3,8 +3,8 @@
 from dataclasses import replace
 from datetime import date
 
-from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision, DecisionKind
 from tests.domain.cases import build_decision, build_document
 
 ISSUED = replace(

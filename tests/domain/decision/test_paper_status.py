@@ -6,9 +6,9 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from suyton.domain.decision.decision import Decision, DecisionKind
-from suyton.domain.decision.issue import PaperStanding, build_public_decision_status
+from suyton.domain.decision.issuing import PaperStanding, build_public_decision_status
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision, DecisionKind
 from tests.domain.decision.issued_decisions import FIRST, ISSUED, SECOND, build_changing_decision
 
 

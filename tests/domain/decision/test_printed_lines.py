@@ -5,14 +5,14 @@ from dataclasses import replace
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.decision.changes import apply_corrected_details, correct_recipient
-from suyton.domain.decision.citing import check_change_matches_grant, sync_change_with_grant
-from suyton.domain.decision.decision import CorrectedDetails, Recipient, build_recipients
-from suyton.domain.decision.precedents import list_earlier_acts
+from suyton.domain.decision.grant_references import check_change_matches_grant, sync_change_with_grant
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.signing import hash_decision_content
-from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.decision.state import CorrectedDetails, Recipient, build_recipients
+from suyton.domain.decision.unusual_facts import list_earlier_acts
+from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.recipient_line import RecipientLine
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.sitting.procedure import TIE_BROKEN
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.phrases import build_correction_fields

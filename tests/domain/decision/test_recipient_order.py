@@ -3,7 +3,7 @@
 from datetime import UTC, date, datetime
 
 from suyton.domain.decision.recipient_order import sort_by_unit
-from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.units.organisation import UnitHistories, UnitHistory
 from tests.factories.blanks import MERIT, blank_nomination
 

@@ -4,7 +4,7 @@ from datetime import datetime
 from typing import Any
 
 from suyton.domain.authority import Actor
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.possible_acts import Trial
 from suyton.domain.request import Request
 from tests.domain.cases import build_rulebook

@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 
 
 @st.composite

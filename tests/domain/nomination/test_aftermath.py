@@ -8,14 +8,14 @@ import pytest
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DayAhead, ReasonMissing, StepNotNeeded, WrongStage
 from suyton.domain.nomination.incidents import CancellationGround, Outcome, RefusalGround
-from suyton.domain.nomination.limits import artefact_exchange_deadline, complaint_answer_deadline
 from suyton.domain.nomination.list_acts import ListAct
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, RecordRecovery, RecordUnitDecision, Refuse
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.time_limits import artefact_exchange_deadline, complaint_answer_deadline
 from suyton.domain.procedure import Step
-from suyton.domain.rules.terms import Limit
+from suyton.domain.rules.award_rules import Limit
 from tests.domain.cases import SOURCE, apply_request, build_act, build_actor, build_nomination, build_rulebook
 from tests.fixtures.province import load_rule_packs
 

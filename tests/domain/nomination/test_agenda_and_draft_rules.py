@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.decision import (
+from suyton.domain.decision.state import (
     build_ballot_candidate,
     check_all_at_stage,
     check_same_award,

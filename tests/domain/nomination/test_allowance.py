@@ -17,7 +17,7 @@ from suyton.domain.rules.allowance import (
     check_allowance,
     select_allowances_for_unit,
 )
-from suyton.domain.rules.terms import UnitKind
+from suyton.domain.rules.award_rules import UnitKind
 from tests.domain.cases import MERIT, build_award_rule, build_ballot_rule
 
 BLOC = AllowanceScope.BLOC

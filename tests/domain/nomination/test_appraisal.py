@@ -18,10 +18,10 @@ from suyton.domain.nomination.appraisal import (
     list_decisive_findings,
 )
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.record import Answer, Honour, Initiative, Rating, RatingLevel, SubjectRecord
+from suyton.domain.rules.award_rules import CommendationKind, Measure, Unproven
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, Measure, Unproven
 from tests.domain import cases
 from tests.domain.cases import NOW
 from tests.domain.eligibility_cases import build_badge_rule, build_condition, build_ground, rules

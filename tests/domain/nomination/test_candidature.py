@@ -16,7 +16,7 @@ from suyton.domain.nomination.candidature import (
     match_or_create_achievement_id,
     validate_candidature_get_route,
 )
-from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, Station, SubjectKind
 
 PACKS = RulePacks.load()
 MERIT_RULE = PACKS.select_rulebook_for_year(2024).award("provincial_certificate_of_merit")

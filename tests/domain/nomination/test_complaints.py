@@ -10,9 +10,9 @@ from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.candidature import is_ready_for_new_attempt
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.list_acts import ListAct
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
 from tests.domain.cases import (
     DAY,

@@ -7,9 +7,9 @@ from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.list_acts import record_dossier_arrival
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.receipt import Beginning, read_original_rules_and_arrival, with_rulebook
+from suyton.domain.nomination.receipt_date import Beginning, read_original_rules_and_arrival, with_rulebook
 from suyton.domain.nomination.requests import CloseHold, OpenHold, SetDayOfReceipt
-from suyton.domain.rules.terms import CommendationKind, CutOff, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, CutOff, SubjectKind
 from tests.domain.cases import DAY, NOW, apply_request, build_actor, build_nomination, build_rulebook
 from tests.factories.blanks import MERIT, pack_of
 from tests.fixtures.province import load_rule_packs

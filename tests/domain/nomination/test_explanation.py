@@ -10,7 +10,10 @@ from hypothesis import strategies as st
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
 from suyton.domain.calendar import deadline_in_working_days, to_local_date
-from suyton.domain.nomination.explanation import (
+from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Hold, HoldCause, Lateness
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.status_explanation import (
     STATIONS_BY_STAGE,
     Explanation,
     StationStatus,
@@ -20,11 +23,8 @@ from suyton.domain.nomination.explanation import (
     forecast_decision,
     map_station_exit_times,
 )
-from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Hold, HoldCause, Lateness
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.tasks import list_open_tasks
-from suyton.domain.rules.terms import (
+from suyton.domain.rules.award_rules import (
     LAST_STATION_BY_AUTHORITY,
     Citation,
     CommendationKind,

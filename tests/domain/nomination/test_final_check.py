@@ -11,7 +11,7 @@ from suyton.domain.nomination.appraisal import Evidence, build_verdict_audit_fac
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact
 from suyton.domain.record.fact_copies import drop_copies
 from suyton.domain.record.record import Answer, Honour, Initiative, Rating, RatingLevel, SubjectRecord
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.factories.blanks import MERIT, blank_nomination
 
 NOW = datetime(2024, 12, 1, tzinfo=UTC)

@@ -6,21 +6,21 @@ import pytest
 
 from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR, Role
-from suyton.domain.decision import outcomes as decision_outcomes
-from suyton.domain.decision.decision import build_ballot_candidate, build_recipients
+from suyton.domain.decision import outgoing_signals as decision_outcomes
+from suyton.domain.decision.state import build_ballot_candidate, build_recipients
 from suyton.domain.nomination import requests
 from suyton.domain.nomination.incidents import Complaint, HoldCause, HoldConclusion, RefusalGround
-from suyton.domain.nomination.nomination import carry_over_from_withdrawn_case
 from suyton.domain.nomination.notices import NominationNotices
 from suyton.domain.nomination.procedure import NominationStage as Stage
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
+from suyton.domain.nomination.state import carry_over_from_withdrawn_case
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import Act
-from suyton.domain.round.bloc_round import has_gone_on_without
-from suyton.domain.round.outcomes import build_called_off_act
+from suyton.domain.round.outgoing_signals import build_called_off_act
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.rules.terms import Limit, Station
-from suyton.domain.sitting import outcomes as sitting_outcomes
+from suyton.domain.round.state import has_gone_on_without
+from suyton.domain.rules.award_rules import Limit, Station
+from suyton.domain.sitting import outgoing_signals as sitting_outcomes
 from tests.domain import cases
 from tests.domain.cases import AGENCY, DAY, NOW, SOURCE, build_actor, build_document, build_nomination
 from tests.domain.nomination.possible_requests import list_possible_requests

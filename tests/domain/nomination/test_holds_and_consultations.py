@@ -12,13 +12,13 @@ from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.calendar import deadline_in_working_days
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.incidents import AgencyAnswer, HoldCause, HoldConclusion
-from suyton.domain.nomination.limits import pause_clock, resume_clock
 from suyton.domain.nomination.list_acts import record_agency_silence, record_dossier_arrival
-from suyton.domain.nomination.nomination import Clock, Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Clock, Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.nomination.time_limits import pause_clock, resume_clock
+from suyton.domain.rules.award_rules import CommendationKind, CutOff, Silence
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, CutOff, Silence
 from tests.domain.cases import (
     AGENCY,
     DAY,

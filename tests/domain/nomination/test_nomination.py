@@ -6,17 +6,17 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.errors import DossierIncomplete, NotAuthorised, WrongStage
-from suyton.domain.nomination.nomination import (
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
+from suyton.domain.nomination.requests import Propose
+from suyton.domain.nomination.state import (
     Nomination,
     apply_nomination_act,
     build_nomination_id,
     check_dossier_complete,
 )
-from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
-from suyton.domain.nomination.requests import Propose
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import Act, Change
-from suyton.domain.rules.terms import Ground
+from suyton.domain.rules.award_rules import Ground
 from tests.domain.cases import (
     BODY,
     DAY,

@@ -2,10 +2,10 @@
 
 import pytest
 
-from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.recipient_line import build_recipient_line, is_outside_entrepreneur
 from suyton.domain.record.identity import find_name_prefix
-from suyton.domain.rules.terms import Occupation, SubjectKind
+from suyton.domain.rules.award_rules import Occupation, SubjectKind
 
 DEPARTMENT = "Sở Y tế"
 COMMUNE = "Ủy ban nhân dân xã Phủ Thông"

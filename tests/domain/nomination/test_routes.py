@@ -9,10 +9,10 @@ from hypothesis import strategies as st
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import CaseHeld
 from suyton.domain.nomination.incidents import Hold, HoldCause, HoldConclusion
-from suyton.domain.nomination.nomination import ACTS_BLOCKED_BY_HOLD, Nomination, apply_nomination_act
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
+from suyton.domain.nomination.state import ACTS_BLOCKED_BY_HOLD, Nomination, apply_nomination_act
 from suyton.domain.procedure import Act
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from tests.domain.cases import NOW, build_actor, build_nomination
 from tests.domain.nomination.strategies import routes
 

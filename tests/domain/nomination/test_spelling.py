@@ -7,12 +7,12 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.nomination.appraisal import build_nomination_subject
-from suyton.domain.nomination.nomination import carry_over_from_withdrawn_case, without_personal_data
-from suyton.domain.nomination.particulars import Particulars
-from suyton.domain.nomination.past import rewind_nomination
+from suyton.domain.nomination.as_of import rewind_nomination
+from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import CorrectSpelling, Resubmit, ReturnForSupplement
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.nomination.state import carry_over_from_withdrawn_case, without_personal_data
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.domain.cases import DAY, NOW, apply_request, build_actor, build_nomination
 
 OFFICER = build_actor(Role.STANDING_OFFICER)

@@ -17,7 +17,7 @@ from suyton.domain.record.record import (
     Share,
     SubjectRecord,
 )
-from suyton.domain.rules.terms import CommendationKind, Measure, Ratio
+from suyton.domain.rules.award_rules import CommendationKind, Measure, Ratio
 from tests.domain.eligibility_cases import (
     BADGE,
     COLLECTIVE,

@@ -13,7 +13,7 @@ from suyton.adapters.rules import RulePacks
 from suyton.domain.errors import AwardUnknown
 from suyton.domain.record.eligibility import GENERAL_RULE_JUDGES, judge_eligibility
 from suyton.domain.record.record import Attestation, Claim, Discipline, Finding, Honour, RecordedHold
-from suyton.domain.rules.terms import GeneralRuleId, Measure
+from suyton.domain.rules.award_rules import GeneralRuleId, Measure
 from tests.domain.eligibility_cases import (
     CANNOT_TELL,
     COLLECTIVE,

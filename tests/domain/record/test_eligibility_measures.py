@@ -8,10 +8,10 @@ from datetime import date
 
 import pytest
 
+from suyton.domain.record.condition_measures import MEASURE_JUDGES
 from suyton.domain.record.eligibility import GENERAL_RULE_JUDGES
-from suyton.domain.record.measures import MEASURE_JUDGES
 from suyton.domain.record.record import Attestation, Discipline, Honour, MemberHonours, Share
-from suyton.domain.rules.terms import GeneralRuleId, Holding, Measure, Ratio
+from suyton.domain.rules.award_rules import GeneralRuleId, Holding, Measure, Ratio
 from tests.domain.eligibility_cases import (
     CANNOT_TELL,
     COLLECTIVE,

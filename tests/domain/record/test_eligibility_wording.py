@@ -12,7 +12,7 @@ from hypothesis import given
 
 from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.record import Answer, RatingLevel
-from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, GeneralRuleId, Measure, SubjectKind
 from suyton.wording import LANGUAGES, Wording
 from tests.domain.eligibility_cases import UNFIXABLE_FINDING_CODES, judge_claim
 from tests.domain.record.strategies import BADGE_RULE, claims, records

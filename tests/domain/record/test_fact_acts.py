@@ -34,7 +34,7 @@ from suyton.domain.record.record import (
     get_fact_kind,
     get_fact_year,
 )
-from suyton.domain.rules.terms import Ratio
+from suyton.domain.rules.award_rules import Ratio
 from tests.domain.cases import NOW, build_act, build_actor, subject
 
 TODAY = date(2023, 12, 27)

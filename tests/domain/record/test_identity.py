@@ -13,7 +13,7 @@ from suyton.domain.record.identity import (
     match_identity,
     parse_birth,
 )
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 
 LAN = Subject(
     id="lan",

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from suyton.domain.record.periods import AchievementPeriod
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.award_rules import CommendationKind
 
 MOVEMENT = CommendationKind.MOVEMENT
 SUDDEN = CommendationKind.SUDDEN

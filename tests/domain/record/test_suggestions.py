@@ -5,7 +5,7 @@ from datetime import date
 
 from suyton.domain.record.record import Claim, Discipline, Honour
 from suyton.domain.record.suggestions import list_missing_facts, suggest_awards, suits_nominee
-from suyton.domain.rules.terms import CommendationKind, UnitKind
+from suyton.domain.rules.award_rules import CommendationKind, UnitKind
 from tests.domain.eligibility_cases import build_record
 from tests.domain.record.real_awards import CERTIFICATE, FIGHTER, GRASSROOTS, RULES, TWICE
 

@@ -6,13 +6,13 @@ from datetime import UTC, datetime
 import pytest
 
 from suyton.domain.errors import RouteUnknown
-from suyton.domain.nomination.explanation import (
+from suyton.domain.nomination.status_explanation import (
     list_facts_needed_for_award,
     preview_route_and_eligibility,
     with_hypothetical_facts,
 )
 from suyton.domain.record.record import Answer, Claim, Rating, RatingLevel
-from suyton.domain.rules.terms import CommendationKind, CutOff, Measure, Route, Station
+from suyton.domain.rules.award_rules import CommendationKind, CutOff, Measure, Route, Station
 from tests.domain.eligibility_cases import (
     BADGE,
     COLLECTIVE,

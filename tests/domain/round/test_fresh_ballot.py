@@ -10,17 +10,17 @@ from suyton.domain.ballot.ballot import Candidate, Choice, tally_ballot
 from suyton.domain.errors import WrongStage
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.nomination.list_acts import AddressedAct, ListAct
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, OpenHold
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.round import ballot as round_ballot
-from suyton.domain.round import bloc_round as year
-from suyton.domain.round import outcomes
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round import outgoing_signals
+from suyton.domain.round import state as year
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
+from suyton.domain.round.state import BlocRound
 from suyton.domain.sitting.minutes import build_round_minutes
 from suyton.domain.unsent_messages import list_unsent_acts_of_round
 from tests.domain.cases import (
@@ -107,13 +107,13 @@ def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported):
     again = open_ballot(reported, BACK, build_nomination_of(OTHER_UNIT, S.IN_APPRAISAL))
     assert again.stage is R.BALLOTING
     assert [candidate.nomination_id for candidate in round_ballot.build_bloc_ballot(again, RULEBOOK).slate] == [BACK.id]
-    on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
+    on_it = apply_signals(BACK, outgoing_signals.list_acts_on_ballot_opening(again, (BACK,)))
     assert on_it.stage is S.IN_BALLOT
 
 
 def test_the_result_of_a_fresh_ballot_joins_the_first_and_goes_up_in_a_second_report(reported):
     again = open_ballot(reported, BACK)
-    on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
+    on_it = apply_signals(BACK, outgoing_signals.list_acts_on_ballot_opening(again, (BACK,)))
     voted = count_votes(again)
     assert voted.tally
     assert [(line.nomination_id, line.result, line.ballot_id) for line in voted.tally.lines] == [
@@ -123,12 +123,12 @@ def test_the_result_of_a_fresh_ballot_joins_the_first_and_goes_up_in_a_second_re
     minutes = build_round_minutes(voted, RULEBOOK)
     assert minutes
     assert [line.yes for line in minutes.lines] == [4, 4]
-    endorsed = apply_signals(on_it, outcomes.list_acts_on_count(voted, voted.tally))
+    endorsed = apply_signals(on_it, outgoing_signals.list_acts_on_count(voted, voted.tally))
     assert endorsed.stage is S.ACCLAIMED
     more = ReportRound(LEADER, (build_document("selection_minutes", "b"),))
     closed = apply_request(voted, more, RULEBOOK).state
     assert (closed.stage, len(closed.minutes)) == (R.REPORTED, 2)
-    gone_up = apply_signals(endorsed, outcomes.list_acts_on_report(closed, (endorsed,)))
+    gone_up = apply_signals(endorsed, outgoing_signals.list_acts_on_report(closed, (endorsed,)))
     assert (gone_up.stage, gone_up.lateness) == (S.IN_APPRAISAL, None)
 
 
@@ -142,11 +142,11 @@ def test_a_nomination_kept_off_the_first_ballot_stands_on_the_fresh_one_after_an
 
 def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more(reported):
     again = open_ballot(reported, BACK)
-    on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
+    on_it = apply_signals(BACK, outgoing_signals.list_acts_on_ballot_opening(again, (BACK,)))
     void = count_votes(again, papers=1)
     assert (void.stage, void.tally) == (R.COUNTED, reported.tally)
     assert void.tally
-    waits = apply_signals(on_it, outcomes.list_acts_on_count(void, void.tally))
+    waits = apply_signals(on_it, outgoing_signals.list_acts_on_count(void, void.tally))
     assert (waits.stage, waits.outcome) == (S.AWAITING_FRESH_BALLOT, "ballot_without_quorum")
     once_more = count_votes(open_ballot(void, waits))
     assert once_more.tally

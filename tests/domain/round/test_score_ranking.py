@@ -13,7 +13,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.round import scores
-from suyton.domain.round.bloc_round import may_unit_be_candidate
 from suyton.domain.round.score_table import (
     KeptSheet,
     ScoreLine,
@@ -21,8 +20,9 @@ from suyton.domain.round.score_table import (
     list_top_scoring_units,
     sort_by_adopted_score,
 )
+from suyton.domain.round.state import may_unit_be_candidate
+from suyton.domain.rules.award_rules import EqualScores
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import EqualScores
 from tests.domain.cases import FLAG, build_round, build_rulebook
 from tests.domain.score_tables import SCORE_TABLE, build_complete_sheet, total_of
 

@@ -7,9 +7,9 @@ import pytest
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import AwardUnknown, NotAuthorised, PlanNeeded
-from suyton.domain.round.bloc_round import BlocRound, list_open_tasks
 from suyton.domain.round.requests import LaunchYear, OpenRound, Register, ReviewYear
-from suyton.domain.rules.terms import Citation, Limit, YearPlan
+from suyton.domain.round.state import BlocRound, list_open_tasks
+from suyton.domain.rules.award_rules import Citation, Limit, YearPlan
 from tests.domain.cases import MERIT, OTHER_UNIT, UNIT, UNITS, apply_request, build_actor, build_round, build_rulebook
 
 FEBRUARY, AUGUST = (datetime(2023, month, 6, 2, tzinfo=UTC) for month in (2, 8))

@@ -1,6 +1,6 @@
 """A rulebook with awards that the council votes on."""
 
-from suyton.domain.rules.terms import Ratio
+from suyton.domain.rules.award_rules import Ratio
 from tests.domain.cases import FLAG, MERIT, build_award_rule, build_ballot_rule, build_rulebook
 
 COUNCIL_RULES = build_rulebook(

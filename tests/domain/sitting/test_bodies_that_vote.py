@@ -6,14 +6,14 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Tally
-from suyton.domain.decision import decision
+from suyton.domain.decision import state as decision_state
 from suyton.domain.errors import NoSeats, NotForThisBody, ReasonMissing
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.round import bloc_round as year
+from suyton.domain.round import state as year
 from suyton.domain.round.procedure import RoundAct, RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
+from suyton.domain.rules.award_rules import Ratio, Station
 from suyton.domain.rules.rulebook import CandidateRule
-from suyton.domain.rules.terms import Ratio, Station
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import Convene
 from suyton.domain.units.organisation import Council, Seat
@@ -75,10 +75,10 @@ def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
     route = (Station.APPRAISAL, reviewed_by, Station.DECISION)
     case = replace(build_nomination(NominationStage.AWAITING_COUNCIL), route=route)
     if listed:
-        decision.check_all_routed_to_review_body([case], sits)
+        decision_state.check_all_routed_to_review_body([case], sits)
     else:
         with pytest.raises(NotForThisBody):
-            decision.check_all_routed_to_review_body([case], sits)
+            decision_state.check_all_routed_to_review_body([case], sits)
 
 
 # --- a bloc's vote that comes to nothing -----------------------------------------------------------

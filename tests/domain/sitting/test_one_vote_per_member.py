@@ -11,10 +11,10 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import Choice, Turnout, Voter
-from suyton.domain.rules.terms import Unreturned, VoteBy
-from suyton.domain.sitting import items, vote_entitlement
-from suyton.domain.sitting.announcements import announce_sitting
+from suyton.domain.rules.award_rules import Unreturned, VoteBy
+from suyton.domain.sitting import agenda_items, vote_entitlement
 from suyton.domain.sitting.ballot import build_item_ballot
+from suyton.domain.sitting.change_notices import announce_sitting
 from suyton.domain.sitting.requests import (
     CorrectPresence,
     GiveOpinion,
@@ -36,7 +36,7 @@ M12, M13, M14, M15 = list_member_ids(count=15)[11:]
 
 def vote_on(case: Sitting, item: str) -> Sitting:
     case = apply_request(case, OpenItem(SECRETARY, item)).state
-    return items.close_item_vote(case, case.ballot_id, build_act(SYSTEM_ACTOR)).state
+    return agenda_items.close_item_vote(case, case.ballot_id, build_act(SYSTEM_ACTOR)).state
 
 
 def correct_presence(case: Sitting, *present: str) -> Sitting:
@@ -132,7 +132,7 @@ def test_a_sitting_corrected_by_an_earlier_release_awaits_the_same_members_and_c
     assert list(map_unanswered_by_member(case)) == [M12, M14, M15]
     case = give_written_opinion(case, number=12)
     assert list(map_unanswered_by_member(case)) == [M14, M15]
-    assert items.list_item_opinion_choices(case, FIRST) == ()
+    assert agenda_items.list_item_opinion_choices(case, FIRST) == ()
 
 
 def list_notified(before: Sitting, request) -> list[tuple[str, str]]:

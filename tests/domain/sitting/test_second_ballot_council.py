@@ -13,7 +13,7 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR, Actor
 from suyton.domain.ballot.ballot import Choice, tally_ballot
-from suyton.domain.sitting import outcomes
+from suyton.domain.sitting import outgoing_signals
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting as council
 from suyton.domain.sitting.procedure import SittingStage
@@ -137,7 +137,7 @@ def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
         void = council.void_undecryptable_vote(held.state, build_act(SYSTEM_ACTOR, "shut")).state
     assert (void.stage, void.tally, void.opinions) == (SittingStage.TIED, build_tied_sitting().tally, ())
     assert [task.act for task in council.list_open_tasks(void)] == ["hold_second_ballot"]
-    signals = outcomes.list_acts_on_count(void, count_first_ballot(build_tie_rule(times=1)))
+    signals = outgoing_signals.list_acts_on_count(void, count_first_ballot(build_tie_rule(times=1)))
     assert [(name, signal.act) for name, signal in signals] == [(B, "note_tie"), (C, "note_tie")]
     once_more = hold_second_ballot(void)
     assert once_more.ballot_id == f"{void.id}.again2"

@@ -11,10 +11,10 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Choice, Tally, tally_ballot
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from suyton.domain.sitting import ballot as sitting_ballot
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting as council

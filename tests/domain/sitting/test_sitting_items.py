@@ -12,9 +12,9 @@ from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import AwardBallotRule, LineResult, Tally, TallyLine
 from suyton.domain.nomination.incidents import HoldCause
-from suyton.domain.rules.terms import VoteBy, VotingForms
-from suyton.domain.sitting import items as sitting_items
-from suyton.domain.sitting.items import merge_item_tallies
+from suyton.domain.rules.award_rules import VoteBy, VotingForms
+from suyton.domain.sitting import agenda_items as sitting_items
+from suyton.domain.sitting.agenda_items import merge_item_tallies
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.requests import CloseItem, OpenItem, RecordPresence, SetAsideItem
 from suyton.domain.sitting.state import Aside, Sitting

@@ -7,7 +7,7 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.paper_count import PaperVotes
-from suyton.domain.rules.terms import AwardCategory
+from suyton.domain.rules.award_rules import AwardCategory
 from suyton.domain.sitting import count, requests
 from suyton.domain.sitting.sitting import list_open_tasks, record_withdrawal
 from tests.domain.ballot.paper_counts import ENTRY, STANDING_OFFICER

@@ -3,7 +3,7 @@
 import pytest
 
 from suyton.domain.errors import AwardForOthers
-from suyton.domain.rules.terms import UnitKind
+from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units.kinds import check_award_open_to_unit, guess_unit_kind
 from suyton.domain.units.organisation import UnitHistory
 from tests.fixtures.province import load_rule_packs, province_file

@@ -5,9 +5,9 @@ from functools import partial
 
 from suyton.domain.ballot import paper_count, ties
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.decision.decision import build_ballot_candidate
+from suyton.domain.decision.state import build_ballot_candidate
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.sitting import count, items, requests
+from suyton.domain.sitting import agenda_items, count, requests
 from suyton.domain.sitting.procedure import SittingAct, SittingStage
 from suyton.domain.sitting.state import Aside
 from tests.domain import cases
@@ -34,7 +34,7 @@ def list_convenings(world):
         agenda=tuple(map(build_ballot_candidate, waiting)),
         body=waiting[0].review_body,
         meets_at=world.now + cases.DAY,
-        vote_by=items.choose_voting_form(world.rulebook, None),
+        vote_by=agenda_items.choose_voting_form(world.rulebook, None),
     )
     yield by_user(sitting, requests.Convene(STANDING_OFFICER, waiting))
 
@@ -106,7 +106,7 @@ def _list_voting_moves(world, case):
     yield by_user(case, requests.RecordOpinion(STANDING_OFFICER, ABSENTEE.account_id, {}, SCAN, rest=Choice.YES))
     yield by_user(case, requests.RemoveOpinion(STANDING_OFFICER, ABSENTEE.account_id, world.reason))
     yield by_user(case, requests.CloseItem(STANDING_OFFICER, case.ballot_id))
-    for item in items.list_items_not_put_to_vote(case)[:1]:
+    for item in agenda_items.list_items_not_put_to_vote(case)[:1]:
         yield by_user(case, requests.OpenItem(STANDING_OFFICER, item.nomination_id))
 
 
@@ -144,9 +144,9 @@ def _list_counts(world, case):
 def _list_tallies(case, rulebook, now):
     if from_paper := count.tally_paper_votes(case, rulebook):
         yield from_paper, "from paper"
-    elif not items.is_item_by_item(case):
+    elif not agenda_items.is_item_by_item(case):
         yield from votes.list_tallies(count.build_count(case, rulebook, now))
-    elif not items.list_items_without_closed_vote(case):
+    elif not agenda_items.list_items_without_closed_vote(case):
         boxes = {vote.nomination_id: count.build_item_count(case, vote, rulebook, now) for vote in case.item_votes}
         for chosen, name in votes.list_choices(case.agenda):
             tallies = {id_: votes.tally_votes(box, chosen) for id_, box in boxes.items()}

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from pydantic import TypeAdapter, ValidationError
 from starlette.datastructures import FormData, UploadFile
 
-from api.pages.base.forms import (
+from api.pages.base.form_parsing import (
     Form,
     FormError,
     FormErrors,

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from suyton.domain.decision.decision import build_recipients
 from suyton.domain.decision.requests import Draft
-from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.decision.state import build_recipients
+from suyton.domain.nomination.nominee_details import Particulars
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.factories.blanks import MERIT, blank_decision
 
 SIGNER = "pho-chu-tich"

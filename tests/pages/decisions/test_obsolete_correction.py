@@ -2,7 +2,7 @@
 
 import pytest
 
-from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.state import DecisionKind
 from suyton.domain.nomination.incidents import CancellationGround
 from tests.api.callers import sign_in_client
 from tests.pages.signing_in import open_as

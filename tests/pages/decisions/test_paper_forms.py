@@ -10,9 +10,9 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, LineResult, Tally, TallyLine, Voter
-from suyton.domain.round import bloc_round
 from suyton.domain.round import requests as of_round
-from suyton.domain.rules.terms import PaperForm
+from suyton.domain.round import state as round_state
+from suyton.domain.rules.award_rules import PaperForm
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting
 from suyton.domain.sitting.procedure import SittingStage
@@ -124,7 +124,7 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_that_ballot_and_no
     rivals = (Candidate(f"n-{score.unit_id}", score.unit_id, score.unit_name, MERIT) for score in round_.scores[-2:])
     round_ = replace(round_, slate=(*round_.slate, *rivals))  # three for two places
     again = _to_be_voted_on_again(round_.slate)
-    populated.record_and_reload(bloc_round.record_ballot_tally(round_, again, populated.build_act(SYSTEM_ACTOR)))
+    populated.record_and_reload(round_state.record_ballot_tally(round_, again, populated.build_act(SYSTEM_ACTOR)))
     page = await open_as(recording_visitor, "so-tai-chinh", "/rounds/2024.kinh-te")
     # In English: "Only the tied nominations are voted on again"
     assert "Chỉ bỏ phiếu lại những đề nghị có số phiếu bằng nhau" in page.text

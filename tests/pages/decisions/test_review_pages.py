@@ -10,8 +10,8 @@ from suyton.domain import errors
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.decision.requests import ClearDraft, ReturnDraft, WordMerit
 from suyton.domain.decision.review import DraftReview, ReviewStep
-from suyton.domain.nomination.limits import find_max_time_at_stage
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.time_limits import find_max_time_at_stage
 from tests.api.callers import sign_in_client
 from tests.factories.blanks import MERIT
 from tests.pages.decisions.stored_drafts import FLOOD, HOUSING, HUONG, SIGNER, store_draft

@@ -12,8 +12,8 @@ import pytest
 
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import DecisionKind, build_recipients
 from suyton.domain.decision.requests import Draft, SendBack
+from suyton.domain.decision.state import DecisionKind, build_recipients
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import SubmitSelfScore

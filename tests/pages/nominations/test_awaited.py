@@ -9,10 +9,10 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain
-from suyton.domain.rules.terms import Station
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import Station
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import sign_in_client
 from tests.factories.blanks import FLAG, MERIT

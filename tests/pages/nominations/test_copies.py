@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import text
 
-from suyton.adapters.persistence.queries.copies import select_possible_copies
+from suyton.adapters.persistence.queries.duplicate_dossiers import select_possible_copies
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import read_problem, sign_in_client

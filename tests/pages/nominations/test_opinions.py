@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.nomination.requests import PassAppraisal
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
 

@@ -10,9 +10,9 @@ from datetime import date
 import pytest
 
 from suyton.domain.nomination.candidature import Candidature
-from suyton.domain.nomination.particulars import Honorific, Particulars
+from suyton.domain.nomination.nominee_details import Honorific, Particulars
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.adapters.persistence.samples import store_nomination
 from tests.pages.nominations.proposal_forms import UNIT, open_proposal_form, submit_proposal_form
 from tests.pages.page_reading import open_page, read_page, submit_form

@@ -15,8 +15,8 @@ from openpyxl import load_workbook
 from playwright.async_api import expect
 
 from api.schemas.examples import example_receipt
+from api.services.acts.case_creation import CaseOpener
 from api.services.acts.dispatcher import Acts
-from api.services.acts.openings import CaseOpener
 from api.services.returning_nominees import MoveWarnings
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationAct

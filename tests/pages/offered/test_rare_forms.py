@@ -13,7 +13,7 @@ from sqlalchemy import update
 from api.web.auth.identity import SESSION_COOKIE
 from suyton.adapters.persistence.accounts.credentials import hash_secret
 from suyton.adapters.persistence.accounts.passkeys import Passkey
-from suyton.adapters.persistence.tables.bodies import SessionRow, UnitRow
+from suyton.adapters.persistence.tables.organisation import SessionRow, UnitRow
 from tests.api.callers import sign_in_client
 from tests.factories.populated import LEADER_LOGIN, ROUND_WITH_TABLE, UNIT_WITH_FILLED_SHEET, UNIT_WITHOUT_SHEET
 from tests.pages.admin.new_person import NEW_PERSON

@@ -9,8 +9,8 @@ import pytest
 
 from suyton.domain.errors import NothingToDispute
 from suyton.domain.round.requests import DisputeCheck
+from suyton.domain.round.score_sheet_requests import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.round.score_table import Criterion, FinalSheet, SheetLine
-from suyton.domain.round.sheets import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import read_problem, sign_in_client
 from tests.pages.page_reading import read_page

@@ -13,7 +13,7 @@ from api.pages.base.context import RECEIPT_COOKIE
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.notices import Notice
-from suyton.domain.sitting.announcements import build_sitting_notice_facts
+from suyton.domain.sitting.change_notices import build_sitting_notice_facts
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.wording import Wording
 from tests.pages.page_reading import open_page

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 
-from suyton.domain.ballot.published import CAST_TAG
+from suyton.domain.ballot.published_count import CAST_TAG
 from suyton.domain.calendar import to_local_date
 from suyton.domain.invariants import Invariant
 from tests.simulation.checks import Finding, Findings, compare

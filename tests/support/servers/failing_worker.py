@@ -18,7 +18,7 @@ import worker
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.persistence.cases.ballot_box import SqlBallotBox
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.state import Decision
 from suyton.domain.procedure import Step
 from suyton.ports import RecordedDecision
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from fastapi import FastAPI, HTTPException
 
-from suyton.adapters.persistence.history.order import AuditLogOrder
+from suyton.adapters.persistence.history.log_positions import AuditLogOrder
 from tests.support.papers.plain_papers import build_plain_pdf
 
 Json = dict[str, Any]

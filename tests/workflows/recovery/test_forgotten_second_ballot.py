@@ -4,7 +4,7 @@ import pytest
 
 from suyton.domain.errors import NoSecondBallot, WrongStage
 from suyton.domain.round.requests import BreakTie, HoldSecondBallot
-from suyton.domain.rules.terms import TieRule
+from suyton.domain.rules.award_rules import TieRule
 from tests.paths.tie import WHY, tie_in_bloc
 from tests.support.case_driver import UNITS
 

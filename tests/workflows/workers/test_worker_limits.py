@@ -6,7 +6,7 @@ import threading
 import pytest
 
 from suyton.adapters.persistence.cases.repository import SqlCaseRepository
-from suyton.domain.rules.terms import Station
+from suyton.domain.rules.award_rules import Station
 from tests.fixtures.offices import run_office
 from tests.support.waiting import wait_until
 from worker import WORKFLOW_TASKS

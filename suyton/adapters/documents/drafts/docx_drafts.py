@@ -41,7 +41,7 @@ class WordDraftRenderer:
         """
         encoded_template = b64encode(template or self.read_default_template(kind)).decode()
         request = json.dumps({"template": encoded_template, "content": content}).encode()
-        output = self._confined.run_module("suyton.adapters.documents.drafts.filling", given=request)
+        output = self._confined.run_module("suyton.adapters.documents.drafts.render_process", given=request)
         if output.startswith(b"PK"):  # a .docx file is a ZIP archive
             return output
 

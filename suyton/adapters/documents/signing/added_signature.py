@@ -8,11 +8,11 @@ from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.fields import MDPPerm, enumerate_sig_fields
 from pyhanko.sign.validation import EmbeddedPdfSignature
 
-from suyton.adapters.documents.box import Box
-from suyton.adapters.documents.page_pictures import is_area_blank
+from suyton.adapters.documents.page_images import is_area_blank
+from suyton.adapters.documents.rectangle import Box
 from suyton.adapters.documents.signing.allowed_additions import has_only_allowed_additions
-from suyton.adapters.documents.signing.evidence import SignedFile
 from suyton.adapters.documents.signing.number_fields import FILLABLE_FIELDS, SIGNATURE_FIELD_LOCKS
+from suyton.adapters.documents.signing.signature_extraction import SignedFile
 from suyton.domain import errors
 from suyton.ports.documents import SEAL
 

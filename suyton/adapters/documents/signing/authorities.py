@@ -10,8 +10,8 @@ from asn1crypto import x509
 
 from suyton.adapters.documents.signing.certificates import require_unrevoked_path
 from suyton.adapters.documents.signing.revocation_lists import RevocationList, is_dated_ahead
-from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot, find_crl_signer, get_common_name
-from suyton.domain.decision.revocation import CRL_REFRESH_INTERVAL, SourceKind
+from suyton.adapters.documents.signing.trust_store import TrustFolder, TrustSnapshot, find_crl_signer, get_common_name
+from suyton.domain.decision.certificate_revocation import CRL_REFRESH_INTERVAL, SourceKind
 from suyton.domain.errors import CertificateRevoked, CertificateUntrusted
 
 CRL_EXPIRY_WARNING = timedelta(days=7)

@@ -7,9 +7,13 @@ from hashlib import sha256
 
 from asn1crypto import x509
 
-from suyton.adapters.documents.signing.bundles import decode_pem_blocks, has_unfinished_pem_block, split_der_objects
+from suyton.adapters.documents.signing.certificate_bundles import (
+    decode_pem_blocks,
+    has_unfinished_pem_block,
+    split_der_objects,
+)
 from suyton.adapters.documents.signing.revocation_lists import RevocationList, is_dated_ahead, parse_crl_cached
-from suyton.adapters.documents.signing.trust import (
+from suyton.adapters.documents.signing.trust_store import (
     CRLS,
     INTERMEDIATES,
     ROOTS,

@@ -20,7 +20,12 @@ from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.validate import async_validate_path
 
 from suyton.adapters.documents.signing.revocation import require_unrevoked
-from suyton.adapters.documents.signing.trust import ALGORITHM_POLICY, SignatureVerifier, TrustSnapshot, get_common_name
+from suyton.adapters.documents.signing.trust_store import (
+    ALGORITHM_POLICY,
+    SignatureVerifier,
+    TrustSnapshot,
+    get_common_name,
+)
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateRevoked, CertificateUnreadable, CertificateUntrusted
 

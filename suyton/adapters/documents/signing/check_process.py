@@ -6,7 +6,7 @@ from pathlib import Path
 
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.sandboxed_checker import EXAMINATION_ADAPTER
-from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot
+from suyton.adapters.documents.signing.trust_store import TrustFolder, TrustSnapshot
 from suyton.adapters.sandbox import apply_resource_limits
 from suyton.process import flush_and_exit
 

@@ -9,7 +9,7 @@ from pyhanko.pdf_utils.generic import (
     TextStringObject,
 )
 
-from suyton.adapters.documents.signing.revision import Revision
+from suyton.adapters.documents.signing.incremental_update import Revision
 
 
 def add_field_to_structure_tree(revision: Revision, field: IndirectObject) -> None:

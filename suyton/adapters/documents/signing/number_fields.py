@@ -21,7 +21,7 @@ from pyhanko.sign.fields import FieldMDPAction, FieldMDPSpec, SigFieldSpec, appe
 from suyton.adapters.documents.rendering import FieldPosition, RenderedPdf
 from suyton.adapters.documents.signing.appearance import AppearanceRenderer, Size
 from suyton.adapters.documents.signing.field_tags import add_field_to_structure_tree
-from suyton.adapters.documents.signing.revision import Revision, import_appearance
+from suyton.adapters.documents.signing.incremental_update import Revision, import_appearance
 from suyton.ports.documents import ANNEX_DATE, ANNEX_NUMBER, DATE, NUMBER, PROOF, SEAL, SIGNATURE
 
 POINTS_PER_MM = 72 / 25.4

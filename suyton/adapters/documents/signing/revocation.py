@@ -20,7 +20,12 @@ from suyton.adapters.documents.signing.revocation_lists import (
     read_ocsp_answer,
     to_crl_entries,
 )
-from suyton.adapters.documents.signing.trust import TrustSnapshot, find_crl_signer, get_common_name, identify_signer
+from suyton.adapters.documents.signing.trust_store import (
+    TrustSnapshot,
+    find_crl_signer,
+    get_common_name,
+    identify_signer,
+)
 from suyton.domain.errors import CertificateRevoked, CertificateUntrusted
 
 _HOLD = "certificate_hold"

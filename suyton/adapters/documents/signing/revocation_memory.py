@@ -7,8 +7,8 @@ from asn1crypto import x509
 
 from suyton.adapters.documents.signing.certificates import parse_x509_certificates
 from suyton.adapters.documents.signing.revocation_lists import SignedEntries, read_ocsp_answer, to_crl_entries
-from suyton.adapters.documents.signing.trust import TrustSnapshot, find_crl_signer, identify_signer
-from suyton.domain.decision.revocation import SeenRevocations
+from suyton.adapters.documents.signing.trust_store import TrustSnapshot, find_crl_signer, identify_signer
+from suyton.domain.decision.certificate_revocation import SeenRevocations
 from suyton.ports.documents import RevocationStore
 
 

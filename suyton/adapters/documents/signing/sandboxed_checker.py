@@ -10,7 +10,7 @@ from asn1crypto.core import Asn1Value
 from pydantic import TypeAdapter
 
 from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
-from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot
+from suyton.adapters.documents.signing.trust_store import TrustFolder, TrustSnapshot
 from suyton.adapters.sandbox import TIMEOUT_SECONDS, SandboxedProcess
 from suyton.domain.decision.signing import Examination
 from suyton.domain.errors import FileTooComplex

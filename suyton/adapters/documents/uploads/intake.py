@@ -3,7 +3,7 @@
 from typing import BinaryIO
 
 from suyton.adapters.documents.store import BYTES_PER_MB
-from suyton.adapters.documents.uploads.kinds import detect_file_kind, may_be_unreadable_pdf
+from suyton.adapters.documents.uploads.file_types import detect_file_kind, may_be_unreadable_pdf
 from suyton.adapters.documents.uploads.macros import drop_macros
 from suyton.adapters.documents.uploads.virus_scan import VirusScanner
 from suyton.adapters.sandbox import SandboxedProcess

@@ -10,7 +10,7 @@ from dataclasses import astuple
 
 from PIL import ImageOps
 
-from suyton.adapters.documents.page_pictures import (
+from suyton.adapters.documents.page_images import (
     UPLOAD_PICTURE_PIXELS,
     PageText,
     encode_png,

@@ -7,7 +7,7 @@ from io import BytesIO
 
 from PIL import Image
 
-from suyton.adapters.documents.page_pictures import PREVIEW_CACHE_SIZE, PageText
+from suyton.adapters.documents.page_images import PREVIEW_CACHE_SIZE, PageText
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import MEDIA_TYPES
 from suyton.domain.errors import FileTooComplex

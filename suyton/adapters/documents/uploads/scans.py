@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from io import BytesIO
 
-from suyton.adapters.documents.uploads.kinds import detect_file_kind
+from suyton.adapters.documents.uploads.file_types import detect_file_kind
 from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import MEDIA_TYPES, DocumentReference, make_safe_file_name
 from suyton.domain.errors import ListFact, NotAScan, ScanInParts

@@ -10,8 +10,8 @@ from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile
 
 from suyton.domain.audit import GENESIS_HASH
 from suyton.domain.hashing import hash_text
-from suyton.transparency.notes import Verifier
 from suyton.transparency.proofs import Proof, ProvedEntry
+from suyton.transparency.signed_notes import Verifier
 from suyton.transparency.tree import ProofFault
 
 LINES = "lines/"

@@ -6,8 +6,8 @@ from datetime import UTC, date, datetime, timedelta
 from sqlalchemy import delete, or_, select
 
 from suyton.adapters.persistence.mapping import from_row, to_row
-from suyton.adapters.persistence.tables.bodies import AccountRow
-from suyton.adapters.persistence.tables.personal import EmailPreferenceRow, MailOutageRow, SentEmailRow
+from suyton.adapters.persistence.tables.organisation import AccountRow
+from suyton.adapters.persistence.tables.user_data import EmailPreferenceRow, MailOutageRow, SentEmailRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.email_preferences import EmailFrequency, EmailPreferences, EmailTopic
 from suyton.ports.mail import is_relay_refusal

@@ -28,7 +28,7 @@ from suyton.adapters.persistence.tables.exemplars import ExemplarRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR, Role
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.state import Decision
 from suyton.domain.errors import ConsentPaperShown
 from suyton.domain.features.exemplars import consents, lifecycle
 from suyton.domain.features.exemplars.model import (
@@ -48,8 +48,8 @@ from suyton.domain.features.exemplars.requests import (
     WriteExemplar,
 )
 from suyton.domain.features.exemplars.suggestions import ExemplarSuggestion, suggest_exemplar
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.ports import Notice

@@ -22,7 +22,7 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.procedure import STAGES_BEFORE_ISSUE
-from suyton.domain.departures import ExceptionKind
+from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.round.procedure import RoundStage
 from suyton.domain.task import Task
 

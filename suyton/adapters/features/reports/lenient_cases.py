@@ -9,7 +9,7 @@ from suyton.adapters.features.reports.lateness import SearchScope
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource
-from suyton.domain.departures import ExceptionKind
+from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.rules.leniency import LegalProcedures, list_leniencies
 
 

@@ -33,19 +33,19 @@ from suyton.adapters.persistence.tables.cases import (
     RoundRow,
     SittingRow,
 )
-from suyton.adapters.persistence.tables.personal import SentEmailRow
 from suyton.adapters.persistence.tables.subscriptions import PortalBacklogRow, UnsentEventRow
+from suyton.adapters.persistence.tables.user_data import SentEmailRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision.review import RESTART_TAGS, count_signing_restarts
 from suyton.domain.features.reports.timeliness import Arrivals, KindTime, measure_award_processing_times
-from suyton.domain.nomination.causes import find_causing_chain_id
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.ministry_tables import HonourCategory
+from suyton.domain.nomination.entry_causes import find_causing_chain_id
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
-from suyton.domain.yearly_table import HonourCategory
 
 HONOURED_STAGES = (NominationStage.AWARDED,)
 """A case that was only forwarded to a higher level does not count as an honour."""

@@ -15,7 +15,7 @@ from suyton.adapters.persistence.audit.log import (
     lock_audit_chain,
     replace_tasks,
 )
-from suyton.adapters.persistence.history.order import LAST_POSITION, OrderedEntry, PublicPositions
+from suyton.adapters.persistence.history.log_positions import LAST_POSITION, OrderedEntry, PublicPositions
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow, UnsentEventRow
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page, require_found

@@ -9,14 +9,14 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.mapping import bundle_columns, from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, CouncilRow
 from suyton.adapters.persistence.tables.cases import SittingRow
+from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow, CouncilRow
+from suyton.domain.accounts import Office, account_chain_id
 from suyton.domain.audit import STAND_IN_ACCOUNT_FACT
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import start_of_day
-from suyton.domain.person import Office, account_chain_id
-from suyton.domain.rules.terms import Station
-from suyton.domain.sitting.people import derive_stand_in_roles, unseat_if_surplus
+from suyton.domain.rules.award_rules import Station
+from suyton.domain.sitting.attendance import derive_stand_in_roles, unseat_if_surplus
 from suyton.domain.sitting.procedure import STAND_IN_RECORDED, SittingStage
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import Council

@@ -13,7 +13,7 @@ from sqlalchemy import ColumnElement, Select, bindparam, delete, exists, func, s
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.accounts.accounts import Account, require_account
+from suyton.adapters.persistence.accounts.directory import Account, require_account
 from suyton.adapters.persistence.accounts.passwords import (
     SERVICE_ACCOUNT_PREFIX,
     UNUSABLE_HASH_PREFIX,
@@ -24,7 +24,13 @@ from suyton.adapters.persistence.accounts.passwords import (
 from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.organisation.queries import read_provinces
-from suyton.adapters.persistence.tables.bodies import AccountRow, LinkedIdentityRow, PasskeyRow, SessionRow, TokenRow
+from suyton.adapters.persistence.tables.organisation import (
+    AccountRow,
+    LinkedIdentityRow,
+    PasskeyRow,
+    SessionRow,
+    TokenRow,
+)
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.errors import LinkUsed, Unknown
 from suyton.domain.hashing import hash_text

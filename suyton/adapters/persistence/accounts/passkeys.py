@@ -7,7 +7,7 @@ from sqlalchemy import bindparam, func, select, update
 
 from suyton.adapters.persistence.accounts.credentials import delete_sessions_and_tokens
 from suyton.adapters.persistence.mapping import to_row
-from suyton.adapters.persistence.tables.bodies import PasskeyRow, SessionRow
+from suyton.adapters.persistence.tables.organisation import PasskeyRow, SessionRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.errors import Unknown
 

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
+from suyton.domain.accounts import Person, account_chain_id
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Role
 from suyton.domain.calendar import to_local_date
-from suyton.domain.person import Person, account_chain_id
 from suyton.ports import Notice
 
 

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.tables.rules import RulebookRow
 from suyton.domain.nomination.allowance_use import AllowanceClaim
 from suyton.domain.rules.allowance import Allowance, parse_joined_terms
 from suyton.domain.rules.edition import extract_pack_name, is_edition_of_files
-from suyton.domain.rules.own import ALLOWANCE_RULE
+from suyton.domain.rules.province_rules import ALLOWANCE_RULE
 
 _Changes = list[tuple[datetime, Mapping[str, str]]]
 """When an allowance got which terms, newest first. It has none after it was removed."""

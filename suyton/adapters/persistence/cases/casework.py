@@ -17,14 +17,14 @@ from suyton.adapters.persistence.queries.casework_filters import (
     build_serving_officer_filter,
     select_assigned_nomination_ids,
 )
-from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow
 from suyton.adapters.persistence.tables.cases import CaseworkRow
+from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import Entry, Receipt
 from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination import casework
 from suyton.domain.nomination.casework import CaseOfficer
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act
 from suyton.ports import Notice
 

@@ -5,8 +5,8 @@ from suyton.adapters.persistence.decisions.final_checks import check_nomination_
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.incidents import Outcome
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.reservations import enters_reserving_stage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
 
 

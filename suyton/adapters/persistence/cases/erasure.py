@@ -21,9 +21,9 @@ from suyton.adapters.persistence.tables.cases import NominationRow, StateBeforeR
 from suyton.adapters.persistence.tables.documents import DocumentUseRow, UploadRow
 from suyton.adapters.persistence.tables.exemplars import IS_EXEMPLAR_FORGOTTEN, ExemplarRow
 from suyton.adapters.persistence.tables.history_imports import IS_IMPORT_IN_FORCE, HistoryImportRow, ImportedRecordRow
-from suyton.adapters.persistence.tables.personal import BulkActRow, DisciplineAccessLogRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
-from suyton.domain.nomination.nomination import Nomination
+from suyton.adapters.persistence.tables.user_data import BulkActRow, DisciplineAccessLogRow
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import FactKind

@@ -19,8 +19,8 @@ from suyton.adapters.persistence.cases.allowances import save_movement_within_al
 from suyton.adapters.persistence.organisation.queries import list_province_unit_ids, read_provinces
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
 from suyton.adapters.persistence.queries.as_of import select_case_states_as_of
-from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.tables.organisation import MovementRow
 from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
@@ -33,9 +33,9 @@ from suyton.domain.movement.movement import (
     list_open_tasks,
 )
 from suyton.domain.nomination.candidature import Candidature
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind
 from suyton.ports import Notice
 
 

@@ -14,10 +14,10 @@ from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.calendar import to_local_date
 from suyton.domain.chains import parse_chain
 from suyton.domain.notices import Notice
-from suyton.domain.round import bloc_round
-from suyton.domain.round.bloc_round import BlocRound, list_open_tasks
+from suyton.domain.round import state as round_state
 from suyton.domain.round.notices import CALLS_TO_MEMBERS, RoundNotices, leave_out_ended_members
 from suyton.domain.round.procedure import STAGES_BEFORE_ADOPTION
+from suyton.domain.round.state import BlocRound, list_open_tasks
 from suyton.domain.task import Task, merge_alike_tasks
 
 
@@ -25,7 +25,7 @@ def mark_ended_members(session: Session, round_: BlocRound, day: date) -> BlocRo
     """Return the round with the members that have ended by ``day``. From the adoption on, it records them itself."""
     if round_.stage not in STAGES_BEFORE_ADOPTION:
         return round_
-    return bloc_round.mark_ended_members(round_, read_unit_endings(session), day)
+    return round_state.mark_ended_members(round_, read_unit_endings(session), day)
 
 
 def derive_round_tasks(session: Session, round_: BlocRound, at: datetime) -> tuple[Task, ...]:

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.audit.log import insert_notices, lock_audit_cha
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import SittingRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.sitting.announcements import announce_tie
+from suyton.domain.sitting.change_notices import announce_tie
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.sitting import list_open_tasks
 from suyton.domain.sitting.state import Sitting

@@ -6,11 +6,11 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
-from suyton.domain.decision import citing
-from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision import grant_references
 from suyton.domain.decision.procedure import SIGNED_STAGES, STAGES_BEFORE_ISSUE, DecisionStage
+from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.errors import AlreadyCancelled, DocumentNotPrepared, DossierDestroyed, GrantChanged
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 
 
 def list_changes_to_grants(session: Session, *grant_ids: str) -> Sequence[Decision]:
@@ -22,7 +22,11 @@ def list_changes_to_grants(session: Session, *grant_ids: str) -> Sequence[Decisi
 def refresh_cited_grant_details(session: Session, change: Decision) -> Decision:
     """Return a correction or cancellation updated to cite its grant as it is now."""
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
-    return citing.sync_change_with_grant(change, grant, list_changes_to_grants(session, grant.id)) if grant else change
+    return (
+        grant_references.sync_change_with_grant(change, grant, list_changes_to_grants(session, grant.id))
+        if grant
+        else change
+    )
 
 
 def lock_unissued_grant_changes(session: Session, grant_id: str) -> Sequence[Decision]:
@@ -48,9 +52,9 @@ def is_change_obsolete(session: Session, change: Decision) -> bool:
     changes = list_changes_to_grants(session, change.refers_to)
 
     try:
-        citing.check_awards_changeable(change, changes, nominations)
+        grant_references.check_awards_changeable(change, changes, nominations)
         if grant is not None and change.stage in SIGNED_STAGES:
-            citing.check_change_matches_grant(change, grant, changes)
+            grant_references.check_change_matches_grant(change, grant, changes)
     except (AlreadyCancelled, DossierDestroyed, GrantChanged):
         return True
     return False
@@ -79,15 +83,15 @@ def check_correction_or_cancellation(session: Session, change: Decision, previou
     nominations = session.scalars(cases_query.with_for_update(key_share=True)).all()
     changes = list_changes_to_grants(session, change.refers_to)
 
-    citing.check_awards_changeable(change, changes, nominations)
+    grant_references.check_awards_changeable(change, changes, nominations)
     was_unsigned = previous_stage in {None, DecisionStage.IN_SIGNING}
     if grant and was_unsigned and change.kind is DecisionKind.CORRECT:
-        citing.check_correction_has_effect(change, grant, changes, for_every_recipient=is_new_draft)
+        grant_references.check_correction_has_effect(change, grant, changes, for_every_recipient=is_new_draft)
 
     if grant is None or not is_advancing:
         return
     try:
-        citing.check_change_matches_grant(change, grant, changes)
+        grant_references.check_change_matches_grant(change, grant, changes)
     except GrantChanged as error:
         if previous_stage is DecisionStage.IN_SIGNING:
             raise DocumentNotPrepared(title=change.title) from error
@@ -99,4 +103,4 @@ def check_undo_keeps_corrections(session: Session, before: Nomination, after: No
     if after.is_closed and after.decision_id and not before.decision_id:
         ids = {after.decision_id, after.recovery.decision_id if after.recovery else ""}
         decisions = session.scalars(select(DecisionRow.state).where(DecisionRow.id.in_(ids)))
-        citing.check_undo_keeps_current_number(after, decisions.all())
+        grant_references.check_undo_keeps_current_number(after, decisions.all())

@@ -12,9 +12,9 @@ from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.decisions.reserved_numbers import take_reserved_golden_numbers
 from suyton.adapters.persistence.decisions.signing import NumberSeries, read_last_number_of_series
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NumberGivenRow
-from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES, Decision, DecisionKind, format_decision_number
-from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import GOLDEN_BOOK_SERIES, Decision, DecisionKind, format_decision_number
 from suyton.domain.errors import DomainError, NumberTaken
 from suyton.domain.procedure import Step
 

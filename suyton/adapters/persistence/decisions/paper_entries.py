@@ -16,27 +16,27 @@ from suyton.adapters.persistence.decisions.reserved_numbers import is_number_tak
 from suyton.adapters.persistence.mapping import from_row, list_columns
 from suyton.adapters.persistence.records.title_prizes import map_prize_deductions
 from suyton.adapters.persistence.tables.audit_log import EntryRow, match_chains_and_tags
-from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
 from suyton.adapters.persistence.tables.cases import (
     DecisionFileRow,
     DecisionPrintRow,
     DecisionRow,
     NominationRow,
 )
+from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow, AssignmentRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import DRAFTED_LATER_FACT, Entry
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.calendar import to_local_date
-from suyton.domain.decision import prints, signing_day
+from suyton.domain.decision import printed_drafts, signing_day
 from suyton.domain.decision.annulment import check_entry_annullable
-from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.issue import PaperStage, deduct_other_title_prizes, get_decision_date, map_files_by_stage
-from suyton.domain.decision.prints import Print
+from suyton.domain.decision.issuing import PaperStage, deduct_other_title_prizes, get_decision_date, map_files_by_stage
+from suyton.domain.decision.printed_drafts import Print
 from suyton.domain.decision.procedure import ANNULMENT_REQUESTED, ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER
 from suyton.domain.decision.signing_day import DraftHistory
+from suyton.domain.decision.state import Decision
 from suyton.domain.errors import DrafterCannotIssue, NumberTaken, ScanIsDraft, ScanTaken
-from suyton.domain.final_check.repeats import Progress
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.final_check.duplicate_awards import Progress
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.vote_order import SIGNING_ORDER_TAGS
 from suyton.domain.procedure import Step
 
@@ -46,7 +46,7 @@ class PaperEntries(Queries):
 
     def record_print(self, decision: Decision, at: datetime, *, shows_version: bool) -> int:
         """Record a print of the draft and return its version, which is new only if the content has changed."""
-        content = prints.extract_print_content(decision)
+        content = printed_drafts.extract_print_content(decision)
         with self._transactions.open_write_session() as session:
             if shows_version:  # This print will be signed by hand, and a signed paper can no longer be refused.
                 check_recipients(session, decision, Progress.SIGNED)
@@ -118,7 +118,7 @@ def _check_signing_day(session: Session, step: Step[Decision]) -> None:
     later_decisions = list_changes_to_grants(session, decision.id)
     signing_day.check_signing_date_order(get_decision_date(decision), history, later_decisions)
     if is_correction:
-        prints.check_submission_before_answers(decision, list_decision_nominations(session, decision))
+        printed_drafts.check_submission_before_answers(decision, list_decision_nominations(session, decision))
 
 
 def read_draft_history(session: Session, decision: Decision, *, is_printed: bool) -> DraftHistory:
@@ -126,7 +126,7 @@ def read_draft_history(session: Session, decision: Decision, *, is_printed: bool
     if is_printed:
         return DraftHistory(to_local_date(drafted_at), is_printed=True)
 
-    is_change = match_chains_and_tags([decision.chain], prints.DRAFT_CHANGE_TAGS)
+    is_change = match_chains_and_tags([decision.chain], printed_drafts.DRAFT_CHANGE_TAGS)
     changed_at = session.scalar(select(func.max(EntryRow.at)).where(is_change))
     grant = session.get_one(DecisionRow, decision.refers_to).state if decision.refers_to else None
     return DraftHistory(
@@ -193,16 +193,16 @@ def _check_not_entered_by_drafter(session: Session, step: Step[Decision]) -> Non
 def _check_against_printed_version(session: Session, step: Step[Decision], draft: Decision) -> Step[Decision]:
     """Check that a hand-signed decision matches its printout, and return the step with that version and its prizes."""
     decision = step.state
-    printout = prints.find_print(_list_prints(session, decision.id), decision.print_version)
+    printout = printed_drafts.find_print(_list_prints(session, decision.id), decision.print_version)
     if printout is None:
         return step
 
-    decision = prints.with_undeducted_prizes_as_printed(decision, printout)
+    decision = printed_drafts.with_undeducted_prizes_as_printed(decision, printout)
     # The sheet names the draft's signer, although another may have signed in their place.
     decision_as_drafted = replace(decision, signer_id=draft.signer_id, signer_name=draft.signer_name)
-    prints.check_unchanged_since_print(printout, prints.extract_print_content(decision_as_drafted))
+    printed_drafts.check_unchanged_since_print(printout, printed_drafts.extract_print_content(decision_as_drafted))
     if assignment := session.get(AssignmentRow, decision.assignment_id):
-        prints.check_authority_at_print(from_row(assignment, Assignment), printout, decision)
+        printed_drafts.check_authority_at_print(from_row(assignment, Assignment), printout, decision)
 
     facts = {**step.entry.facts, "print_version": str(printout.version)}
     if "total_vnd" in facts:

@@ -13,8 +13,7 @@ from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.tables.audit_log import EntryRow, LostActRow, match_chains_and_tags
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES, Decision
-from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import (
     NUMBER_RELEASED,
     NUMBERED,
@@ -25,6 +24,7 @@ from suyton.domain.decision.procedure import (
     DecisionAct,
     DecisionStage,
 )
+from suyton.domain.decision.state import GOLDEN_BOOK_SERIES, Decision
 from suyton.domain.errors import StepMissing, build_acts_lost_error
 
 _NUMBER_CHANGES = {RENUMBERED: DecisionAct.RENUMBER, NUMBER_RELEASED: DecisionAct.RELEASE_NUMBER}

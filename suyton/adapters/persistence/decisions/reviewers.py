@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.tables.bodies import AppointmentRow, OwnPapersRow
+from suyton.adapters.persistence.tables.organisation import AppointmentRow, OwnPapersRow
 from suyton.domain.authority import Author, Role
 
 

@@ -4,11 +4,11 @@ from sqlalchemy import func, or_, select, update
 
 from suyton.adapters.persistence.audit.log import insert_if_absent
 from suyton.adapters.persistence.mapping import dataclass_to_columns
-from suyton.adapters.persistence.tables.bodies import OwnPapersRow
+from suyton.adapters.persistence.tables.organisation import OwnPapersRow
 from suyton.adapters.persistence.tables.signing import RevocationSourceRow as Row
 from suyton.adapters.persistence.tables.signing import SeenRevocationsRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.decision.revocation import RevocationSource, SeenRevocations
+from suyton.domain.decision.certificate_revocation import RevocationSource, SeenRevocations
 
 
 class SqlRevocationStore(Queries):

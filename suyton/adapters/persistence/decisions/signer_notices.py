@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import (
     ANNULMENT_DECLINED,
     ANNULMENT_REQUESTED,
@@ -12,6 +11,7 @@ from suyton.domain.decision.procedure import (
     ISSUED_ON_PAPER,
     SIGNED_FILE_HANDED_IN,
 )
+from suyton.domain.decision.state import Decision
 from suyton.domain.procedure import Step
 from suyton.ports import Notice
 

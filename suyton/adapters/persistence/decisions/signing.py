@@ -9,7 +9,7 @@ from itertools import count
 from sqlalchemy import Update, delete, func, select, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.accounts.accounts import load_signer_actor
+from suyton.adapters.persistence.accounts.directory import load_signer_actor
 from suyton.adapters.persistence.audit.log import (
     NO_FILTER_KEYS,
     append_audit_entry,
@@ -28,8 +28,8 @@ from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, 
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
 from suyton.adapters.persistence.records.subject_names import find_current_nominee_names
 from suyton.adapters.persistence.records.title_prizes import map_prize_deductions
-from suyton.adapters.persistence.tables.bodies import AssignmentRow, OwnPapersRow
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NominationRow, NumberGivenRow
+from suyton.adapters.persistence.tables.organisation import AssignmentRow, OwnPapersRow
 from suyton.adapters.persistence.tables.signing import (
     CertificateFileRow,
     CertificateRow,
@@ -44,11 +44,11 @@ from suyton.domain.authority import Actor, Assignment
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision import certificates
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
-from suyton.domain.decision.decision import Decision, Recipient, format_decision_number, has_signer_left
-from suyton.domain.decision.issue import deduct_prize_already_paid, get_decision_date, is_signer_assigned_on
+from suyton.domain.decision.issuing import deduct_prize_already_paid, get_decision_date, is_signer_assigned_on
 from suyton.domain.decision.procedure import ENTRY_CORRECTED, NUMBER_RELEASED, RENUMBERED, DecisionStage
 from suyton.domain.decision.recipient_names import rename_recipients
 from suyton.domain.decision.signing import BatchItem, OpenedPaper, SigningBatch, hash_decision_content
+from suyton.domain.decision.state import Decision, Recipient, format_decision_number, has_signer_left
 from suyton.domain.procedure import Act, Step
 
 

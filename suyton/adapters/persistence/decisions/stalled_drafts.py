@@ -14,11 +14,14 @@ from suyton.adapters.persistence.decisions.reviewers import is_body_listed, read
 from suyton.adapters.persistence.decisions.signing import find_live_assignment
 from suyton.adapters.persistence.decisions.signing_modes import read_signing_options, read_signing_setup
 from suyton.adapters.persistence.tables.audit_log import TaskRow
-from suyton.adapters.persistence.tables.bodies import AppointmentRow
 from suyton.adapters.persistence.tables.cases import DecisionRow
+from suyton.adapters.persistence.tables.organisation import AppointmentRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import (
+from suyton.domain.decision.notices import DecisionNotices
+from suyton.domain.decision.procedure import DecisionAct, DecisionStage
+from suyton.domain.decision.signing_mode import AllowedSigningMethods
+from suyton.domain.decision.state import (
     SIGNER_TASKS,
     Decision,
     SignerAuthority,
@@ -27,9 +30,6 @@ from suyton.domain.decision.decision import (
     list_review_tasks,
     list_signing_task_names,
 )
-from suyton.domain.decision.notices import DecisionNotices
-from suyton.domain.decision.procedure import DecisionAct, DecisionStage
-from suyton.domain.decision.signing_mode import AllowedSigningMethods
 from suyton.domain.errors import ReviewingBodyUnlisted
 from suyton.domain.task import Task
 from suyton.ports import Notice

@@ -12,11 +12,11 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.domain.consistency.initiatives import verify_initiatives_suffice
 from suyton.domain.invariants import Violation
 from suyton.domain.nomination.appraisal import build_nomination_subject
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.reservations import RESERVING_STAGES
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.summary import APPRAISAL_TAGS
+from suyton.domain.rules.award_rules import Measure
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Measure
 
 
 def find_initiatives_counted_twice(session: Session, cases: Iterable[Nomination]) -> Iterator[Violation]:

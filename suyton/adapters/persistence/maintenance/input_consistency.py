@@ -11,16 +11,16 @@ from suyton.adapters.persistence.mapping import bundle_columns
 from suyton.adapters.persistence.organisation.queries import read_provinces
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
+from suyton.adapters.persistence.tables.organisation import MovementRow
 from suyton.domain.audit import Entry
 from suyton.domain.consistency import nominations, records
 from suyton.domain.invariants import Violation
 from suyton.domain.movement.movement import Movement
 from suyton.domain.nomination.allowance_use import LIVE_STAGES
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.opinions import ANSWER_TAGS
-from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS
 
 
 def find_input_violations(session: Session, page: Iterable[Nomination]) -> Iterator[Violation]:

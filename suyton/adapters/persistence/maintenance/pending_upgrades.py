@@ -9,19 +9,19 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.audit.log import lock_audit_chains
 from suyton.adapters.persistence.cases.messages import store_messages
 from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
-from suyton.adapters.persistence.queries.placing import ListCase, load_round_sitting_or_decision
+from suyton.adapters.persistence.queries.signal_progress import ListCase, load_round_sitting_or_decision
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.messages import MessageRow, PendingUpgradeRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain import unsent_messages
-from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.procedure import ENTRY_ANNULLED, ENTRY_CORRECTED
+from suyton.domain.decision.state import DecisionKind
 from suyton.domain.nomination.candidature import MAX_ID_LENGTH
-from suyton.domain.nomination.limits import has_lost_deadline
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import STAGES_THAT_LOST_DEADLINES
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.time_limits import has_lost_deadline
+from suyton.domain.round.state import BlocRound
 from suyton.domain.signals import Message, address_to_nominations, build_withdrawal, find_holding_chain
 from suyton.domain.sitting.state import Sitting
 

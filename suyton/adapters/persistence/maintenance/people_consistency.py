@@ -22,14 +22,14 @@ from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.audit import UNMET_CONDITIONS_FACT, Entry
 from suyton.domain.consistency import people
-from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision
 from suyton.domain.final_check.check import FinalCheck
-from suyton.domain.final_check.repeats import list_repeated_honours
+from suyton.domain.final_check.duplicate_awards import list_repeated_honours
 from suyton.domain.invariants import Violation
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 
 SELECT_LINKED_RECORDS = select(SubjectRow.id).where(SubjectRow.earlier_id != "")
 

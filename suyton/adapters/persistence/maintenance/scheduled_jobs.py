@@ -10,7 +10,7 @@ from sqlalchemy import delete, func, select
 
 from suyton.adapters.persistence.audit.log import insert_notice
 from suyton.adapters.persistence.tables.audit_log import BackupRow, JobFailureRow, NoticeRow
-from suyton.adapters.persistence.tables.bodies import ProvinceRow
+from suyton.adapters.persistence.tables.organisation import ProvinceRow
 from suyton.adapters.persistence.transactions import Queries, take_advisory_lock
 from suyton.domain.authority import Role
 from suyton.ports import Notice

@@ -7,16 +7,16 @@ from sqlalchemy import Engine, exists, inspect, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.adapters.persistence.tables.bodies import AccountRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
+from suyton.adapters.persistence.tables.organisation import AccountRow, ProvinceRow
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.adapters.persistence.tables.rules import OwnRulesRow, RulebookRow
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import FactKind
-from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.rules.own import OwnRules
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.province_rules import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.province_procedure import FOUNDED
 

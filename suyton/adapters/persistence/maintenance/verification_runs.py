@@ -8,8 +8,8 @@ from itertools import islice
 from sqlalchemy import select
 from sqlalchemy.exc import SQLAlchemyError
 
+from suyton.adapters.persistence.audit.chain_heads import AuditMarks
 from suyton.adapters.persistence.audit.log import insert_if_absent
-from suyton.adapters.persistence.audit.marks import AuditMarks
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.cases.erasure import FILES_TO_DESTROY
 from suyton.adapters.persistence.history.transparency_log import TransparencyLog
@@ -22,7 +22,7 @@ from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import BrokenLink, Verification
 from suyton.domain.errors import StoreUnavailable
 from suyton.ports import DocumentStore
-from suyton.transparency.notes import Checkpoint
+from suyton.transparency.signed_notes import Checkpoint
 
 MAX_STORED_FINDINGS = 100
 """How many findings of each kind are stored; ``suyton verify`` prints them all."""

@@ -17,7 +17,7 @@ from suyton.adapters.persistence.audit.log import (
 from suyton.adapters.persistence.audit.parent_notices import build_parent_change_notices
 from suyton.adapters.persistence.cases.ballot_box import restore_absorbed_voters
 from suyton.adapters.persistence.mapping import from_row, to_row
-from suyton.adapters.persistence.organisation.bloc_leads import notify_of_changed_leads
+from suyton.adapters.persistence.organisation.bloc_leaders import notify_of_changed_leads
 from suyton.adapters.persistence.organisation.queries import (
     find_responsible_province,
     list_province_unit_ids,
@@ -25,7 +25,8 @@ from suyton.adapters.persistence.organisation.queries import (
 )
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
 from suyton.adapters.persistence.tables.base import Base
-from suyton.adapters.persistence.tables.bodies import (
+from suyton.adapters.persistence.tables.cases import RoundRow
+from suyton.adapters.persistence.tables.organisation import (
     BlocMemberRow,
     BlocRow,
     BlocYearRow,
@@ -35,7 +36,6 @@ from suyton.adapters.persistence.tables.bodies import (
     UnitNameRow,
     UnitRow,
 )
-from suyton.adapters.persistence.tables.cases import RoundRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.authority import Actor
@@ -43,9 +43,9 @@ from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import Unknown
 from suyton.domain.procedure import Act, Scopes, Step
 from suyton.domain.request import check_expected_revision
-from suyton.domain.round.bloc_round import BlocRound, build_round_id
 from suyton.domain.round.members import describe_bloc_year
-from suyton.domain.rules.terms import UnitKind
+from suyton.domain.round.state import BlocRound, build_round_id
+from suyton.domain.rules.award_rules import UnitKind
 from suyton.domain.units import blocs
 from suyton.domain.units import changes as unit_changes
 from suyton.domain.units.blocs import BlocYearStage

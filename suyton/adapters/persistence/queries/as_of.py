@@ -32,7 +32,6 @@ from sqlalchemy.sql.functions import FunctionElement
 
 from suyton.adapters.persistence.audit.log import read_chain_entries
 from suyton.adapters.persistence.tables.audit_log import ChainRow
-from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import (
     CaseRow,
     CaseSnapshotRow,
@@ -42,12 +41,13 @@ from suyton.adapters.persistence.tables.cases import (
     RoundRow,
     SittingRow,
 )
+from suyton.adapters.persistence.tables.organisation import MovementRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import end_of_day, to_local_date
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.past import PROPOSAL_TAGS, rewind_nomination
+from suyton.domain.nomination.as_of import PROPOSAL_TAGS, rewind_nomination
 from suyton.domain.nomination.procedure import CLOSED_STAGES
+from suyton.domain.nomination.state import Nomination
 
 _HISTORY_TABLE = cast(Table, NominationHistoryRow.__table__)
 

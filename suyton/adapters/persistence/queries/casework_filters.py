@@ -7,8 +7,8 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, Select, exists, or_, select
 
-from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow
 from suyton.adapters.persistence.tables.cases import CaseworkRow
+from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow
 from suyton.domain.authority import Actor, Role
 
 

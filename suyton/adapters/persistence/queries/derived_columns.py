@@ -15,10 +15,10 @@ from suyton.adapters.persistence.tables.base import get_type_adapter
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.transactions import Transactions
-from suyton.domain.decision.decision import Decision
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.decision.state import Decision
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.identity import build_name_key, build_plain_name_key
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.state import BlocRound
 from suyton.domain.sitting.state import Sitting
 
 CASE_TYPES: dict[str, tuple[type[CaseRow], type]] = {

@@ -18,8 +18,8 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     select_visible_account_ids,
 )
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.adapters.persistence.tables.bodies import AccountRow, BlocRow
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
+from suyton.adapters.persistence.tables.organisation import AccountRow, BlocRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.procedure import RENUMBERED

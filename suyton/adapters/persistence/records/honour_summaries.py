@@ -16,7 +16,7 @@ from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.domain.record.fact_acts import JUDGED_FACT_STATUSES, VALID_HONOUR_STATUSES, FactStanding
 from suyton.domain.record.fact_copies import map_copies
 from suyton.domain.record.record import FactKind, Honour, MemberHonours
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 
 _AWARD_ID = FactRow.content["award_id"].as_string().label("award_id")
 _IS_IMPORTED = FactRow.source.startswith("history_import:")

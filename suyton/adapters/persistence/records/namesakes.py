@@ -13,12 +13,12 @@ from suyton.adapters.persistence.records.record_candidates import load_record_ca
 from suyton.adapters.persistence.records.record_links import map_person_ids, read_linked_records, split_for_queries
 from suyton.adapters.persistence.records.subject_files import build_subject_records, read_subject_files
 from suyton.adapters.persistence.records.subject_names import build_record_unit_filter
-from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.tables.organisation import UnitRow
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.final_check.namesakes import NamesakeEvidence, should_check_namesake, should_check_namesake_awards
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.identity import Resemblance, SubjectIdentity, build_plain_name_key, compare_subjects
 from suyton.domain.record.linked_records import LinkedRecords

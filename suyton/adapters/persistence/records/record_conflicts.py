@@ -10,9 +10,9 @@ from suyton.adapters.persistence.records.namesakes import read_cases_of_people
 from suyton.adapters.persistence.records.record_links import read_linked_records
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.authority import Role
-from suyton.domain.final_check.repeats import list_competing_cases
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.final_check.duplicate_awards import list_competing_cases
 from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Step
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.linked_records import LinkedRecords

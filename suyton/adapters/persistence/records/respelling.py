@@ -5,8 +5,8 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.records.namesakes import map_namesakes_of_new_names
 from suyton.adapters.persistence.records.subject_names import list_same_subject_nominations
 from suyton.domain.errors import NameInDraft, NameOfColleague, NameOnIssuedDecision
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.identity import build_name_key
 
 

@@ -13,11 +13,11 @@ from suyton.adapters.persistence.records.record_links import map_person_ids, spl
 from suyton.adapters.persistence.tables.cases import DecisionPrintRow, DecisionRow, NominationRow
 from suyton.domain.calendar import start_of_day
 from suyton.domain.decision.changes import apply_later_decisions
-from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
-from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.decision.issuing import get_decision_date
 from suyton.domain.decision.procedure import SIGNED_STAGES, DecisionStage
+from suyton.domain.decision.state import Decision, DecisionKind, Recipient
 from suyton.domain.final_check.check import SameDayPrizes
-from suyton.domain.rules.terms import AwardCategory
+from suyton.domain.rules.award_rules import AwardCategory
 
 
 def map_prize_deductions(session: Session, decisions: Collection[Decision], day: date) -> Mapping[str, int]:

@@ -5,17 +5,17 @@ from typing import Any
 from suyton.adapters.persistence.tables import (
     audit_log,
     ballots,
-    bodies,
     cases,
     documents,
     exemplars,
     history_imports,
     messages,
-    personal,
+    organisation,
     records,
     rules,
     signing,
     subscriptions,
+    user_data,
 )
 from suyton.adapters.persistence.tables.base import Base
 
@@ -26,10 +26,10 @@ __all__ = [
     "ballots",
     "documents",
     "messages",
-    "personal",
     "records",
     "rules",
     "signing",
+    "user_data",
 ]
 
 STATE_ROWS: dict[str, Any] = {
@@ -37,7 +37,7 @@ STATE_ROWS: dict[str, Any] = {
     "round": cases.RoundRow,
     "sitting": cases.SittingRow,
     "decision": cases.DecisionRow,
-    "movement": bodies.MovementRow,
+    "movement": organisation.MovementRow,
     "exemplar": exemplars.ExemplarRow,
     "history_import": history_imports.HistoryImportRow,
     "subscription": subscriptions.SubscriptionRow,

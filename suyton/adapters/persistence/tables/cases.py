@@ -19,20 +19,20 @@ from suyton.adapters.persistence.tables.base import (
     partial_index_where,
 )
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import Decision, DecisionKind
-from suyton.domain.decision.issue import PaperStage
-from suyton.domain.decision.prints import PrintContent
+from suyton.domain.decision.issuing import PaperStage
+from suyton.domain.decision.printed_drafts import PrintContent
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.names import fold_for_search
-from suyton.domain.nomination.copies import hash_summary
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.duplicate_dossiers import hash_summary
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.nomination.tasks import list_open_tasks
-from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreTable, SheetKind, SheetLine
-from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import CommendationKind, Occupation, SubjectKind
 from suyton.domain.sitting.state import Sitting
-from suyton.domain.text.alphabet import vietnamese_sort_key
+from suyton.domain.text.sort_keys import vietnamese_sort_key
 from suyton.version import VERSION
 
 
@@ -206,7 +206,7 @@ class StateBeforeRow(Base):
 
 
 class ExcessRow(Base):
-    """A case that exceeds an allowance, with the allowance that it exceeds most; written by ``cases/excesses.py``."""
+    """A case that exceeds an allowance, with the allowance that it exceeds most; written by ``cases/allowance_excesses.py``."""
 
     __tablename__ = "excesses"
     __table_args__ = (Index(None, "year", "at"),)

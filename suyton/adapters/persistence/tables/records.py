@@ -9,7 +9,7 @@ from suyton.adapters.persistence.tables.base import Base, EnumText, Json
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.identity import build_name_key, build_plain_name_key
 from suyton.domain.record.record import FactKind
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 
 
 class SubjectRow(Base):

@@ -6,7 +6,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import Base, Structured
 from suyton.domain.rules.edition import Edition
-from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.province_rules import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 
 

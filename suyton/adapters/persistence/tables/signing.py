@@ -6,7 +6,7 @@ from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import Base, EnumText, Json
-from suyton.domain.decision.revocation import FetchFailure, SourceKind
+from suyton.domain.decision.certificate_revocation import FetchFailure, SourceKind
 from suyton.domain.decision.signing import BatchAct, ItemStanding
 
 

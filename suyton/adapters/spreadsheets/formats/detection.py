@@ -1,13 +1,13 @@
 """Chooses a file's reader by its content. Run this only in the sandboxed process."""
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
-from suyton.adapters.spreadsheets.formats.archive import Archive
+from suyton.adapters.spreadsheets.formats.csv_text import read_delimited_text
 from suyton.adapters.spreadsheets.formats.docx import read_docx
 from suyton.adapters.spreadsheets.formats.ods import read_ods
-from suyton.adapters.spreadsheets.formats.separated import read_delimited_text
 from suyton.adapters.spreadsheets.formats.xlsx import read_xlsx
+from suyton.adapters.spreadsheets.formats.zipped_xml import Archive
 from suyton.adapters.spreadsheets.limits import LIMITS, ReadLimits
+from suyton.adapters.spreadsheets.workbook_builder import WorkbookBuilder
 
 _OLE = b"\xd0\xcf\x11\xe0"
 _ZIP = b"PK\x03\x04"

@@ -7,11 +7,11 @@ from collections import deque
 from collections.abc import Iterator
 from xml.etree.ElementTree import Element
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, Merged
-from suyton.adapters.spreadsheets.formats.archive import Archive
+from suyton.adapters.spreadsheets.formats.zipped_xml import Archive
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 from suyton.adapters.spreadsheets.row_kinds import is_title
+from suyton.adapters.spreadsheets.workbook_builder import WorkbookBuilder
 
 CAPTION_PARAGRAPHS = 6
 """How many paragraphs above a table are read with it."""

@@ -4,8 +4,8 @@ from io import BytesIO
 
 from python_calamine import CalamineWorkbook, SheetTypeEnum, SheetVisibleEnum
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.displayed_values import format_as_displayed
+from suyton.adapters.spreadsheets.workbook_builder import WorkbookBuilder
 
 
 def read_with_calamine(data: bytes, book: WorkbookBuilder) -> None:

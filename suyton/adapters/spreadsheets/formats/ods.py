@@ -7,11 +7,11 @@ from dataclasses import replace
 from datetime import datetime
 from xml.etree.ElementTree import Element
 
-from suyton.adapters.spreadsheets.builder import MAX_CELL_LENGTH, WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
 from suyton.adapters.spreadsheets.displayed_values import format_as_displayed
-from suyton.adapters.spreadsheets.formats.archive import Archive
+from suyton.adapters.spreadsheets.formats.zipped_xml import Archive
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
+from suyton.adapters.spreadsheets.workbook_builder import MAX_CELL_LENGTH, WorkbookBuilder
 
 _OFFICE, _STYLE, _TABLE, _TEXT = (
     f"{{urn:oasis:names:tc:opendocument:xmlns:{name}:1.0}}" for name in ("office", "style", "table", "text")

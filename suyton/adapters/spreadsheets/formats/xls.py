@@ -8,10 +8,10 @@ from xlrd.book import Book
 from xlrd.formatting import Font
 from xlrd.sheet import Cell, Sheet
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
 from suyton.adapters.spreadsheets.displayed_values import LOCAL_DATE, format_as_displayed
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
+from suyton.adapters.spreadsheets.workbook_builder import WorkbookBuilder
 
 _LOCAL_DATE_FORMATS = {14, 22}
 

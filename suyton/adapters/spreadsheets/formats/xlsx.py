@@ -11,7 +11,6 @@ from datetime import datetime, time
 from itertools import chain
 from xml.etree.ElementTree import Element
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue
 from suyton.adapters.spreadsheets.displayed_values import (
     GENERAL,
@@ -19,8 +18,9 @@ from suyton.adapters.spreadsheets.displayed_values import (
     format_as_displayed,
     format_excel_number_or_date,
 )
-from suyton.adapters.spreadsheets.formats.archive import Archive
+from suyton.adapters.spreadsheets.formats.zipped_xml import Archive
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
+from suyton.adapters.spreadsheets.workbook_builder import WorkbookBuilder
 
 _TRUE = ("1", "true")
 _REFERENCE = re.compile(r"\$?([A-Za-z]{1,3})\$?(\d{1,7})")

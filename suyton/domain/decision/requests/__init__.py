@@ -18,6 +18,16 @@ from suyton.domain.decision.requests.changes import StrikeRecipient as StrikeRec
 from suyton.domain.decision.requests.changes import TakeBackDraft as TakeBackDraft
 from suyton.domain.decision.requests.changes import UnpublishDecision as UnpublishDecision
 from suyton.domain.decision.requests.changes import WordMerit as WordMerit
+from suyton.domain.decision.requests.main_steps import Draft as Draft
+from suyton.domain.decision.requests.main_steps import HandInSigned as HandInSigned
+from suyton.domain.decision.requests.main_steps import Issue as Issue
+from suyton.domain.decision.requests.main_steps import NamedCases as NamedCases
+from suyton.domain.decision.requests.main_steps import Number as Number
+from suyton.domain.decision.requests.main_steps import Prepare as Prepare
+from suyton.domain.decision.requests.main_steps import ReleaseNumber as ReleaseNumber
+from suyton.domain.decision.requests.main_steps import Renumber as Renumber
+from suyton.domain.decision.requests.main_steps import Sign as Sign
+from suyton.domain.decision.requests.main_steps import check_draft_nominations as check_draft_nominations
 from suyton.domain.decision.requests.on_paper import PAPER_ORIGINAL_KIND as PAPER_ORIGINAL_KIND
 from suyton.domain.decision.requests.on_paper import AnnulEntry as AnnulEntry
 from suyton.domain.decision.requests.on_paper import CorrectEntry as CorrectEntry
@@ -28,16 +38,6 @@ from suyton.domain.decision.requests.on_paper import RequestAnnulment as Request
 from suyton.domain.decision.requests.review import ClearDraft as ClearDraft
 from suyton.domain.decision.requests.review import OnReview as OnReview
 from suyton.domain.decision.requests.review import ReturnDraft as ReturnDraft
-from suyton.domain.decision.requests.route import Draft as Draft
-from suyton.domain.decision.requests.route import HandInSigned as HandInSigned
-from suyton.domain.decision.requests.route import Issue as Issue
-from suyton.domain.decision.requests.route import NamedCases as NamedCases
-from suyton.domain.decision.requests.route import Number as Number
-from suyton.domain.decision.requests.route import Prepare as Prepare
-from suyton.domain.decision.requests.route import ReleaseNumber as ReleaseNumber
-from suyton.domain.decision.requests.route import Renumber as Renumber
-from suyton.domain.decision.requests.route import Sign as Sign
-from suyton.domain.decision.requests.route import check_draft_nominations as check_draft_nominations
 
 REQUESTS: tuple[type[OnDecision], ...] = (
     Draft,

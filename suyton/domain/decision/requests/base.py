@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from suyton.domain import errors
-from suyton.domain.decision.decision import Decision, DecisionKind, Recipient, build_role_scopes
 from suyton.domain.decision.procedure import PROCEDURE
+from suyton.domain.decision.state import Decision, DecisionKind, Recipient, build_role_scopes
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Request

@@ -5,11 +5,11 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import Decision, check_role_may_sign, check_signer_or_chairman
+from suyton.domain.citation_text import check_merit_length, normalize_merit
 from suyton.domain.decision.requests.base import OnDecision
+from suyton.domain.decision.state import Decision, check_role_may_sign, check_signer_or_chairman
 from suyton.domain.endpoint import EXAMPLE_ID, Endpoint
-from suyton.domain.merit import check_merit_length, normalize_merit
-from suyton.domain.nomination.limits import signing_deadline
+from suyton.domain.nomination.time_limits import signing_deadline
 from suyton.domain.procedure import Act, Change
 from suyton.domain.request import LookedUp, Reason, Remark, Text
 from suyton.domain.rules.rulebook import Rulebook

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import datetime
 from decimal import Decimal
 
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.state import Decision
 from suyton.domain.errors import NotAwarded
 from suyton.domain.features.exemplars.model import (
     PROCEDURE,
@@ -21,12 +21,12 @@ from suyton.domain.features.exemplars.model import (
     build_exemplar_id,
 )
 from suyton.domain.names import is_same_name
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step, build_case_step
-from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import compute_unit_ranks
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import SubjectKind
 
 
 def build_exemplar_award(case: Nomination, decision: Decision | None, round_: BlocRound | None) -> ExemplarAward:

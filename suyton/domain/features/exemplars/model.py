@@ -14,9 +14,9 @@ from itertools import accumulate
 from suyton.domain.audit import EXEMPLAR_FORGOTTEN_TAG, hash_user_input
 from suyton.domain.authority import Role
 from suyton.domain.calendar import end_of_day
-from suyton.domain.departures import CORRECTION, USUAL
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import Unknown
+from suyton.domain.exception_kinds import CORRECTION, USUAL
 from suyton.domain.procedure import Procedure, define_transition
 from suyton.domain.task import Task
 

@@ -22,7 +22,7 @@ from suyton.domain.features.exemplars.model import (
     UptakeStanding,
 )
 from suyton.domain.names import canonicalize_name, is_same_name
-from suyton.domain.nomination.limits import compute_reminder_time
+from suyton.domain.nomination.time_limits import compute_reminder_time
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text
 from suyton.domain.rules.rulebook import Rulebook

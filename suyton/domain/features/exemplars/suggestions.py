@@ -8,8 +8,8 @@ from statistics import mean
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.features.exemplars.lifecycle import build_exemplar_award
 from suyton.domain.nomination.incidents import AgencyAnswer
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.round.state import BlocRound
 
 
 @dataclass(frozen=True)

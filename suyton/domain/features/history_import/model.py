@@ -9,8 +9,8 @@ from datetime import datetime
 from enum import StrEnum
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
-from suyton.domain.departures import ON_PAPER, UNDO, USUAL
 from suyton.domain.documents import DocumentReference
+from suyton.domain.exception_kinds import ON_PAPER, UNDO, USUAL
 from suyton.domain.procedure import Act, Procedure, Step, build_audit_entry, define_transition
 
 

@@ -9,7 +9,9 @@ from itertools import pairwise
 from suyton.domain.names import fold_for_search
 from suyton.domain.record.earlier_awards import count_awards, find_body
 from suyton.domain.record.record import FIRST_YEAR, RatingLevel
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.award_rules import CommendationKind
+from suyton.domain.text.date_parsing import convert_to_day, expand_year, read_day
+from suyton.domain.text.parse_results import Empty, Guessed, NotUnderstood, Read, Reading, get_value
 from suyton.domain.text.phrases import (
     CACHED_TEXTS,
     MAX_PHRASE_LENGTH,
@@ -20,8 +22,6 @@ from suyton.domain.text.phrases import (
     normalize_phrase,
     trim,
 )
-from suyton.domain.text.readings import Empty, Guessed, NotUnderstood, Read, Reading, get_value
-from suyton.domain.text.written_dates import convert_to_day, expand_year, read_day
 
 # --- years ---
 

@@ -28,7 +28,7 @@ from suyton.domain.record.record import (
     get_fact_year,
     get_import_file_hash,
 )
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 
 ListedFact = Honour | Rating | Initiative
 

@@ -14,8 +14,8 @@ from urllib.parse import urlsplit
 
 from suyton.domain import errors
 from suyton.domain.authority import SYSTEM_ACTOR, Role
-from suyton.domain.departures import USUAL
 from suyton.domain.endpoint import Endpoint
+from suyton.domain.exception_kinds import USUAL
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, Step, build_case_step, define_transition
 from suyton.domain.request import LookedUp, Reason, Request
 from suyton.domain.rules.rulebook import Rulebook

@@ -7,11 +7,11 @@ from suyton.domain import errors
 from suyton.domain.audit import HASHED_IF_SET, OLD_NAME_FACT, RESTORED_NAME_FACT
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.nomination.incidents import SpellingCorrection
-from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.particulars import Honorific, Particulars
+from suyton.domain.nomination.nominee_details import Honorific, Particulars
 from suyton.domain.nomination.requests.base import OnNomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Change
-from suyton.domain.record.naming import differ_by_typo
+from suyton.domain.record.name_check import differ_by_typo
 from suyton.domain.request import LookedUp, Reason
 from suyton.domain.rules.rulebook import Rulebook
 

@@ -8,7 +8,7 @@ from suyton.domain import errors
 from suyton.domain.procedure import Act, Change, Scopes, Step
 from suyton.domain.request import LookedUp, Request
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.sitting.people import build_seat_change_facts
+from suyton.domain.sitting.attendance import build_seat_change_facts
 from suyton.domain.sitting.procedure import PROCEDURE
 from suyton.domain.sitting.state import Sitting, build_role_scopes
 from suyton.domain.units.organisation import Council, Seat

@@ -6,8 +6,8 @@ from datetime import UTC, datetime, timedelta
 from asn1crypto import x509
 
 from suyton.adapters.documents.signing.certificates import require_valid_certificate
-from suyton.adapters.documents.signing.fetching import RevocationFetcher
-from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing.revocation_fetching import RevocationFetcher
+from suyton.adapters.documents.signing.trust_store import TrustFolder
 from suyton.domain.errors import DomainError
 from tests.support.papers.pki import write_trust
 

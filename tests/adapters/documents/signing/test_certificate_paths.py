@@ -10,7 +10,7 @@ import pytest
 from asn1crypto import algos, crl, x509
 
 from suyton.adapters.documents.signing.certificates import require_valid_certificate
-from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing.trust_store import TrustFolder
 from suyton.domain.errors import CertificateUntrusted
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.signing.kit import CHAIRMAN, SECRET, SIGNED_AT, catch_refusal_code

@@ -12,7 +12,7 @@ import pytest
 from asn1crypto import x509
 from pyhanko.pdf_utils.reader import PdfFileReader
 
-from suyton.adapters.documents.signing import fetching
+from suyton.adapters.documents.signing import revocation_fetching
 from suyton.adapters.documents.signing.authorities import iter_authorities
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
@@ -136,7 +136,7 @@ def test_while_the_server_is_down_the_last_answer_counts_until_it_expires(sqlite
 )
 def test_a_bad_reply_is_recorded_and_not_used(online, service, issued, monkeypatch, reply, failure):
     if reply is None:
-        monkeypatch.setattr(fetching, "TIMEOUT_SECONDS", {"crl": 0.2, "ocsp": 0.2})
+        monkeypatch.setattr(revocation_fetching, "TIMEOUT_SECONDS", {"crl": 0.2, "ocsp": 0.2})
     online.replies |= {"/crl": reply, "/ocsp": reply}
     assert service.fetch(issued) == {"crl": failure, "ocsp": failure}
     assert "/elsewhere" not in online.asked

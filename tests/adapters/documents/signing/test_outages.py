@@ -12,7 +12,7 @@ from sqlalchemy.exc import OperationalError
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.signer import PadesSigner
-from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing.trust_store import TrustFolder
 from suyton.domain.errors import CheckerBusy, StoreUnavailable
 from suyton.ports.documents import SIGNATURE
 from tests.adapters.documents.signing.kit import APPEARANCES, CHAIRMAN, SECRET, SIGNED_AT

@@ -9,7 +9,7 @@ from io import BytesIO
 import pytest
 from PIL import Image
 
-from suyton.adapters.documents.page_pictures import extract_page_texts, render_page_png
+from suyton.adapters.documents.page_images import extract_page_texts, render_page_png
 from tests.adapters.documents.signing.kit import DATE_LINE, NUMBER_GIVEN, catch_refusal_code
 
 

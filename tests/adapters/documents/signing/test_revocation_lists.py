@@ -11,7 +11,7 @@ from pyhanko_certvalidator.revinfo import validate_crl
 
 from suyton.adapters.documents.signing import revocation_lists
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
-from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing.trust_store import TrustFolder
 from tests.adapters.documents.signing.kit import SEAL_HOLDER, SECRET, SIGNED_AT
 from tests.support.papers.pki import VALID_FROM
 

@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 
 from suyton.adapters.documents.signing.revocation_memory import remember_revocations
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
-from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing.trust_store import TrustFolder
 from tests.adapters.documents.signing.fetching_service import HOUR, FetchingService
 from tests.adapters.documents.signing.kit import SIGNED_AT
 from tests.support.papers.online_authority import serve_online_authority

@@ -9,7 +9,7 @@ from unittest.mock import patch
 
 import pytest
 
-from suyton.adapters.documents.signing.revision import Revision
+from suyton.adapters.documents.signing.incremental_update import Revision
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.adapters.documents.signing.kit import (
     CHAIRMAN,

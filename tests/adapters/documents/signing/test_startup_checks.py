@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.adapters.documents.signing.configured import build_signing_adapters
+from suyton.adapters.documents.signing.from_settings import build_signing_adapters
 from suyton.settings import Settings, SettingsFault
 from tests.adapters.documents.signing.kit import CHAIRMAN, SECRET, SIGNED_AT, catch_refusal_code
 

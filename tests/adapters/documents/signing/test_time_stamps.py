@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 from asn1crypto import cms, core, tsp, x509
 
-from suyton.adapters.documents.signing.configured import build_signing_adapters
+from suyton.adapters.documents.signing.from_settings import build_signing_adapters
 from suyton.ports.documents import SIGNATURE, SignatureSpec
 from suyton.settings import Settings
 from tests.adapters.documents.signing.kit import CHAIRMAN, SECRET, SIGNED_AT, catch_refusal_code

@@ -7,7 +7,7 @@ import zipfile
 
 import pytest
 
-from suyton.adapters.documents.uploads.kinds import OLE_MAGIC, detect_file_kind, detect_zip_kind
+from suyton.adapters.documents.uploads.file_types import OLE_MAGIC, detect_file_kind, detect_zip_kind
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.uploads.files import (
     FORBIDDEN_FILES,

@@ -4,8 +4,8 @@ from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 
 from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
-from suyton.domain.decision.issue import with_recipients
-from suyton.domain.nomination import nomination
+from suyton.domain.decision.issuing import with_recipients
+from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, add_to_now, build_keyed_act
@@ -60,7 +60,7 @@ def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
 def test_the_days_at_each_stage_come_from_the_audit_log(database):
     returned = samples.send_back(database, samples.propose(database), add_to_now(days=4))
     last = build_keyed_act("again", samples.build_officer("ban-dan-toc"), add_to_now(days=5))
-    again = nomination.apply_nomination_act(returned, NominationAct.RESUBMIT, last)
+    again = nomination_state.apply_nomination_act(returned, NominationAct.RESUBMIT, last)
     database.cases.record_nomination(samples.alter_step(again, stage=NominationStage.AWARDED))
     pace = database.case_queries.compute_statistics(NominationFilter(), datetime.now(UTC)).pace
     assert pace.cases == 1

@@ -5,7 +5,7 @@ from datetime import datetime
 
 import pytest
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.errors import IdempotencyKeyReused, NotAuthorised, Unknown, WrongStage
 from suyton.domain.procedure import Act

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.domain.authority import Role
 from suyton.domain.units.organisation import UnitEnding
 from tests.adapters.persistence.samples import NOW, add_to_now, build_actor_with_roles

@@ -2,18 +2,18 @@
 
 from dataclasses import replace
 
-from suyton.adapters.persistence.cases.excesses import find_wrong_excess_rows
+from suyton.adapters.persistence.cases.allowance_excesses import find_wrong_excess_rows
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.adapters.rules import RulePacks
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.requests import IssueOnPaper
 from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import Propose, TakeBack
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.rules.allowance import AllowanceScope, IfExceeded
-from suyton.domain.rules.own import OwnRules
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
+from suyton.domain.rules.province_rules import OwnRules
 from suyton.domain.units.own_rule_requests import SetAllowance
 from suyton.domain.units.province_procedure import ProvinceStage
 from suyton.domain.units.province_settings import ProvinceSettings

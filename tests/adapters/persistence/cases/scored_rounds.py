@@ -2,9 +2,9 @@
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
-from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.score_sheet_requests import ScoredStep, SubmitSelfSheet
 from suyton.domain.round.score_table import ScoreTable
-from suyton.domain.round.sheets import ScoredStep, SubmitSelfSheet
+from suyton.domain.round.state import BlocRound
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import LEADER, NOW, apply_with_key
 from tests.domain.cases import build_rulebook

@@ -12,8 +12,8 @@ from threading import Barrier
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.requests import AnnulEntry
+from suyton.domain.decision.state import DecisionKind
 from suyton.domain.errors import AllowanceBelowUse, AllowanceReasonNeeded, AllowanceUsedUp
 from suyton.domain.movement.movement import JoinMovement, LaunchMovement, SetMovementAllowance
 from suyton.domain.nomination import allowance_use
@@ -28,7 +28,7 @@ from suyton.domain.nomination.requests import (
 )
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.allowance import AllowanceScope, IfExceeded, RecipientGroup, ShareBase
-from suyton.domain.rules.terms import CommendationKind, SubjectKind
+from suyton.domain.rules.award_rules import CommendationKind, SubjectKind
 from tests.adapters.persistence.cases.allowance_office import (
     FIGHTER,
     GRASSROOTS,

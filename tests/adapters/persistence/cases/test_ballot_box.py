@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 
 from suyton.adapters.ballot_encryption import count_file
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Role
 from suyton.domain.ballot.ballot import Ballot, BallotStage, Choice, Choices, Turnout, Voter, tally_ballot
-from suyton.domain.ballot.published import PublishedBallotPaper, PublishedCount
+from suyton.domain.ballot.published_count import PublishedBallotPaper, PublishedCount
 from suyton.domain.errors import (
     ActedOnSince,
     AlreadyVoted,
@@ -24,7 +24,7 @@ from suyton.domain.errors import (
     VoteOnOwnNomination,
     WrongStage,
 )
-from suyton.domain.rules.terms import PaperForm, Recusal, TieRule
+from suyton.domain.rules.award_rules import PaperForm, Recusal, TieRule
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, RULE, add_to_now, build_actor_with_roles, build_officer
 

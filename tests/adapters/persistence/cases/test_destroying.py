@@ -17,13 +17,13 @@ from suyton.domain.authority import Role
 from suyton.domain.bulk_acts import BulkAct, BulkActResult
 from suyton.domain.errors import ComplaintUnsettled, DossierDestroyed, KeptForGood, StillKept, Unknown
 from suyton.domain.features.history_import.model import HistoryImport, ImportStage
-from suyton.domain.nomination import nomination
+from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, DestroyDossier, KeepDossier
 from suyton.domain.procedure import Act
 from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import Discipline, FactKind
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.samples import NOW, apply_with_key
@@ -107,7 +107,7 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     case = replace(samples.new_nomination(), subject_id="1f2e3d", subject_name=NAME, summary=NAME)
     sqlite_database.uploads.record_upload(paper, officer.account_id, paper.name, NOW)
     proposing = Act("k1", officer, NOW, attachments=(paper,))
-    step = nomination.apply_nomination_act(case, NominationAct.PROPOSE, proposing)
+    step = nomination_state.apply_nomination_act(case, NominationAct.PROPOSE, proposing)
     refused = samples.alter_step(step, stage=NominationStage.REFUSED)
     repository.record_nomination(refused)
     measure = Discipline("warning", date(2022, 3, 4))

@@ -10,7 +10,7 @@ import pytest
 
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
-from suyton.domain.departures import ExceptionKind
+from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.nomination.requests import JustifyExcess, Withdraw
 from suyton.domain.rules.allowance import AllowanceScope, IfExceeded
 from tests.adapters.persistence.cases.allowance_office import FIGHTER, OTHER, UNIT, YEAR, AllowanceOffice

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.box import OwnerState
-from suyton.domain.decision.decision import strike_nomination
+from suyton.domain.decision.state import strike_nomination
 from suyton.domain.errors import ActedOnSince, StaleRevision, Unsettled
 from suyton.domain.nomination.requests import Withdraw
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case

@@ -6,7 +6,7 @@ from sqlalchemy import update
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.nomination.appraisal import build_evidence_query
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.adapters.persistence.samples import store_nomination
 from tests.factories.databases import set_up_province
 

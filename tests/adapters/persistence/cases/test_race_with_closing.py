@@ -13,9 +13,9 @@ from activities.ballots import BallotActivities, BallotCount
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotReceipt, Choice, Choices
-from suyton.domain.ballot.published import CAST_TAG, PublishedCount, verify_published_count
+from suyton.domain.ballot.published_count import CAST_TAG, PublishedCount, verify_published_count
 from suyton.domain.errors import AlreadyVoted, BallotClosed
-from suyton.domain.rules.terms import Ratio
+from suyton.domain.rules.award_rules import Ratio
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.racing import run_concurrently
 from tests.adapters.persistence.samples import NOW, build_officer

@@ -7,11 +7,11 @@ import pytest
 from suyton.adapters.persistence.database import Database
 from suyton.domain.errors import NotAuthorised, RecordNotMovable
 from suyton.domain.nomination.appraisal import build_evidence_query
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour, Initiative, MemberHonours
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.adapters.persistence.records.samples import UNIT
 from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, build_officer, store_nomination
 from tests.factories.databases import set_up_province

@@ -6,9 +6,9 @@ from functools import partial
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import Draft, ReleaseNumber
+from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.errors import AlreadyCancelled, DossierDestroyed, Unknown
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.procedure import NominationStage

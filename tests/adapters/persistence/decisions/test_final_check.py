@@ -15,7 +15,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.issue import deduct_other_title_prizes, record_numbered_paper, with_recipients
+from suyton.domain.decision.issuing import deduct_other_title_prizes, record_numbered_paper, with_recipients
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.requests import AnnulEntry, Number
 from suyton.domain.errors import (
@@ -34,7 +34,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import RecordUnitDecision, TakeBack
 from suyton.domain.record.record import Discipline, Honour
 from suyton.domain.rules.allowance import AllowanceScope
-from suyton.domain.rules.terms import CommendationKind, Station
+from suyton.domain.rules.award_rules import CommendationKind, Station
 from suyton.wording import Wording
 from tests.adapters.persistence.decisions.findings import (
     FIGHTER,

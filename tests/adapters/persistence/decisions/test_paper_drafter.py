@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.requests import CorrectEntry, Draft, HandInSigned, IssueOnPaper, Reassign, WordMerit

@@ -3,9 +3,9 @@
 from datetime import date
 
 from suyton.adapters.persistence.database import Database
+from suyton.domain.accounts import AdmitPerson, EnterAbsence
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.person import AdmitPerson, EnterAbsence
 from suyton.domain.units.organisation import Bloc, BlocYear, Province, Unit, UnitEnding, UnitName
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR, BOUND

@@ -1,7 +1,7 @@
 """Reasons that a person gave lately are offered again."""
 
-from suyton.domain.nomination.nomination import Clock
 from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.state import Clock
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import LEADER, add_to_now, build_keyed_act
 
@@ -16,5 +16,5 @@ def test_short_reasons_are_looked_for_among_the_latest_acts_alone(database, monk
     # In English: a signature is missing; the minutes are missing
     assert database.user_data.list_recent_reasons(*args) == ("Thiếu chữ ký", "Thiếu biên bản")
     assert database.user_data.list_recent_reasons(LEADER.account_id, ["another:act"]) == ()
-    monkeypatch.setattr("suyton.adapters.persistence.accounts.personal.LOOKED_THROUGH", 3)
+    monkeypatch.setattr("suyton.adapters.persistence.accounts.user_data.LOOKED_THROUGH", 3)
     assert database.user_data.list_recent_reasons(*args) == ("Thiếu chữ ký",)

@@ -4,7 +4,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.audit.log import NO_FILTER_KEYS, append_audit_entry, lock_audit_chain
 from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility

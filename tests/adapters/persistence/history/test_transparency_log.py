@@ -6,10 +6,10 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.transparency.notes import LOG, Checkpoint, SigningKey, encode_hash_lines
 from suyton.transparency.proofs import Proof
+from suyton.transparency.signed_notes import LOG, Checkpoint, SigningKey, encode_hash_lines
 from suyton.transparency.tree import HASHES_PER_TILE, ProofFault, check_consistency_proof
-from suyton.transparency.witnessing import WitnessState
+from suyton.transparency.witness_server import WitnessState
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.history.audited_data import EDITED, FIRST, SECOND
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, PAPER

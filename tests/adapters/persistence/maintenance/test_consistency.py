@@ -6,26 +6,26 @@ from datetime import UTC, date, datetime, timedelta
 import pytest
 from sqlalchemy import delete, event, update
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.maintenance import consistency
 from suyton.adapters.persistence.maintenance.data_repairs import BrokenChain
 from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import RollRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
+from suyton.domain.accounts import ABSENCE_TAG, APPOINTED_TAG
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.consistency import remedies
-from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.procedure import CLEARED, ISSUED_ON_PAPER, DecisionStage
 from suyton.domain.decision.requests import Draft
 from suyton.domain.decision.review import DraftReview, ReviewStep
+from suyton.domain.decision.state import DecisionKind
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.incidents import Consultation
-from suyton.domain.nomination.nomination import without_personal_data
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG
+from suyton.domain.nomination.state import without_personal_data
 from suyton.domain.record.fact_acts import FactStanding
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.award_rules import CommendationKind
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import ItemVote, Opinion
 from tests.adapters.persistence import samples

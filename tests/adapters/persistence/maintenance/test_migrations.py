@@ -28,7 +28,7 @@ from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.messages import MessageRow
 from suyton.domain.audit_exceptions import DECLARED_DEPARTURES, EXCEPTION_RULES
 from suyton.domain.calendar import HANOI
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.identity import build_name_key
 from suyton.process import CannotStart
 from tests.adapters.persistence import samples

@@ -2,9 +2,9 @@
 
 from datetime import date
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
-from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.province_rules import OwnRules
 from suyton.domain.units.organisation import Council, Province
 from suyton.domain.units.own_rule_requests import OnOwnRules, SetDay, SetRule
 from suyton.domain.units.province_procedure import ProvinceStage

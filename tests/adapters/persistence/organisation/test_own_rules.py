@@ -8,10 +8,10 @@ from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
 from suyton.domain.errors import RulesMissing, StaleRevision
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import Ratio
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Ratio
 from suyton.domain.units.own_rule_requests import TakeBackRule
 from tests.adapters.persistence.decisions.bound_certificates import ADMINISTRATOR
 from tests.adapters.persistence.organisation.own_rules import EXTRA_HOLIDAY, PROVINCE, QUORUM, set_by

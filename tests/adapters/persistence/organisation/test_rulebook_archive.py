@@ -15,10 +15,10 @@ from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
 from suyton.cli import serve
 from suyton.domain.errors import OwnRulesNotKept, RulesMissing
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.award_rules import CommendationKind, Ratio
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, Ratio
 from suyton.process import CannotStart
 from tests.adapters.persistence.samples import FLAG, NOW, build_open_round_step, store_nomination
 from tests.factories.blanks import pack_of

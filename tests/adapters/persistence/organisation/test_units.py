@@ -6,11 +6,11 @@ from functools import partial
 
 import pytest
 
-from suyton.adapters.persistence.accounts.accounts import Account
+from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import Decision
 from suyton.domain.errors import (
     ChangeTooEarly,
     DocumentNotPrepared,

@@ -17,8 +17,8 @@ from suyton.adapters.persistence.queries.nomination_queries import (
 )
 from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.rules.terms import SubjectKind
-from suyton.domain.text.alphabet import vietnamese_sort_key
+from suyton.domain.rules.award_rules import SubjectKind
+from suyton.domain.text.sort_keys import vietnamese_sort_key
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.samples import NOW, STANDING_OFFICER, add_to_now, build_keyed_act, build_officer

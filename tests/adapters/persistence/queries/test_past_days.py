@@ -17,9 +17,9 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.movement.movement import LaunchMovement, ReviewMovement
-from suyton.domain.nomination.nomination import Clock, Nomination
 from suyton.domain.nomination.procedure import NominationAct as Do
 from suyton.domain.nomination.procedure import NominationStage as Stage
+from suyton.domain.nomination.state import Clock, Nomination
 from suyton.domain.procedure import Act
 from suyton.domain.sitting.requests import Cancel
 from tests.adapters.persistence import samples

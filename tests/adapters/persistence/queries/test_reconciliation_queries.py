@@ -6,9 +6,9 @@ from itertools import count
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
-from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.procedure import RoundStage
-from suyton.domain.rules.terms import VoteBy
+from suyton.domain.round.state import BlocRound
+from suyton.domain.rules.award_rules import VoteBy
 from suyton.domain.sitting.procedure import SittingStage
 from suyton.domain.sitting.state import ItemVote
 from tests.adapters.persistence.samples import (

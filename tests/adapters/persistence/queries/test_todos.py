@@ -6,7 +6,7 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.queries.nomination_queries import CaseOrder
-from suyton.adapters.persistence.queries.todos import TodoCategory
+from suyton.adapters.persistence.queries.task_queue import TodoCategory
 from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.procedure import NominationStage

@@ -17,8 +17,8 @@ from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.appraisal import build_evidence_query, judge_nomination_eligibility
 from suyton.domain.nomination.requests import PassAppraisal, TakeBack, Withdraw
 from suyton.domain.record.record import Answer, Honour, Initiative, Rating, RatingLevel
-from suyton.domain.rules.own import AwardAdviser, OwnRules
-from suyton.domain.rules.terms import CommendationKind, Station
+from suyton.domain.rules.award_rules import CommendationKind, Station
+from suyton.domain.rules.province_rules import AwardAdviser, OwnRules
 from tests.adapters.rules.own_awards import CITIZEN
 from tests.factories.blanks import MERIT
 from tests.factories.people_office import UNIT, PeopleOffice

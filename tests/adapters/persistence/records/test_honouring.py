@@ -20,10 +20,9 @@ from suyton.domain.errors import (
     SubjectElsewhere,
     Unknown,
 )
-from suyton.domain.nomination import nomination
+from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.list_acts import ListAct
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
@@ -36,8 +35,9 @@ from suyton.domain.nomination.requests import (
     TakeBack,
 )
 from suyton.domain.nomination.signalled_acts import record_act_from_other_case
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.procedure import Act, Step
-from suyton.domain.rules.terms import Station, SubjectKind
+from suyton.domain.rules.award_rules import Station, SubjectKind
 from suyton.domain.units.organisation import Unit
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
@@ -57,7 +57,7 @@ CHAIN = f"subject:{UNIT}"
 
 
 def pass_appraisal(case: Nomination) -> Step[Nomination]:
-    return nomination.apply_nomination_act(
+    return nomination_state.apply_nomination_act(
         case, NominationAct.PASS_APPRAISAL, build_keyed_act(f"pass-{case.id}", STANDING_OFFICER)
     )
 
@@ -244,7 +244,9 @@ def apply_refusal(case: Nomination) -> Step[Nomination]:
 
 def withdrawn(case: Nomination) -> Step[Nomination]:
     unit = samples.build_officer(case.unit_id)
-    return nomination.apply_nomination_act(case, NominationAct.WITHDRAW, build_keyed_act("out", unit, reason="Xin rút"))
+    return nomination_state.apply_nomination_act(
+        case, NominationAct.WITHDRAW, build_keyed_act("out", unit, reason="Xin rút")
+    )
 
 
 @each_use

@@ -31,7 +31,7 @@ from suyton.domain.record.record import (
     build_initiative_id,
 )
 from suyton.domain.rules.allowance import AllowanceScope
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.units.organisation import UnitEnding
 from tests.factories.blanks import MERIT
 from tests.factories.held_files import HeldFiles

@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.decision.state import Decision, DecisionKind
 from suyton.domain.errors import DocumentNotPrepared
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step

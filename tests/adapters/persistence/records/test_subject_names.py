@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.decision import build_recipients
-from suyton.domain.decision.issue import with_recipients
+from suyton.domain.decision.issuing import with_recipients
+from suyton.domain.decision.state import build_recipients
 from suyton.domain.errors import DomainError
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW
 from tests.adapters.persistence.wrong_data import PERSON_ID, Awards

@@ -42,8 +42,8 @@ from suyton.domain.record.record import (
     Share,
     SubjectRecord,
 )
+from suyton.domain.rules.award_rules import CommendationKind, Ratio, SubjectKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
 
 HERE = Path(__file__).parent
 SINCE_2024 = "2024-01 2025-07 2026-10"

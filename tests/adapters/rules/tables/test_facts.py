@@ -10,8 +10,8 @@ import pytest
 
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Verdict
+from suyton.domain.rules.award_rules import CommendationKind, Condition, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import CommendationKind, Condition, SubjectKind
 from tests.adapters.rules.tables.table import (
     ALL_KNOWN,
     REQUIRES,

@@ -14,7 +14,6 @@ from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.errors import CaseHeld, DomainError
 from suyton.domain.nomination.incidents import Hold, HoldCause
-from suyton.domain.nomination.nomination import ACTS_BLOCKED_BY_HOLD, Nomination, apply_nomination_act
 from suyton.domain.nomination.procedure import (
     CLOSED_STAGES,
     ENTRY_STAGE_BY_STATION,
@@ -22,11 +21,12 @@ from suyton.domain.nomination.procedure import (
     NominationAct,
     NominationStage,
 )
+from suyton.domain.nomination.state import ACTS_BLOCKED_BY_HOLD, Nomination, apply_nomination_act
 from suyton.domain.procedure import Act
 from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Honour, Rating, RatingLevel, RecordedHold
+from suyton.domain.rules.award_rules import LAST_STATION_BY_AUTHORITY, Measure, Ratio, Station, SubjectKind
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
-from suyton.domain.rules.terms import LAST_STATION_BY_AUTHORITY, Measure, Ratio, Station, SubjectKind
 from tests.adapters.rules.tables.table import YEAR, awards, build_row_claim, get_rulebook, record_of, rows
 from tests.domain.cases import FLAG, NOW, build_actor, build_ballot, build_candidate, build_nomination, tally_of
 from tests.support.rows import check_each_row

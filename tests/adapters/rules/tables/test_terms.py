@@ -3,8 +3,8 @@
 from datetime import date
 from decimal import Decimal
 
+from suyton.domain.rules.award_rules import PaperForm, Route, TieRule
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule
-from suyton.domain.rules.terms import PaperForm, Route, TieRule
 from tests.adapters.rules.tables.table import SINCE_2024, YEAR, Table, awards, get_rulebook, overlays, rows, words
 from tests.support.rows import check_each_row
 

@@ -12,7 +12,7 @@ import docx
 import pytest
 from openpyxl.comments import Comment
 
-from suyton.adapters.spreadsheets.mapping import TableMapping
+from suyton.adapters.spreadsheets.user_mapping import TableMapping
 from tests.adapters.spreadsheets.edited_files import save_document
 from tests.api.features.history_import.history_lists import (
     build_book,

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from api.features.portal.service import PortalIntake
-from suyton.adapters.features.portal.interface import SOURCE, PortalConfig
+from suyton.adapters.features.portal.http_client import SOURCE, PortalConfig
 from suyton.adapters.features.portal.progress_reporter import PublicServicePortal
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.units.organisation import Unit

@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from suyton.adapters.persistence.history.order import OrderedEntry
+from suyton.adapters.persistence.history.log_positions import OrderedEntry
 from suyton.domain.features.webhooks.model import SubscriptionAct
 from tests.api.callers import make_unique_key, read_problem
 from tests.fixtures.province import PASSWORD

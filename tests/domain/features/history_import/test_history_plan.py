@@ -17,7 +17,7 @@ from suyton.domain.features.history_import.plan import (
 from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.identity import SubjectIdentity
 from suyton.domain.record.record import Honour, Rating, RatingLevel, check_fact_content
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 
 LAN = Subject(
     id="lan", kind=SubjectKind.INDIVIDUAL, name="Nguyễn Thị Lan", unit_id="so-y-te", standing_body_id="so-noi-vu"

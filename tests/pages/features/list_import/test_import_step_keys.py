@@ -6,8 +6,8 @@ from unittest.mock import create_autospec
 import pytest
 
 from api.features.list_import.import_steps import ImportStep
+from api.services.acts.accounts import AccountActs
 from api.services.acts.dispatcher import Acts
-from api.services.acts.people import AccountActs
 from api.services.acts.units import UnitActs
 
 pytestmark = pytest.mark.slow

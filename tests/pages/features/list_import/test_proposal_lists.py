@@ -17,7 +17,7 @@ from fastapi import FastAPI
 from openpyxl import load_workbook
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.domain.nomination.particulars import Honorific, Particulars
+from suyton.domain.nomination.nominee_details import Honorific, Particulars
 from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.pages.features.list_import.recorded_proposals import UNIT, RecordedProposals
 from tests.pages.files import save_to_bytes

@@ -16,7 +16,7 @@ from suyton.adapters.features.reports.case_names import read_case_names
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
 from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
 from suyton.domain.calendar import HANOI
-from suyton.domain.departures import ExceptionKind
+from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.nomination.incidents import Lateness
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import PassAppraisal, Refuse, TakeBack, WaiveLateness, Withdraw

@@ -11,7 +11,7 @@ from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Fact, Honour, Rating, RatingLevel
-from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.rules.award_rules import SubjectKind
 from tests.api.admin.mergers import MERGER
 from tests.api.callers import MERIT, sign_in_client
 from tests.factories.registrar import Registrar

@@ -14,11 +14,11 @@ from suyton.adapters.features.email import sender
 from suyton.adapters.features.email.sender import SmtpMailer, SmtpServer
 from suyton.adapters.persistence.audit.log import replace_tasks
 from suyton.adapters.persistence.database import Database
+from suyton.domain.accounts import DismissPerson
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.email_preferences import EmailFrequency, EmailPreferences
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.person import DismissPerson
 from suyton.domain.task import Task
 from suyton.domain.units.own_rule_requests import SetAward
 from suyton.ports import MailUnavailable

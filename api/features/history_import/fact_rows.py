@@ -1,0 +1,138 @@
+"""Converts the entries of a list of earlier awards to rows of facts, and finds their errors."""
+
+from collections import defaultdict
+from collections.abc import Iterator
+from datetime import date
+from functools import cache
+
+from api.features.history_import.province_data import HistoryImportContext, UnitFinder
+from api.features.list_import.import_steps import find_long_or_unprintable_cells
+from suyton.adapters.spreadsheets.score_sheet_reading import CellError
+from suyton.adapters.spreadsheets.spreadsheet_format import SpreadsheetEntry
+from suyton.domain.errors import FactInvalid
+from suyton.domain.features.history_import.phrases import is_day_before_period, names_disciplinary_measure
+from suyton.domain.features.history_import.plan import HistoryRow, ListedFact
+from suyton.domain.record.identity import SubjectIdentity
+from suyton.domain.record.record import Honour, Initiative, Rating, RatingLevel, build_initiative_id, check_fact_content
+from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, CommendationKind, SubjectKind
+from suyton.domain.text.date_parsing import convert_to_day, convert_to_stored_birth
+
+
+class HistoryRowReader:
+    """Reads one entry after another, and collects their errors in `faults`."""
+
+    def __init__(self, ctx: HistoryImportContext, units: UnitFinder) -> None:
+        self.faults: list[CellError] = []
+        self._setting = ctx
+        self._units = units
+        self._names_discipline = cache(names_disciplinary_measure)
+        # Only people are told from the rest: a list rarely says whether a collective is an enterprise.
+        self._is_person_options_by_award: defaultdict[str, set[bool]] = defaultdict(set)
+        for award in ctx.awards:
+            self._is_person_options_by_award[award.id] |= {kind is SubjectKind.INDIVIDUAL for kind in award.subjects}
+
+    def read_row(self, entry: SpreadsheetEntry) -> HistoryRow | None:
+        """Return the entry's row, or None if it has errors."""
+        values = entry.values
+        day = convert_to_day(entry.values["decided_on"])
+        faults = [*self._find_cell_errors(entry, day), *entry.faults, *find_long_or_unprintable_cells(entry)]
+        self.faults += faults
+        if faults:
+            return None
+
+        identity, is_unit = self._identify(entry)
+        facts = tuple(self._build_facts(entry, identity.unit_id, int(values["year"]), day))
+        try:
+            for content in facts:
+                check_fact_content(content, self._setting.today)
+        except FactInvalid as error:
+            self.faults.append(entry.build_cell_error("name", f"error.{error.code}", **error.facts))
+            return None
+        return HistoryRow(identity, facts, is_unit)
+
+    def _identify(self, entry: SpreadsheetEntry) -> tuple[SubjectIdentity, bool]:
+        """Return the identity of an entry's recipient, and whether the recipient is the unit itself."""
+        values = entry.values
+        kind = SubjectKind(values["subject_kind"])
+        unit_id = values["unit"] or self._setting.province.id
+        if kind not in NON_UNIT_SUBJECT_KINDS and self._units.find_unit(values["name"]) == unit_id:
+            return SubjectIdentity(unit_id, kind, self._setting.unit_names[unit_id][0]), True
+
+        lacks_workplace_column = "workplace" in entry.lacking
+        workplace = values["workplace"] or (None if lacks_workplace_column else "")
+        birth = convert_to_stored_birth(values["birth"])
+        identity = SubjectIdentity(
+            unit_id=unit_id,
+            kind=kind,
+            name=values["name"],
+            workplace=workplace,
+            birth=birth,
+            staff_number=values["staff_number"],
+        )
+        return identity, False
+
+    def _find_cell_errors(self, entry: SpreadsheetEntry, day: date | None) -> Iterator[CellError]:
+        values = entry.values
+        required_fields = ["name", "subject_kind", "year"]
+        if values["initiative"]:
+            required_fields.append("scope")
+        missing_fields = [field_id for field_id in required_fields if not values[field_id]]
+        if missing_fields and not entry.faults:
+            yield entry.build_cell_error(missing_fields[0], "fault.missing")
+
+        has_year = values["year"] and (values["award"] or values["rating"])
+        if day and has_year and is_day_before_period(day, int(values["year"]), entry.texts["year"]):
+            yield entry.build_cell_error(
+                "decided_on", "cell_fault.decided_too_early", given=values["decided_on"], period=values["year"]
+            )
+
+        award = values["award"]
+        is_person = values["subject_kind"] == SubjectKind.INDIVIDUAL
+        award_text = award or (entry.texts["award"] if entry.faults else "")
+        if self._names_discipline(award_text):
+            yield entry.build_cell_error("award", "cell_fault.discipline_as_award", given=award_text)
+        elif (
+            values["subject_kind"]
+            and award in self._is_person_options_by_award
+            and is_person not in self._is_person_options_by_award[award]
+        ):
+            message_key = "cell_fault.award_not_for_people" if is_person else "cell_fault.award_only_for_people"
+            yield entry.build_cell_error("award", message_key, name=values["name"])
+
+    def _build_facts(self, entry: SpreadsheetEntry, unit_id: str, year: int, day: date | None) -> Iterator[ListedFact]:
+        values = entry.values
+        number = values["decision_number"]
+        body = values["decided_by"]
+        award = values["award"]
+
+        initiative_ids: tuple[str, ...] = ()
+        if name := " ".join(values["initiative"].split()):
+            initiative_ids = (build_initiative_id(name, unit_id),)
+            # An initiative counts for the year of its row. Beside an award, the decision is the award's.
+            recognised_on = (
+                day if day and day.year == year and not award else min(date(year, 12, 31), self._setting.today)
+            )
+            yield Initiative(
+                id=initiative_ids[0],
+                name=name,
+                scope=values["scope"],
+                recognised_on=recognised_on,
+                decision_number="" if award else number,
+                decided_by="" if award else body,
+            )
+
+        if award:
+            kind = CommendationKind(values["kind"] or CommendationKind.MERIT)
+            yield Honour(
+                award_id=award,
+                year=year,
+                kind=kind,
+                achievement_id="",
+                initiatives=initiative_ids,
+                decision_number=number,
+                decided_on=day,
+                decided_by=body,
+            )
+
+        if values["rating"]:
+            yield Rating(year, RatingLevel(values["rating"]))

@@ -1,0 +1,40 @@
+"""The site-wide search."""
+
+from urllib.parse import urlencode
+
+from fastapi import APIRouter
+from starlette.responses import RedirectResponse, Response
+
+from api.pages.base.context import SignedIn
+from api.pages.base.grouping import group_by
+from api.pages.history.search_redirects import DeclinedSearch, resolve_search
+from api.schemas.fields import MAX_SEARCH_LENGTH
+from api.services.queries.history_search import extract_first_year, split_off_decision_number
+from api.web.routing import SnapshotRoute
+from api.web.templating import build_case_url
+
+router = APIRouter(route_class=SnapshotRoute)
+
+MAX_RESULTS = 60
+
+
+@router.get("/search")
+def show_search_results(ctx: SignedIn, q: str = "") -> Response:
+    """Show grouped results, best first; redirect a decision number to its page, a question to the audit log."""
+    text = " ".join(q.split())[:MAX_SEARCH_LENGTH]
+    queries = ctx.container.case_queries
+    number, other_text = split_off_decision_number(text)
+    numbered_decisions = (
+        queries.find_decisions_by_number(number, ctx.visibility, extract_first_year(other_text)) if number else ()
+    )
+    if len(numbered_decisions) == 1:
+        return RedirectResponse(build_case_url(numbered_decisions[0].subject), 303)
+
+    results = queries.search_everything(text, ctx.visibility, MAX_RESULTS) if text else ()
+    if text and not results:
+        search = resolve_search(ctx, text)
+        if isinstance(search, DeclinedSearch) or search.is_understood:
+            return RedirectResponse(f"/history?{urlencode({'q': text})}", 303)
+
+    groups = group_by(results, lambda result: result.noun)
+    return ctx.render_page("search.html", q=text, groups=groups, most=MAX_RESULTS, found=results)

@@ -1,0 +1,206 @@
+"""The choices and defaults of the forms on a nomination's page."""
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+
+from api.pages.base.act_forms import (
+    FileField,
+    FormOptions,
+    FormOptionsByRequest,
+    list_consultable_agencies,
+    list_recent_reasons,
+)
+from api.pages.base.context import PageContext
+from api.pages.nominations.shared_record import describe_other_uses
+from api.pages.nominations.view import NominationView
+from suyton.domain.authority import Role
+from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.incidents import CHOSEN_HOLD_CAUSES, HoldCause
+from suyton.domain.nomination.procedure import LISTED_STAGES, NominationStage
+from suyton.domain.nomination.state import Nomination, get_complaint_answerer_role
+from suyton.domain.record.record import Answer
+from suyton.domain.request import Request
+from suyton.domain.rules.award_rules import SubjectKind, Unproven
+
+
+def _build_appraisal_form_options(
+    ctx: PageContext, case: NominationView, suggested_remarks: tuple[str, ...]
+) -> FormOptions:
+    """Build the appraisal form's options. If conditions are unproven, the remark is required and has no default."""
+    papers = [FileField("appraisal", is_rare=True)]
+    if case.eligibility and case.eligibility.answer is Answer.NOT_ELIGIBLE:
+        return FormOptions(file_fields=papers, intro=[ctx.say("page.eligibility.unmet")])
+    if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
+        return FormOptions(file_fields=papers, phrases={"remark": suggested_remarks})
+    if not case.has_unproven_conditions:  # only a namesake leaves the verdict open
+        return FormOptions(file_fields=papers, required={"remark": True})
+    if case.is_remark_up_to_ticks or case.rulebook.unproven is not Unproven.NOTE:
+        return FormOptions(file_fields=papers)
+    return FormOptions(file_fields=papers, intro=[ctx.say("page.eligibility.open")], required={"remark": True})
+
+
+def build_act_form_options(
+    ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]
+) -> FormOptionsByRequest:
+    say = ctx.say
+    nomination = case.nomination
+    money_due = nomination.recovery.money_left_vnd if nomination.recovery else None
+    required_kinds = case.award_rule.papers(nomination.kind, nomination.ground_id)
+
+    def list_reasons_if_offered(request_class: type[Request[Nomination]]) -> tuple[str, ...]:
+        return list_recent_reasons(ctx, request_class) if request_class in offered else ()
+
+    return {
+        of_nomination.PassAppraisal: _build_appraisal_form_options(
+            ctx, case, list_reasons_if_offered(of_nomination.PassAppraisal)
+        ),
+        of_nomination.Resubmit: _build_resubmission_form_options(case, required_kinds),
+        of_nomination.RecordUnitDecision: FormOptions(
+            file_fields=[FileField("award_decision")],
+            intro=_list_move_warnings(ctx, nomination) if of_nomination.RecordUnitDecision in offered else [],
+        ),
+        of_nomination.ReturnForSupplement: FormOptions(
+            {"to_bring": ctx.build_select_options("paper", dict.fromkeys((*required_kinds, "confirmation")))},
+            required={"reason": False},
+            phrases={"reason": list_reasons_if_offered(of_nomination.ReturnForSupplement)},
+            takes_more=["to_bring"],
+            intro=_list_return_warnings(ctx, nomination),
+        ),
+        of_nomination.CorrectSpelling: _build_spelling_form_options(ctx, case, offered),
+        of_nomination.Refuse: FormOptions(required={"ground": True}, is_irreversible=True),
+        of_nomination.Complain: FormOptions(
+            intro=[say("page.incident.answered_by", role=get_complaint_answerer_role(nomination))]
+        ),
+        of_nomination.AnnulPaperVote: FormOptions(is_irreversible=True),
+        of_nomination.Withdraw: FormOptions(
+            intro=[say("page.nomination.withdrawal_final")] if nomination.stage in LISTED_STAGES else [],
+            is_irreversible=True,
+        ),
+        **_build_hold_form_options(ctx, nomination),
+        **_build_consultation_form_options(ctx, nomination, offered),
+        of_nomination.RecordRecovery: FormOptions(
+            intro=[] if money_due is None else [say("page.incident.money_due", due=money_due)]
+        ),
+    }
+
+
+def _list_move_warnings(ctx: PageContext, nomination: Nomination) -> list[str]:
+    return [warning.text for warning in ctx.move_warnings.list_warnings([nomination])]
+
+
+def _list_return_warnings(ctx: PageContext, nomination: Nomination) -> list[str]:
+    if not nomination.rests_on_council_vote:
+        return []
+    warnings = [ctx.say("page.spelling.vote_lost")]
+    if of_nomination.CorrectSpelling.is_called_for(nomination):
+        warnings.append(ctx.say("page.spelling.instead_of_return"))
+    return warnings
+
+
+def _build_resubmission_form_options(case: NominationView, required_kinds: Sequence[str]) -> FormOptions:
+    nomination = case.nomination
+    sent_kinds = [paper.kind for paper in case.dossier.sent_by_unit]
+    file_fields = []
+    for kind in dict.fromkeys((*nomination.to_bring, *required_kinds, *sent_kinds)):
+        if kind in nomination.to_bring:
+            file_fields.append(FileField(kind, is_required=True))
+        else:
+            file_names = [paper.name for paper in case.dossier.current if paper.kind == kind]
+            file_fields.append(FileField(kind, stored_name=", ".join(file_names)))
+
+    particulars = nomination.particulars
+    is_person = nomination.subject_kind is SubjectKind.INDIVIDUAL
+    return FormOptions(
+        defaults={
+            "summary": nomination.summary,
+            "merit": nomination.merit,
+            "honorific": particulars.honorific or "",
+            "post": particulars.post,
+            "address": particulars.address,
+            "printed_details": particulars.printed_details,
+        },
+        hidden=("remove",) if is_person else ("remove", "honorific", "post", "address"),
+        file_fields=file_fields,
+    )
+
+
+def _build_spelling_form_options(
+    ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]
+) -> FormOptions:
+    nomination = case.nomination
+    particulars = nomination.particulars
+    is_person = nomination.subject_kind is SubjectKind.INDIVIDUAL
+    return FormOptions(
+        defaults={
+            "name": nomination.subject_name,
+            "honorific": particulars.honorific or "",
+            "post": particulars.post,
+            "address": particulars.address,
+            "printed_details": particulars.printed_details,
+        },
+        hidden=() if is_person else ("honorific", "post"),
+        intro=list(_introduce_spelling_form(ctx, case)) if of_nomination.CorrectSpelling in offered else [],
+    )
+
+
+def _introduce_spelling_form(ctx: PageContext, case: NominationView) -> Iterator[str]:
+    nomination = case.nomination
+    name_on_record = ctx.container.database.subject_records.current_names([nomination]).get(nomination.id)
+    printed_case = replace(nomination, subject_name=name_on_record or nomination.subject_name)
+    yield ctx.say("page.spelling.printed", line=printed_case.name_on_paper)
+    if name_on_record:
+        yield ctx.say("page.spelling.restore", name=nomination.subject_name)
+
+    yield ctx.say("page.spelling.limits")
+    if items := describe_other_uses(ctx, nomination, case.nominee_facts):
+        yield ctx.say("page.spelling.shared_record", items=items)
+
+
+def _build_hold_form_options(ctx: PageContext, nomination: Nomination) -> FormOptionsByRequest:
+    causes = [cause for cause in CHOSEN_HOLD_CAUSES if cause is not HoldCause.CONSULTATION]
+    hold_options = [
+        (hold.id, f"{ctx.get_label('hold_cause', hold.cause)}: {hold.note or hold.reason}")
+        for hold in nomination.open_holds
+    ]
+    is_in_draft = nomination.stage is NominationStage.IN_SIGNING
+    return {
+        of_nomination.OpenHold: FormOptions(
+            {"cause": ctx.build_select_options("hold_cause", causes)},
+            intro=[ctx.say("page.nomination.hold_leaves_draft")] if is_in_draft else [],
+            is_irreversible=True,
+        ),
+        of_nomination.CloseHold: FormOptions({"hold_id": hold_options}),
+    }
+
+
+def _build_consultation_form_options(
+    ctx: PageContext, nomination: Nomination, offered_requests: Collection[type[Request[Nomination]]]
+) -> FormOptionsByRequest:
+    consultations = nomination.open_consultations
+    standing_body_id = nomination.standing_body_id
+    required_ids = {consultation.id for consultation in consultations if consultation.is_required}
+    answerable_ids = {
+        consultation.id
+        for consultation in consultations
+        if ctx.actor.holds(Role.AGENCY_OFFICER, consultation.agency_id, ctx.now)
+        or (consultation.is_on_paper and ctx.actor.holds(Role.STANDING_OFFICER, standing_body_id, ctx.now))
+    }
+
+    answers = ("yes", ctx.get_label("agency_answer", "positive")), ("no", ctx.get_label("agency_answer", "negative"))
+    agencies = list_consultable_agencies(ctx, nomination.unit_id) if of_nomination.Consult in offered_requests else ()
+    return {
+        of_nomination.Consult: FormOptions({"agency_id": agencies}, takes_more=["agency_id"]),
+        of_nomination.AnswerConsultation: FormOptions(
+            {
+                "consultation_id": [
+                    (consultation.id, consultation.label)
+                    for consultation in consultations
+                    if consultation.id in answerable_ids
+                ],
+                "agrees": answers,
+            },
+            file_fields=[
+                FileField("agency_answer", is_required=bool(answerable_ids) and answerable_ids <= required_ids)
+            ],
+        ),
+    }

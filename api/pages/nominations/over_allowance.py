@@ -1,0 +1,18 @@
+"""The page of a year's nominations that are over an allowance."""
+
+from fastapi import APIRouter
+from starlette.responses import Response
+
+from api.pages.base.context import SignedIn
+from api.pages.base.form_parsing import parse_year
+from api.services.queries.allowances import list_cases_over_allowance
+from api.web.routing import SnapshotRoute
+
+router = APIRouter(prefix="/allowances", route_class=SnapshotRoute)
+
+
+@router.get("")
+def show_cases_over_allowance(ctx: SignedIn, year: str = "") -> Response:
+    award_year = parse_year(year) or ctx.year
+    excess_cases = list_cases_over_allowance(ctx.container.database, ctx.visibility, award_year)
+    return ctx.render_page("allowances.html", year=award_year, found=excess_cases)

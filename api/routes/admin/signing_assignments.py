@@ -1,0 +1,53 @@
+"""Routes for the authority to sign for the Chairman."""
+
+from functools import partial
+
+from fastapi import APIRouter
+
+from api.routes.act_endpoints import add_act_routes, add_case_creation_route
+from api.routes.paging import OptionalPage, paginate_list
+from api.schemas import examples
+from api.schemas.responses import Listed
+from api.web.auth.identity import IdempotencyKey, SignedIn
+from api.web.container import ActsDep, CaseQueriesDep, DatabaseDep
+from api.web.route_docs import DATABASE_ACT_ERRORS, describe, describe_list
+from api.web.routing import JsonRoute
+from suyton.domain import errors
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Assignment
+from suyton.domain.decision.signing_assignments import Assign, RevokeAssignment
+
+assignments_router = APIRouter(prefix="/assignments", tags=["assignments"], route_class=JsonRoute)
+
+_assignment_receipt = partial(examples.example_receipt, "assignment:a-1")
+
+
+@assignments_router.get("", summary="Signing authorities", responses=describe_list(examples.ASSIGNMENT))
+def list_signing_assignments(
+    caller: SignedIn, database: DatabaseDep, queries: CaseQueriesDep, page: OptionalPage
+) -> Listed[Assignment]:
+    """List the signing authorities of every province, including ended ones, newest first."""
+    assignments: list[Assignment] = []
+    for province in queries.list_provinces():
+        assignments.extend(database.accounts.list_signing_assignments(province.id))
+    return paginate_list(assignments, page)
+
+
+add_case_creation_route(assignments_router, Assign, service=lambda acts: acts.assignments.assign, location="")
+add_act_routes(assignments_router, [RevokeAssignment])
+
+
+@assignments_router.delete(
+    "/{assignment_id}",
+    name="end_authority",
+    deprecated=True,
+    summary="End a signing authority now, without a reason",
+    responses=describe(
+        _assignment_receipt("chairman:assignment:revoked", "ended"), *DATABASE_ACT_ERRORS, errors.WrongStage
+    ),
+)
+async def end_authority_without_reason(
+    assignment_id: str, caller: SignedIn, key: IdempotencyKey, acts: ActsDep
+) -> Receipt:
+    """End an authority. Kept for older API clients; use the revocation operation instead."""
+    return await acts.perform_act(assignment_id, key, RevokeAssignment(caller.actor, "Không nêu lý do"))

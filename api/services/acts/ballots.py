@@ -1,0 +1,31 @@
+"""Casts votes, which go to the ballot box and never through a workflow."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+
+from api.services.acts.caller_context import get_actor_key_and_time
+from api.services.temporal.lost_acts import LossDetector
+from api.services.temporal.waiting import wait_for_effects
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.authority import Actor
+from suyton.domain.ballot.ballot import BallotReceipt, Choice, Choices
+
+
+@dataclass
+class VoteActs:
+    database: Database
+    wake_turnout_relay: Callable[[], None]
+    losses: LossDetector
+
+    async def cast_vote(
+        self, actor: Actor, key: str, ballot_id: str, choices: Choices, rest: Choice | None = None
+    ) -> BallotReceipt:
+        """Store a vote, and after the last one wait for the count; raise as `BallotBox.cast` does."""
+        _, act_id, now = get_actor_key_and_time(actor, key)
+        receipt = await run_in_threadpool(self.database.ballot_box.cast, ballot_id, actor, choices, act_id, now, rest)
+        self.losses.remember_vote(receipt)
+        self.wake_turnout_relay()
+        await wait_for_effects(partial(self.database.progress.count_pending_effects_of_votes, ballot_id))
+        return receipt

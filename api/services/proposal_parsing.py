@@ -1,0 +1,183 @@
+"""Builds and checks a candidature from typed fields: a page's form, or a row of a list."""
+
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import replace
+from datetime import date, datetime
+from enum import StrEnum
+from typing import TypeVar
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.authority import Actor, Role
+from suyton.domain.calendar import to_local_date
+from suyton.domain.errors import FactInvalid, FactsOfOtherUnit
+from suyton.domain.movement.matching import check_movement_identified
+from suyton.domain.names import fix_all_caps, has_visible_text, strip_namesake_suffix
+from suyton.domain.nomination.candidature import (
+    Candidature,
+    check_year_follows_achievement,
+    is_ready_for_new_attempt,
+    match_or_create_achievement_id,
+)
+from suyton.domain.nomination.nominee_details import Honorific, Particulars, requires_state_order
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.record.declared_facts import SUPPORTING_FACT_KINDS
+from suyton.domain.record.identity import read_typed_birth
+from suyton.domain.record.record import Fact, Initiative, check_fact_content, get_fact_kind
+from suyton.domain.rules.award_rules import NON_UNIT_SUBJECT_KINDS, CommendationKind, Ground, Occupation, SubjectKind
+from suyton.domain.rules.rulebook import AwardRule
+
+EnumT = TypeVar("EnumT", bound=StrEnum)
+
+
+def fill_candidature_from_form(database: Database, base: Candidature, fields: Mapping[str, str]) -> Candidature:
+    """Add the typed fields, which may be incomplete, to a candidature.
+
+    `NomineeFinder` then finds the nominee's record. Unrecognised choices fall back to their defaults.
+    """
+    kind = _find_enum_member(CommendationKind, fields.get("kind")) or base.kind
+    subject_kind = _find_enum_member(SubjectKind, fields.get("subject_kind")) or base.subject_kind
+    subject_name = " ".join(fields.get("subject_name", "").split())
+    particulars = _read_nominee_details(fields, subject_kind, subject_name)
+    personal_fields = fields if subject_kind is SubjectKind.INDIVIDUAL else {}
+
+    candidature = replace(
+        base,
+        kind=kind,
+        subject_kind=subject_kind,
+        subject_name=subject_name,
+        occupation=_find_enum_member(Occupation, fields.get("occupation")),
+        particulars=particulars,
+        workplace=particulars.address,
+        birth=read_typed_birth(personal_fields.get("birth", "")),
+        staff_number=personal_fields.get("staff_number", ""),
+        ground_id=fields.get("ground_id", ""),
+        achievement_id="",
+        achievement_name=fields.get("achievement", ""),
+    )
+    return match_achievement(database, candidature)
+
+
+def match_achievement(database: Database, candidature: Candidature) -> Candidature:
+    """Match the candidature's achievement to the unit's known achievements and movements, and fill in omitted dates."""
+    if not (candidature.achievement_id or candidature.achievement_name):
+        return candidature
+    return match_or_create_achievement_id(
+        candidature, database.case_queries.list_unit_achievements(candidature.unit_id)
+    )
+
+
+def choose_attempt(database: Database, candidature: Candidature) -> Candidature:
+    """Return the candidature with the attempt number that its nomination should use.
+
+    Skip each number whose stored case was cancelled for the office's error or covers another period.
+    """
+    candidature_with_long_id = replace(candidature, keeps_long_id=True)
+    nomination_id = candidature.nomination_id
+    long_id = candidature_with_long_id.nomination_id
+    cases_by_id = database.case_queries.find_nominations_by_id([nomination_id, long_id])
+    stored_case = cases_by_id.get(nomination_id) or cases_by_id.get(long_id)
+
+    if stored_case and (is_ready_for_new_attempt(stored_case) or candidature.is_for_other_period(stored_case)):
+        return choose_attempt(database, replace(candidature, attempt=candidature.attempt + 1, keeps_long_id=False))
+    return candidature_with_long_id if stored_case and stored_case.id != nomination_id else candidature
+
+
+def check_movement_and_year(database: Database, candidature: Candidature, rule: AwardRule, today: date) -> None:
+    """Check the proposal's movement and year, since a wrong one would let it avoid the allowances that apply."""
+    is_for_movement = candidature.kind is CommendationKind.MOVEMENT
+    if is_for_movement or (candidature.achievement_id and rule.ways(CommendationKind.MOVEMENT)):
+        queries = database.case_queries
+        movements = database.movements.list_movements()
+        own_province_ids = set()
+        for province_id in {movement.province_id for movement in movements}:
+            if queries.get_province(province_id).id == queries.get_province_of_unit(candidature.unit_id).id:
+                own_province_ids.add(province_id)
+        own_movements = [movement for movement in movements if movement.province_id in own_province_ids]
+        check_movement_identified(candidature, own_movements)
+    check_year_follows_achievement(candidature, rule, today)
+
+
+def _find_enum_member(members: Iterable[EnumT], text: str | None) -> EnumT | None:
+    return next((member for member in members if member == text), None)
+
+
+def _read_nominee_details(fields: Mapping[str, str], kind: SubjectKind, name: str) -> Particulars:
+    """Read the particulars (address, honorific, post…) that apply to this kind of subject."""
+    particulars = Particulars(
+        state_order=fields.get("state_order", ""), printed_details=fields.get("printed_details", "")
+    )
+    if not name:
+        return particulars
+    particulars = replace(particulars, address=fields.get("address", ""))
+    if kind is not SubjectKind.INDIVIDUAL:
+        return particulars
+    return replace(
+        particulars,
+        honorific=_find_enum_member(Honorific, fields.get("honorific")),
+        post=fields.get("post", ""),
+        nationality=fields.get("nationality", ""),
+        is_posthumous=fields.get("is_posthumous") == "yes",
+    )
+
+
+def suggest_fix_for_all_caps_name(candidature: Candidature | Nomination, typed_name: str) -> str:
+    """Return the usual spelling of a name typed in capitals; "" if it needs no fix or a record supplies the name."""
+    name = " ".join(typed_name.split())
+    if strip_namesake_suffix(candidature.subject_name) != strip_namesake_suffix(name):
+        return ""
+    fixed_name = fix_all_caps(name, is_person=candidature.subject_kind in NON_UNIT_SUBJECT_KINDS)
+    return "" if fixed_name == name else fixed_name
+
+
+def lacks_occupation(candidature: Candidature | Nomination) -> bool:
+    """Return whether an individual has no occupation, which the yearly statistics need."""
+    return candidature.subject_kind is SubjectKind.INDIVIDUAL and candidature.occupation is None
+
+
+def lacks_summary(summary: str) -> bool:
+    return not has_visible_text(summary)
+
+
+def list_grounds(rule: AwardRule, candidature: Candidature | Nomination) -> tuple[Ground, ...]:
+    return tuple(
+        ground
+        for ground in rule.grounds
+        if candidature.kind in ground.kinds and candidature.subject_kind in ground.subjects
+    )
+
+
+def must_choose_ground(rule: AwardRule, candidature: Candidature | Nomination) -> bool:
+    """Return whether no standard is preselected. A guessed one would word the letter to the Government."""
+    return rule.is_decided_above and len(list_grounds(rule, candidature)) > 1
+
+
+def is_state_order_name_missing(candidature: Candidature, rule: AwardRule) -> bool:
+    return requires_state_order(rule) and not candidature.particulars.state_order
+
+
+def may_declare_facts(actor: Actor, candidature: Candidature, at: datetime) -> bool:
+    return actor.holds(Role.UNIT_OFFICER, candidature.record_unit_id, at)
+
+
+def check_declared_facts(
+    database: Database, actor: Actor, candidature: Candidature, facts: Collection[Fact], at: datetime
+) -> None:
+    """Check a proposal's facts before it is sent, so that the record refuses none of them afterwards."""
+    today = to_local_date(at)
+    if facts and not may_declare_facts(actor, candidature, at):
+        unit = database.case_queries.get_unit_histories().get_history(candidature.record_unit_id)
+        raise FactsOfOtherUnit(unit=unit.name_on(today))
+
+    for fact in facts:
+        kind = get_fact_kind(fact)
+        if kind not in SUPPORTING_FACT_KINDS:
+            raise FactInvalid(field="kind", given=kind, allowed=", ".join(sorted(SUPPORTING_FACT_KINDS)))
+        check_fact_content(fact, today)
+
+
+def add_declared_initiatives(candidature: Candidature, facts: Iterable[Fact]) -> Candidature:
+    """Add newly declared initiatives to the candidature's selection, unless that is empty, which means all of them."""
+    if not candidature.initiatives:
+        return candidature
+    new_ids = [fact.id for fact in facts if isinstance(fact, Initiative)]
+    return replace(candidature, initiatives=tuple(dict.fromkeys((*candidature.initiatives, *new_ids))))

@@ -1,0 +1,171 @@
+"""Runs the checks of ``suyton.domain.consistency.actors`` on the database, with a fixed number of queries."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import date, datetime
+
+from sqlalchemy import ColumnElement, and_, or_, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.mapping import bundle_columns, from_row
+from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow
+from suyton.adapters.persistence.tables.organisation import AppointmentRow, AssignmentRow
+from suyton.domain.accounts import ABSENCE_TAG, APPOINTED_TAG, account_chain_id
+from suyton.domain.audit import IN_PLACE_OF_FACT, Entry
+from suyton.domain.authority import UNIT_LEVEL_ROLES, Appointment, Role
+from suyton.domain.chains import parse_chain
+from suyton.domain.consistency import actors, remedies
+from suyton.domain.consistency.actors import Appointments, OfficerAct, ParentAct, UnitChange
+from suyton.domain.decision import signing_assignments
+from suyton.domain.decision.procedure import SIGNED_STAGES
+from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.units.changes import MERGED, PARENT_NAME_FACT, PARENT_SET, RESPELLED, TAKEN_BACK, UnitAct
+from suyton.domain.units.organisation import UnitEnding
+
+_IN_PLACE_OF = EntryRow.facts[IN_PLACE_OF_FACT].as_string()
+
+
+def find_actor_violations(session: Session, now: datetime) -> Iterator[Violation]:
+    yield from _find_self_granted_roles(session)
+    yield from _find_admins_as_substitutes(session, now)
+    yield from _find_substitutes_as_second_person(session)
+    yield from _find_drafts_by_signers_substitute(session)
+    if changes := _read_unit_changes(session):
+        yield from actors.verify_no_role_gained(read_unit_histories(session), changes, _read_appointments(session))
+        yield from _find_unauthorised_parent_acts(session)
+
+
+def _find_self_granted_roles(session: Session) -> Iterator[Violation]:
+    """Find accounts that gave themselves a role, an absent person's roles or signing authority."""
+    table = EntryRow
+    is_own_chain = table.chain == account_chain_id("") + table.account_id
+    author_columns = table.account_id, _IN_PLACE_OF
+    own_assignment_chains = select("assignment:" + AssignmentRow.id).where(AssignmentRow.signer_id.in_(author_columns))
+    query = select(table.chain, table.sequence, *author_columns).where(
+        or_(
+            and_(table.tag == APPOINTED_TAG, is_own_chain),
+            and_(table.tag == ABSENCE_TAG, table.facts["substitute"].as_string() == table.account_id),
+            and_(table.tag == signing_assignments.ENTERED, table.chain.in_(own_assignment_chains.correlate(table))),
+        )
+    )
+
+    for chain, sequence, account_id, absentee_id in session.execute(query.order_by(table.id)):
+        beneficiary = f"{absentee_id}, for whom it stood in," if absentee_id else "itself"
+        detail = f"the account {account_id} gave {beneficiary} a role by entry {sequence}"
+        yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW_ROLE)
+
+
+def _find_admins_as_substitutes(session: Session, now: datetime) -> Iterator[Violation]:
+    table = AppointmentRow
+    role_holders = select(table.account_id).where(or_(table.valid_to.is_(None), table.valid_to > now))
+    administrators = role_holders.where(table.role == Role.ADMINISTRATOR).correlate(None)
+    query = role_holders.where(table.in_place_of != "", table.account_id.in_(administrators))
+    for account_id, absentee_id in sorted(session.execute(query.add_columns(table.in_place_of))):
+        detail = f"the administrator {account_id} is its substitute"
+        yield Violation(Invariant.TWO_ACCOUNTS, account_chain_id(absentee_id), detail, remedies.REVIEW_ROLE)
+
+
+def _find_substitutes_as_second_person(session: Session) -> Iterator[Violation]:
+    is_step = EntryRow.tag.in_({*actors.FIRST_STEPS, *actors.FIRST_STEPS.values()})
+    with_substitute = select(EntryRow.chain).where(is_step, _IN_PLACE_OF != "").correlate(None)
+    rows = session.scalars(select(EntryRow).where(is_step, EntryRow.chain.in_(with_substitute)).order_by(EntryRow.id))
+    return actors.verify_two_person_rules(from_row(row, Entry) for row in rows)
+
+
+def _find_drafts_by_signers_substitute(session: Session) -> Iterator[Violation]:
+    query = select(EntryRow.chain, _IN_PLACE_OF).where(
+        EntryRow.tag == actors.DRAFTED,
+        EntryRow.chain == "decision:" + DecisionRow.id,
+        DecisionRow.stage.in_(SIGNED_STAGES),
+        DecisionRow.state["signer_id"].as_string() == _IN_PLACE_OF,
+    )
+    for chain, signer_id in session.execute(query.order_by(EntryRow.id)):
+        detail = f"the account {signer_id} both drafted and signed it, through a substitute"
+        yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW)
+
+
+def find_parent_acts(session: Session, *where: ColumnElement[bool]) -> list[ParentAct]:
+    """Find the matching audit entries made by a parent unit's officer, even those that do not record the parent."""
+    changes = _read_unit_changes(session)
+    if not any(change.tag == PARENT_SET for change in changes):
+        return []
+
+    table = EntryRow
+    own_appointment_query = select(AppointmentRow.role).where(
+        AppointmentRow.account_id == table.account_id,
+        AppointmentRow.role == Role.UNIT_OFFICER,
+        AppointmentRow.scope_id == table.scope_id,
+        AppointmentRow.valid_from <= table.at,
+        or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > table.at),
+    )
+    query = select(table.id, table.chain, table.sequence, table.account_id, table.at, table.scope_id).where(
+        table.role == Role.UNIT_OFFICER,
+        table.id > min(change.id for change in changes if change.tag == PARENT_SET),
+        ~own_appointment_query.exists(),
+        *where,
+    )
+    acts = [OfficerAct(*columns) for columns in session.execute(query.order_by(table.id))]
+    return [*actors.list_parent_acts(read_unit_histories(session), changes, _read_appointments(session), acts)]
+
+
+def _find_unauthorised_parent_acts(session: Session) -> Iterator[Violation]:
+    """Yield a violation for each act that a parent unit's officer did for a unit under it without authority."""
+    if not (parent_acts := find_parent_acts(session)):
+        return
+
+    rounds_query = select("nomination:" + NominationRow.id, "round:" + NominationRow.round_id).where(
+        NominationRow.round_id != "", NominationRow.unit_id.in_({parent_act.act.unit_id for parent_act in parent_acts})
+    )
+    round_chains = dict(session.execute(rounds_query).all())
+    chains = {round_chains.get(parent_act.act.chain, parent_act.act.chain) for parent_act in parent_acts}
+    round_ids = [chain.removeprefix("round:") for chain in chains if chain.startswith("round:")]
+    rounds = session.scalars(select(RoundRow.state).where(RoundRow.id.in_(round_ids)))
+    member_ids_by_chain = {round_.chain: [line.unit_id for line in round_.scores] for round_ in rounds}
+
+    for parent_act in parent_acts:
+        chain = parent_act.act.chain
+        yield from actors.verify_parent_act_authorised(
+            parent_act, member_ids_by_chain.get(round_chains.get(chain, chain), ())
+        )
+
+
+def _read_unit_changes(session: Session) -> Sequence[UnitChange]:
+    """Read the changes of units' parents and the mergers, applying later spelling corrections to parents' names."""
+    table = EntryRow
+    changes = list[UnitChange]()
+    query = select(table.id, table.chain, table.tag, table.account_id, table.at, table.facts)
+    for entry_id, chain, tag, account_id, at, facts in session.execute(
+        query.where(table.tag.in_((PARENT_SET, MERGED, RESPELLED, TAKEN_BACK))).order_by(table.id)
+    ):
+        if tag == RESPELLED:
+            former_name = facts["former_name"]
+            new_name = facts["new_name"]
+            changes = [
+                replace(change, parent_name=new_name) if change.parent_name == former_name else change
+                for change in changes
+            ]
+        elif tag != TAKEN_BACK or facts["taken_back"] == UnitAct.MERGE:
+            change = UnitChange(
+                id=entry_id,
+                unit_id=parse_chain(chain).id,
+                tag=tag,
+                account_id=account_id,
+                at=at,
+                parent_name=facts.get(PARENT_NAME_FACT, ""),
+            )
+            if tag == MERGED:
+                day = date.fromisoformat(facts["effective_on"])
+                change = replace(change, ending=UnitEnding(day, facts["decision_number"], facts["successor"]))
+            changes.append(change)
+    return changes
+
+
+def _read_appointments(session: Session) -> Appointments:
+    query = select(AppointmentRow.account_id, bundle_columns(Appointment, AppointmentRow))
+    appointments = defaultdict(list)
+    for account_id, columns in session.execute(query.where(AppointmentRow.role.in_(UNIT_LEVEL_ROLES))):
+        appointments[account_id].append(Appointment(*columns))
+    return appointments

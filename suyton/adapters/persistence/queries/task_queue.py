@@ -1,0 +1,211 @@
+"""A user's task queue, paged and counted by category, since it may hold thousands of tasks."""
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, fields, replace
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select, text
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.queries.casework_filters import (
+    select_assigned_nomination_ids,
+    select_own_nomination_ids,
+)
+from suyton.adapters.persistence.queries.nomination_queries import (
+    LIST_ROW_COLUMNS,
+    CaseIndexRow,
+    CaseOrder,
+    build_case_index_row,
+    with_distinct_titles,
+)
+from suyton.adapters.persistence.queries.tasks import TASK_COLUMNS, build_recipient_filter, build_task
+from suyton.adapters.persistence.tables.audit_log import TaskRow
+from suyton.adapters.persistence.tables.cases import CaseworkRow, NominationRow
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.authority import Actor, Role
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.rules.award_rules import CommendationKind
+from suyton.domain.task import Task
+
+
+@dataclass(frozen=True)
+class Todo:
+    task: Task
+    case: CaseIndexRow | None
+    agencies: tuple[str, ...] = ()
+    """The agencies that must give their opinion before the task can be done."""
+    officer_id: str = ""
+    """The officer who has the dossier, if the task is the standing body's."""
+
+    @property
+    def title(self) -> str:
+        return self.case.title if self.case else self.task.title
+
+    @property
+    def award_id(self) -> str:
+        return self.case.award_id if self.case else ""
+
+
+@dataclass(frozen=True)
+class TodoCategory:
+    """A category of tasks. Used as a filter, its empty fields match everything."""
+
+    act: str = ""
+    award_id: str = ""
+    is_late: bool = False
+    is_named: bool = False
+    """Whether the task is addressed to this user, or is on a dossier that they have."""
+    is_asked: bool = False
+    """Whether an agency's opinion is awaited first."""
+    is_unassigned: bool = False
+    """Whether it is the standing body's task on a dossier that no officer has."""
+
+    def matches_filter(self, filters: "TodoCategory") -> bool:
+        pairs = ((getattr(filters, field.name), getattr(self, field.name)) for field in fields(filters))
+        return all(required_value in ("", False, value) for required_value, value in pairs)
+
+
+_TASK_NOMINATION_ID = func.substr(TaskRow.subject, len("nomination:") + 1)
+_AWAITS_AGENCY = and_(
+    TaskRow.act == NominationAct.PASS_APPRAISAL,
+    TaskRow.subject.in_(select(TaskRow.subject).where(TaskRow.role == Role.AGENCY_OFFICER).correlate(None)),
+)
+"""An appraisal cannot be passed until every consulted agency has answered."""
+_IS_SUDDEN_DEED = TaskRow.subject.in_(
+    select("nomination:" + NominationRow.id)
+    .where(text("NOT is_closed"), NominationRow.kind == CommendationKind.SUDDEN)
+    .correlate(None)
+)
+"""Matches tasks on open cases for sudden deeds, which are urgent."""
+_ORDERS: Mapping[CaseOrder, tuple[Any, ...]] = {
+    CaseOrder.DUE: (
+        _AWAITS_AGENCY,
+        ~_IS_SUDDEN_DEED,
+        TaskRow.until.is_(None),
+        TaskRow.until,
+        TaskRow.since,
+        TaskRow.id,
+    ),
+    CaseOrder.WAITING: (TaskRow.since, TaskRow.id),
+    CaseOrder.NAME: (NominationRow.sort_name.is_(None), NominationRow.sort_name, TaskRow.title, TaskRow.id),
+}
+
+
+class Todos(Queries):
+    def list_todos(
+        self,
+        actor: Actor,
+        at: datetime,
+        category: TodoCategory = TodoCategory(),
+        order: CaseOrder = CaseOrder.DUE,
+        *,
+        turned: bool = False,
+        start: int = 0,
+        limit: int | None = None,
+    ) -> tuple[Todo, ...]:
+        """List the user's tasks.
+
+        By default, exceptional achievements come first, then tasks by deadline, and tasks that await an agency's
+        answer come last.
+        """
+        columns = _ORDERS.get(order, _ORDERS[CaseOrder.DUE])
+        sort_order = [column.desc() if turned else column.asc() for column in columns]
+
+        # Choose the page first, without joining the cases if possible: there may be thousands.
+        needs_join = order is CaseOrder.NAME or category.award_id
+        task_ids_query = _join_nominations(select(TaskRow.id)) if needs_join else select(TaskRow.id)
+        task_ids_query = task_ids_query.where(
+            build_recipient_filter(actor, at, TaskRow), *_build_todo_conditions(category, actor, at)
+        )
+        page_ids_query = task_ids_query.order_by(*sort_order).offset(start).limit(limit)
+
+        casework_query = select_assigned_nomination_ids(at).where(_IS_CASEWORK, CaseworkRow.id == _TASK_NOMINATION_ID)
+        officer_id_query = casework_query.with_only_columns(CaseworkRow.officer_id).scalar_subquery()
+        query = _join_nominations(select(TASK_COLUMNS, LIST_ROW_COLUMNS, officer_id_query))
+        query = query.where(TaskRow.id.in_(page_ids_query)).order_by(*sort_order)
+        with self._transactions.open_read_session() as session:
+            return tuple(_add_awaited_agencies(session, _read_todos(session, query)))
+
+    def count_by_category(self, actor: Actor, at: datetime) -> Counter[TodoCategory]:
+        flags = TaskRow.until < at, _match_own_tasks(actor, at), _AWAITS_AGENCY, _match_unassigned_tasks(at)
+        category_columns: tuple[Any, ...] = (
+            TaskRow.act,
+            func.coalesce(NominationRow.award_id, ""),
+            *(case((flag, 1), else_=0) for flag in flags),
+        )
+        labelled_columns = [column.label(f"sort_{number}") for number, column in enumerate(category_columns)]
+        tasks = (
+            _join_nominations(select(*labelled_columns)).where(build_recipient_filter(actor, at, TaskRow)).subquery()
+        )
+        query = select(*tasks.c, func.count()).group_by(*tasks.c)
+        return Counter(
+            {
+                TodoCategory(act, award_id, *map(bool, flags)): count
+                for act, award_id, *flags, count in self._list_rows(query)
+            }
+        )
+
+
+_IS_CASEWORK = and_(TaskRow.role == Role.STANDING_OFFICER, TaskRow.subject.startswith("nomination:"))
+
+
+def _match_own_tasks(actor: Actor, at: datetime) -> ColumnElement[bool]:
+    on_own_dossier = and_(_IS_CASEWORK, _TASK_NOMINATION_ID.in_(select_own_nomination_ids(actor, at)))
+    return or_(TaskRow.account_id == actor.account_id, on_own_dossier)
+
+
+def _match_unassigned_tasks(at: datetime) -> ColumnElement[bool]:
+    return and_(_IS_CASEWORK, _TASK_NOMINATION_ID.not_in(select_assigned_nomination_ids(at)))
+
+
+def _join_nominations(statement: Select[Any]) -> Select[Any]:
+    is_its_own = and_(TaskRow.subject.startswith("nomination:"), NominationRow.id == _TASK_NOMINATION_ID)
+    return statement.select_from(TaskRow).outerjoin(NominationRow, is_its_own)
+
+
+def _build_todo_conditions(filters: TodoCategory, actor: Actor, at: datetime) -> Iterable[ColumnElement[bool]]:
+    if filters.act:
+        yield TaskRow.act == filters.act
+    if filters.award_id:
+        yield NominationRow.award_id == filters.award_id
+    if filters.is_late:
+        yield TaskRow.until < at
+    if filters.is_named:
+        yield _match_own_tasks(actor, at)
+    if filters.is_unassigned:
+        yield _match_unassigned_tasks(at)
+    if filters.is_asked:
+        yield _AWAITS_AGENCY
+
+
+def _read_todos(session: Session, query: Select[*tuple[Any, ...]]) -> list[Todo]:
+    """Read rows of (task, case, officer's id), giving distinct titles to the cases of namesakes."""
+    todos = []
+    for task_row, case_row, officer_id in session.execute(query):
+        task = build_task(task_row)
+        nomination = build_case_index_row(case_row) if case_row.id else None
+        todos.append(Todo(task, nomination, officer_id=officer_id or ""))
+
+    cases = with_distinct_titles(session, (todo.case for todo in todos if todo.case))
+    return [replace(todo, case=cases[todo.case.id]) if todo.case else todo for todo in todos]
+
+
+def _add_awaited_agencies(session: Session, todos: list[Todo]) -> Iterable[Todo]:
+    """Add to each appraisal task the ids of the agencies that have yet to answer on its nomination."""
+    subjects = {todo.task.subject for todo in todos if todo.task.act == NominationAct.PASS_APPRAISAL}
+    agencies_by_subject: dict[str, tuple[str, ...]] = {}
+    if subjects:
+        query = select(TaskRow.subject, TaskRow.scope_id).where(
+            TaskRow.subject.in_(subjects), TaskRow.role == Role.AGENCY_OFFICER
+        )
+        for subject, agency_id in session.execute(query.order_by(TaskRow.id)):
+            agencies_by_subject[subject] = (*agencies_by_subject.get(subject, ()), agency_id)
+
+    return (
+        replace(todo, agencies=agencies_by_subject.get(todo.task.subject, ()))
+        if todo.task.act == NominationAct.PASS_APPRAISAL
+        else todo
+        for todo in todos
+    )

@@ -1,0 +1,332 @@
+"""Every key that a rule file may have. The parser's "Allowed:" messages and ``suyton rules keys`` come from here."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from suyton.adapters.rules import table_parsing, value_parsing
+from suyton.adapters.toml_reader import Section
+from suyton.domain.record.record import DISCIPLINE_LEVELS, INITIATIVE_SCOPES, RatingLevel
+from suyton.domain.rules import allowance, award_rules
+from suyton.domain.rules.rulebook import CandidateRule
+
+ANY_NAME = "<name>"
+"""Stands for a key that the file's author chooses, such as an award's id."""
+
+
+@dataclass(frozen=True)
+class KeySpec:
+    meaning: str
+    holds: "str | TableSpec"
+    """The values that are allowed, or the table below this key."""
+
+
+@dataclass(frozen=True)
+class TableSpec:
+    keys: Mapping[str, KeySpec]
+    title: str = ""
+    """Set if the reference gives the table a section of its own. Otherwise its keys are listed with its parent's."""
+    has_source: bool = False
+
+    @property
+    def all_keys(self) -> Mapping[str, KeySpec]:
+        return {**self.keys, **SOURCE.keys} if self.has_source else self.keys
+
+
+def _one_of(choices: Iterable[str]) -> str:
+    return "one of " + ", ".join(f"`{choice}`" for choice in choices)
+
+
+def _list_of(choices: Iterable[str]) -> str:
+    return "a list of " + ", ".join(f"`{choice}`" for choice in choices)
+
+
+def _value(meaning: str, holds: str) -> KeySpec:
+    return KeySpec(meaning, TableSpec({"value": KeySpec(meaning, holds)}, has_source=True))
+
+
+def _each(meaning: str, names: Iterable[str], table: TableSpec) -> KeySpec:
+    return KeySpec(meaning, TableSpec(dict.fromkeys(names, KeySpec(meaning, table))))
+
+
+TEXT = "a text"
+COUNT = "a whole number from 1"
+YES_NO = "`true` or `false`"
+DATE = "a date"
+SHARE = 'a share such as `"4/5"`'
+PAPERS = "a list of kinds of paper"
+AWARDS = "a list of award ids"
+
+SOURCE = TableSpec(
+    {
+        "citation": KeySpec("The regulation and its article. Required.", TEXT),
+        "confirmed": KeySpec(
+            "Whether `phrase` was found in the Law's text. Required; `false` for other texts.", YES_NO
+        ),
+        "phrase": KeySpec("The words of the source.", TEXT),
+        "note": KeySpec("A remark for readers of the rules.", TEXT),
+    },
+    "Source",
+)
+LAST_DAY = TableSpec(
+    {
+        "month": KeySpec("The month. Required.", COUNT),
+        "day": KeySpec("The day. Required.", COUNT),
+        "years_later": KeySpec(
+            "1 for a day in the year after the one under review. Left out: that year itself.", COUNT
+        ),
+    },
+    "Last day",
+    has_source=True,
+)
+BALLOT = TableSpec(
+    {
+        "threshold": _value("The votes needed, of all members.", f'{SHARE}, or `">1/2"`'),
+        "quorum": _value("The members who must vote.", SHARE),
+        "secret": _value("Whether the vote is secret.", YES_NO),
+        "quota": _value(
+            "The most candidates that one ballot puts forward.", f'{COUNT}, or `"{value_parsing.UNLIMITED}"`'
+        ),
+        "tie": _value("What settles a tie for the last place.", _one_of(award_rules.TieRule)),
+        "form": _value("Whether a voter answers for each candidate or marks some.", _one_of(award_rules.PaperForm)),
+        "choose_at_most": _value("The most marks on a paper of the form `choose`.", COUNT),
+        "caps_yes": _value("Whether a paper may have no more yes votes than the quota.", YES_NO),
+        "second_ballots": _value("How often tied candidates are voted on again.", COUNT),
+        "recusal": _value("What a unit does about its own nomination. Only for blocs.", _one_of(award_rules.Recusal)),
+        "secrecy_least": _value("The fewest papers for which secrecy is promised.", COUNT),
+    },
+    "Ballot",
+)
+EARLIER_AWARD = TableSpec(
+    {
+        "award": KeySpec("The award. Required.", "an award id"),
+        "times": KeySpec("How often it was received.", COUNT),
+        "within": KeySpec("It falls in this many years, ending with the year under review.", COUNT),
+        "before": KeySpec("It is at least this many years old.", COUNT),
+        "apart": KeySpec("The most years between two of them.", COUNT),
+        "besides": KeySpec("What must be on record for the same years.", "a list of award ids and ratings"),
+    },
+    "Earlier award",
+)
+CONDITION = TableSpec(
+    {
+        "measure": KeySpec("What is checked. Required.", _one_of(award_rules.Measure)),
+        "any_of": KeySpec(
+            "What counts. Required for every measure that has a choice.",
+            f"award ids; for ratings {_list_of(RatingLevel)}; for initiatives {_list_of(INITIATIVE_SCOPES)}; "
+            f"for discipline {_list_of(DISCIPLINE_LEVELS)}; or the name of one share or attested fact",
+        ),
+        "years": KeySpec("The number of years in a row, ending with the year under review.", COUNT),
+        "count": KeySpec("The fewest initiatives, members or years of a movement.", COUNT),
+        "at_least": KeySpec("The least share. Required for `share`.", SHARE),
+        "evidence": KeySpec("The papers that prove it.", PAPERS),
+        "held": KeySpec("Earlier awards, any of which proves an attested fact. A list of tables.", EARLIER_AWARD),
+        "kinds": KeySpec(
+            "The kinds of commendation that it is for. Left out: all.", _list_of(award_rules.CommendationKind)
+        ),
+        "name_vi": KeySpec("The wording of a province's own attested fact.", TEXT),
+        "name_en": KeySpec("The same in English.", TEXT),
+        "formerly": KeySpec(
+            "Earlier names of the condition and of its attested fact, which still count.", "a list of names"
+        ),
+    },
+    "Condition",
+    has_source=True,
+)
+GROUND = TableSpec(
+    {
+        "name_vi": KeySpec("The name. Required, unless the table only changes conditions.", TEXT),
+        "name_en": KeySpec("The same in English.", TEXT),
+        "kinds": KeySpec(
+            "The kinds of commendation that it is for. Required for a new ground.",
+            _list_of(award_rules.CommendationKind),
+        ),
+        "subjects": KeySpec(
+            "The nominees that it is for. Required for a new ground.", _list_of(award_rules.SubjectKind)
+        ),
+        "evidence": KeySpec("The papers that it needs besides the dossier.", PAPERS),
+        "condition": _each("A condition that must hold on this ground.", [ANY_NAME], CONDITION),
+    },
+    "Ground",
+    has_source=True,
+)
+ALLOWANCE = TableSpec(
+    {
+        "per": KeySpec("Who shares the places. Required.", _one_of(allowance.AllowanceScope)),
+        "if_exceeded": KeySpec("What happens to a case over it. Required.", _one_of(allowance.IfExceeded)),
+        "number": KeySpec("The number of places. Give this or `share`.", "a whole number from 0"),
+        "share": KeySpec("The places as a share.", 'a share such as `"10%"` or `"1/3"`'),
+        "share_of": KeySpec("What `share` is a share of.", _one_of(allowance.ShareBase)),
+        "rounding": KeySpec("How a share is rounded. Left out: down.", _one_of(allowance.Rounding)),
+        "of_award": KeySpec("The other award whose nominees are the base of `award_nominees`.", "an award id"),
+        "except_ground": KeySpec("Nominees on this ground take no place.", "a ground's name"),
+        "counted_from": KeySpec("The step at which a case takes its place.", _one_of(allowance.Milestone)),
+        "recipients": KeySpec("The nominees that are counted. Left out: all.", _one_of(allowance.RecipientGroup)),
+        "commendation": KeySpec("Only for this kind of commendation.", _one_of(award_rules.CommendationKind)),
+        "bloc_ids": KeySpec(
+            "Only for each of these blocs, instead of the other allowances per bloc.", "a list of bloc ids"
+        ),
+        "unit_ids": KeySpec("Only for each of these units.", "a list of unit ids"),
+        "unit_kind": KeySpec("Only for each unit of this kind that no allowance names.", _one_of(award_rules.UnitKind)),
+        "other_units": KeySpec("Only for each unit that no allowance names by id or kind.", YES_NO),
+    },
+    "Allowance",
+    has_source=True,
+)
+ROUTE = TableSpec(
+    {
+        "stations": KeySpec(
+            "The bodies in order. Required.",
+            _list_of(station for station in award_rules.Station if station != "opinions"),
+        ),
+        "dossier": KeySpec(
+            "The papers that replace the award's `dossier`. Not for a route that ends in `_within`.", PAPERS
+        ),
+    },
+    "Route",
+    has_source=True,
+)
+PRIZE = TableSpec(
+    {
+        "multiple": KeySpec("The multiple of the base wage. Give this or `vnd`.", 'a text such as `"1.5"`'),
+        "vnd": KeySpec("A fixed sum.", COUNT),
+        "by_class": KeySpec("The multiples for the first, second and third class of `order`.", "a list of three texts"),
+        "order": KeySpec("The State order that carries the prize.", TEXT),
+    },
+    "Prize",
+    has_source=True,
+)
+DEFAULTS = TableSpec(
+    {
+        "candidates": _value("Who stands in a bloc's ballot: any member, or those who lead.", _one_of(CandidateRule)),
+        "signed_for_by": _value("Who may sign for the Chairman.", _list_of(("vice_chairman", "chairman"))),
+        "publication": _value("The working days for which a name is open to objections.", COUNT),
+        "bloc_ballot": KeySpec("The bloc's vote.", BALLOT),
+        "council_ballot": KeySpec("The council's vote.", BALLOT),
+        table_parsing.UNIT_CUT_OFF: _each(
+            "The last day for this kind of unit, instead of `cut_off`.", award_rules.UnitKind, LAST_DAY
+        ),
+    },
+    "Defaults",
+)
+AWARD = TableSpec(
+    {
+        "name_vi": KeySpec("The name of a new award.", TEXT),
+        "name_en": KeySpec("The same in English.", TEXT),
+        "category": KeySpec("Whether a new award is a title.", _one_of(award_rules.AwardCategory)),
+        "created_by": KeySpec("The text that creates a new award.", SOURCE),
+        "subjects": _value("Who may receive it.", _list_of(award_rules.SubjectKind)),
+        "units": _value("The kinds of unit that may receive it.", _list_of(award_rules.UnitKind)),
+        "decided_by": _value("Who decides.", _one_of(award_rules.LAST_STATION_BY_AUTHORITY)),
+        "dossier": _value("The papers that a nomination needs.", PAPERS),
+        "cut_off": KeySpec("The last day to send a year's dossier.", LAST_DAY),
+        table_parsing.UNCONFIRMED_CUT_OFF: _each(
+            "An earlier last day for this kind of unit that only causes a warning.", award_rules.UnitKind, LAST_DAY
+        ),
+        "route": _each(
+            "The route for this kind; with `_within`, for a unit's people and teams.", value_parsing.ROUTES, ROUTE
+        ),
+        "requirement": _each("A condition that must hold on every ground.", [ANY_NAME], CONDITION),
+        "ground": _each("One of the alternative grounds for the award.", [ANY_NAME], GROUND),
+        "allowance": _each("A limit on the number of awards.", [ANY_NAME], ALLOWANCE),
+        "prize": _each("The prize for this kind of nominee.", award_rules.SubjectKind, PRIZE),
+        "opinions": _value("The bodies that are asked after the council.", "names, with `;` in turn and `+` together"),
+        "publication_after_council": _value("The working days of publication after those opinions.", COUNT),
+        "orders": _value("The State orders that it may be.", "a list of names"),
+        "medals": _value("The State medals that it may be.", "a list of names"),
+        "given_name": _value("The province's name for the commemorative medal.", TEXT),
+        "given_name_en": _value("The same in English.", TEXT),
+        "retired": _value("Whether the province no longer gives its own award.", YES_NO),
+        **DEFAULTS.keys,
+    },
+    "Award",
+)
+_POLICY_MEANINGS = {
+    "silence": "What follows if a consulted agency does not answer.",
+    "unproven": "Whether a claim that the record does not prove may pass with a reason.",
+    "stand_ins": "Whether a council member may send somebody else.",
+    "unreturned_opinions": "How a written opinion counts that is never returned, unless a decree counts all members.",
+    "voting_form": "Whether the council votes on one paper or item by item.",
+    "equal_scores": "How units with equal totals are placed.",
+    "rules_by": "Which date selects the pack for a year's merit outside a bloc.",
+    "year_plan": "Whether a bloc must begin its year with a plan.",
+}
+POLICIES = TableSpec(
+    {
+        **{name: _value(_POLICY_MEANINGS[name], _one_of(kind)) for name, kind in table_parsing.POLICY_ENUMS.items()},
+        "equal_scores_group": _value("The group of criteria that parts equal totals.", TEXT),
+        "escalation_role": _value(
+            "Who is notified when a deadline passes.", _one_of(table_parsing.ROLES_IN_EVERY_CASE)
+        ),
+        "lateness_waived_by": _value("Who may accept a late dossier.", _one_of(table_parsing.ROLES_IN_EVERY_CASE)),
+        "fund": _value("The fund that pays, in the words of the decision.", TEXT),
+        "school_year_units": _value("The kinds of unit whose year is the school year.", _list_of(award_rules.UnitKind)),
+        "last_year_until": KeySpec("The day until which the year under review stays open.", LAST_DAY),
+    },
+    "Policies",
+)
+GENERAL_RULE = TableSpec(
+    {
+        "awards": KeySpec("The awards between which it applies. Left out: all.", AWARDS),
+        "except_between": KeySpec("The awards between which it does not apply.", AWARDS),
+        "months_left": KeySpec("The months after a disciplinary period that let the rest of a year count.", COUNT),
+    },
+    "Rule across awards",
+    has_source=True,
+)
+_BASE_WAGE = TableSpec(
+    {"valid_from": KeySpec("Its first day. Required.", DATE), "vnd": KeySpec("The monthly amount. Required.", COUNT)},
+    "Base wage",
+    has_source=True,
+)
+_VERSION = KeySpec("Raise it when you change the file after cases were opened.", COUNT)
+_OVERLAY_HEADER = {
+    "id": KeySpec("The file's name in the editions of the rules. Required.", TEXT),
+    "province_id": KeySpec("The province. Required.", TEXT),
+    "version": _VERSION,
+    "calendar": KeySpec("The name, without `.toml`, of a file of days off beside this one.", TEXT),
+}
+_PACK_HEADER = {
+    "id": KeySpec("The name of the pack's folder. Required.", TEXT),
+    "title": KeySpec("The texts that it implements. Required.", TEXT),
+    "valid_from": KeySpec("Its first day. Required.", DATE),
+    "because": KeySpec("Why cases follow it, in Vietnamese. Required.", TEXT),
+    "version": _VERSION,
+    "based_on": KeySpec("The pack whose rules it inherits.", "a pack's id"),
+    "without": KeySpec("The inherited rules that it leaves out.", "a list of paths"),
+    "amends": KeySpec("The texts that have been amended since.", "a list of names"),
+}
+_LIMITS = (*table_parsing.CORE_LIMITS, *table_parsing.FURTHER_LIMITS, *table_parsing.CALENDAR_DAY_LIMITS)
+_MONEY = {
+    "base_wage": KeySpec("The base wages. A list of tables.", _BASE_WAGE),
+    "rounding": _value("Prizes are rounded up to a multiple of this amount.", COUNT),
+}
+RULE_FILE = TableSpec(
+    {
+        "overlay": KeySpec("The head of a province's file.", TableSpec(_OVERLAY_HEADER, "Overlay")),
+        "pack": KeySpec("The head of a national pack.", TableSpec(_PACK_HEADER, "Pack")),
+        "award": _each("The rules of one award.", [ANY_NAME], AWARD),
+        "default": KeySpec(
+            "The rules for every award for which the file sets none. They never loosen a pack's rule.", DEFAULTS
+        ),
+        "policy": KeySpec("How the province works.", POLICIES),
+        "general": _each("A rule across awards. It applies if it is there.", award_rules.GeneralRuleId, GENERAL_RULE),
+        "limit": KeySpec("", TableSpec(dict.fromkeys(_LIMITS, _value("A time limit, or the score scale.", COUNT)))),
+        "bloc_score_maximum": KeySpec(
+            "", TableSpec({ANY_NAME: _value("The score scale of the bloc with this id.", COUNT)})
+        ),
+        "money": KeySpec("", TableSpec(_MONEY)),
+    },
+    "File",
+)
+
+
+def check_keys_known(section: Section, table: TableSpec = RULE_FILE) -> None:
+    """Raise DataFileFault for the first unknown key at any depth, listing the keys that its table allows."""
+    keys = table.all_keys
+    for name in section.list_keys():
+        key = keys.get(name) or keys.get(ANY_NAME)
+        if key is None:
+            section.raise_invalid_key(name, "is not known here", ", ".join(keys))
+        if isinstance(key.holds, TableSpec):
+            for inner in section.list_inner_tables(name):
+                check_keys_known(inner, key.holds)

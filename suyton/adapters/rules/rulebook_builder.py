@@ -1,0 +1,220 @@
+"""Assembles a pack's provisions into the rulebook that a case carries."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any, TypeVar, cast
+
+from suyton.adapters.rules.pack import AwardName, Pack
+from suyton.adapters.rules.provision import Provision
+from suyton.adapters.rules.table_parsing import (
+    BALLOT_KEYS,
+    CALENDAR_DAY_LIMITS,
+    CORE_LIMITS,
+    UNCONFIRMED_CUT_OFF,
+    UNIT_CUT_OFF,
+    UNRETURNED_OPINIONS,
+)
+from suyton.adapters.rules.value_parsing import split_opinion_bodies
+from suyton.adapters.rules.working_calendar import WorkingCalendar
+from suyton.domain.authority import Role
+from suyton.domain.rules.allowance import Allowance
+from suyton.domain.rules.award_rules import (
+    BaseWage,
+    Citation,
+    Condition,
+    CutOff,
+    EqualScores,
+    GeneralRule,
+    GeneralRuleId,
+    Ground,
+    Limit,
+    PaperForm,
+    Prize,
+    Recusal,
+    Route,
+    Silence,
+    StandIns,
+    SubjectKind,
+    TieRule,
+    UnitKind,
+    Unproven,
+    Unreturned,
+    VotingForms,
+    YearPlan,
+)
+from suyton.domain.rules.province_rules import BLOC_SCALE_PREFIX
+from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
+
+TermT = TypeVar("TermT")
+
+
+def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebook:
+    limits = _collect_limits(pack)
+    policy = {name: str(provision.value) for name, provision in _list_provisions_under(pack, "policy.")}
+    school_year_provision = pack.provisions.get("policy.school_year_units")
+    unreturned_policy = Unreturned(policy.get(UNRETURNED_OPINIONS, Unreturned.AGAINST))
+
+    return Rulebook(
+        pack_id=pack.edition_id,
+        pack_sha256=sha256,
+        chosen_because=pack.because,
+        awards=tuple(_build_award_rule(pack, award, unreturned_policy) for award in pack.awards),
+        **{name: limits.pop(name) for name in CORE_LIMITS},
+        days_off=calendar.days_off,
+        days_worked=calendar.days_worked,
+        limits_end_on_working_days=True,
+        last_days_are_working_days=True,
+        limits=limits,
+        general=_build_general_rules(pack),
+        base_wages=_list_base_wages(pack),
+        prize_rounding=_get_prize_rounding(pack),
+        silence=Silence(policy.get("silence", Silence.ESCALATE)),
+        escalation_role=Role(policy.get("escalation_role", Role.CHAIRMAN)),
+        lateness_waived_by=Role(policy.get("lateness_waived_by", Role.CHAIRMAN)),
+        fund=policy.get("fund", ""),
+        unproven=Unproven(policy.get("unproven", Unproven.NOTE)),
+        stand_ins=StandIns(policy.get("stand_ins", StandIns.REFUSED)),
+        unreturned_opinions=unreturned_policy,
+        voting_form=VotingForms(policy.get("voting_form", VotingForms.CHOSEN)),
+        equal_scores=EqualScores(policy.get("equal_scores", EqualScores.SHARED)),
+        equal_scores_group=policy.get("equal_scores_group", ""),
+        year_plan=YearPlan(policy.get("year_plan", YearPlan.FREE)),
+        school_year_units=cast(tuple[UnitKind, ...], school_year_provision.value if school_year_provision else ()),
+        bloc_score_maxima={
+            bloc_id: provision.value_as_limit for bloc_id, provision in _list_provisions_under(pack, BLOC_SCALE_PREFIX)
+        },
+    )
+
+
+def find_award_provision(pack: Pack, award_id: str, key: str) -> Provision | None:
+    """Return the award's own provision, else the default for all awards, else None."""
+    its_own = pack.provisions.get(f"award.{award_id}.{key}")
+    return its_own or pack.provisions.get(f"default.{key}")
+
+
+def _collect_limits(pack: Pack) -> dict[str, Limit]:
+    return {
+        name: replace(provision.value_as_limit, is_calendar=name in CALENDAR_DAY_LIMITS)
+        for name, provision in _list_provisions_under(pack, "limit.")
+    }
+
+
+def _build_general_rules(pack: Pack) -> tuple[GeneralRule, ...]:
+    return tuple(_build_general_rule(name, provision) for name, provision in _list_provisions_under(pack, "general."))
+
+
+def _list_base_wages(pack: Pack) -> tuple[BaseWage, ...]:
+    wages = _list_provision_values_of_type(pack, "money.", BaseWage)
+    return tuple(sorted(wages, key=lambda wage: wage.valid_from))
+
+
+def _build_award_rule(pack: Pack, award: AwardName, unreturned_policy: Unreturned) -> AwardRule:
+    def find_provision_value(key: str) -> object:
+        provision = find_award_provision(pack, award.id, key)
+        return provision.value if provision else None
+
+    award_prefix = f"award.{award.id}."
+    # Each list below scans the provisions, so leave out those of other awards first.
+    prefixes = award_prefix, "default."
+    pack = replace(
+        pack, provisions={path: provision for path, provision in pack.provisions.items() if path.startswith(prefixes)}
+    )
+
+    counts_all_members = bool(find_provision_value(f"council_ballot.{UNRETURNED_OPINIONS}"))
+    unit_cut_offs = [find_provision_value(f"{UNIT_CUT_OFF}.{kind}") for kind in UnitKind]
+    orders = cast(tuple[str, ...], find_provision_value("orders") or ())
+    medals = cast(tuple[str, ...], find_provision_value("medals") or ())
+
+    return AwardRule(
+        id=award.id,
+        name_vi=str(find_provision_value("given_name") or award.name_vi),
+        name_en=str(find_provision_value("given_name_en") or find_provision_value("given_name") or award.name_en),
+        is_own=award.is_own,
+        is_retired=bool(find_provision_value("retired")),
+        category=award.category,
+        citation=award.citation,
+        subjects=cast(tuple[SubjectKind, ...], find_provision_value("subjects")),
+        candidates=cast(CandidateRule, find_provision_value("candidates")),
+        dossier=cast(tuple[str, ...], find_provision_value("dossier")),
+        decided_by=str(find_provision_value("decided_by")),
+        signed_for_by=cast(tuple[Role, ...], find_provision_value("signed_for_by")),
+        bloc_ballot=_build_ballot_rule(pack, award.id, "bloc_ballot"),
+        council_ballot=_build_ballot_rule(pack, award.id, "council_ballot"),
+        requirements=tuple(_list_provision_values_of_type(pack, f"{award_prefix}requirement.", Condition)),
+        grounds=_build_grounds(pack, award_prefix),
+        routes=tuple(_list_provision_values_of_type(pack, f"{award_prefix}route.", Route)),
+        prizes=tuple(_list_provision_values_of_type(pack, f"{award_prefix}prize.", Prize)),
+        allowances=tuple(_list_provision_values_of_type(pack, f"{award_prefix}allowance.", Allowance)),
+        cut_off=cast(CutOff | None, find_provision_value("cut_off")),
+        unit_cut_offs=tuple(cast(CutOff, cut_off) for cut_off in unit_cut_offs if cut_off),
+        unconfirmed_cut_offs=tuple(
+            _list_provision_values_of_type(pack, f"{award_prefix}{UNCONFIRMED_CUT_OFF}.", CutOff)
+        ),
+        counts_all_members=counts_all_members if unreturned_policy is Unreturned.LEFT_OUT else None,
+        decision_citation=pack.provisions[f"{award_prefix}decided_by"].citation,
+        units=cast(tuple[UnitKind, ...], find_provision_value("units") or ()),
+        publication=cast(int | None, find_provision_value("publication")),
+        opinions=split_opinion_bodies(str(find_provision_value("opinions") or "")),
+        publication_after_council=cast(int | None, find_provision_value("publication_after_council")),
+        orders=(*orders, *medals),
+    )
+
+
+def _build_grounds(pack: Pack, award_prefix: str) -> tuple[Ground, ...]:
+    grounds = []
+    for ground in _list_provision_values_of_type(pack, f"{award_prefix}ground.", Ground):
+        conditions = _list_provision_values_of_type(pack, f"{award_prefix}ground.{ground.id}.condition.", Condition)
+        grounds.append(replace(ground, conditions=tuple(conditions)))
+    return tuple(grounds)
+
+
+def _build_general_rule(name: str, provision: Provision) -> GeneralRule:
+    if isinstance(provision.value, GeneralRule):
+        return provision.value
+    awards = provision.value if isinstance(provision.value, tuple) else ()
+    return GeneralRule(GeneralRuleId(name), provision.citation, awards)
+
+
+def _get_prize_rounding(pack: Pack) -> int:
+    provision = pack.provisions.get("money.rounding")
+    return cast(int, provision.value) if provision else 1
+
+
+def _build_ballot_rule(pack: Pack, award_id: str, body: str) -> BallotRule:
+    provisions = {}
+    for name in BALLOT_KEYS:
+        if provision := find_award_provision(pack, award_id, f"{body}.{name}"):
+            provisions[name] = provision
+
+    values: dict[str, Any] = {name: provision.value for name, provision in provisions.items()}
+    return BallotRule(
+        threshold=values["threshold"],
+        quorum=values["quorum"],
+        secret=values["secret"],
+        quota=values["quota"],
+        citation=_join_citations([provision.citation for provision in provisions.values()]),
+        tie=values.get("tie", TieRule.RANKING),
+        form=values.get("form", PaperForm.EACH),
+        choose_at_most=values.get("choose_at_most"),
+        caps_yes=values.get("caps_yes", False),
+        second_ballots=values.get("second_ballots", 0),
+        secrecy_least=values.get("secrecy_least"),
+        recusal=values.get("recusal", Recusal.NONE),
+    )
+
+
+def _join_citations(citations: list[Citation]) -> Citation:
+    sources = dict.fromkeys(citation.source for citation in citations)
+    return Citation("; ".join(sources), all(citation.confirmed for citation in citations))
+
+
+def _list_provision_values_of_type(pack: Pack, prefix: str, value_type: type[TermT]) -> Iterator[TermT]:
+    for _, provision in _list_provisions_under(pack, prefix):
+        if isinstance(provision.value, value_type):
+            yield provision.value
+
+
+def _list_provisions_under(pack: Pack, prefix: str) -> Iterator[tuple[str, Provision]]:
+    for path, provision in pack.provisions.items():
+        if path.startswith(prefix):
+            yield path.removeprefix(prefix), provision

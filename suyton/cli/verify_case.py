@@ -1,0 +1,59 @@
+"""``suyton verify case``: print and verify an exported case file, without database or network."""
+
+import sys
+from collections.abc import Iterator, Sequence
+from functools import partial
+from pathlib import Path
+
+import click
+
+from suyton.adapters.features.archive.case_file import CaseFileReport, NoCaseFile, verify_case_file
+from suyton.cli.base import command, language_option, print_error
+from suyton.cli.terminal import make_printable
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.signatures import OFFICE_ENTRY_TAGS
+from suyton.transparency.signed_notes import Verifier
+from suyton.transparency.tree import ProofFault
+from suyton.wording import Language, Wording
+
+
+@command
+@click.argument("file", type=Path)
+@click.option("--log", "log_keys", multiple=True, metavar="KEY", help="A trusted log's public key.")
+@language_option
+def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
+    wording = Wording.load()
+    say = partial(wording.format_message, language)
+    try:
+        verifiers = [Verifier.parse_public_key(log_key) for log_key in log_keys]
+        with file.open("rb") as stream:
+            report = verify_case_file(stream, verifiers)
+    except ProofFault:
+        return print_error(say("case_file.invalid_key"))
+    except OSError:
+        return print_error(say("case_file.cannot_open", file=file))
+    except NoCaseFile:
+        return print_error(say("case_file.unreadable", file=file))
+
+    lines = [*_format_audit_entries(report, wording, language)]
+    lines += [f"✗ {say(f'case_file.fault.{fault.code}', **fault.facts)}" for fault in report.faults]
+    if not verifiers:
+        lines.append(say("case_file.own_key", key=report.key))
+    lines.append(say("case_file.fails" if report.faults else "case_file.holds"))
+
+    sys.stdout.write("".join(f"{make_printable(line)}\n" for line in lines))
+    return int(bool(report.faults))
+
+
+def _format_audit_entries(report: CaseFileReport, wording: Wording, language: Language) -> Iterator[str]:
+    yield wording.format_message(language, "case_file.of", lines=len(report.lines), files=report.files)
+    for position, entry in report.lines:
+        fields = entry.content
+        act_label = wording.get_label(language, "tag", str(fields["tag"]))
+        reason = " ".join(str(fields.get("reason") or "").split())
+        reason_suffix = f": {reason}" if reason else ""
+        actor_name = fields.get("account_name") or fields["account_id"]
+        facts = fields.get("facts")
+        if fields["tag"] in OFFICE_ENTRY_TAGS and isinstance(facts, dict):
+            act_label += f" ({wording.get_label(language, 'fact', 'signer')}: {facts.get('signer', '')})"
+        yield f"{position:>9}  {entry.at.astimezone(HANOI):%d/%m/%Y %H:%M}  {actor_name}: {act_label}{reason_suffix}"

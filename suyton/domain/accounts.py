@@ -1,0 +1,615 @@
+"""User accounts and their offices (roles), managed by the province's administrators.
+
+Every change of an office is in the audit log. Nobody changes their own: that takes another
+administrator. An account is never deleted, since the audit log refers to it.
+
+Bloc leader and deputy are not offices: they are derived from the bloc's year.
+"""
+
+import re
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass, replace
+from datetime import date, datetime, timedelta
+from enum import StrEnum
+from typing import Any, ClassVar
+
+from suyton.domain import errors
+from suyton.domain.audit import Entry
+from suyton.domain.authority import OPERATOR_ROLES, ROLE_PROPERTIES, STAND_IN_ROLES, Appointment, Role, ScopeKind
+from suyton.domain.calendar import check_deadline_in_future, start_of_day, to_local_date
+from suyton.domain.endpoint import Endpoint
+from suyton.domain.exception_kinds import USUAL
+from suyton.domain.procedure import Act, Change, Permit, Procedure, Scopes, define_transition
+from suyton.domain.request import Reason, Remark, Request
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.units.organisation import Province
+
+
+class PersonStage(StrEnum):
+    NEW = "new"
+    AT_WORK = "at_work"
+    GONE = "gone"
+
+
+class PersonAct(StrEnum):
+    ADMIT = "admit_person"
+    RENAME = "rename_person"
+    APPOINT = "appoint"
+    RELIEVE = "relieve"
+    RENEW_ACCESS = "renew_access"
+    LEAVE = "enter_absence"
+    COME_BACK = "end_absence"
+    DISMISS = "dismiss_person"
+    READMIT = "readmit_person"
+
+
+_ADMINISTRATOR = (Role.ADMINISTRATOR,)
+_APPOINTING_ROLES = (Role.ADMINISTRATOR, Role.PROCESS)
+"""PROCESS assigns an identity provider's roles, and resets passwords for ``suyton access``."""
+_ABSENCE_ENTERING_ROLES = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
+ABSENCE_TAG = "account:absence:entered"
+DISMISSED_TAG = "administrator:account:closed"
+APPOINTED_TAG = "administrator:office:given"
+
+# fmt: off
+PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
+    "account",
+    (
+        define_transition(
+            PersonAct.ADMIT, at={PersonStage.NEW}, to=PersonStage.AT_WORK, by=_ADMINISTRATOR,
+            tag="administrator:account:admitted", departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.RENAME, at={PersonStage.AT_WORK}, by=_ADMINISTRATOR,
+            tag="administrator:account:renamed", departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.APPOINT, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
+            tag=APPOINTED_TAG, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.RELIEVE, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
+            tag="administrator:office:ended", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.RENEW_ACCESS, at={PersonStage.AT_WORK}, by=_APPOINTING_ROLES,
+            tag="administrator:access:renewed", needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.LEAVE, at={PersonStage.AT_WORK}, by=_ABSENCE_ENTERING_ROLES,
+            tag=ABSENCE_TAG, needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.COME_BACK, at={PersonStage.AT_WORK}, by=_ABSENCE_ENTERING_ROLES,
+            tag="account:absence:ended", departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.DISMISS, at={PersonStage.AT_WORK}, to=PersonStage.GONE, by=_ADMINISTRATOR,
+            tag=DISMISSED_TAG, needs_reason=True, departure=USUAL,
+        ),
+        define_transition(
+            PersonAct.READMIT, at={PersonStage.GONE, PersonStage.AT_WORK}, to=PersonStage.AT_WORK, by=_ADMINISTRATOR,
+            tag="administrator:account:reopened", needs_reason=True, departure=USUAL,
+        ),
+    ),
+    binds=True,
+)
+# fmt: on
+
+LOGIN_PATTERN = re.compile(r"[a-z0-9](?:[a-z0-9.@_-]{1,62}[a-z0-9])")
+"""A login that can be typed on any keyboard and is safe in a URL."""
+
+
+@dataclass(frozen=True)
+class Office:
+    """A role and its scope, written ``records_clerk/bac-kan``."""
+
+    role: Role
+    scope_id: str
+
+    def __str__(self) -> str:
+        return f"{self.role.value}/{self.scope_id}"
+
+    def matches_appointment(self, appointment: Appointment) -> bool:
+        return (appointment.role, appointment.scope_id) == (self.role, self.scope_id)
+
+
+def list_assignable_offices(province: Province, unit_ids: Collection[str]) -> list[Office]:
+    """List the offices of the province, its standing body, its council and each unit, and then the operators'."""
+    body_ids = dict.fromkeys((province.standing_body_id, *unit_ids))  # the standing body may be a unit too
+    scopes = [
+        (ScopeKind.PROVINCE, province.id),
+        (ScopeKind.STANDING_BODY, province.standing_body_id),
+        (ScopeKind.COUNCIL, province.council_id),
+        *((ScopeKind.UNIT, unit_id) for unit_id in unit_ids),
+        *((ScopeKind.STANDING_BODY_OR_UNIT, body_id) for body_id in body_ids),
+    ]
+    offices = []
+    for kind, scope_id in scopes:
+        offices += [Office(role, scope_id) for role, row in ROLE_PROPERTIES.items() if row.scope is kind]
+    return sorted(offices, key=lambda office: office.role in OPERATOR_ROLES)
+
+
+@dataclass(frozen=True)
+class Substitute:
+    """The person who holds one of an absent person's offices, and for which period."""
+
+    account_id: str
+    held: Appointment
+
+
+@dataclass(frozen=True)
+class Successor:
+    """The person who takes over an office from somebody who leaves."""
+
+    office: str
+    account_id: str
+
+
+@dataclass(frozen=True)
+class Person:
+    """An account, and all offices that its holder has, had or will have."""
+
+    id: str
+    login: str
+    name: str
+    province_id: str
+    """The province whose administrators manage the account."""
+    stage: PersonStage
+    stage_since: datetime
+    offices: tuple[Appointment, ...] = ()
+    stand_ins: tuple[Substitute, ...] = ()
+    """The substitutes of all recorded absences."""
+    has_password: bool = False
+    """Whether the user has chosen a password; until then they have an invitation link."""
+    closes_at: datetime | None = None
+    """When the account closes automatically, if a future last day is set."""
+    revision: int = 0
+
+    @property
+    def chain(self) -> str:
+        return account_chain_id(self.id)
+
+    def list_unexpired_appointments(self, at: datetime) -> tuple[Appointment, ...]:
+        return tuple(appointment for appointment in self.offices if not _has_appointment_ended(appointment, at))
+
+    def list_stand_in_duties(self, at: datetime) -> tuple[Appointment, ...]:
+        """List the roles that this person holds, or will hold, in the place of somebody absent."""
+        return tuple(appointment for appointment in self.list_unexpired_appointments(at) if appointment.in_place_of)
+
+    def may_stand_in_for(self, absent: "Person", at: datetime) -> bool:
+        """Return whether this person may substitute for ``absent``. Auditors and administrators may not."""
+        return (
+            (self.id != absent.id and self.province_id == absent.province_id)
+            and self.stage is PersonStage.AT_WORK
+            and not any(appointment.role in OPERATOR_ROLES for appointment in self.list_unexpired_appointments(at))
+        )
+
+    def is_absent_during(self, begins: datetime, ends: datetime) -> bool:
+        """Return whether the person is absent, or has left, at any time in this period."""
+        has_left = self.closes_at is not None and self.closes_at < ends
+        return has_left or any(_overlaps_period(stand_in.held, begins, ends) for stand_in in self.stand_ins)
+
+    def list_unexpired_substitutes(self, at: datetime) -> tuple[Substitute, ...]:
+        return tuple(stand_in for stand_in in self.stand_ins if not _has_appointment_ended(stand_in.held, at))
+
+
+def account_chain_id(account_id: str) -> str:
+    return f"account:{account_id}"
+
+
+class OnPerson(Request[Person]):
+    """Base class of an administrator's acts on an account."""
+
+    procedure = PROCEDURE
+    prefers_own_role = True
+    by_oneself: ClassVar[bool] = False
+    """Whether users may also do this to their own account."""
+
+    def get_role_scopes(self, case: Person) -> Scopes:
+        is_for_oneself = self.by_oneself and self.actor.account_id == case.id
+        own_scopes = {appointment.role: appointment.scope_id for appointment in case.offices if is_for_oneself}
+        return {**own_scopes, Role.ADMINISTRATOR: case.province_id}
+
+    def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, "OnPerson"]]:
+        """Yield the follow-up acts on other accounts, which are recorded together with this one."""
+        return iter(())
+
+    def invalidates_password(self, before: Person, after: Person) -> bool:
+        return False
+
+    def require_permission(self, case: Person, at: datetime) -> Permit[Any, Any]:
+        # One's own absence is entered in a role that one holds now, and as a substitute only for lack of another.
+        live_appointments = [appointment for appointment in case.offices if appointment.is_live(at)]
+        live_appointments.sort(key=lambda appointment: appointment.is_own)
+        permission = super().require_permission(replace(case, offices=tuple(live_appointments)), at)
+        if self.actor.account_id == case.id and not self.by_oneself:
+            raise errors.OwnAccount()
+        return permission
+
+
+class AdmitPerson(OnPerson):
+    """An administrator creates an account; its user chooses a password through an invitation link.
+
+    `office` is a role and its scope. The account named in `replaces` loses that office when the new
+    user's begins.
+    """
+
+    login: str
+    name: str
+    office: str
+    begins_on: date
+    ends_on: date | None = None
+    replaces: str = ""
+    endpoint = Endpoint("", "Add a person")
+    example = {"login": "nguyen.thi.lan", "name": "Nguyễn Thị Lan",
+               "office": "unit_officer/ban-dan-toc", "begins_on": "2026-01-01"}  # fmt: skip
+    refusals = [
+        errors.NameHasLineBreak,
+        errors.LoginUnfit,
+        errors.LoginTaken,
+        errors.OfficeUnknown,
+        errors.PeriodReversed,
+        errors.DeadlineInPast,
+    ]
+
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        if not LOGIN_PATTERN.fullmatch(self.login):
+            raise errors.LoginUnfit(login=self.login)
+        change = _add_appointment(case, self.office, self.begins_on, self.ends_on, act.at)
+        return replace(change, facts={"login": case.login, "name": case.name, **change.facts})
+
+    def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
+        return _relieve_previous_holder(self, case)
+
+    def build_new_account(self, province_id: str, at: datetime) -> Person:
+        return Person(
+            id=self.login,
+            login=self.login,
+            name=self.name,
+            province_id=province_id,
+            stage=PersonStage.NEW,
+            stage_since=at,
+        )
+
+
+class Appoint(OnPerson):
+    """Assign an office to the person from `begins_on`, through `ends_on` or indefinitely."""
+
+    office: str
+    begins_on: date
+    ends_on: date | None = None
+    remark: Remark = ""
+    replaces: str = ""
+    """The account of the previous holder, whose office ends when this one begins."""
+    endpoint = Endpoint("/offices", "Assign a role")
+    example = {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01",
+               "ends_on": "2026-12-31"}  # fmt: skip
+    refusals = [
+        errors.OwnAccount,
+        errors.OfficeUnknown,
+        errors.RoleAlreadyHeld,
+        errors.AccountIsSubstitute,
+        errors.PeriodReversed,
+        errors.DeadlineInPast,
+    ]
+
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        return _add_appointment(case, self.office, self.begins_on, self.ends_on, act.at)
+
+    def is_already_held_by(self, case: Person, at: datetime) -> bool:
+        """Return whether the person holds the office in their own right when it is to begin."""
+        office = parse_role_and_scope(self.office)
+        begins_at = max(start_of_day(self.begins_on), at)
+        return any(
+            office.matches_appointment(appointment) and appointment.is_live(begins_at) and not appointment.in_place_of
+            for appointment in case.offices
+        )
+
+    def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
+        return _relieve_previous_holder(self, case)
+
+
+class Relieve(OnPerson):
+    """End an office after `last_day`, or now. An office that has not begun by then is cancelled."""
+
+    office: str
+    reason: Reason
+    last_day: date | None = None
+    endpoint = Endpoint("/relief", "End a role now")
+    example = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
+    refusals = [errors.OwnAccount, errors.RoleNotHeld]
+
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        office = parse_role_and_scope(self.office)
+        if not any(office.matches_appointment(appointment) for appointment in case.list_unexpired_appointments(act.at)):
+            raise errors.RoleNotHeld(name=case.name)
+        ends_at, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
+        return Change(_end_roles_and_stand_ins(case, ends_at, office), {"office": self.office, **end_facts})
+
+
+class EnterAbsence(OnPerson):
+    """Record an absence, during which a substitute holds the person's offices.
+
+    It replaces an earlier absence that it overlaps. Nobody may name themselves as the substitute.
+    """
+
+    substitute: str
+    begins_on: date
+    ends_on: date
+    reason: Reason
+    by_oneself = True
+    endpoint = Endpoint("/absences", "Name a substitute for an absent person")
+    example = {"substitute": "van-thu", "begins_on": "2026-12-28", "ends_on": "2026-12-30",
+               "reason": "Nghỉ phép"}  # fmt: skip
+    refusals = [
+        errors.NothingToPassOn,
+        errors.SubstituteUnfit,
+        errors.OwnSubstitute,
+        errors.SubstituteAway,
+        errors.PeriodReversed,
+        errors.DeadlineInPast,
+    ]
+
+    def compute_period(self, at: datetime) -> tuple[datetime, datetime]:
+        """Return the start of the absence (not before ``at``) and its end."""
+        return max(start_of_day(self.begins_on), at), start_of_day(self.ends_on + _DAY)
+
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        if self.substitute == act.actor.account_id != case.id:
+            raise errors.OwnSubstitute()
+        if self.ends_on < self.begins_on:
+            raise errors.PeriodReversed(first=self.begins_on.isoformat(), last=self.ends_on.isoformat())
+        begins_at, ends_at = self.compute_period(act.at)
+        check_deadline_in_future(ends_at, begins_at)
+
+        new_stand_ins = tuple(self._pass_on_roles(case, begins_at, ends_at))
+        if not new_stand_ins:
+            raise errors.NothingToPassOn(name=case.name)
+
+        earlier_stand_ins = _trim_overlapping_absences(case.stand_ins, begins_at, ends_at, act.at)
+        facts = {
+            "substitute": self.substitute,
+            "begins_on": self.begins_on.isoformat(),
+            "ends_on": self.ends_on.isoformat(),
+        }
+        return Change(replace(case, stand_ins=(*earlier_stand_ins, *new_stand_ins)), facts)
+
+    def _pass_on_roles(self, case: Person, begins_at: datetime, ends_at: datetime) -> Iterator[Substitute]:
+        """Give the substitute each role that may be passed on, for as long as the person holds it in this period."""
+        for appointment in case.list_unexpired_appointments(begins_at):
+            if appointment.role not in STAND_IN_ROLES or appointment.in_place_of:
+                continue
+            valid_from = max(appointment.valid_from, begins_at)
+            valid_to = min(appointment.valid_to or ends_at, ends_at)
+            if valid_from < valid_to:
+                duty = replace(appointment, valid_from=valid_from, valid_to=valid_to, in_place_of=case.id)
+                yield Substitute(self.substitute, duty)
+
+
+class EndAbsence(OnPerson):
+    """End the current absence and its stand-in's authority or, if none has begun, cancel the future ones."""
+
+    remark: Remark = ""
+    by_oneself = True
+    endpoint = Endpoint("/absences/end", "End an absence now")
+    example = {"remark": "Trở lại sớm"}
+
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        is_away = any(stand_in.held.is_live(act.at) for stand_in in case.stand_ins)
+        later_stand_ins = (stand_in for stand_in in case.stand_ins if is_away and stand_in.held.valid_from > act.at)
+        return Change(replace(case, stand_ins=(*_end_stand_ins(case.stand_ins, act.at), *later_stand_ins)))
+
+
+class RenewAccess(OnPerson):
+    """Invalidate the password. The person chooses a new one through a single-use link."""
+
+    reason: Reason
+    endpoint = Endpoint("/access", "Reset a password")
+    example = {"reason": "Quên mật khẩu"}
+    refusals = [errors.OwnAccount]
+
+    def invalidates_password(self, before: Person, after: Person) -> bool:
+        return True
+
+
+class RenamePerson(OnPerson):
+    """Change the person's name. Earlier entries of the audit log keep the earlier name."""
+
+    name: str
+    endpoint = Endpoint("/name", "Enter a person's new name")
+    example = {"name": "Nguyễn Thị Lan"}
+    refusals = [errors.OwnAccount, errors.NameHasLineBreak]
+
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        facts = {"former_name": case.name, "new_name": self.name}
+        return Change(replace(case, name=self.name), facts)
+
+
+class DismissPerson(OnPerson):
+    """Close the account and end all its offices after `last_day`, or now.
+
+    Successors take over from then on; one who already holds the office keeps their own term. A new last day moves
+    the offices' ends and the successors' starts.
+    """
+
+    reason: Reason
+    last_day: date | None = None
+    successors: tuple[Successor, ...] = ()
+    is_reviewed_on_own_page = True
+    endpoint = Endpoint("/dismissal", "Close a person's account")
+    example = {"reason": "Nghỉ hưu", "last_day": "2026-12-31",
+               "successors": [{"office": "records_clerk/bac-kan", "account_id": "van-thu"}]}  # fmt: skip
+    refusals = [errors.OwnAccount, errors.RoleNotHeld, errors.RoleAlreadyHeld, errors.AccountIsSubstitute]
+
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        held_offices = {
+            str(Office(appointment.role, appointment.scope_id))
+            for appointment in case.list_unexpired_appointments(act.at)
+        }
+        if any(successor.office not in held_offices for successor in self.successors):
+            raise errors.RoleNotHeld(name=case.name)
+        ends_at, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
+        after = replace(_end_roles_and_stand_ins(case, ends_at), closes_at=ends_at if ends_at > act.at else None)
+        return Change(after, end_facts)
+
+    def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
+        for successor in self.successors:
+            first_day = self.last_day + _DAY if self.last_day else to_local_date(at)
+            yield successor.account_id, Appoint(self.actor, successor.office, first_day, remark=f"← {case.name}")
+
+    def invalidates_password(self, before: Person, after: Person) -> bool:
+        return after.closes_at is None
+
+
+class ReadmitPerson(OnPerson):
+    """Reopen a closed account; its offices must be assigned again.
+
+    Before the last day, this cancels the departure: the person keeps their offices, and no
+    successor takes over.
+    """
+
+    reason: Reason
+    endpoint = Endpoint("/return", "Reopen a person's account")
+    example = {"reason": "Trở lại làm việc"}
+    refusals = [errors.OwnAccount]
+
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        return Change(replace(case, closes_at=None))
+
+    def invalidates_password(self, before: Person, after: Person) -> bool:
+        return before.stage is PersonStage.GONE
+
+
+REQUESTS: tuple[type[OnPerson], ...] = (
+    Appoint,
+    Relieve,
+    EnterAbsence,
+    EndAbsence,
+    RenewAccess,
+    RenamePerson,
+    DismissPerson,
+    ReadmitPerson,
+)
+
+
+def parse_role_and_scope(text: str) -> Office:
+    """Parse a text such as ``records_clerk/bac-kan``; raise RoleNotHeld for anything else."""
+    role, _, scope_id = text.partition("/")
+    if role not in set(Role) or not scope_id:
+        raise errors.RoleNotHeld(name=text)
+    return Office(Role(role), scope_id)
+
+
+_DAY = timedelta(days=1)
+
+
+def is_absence_in_audit_log(stand_in: Substitute, entries: Iterable[Entry]) -> bool:
+    """Return whether the audit log has an absence that names this substitute and covers their whole period."""
+    appointment = stand_in.held
+    return any(
+        entry.tag == ABSENCE_TAG
+        and entry.facts.get("substitute") == stand_in.account_id
+        and start_of_day(date.fromisoformat(entry.facts["begins_on"])) <= appointment.valid_from
+        and appointment.valid_to is not None
+        and appointment.valid_to <= start_of_day(date.fromisoformat(entry.facts["ends_on"]) + _DAY)
+        for entry in entries
+    )
+
+
+def _add_appointment(
+    case: Person, role_and_scope: str, first_day: date, last_day: date | None, at: datetime
+) -> Change[Person]:
+    if last_day is not None and last_day < first_day:
+        raise errors.PeriodReversed(first=first_day.isoformat(), last=last_day.isoformat())
+
+    # Never backdate an office: that would contradict the audit log.
+    office = parse_role_and_scope(role_and_scope)
+    begins_at = max(start_of_day(first_day), at)
+    ends_at = None if last_day is None else start_of_day(last_day + _DAY)
+    if ends_at is not None:
+        check_deadline_in_future(ends_at, begins_at)
+
+    if any(
+        office.matches_appointment(appointment) and _overlaps_period(appointment, begins_at, ends_at)
+        for appointment in case.offices
+    ):
+        raise errors.RoleAlreadyHeld(name=case.name)
+    if office.role is Role.ADMINISTRATOR and case.list_stand_in_duties(at):
+        raise errors.AccountIsSubstitute(name=case.name)
+
+    new_appointment = Appointment(office.role, office.scope_id, begins_at, ends_at)
+    facts = {"office": role_and_scope, "begins_on": first_day.isoformat()}
+    if last_day is not None:
+        facts["ends_on"] = last_day.isoformat()
+    return Change(replace(case, offices=(*case.offices, new_appointment)), facts)
+
+
+def _relieve_previous_holder(request: AdmitPerson | Appoint, case: Person) -> Iterator[tuple[str, OnPerson]]:
+    """Yield the act that ends the previous holder's office the day before the new one begins."""
+    if request.replaces:
+        eve = request.begins_on - _DAY
+        yield request.replaces, Relieve(request.actor, request.office, f"→ {case.name}", eve)
+
+
+def _compute_end_time_and_facts(last_day: date | None, at: datetime) -> tuple[datetime, dict[str, str]]:
+    """Return the end time for a last day (not before ``at``), and the audit facts for it."""
+    ends = at if last_day is None else max(start_of_day(last_day + _DAY), at)
+    return ends, {"ends_on": last_day.isoformat()} if last_day and ends > at else {}
+
+
+def _end_roles_and_stand_ins(case: Person, at: datetime, office: Office | None = None) -> Person:
+    """End ``office`` (or all) and its substitutes at ``at``; remove appointments that have not begun by then."""
+    remaining_appointments = (
+        _end_appointment_at(appointment, at)
+        if office is None or office.matches_appointment(appointment)
+        else appointment
+        for appointment in case.offices
+    )
+    return replace(
+        case, offices=tuple(filter(None, remaining_appointments)), stand_ins=_end_stand_ins(case.stand_ins, at, office)
+    )
+
+
+def _end_stand_ins(
+    stand_ins: Iterable[Substitute], at: datetime, office: Office | None = None
+) -> tuple[Substitute, ...]:
+    remaining_stand_ins = []
+    for stand_in in stand_ins:
+        is_affected = office is None or office.matches_appointment(stand_in.held)
+        appointment = _end_appointment_at(stand_in.held, at) if is_affected else stand_in.held
+        if appointment:
+            remaining_stand_ins.append(replace(stand_in, held=appointment))
+    return tuple(remaining_stand_ins)
+
+
+def _trim_overlapping_absences(
+    stand_ins: Iterable[Substitute], begins_at: datetime, ends_at: datetime, at: datetime
+) -> Iterator[Substitute]:
+    """Yield the substitutes that remain when a new absence is added.
+
+    An overlapping one runs until the new absence begins, or is dropped if it has not begun at
+    ``at``.
+    """
+    for stand_in in stand_ins:
+        if not _overlaps_period(stand_in.held, begins_at, ends_at):
+            yield stand_in
+        elif stand_in.held.valid_from < at:
+            yield replace(stand_in, held=replace(stand_in.held, valid_to=begins_at))
+
+
+def _end_appointment_at(appointment: Appointment, at: datetime) -> Appointment | None:
+    """Return the appointment ended by ``at``, or None if it has not begun by then."""
+    if _has_appointment_ended(appointment, at):
+        return appointment
+    return replace(appointment, valid_to=at) if appointment.valid_from < at else None
+
+
+def _has_appointment_ended(appointment: Appointment, at: datetime) -> bool:
+    return appointment.valid_to is not None and appointment.valid_to <= at
+
+
+def _overlaps_period(appointment: Appointment, begins: datetime, ends: datetime | None) -> bool:
+    return (ends is None or appointment.valid_from < ends) and (
+        appointment.valid_to is None or begins < appointment.valid_to
+    )

@@ -1,0 +1,182 @@
+"""How a correction or cancellation cites the grant that it changes.
+
+Number, date, names and prizes are derived from the grant each time the paper is rendered. A paper
+that no longer agrees with the grant is not signed, numbered or issued.
+"""
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from datetime import datetime
+
+from suyton.domain import errors
+from suyton.domain.calendar import HANOI, format_official_date, to_local_date
+from suyton.domain.decision.changes import apply_corrected_details, apply_later_decisions
+from suyton.domain.decision.issuing import get_decision_date, with_calculated_prizes, with_recipients
+from suyton.domain.decision.namesakes import with_namesake_positions
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.decision.state import NO_CORRECTIONS, Decision, DecisionKind, Recipient
+from suyton.domain.nomination.recipient_line import RecipientLine
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.rules.rulebook import Rulebook
+
+_DAY_IN_WORDS = r" ngày \d+ tháng \d+ năm \d+"
+
+
+def cite_current_grant_number_and_date(change: Decision, grant: Decision) -> Decision:
+    """Make a correction or cancellation cite its grant's current number and date."""
+    day = get_decision_date(grant)
+    citation_pattern = rf"(?<!\d){re.escape(change.refers_to_number or grant.number)}({_DAY_IN_WORDS})?"
+    title = re.sub(
+        citation_pattern,
+        lambda old: f"{grant.number} {format_official_date(day)}" if old[1] else grant.number,
+        change.title,
+    )
+    return replace(change, title=title, refers_to_number=grant.number, refers_to_day=day)
+
+
+def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> Decision:
+    """Update a correction or cancellation with its grant's current names and prizes.
+
+    The grant's other corrections and cancellations in ``changes`` are applied first.
+    """
+    other_changes = [decision for decision in changes if decision.id != change.id]
+    current_recipients = apply_later_decisions(grant, other_changes).current_recipients
+    awardees_by_id = {recipient.nomination_id: recipient for recipient in current_recipients}
+
+    def sync_recipient_with_grant(recipient: Recipient) -> Recipient:
+        awardee = awardees_by_id.get(recipient.nomination_id)
+        if awardee is None or recipient.struck:
+            return recipient
+
+        return replace(
+            recipient,
+            is_outsider=awardee.is_outsider,
+            printed_line=awardee.printed_line,
+            # A draft of an earlier release lacks this, and must still agree with its grant.
+            corrected_by=_list_correction_numbers(other_changes, awardee) if awardee.printed_line else (),
+            corrected_line=_choose_corrected_line(recipient, awardee) if change.kind is DecisionKind.CORRECT else None,
+            name=awardee.name,
+            unit_name=awardee.unit_name,
+            name_at_achievement=awardee.name_at_achievement,
+            particulars=awardee.particulars,
+            merit="" if recipient.corrected == NO_CORRECTIONS else awardee.merit,
+            prize_vnd=awardee.prize_vnd if change.kind is DecisionKind.CANCEL else 0,
+        )
+
+    recipients = with_namesake_positions(
+        map(sync_recipient_with_grant, change.recipients), grant.current_recipients, current_recipients
+    )
+    return with_recipients(cite_current_grant_number_and_date(change, grant), recipients)
+
+
+def _choose_corrected_line(correction: Recipient, awardee: Recipient) -> RecipientLine | None:
+    """Keep the line that a correction already has, unless a part of the awardee's line has changed since."""
+
+    def list_parts(recipient: Recipient) -> list[object]:
+        return [recipient.printed_line, recipient.name, recipient.unit_name, recipient.particulars]
+
+    if correction.corrected_line and list_parts(correction) == list_parts(awardee):
+        return correction.corrected_line
+    return apply_corrected_details(awardee, correction.corrected_name, correction.corrected).printed_line
+
+
+def _list_correction_numbers(changes: Iterable[Decision], recipient: Recipient) -> tuple[str, ...]:
+    numbers = []
+    for change in sorted(changes, key=lambda change: change.stage_since):
+        is_issued_correction = change.kind is DecisionKind.CORRECT and change.stage is DecisionStage.ISSUED
+        if is_issued_correction and any(
+            correction.nomination_id == recipient.nomination_id for correction in change.current_recipients
+        ):
+            numbers.append(change.number)
+    return tuple(numbers)
+
+
+def check_change_matches_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> None:
+    """Raise GrantChanged if a correction or cancellation describes an outdated grant."""
+    now = sync_change_with_grant(change, grant, changes)
+    if change.refers_to_day is None:  # an earlier version stored only the number
+        is_current = change.refers_to_number == grant.number
+    else:
+        is_current = _extract_cited_grant_details(change) == _extract_cited_grant_details(now)
+    if not is_current:
+        raise errors.GrantChanged(number=grant.number)
+
+
+def _extract_cited_grant_details(change: Decision) -> tuple[object, ...]:
+    return change.refers_to_number, change.refers_to_day, change.current_recipients
+
+
+def check_correction_has_effect(
+    change: Decision, grant: Decision, changes: Iterable[Decision], *, for_every_recipient: bool
+) -> None:
+    """Raise NameUnchanged if a correction changes nobody or, with ``for_every_recipient``, leaves anybody unchanged."""
+    current_recipients = apply_later_decisions(
+        grant, (decision for decision in changes if decision.id != change.id)
+    ).current_recipients
+    awardees_by_id = {recipient.nomination_id: recipient for recipient in current_recipients}
+
+    unchanged_recipients = []
+    for correction in change.current_recipients:
+        recipient = awardees_by_id.get(correction.nomination_id)
+        if recipient and not _has_effect(correction, recipient):
+            unchanged_recipients.append(recipient)
+
+    if unchanged_recipients and (for_every_recipient or len(unchanged_recipients) == len(change.current_recipients)):
+        variant = "nothing_corrected" if for_every_recipient else "already_corrected"
+        if for_every_recipient and unchanged_recipients[0].particulars.printed_details:
+            variant = "stated_details"
+        raise errors.NameUnchanged(recipient=unchanged_recipients[0].honoured_name, variant=variant)
+
+
+def _has_effect(correction: Recipient, awardee: Recipient) -> bool:
+    corrected_awardee = apply_corrected_details(awardee, correction.corrected_name, correction.corrected)
+    if corrected_awardee.particulars.printed_details:  # no post or workplace is printed then
+        return (corrected_awardee.line, corrected_awardee.merit) != (awardee.line, awardee.merit)
+    return corrected_awardee != awardee
+
+
+def check_awards_changeable(change: Decision, changes: Iterable[Decision], nominations: Sequence[Nomination]) -> None:
+    """Check that the grant's awards can still be changed.
+
+    ``changes`` are all decisions that refer to the grant.
+
+    Raises:
+        AlreadyCancelled: another numbered decision cancels one of them, even if a later decision
+            has granted the award again.
+        DossierDestroyed: a nomination's dossier is destroyed, so it accepts no more acts.
+    """
+    recipient_ids = {recipient.nomination_id for recipient in change.current_recipients}
+    for decision in changes:
+        if decision.id != change.id and decision.kind is DecisionKind.CANCEL and decision.stage.has_number:
+            for recipient in decision.current_recipients:
+                if recipient.nomination_id in recipient_ids:
+                    raise errors.AlreadyCancelled(nomination=recipient.nomination_id)
+
+    for case in nominations:
+        if case.destroyed_at is not None:
+            raise errors.DossierDestroyed(on=f"{case.destroyed_at.astimezone(HANOI):%d/%m/%Y}")
+
+
+def check_undo_keeps_current_number(restored: Nomination, decisions: Iterable[Decision]) -> None:
+    """Raise ActedOnSince if an undo would restore an outdated decision number or date.
+
+    This can happen because a reopened nomination is not updated when the number or date of its former decision is
+    corrected.
+    """
+    recovery = restored.recovery
+    decided_at = restored.decided_at
+    cited_number_and_date = restored.decision_number, decided_at and to_local_date(decided_at)
+
+    renumbered_decisions = (decision for decision in decisions if decision.numbers_before)
+    for decision in renumbered_decisions:
+        is_cited = decision.id == restored.decision_id
+        if is_cited and cited_number_and_date != (decision.number, get_decision_date(decision)):
+            raise errors.ActedOnSince()
+        if recovery and decision.id == recovery.decision_id and recovery.cancelled_by != decision.number:
+            raise errors.ActedOnSince()
+
+
+def build_draft_to_sign(draft: Decision, grant: Decision | None, rulebook: Rulebook, at: datetime) -> Decision:
+    """Return the draft with its prizes calculated as of ``at``, citing the current number and date of any ``grant``."""
+    return with_calculated_prizes(cite_current_grant_number_and_date(draft, grant) if grant else draft, rulebook, at)

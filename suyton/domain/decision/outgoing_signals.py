@@ -1,0 +1,159 @@
+"""The acts that a decision signals to its nominations, as pairs of nomination id and act."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
+from suyton.domain.decision.changes import correct_recipient
+from suyton.domain.decision.issuing import get_decision_date
+from suyton.domain.decision.procedure import DecisionAct, DecisionStage
+from suyton.domain.decision.state import Decision, DecisionKind, Recipient
+from suyton.domain.nomination.incidents import DRAFT_RETURNED, DRAFT_TAKEN_BACK, LEFT_DRAFT, Outcome
+from suyton.domain.nomination.list_acts import AddressedAct, ListAct
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.signals import ListChange, Signals
+
+ACT_ON_ISSUE = {
+    DecisionKind.GRANT: NominationAct.AWARD,
+    DecisionKind.FORWARD: NominationAct.FORWARD,
+    DecisionKind.CORRECT: NominationAct.CORRECT,
+    DecisionKind.CANCEL: NominationAct.CANCEL,
+}
+ACT_ON_ANNULMENT = {
+    DecisionKind.GRANT: NominationAct.UNDO_DECISION,
+    DecisionKind.FORWARD: NominationAct.UNDO_DECISION,
+    DecisionKind.CORRECT: NominationAct.UNDO_CORRECTION,
+    DecisionKind.CANCEL: NominationAct.UNDO_CANCELLATION,
+}
+
+
+def derive_signals(change: ListChange[Decision]) -> Iterator[Signals]:
+    """Yield, in order, the signals that an act on the decision sends to its nominations."""
+    decision = change.after
+    match change.act:
+        case DecisionAct.DRAFT:
+            yield Signals(list_acts_on_drafting(decision))
+        case DecisionAct.STRIKE_RECIPIENT:
+            yield Signals(list_acts_on_strike(decision))
+        case DecisionAct.SEND_BACK | DecisionAct.RETURN | DecisionAct.TAKE_BACK:
+            yield Signals(list_acts_on_send_back(decision))
+        case DecisionAct.ISSUE | DecisionAct.ISSUE_ON_PAPER | DecisionAct.CORRECT_ENTRY:
+            changes_earlier_awards = not decision.kind.takes_from_lists
+            yield Signals(list_acts_on_issue(decision), reopens=changes_earlier_awards)
+            was_number_or_date_corrected = bool(decision.numbers_before)
+            if was_number_or_date_corrected:
+                yield Signals(list_acts_on_renumbering(decision), reopens=True)
+        case DecisionAct.ANNUL_ENTRY:
+            yield Signals(list_acts_on_annulment(decision), reopens=True)
+
+
+def build_release_act(decision: Decision, key: str) -> ListAct:
+    """Build the act that releases a nomination from the draft, after the nomination asked to be struck out.
+
+    This is a fallback. Normally the withdrawal or hold that caused the request releases the nomination, and this
+    act applies only if that one was lost.
+    """
+    return ListAct(NominationAct.SEND_BACK, decision.chain, key, LEFT_DRAFT, outcome=Outcome.LEFT_DRAFT.value)
+
+
+def list_acts_on_drafting(decision: Decision) -> Iterator[AddressedAct]:
+    """Yield the acts that put nominations on the draft; none for a correction or cancellation."""
+    return _address_to_all_recipients(decision, _build_nomination_act(decision, NominationAct.PLACE_ON_DECISION))
+
+
+def list_acts_on_send_back(decision: Decision) -> Iterator[AddressedAct]:
+    """Yield the acts that make the nominations of a returned draft await another decision."""
+    if decision.review.is_sent_back:  # units read the nomination's reason, so it is not the reviewer's
+        act = _build_nomination_act(decision, NominationAct.SEND_BACK, DRAFT_RETURNED)
+        return _address_to_all_recipients(decision, replace(act, outcome=Outcome.SENT_BACK_BY_REVIEWER.value))
+
+    # The nomination's act needs a reason, and a draft can be taken back without one.
+    reason = decision.reason if decision.reason.strip() else DRAFT_TAKEN_BACK
+    act = _build_nomination_act(decision, NominationAct.SEND_BACK, reason)
+    outcome = Outcome.DRAFT_TAKEN_BACK.value if decision.is_taken_back else act.outcome
+    return _address_to_all_recipients(decision, replace(act, outcome=outcome, is_undo=decision.is_taken_back))
+
+
+def list_acts_on_issue(decision: Decision) -> Iterator[AddressedAct]:
+    """Yield the act that an issued decision sends to each recipient's nomination, with the facts to record."""
+    for recipient in decision.current_recipients:
+        facts = {"decided_on": get_decision_date(decision).isoformat()}
+        if decision.kind is DecisionKind.CORRECT:
+            # A correction's recipient has both the old details and the new ones.
+            facts = {"name": ""} | _extract_corrected_fields(recipient, correct_recipient(recipient, recipient))
+        elif decision.kind is DecisionKind.CANCEL and decision.ground is not None:
+            facts = {"ground": decision.ground.value, "money": str(recipient.prize_vnd)}
+        elif recipient.name:
+            facts["name"] = recipient.name
+        act = ACT_ON_ISSUE[decision.kind]
+        yield recipient.nomination_id, _build_act_keyed_by_annulments(decision, act, decision.explanation, facts)
+
+
+def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
+    """Yield the acts that undo the last annulled paper entry on its nominations; none if the decision was reissued."""
+    if not decision.annulled_entries or decision.stage is DecisionStage.ISSUED:
+        return
+    entry = decision.annulled_entries[-1]
+    for recipient in decision.current_recipients:
+        facts = {"number": entry.number} | _extract_corrected_fields(recipient, recipient)
+        act = ACT_ON_ANNULMENT[decision.kind]
+        yield recipient.nomination_id, _build_act_keyed_by_annulments(decision, act, entry.reason, facts)
+
+
+def _extract_corrected_fields(correction: Recipient, printed: Recipient) -> dict[str, str]:
+    """Return the ``printed`` values of the fields that the correction changes."""
+    candidates = (
+        ("name", correction.corrected_name, printed.honoured_name),
+        ("unit", correction.corrected.unit, printed.unit_name),
+        ("post", correction.corrected.changes_post, printed.particulars.post),
+        ("workplace", correction.corrected.changes_workplace, printed.particulars.address),
+        ("printed_details", correction.corrected.changes_printed_details, printed.particulars.printed_details),
+    )
+    return {part: value for part, is_corrected, value in candidates if is_corrected}
+
+
+def list_acts_on_renumbering(decision: Decision) -> Iterator[AddressedAct]:
+    """Yield the acts that give each nomination the corrected number, date and prize."""
+    facts = {
+        "numbers_before": "; ".join(decision.numbers_before),
+        "decided_on": get_decision_date(decision).isoformat(),
+    }
+    act = _build_act_keyed_by_annulments(decision, NominationAct.NOTE_NUMBER, "", facts)
+    act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
+    for recipient in decision.current_recipients:
+        yield recipient.nomination_id, replace(act, facts=facts | {"money": str(recipient.prize_vnd)})
+
+
+def list_acts_on_strike(decision: Decision) -> Iterator[AddressedAct]:
+    """Yield the acts that make the nominations struck by the signer await another decision."""
+    for recipient in decision.recipients:
+        if recipient.struck_by_signer and decision.kind.takes_from_lists:
+            yield recipient.nomination_id, _build_strike_act(decision, recipient)
+
+
+def _build_strike_act(decision: Decision, recipient: Recipient) -> ListAct:
+    key = f"{decision.chain}:struck"
+    outcome = Outcome.STRUCK_BY_SIGNER.value
+    return ListAct(NominationAct.SEND_BACK, decision.chain, key, recipient.struck, outcome=outcome)
+
+
+def _address_to_all_recipients(decision: Decision, act: ListAct) -> Iterator[AddressedAct]:
+    if decision.kind.takes_from_lists:
+        for recipient in decision.current_recipients:
+            yield recipient.nomination_id, act
+
+
+def _build_act_keyed_by_annulments(
+    decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]
+) -> ListAct:
+    """Build an act that can recur after an annulment, with a new idempotency key each time."""
+    list_act = _build_nomination_act(decision, act, reason, facts)
+    annulment_count = len(decision.annulled_entries)
+    return replace(list_act, key=f"{list_act.key}:annulled-{annulment_count}") if annulment_count else list_act
+
+
+def _build_nomination_act(
+    decision: Decision, act: NominationAct, reason: str = "", facts: Mapping[str, str] | None = None
+) -> ListAct:
+    key = f"{decision.chain}:{act.value}"
+    number = decision.number
+    return ListAct(act, decision.chain, key, reason, facts=facts or {}, decision_number=number)

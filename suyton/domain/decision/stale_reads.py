@@ -1,0 +1,42 @@
+"""Whether a decision is still the one that its signer or records clerk has read."""
+
+from collections.abc import Collection, Sequence
+
+from suyton.domain.audit import Entry
+from suyton.domain.decision.procedure import PROCEDURE, DecisionAct
+from suyton.domain.decision.state import Decision
+from suyton.domain.errors import CaseChanged
+
+CONTENT_CHANGED_FACT = "content_changed"
+"""Marks the audit entry of a preparation that changed a word or a prize."""
+
+_PDF_TAGS = frozenset(row.tag for row in PROCEDURE.transitions if row.act in {DecisionAct.PREPARE, DecisionAct.FILL})
+
+
+def does_preparation_change_content(draft: Decision, prepared: Decision) -> bool:
+    if draft.paper and prepared.paper:
+        return draft.paper.sha256 != prepared.paper.sha256
+
+    # A draft has no prizes until it is prepared, but they follow from its base wage and the deductions.
+    return _list_words_and_deductions(draft) != _list_words_and_deductions(prepared)
+
+
+def _list_words_and_deductions(decision: Decision) -> list[object]:
+    values: list[object] = [decision.wage_vnd, decision.refers_to_number]
+    for recipient in decision.current_recipients:
+        values += [recipient.line, recipient.merit, recipient.paid_before_vnd]
+    return values
+
+
+def check_unchanged_since(expected_revision: int, entries: Sequence[Entry], own_keys: Collection[str]) -> None:
+    """Raise CaseChanged if any act after this revision did more than render the same content as a PDF.
+
+    ``entries`` are all audit entries of the decision, and ``own_keys`` name the request's own earlier steps.
+    """
+    if expected_revision > len(entries):
+        raise CaseChanged(variant="decision")
+
+    for entry in entries[expected_revision:]:
+        is_same_content = entry.tag in _PDF_TAGS and CONTENT_CHANGED_FACT not in entry.facts
+        if not is_same_content and entry.key not in own_keys:
+            raise CaseChanged(variant="decision")

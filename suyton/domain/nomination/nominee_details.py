@@ -1,0 +1,116 @@
+"""A nominee's details that papers print besides the name, and the State order that is requested.
+
+The unit enters them. An honorific is never guessed from a name.
+"""
+
+from dataclasses import dataclass, field, fields
+from enum import StrEnum
+
+from suyton.domain.audit import HASHED_IF_SET
+from suyton.domain.decision.compatibility import format_released_details, format_released_line
+from suyton.domain.errors import (
+    AwardForForeigners,
+    AwardNotPosthumous,
+    ParticularUnfit,
+    PrintedDetailsOutdated,
+    StateOrderUnknown,
+)
+from suyton.domain.names import format_commune_place, slugify_name, strip_honorific
+from suyton.domain.rules.award_rules import Measure, SubjectKind
+from suyton.domain.rules.rulebook import AwardRule
+
+
+class Honorific(StrEnum):
+    """The form of address before a person's name."""
+
+    MR = "mr"
+    MS = "ms"
+
+
+_HONORIFIC_TEXTS = {Honorific.MR: "Ông", Honorific.MS: "Bà"}
+
+INDIVIDUAL_ONLY_FIELDS = frozenset({"honorific", "post", "nationality", "is_posthumous"})
+
+NO_PRINTED_DETAILS = "-"
+"""The value of ``printed_details`` with which papers print nothing after the name."""
+
+
+def requires_state_order(award: AwardRule) -> bool:
+    return award.decided_by == "president"
+
+
+@dataclass(frozen=True)
+class Particulars:
+    """A nominee's printed details. If all are empty, papers print only name and unit."""
+
+    honorific: Honorific | None = None
+    post: str = ""
+    address: str = ""
+    """Where they work or live, if not with the unit that proposes."""
+    nationality: str = ""
+    """Such as ``Nhật Bản``; empty for citizens of Vietnam."""
+    is_posthumous: bool = False
+    state_order: str = ""
+    """One of the award's ``orders``."""
+    printed_details: str = field(default="", metadata=HASHED_IF_SET)
+    """The exact words after the name, or `-` for none. If empty, papers build them from the post and the address."""
+    name_prefix: str = field(default="", metadata=HASHED_IF_SET)
+    """The words that were typed before the name of a unit that is the nominee, such as `Nhân dân và cán bộ`."""
+
+    @property
+    def is_foreigner(self) -> bool:
+        return slugify_name(self.nationality).replace("-", "") not in {"", "vn", "vietnam", "vietnamese"}
+
+    @property
+    def honorific_text(self) -> str:
+        return _HONORIFIC_TEXTS[self.honorific] if self.honorific else ""
+
+    def name(self, name: str) -> str:
+        """Return the name as papers print it: ``Bà Lê Thị Hạnh``."""
+        if self.name_prefix:
+            return f"{self.name_prefix} {format_commune_place(name) or name}"
+        if self.honorific is None or strip_honorific(name) != name:
+            return name
+        return f"{self.honorific_text} {name}"
+
+    def check_printed_details_follow(self, before: "Particulars") -> None:
+        """Raise PrintedDetailsOutdated if stated words would hide a change of the post or the address."""
+        if self.printed_details != before.printed_details or self.printed_details in {"", NO_PRINTED_DETAILS}:
+            return
+
+        printed_words = self.printed_details.casefold()
+        for old_text, new_text in ((before.post, self.post), (before.address, self.address)):
+            is_printed = new_text.casefold() in printed_words if new_text else old_text.casefold() not in printed_words
+            if new_text != old_text and not is_printed:
+                raise PrintedDetailsOutdated(words=self.printed_details)
+
+    def check(self, subject: SubjectKind, award: AwardRule) -> None:
+        """Check that every field that is set applies to this subject and award.
+
+        Raises:
+            ParticularUnfit: a field applies only to individuals, or to awards of the President.
+            StateOrderUnknown: there is no such order.
+            AwardForForeigners, AwardNotPosthumous: the award's conditions exclude this nominee.
+        """
+        allowed_fields = {"address", "printed_details", "name_prefix"}
+        if subject is SubjectKind.INDIVIDUAL:
+            allowed_fields |= INDIVIDUAL_ONLY_FIELDS
+        if requires_state_order(award):
+            allowed_fields |= {"state_order"}
+
+        for particular in fields(self):
+            if getattr(self, particular.name) and particular.name not in allowed_fields:
+                refusal = ParticularUnfit(particular=particular.name)
+                refusal.concerns = (particular.name,)
+                raise refusal
+
+        if self.state_order and award.orders and self.state_order not in award.orders:
+            raise StateOrderUnknown(given=self.state_order)
+        if award.requires(Measure.FOREIGNER) and not self.is_foreigner:
+            raise AwardForForeigners(award=award.id)
+        if award.requires(Measure.NOT_POSTHUMOUS) and self.is_posthumous:
+            raise AwardNotPosthumous(award=award.id)
+
+    # The released names.
+    details = format_released_details
+    line = format_released_line

@@ -1,0 +1,763 @@
+"""A nomination: one subject put forward for one award, from proposal to outcome.
+
+It follows the route that the rule pack gives the award for its kind of commendation. ``PROCEDURE``
+lists the transitions. Source: Law 06/2022/QH15 Art. 8, 79.4, 83 to 85, 93.
+"""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime
+from functools import cache
+from itertools import pairwise
+from typing import Annotated, get_args, get_origin, get_type_hints
+
+from suyton.domain import errors
+from suyton.domain.authority import Role, build_bloc_year_scope
+from suyton.domain.calendar import HANOI
+from suyton.domain.documents import DocumentReference
+from suyton.domain.nomination.field_annotations import (
+    AUDITED_PROGRESS_FIELD,
+    IDENTITY_FIELD,
+    LASTING_REVIEW_FIELD,
+    LISTED_PROGRESS_FIELD,
+    PERSONAL_FIELD,
+    PRIVATE_FIELD,
+    REQUESTED_FIELD,
+    REVIEW_FIELD,
+    SUBMITTED_FIELD,
+    TRANSIENT_FIELD,
+    UNDO_FIELD,
+    Disclosure,
+    Past,
+    ReadBy,
+    map_field_disclosures,
+    reset_undisclosed_fields,
+)
+from suyton.domain.nomination.incidents import (
+    AgencyAnswer,
+    AllowanceReason,
+    Complaint,
+    Consultation,
+    Hold,
+    HoldCause,
+    Lateness,
+    Outcome,
+    Part,
+    Publication,
+    Recovery,
+    SpellingCorrection,
+)
+from suyton.domain.nomination.nominee_details import Particulars
+from suyton.domain.nomination.procedure import (
+    ACTS_LEAVING_AGENDA,
+    CANCELLED_STAGES,
+    CLOSED_STAGES,
+    DECIDED_STAGES,
+    ENTRY_STAGE_BY_STATION,
+    LISTED_STAGES,
+    ONCE_GRANTED_STAGES,
+    PROCEDURE,
+    STAGES_AFTER_VOTE,
+    STAGES_BEFORE_ARRIVAL,
+    STANDING_BODY_STAGES,
+    NominationAct,
+    NominationStage,
+)
+from suyton.domain.nomination.recipient_line import RecipientLine, build_recipient_line, is_outside_entrepreneur
+from suyton.domain.procedure import Act, ApplyEffects, Change, LastAct, Scopes, Step, build_case_step
+from suyton.domain.record.periods import AchievementPeriod
+from suyton.domain.rules.award_rules import MERIT_ROUTE, CommendationKind, Occupation, Station, SubjectKind, UnitKind
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
+
+
+@dataclass(frozen=True)
+class Clock:
+    """A case's time limit: its deadline and clause or, if paused, the working days left."""
+
+    due_at: datetime | None = None
+    because: str = ""
+    left: int | None = None
+    """Working days left while a hold pauses the clock; otherwise None."""
+
+
+@dataclass(frozen=True)
+class EarlierWait:
+    """The time limit, outcome and sitting that a case had before it was put on a list."""
+
+    clock: Clock
+    outcome: str
+    reason: str
+    sitting_id: str = ""
+
+
+@dataclass(frozen=True)
+class Deed:
+    """The achievement and the year that a nomination is for, which tell two of one nominee apart."""
+
+    achievement: str | None
+    """The name of the deed or movement; null for a year's work, and once the dossier is destroyed."""
+    year: int
+    """The year that the award is for."""
+    is_school_year: bool
+    """Whether `year` stands for the school year that ends in it."""
+
+
+@dataclass(frozen=True)
+class Nomination:
+    """The state of one case. ``revision`` counts the acts recorded on it."""
+
+    id: Annotated[str, IDENTITY_FIELD]
+    round_id: Annotated[str, IDENTITY_FIELD]
+    """The bloc's round; empty if the route does not begin in a bloc."""
+    bloc_id: Annotated[str, IDENTITY_FIELD]
+    province_id: Annotated[str, IDENTITY_FIELD]
+    standing_body_id: Annotated[str, IDENTITY_FIELD]
+    unit_id: Annotated[str, IDENTITY_FIELD]
+    unit_name: Annotated[str, IDENTITY_FIELD]
+    award_id: Annotated[str, IDENTITY_FIELD]
+    year: Annotated[int, IDENTITY_FIELD]
+    pack_id: Annotated[str, IDENTITY_FIELD]
+    pack_sha256: Annotated[str, IDENTITY_FIELD]
+    pack_reason: Annotated[str, IDENTITY_FIELD]
+    stage: Annotated[NominationStage, LISTED_PROGRESS_FIELD]
+    stage_since: Annotated[datetime, LISTED_PROGRESS_FIELD]
+    dossier: Annotated[tuple[DocumentReference, ...], SUBMITTED_FIELD] = ()
+    summary: Annotated[str, SUBMITTED_FIELD] = ""
+    """The achievement in the unit's own words."""
+    reason: Annotated[str, REVIEW_FIELD] = ""
+    """The reason given for ``outcome``."""
+    returned_from: Annotated[NominationStage | None, AUDITED_PROGRESS_FIELD] = None
+    """The stage at which a returned dossier resumes; also that of a case that was refused before any appraisal."""
+    due_at: Annotated[datetime | None, LISTED_PROGRESS_FIELD] = None
+    """The deadline for the next act, by the rulebook; None if no limit runs."""
+    council_id: Annotated[str, IDENTITY_FIELD] = ""
+    """The council whose sitting reviewed the case."""
+    sitting_id: Annotated[str, LISTED_PROGRESS_FIELD] = ""
+    decision_id: Annotated[str, LISTED_PROGRESS_FIELD.only_at(DECIDED_STAGES | {NominationStage.IN_SIGNING})] = ""
+    decision_number: Annotated[str, LISTED_PROGRESS_FIELD.only_at(DECIDED_STAGES)] = ""
+    proposed_at: Annotated[datetime | None, LISTED_PROGRESS_FIELD] = None
+    revision: Annotated[int, AUDITED_PROGRESS_FIELD] = 0
+    kind: Annotated[CommendationKind, IDENTITY_FIELD] = CommendationKind.MERIT
+    route: Annotated[tuple[Station, ...], IDENTITY_FIELD] = MERIT_ROUTE
+    subject_kind: Annotated[SubjectKind, IDENTITY_FIELD] = SubjectKind.COLLECTIVE
+    subject_id: Annotated[str, IDENTITY_FIELD] = ""
+    """The subject whose record is judged; empty for the unit itself."""
+    subject_name: Annotated[str, SUBMITTED_FIELD] = ""
+    """The printed name of whoever is to be honoured; empty if it is the unit itself."""
+    occupation: Annotated[Occupation | None, IDENTITY_FIELD] = None
+    """A person's occupation; None if it does not apply or was not given."""
+    ground_id: Annotated[str, IDENTITY_FIELD] = ""
+    achievement_id: Annotated[str, IDENTITY_FIELD] = ""
+    """The achievement, if a single one is rewarded. It can be rewarded only once for a period."""
+    initiatives: Annotated[tuple[str, ...], PERSONAL_FIELD] = ()
+    achieved_from: Annotated[date | None, IDENTITY_FIELD] = None
+    achieved_to: Annotated[date | None, IDENTITY_FIELD] = None
+    """The last day of the achievement's period, which begins on ``achieved_from``."""
+    received_at: Annotated[datetime | None, AUDITED_PROGRESS_FIELD] = None
+    """When the complete dossier first reached the standing body."""
+    decided_at: Annotated[datetime | None, LISTED_PROGRESS_FIELD.only_at(DECIDED_STAGES)] = None
+    holds: Annotated[tuple[Hold, ...], LASTING_REVIEW_FIELD] = ()
+    consultations: Annotated[tuple[Consultation, ...], LASTING_REVIEW_FIELD] = ()
+    lateness: Annotated[Lateness | None, REVIEW_FIELD] = None
+    complaint: Annotated[Complaint | None, REVIEW_FIELD] = None
+    publication: Annotated[Publication | None, LASTING_REVIEW_FIELD] = None
+    """The period for objections, if the rules require one before forwarding."""
+    recovery: Annotated[Recovery | None, REVIEW_FIELD.only_at(CANCELLED_STAGES)] = None
+    outcome: Annotated[str, Disclosure(ReadBy.UNIT, Past.IN_LISTS, is_kept=True)] = ""
+    """The latest ``Outcome`` code of the current stage; empty if there is none."""
+    due_because: Annotated[str, TRANSIENT_FIELD] = ""
+    """The clause that sets the running time limit."""
+    clock_left: Annotated[int | None, TRANSIENT_FIELD] = None
+    """The working days left of the time limit while a hold pauses it."""
+    achievement_name: Annotated[str, PERSONAL_FIELD] = ""
+    """The unit's name for the achievement."""
+    rewards_year: Annotated[bool, IDENTITY_FIELD] = False
+    """Whether the award belongs to a group from which a subject can get only one per year."""
+    shares_initiatives_with: Annotated[tuple[str, ...], IDENTITY_FIELD] = ()
+    """The other awards for which its initiatives may also be used."""
+    is_once_only: Annotated[bool, IDENTITY_FIELD] = False
+    """Whether nobody may receive this award twice."""
+    unit_kind: Annotated[UnitKind | None, IDENTITY_FIELD] = None
+    """The unit's kind on the day of the proposal, which may have its own last day."""
+    is_school_year: Annotated[bool, IDENTITY_FIELD] = False
+    """Whether ``year`` stands for the school year that ends in it."""
+    movement_last_day: Annotated[date | None, IDENTITY_FIELD] = None
+    """The last day that its movement had for dossiers on the day of the proposal."""
+    kept_until: Annotated[date | None, AUDITED_PROGRESS_FIELD] = None
+    """The dossier must be retained until this date, even if the rules allow its destruction."""
+    destroyed_at: Annotated[datetime | None, IDENTITY_FIELD] = None
+    """When the personal data was destroyed. The record of the procedure remains."""
+    particulars: Annotated[Particulars, SUBMITTED_FIELD] = field(default_factory=Particulars)
+    """The nominee's details that papers print besides the name."""
+    last_act: Annotated[LastAct | None, TRANSIENT_FIELD] = None
+    """The last act, if it can still be undone."""
+    to_bring: Annotated[tuple[str, ...], REQUESTED_FIELD.only_at({NominationStage.RETURNED})] = ()
+    """The papers to supply or redo after a return, each by its kind or, if no kind fits, by its name."""
+    earlier_complaints: Annotated[tuple[Complaint, ...], REVIEW_FIELD] = ()
+    """The answered complaints before ``complaint``, oldest first."""
+    home_unit_id: Annotated[str, IDENTITY_FIELD] = ""
+    """The unit that keeps the nominee's record, or is the nominee; empty if it is the proposing unit."""
+    workplace: Annotated[str, PERSONAL_FIELD] = ""
+    """The nominee's workplace for the record: the printed address without the home unit's name."""
+    birth: Annotated[str, PRIVATE_FIELD] = ""
+    """The date or year of birth that the unit stated. Only that unit and the central offices read it."""
+    staff_number: Annotated[str, PRIVATE_FIELD] = ""
+    """The staff number that the unit stated. Only that unit and the central offices read it."""
+    paper_vote: Annotated[Station | None, TRANSIENT_FIELD] = None
+    """The bloc or the council, if the latest vote on the case was entered from paper and cannot be recounted."""
+    allowance_reason: Annotated[AllowanceReason | None, REVIEW_FIELD] = None
+    """Why the case may go over an allowance, and who said so."""
+    merit: Annotated[str, SUBMITTED_FIELD] = ""
+    """The unit's own citation for the decision and the certificate; empty for the standard sentence."""
+    merged_unit_id: Annotated[str, IDENTITY_FIELD] = ""
+    """The unit whose record of the nominee is used, if it was merged into the nominee's present unit."""
+    counted_initiatives: Annotated[tuple[str, ...], Disclosure(ReadBy.UNIT, Past.FORGOTTEN, is_kept=False)] = ()
+    """The initiatives that the latest appraisal counted, if the unit named none."""
+    is_readmitted_late: Annotated[bool, TRANSIENT_FIELD] = False
+    """True if its unit came to lead the bloc, and it was admitted after the bloc's ballot had opened."""
+    earlier_wait: Annotated[EarlierWait | None, UNDO_FIELD.only_at(LISTED_STAGES)] = None
+    """What the case gets back if putting it on its agenda or draft is undone."""
+    nominee_unit_kind: Annotated[UnitKind | None, IDENTITY_FIELD] = None
+    """The kind of the nominee's home unit, or of the unit that their post names; otherwise None, also in older cases."""
+    spelling_corrections: Annotated[tuple[SpellingCorrection, ...], REVIEW_FIELD] = ()
+    """The typing slips that the standing body has corrected since the proposal, oldest first."""
+    stated_school_year: Annotated[bool | None, IDENTITY_FIELD] = None
+    """What the proposer said of `is_school_year`; None if the kind of the nominee's unit decides."""
+    nominated_name: Annotated[str | None, PERSONAL_FIELD] = None
+    """The name that the unit gave, if the record's capitals or a decision's name have replaced it."""
+
+    @property
+    def chain(self) -> str:
+        return f"nomination:{self.id}"
+
+    @property
+    def is_closed(self) -> bool:
+        return self.stage in CLOSED_STAGES
+
+    @property
+    def is_settled(self) -> bool:
+        """Return whether the case is closed and has no deadline left, so that it needs no workflow."""
+        return self.is_closed and self.complaint_due_at is None
+
+    @property
+    def is_returned_by_bloc(self) -> bool:
+        return self.stage is NominationStage.RETURNED and self.returned_from is NominationStage.IN_BLOC
+
+    @property
+    def awaits_new_count(self) -> bool:
+        """Whether it is back with its bloc only because its result from paper was annulled."""
+        has_right_to_vote = self.has_complained_rightly or self.is_readmitted_late
+        return self.stage is NominationStage.AWAITING_FRESH_BALLOT and not has_right_to_vote
+
+    def was_withdrawn_after(self, at: datetime) -> bool:
+        return self.stage is NominationStage.WITHDRAWN and self.stage_since > at
+
+    @property
+    def is_undated_deed(self) -> bool:
+        """Return whether the case is for a sudden deed without a date, whose period defaults to the whole year."""
+        whole_year = date(self.year, 1, 1), date(self.year, 12, 31)
+        return self.kind is CommendationKind.SUDDEN and (self.achieved_from, self.achieved_to) == whole_year
+
+    @property
+    def used_initiatives(self) -> tuple[str, ...]:
+        return self.initiatives or self.counted_initiatives
+
+    @property
+    def period(self) -> AchievementPeriod:
+        return AchievementPeriod(self.kind, self.year, self.achieved_from, self.achieved_to)
+
+    @property
+    def is_held(self) -> bool:
+        return any(hold.stands for hold in self.holds)
+
+    @property
+    def open_holds(self) -> tuple[Hold, ...]:
+        return tuple(hold for hold in self.holds if hold.closed_at is None)
+
+    @property
+    def has_lost_lead(self) -> bool:
+        """Whether the case is on hold because its unit has lost the lead of its bloc."""
+        return any(hold.stands and hold.cause is HoldCause.LEAD_LOST for hold in self.holds)
+
+    def held(self, cause: HoldCause, act: Act, note: str = "") -> "Nomination":
+        """Return the case with a new hold."""
+        hold = Hold(f"h{len(self.holds) + 1}", cause, act.at, act.reason, note=note)
+        return replace(self, holds=(*self.holds, hold))
+
+    @property
+    def open_consultations(self) -> tuple[Consultation, ...]:
+        return tuple(consultation for consultation in self.consultations if consultation.is_open)
+
+    @property
+    def parts_by_field(self) -> dict[str, tuple[Part, ...]]:
+        return {name: getattr(self, name) for name in list_part_fields()}
+
+    @property
+    def next_due_consultation(self) -> Consultation | None:
+        """The consultation whose deadline comes first, of those that an open case still waits for."""
+        pending_consultations = (
+            consultation
+            for consultation in self.consultations
+            if consultation.answer is AgencyAnswer.PENDING and not self.is_closed
+        )
+        return min(pending_consultations, key=lambda consultation: consultation.due_at, default=None)
+
+    @property
+    def complaints(self) -> tuple[Complaint, ...]:
+        return (*self.earlier_complaints, self.complaint) if self.complaint else ()
+
+    def with_complaints(self, complaints: Iterable[Complaint]) -> "Nomination":
+        all_complaints = tuple(complaints)
+        return replace(
+            self, earlier_complaints=all_complaints[:-1], complaint=all_complaints[-1] if all_complaints else None
+        )
+
+    def settle_complaints(self, by: str = "") -> "Nomination":
+        """Mark every complaint as settled. ``by`` is the audit chain of the correction that settles them."""
+        return self.with_complaints(
+            complaint if complaint.is_settled else replace(complaint, is_settled=True, settled_by=by)
+            for complaint in self.complaints
+        )
+
+    def has_result_of(self, complaint: Complaint) -> bool:
+        """Return whether the case still has the result that the complaint is about."""
+        if not complaint.about:
+            return self.stage_since <= complaint.at
+        return complaint.about == self.stage
+
+    @property
+    def open_complaint(self) -> Complaint | None:
+        return self.complaint if self.complaint is not None and self.complaint.is_open else None
+
+    @property
+    def complaint_due_at(self) -> datetime | None:
+        return self.open_complaint.due_at if self.open_complaint else None
+
+    @property
+    def has_complained_rightly(self) -> bool:
+        """Whether the case's complaint was upheld."""
+        return self.complaint is not None and bool(self.complaint.upheld)
+
+    @property
+    def clock(self) -> Clock:
+        return Clock(self.due_at, self.due_because, self.clock_left)
+
+    def with_clock(self, clock: Clock) -> "Nomination":
+        return replace(self, due_at=clock.due_at, due_because=clock.because, clock_left=clock.left)
+
+    @property
+    def honoured_id(self) -> str:
+        """The id of the subject by whose record the nomination is judged."""
+        return self.subject_id or self.unit_id
+
+    @property
+    def record_unit_id(self) -> str:
+        """The unit that keeps the nominee's record."""
+        return self.merged_unit_id or self.home_unit_id or self.unit_id
+
+    @property
+    def is_other_unit_itself(self) -> bool:
+        return self.subject_id == self.home_unit_id != ""
+
+    @property
+    def honoured_name(self) -> str:
+        return self.subject_name or self.unit_name
+
+    @property
+    def title(self) -> str:
+        """The nominee's name, followed by the unit or workplace unless the nominee is a unit itself."""
+        if self.is_other_unit_itself:
+            return self.honoured_name
+        if self.subject_name and (self.workplace or self.home_unit_id):
+            return f"{self.subject_name}, {self.particulars.address or self.workplace}"
+        return f"{self.subject_name}, {self.unit_name}" if self.subject_name else self.unit_name
+
+    @property
+    def deed(self) -> Deed:
+        return Deed(self.achievement_name or None, self.year, self.is_school_year)
+
+    @property
+    def named_award(self) -> str:
+        """The id of the specific State order if the case names one, else the award's id. Either id has a label."""
+        return self.particulars.state_order or self.award_id
+
+    @property
+    def is_outsider(self) -> bool:
+        """Return whether the nominee is known not to belong to the proposing unit."""
+        return bool(self.home_unit_id) or is_outside_entrepreneur(self.occupation, self.unit_name, self.unit_kind)
+
+    @property
+    def line(self) -> RecipientLine:
+        return build_recipient_line(
+            self.subject_name,
+            self.subject_kind,
+            self.particulars,
+            proposer_name=self.unit_name,
+            is_outsider=self.is_outsider,
+        )
+
+    @property
+    def name_on_paper(self) -> str:
+        return str(self.line)
+
+    @property
+    def first_spelling(self) -> str:
+        """The nominee's name before the standing body respelled it."""
+        return self.spelling_corrections[0].old_name if self.spelling_corrections else self.subject_name
+
+    @property
+    def stated_address(self) -> str:
+        """The address without the standing body's corrections, which count only for papers."""
+        return self._find_stated_address(self.particulars.address)
+
+    def _find_stated_address(self, printed_address: str) -> str:
+        for correction in reversed(self.spelling_corrections):
+            if correction.printed_address == printed_address:
+                return correction.stated_address
+        return printed_address
+
+    @property
+    def home_unit_name(self) -> str:
+        """The end of the stated address that names the home unit; empty if the proposer keeps the record."""
+        return self.stated_address.removeprefix(self.workplace).lstrip(", ") if self.home_unit_id else ""
+
+    def with_address(self, address: str) -> "Nomination":
+        """Set the printed address, and the workplace that follows from it. A home unit's name is never erased."""
+        if address == self.particulars.address:
+            return self
+        particulars = replace(self.particulars, address=address or self.home_unit_name)
+        workplace = self._find_stated_address(particulars.address).removesuffix(self.home_unit_name).rstrip(", ")
+        return replace(self, particulars=particulars, workplace=workplace)
+
+    def with_decided_name(self, name: str) -> "Nomination":
+        """Take the name that a decision prints, and keep the nominated one if they differ."""
+        nominated_name = self.nominated_name or self.subject_name
+        return replace(self, subject_name=name, nominated_name=None if nominated_name == name else nominated_name)
+
+    def with_year_kind(self, rulebook: Rulebook) -> "Nomination":
+        """Set whether a year of merit is a school year: as the proposer said, or else by the nominee's unit."""
+        if self.kind is CommendationKind.MERIT and self.stated_school_year is not None:
+            return replace(self, is_school_year=self.stated_school_year)
+        unit_kind = self.nominee_unit_kind or self.unit_kind
+        return replace(self, is_school_year=rulebook.counts_school_years(self.kind, unit_kind))
+
+    @property
+    def review_body(self) -> Station | None:
+        """The body that reviews it: the council, its standing committee, or none."""
+        bodies = (Station.STANDING_COMMITTEE, Station.COUNCIL)
+        return next((station for station in self.route if station in bodies), None)
+
+    @property
+    def rests_on_council_vote(self) -> bool:
+        """Whether its stage follows from the vote of its review body, which a return would cost."""
+        return self.review_body is not None and self.stage in STAGES_AFTER_VOTE[Station.COUNCIL]
+
+    @property
+    def station_after_appraisal(self) -> Station | None:
+        return dict(pairwise(self.route)).get(Station.APPRAISAL)
+
+    @property
+    def is_decided_above(self) -> bool:
+        """Whether the province only forwards it, for a higher authority to decide."""
+        return Station.FORWARDING in self.route
+
+
+def carry_over_from_withdrawn_case(draft: Nomination, withdrawn: Nomination) -> Nomination:
+    """Merge a new draft, under today's rules, with the withdrawn case, keeping the fields that outlast a withdrawal."""
+    lasting_fields = (
+        name for name, disclosure in map_field_disclosures(Nomination).items() if disclosure.outlasts_withdrawal
+    )
+    lasting_values = {name: getattr(withdrawn, name) for name in ("stage", "revision", *lasting_fields)}
+    return replace(draft, complaint=withdrawn.open_complaint, **lasting_values)  # it must still be answered
+
+
+def without_personal_data(case: Nomination, at: datetime) -> Nomination:
+    return reset_undisclosed_fields(case, lambda field: not field.is_kept, destroyed_at=at)
+
+
+def build_nomination_id(round_id: str, unit_id: str, award_id: str, subject_id: str = "") -> str:
+    """Build a deterministic id, so that a repeated proposal yields the same nomination."""
+    base_id = f"{round_id}.{unit_id}.{award_id}"
+    return f"{base_id}.{subject_id}" if subject_id else base_id
+
+
+def build_role_scopes(nomination: Nomination, agency_id: str = "") -> Scopes:
+    role_scopes = {
+        Role.UNIT_OFFICER: nomination.unit_id,
+        Role.BLOC_LEADER: build_bloc_year_scope(nomination.bloc_id, nomination.year),
+        Role.BLOC_DEPUTY: build_bloc_year_scope(nomination.bloc_id, nomination.year),
+        Role.STANDING_OFFICER: nomination.standing_body_id,
+        Role.COUNCIL_SECRETARY: nomination.council_id,
+        Role.CHAIRMAN: nomination.province_id,
+        Role.VICE_CHAIRMAN: nomination.province_id,
+        Role.RECORDS_CLERK: nomination.province_id,
+    }
+    if agency_id:
+        role_scopes[Role.AGENCY_OFFICER] = agency_id
+    return role_scopes
+
+
+def check_dossier_complete(
+    rule: AwardRule,
+    dossier: tuple[DocumentReference, ...],
+    kind: CommendationKind = CommendationKind.MERIT,
+    ground_id: str = "",
+) -> None:
+    """Raise DossierIncomplete if a paper that the unit must attach is missing.
+
+    Source: Law 06/2022/QH15 Art. 84.1 and 84.2; Art. 85 for the simplified procedure.
+    """
+    attached_kinds = {paper.kind for paper in dossier}
+    missing_kinds = [paper_kind for paper_kind in rule.papers(kind, ground_id) if paper_kind not in attached_kinds]
+    if missing_kinds:
+        raise errors.DossierIncomplete(missing=", ".join(missing_kinds))
+
+
+_STATIONS_LEFT_BY_ACT: dict[NominationAct, frozenset[Station]] = {
+    NominationAct.REPORT: frozenset({Station.BLOC}),
+    NominationAct.PASS_APPRAISAL: frozenset({Station.APPRAISAL}),
+    NominationAct.RECOMMEND: frozenset({Station.STANDING_COMMITTEE, Station.COUNCIL}),
+    NominationAct.CONCLUDE_OPINIONS: frozenset({Station.OPINIONS}),
+}
+
+
+def get_next_route_stage(nomination: Nomination, nomination_act: NominationAct) -> NominationStage:
+    """Return the next stage for an act whose target depends on the route, not on ``PROCEDURE``."""
+    if nomination_act is NominationAct.RESUBMIT and nomination.stage is NominationStage.REFUSED:
+        return get_stage_after_reopening(nomination)
+    if nomination_act is NominationAct.RESUBMIT:
+        return nomination.returned_from or ENTRY_STAGE_BY_STATION[nomination.route[0]]
+    if nomination_act is NominationAct.PROPOSE:
+        return ENTRY_STAGE_BY_STATION[nomination.route[0]]
+    if nomination_act is NominationAct.OPEN_HOLD and nomination.stage is NominationStage.IN_SIGNING:
+        return NominationStage.AWAITING_DECISION  # struck from the draft by the workflow
+
+    finished_stations = _STATIONS_LEFT_BY_ACT.get(nomination_act, frozenset())
+    for station, next_station in pairwise(nomination.route):
+        if station in finished_stations:
+            return ENTRY_STAGE_BY_STATION[next_station]
+    return nomination.stage
+
+
+def get_stage_after_reopening(nomination: Nomination) -> NominationStage:
+    """Return the stage at which an ended nomination resumes when it is reopened.
+
+    A nomination that a decision awarded keeps its stage, because only another decision can change that.
+    """
+    route = nomination.route
+    match nomination.stage:
+        case NominationStage.NOT_ACCLAIMED:
+            return NominationStage.AWAITING_FRESH_BALLOT
+        case NominationStage.REFUSED:
+            station = Station.APPRAISAL if Station.APPRAISAL in route else route[0]
+            return nomination.returned_from or ENTRY_STAGE_BY_STATION[station]
+        case NominationStage.NOT_RECOMMENDED:
+            return NominationStage.AWAITING_COUNCIL
+        case NominationStage.FORWARDED | NominationStage.CANCELLED:
+            return NominationStage.AWAITING_DECISION
+        case NominationStage.AWARDED if not nomination.decision_id:
+            return NominationStage.AWAITING_UNIT_DECISION
+    return nomination.stage
+
+
+def get_complaint_answerer_role(nomination: Nomination) -> Role:
+    """Return the role that answers a complaint: whoever made the final decision on the case.
+
+    For a bloc's ballot it is the standing body, which oversees the blocs. Source: Law on Complaints
+    Art. 7.1.
+    """
+    if nomination.stage is NominationStage.NOT_RECOMMENDED and nomination.council_id:
+        return Role.COUNCIL_SECRETARY
+    is_decided = nomination.stage in ONCE_GRANTED_STAGES
+    return Role.CHAIRMAN if is_decided and nomination.decision_id else Role.STANDING_OFFICER
+
+
+def apply_nomination_act(
+    nomination: Nomination,
+    nomination_act: NominationAct,
+    act: Act,
+    *,
+    to: NominationStage | None = None,
+    outcome: str = "",
+    apply_effects: ApplyEffects[Nomination] = Change,
+    role_scopes: Scopes | None = None,
+) -> Step[Nomination]:
+    """Apply an act to the nomination, and return the new state with its audit entry.
+
+    ``to`` overrides the next stage, and ``outcome`` the one in ``DEFAULT_OUTCOMES``. ``apply_effects`` makes the
+    act's other changes. Raises as :meth:`Procedure.permit` does, and CaseHeld or DossierDestroyed.
+    """
+    scopes = build_role_scopes(nomination) if role_scopes is None else role_scopes
+    permission = PROCEDURE.permit(nomination_act, nomination.stage, act.actor, scopes, act.at, act.reason)
+    if nomination.destroyed_at is not None:
+        raise errors.DossierDestroyed(on=f"{nomination.destroyed_at.astimezone(HANOI):%d/%m/%Y}")
+    _check_ended_by_body_that_returned_it(nomination, nomination_act)
+    _check_refusal_allows_resubmit(nomination, nomination_act)
+    check_not_on_hold(nomination, nomination_act)
+
+    to = to or permission.transition.to or get_next_route_stage(nomination, nomination_act)
+    added_papers = act.attachments if nomination_act in ACTS_ADDING_PAPERS else ()
+    moved_case = reset_undisclosed_fields(
+        nomination,
+        lambda field: field.stages is not None and to not in field.stages,
+        stage=to,
+        returned_from=find_stage_after_resubmission(nomination, to),
+        dossier=merge_dossier_papers(nomination.dossier, added_papers),
+        proposed_at=act.at if nomination_act is NominationAct.PROPOSE else nomination.proposed_at,
+        sitting_id="" if nomination_act in {NominationAct.PROPOSE, *ACTS_LEAVING_AGENDA} else nomination.sitting_id,
+    )
+    if act_sets_outcome(nomination_act, nomination.stage, to):
+        outcome = str(outcome or DEFAULT_OUTCOMES.get(nomination_act) or "")
+        moved_case = replace(
+            moved_case, outcome=outcome, reason=act.reason if nomination_act in DEFAULT_OUTCOMES else ""
+        )
+
+    change = apply_effects(moved_case)
+    return build_case_step(nomination, change.state, permission, act, dict(change.facts), to=to)
+
+
+DEFAULT_OUTCOMES: Mapping[NominationAct, Outcome | None] = {
+    NominationAct.PROPOSE: None,
+    NominationAct.RETURN: Outcome.RETURNED,
+    NominationAct.RESUBMIT: Outcome.SUPPLEMENTED,
+    NominationAct.WITHDRAW: Outcome.WITHDRAWN,
+    NominationAct.TAKE_OFF_SLATE: Outcome.BALLOT_WITHOUT_QUORUM,
+    NominationAct.NOTE_TIE: Outcome.TIE_OPEN,
+    NominationAct.ACCLAIM: None,
+    NominationAct.READMIT: None,
+    NominationAct.LOSE_PLACE: Outcome.HELD,
+    NominationAct.NOT_ACCLAIM: Outcome.NOT_ACCLAIMED,
+    NominationAct.RECORD_UNIT_DECISION: Outcome.AWARDED_BY_UNIT,
+    NominationAct.REFUSE: Outcome.REFUSED,
+    NominationAct.OPEN_HOLD: Outcome.HELD,
+    NominationAct.CLOSE_HOLD: Outcome.HOLD_CLEARED,
+    NominationAct.ANSWER_CONSULTATION: Outcome.AGENCY_AGREED,
+    NominationAct.NOTE_SILENCE: Outcome.AGENCY_SILENT,
+    NominationAct.CLOSE_CONSULTATION: Outcome.AGENCY_DISPENSED,
+    NominationAct.WAIVE_LATENESS: Outcome.LATENESS_WAIVED,
+    NominationAct.TAKE_OFF_AGENDA: Outcome.SITTING_PUT_OFF,
+    NominationAct.NOTE_PUT_OFF: Outcome.SITTING_PUT_OFF,
+    NominationAct.HOLD_AT_COUNCIL: Outcome.ITEM_HELD,
+    NominationAct.SEND_TO_APPRAISAL: Outcome.ITEM_SENT_BACK,
+    NominationAct.RECOMMEND: None,
+    NominationAct.CONCLUDE_OPINIONS: None,
+    NominationAct.NOT_RECOMMEND: Outcome.NOT_RECOMMENDED,
+    NominationAct.SEND_BACK: Outcome.SENT_BACK_BY_SIGNER,
+    NominationAct.AWARD: Outcome.AWARDED,
+    NominationAct.FORWARD: Outcome.FORWARDED,
+    NominationAct.RECORD_HIGHER_DECISION: Outcome.AWARDED_ABOVE,
+    NominationAct.RECORD_HIGHER_REFUSAL: Outcome.NOT_GRANTED,
+    NominationAct.CORRECT: Outcome.CORRECTED,
+    NominationAct.CANCEL: None,
+    NominationAct.UNDO_DECISION: Outcome.ENTRY_ANNULLED,
+    NominationAct.UNDO_CORRECTION: Outcome.AWARDED,
+    NominationAct.UNDO_CANCELLATION: Outcome.AWARDED,
+    NominationAct.ANNUL_PAPER_VOTE: Outcome.PAPER_VOTE_ANNULLED,
+    NominationAct.ANSWER_COMPLAINT: Outcome.COMPLAINT_UPHELD,
+}
+"""The acts whose reason the case shows, each with its default outcome."""
+
+
+def act_sets_outcome(nomination_act: NominationAct, stage_before: str, stage_after: str) -> bool:
+    """Return whether the act overwrites the case's outcome and reason.
+
+    They end with their stage, except that a cancellation's stay through the recovery. Within a stage, neither an
+    answer to a complaint nor an act on a returned dossier overwrites them.
+    """
+    if stage_before != stage_after:
+        return not {stage_before, stage_after} <= CANCELLED_STAGES
+    keeps_outcome = stage_before == NominationStage.RETURNED or nomination_act is NominationAct.ANSWER_COMPLAINT
+    return nomination_act in DEFAULT_OUTCOMES and not keeps_outcome
+
+
+@cache
+def list_part_fields() -> tuple[str, ...]:
+    """List the names of the nomination's fields that are tuples of `Part`."""
+    items = {name: get_args(hint)[0] for name, hint in get_type_hints(Nomination).items() if get_origin(hint) is tuple}
+    return tuple(name for name, item in items.items() if issubclass(item, Part))
+
+
+def has_unannounced_outcome(last_announced: Nomination | None, case: Nomination) -> bool:
+    """Return whether the unit has yet to be notified of the case's outcome. Corrections are notified separately."""
+    stage_and_time = (case.stage, case.stage_since)
+    if last_announced is None or (last_announced.stage, last_announced.stage_since) != stage_and_time:
+        return case.is_closed
+    # A higher level's answer can be entered again without a change of stage.
+    is_answer = case.outcome in {Outcome.AWARDED_ABOVE, Outcome.NOT_GRANTED}
+    answers = {(state.decision_number, state.decided_at, state.reason) for state in (last_announced, case)}
+    return is_answer and case.destroyed_at is None and len(answers) > 1
+
+
+ACTS_ADDING_PAPERS = {NominationAct.PROPOSE, NominationAct.RESUBMIT, NominationAct.REPORT}
+
+ACTS_BLOCKED_BY_HOLD = frozenset(
+    {
+        NominationAct.PLACE_ON_SLATE,
+        NominationAct.PLACE_ON_FRESH_BALLOT,
+        NominationAct.RECORD_UNIT_DECISION,
+        NominationAct.PASS_APPRAISAL,
+        NominationAct.PLACE_ON_AGENDA,
+        NominationAct.CONCLUDE_OPINIONS,
+        NominationAct.PLACE_ON_DECISION,
+        NominationAct.AWARD,
+        NominationAct.FORWARD,
+    }
+)
+"""The acts that a hold blocks. A vote that is under way is still finished and counted."""
+
+
+def check_not_on_hold(nomination: Nomination, nomination_act: NominationAct) -> None:
+    """Raise CaseHeld. A lost lead leaves a case in its draft, where the final check stops all but a signed paper."""
+    is_in_draft = nomination.stage is NominationStage.IN_SIGNING
+    holds = (
+        hold for hold in nomination.holds if hold.stands and not (is_in_draft and hold.cause is HoldCause.LEAD_LOST)
+    )
+    if nomination_act in ACTS_BLOCKED_BY_HOLD and (blocking_hold := next(holds, None)):
+        is_by_unit = nomination_act is NominationAct.RECORD_UNIT_DECISION
+        cause = HoldCause.UNSAID if is_by_unit else blocking_hold.cause
+        raise errors.CaseHeld(nomination=nomination.id, cause=cause.value, act=nomination_act.value)
+
+
+def find_stage_after_resubmission(nomination: Nomination, next_stage: NominationStage) -> NominationStage | None:
+    """Return the case's `returned_from` at the next stage. A dossier that is past the appraisal resumes there."""
+    stage = nomination.stage
+    if next_stage is stage:
+        return nomination.returned_from
+    if next_stage is NominationStage.RETURNED:
+        return NominationStage.IN_APPRAISAL if stage in STANDING_BODY_STAGES else stage
+    return stage if next_stage is NominationStage.REFUSED and stage in STAGES_BEFORE_ARRIVAL else None
+
+
+def _check_ended_by_body_that_returned_it(nomination: Nomination, nomination_act: NominationAct) -> None:
+    """Raise WrongStage if a bloc would end a case that the standing body has returned, or the other way round."""
+    if nomination_act is NominationAct.REFUSE and nomination.is_returned_by_bloc:
+        allowed_stages = STANDING_BODY_STAGES  # the bloc's report ends it
+    elif nomination_act is NominationAct.NOT_ACCLAIM and nomination.returned_from is NominationStage.IN_APPRAISAL:
+        allowed_stages = frozenset({NominationStage.IN_BLOC, NominationStage.IN_BALLOT})
+    else:
+        return
+    raise errors.WrongStage(
+        stage=nomination.stage.value, act=nomination_act.value, allowed=", ".join(sorted(allowed_stages))
+    )
+
+
+def _check_refusal_allows_resubmit(nomination: Nomination, nomination_act: NominationAct) -> None:
+    is_refused = nomination.stage is NominationStage.REFUSED
+    if nomination_act is NominationAct.RESUBMIT and is_refused and not is_refused_for_papers(nomination):
+        raise errors.WrongStage(
+            stage=nomination.stage.value, act=nomination_act.value, allowed=NominationStage.RETURNED.value
+        )
+
+
+def is_refused_for_papers(nomination: Nomination) -> bool:
+    """Return whether the case was refused for its papers, with no open complaint, so it may be resubmitted."""
+    is_dossier_ground = nomination.outcome == Outcome.REFUSED_DOSSIER
+    return nomination.stage is NominationStage.REFUSED and is_dossier_ground and not nomination.open_complaint
+
+
+def merge_dossier_papers(
+    dossier: tuple[DocumentReference, ...], papers: tuple[DocumentReference, ...]
+) -> tuple[DocumentReference, ...]:
+    """Add papers to a dossier, without duplicating a file of the same kind and hash."""
+    papers_by_id = {(paper.kind, paper.sha256): paper for paper in (*dossier, *papers)}
+    return tuple(papers_by_id.values())

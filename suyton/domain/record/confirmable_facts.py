@@ -1,0 +1,195 @@
+"""The facts that an appraiser can confirm while passing a dossier.
+
+A fact's key is its id if it was declared, and otherwise the code under which a condition asks for it.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import cached_property
+
+from suyton.domain.calendar import to_local_date
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import FactInvalid
+from suyton.domain.nomination.appraisal import (
+    Judgement,
+    build_nomination_subject,
+    judge_nomination_eligibility,
+    list_decisive_findings,
+)
+from suyton.domain.nomination.dossier_versions import DossierVersions
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.nomination.status_explanation import with_hypothetical_facts
+from suyton.domain.record.claim_facts import AFTER_DISCIPLINE, ANOTHER_ACHIEVEMENT, NEVER_DISCIPLINED
+from suyton.domain.record.declared_facts import (
+    build_assumed_facts,
+    build_record_as_if_confirmed,
+    choose_evidence,
+    has_unconfirmed_obstacle,
+    is_disputed,
+    list_unconfirmed_facts,
+)
+from suyton.domain.record.eligibility import parse_needed_fact_code
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact
+from suyton.domain.record.fact_copies import build_fact_key
+from suyton.domain.record.record import (
+    Answer,
+    Attestation,
+    Fact,
+    FactKind,
+    Finding,
+    MemberHonours,
+    Rating,
+    RatingLevel,
+    Share,
+    Verdict,
+    build_fact_code,
+    check_fact_content,
+    parse_share,
+)
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.upgrade_effects import map_counted_attestations
+
+_EXPECTED_VALUES: Mapping[str, str] = {
+    FactKind.ATTESTATION: "yes",
+    FactKind.RATING: ", ".join(RatingLevel),
+    FactKind.SHARE: "21/30",
+    FactKind.MEMBER_HONOURS: "0, 1, 2 …",
+}
+"""The kinds of fact that an appraiser can enter, with the values that a refusal suggests.
+
+Awards and initiatives need their decision's details, so they are entered on the nominee's record.
+"""
+
+
+@dataclass(frozen=True)
+class OpenConditions:
+    """A nomination in appraisal, with its verdict and the facts on its nominee's record."""
+
+    case: Nomination
+    rulebook: Rulebook
+    judgement: Judgement
+    record_facts: Sequence[RecordedFact]
+    dossier: DossierVersions
+    at: datetime
+
+    @cached_property
+    def declared_facts(self) -> dict[str, RecordedFact]:
+        """The facts that await confirmation, by id."""
+        return {fact.id: fact for fact in list_unconfirmed_facts(self.record_facts)}
+
+    @cached_property
+    def missing_codes(self) -> list[str]:
+        """The codes of the facts that the closest ground lacks, and that the appraiser can enter."""
+        return self._list_missing_codes(list_decisive_findings(self.judgement.verdict, Answer.CANNOT_TELL))
+
+    def is_missing(self, code: str) -> bool:
+        """Return whether any ground lacks this fact. Another ground may have been the closest when it was offered."""
+        return code in self._list_missing_codes(self.judgement.verdict.findings)
+
+    def _list_missing_codes(self, findings: Iterable[Finding]) -> list[str]:
+        needed_codes: list[str] = []
+        for finding in findings:
+            if finding.answer is Answer.CANNOT_TELL:
+                needed_codes += finding.would_change
+
+        live_standings = {FactStanding.DECLARED, FactStanding.CONFIRMED}
+        recorded_codes = {
+            build_fact_code(fact.content) for fact in self.record_facts if fact.standing in live_standings
+        }
+        unrecorded_codes = [code for code in dict.fromkeys(needed_codes) if code not in recorded_codes]
+        return [code for code in unrecorded_codes if parse_needed_fact_code(code)[0] in _EXPECTED_VALUES]
+
+    def is_confirmed(self, key: str, value: str) -> bool:
+        """Return whether the record already confirms this fact, with this value and no other."""
+        confirmed_facts = [fact for fact in self.record_facts if fact.standing is FactStanding.CONFIRMED]
+        if any(fact.id == key for fact in confirmed_facts):
+            return True
+
+        statements = {build_fact_key(fact.content) for fact in confirmed_facts if build_fact_code(fact.content) == key}
+        return bool(key and statements) and statements == {build_fact_key(self.build_missing_fact(key, value))}
+
+    @property
+    def evidence_for_new_facts(self) -> DocumentReference | None:
+        return choose_evidence(self.dossier.current)
+
+    def is_evidence_replaced(self, fact: RecordedFact) -> bool:
+        return any(paper.sha256 == fact.evidence for paper in self.dossier.replaced)
+
+    @cached_property
+    def routine_facts(self) -> dict[str, Fact]:
+        """The facts that may be confirmed all at once, by key.
+
+        What an officer must look at is left out: disputed facts, facts whose evidence is missing or replaced,
+        attestations that no rule knows, facts that need a value, and all facts of a case that may have to fail.
+        """
+        if has_unconfirmed_obstacle(self.record_facts):
+            return {}
+
+        facts = {}
+        for fact in self.declared_facts.values():
+            needs_a_look = (
+                _lacks_evidence(fact)
+                or self._is_unknown_attestation(fact.content)
+                or self.is_evidence_replaced(fact)
+                or is_disputed(fact, self.record_facts)
+            )
+            if not needs_a_look:
+                facts[fact.id] = fact.content
+
+        answer = self.judge_with_facts(facts.values()).answer if facts else Answer.CANNOT_TELL
+        if answer is Answer.NOT_ELIGIBLE:
+            return {}
+
+        if answer is Answer.CANNOT_TELL and self.evidence_for_new_facts:
+            for code in self.missing_codes:
+                if parse_needed_fact_code(code)[0] == FactKind.ATTESTATION:
+                    facts[code] = _parse_missing_fact(code, value="")
+        return facts
+
+    def _is_unknown_attestation(self, fact: Fact) -> bool:
+        if not isinstance(fact, Attestation) or fact.what in {AFTER_DISCIPLINE, ANOTHER_ACHIEVEMENT, NEVER_DISCIPLINED}:
+            return False
+        return fact.what not in map_counted_attestations([self.rulebook])
+
+    def judge_with_facts(self, facts: Iterable[Fact]) -> Verdict:
+        """Judge the case as if these facts were confirmed too."""
+        subject = build_nomination_subject(self.case)
+        assumed_record = build_record_as_if_confirmed(subject, build_assumed_facts(subject, facts))
+
+        evidence = self.judgement.evidence
+        record = with_hypothetical_facts(evidence.record, assumed_record)
+        return judge_nomination_eligibility(self.case, replace(evidence, record=record), self.rulebook, self.at).verdict
+
+    def build_missing_fact(self, code: str, value: str) -> Fact:
+        """Build the fact with a code such as ``rating:2023``; raise FactInvalid if the value does not fit it."""
+        try:
+            fact = _parse_missing_fact(code, value)
+        except ValueError:
+            kind, _ = parse_needed_fact_code(code)
+            raise FactInvalid(
+                field="value", given=value, allowed=_EXPECTED_VALUES[kind], key=code, variant=f"proven_{kind}"
+            ) from None
+
+        check_fact_content(fact, to_local_date(self.at))
+        return fact
+
+
+def _lacks_evidence(fact: RecordedFact) -> bool:
+    """Return whether the fact is an attestation without a paper, which proves nothing even if it is confirmed."""
+    return isinstance(fact.content, Attestation) and not fact.evidence
+
+
+def _parse_missing_fact(code: str, value: str) -> Fact:
+    kind, parts = parse_needed_fact_code(code)
+    year = int(parts["year"])
+    match kind:
+        case FactKind.ATTESTATION if value in {"", "yes"}:
+            return Attestation(year, parts["what"])
+        case FactKind.RATING:
+            return Rating(year, RatingLevel(value))
+        case FactKind.SHARE:
+            return Share(year, parts["what"], parse_share(value))
+        case FactKind.MEMBER_HONOURS:
+            return MemberHonours(year, parts["what"], int(value))
+    raise ValueError(value)

@@ -1,0 +1,264 @@
+"""The acts that a bloc's round signals to its nominations, as (nomination id, act) pairs."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from suyton.domain.ballot import ties
+from suyton.domain.ballot.ballot import LineResult, Tally
+from suyton.domain.ballot.paper_count import PaperCount, build_paper_count_facts, find_paper_count
+from suyton.domain.nomination import incidents
+from suyton.domain.nomination.incidents import Outcome
+from suyton.domain.nomination.list_acts import AddressedAct, ListAct
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, is_allowed_at
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.round.procedure import RoundAct, RoundStage
+from suyton.domain.round.quota_places import PlaceCause, list_places
+from suyton.domain.round.state import BlocRound, awaits_dossier
+from suyton.domain.signals import ListChange, Signals
+
+_ACT_BY_VOTE_RESULT = {
+    LineResult.CARRIED: (NominationAct.ACCLAIM, ""),
+    LineResult.BELOW_THRESHOLD: (NominationAct.NOT_ACCLAIM, Outcome.BLOC_BELOW_THRESHOLD),
+    LineResult.OVER_QUOTA: (NominationAct.NOT_ACCLAIM, Outcome.BLOC_OVER_QUOTA),
+    LineResult.QUORUM_MISSED: (NominationAct.TAKE_OFF_SLATE, Outcome.BALLOT_WITHOUT_QUORUM),
+    LineResult.TIE_OPEN: (NominationAct.NOTE_TIE, Outcome.TIE_OPEN),
+    LineResult.TIE_AGAIN: (NominationAct.NOTE_TIE, Outcome.TIE_OPEN),
+    LineResult.TIE_LOST: (NominationAct.NOT_ACCLAIM, Outcome.BLOC_TIE_LOST),
+}
+_REASON_BY_LOST_TIE = {
+    PlaceCause.SCORES: incidents.TIE_LOST_ON_SCORES,
+    PlaceCause.SECOND_BALLOT: incidents.TIE_LOST_IN_BALLOT,
+}
+_COUNTING_ACTS = {
+    *(RoundAct.RECORD_COUNT, RoundAct.RECORD_TIE, RoundAct.BREAK_TIE),
+    *(RoundAct.MISS_QUORUM, RoundAct.MISS_COUNT),
+}
+_STAGES_WITHOUT_RESULT = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.RETURNED}
+ACTS_READING_NOMINATIONS = frozenset({RoundAct.OPEN_BALLOT, RoundAct.CONFIRM_PAPER_COUNT, RoundAct.REPORT})
+"""The acts for which `derive_signals` needs the round's nominations."""
+
+
+def derive_signals(change: ListChange[BlocRound]) -> Iterator[Signals]:
+    """Yield, in order, the signals that an act on the round sends to its nominations."""
+    before = change.before
+    round_ = change.after
+    match change.act:
+        case RoundAct.ADOPT_SCORES if round_.readmitted or round_.withdrawn != before.withdrawn:
+            yield from _derive_signals_of_corrected_scores(before, round_)
+        case RoundAct.CONFIRM_PAPER_COUNT if round_.paper_counts[-1].replaces:
+            yield Signals(list_acts_on_ballot_opening(round_, change.nominations), reopens=True)
+            yield Signals(_list_acts_on_displacement(before, round_))
+        case RoundAct.OPEN_BALLOT | RoundAct.CONFIRM_PAPER_COUNT if round_.second is None or round_.second.is_fresh:
+            opening_acts = list_acts_on_ballot_opening(round_, change.nominations)
+            yield Signals((*opening_acts, *_list_acts_on_displacement(before, round_)))
+        case RoundAct.CONFIRM_PAPER_COUNT:
+            yield Signals(_list_acts_on_displacement(before, round_))
+        case RoundAct.TAKE_BACK if before.stage is RoundStage.BALLOTING and round_.stage is not RoundStage.BALLOTING:
+            slate = (before.second or before).slate
+            yield Signals((candidate.nomination_id, build_called_off_act(round_)) for candidate in slate)
+        case act if act in _COUNTING_ACTS:
+            yield Signals(
+                list_acts_on_count(round_, round_.tally) if round_.tally else list_acts_on_failed_count(round_)
+            )
+        case RoundAct.REPORT:
+            if before.stage is RoundStage.TIED and round_.tally:  # the tied candidates have lost
+                yield Signals(list_acts_on_count(round_, round_.tally))
+            if change.nominations:
+                yield Signals(list_acts_on_report(round_, change.nominations))
+
+
+def _derive_signals_of_corrected_scores(before: BlocRound, round_: BlocRound) -> Iterator[Signals]:
+    acts = []
+    for nomination_id, act in _list_acts_on_displacement(before, round_):
+        if awaits_dossier(before, nomination_id):
+            yield Signals([(nomination_id, act)])  # there may be no nomination to reopen
+        else:
+            acts.append((nomination_id, act))
+    acts += [(nomination_id, _build_readmission(round_)) for nomination_id in round_.readmitted]
+    yield Signals(acts, reopens=True)
+
+
+def list_acts_on_ballot_opening(round_: BlocRound, nominations: Sequence[Nomination]) -> Iterator[AddressedAct]:
+    """Yield the acts that put nominations on an opened ballot, or exclude them from it."""
+    count = find_paper_count(round_.paper_counts, round_.ballot_id)
+    if count and count.follows_minutes:
+        for case in nominations:
+            for act in _list_acts_of_minutes(round_, count, case):
+                yield case.id, act
+        return
+
+    if round_.second is not None and round_.second.is_fresh:
+        for candidate in round_.second.slate:
+            yield candidate.nomination_id, _build_fresh_ballot_act(round_)
+        return
+
+    slate_ids = {candidate.nomination_id for candidate in round_.slate}
+    for case in nominations:
+        if case.id in slate_ids and case.stage is NominationStage.AWAITING_FRESH_BALLOT:
+            yield case.id, _build_fresh_ballot_act(round_)
+        elif case.id in slate_ids:
+            yield case.id, _build_nomination_act(round_, NominationAct.PLACE_ON_SLATE)
+        elif case.id in round_.excluded:
+            yield case.id, _build_not_endorsed_act(round_, incidents.NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER)
+
+
+def _list_acts_of_minutes(round_: BlocRound, count: PaperCount, case: Nomination) -> Iterator[ListAct]:
+    """Yield what the confirmation of a count from paper does to one nomination, before the tally is recorded."""
+    is_put_on_ballot = case.id in count.called_ids
+    row = count.find_votes(case.id)
+    if is_put_on_ballot:
+        yield _build_placing_by_minutes(round_, count, case)
+    elif row and count.replaces and is_allowed_at(NominationAct.NOTE_NEW_COUNT, case.stage):
+        facts = {"yes": str(row.yes)} | build_paper_count_facts(round_.paper_counts, count.ballot_id)
+        yield _build_nomination_act(round_, NominationAct.NOTE_NEW_COUNT, count.reason, facts=facts)
+
+    is_first_ballot = round_.second is None
+    if not is_first_ballot:
+        return
+    if case.id in round_.excluded and case.stage is NominationStage.IN_BLOC and not is_put_on_ballot:
+        yield _build_not_endorsed_act(round_, incidents.NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER)
+    elif case.id in count.not_voted_on and (is_put_on_ballot or case.stage in _STAGES_WITHOUT_RESULT):
+        yield _build_not_endorsed_act(round_, count.reason, Outcome.NOT_ACCLAIMED)
+
+
+def _build_placing_by_minutes(round_: BlocRound, count: PaperCount, case: Nomination) -> ListAct:
+    if count.replaces:
+        return _build_nomination_act(round_, NominationAct.PLACE_BY_MINUTES, count.reason)
+    if case.is_held or case.is_returned_by_bloc:
+        return _build_nomination_act(round_, NominationAct.PLACE_BY_MINUTES)
+    # A case that simply waits joins as it would online, under the audit tag that released programs know.
+    if case.stage is NominationStage.AWAITING_FRESH_BALLOT:
+        return _build_fresh_ballot_act(round_)
+    return _build_nomination_act(round_, NominationAct.PLACE_ON_SLATE)
+
+
+def list_acts_on_late_dossier(round_: BlocRound, case: Nomination) -> Iterator[AddressedAct]:
+    """Yield the acts that a nomination has missed, if it is proposed after the minutes that name it were counted."""
+    if not awaits_dossier(round_, case.id):
+        return
+
+    acts = [_build_nomination_act(round_, NominationAct.PLACE_BY_MINUTES)]
+    acts_by_id = dict(list_acts_on_count(round_, round_.tally)) if round_.tally else {}
+    if result_act := acts_by_id.get(case.id):
+        acts.append(result_act)
+        if round_.is_closed and result_act.act is NominationAct.ACCLAIM:
+            acts.append(_build_report_act(round_))
+
+    for act in acts:
+        # The unit may withdraw and propose again while the round keeps its revision.
+        yield case.id, replace(act, key=f"{act.key}:late{case.revision}")
+
+
+def list_acts_on_count(round_: BlocRound, tally: Tally) -> Iterator[AddressedAct]:
+    """Yield the acts for a count: each nomination is endorsed, not endorsed, or to be voted on again.
+
+    While a tie is open, only the tied nominations get an act, because a withdrawal may still change the others'
+    results.
+    """
+    void_acts_by_id = dict(_list_acts_on_void_revote(round_))
+    yield from void_acts_by_id.items()
+
+    # The tally calls a tie that was lost on scores or in a second ballot “over quota”; `place.result` corrects that.
+    lost_tie_causes = {
+        place.line: place.cause for place in list_places(round_) if place.result is not place.line.result
+    }
+    for line in ties.list_open_ties(tally) or tally.lines:
+        if line.nomination_id in void_acts_by_id:
+            continue
+        act, outcome = _ACT_BY_VOTE_RESULT[line.result]
+        reason = incidents.format_reason_for_losing_vote(line, tally)
+        if cause := lost_tie_causes.get(line):
+            outcome = Outcome.BLOC_TIE_LOST
+            reason = incidents.format_votes(_REASON_BY_LOST_TIE[cause], line, tally)
+        facts = {"yes": str(line.yes), "needed": str(line.needed)}
+        facts |= build_paper_count_facts(round_.paper_counts, line.ballot_id or tally.ballot_id)
+        yield line.nomination_id, _build_nomination_act(round_, act, reason, outcome, facts)
+
+
+def _list_acts_on_void_revote(round_: BlocRound) -> Iterator[AddressedAct]:
+    """Yield the acts for a void second or fresh ballot: its candidates are voted on again."""
+    revote = round_.second
+    if revote is None or not revote.void:
+        return
+    if not revote.is_fresh and not ties.list_open_ties(round_.tally):
+        return  # the bloc has reported its result without repeating the ballot
+
+    act = NominationAct.TAKE_OFF_SLATE if revote.is_fresh else NominationAct.NOTE_TIE
+    list_act = _build_nomination_act(round_, act, revote.void, incidents.choose_void_ballot_outcome(revote.void))
+    for candidate in revote.slate:
+        yield candidate.nomination_id, list_act
+
+
+def list_acts_on_failed_count(round_: BlocRound) -> Iterator[AddressedAct]:
+    """Yield the acts for papers that could not be decrypted: all candidates are voted on again."""
+    act = NominationAct.TAKE_OFF_SLATE
+    outcome = Outcome.BALLOT_UNCOUNTED
+    for candidate in round_.slate:
+        yield candidate.nomination_id, _build_nomination_act(round_, act, incidents.UNCOUNTED, outcome)
+
+
+def build_called_off_act(round_: BlocRound) -> ListAct:
+    return _build_nomination_act(round_, NominationAct.TAKE_OFF_SLATE, incidents.CALLED_OFF, Outcome.BALLOT_CALLED_OFF)
+
+
+def list_acts_on_report(round_: BlocRound, nominations: Sequence[Nomination]) -> Iterator[AddressedAct]:
+    """Yield the acts for a reported round: endorsed nominations go on with the minutes, and the others end.
+
+    The tally, not the stage, says who is endorsed, because a nomination may not have processed an earlier message
+    yet.
+    """
+    count_acts_by_id = dict(list_acts_on_count(round_, round_.tally)) if round_.tally else {}
+    for case in nominations:
+        if case.is_closed:
+            continue
+        result_act = count_acts_by_id[case.id].act if case.id in count_acts_by_id else None
+        if result_act is NominationAct.ACCLAIM or case.stage not in _STAGES_WITHOUT_RESULT:
+            yield case.id, _build_report_act(round_)
+        elif result_act is NominationAct.NOT_ACCLAIM:
+            yield case.id, count_acts_by_id[case.id]
+        elif case.is_held:
+            yield case.id, _build_not_endorsed_act(round_, incidents.HELD_AT_REPORT, Outcome.HELD_AT_REPORT)
+        else:  # nobody put it on a slate in time
+            reason = incidents.ROUND_CLOSED_WITHOUT_IT
+            yield case.id, _build_not_endorsed_act(round_, reason, Outcome.NOT_ACCLAIMED)
+
+
+def _build_report_act(round_: BlocRound) -> ListAct:
+    return replace(_build_nomination_act(round_, NominationAct.REPORT), attachments=round_.minutes)
+
+
+def _build_not_endorsed_act(round_: BlocRound, reason: str, outcome: Outcome) -> ListAct:
+    return _build_nomination_act(round_, NominationAct.NOT_ACCLAIM, reason, outcome)
+
+
+def _list_acts_on_displacement(before: BlocRound, round_: BlocRound) -> Iterator[AddressedAct]:
+    """Yield the acts for the candidates who have just lost the lead. On a first ballot they had no place to lose."""
+    is_first_ballot = round_.stage is RoundStage.BALLOTING and round_.second is None
+    for withdrawal in round_.withdrawn:
+        if withdrawal in before.withdrawn:
+            continue
+        candidate = withdrawal.candidate
+        act = _build_nomination_act(round_, NominationAct.LOSE_PLACE, incidents.LEAD_LOST)
+        if is_first_ballot and candidate in round_.slate:
+            act = _build_not_endorsed_act(round_, incidents.NOT_TOP_SCORER, Outcome.NOT_TOP_SCORER)
+        yield candidate.nomination_id, act
+
+
+def _build_readmission(round_: BlocRound) -> ListAct:
+    """Build the act that readmits a nomination: to the first ballot if it has not opened, else to a fresh ballot."""
+    to = NominationStage.IN_BLOC if round_.stage is RoundStage.ADOPTED else NominationStage.AWAITING_FRESH_BALLOT
+    return _build_nomination_act(round_, NominationAct.READMIT, facts={"to": to.value})
+
+
+def _build_fresh_ballot_act(round_: BlocRound) -> ListAct:
+    """Build the act for a fresh ballot, keyed by ballot id so that it applies once per ballot."""
+    act = NominationAct.PLACE_ON_FRESH_BALLOT
+    return ListAct(act, round_.chain, f"{round_.chain}:{round_.ballot_id}:{act.value}")
+
+
+def _build_nomination_act(
+    round_: BlocRound, act: NominationAct, reason: str = "", outcome: str = "", facts: Mapping[str, str] | None = None
+) -> ListAct:
+    """Build an act whose idempotency key includes the revision, since a round may hold several ballots."""
+    key = f"{round_.chain}:{round_.revision}:{act.value}"
+    return ListAct(act, round_.chain, key, reason, outcome=str(outcome), facts=facts or {})

@@ -1,0 +1,173 @@
+"""Who holds the places of a bloc's awards, and why. This explains recorded acts, and never counts again."""
+
+from collections import Counter
+from collections.abc import Iterable
+from dataclasses import dataclass
+from enum import StrEnum
+
+from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
+from suyton.domain.ballot.ties import OPEN_TIE_RESULTS
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.round.procedure import RoundStage
+from suyton.domain.round.score_table import compute_unit_ranks
+from suyton.domain.round.state import BallotKind, BlocRound, CountedBallot
+
+
+class PlaceCause(StrEnum):
+    """What decided a candidate's result."""
+
+    VOTES = "votes"
+    SCORES = "scores"
+    """Its votes were equal to a rival's, and the adopted scores decided."""
+    SECOND_BALLOT = "second_ballot"
+    FRESH_BALLOT = "fresh_ballot"
+    CHAIR = "chair"
+    RIVALS_LEFT = "rivals_left"
+    """It was tied, and those with whom it was tied have withdrawn or lost the lead."""
+    WITHDRAWN = "withdrawn"
+    DISPLACED = "displaced"
+    """The award is for the bloc's leader, and its unit does not lead."""
+    UNRECORDED = "unrecorded"
+    """An earlier release counted its ballot, and kept no record of it."""
+
+
+@dataclass(frozen=True)
+class Place:
+    """A candidate's latest count, and the cause of its result."""
+
+    line: TallyLine
+    cause: PlaceCause
+
+    @property
+    def result(self) -> LineResult:
+        """The line's result, where a count calls a tie that is lost on scores or in a second ballot over the quota."""
+        was_tied = self.cause in {PlaceCause.SCORES, PlaceCause.SECOND_BALLOT}
+        return LineResult.TIE_LOST if was_tied and self.line.result is LineResult.OVER_QUOTA else self.line.result
+
+    @property
+    def has_left(self) -> bool:
+        return self.cause in {PlaceCause.WITHDRAWN, PlaceCause.DISPLACED}
+
+    @property
+    def is_held(self) -> bool:
+        return self.line.result is LineResult.CARRIED and not self.has_left
+
+    @property
+    def is_tied(self) -> bool:
+        return self.line.result in OPEN_TIE_RESULTS and not self.has_left
+
+
+_CAUSE_BY_KIND = {
+    BallotKind.FIRST: PlaceCause.VOTES,
+    BallotKind.SECOND: PlaceCause.SECOND_BALLOT,
+    BallotKind.FRESH: PlaceCause.FRESH_BALLOT,
+}
+
+
+def list_places(round_: BlocRound, nominations: Iterable[Nomination] = ()) -> tuple[Place, ...]:
+    """List every counted candidate with its present result and the cause of it, except winners who stand again.
+
+    A round is not told of a withdrawal after its result, so pass its ``nominations`` where they are at hand.
+    """
+    final_tally = round_.result
+    if final_tally is None:
+        return ()
+
+    leaving_causes = _map_leaving_causes(round_, nominations)
+    ballots_by_id = {ballot.tally.ballot_id: ballot for ballot in round_.ballots}
+    fresh_candidate_ids = _list_ids_awaiting_fresh_count(round_)
+
+    places = []
+    for line in final_tally.lines:
+        if line.result is LineResult.CARRIED and line.nomination_id in fresh_candidate_ids:
+            continue
+        ballot = ballots_by_id.get(line.ballot_id or final_tally.ballot_id)
+        cause = leaving_causes.get(line.nomination_id) or _find_result_cause(round_, final_tally, line, ballot)
+        places.append(Place(line, cause))
+    return tuple(places)
+
+
+def _map_leaving_causes(round_: BlocRound, nominations: Iterable[Nomination]) -> dict[str, PlaceCause]:
+    """Map the id of each nomination that withdrew or was displaced to that cause."""
+    causes_by_id = dict.fromkeys(round_.withdrawn_ids, PlaceCause.WITHDRAWN)
+    for case in nominations:
+        if case.stage is NominationStage.WITHDRAWN:
+            causes_by_id[case.id] = PlaceCause.WITHDRAWN
+    return causes_by_id | dict.fromkeys(round_.displaced_ids, PlaceCause.DISPLACED)
+
+
+def _find_result_cause(
+    round_: BlocRound, final_tally: Tally, line: TallyLine, ballot: CountedBallot | None
+) -> PlaceCause:
+    """Find what made a candidate win or lose: the votes, the scores, the chair, or the withdrawal of tied rivals.
+
+    ``line`` is the candidate's row in ``final_tally``. ``ballot`` has the count from before any open tie was settled.
+    """
+    if ballot is None:
+        return PlaceCause.UNRECORDED
+
+    # The peers are all who passed the threshold for this award with the candidate's number of votes.
+    peer_results_at_count = {}
+    for counted_line in ballot.tally.lines:
+        has_equal_votes = counted_line.award_id == line.award_id and counted_line.yes == line.yes
+        if has_equal_votes and counted_line.result is not LineResult.BELOW_THRESHOLD:
+            peer_results_at_count[counted_line.nomination_id] = counted_line.result
+    tied_ids = [case_id for case_id, result in peer_results_at_count.items() if result in OPEN_TIE_RESULTS]
+    did_count_separate_peers = len(set(peer_results_at_count.values())) > 1
+
+    if line.nomination_id in tied_ids:
+        final_results = {
+            final_tally.line(tied_id).result for tied_id in tied_ids if tied_id not in round_.withdrawn_ids
+        }
+        if LineResult.CARRIED in final_results:
+            have_all_remaining_won = final_results == {LineResult.CARRIED}
+            return PlaceCause.RIVALS_LEFT if have_all_remaining_won else PlaceCause.CHAIR
+    elif line.result in {LineResult.CARRIED, LineResult.OVER_QUOTA} and did_count_separate_peers:
+        return PlaceCause.SCORES  # only the scores can separate equal votes during a count
+    return _CAUSE_BY_KIND[ballot.kind]
+
+
+def _list_ids_awaiting_fresh_count(round_: BlocRound) -> list[str]:
+    """List the candidates of a fresh ballot that is open or void. The tally still has their earlier lines."""
+    ballot = round_.second
+    if ballot and ballot.is_fresh and (ballot.void or round_.stage is RoundStage.BALLOTING):
+        return [candidate.nomination_id for candidate in ballot.slate]
+    return []
+
+
+def list_tie_losers_by_old_scores(round_: BlocRound) -> list[TallyLine]:
+    """List those who lost a tie on scores, and would not lose it on the scores as they have been corrected since."""
+    unit_ranks = compute_unit_ranks(round_.scores)
+    ranks = {
+        candidate.nomination_id: unit_ranks.get(candidate.unit_id, len(round_.scores)) for candidate in round_.slate
+    }
+    tied_places = [place for place in list_places(round_) if place.cause is PlaceCause.SCORES]
+    winners = [place.line for place in tied_places if place.is_held]
+
+    def outranks_a_winner(loser: TallyLine) -> bool:
+        rivals = [winner for winner in winners if winner.award_id == loser.award_id]
+        return any(ranks[loser.nomination_id] <= ranks[rival.nomination_id] for rival in rivals)
+
+    return [place.line for place in tied_places if not place.is_held and outranks_a_winner(place.line)]
+
+
+def count_free_places(round_: BlocRound, places: Iterable[Place]) -> dict[str, int]:
+    """Count the free places of each award with a quota; a fresh ballot can make the number negative."""
+    held_counts = Counter(place.line.award_id for place in places if place.is_held)
+    return {quota.award_id: quota.places - held_counts[quota.award_id] for quota in round_.quotas}
+
+
+def list_deciding_ballots(round_: BlocRound) -> tuple[CountedBallot, ...]:
+    """List the ballot of the round's tally, and the later ones that had candidates; none unless all have a record."""
+    if round_.tally is None:
+        return ()
+
+    recorded_ids = [ballot.tally.ballot_id for ballot in round_.ballots]
+    deciding_ids = {line.ballot_id for line in round_.tally.lines if line.ballot_id}
+    deciding_ids.add(round_.tally.ballot_id)
+    if not deciding_ids.issubset(recorded_ids):
+        return ()
+
+    first_ballot, *later_ballots = round_.ballots[recorded_ids.index(round_.tally.ballot_id) :]
+    return first_ballot, *(ballot for ballot in later_ballots if ballot.tally.lines)

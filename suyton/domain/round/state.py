@@ -1,0 +1,578 @@
+"""One bloc in one emulation year: plan, scores, conference, ballot, report upward.
+
+The order is fixed: no ballot before the scores are adopted. A bloc may begin with its scores,
+unless its province wants a plan first. A bloc puts forward, it does not award. Source: Law
+06/2022/QH15 Art. 16.2c, 26.1, and the practice of provincial blocs.
+"""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+from enum import StrEnum
+
+from suyton.domain.authority import Role, build_bloc_year_scope
+from suyton.domain.ballot import ties
+from suyton.domain.ballot.ballot import Candidate, LineResult, Meeting, Tally, Withdrawal
+from suyton.domain.ballot.paper_count import (
+    PaperCounts,
+    build_paper_count_facts,
+    find_pending_count,
+    list_confirmation_tasks,
+)
+from suyton.domain.ballot.ties import SecondBallot, needs_second_ballot
+from suyton.domain.calendar import to_local_date
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import ItemUnknown, NotAMember, WrongStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.procedure import Act, LastAct, Permit, Scopes, Step, build_case_step
+from suyton.domain.round import score_table
+from suyton.domain.round.plan import Plan
+from suyton.domain.round.procedure import PROCEDURE, RoundAct, RoundStage
+from suyton.domain.round.score_table import ScoreLine, ScoreTable
+from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
+from suyton.domain.task import Task
+from suyton.domain.units.organisation import UnitEnding, UnitHistories
+
+
+class BallotKind(StrEnum):
+    """Why a ballot was held."""
+
+    FIRST = "first"
+    SECOND = "second"
+    """It was held among tied candidates."""
+    FRESH = "fresh"
+    """It was held after an upheld complaint, an annulled count or a correction of the scores."""
+
+
+@dataclass(frozen=True)
+class CountedBallot:
+    """One ballot as it was counted. No later act changes it."""
+
+    kind: BallotKind
+    tally: Tally
+    """The result of this ballot alone."""
+    counted_at: datetime
+    chair_unit_id: str
+    deputy_unit_id: str
+    meeting: Meeting | None
+
+
+@dataclass(frozen=True)
+class Quota:
+    """How many nominations the bloc may endorse for an award."""
+
+    award_id: str
+    places: int
+
+
+@dataclass(frozen=True)
+class LateInvitation:
+    """A unit's right to propose itself even after the ballot has opened, because it has come to lead the bloc."""
+
+    unit_id: str
+    award_id: str
+    at: datetime
+    due_at: datetime | None
+    """When its task ends. A later proposal is still accepted."""
+
+
+@dataclass(frozen=True)
+class AwaitedDossier:
+    """A unit that the minutes of a vote on paper name. Its later nomination receives the result of that vote."""
+
+    candidate: Candidate
+    """The unit and the award, with the id that the nomination will have."""
+    since: datetime
+    """When the count was confirmed."""
+    due_at: datetime | None = None
+    """When a winner's dossier is due. A later one is still accepted. None in the states of earlier releases."""
+
+
+@dataclass(frozen=True)
+class BlocRound:
+    """The state of one bloc's year."""
+
+    id: str
+    bloc_id: str
+    bloc_name: str
+    province_id: str
+    standing_body_id: str
+    year: int
+    leader_unit_id: str
+    deputy_unit_id: str
+    stage: RoundStage
+    stage_since: datetime
+    scores: tuple[ScoreLine, ...]
+    """One line for each member unit, in the order of the bloc's founding decision."""
+    scores_due_at: datetime
+    """The deadline for scores; the end of the year until the leader opens scoring."""
+    pack_id: str
+    pack_sha256: str
+    pack_reason: str
+    ballot_id: str = ""
+    ballots_held: int = 0
+    ballot_closes_at: datetime | None = None
+    slate: tuple[Candidate, ...] = ()
+    tally: Tally | None = None
+    minutes: tuple[DocumentReference, ...] = ()
+    revision: int = 0
+    table: ScoreTable | None = None
+    """The score table that the bloc adopted; None if units get only a total score."""
+    second: SecondBallot | None = None
+    """The latest ballot on part of the slate, open or finished; None if there was none."""
+    meeting: Meeting | None = None
+    """The place and tellers of the vote, as the leader gave them when opening the ballot."""
+    plan: Plan | None = None
+    """The year's plan; None if the bloc began its year with the scores."""
+    last_act: LastAct | None = None
+    """The last act, if it can still be undone."""
+    withdrawn: tuple[Withdrawal, ...] = ()
+    """The candidates who withdrew during a ballot, or whose unit has lost the lead since it opened."""
+    paper_counts: PaperCounts = ()
+    """Counts entered from the minutes of votes on paper, which cannot be recounted. The last may await confirmation."""
+    is_school_year: bool = False
+    """Whether ``year`` is the school year that ends in it, as it is if every member counts school years."""
+    excluded: tuple[str, ...] = ()
+    """The nominations that the latest ballot left out, because their unit does not lead the bloc."""
+    withdrawn_late: tuple[str, ...] = ()
+    """The nominations that withdrew after their votes were counted, while a tie was open. They take no place."""
+    readmitted: tuple[str, ...] = ()
+    """The nominations that a ballot had left out, and whose units lead the bloc since the last correction of scores."""
+    ballots: tuple[CountedBallot, ...] = ()
+    """The counted ballots in order, except those that an earlier release counted, and replaced counts from paper."""
+    quotas: tuple[Quota, ...] = ()
+    """The places of each award that has a quota; empty if an earlier release opened the ballot."""
+    invited: tuple[LateInvitation, ...] = ()
+    """The units that may still propose themselves, each for one award."""
+    awaited_dossiers: tuple[AwaitedDossier, ...] = ()
+    """The candidates who had no nomination when the latest count from paper was confirmed. They may have one by now."""
+
+    @property
+    def voters(self) -> tuple[ScoreLine, ...]:
+        """The member units that have not ended."""
+        return tuple(score_line for score_line in self.scores if score_line.ended_on is None)
+
+    @property
+    def competitors(self) -> tuple[ScoreLine, ...]:
+        """The member units, except those that ended without a score."""
+        return tuple(
+            score_line
+            for score_line in self.scores
+            if score_line.ended_on is None or score_line.latest is not None or score_line.final_score is not None
+        )
+
+    @property
+    def result(self) -> Tally | None:
+        """The tally; None before the count, without a quorum, or if corrected scores removed all its candidates."""
+        is_emptied = (
+            self.tally is not None
+            and not self.tally.lines
+            and any(withdrawal.is_displaced for withdrawal in self.withdrawn)
+        )
+        return self.tally if self.tally and self.tally.quorum_met and not is_emptied else None
+
+    @property
+    def has_result(self) -> bool:
+        return self.is_closed or (self.result is not None and self.stage is not RoundStage.TIED)
+
+    @property
+    def withdrawn_ids(self) -> tuple[str, ...]:
+        return *(withdrawal.candidate.nomination_id for withdrawal in self.withdrawn), *self.withdrawn_late
+
+    @property
+    def has_pending_count(self) -> bool:
+        return find_pending_count(self.paper_counts) is not None
+
+    @property
+    def mending_ballot_ids(self) -> set[str]:
+        """The fresh ballots that were no new vote, but entered annulled or forgotten rows of the minutes."""
+        return {count.ballot_id for count in self.paper_counts if count.mends_earlier_count}
+
+    @property
+    def displaced_ids(self) -> set[str]:
+        return {withdrawal.candidate.nomination_id for withdrawal in self.withdrawn if withdrawal.is_displaced}
+
+    @property
+    def needs_second_ballot(self) -> bool:
+        """Whether more candidates are still tied than there are places left, and the rules want another ballot."""
+        if self.tally is None or not self.quotas:
+            return needs_second_ballot(self.tally)
+        places_by_award_id = {quota.award_id: quota.places for quota in self.quotas}
+        return bool(ties.count_places_needing_revote(self.tally, places_by_award_id, self.withdrawn_ids))
+
+    @property
+    def registrations_due_at(self) -> datetime | None:
+        return self.plan.registrations_due_at if self.plan else None
+
+    @property
+    def review_due_at(self) -> datetime | None:
+        """The deadline for the mid-year review, or None if no review is pending."""
+        return self.plan.review_due_at if self.plan and not self.plan.reviewed_at else None
+
+    @property
+    def chain(self) -> str:
+        return f"round:{self.id}"
+
+    @property
+    def is_closed(self) -> bool:
+        return self.stage is RoundStage.REPORTED
+
+    def find_line(self, unit_id: str) -> ScoreLine | None:
+        return next((score_line for score_line in self.scores if score_line.unit_id == unit_id), None)
+
+    def line(self, unit_id: str) -> ScoreLine:
+        """Return a member unit's scores, or raise NotAMember."""
+        if score_line := self.find_line(unit_id):
+            return score_line
+        raise NotAMember(unit=unit_id)
+
+    def find_checker_id(self, score_line: ScoreLine) -> str | None:
+        """Return the unit that has to cross-check this one; None if none has to, and so any other member may.
+
+        If the assigned unit has ended, the member before the checked one takes over, as in the suggested assignments.
+        """
+        unit_ids = [voter.unit_id for voter in self.voters]
+        if score_line.checker in unit_ids:
+            return score_line.checker
+        if not score_line.checker or score_line.ended_on or len(unit_ids) == 1:
+            return None
+        return unit_ids[unit_ids.index(score_line.unit_id) - 1]
+
+    def with_endings(self, endings: Mapping[str, date] | None) -> "BlocRound":
+        """Record the days on which member units were merged or dissolved. Older workflow histories pass None."""
+        if endings is None:
+            return self
+        return replace(
+            self,
+            scores=tuple(replace(score_line, ended_on=endings.get(score_line.unit_id)) for score_line in self.scores),
+        )
+
+    def build_ballot_record(self, tally: Tally, counted_at: datetime) -> CountedBallot:
+        """Build the record of the current ballot. The deputy chairs if the leader's unit has ended."""
+        if not self.second:
+            kind = BallotKind.FIRST
+        elif self.second.is_fresh:
+            kind = BallotKind.FRESH
+        else:
+            kind = BallotKind.SECOND
+
+        has_leader = any(score_line.unit_id == self.leader_unit_id for score_line in self.voters)
+        chair_id = self.leader_unit_id if has_leader else self.deputy_unit_id
+        return CountedBallot(
+            kind=kind,
+            tally=tally,
+            counted_at=counted_at,
+            chair_unit_id=chair_id,
+            deputy_unit_id=self.deputy_unit_id,
+            meeting=self.meeting,
+        )
+
+    def build_ballot_id(self, number: int) -> str:
+        return f"{self.id}.b{number}"
+
+    def with_next_ballot(self, closes_at: datetime) -> "BlocRound":
+        number = self.ballots_held + 1
+        return replace(self, ballot_id=self.build_ballot_id(number), ballots_held=number, ballot_closes_at=closes_at)
+
+
+def build_round_id(bloc_id: str, year: int) -> str:
+    return f"{year}.{bloc_id}"
+
+
+def split_round_id(round_id: str) -> tuple[int, str]:
+    year, _, bloc_id = round_id.partition(".")
+    return int(year), bloc_id
+
+
+def build_role_scopes(round_: BlocRound, unit_id: str = "") -> Scopes:
+    return {
+        Role.UNIT_OFFICER: unit_id,
+        Role.STANDING_OFFICER: round_.standing_body_id,
+        Role.BLOC_LEADER: build_bloc_year_scope(round_.bloc_id, round_.year),
+        Role.BLOC_DEPUTY: build_bloc_year_scope(round_.bloc_id, round_.year),
+    }
+
+
+def build_award_ballot_rule(round_: BlocRound, award: AwardRule) -> BallotRule:
+    return award.build_bloc_ballot_rule(round_.bloc_id, len(round_.scores))
+
+
+def with_quotas(round_: BlocRound, rulebook: Rulebook) -> BlocRound:
+    slate_award_ids = [candidate.award_id for candidate in round_.slate]
+    quotas = []
+    for award_id in dict.fromkeys((*rulebook.begun_in_blocs(), *slate_award_ids)):
+        places = build_award_ballot_rule(round_, rulebook.award(award_id)).quota
+        if places is not None:
+            quotas.append(Quota(award_id, places))
+    return replace(round_, quotas=tuple(quotas))
+
+
+def count_leading_places(round_: BlocRound, award: AwardRule) -> int:
+    return award.count_leading_places(round_.bloc_id, len(round_.scores))
+
+
+def mark_ended_members(round_: BlocRound, endings: Mapping[str, UnitEnding], day: date) -> BlocRound:
+    """Return the round as it stands after the endings up to ``day``. A successor does not check a unit it absorbed."""
+    past_endings = {unit_id: ending for unit_id, ending in endings.items() if ending.ended_on <= day}
+    lines = []
+    for line in round_.scores:
+        ending = past_endings.get(line.unit_id)
+        is_checked_by_successor = ending is not None and ending.successor_id == line.checker
+        lines.append(replace(line, checker="") if is_checked_by_successor else line)
+
+    end_days = {unit_id: ending.ended_on for unit_id, ending in past_endings.items()}
+    return replace(round_, scores=tuple(lines)).with_endings(end_days)
+
+
+def with_member_names(round_: BlocRound, units: UnitHistories, today: date) -> BlocRound:
+    """Name the members as they are called today or, once the bloc has voted, on the day of its first count."""
+    day = to_local_date(round_.ballots[0].counted_at) if round_.ballots else today
+    lines = (replace(line, unit_name=units.get_history(line.unit_id).name_on(day)) for line in round_.scores)
+    return replace(round_, scores=tuple(lines))
+
+
+def list_rivals(round_: BlocRound, unit_id: str) -> list[ScoreLine]:
+    """List the unit and those that compete with it for the lead. An ended unit takes no other unit's lead."""
+    return [line for line in round_.scores if line.ended_on is None or line.unit_id == unit_id]
+
+
+def leads_bloc(round_: BlocRound, unit_id: str, award_id: str, rulebook: Rulebook | None) -> bool | None:
+    """Return whether the unit leads its bloc for this award; None until the scores are adopted."""
+    awards = rulebook.only([award_id]).awards if rulebook else ()
+    rivals = list_rivals(round_, unit_id)
+    leader_ids = score_table.list_top_scoring_units(rivals, count_leading_places(round_, *awards) if awards else 1)
+    return unit_id in leader_ids if leader_ids else None
+
+
+def may_unit_be_candidate(round_: BlocRound, award_id: str, unit_id: str, rulebook: Rulebook) -> bool:
+    if rulebook.award(award_id).candidates is CandidateRule.TOP_SCORER:
+        return bool(leads_bloc(round_, unit_id, award_id, rulebook))
+    return True
+
+
+def record_ballot_tally(round_: BlocRound, tally: Tally, act: Act) -> Step[BlocRound]:
+    """Record a ballot's tally.
+
+    Without a quorum the bloc may vote again; an open tie waits for the leader. A second ballot
+    changes only the results of the candidates on it.
+    """
+    facts = {
+        "ballot": tally.ballot_id,
+        "electorate": str(tally.electorate),
+        "cast": str(tally.cast),
+        "quorum": str(tally.quorum_needed),
+    } | build_paper_count_facts(round_.paper_counts, tally.ballot_id)
+    round_ = replace(round_, ballots=(*round_.ballots, round_.build_ballot_record(tally, act.at)))
+    is_repeated_if_void = round_.second is None or round_.second.holds_again
+    if not tally.quorum_met and is_repeated_if_void:
+        return _record_void_ballot(round_, RoundAct.MISS_QUORUM, tally, act, facts | tally.facts())
+
+    merged_tally = ties.merge_second_ballot(round_.second, tally) if round_.second else tally
+    round_act = RoundAct.RECORD_TIE if ties.list_open_ties(merged_tally) else RoundAct.RECORD_COUNT
+    permission = _require_permission(round_, round_act, act)
+    return build_case_step(round_, replace(round_, tally=merged_tally), permission, act, facts | merged_tally.facts())
+
+
+def _record_void_ballot(
+    round_: BlocRound, round_act: RoundAct, tally: Tally | None, act: Act, facts: dict[str, str]
+) -> Step[BlocRound]:
+    """Record a void ballot, which the bloc may repeat. A void second ballot keeps the first tally."""
+    permission = _require_permission(round_, round_act, act)
+    if round_.second is None:
+        return build_case_step(round_, replace(round_, tally=tally), permission, act, facts)
+    after = replace(round_, second=replace(round_.second, void=act.reason))
+    to = RoundStage.COUNTED if round_.second.is_fresh else RoundStage.TIED
+    return build_case_step(round_, after, permission, act, facts, to=to)
+
+
+def record_withdrawal(round_: BlocRound, nomination_id: str, act: Act) -> Step[BlocRound]:
+    """Record that a nomination has left the ballot, during its vote or after its count."""
+    is_voted_on = any(candidate.nomination_id == nomination_id for candidate in list_unwithdrawn_candidates(round_))
+    if round_.stage is RoundStage.BALLOTING and is_voted_on:
+        return record_candidate_withdrawal(round_, nomination_id, act)
+    permission = _require_permission(round_, RoundAct.TAKE_OFF, act)
+    after = replace(round_, withdrawn_late=(*round_.withdrawn_late, nomination_id))
+    return build_case_step(round_, after, permission, act, {"nomination": nomination_id})
+
+
+def record_candidate_withdrawal(round_: BlocRound, nomination_id: str, act: Act) -> Step[BlocRound]:
+    """Record a withdrawal during the vote; the name stays on the papers, uncounted. Raise ItemUnknown."""
+    permission = _require_permission(round_, RoundAct.TAKE_OFF, act)
+    for candidate in list_unwithdrawn_candidates(round_):
+        if candidate.nomination_id == nomination_id:
+            after = replace(round_, withdrawn=(*round_.withdrawn, Withdrawal(candidate, act.at)))
+            return build_case_step(round_, after, permission, act, {"nomination": nomination_id})
+    raise ItemUnknown(nomination=nomination_id)
+
+
+def list_unwithdrawn_candidates(round_: BlocRound) -> tuple[Candidate, ...]:
+    slate = round_.slate if round_.second is None else round_.second.slate
+    withdrawn_candidates = {withdrawal.candidate for withdrawal in round_.withdrawn}
+    return tuple(candidate for candidate in slate if candidate not in withdrawn_candidates)
+
+
+def void_undecryptable_ballot(round_: BlocRound, act: Act) -> Step[BlocRound]:
+    """Void the ballot as if it had missed its quorum; no regulation covers undecryptable papers."""
+    if round_.second is not None and not round_.second.holds_again:
+        return record_ballot_tally(round_, ties.build_undecryptable_ballot_tally(round_.second, round_.ballot_id), act)
+    return _record_void_ballot(round_, RoundAct.MISS_COUNT, None, act, {"ballot": round_.ballot_id})
+
+
+def _require_permission(round_: BlocRound, round_act: RoundAct, act: Act) -> Permit[RoundAct, RoundStage]:
+    return PROCEDURE.permit(round_act, round_.stage, act.actor, build_role_scopes(round_), act.at, act.reason)
+
+
+def with_unit_scores(round_: BlocRound, unit_scores: ScoreLine) -> BlocRound:
+    score_lines = (
+        unit_scores if score_line.unit_id == unit_scores.unit_id else score_line for score_line in round_.scores
+    )
+    return replace(round_, scores=tuple(score_lines))
+
+
+STAGES_TAKING_NOMINATIONS = (RoundStage.SCORING, RoundStage.ADOPTED)
+
+
+def list_awaited_candidates(round_: BlocRound) -> list[Candidate]:
+    """List the candidates whose dossiers may still follow their vote."""
+    candidates = [dossier.candidate for dossier in round_.awaited_dossiers]
+    return [candidate for candidate in candidates if candidate.nomination_id not in round_.withdrawn_ids]
+
+
+def awaits_dossier(round_: BlocRound, nomination_id: str) -> bool:
+    return any(candidate.nomination_id == nomination_id for candidate in list_awaited_candidates(round_))
+
+
+def list_awaited_winners(round_: BlocRound) -> list[AwaitedDossier]:
+    """List the winners among those candidates. Nobody has won while a tie is open."""
+    if round_.result is None or ties.list_open_ties(round_.result):
+        return []
+    winner_ids = {line.nomination_id for line in round_.result.lines if line.result is LineResult.CARRIED}
+    winner_ids -= set(round_.withdrawn_ids)
+    return [dossier for dossier in round_.awaited_dossiers if dossier.candidate.nomination_id in winner_ids]
+
+
+def list_awards_asked_of(round_: BlocRound, unit_id: str) -> list[str]:
+    """List the awards for which the unit is asked to nominate itself, because it has won or because it leads."""
+    winners = [dossier.candidate for dossier in list_awaited_winners(round_)]
+    won_ids = [candidate.award_id for candidate in winners if candidate.unit_id == unit_id]
+    return won_ids + [invitation.award_id for invitation in round_.invited if invitation.unit_id == unit_id]
+
+
+def is_invited_late(round_: BlocRound, unit_id: str, award_id: str) -> bool:
+    """Return whether only an invitation lets the unit propose this award, or any award if ``award_id`` is empty."""
+    is_invited = any(
+        invitation.unit_id == unit_id and award_id in {"", invitation.award_id} for invitation in round_.invited
+    )
+    return is_invited and round_.stage not in STAGES_TAKING_NOMINATIONS
+
+
+def check_may_propose(round_: BlocRound, unit_id: str, award_id: str = "", nomination_id: str = "") -> None:
+    """Check that the unit is a member, and that the bloc's ballot has not opened, or that the round expects the unit.
+
+    Any other late nomination could neither be voted on nor receive an outcome. An empty id stands for any.
+
+    Raises:
+        NotAMember: the unit does not belong to the bloc in this year.
+        WrongStage: scoring has not begun, or the bloc votes, has voted or has reported.
+    """
+    round_.line(unit_id)  # raises NotAMember
+    for candidate in list_awaited_candidates(round_):
+        is_same_case = award_id in {"", candidate.award_id} and nomination_id in {"", candidate.nomination_id}
+        if candidate.unit_id == unit_id and is_same_case:
+            return
+
+    if round_.stage not in STAGES_TAKING_NOMINATIONS and not is_invited_late(round_, unit_id, award_id):
+        allowed_stages = ", ".join(stage.value for stage in STAGES_TAKING_NOMINATIONS)
+        raise WrongStage(stage=round_.stage.value, act="propose", allowed=allowed_stages)
+
+
+def has_gone_on_without(round_: BlocRound, case: Nomination) -> bool:
+    """Return whether the case's last act withdrew it from a bloc that has voted or reported since, and so is final."""
+    left_bloc = case.last_act is not None and case.last_act.act == NominationAct.WITHDRAW and case.received_at is None
+    return left_bloc and round_.stage not in STAGES_TAKING_NOMINATIONS and round_.stage_since > case.stage_since
+
+
+def is_undo_overtaken(round_: BlocRound, before: Nomination, after: Nomination) -> bool:
+    """Return whether an undo would put a case back into a round that can no longer take it on."""
+    has_missed_report = after.stage is NominationStage.ACCLAIMED and round_.is_closed
+    comes_back = before.stage is NominationStage.WITHDRAWN and not after.is_closed
+    has_given_up_place = comes_back and before.id in round_.withdrawn_late
+    return has_missed_report or has_given_up_place or has_gone_on_without(round_, before)
+
+
+def list_open_tasks(round_: BlocRound) -> tuple[Task, ...]:
+    """List the open tasks of the units and the leader. Voters' tasks come from the ballot."""
+    invitations = _list_invitation_tasks(round_)
+    if tasks := list_confirmation_tasks(round_.paper_counts, round_.chain, build_role_scopes(round_), round_.bloc_name):
+        return *tasks, *invitations
+    leader = _find_leader_task(round_)
+    return *((*_list_unit_tasks(round_), leader) if leader else ()), *invitations
+
+
+def _list_invitation_tasks(round_: BlocRound) -> Iterator[Task]:
+    """Yield the tasks to send a nomination. The round is not told when one is done, so the query for tasks hides it."""
+    for dossier in list_awaited_winners(round_):
+        task = _build_unit_task(round_, NominationAct.PROPOSE, dossier.candidate.unit_id, dossier.due_at)
+        yield replace(task, since=dossier.since)
+    for invitation in round_.invited:
+        task = _build_unit_task(round_, NominationAct.PROPOSE, invitation.unit_id, invitation.due_at)
+        yield replace(task, since=invitation.at)
+
+
+def _list_unit_tasks(round_: BlocRound) -> Iterator[Task]:
+    if round_.stage is RoundStage.LAUNCHED:
+        for score_line in round_.voters:
+            if score_line.registration is None:
+                yield _build_unit_task(round_, RoundAct.REGISTER, score_line.unit_id, round_.registrations_due_at)
+    elif round_.stage is RoundStage.SCORING:
+        for score_line in round_.voters:
+            if score_line.self_score is None:
+                yield _build_unit_task(round_, RoundAct.SUBMIT_SELF_SCORE, score_line.unit_id, round_.scores_due_at)
+        for score_line in round_.scores:
+            if score_line.awaits_cross_check and (checker_id := round_.find_checker_id(score_line)):
+                check_task = _build_unit_task(round_, RoundAct.CROSS_CHECK_SCORE, checker_id, round_.scores_due_at)
+                yield replace(check_task, title=score_line.unit_name)
+
+
+def _find_leader_task(round_: BlocRound) -> Task | None:
+    until = None
+    match round_.stage:
+        case RoundStage.LAUNCHED if round_.review_due_at is not None:
+            act = RoundAct.REVIEW
+            until = round_.review_due_at
+        case RoundStage.LAUNCHED:
+            act = RoundAct.OPEN_SCORING
+            until = round_.scores_due_at
+        case RoundStage.SCORING:
+            act = RoundAct.ADOPT_SCORES
+        case RoundStage.ADOPTED:
+            act = RoundAct.OPEN_BALLOT
+        case RoundStage.TIED:
+            act = RoundAct.HOLD_SECOND_BALLOT if round_.needs_second_ballot else RoundAct.BREAK_TIE
+        case RoundStage.COUNTED:
+            act = RoundAct.REPORT
+        case _:
+            return None
+
+    return Task(
+        subject=round_.chain,
+        act=act.value,
+        role=Role.BLOC_LEADER,
+        scope_id=build_bloc_year_scope(round_.bloc_id, round_.year),
+        since=round_.stage_since,
+        until=until,
+        title=round_.bloc_name,
+    )
+
+
+def _build_unit_task(round_: BlocRound, act: StrEnum, unit_id: str, until: datetime | None) -> Task:
+    return Task(
+        subject=round_.chain,
+        act=act.value,
+        role=Role.UNIT_OFFICER,
+        scope_id=unit_id,
+        since=round_.stage_since,
+        until=until,
+        title=round_.bloc_name,
+    )
