@@ -18,8 +18,9 @@ from bench.measuring import temporary_home
 from bench.pages import start_processor_clock
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
-from suyton.adapters.persistence.history.queries import HistoryFilter
-from suyton.adapters.persistence.queries.nomination_queries import Facet, NominationFilter
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import Facet
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import end_of_day
 from suyton.domain.nomination.procedure import NominationAct, NominationStage

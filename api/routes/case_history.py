@@ -13,7 +13,7 @@ from api.services.visibility import get_visible_decision, get_visible_round, get
 from api.web.route_docs import describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import SealedEntry
 from suyton.domain.errors import Unknown
 

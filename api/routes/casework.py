@@ -14,7 +14,7 @@ from api.web.container import CaseQueriesDep, DatabaseDep
 from api.web.route_docs import describe, describe_list
 from api.web.routing import JsonRoute
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain import errors
 from suyton.domain.audit import SealedEntry
 from suyton.domain.nomination.casework import AssignOfficer, CaseOfficer, ReleaseOfficer, build_casework_chain

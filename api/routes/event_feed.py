@@ -21,7 +21,7 @@ from api.web.invalid_requests import EMPTY_ID_MESSAGE, build_validation_error
 from api.web.route_docs import describe, describe_errors
 from api.web.routing import JsonRoute
 from api.web.unknown_params import note_ignored_values
-from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain import errors
 from suyton.domain.audit import SealedEntry
 from suyton.domain.case_types import CASE_TYPES

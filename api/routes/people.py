@@ -25,7 +25,7 @@ from api.web.routing import JsonRoute
 from api.web.unknown_params import NOT_FILTERS
 from suyton.adapters.persistence.accounts.credentials import TokenInfo
 from suyton.adapters.persistence.accounts.directory import Account
-from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain import errors
 from suyton.domain.audit import SealedEntry
 from suyton.ports import Notice

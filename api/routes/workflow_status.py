@@ -26,7 +26,7 @@ from api.web.container import AppContainer
 from api.web.route_docs import describe
 from api.web.routing import JsonRoute
 from suyton.adapters.persistence.case_queries import CaseQueries, StoredCase
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role

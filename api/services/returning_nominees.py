@@ -7,7 +7,7 @@ from datetime import datetime
 from api.services.queries.warnings import WarningShown
 from api.services.visibility import compute_visibility, may_read_nomination, may_read_unit_data
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.state import Nomination

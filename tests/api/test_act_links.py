@@ -8,7 +8,7 @@ import pytest
 from api.routes.routers import ROUTES
 from api.services.queries.next_steps import NextStep
 from api.web.act_links import ActLinks
-from suyton.adapters.persistence.cases.ballot_box import CAST
+from suyton.adapters.persistence.cases.ballot_tasks import CAST
 from suyton.domain.authority import Role
 from suyton.domain.nomination.requests import REQUESTS
 from suyton.domain.record.fact_acts import FactAct, FactStanding

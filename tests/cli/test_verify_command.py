@@ -89,7 +89,10 @@ def test_a_corrupt_page_is_damage_for_the_check_of_invariants_too(home):
 
 @pytest.mark.parametrize(
     "step",
-    ["maintenance.consistency.ConsistencyChecks.find_violations", "audit.chain_heads.AuditMarks.record_verified_chain_heads"],
+    [
+        "maintenance.consistency.ConsistencyChecks.find_violations",
+        "audit.chain_heads.AuditMarks.record_verified_chain_heads",
+    ],
 )
 def test_a_check_that_breaks_off_is_no_damage_and_hides_none(home, step, monkeypatch, capsys):
     monkeypatch.setattr(f"suyton.adapters.persistence.{step}", Mock(side_effect=RuntimeError("a defect")))

@@ -2,7 +2,7 @@
 
 import pytest
 
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from tests.api.callers import format_days_ahead, make_unique_key, sign_in_client
 from tests.api.nominations.stages import SECRETARY, STANDING_BODY, advance_nomination, create_nomination_at
 from tests.pages.signing_in import open_as

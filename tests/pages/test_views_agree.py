@@ -10,7 +10,7 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import update
 
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.grant_references import sync_change_with_grant

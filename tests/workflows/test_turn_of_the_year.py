@@ -5,7 +5,7 @@ from datetime import UTC, datetime, time, timedelta
 import pytest
 
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.calendar import HANOI, end_of_day, format_official_date
 from suyton.domain.decision.issuing import get_decision_date, get_signing_date
 from suyton.domain.ministry_tables import get_reporting_period

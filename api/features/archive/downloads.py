@@ -24,7 +24,7 @@ from api.web.container import Container
 from api.web.files import stream_file
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.features.archive.case_file import build_case_file_zip
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.adapters.persistence.queries.visibility import EVERYTHING
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.ballot.paper_count import list_confirmed_counts

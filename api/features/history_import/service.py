@@ -12,7 +12,7 @@ from api.services.acts.case_creation import derive_id_from_key
 from api.services.visibility import check_visible, compute_visibility
 from suyton.adapters.features.history_import.store import decode_batch
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Role

@@ -12,7 +12,7 @@ from api.services.files import FileAccess
 from api.services.queries.display_names import DisplayNames
 from api.services.visibility import compute_visibility, get_staff_province_id, get_user_province_id
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import to_local_date
 from suyton.ports import Rulebooks

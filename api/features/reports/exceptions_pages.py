@@ -16,7 +16,7 @@ from api.pages.base.form_parsing import parse_year
 from api.pages.history.filters import parse_filter_period
 from api.web.routing import SnapshotRoute
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, ExceptionPeriod, YearExceptions
-from suyton.adapters.persistence.transactions import iterate_pages
+from suyton.adapters.persistence.paging import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry
 from suyton.domain.audit_exceptions import AuditException, ExceptionSource

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter, YearExceptions
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.rules.rule_packs import load_legal_procedures
 from suyton.domain.authority import CENTRAL_ROLES
 from suyton.domain.errors import NotAuthorised

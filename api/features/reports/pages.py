@@ -21,7 +21,7 @@ from api.pages.base.form_parsing import parse_year
 from api.pages.base.nomination_filter import OPEN_STATIONS
 from api.web.routing import SnapshotRoute
 from suyton.adapters.features.reports.store import HONOURED_STAGES, Figures, Honoured, OpenCases, Pace
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.ministry_tables import get_reporting_period
 from suyton.domain.rules.award_rules import CommendationKind, SubjectKind

@@ -11,7 +11,7 @@ from api.web.container import AppContainer, CaseQueriesDep, RulebooksDep
 from api.web.route_docs import describe
 from api.web.routing import JsonRoute
 from suyton.adapters.features.reports.store import Figures, Timeliness
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.calendar import end_of_day, to_local_date
 from suyton.domain.features.exemplars.model import ExemplarCounts
 from suyton.domain.features.reports.timeliness import KindTime, StageTime

@@ -13,7 +13,7 @@ from api.pages.movements import list_movements_launched_in
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response, build_paper_or_page_response
 from api.web.routing import SnapshotRoute
 from suyton.adapters.features.reports.store import HONOURED_STAGES
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.adapters.spreadsheets.writers import list_writing
 from suyton.domain.calendar import start_of_day

@@ -10,14 +10,10 @@ from starlette.datastructures import QueryParams
 from api.pages.base.form_parsing import find_choice, parse_year
 from api.schemas.fields import MAX_NOMINATIONS_PER_CASE, MAX_SEARCH_LENGTH
 from api.services.queries.display_names import DisplayNames
-from suyton.adapters.persistence.queries.nomination_queries import (
-    CaseIndexRow,
-    CaseOrder,
-    NominationFilter,
-    Visibility,
-    build_officer_filter,
-)
-from suyton.adapters.persistence.transactions import Page
+from suyton.adapters.persistence.paging import Page
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter, build_officer_filter
+from suyton.adapters.persistence.queries.nomination_queries import CaseIndexRow, CaseOrder
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI, end_of_day, has_day_ended

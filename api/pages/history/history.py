@@ -36,7 +36,7 @@ from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.visibility import may_see_service_health
 from api.web.routing import SnapshotRoute
-from suyton.adapters.persistence.transactions import iterate_pages
+from suyton.adapters.persistence.paging import iterate_pages
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.audit import SealedEntry, SignatureStatus, compute_entry_hash, personal_data_matches_hash
 from suyton.domain.errors import TemporalUnavailable

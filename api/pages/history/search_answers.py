@@ -8,7 +8,7 @@ from api.pages.base.context import PageContext
 from api.pages.base.form_parsing import parse_year
 from api.services.queries.explanations import explain_nomination_status
 from api.services.visibility import may_read_decision, may_see_service_health, redact_nomination
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.records.most_honoured import AwardCount, AwardFilter
 from suyton.domain.audit import SealedEntry, Verification
 from suyton.domain.nomination.status_explanation import Explanation

@@ -21,12 +21,8 @@ from api.pages.rounds.roles import has_award_left_to_propose
 from api.pages.rounds.score_adoption import name_score_draft
 from api.services.queries.explanations import find_ids_with_draft_in_review
 from suyton.adapters.persistence.accounts.form_drafts import FormDraft
-from suyton.adapters.persistence.queries.nomination_queries import (
-    CaseIndexRow,
-    Facet,
-    NominationFilter,
-    sort_urgent_first,
-)
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import CaseIndexRow, Facet, sort_urgent_first
 from suyton.adapters.persistence.queries.task_queue import Todo
 from suyton.domain.authority import Role
 from suyton.domain.nomination.procedure import NominationStage

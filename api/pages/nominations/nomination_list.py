@@ -19,14 +19,9 @@ from api.pages.base.nomination_filter import (
     parse_yearly_table_cell_code,
 )
 from api.web.routing import SnapshotRoute
-from suyton.adapters.persistence.queries.nomination_queries import (
-    CaseIndexRow,
-    CaseOrder,
-    Facet,
-    NominationFilter,
-    sort_urgent_first,
-)
-from suyton.adapters.persistence.transactions import Page, iterate_pages
+from suyton.adapters.persistence.paging import Page, iterate_pages
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import CaseIndexRow, CaseOrder, Facet, sort_urgent_first
 from suyton.adapters.spreadsheets.cells import Value
 from suyton.domain.authority import Role
 from suyton.domain.nomination.procedure import NominationStage

@@ -8,8 +8,8 @@ from typing import Any
 from api.pages.base.context import PageContext
 from api.pages.base.form_parsing import FormError
 from api.services.queries.explanations import find_rulebook
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
-from suyton.adapters.persistence.transactions import iterate_all_items
+from suyton.adapters.persistence.paging import iterate_all_items
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.nomination.state import Nomination
 from suyton.domain.request import Request
 from suyton.domain.round.ballot import list_returned_dossiers_missing_vote

@@ -10,8 +10,8 @@ from api.pages.rounds.ballots import (
     list_candidate_options,
 )
 from api.services.list_rules import list_agenda_rules, list_case_rules, list_rules_of_agendas, load_sitting_rulebook
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
-from suyton.adapters.persistence.transactions import iterate_pages
+from suyton.adapters.persistence.paging import iterate_pages
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.decision.state import build_ballot_candidate
 from suyton.domain.errors import MixedRules
 from suyton.domain.nomination.procedure import NominationStage

@@ -13,7 +13,7 @@ from operator import attrgetter
 
 from api.services.rate_limits import RateLimit
 from api.services.temporal.act_sender import ActSender, SentAct
-from suyton.adapters.persistence.decisions.signing import ReadDrafts
+from suyton.adapters.persistence.decisions.read_drafts import ReadDrafts
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain import errors
 from suyton.domain.audit import Receipt

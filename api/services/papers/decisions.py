@@ -12,7 +12,7 @@ from api.services.queries.explanations import find_rulebook
 from api.services.visibility import get_visible_decision, get_visible_nomination, may_read_unit_data
 from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.grant_references import sync_change_with_grant

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.accounts.directory import Accounts
 from suyton.adapters.persistence.accounts.user_data import UserDataStore
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.decisions.paper_entries import PaperEntries
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.issuing import build_verification_url

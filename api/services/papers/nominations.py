@@ -8,7 +8,7 @@ from api.services.queries.case_summaries import load_case_summaries
 from api.services.queries.draft_citations import map_bloc_names
 from api.services.visibility import get_visible_nomination, may_read_unit_data, read_nominee_record
 from suyton.adapters.documents.rendering import Content
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.calendar import to_local_date
 from suyton.domain.documents import DocumentKind
 from suyton.domain.nomination.procedure import NominationStage

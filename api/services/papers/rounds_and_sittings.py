@@ -7,7 +7,7 @@ from api.services.papers.dependencies import PaperSources, RenderedFile, check_p
 from api.services.queries.council_voters import load_sitting_timeline
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import get_visible_round, get_visible_sitting
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
 from suyton.domain.ballot.paper_count import find_paper_count, list_confirmed_counts

@@ -8,7 +8,7 @@ from heapq import merge
 from api.services.visibility import get_visible_subject_facts, may_read_decision
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import Cause, SealedEntry
 from suyton.domain.decision.procedure import CLEARED, MERIT_WORDED, NUMBER_RELEASED, RENUMBERED
 from suyton.domain.decision.signatures import SIGNATURE_TAGS, SUPERSEDING_TAGS

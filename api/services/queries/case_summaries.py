@@ -14,7 +14,7 @@ from api.services.visibility import may_read_decision, may_read_round, may_read_
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.history.verification import COUNTED_TAG
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import Entry
 from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.changes import correct_recipient

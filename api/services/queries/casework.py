@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import NotAuthorised
 from suyton.domain.nomination.casework import CaseOfficer, needs_officer

@@ -6,7 +6,7 @@ from api.services.queries.explanations import AllowedValue, ConfirmableFact
 from api.services.texts.fact_text import describe_fact
 from api.services.visibility import get_visible_subject_facts
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.appraisal import Judgement

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from api.services.visibility import check_may_view_person, compute_visibility, may_read_unit_data
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import UNIT_LEVEL_ROLES, Actor, Role
 from suyton.domain.errors import Unknown
 from suyton.wording import Language, Wording

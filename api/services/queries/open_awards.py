@@ -7,7 +7,7 @@ from itertools import product
 
 from api.services.queries.display_names import DisplayNames
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import to_local_date
 from suyton.domain.errors import DomainError

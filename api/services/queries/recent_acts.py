@@ -7,8 +7,8 @@ from datetime import datetime, timedelta
 
 from api.services.queries.undo_options import find_undo_act
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.history.queries import HistoryFilter
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published_count import CAST_TAG
 

@@ -7,8 +7,8 @@ from functools import partial
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
-from suyton.adapters.persistence.transactions import iterate_all_items
+from suyton.adapters.persistence.paging import iterate_all_items
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.calendar import to_local_date
 from suyton.domain.decision.issuing import get_decision_date

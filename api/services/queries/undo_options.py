@@ -4,8 +4,8 @@ from functools import partial
 
 from api.services.queries.open_awards import can_unit_still_propose
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
-from suyton.adapters.persistence.transactions import iterate_all_items
+from suyton.adapters.persistence.paging import iterate_all_items
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.chains import parse_chain
 from suyton.domain.decision.procedure import SIGNED_STAGES

@@ -7,8 +7,8 @@ from temporalio.client import Client, WorkflowUpdateFailedError, WorkflowUpdateR
 
 from api.services.temporal.errors import NotRunning, propagate_cancellation, translate_workflow_not_found
 from suyton.adapters.persistence.case_queries import CaseQueries
-from suyton.adapters.persistence.history.queries import HistoryFilter
-from suyton.adapters.persistence.transactions import iterate_all_items
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
+from suyton.adapters.persistence.paging import iterate_all_items
 from suyton.adapters.temporal.connection import RPC_LIMIT
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Entry

@@ -20,7 +20,7 @@ from api.web.openapi import KEY, KEY_LENGTH
 from suyton.adapters.persistence.accounts.caller_permissions import Identity
 from suyton.adapters.persistence.accounts.credentials import LAST_USE_UPDATE_INTERVAL, SignInSession
 from suyton.adapters.persistence.accounts.directory import Account
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import to_local_date
 from suyton.settings import Settings

@@ -6,9 +6,10 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.queries import DecisionFilter, DecisionLine
-from suyton.adapters.persistence.history.queries import HistoryFilter
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
-from suyton.adapters.persistence.transactions import Page, iterate_pages
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
+from suyton.adapters.persistence.paging import Page, iterate_pages
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.decision.procedure import DecisionStage
 from suyton.domain.decision.state import Decision
 from suyton.domain.errors import CursorInvalid, Unknown

@@ -9,7 +9,7 @@ from io import BytesIO
 import pytest
 from docx import Document
 
-from suyton.adapters.persistence.decisions.signing import NumberSeries, allocate_number
+from suyton.adapters.persistence.decisions.number_series import NumberSeries, allocate_number
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.demo.province import find_demo_province_id
 from suyton.domain.calendar import HANOI

@@ -11,7 +11,7 @@ from zipfile import ZipFile
 import pytest
 
 from suyton.adapters.features.archive.case_file import verify_case_file
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import FLAG, format_days_ahead, read_problem, sign_in_client
 from tests.api.nominations.stages import advance_nomination, create_nomination_at

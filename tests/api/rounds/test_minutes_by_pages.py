@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 import pytest
 from sqlalchemy import update
 
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.domain.calendar import HANOI
 from tests.api.callers import FLAG, MERIT

@@ -15,8 +15,8 @@ from temporalio.worker import Worker
 
 from api.services.temporal.errors import translate_temporal_errors
 from api.services.temporal.unrecorded_acts import list_cases_with_unknown_act
-from suyton.adapters.persistence.history.queries import HistoryFilter
-from suyton.adapters.persistence.transactions import Page
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
+from suyton.adapters.persistence.paging import Page
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import SYSTEM_ACTOR
 

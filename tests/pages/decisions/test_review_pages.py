@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.adapters.persistence.queries.visibility import EVERYTHING
 from suyton.domain import errors
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.decision.requests import ClearDraft, ReturnDraft, WordMerit

@@ -10,7 +10,7 @@ from decimal import Decimal
 
 import pytest
 
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.requests import Draft, SendBack
 from suyton.domain.decision.state import DecisionKind, build_recipients

@@ -14,7 +14,7 @@ from io import BytesIO, StringIO
 import pytest
 from openpyxl import load_workbook
 
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.adapters.persistence.queries.visibility import EVERYTHING
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.units.organisation import UnitName

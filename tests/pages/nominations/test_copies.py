@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import text
 
 from suyton.adapters.persistence.queries.duplicate_dossiers import select_possible_copies
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING
+from suyton.adapters.persistence.queries.visibility import EVERYTHING
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import read_problem, sign_in_client
 from tests.factories.blanks import blank_nomination

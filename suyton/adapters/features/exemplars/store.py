@@ -20,7 +20,7 @@ from suyton.adapters.persistence.audit.log import (
 )
 from suyton.adapters.persistence.cases.erasure import erase_chain_data
 from suyton.adapters.persistence.cases.movements import find_nomination_movement
-from suyton.adapters.persistence.queries.nomination_queries import Visibility, build_visibility_conditions
+from suyton.adapters.persistence.queries.visibility import Visibility, build_visibility_conditions
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.documents import FormDraftRow

@@ -13,9 +13,8 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.audit.log import chained_entry_from_row
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
-from suyton.adapters.persistence.queries.nomination_queries import (
+from suyton.adapters.persistence.queries.nomination_filters import (
     NominationFilter,
-    Visibility,
     build_count_table_conditions,
     build_credited_unit_column,
     build_nomination_conditions,
@@ -24,6 +23,7 @@ from suyton.adapters.persistence.queries.nomination_queries import (
     match_nominations_due_before,
 )
 from suyton.adapters.persistence.queries.tasks import IS_INVITATION, extract_case_type
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.persistence.tables.audit_log import BackupRow, EntryRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import TurnoutRow
 from suyton.adapters.persistence.tables.cases import (

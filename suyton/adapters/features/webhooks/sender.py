@@ -22,8 +22,8 @@ from suyton.adapters.outbound_http import DeliveryResult, PublicSender
 from suyton.adapters.payloads.cipher import PayloadUnreadable, Secrets
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.adapters.persistence.history.log_positions import OrderedEntries, OrderedEntry
-from suyton.adapters.persistence.history.queries import HistoryFilter
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.errors import Unknown
 from suyton.domain.event import Event

@@ -17,8 +17,9 @@ from suyton.adapters.persistence.audit.log import (
 )
 from suyton.adapters.persistence.history.log_positions import LAST_POSITION, OrderedEntry, PublicPositions
 from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.paging import Page, SortColumn, fetch_page
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow, UnsentEventRow
-from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page, require_found
+from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.features.webhooks.model import (

@@ -5,13 +5,12 @@ from collections.abc import Mapping
 from sqlalchemy import JSON, ColumnElement, Select, column, func, select, tuple_, type_coerce
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.queries.nomination_queries import (
-    EVERYTHING,
+from suyton.adapters.persistence.queries.nomination_filters import (
     NominationFilter,
     build_nomination_conditions,
-    build_visibility_conditions,
     choose_current_or_past_table,
 )
+from suyton.adapters.persistence.queries.visibility import EVERYTHING, build_visibility_conditions
 from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.adapters.persistence.transactions import Queries
 

@@ -17,12 +17,9 @@ from sqlalchemy import bindparam, func, select, update
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.audit.log import chained_entry_from_row
-from suyton.adapters.persistence.history.queries import (
-    HistoryFilter,
-    build_audit_filter_conditions,
-    open_entry_reader,
-)
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter, build_audit_filter_conditions
+from suyton.adapters.persistence.history.entry_reader import open_entry_reader
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, EntryRow, RestoreRow
 from suyton.adapters.persistence.transactions import Queries, require_found, take_advisory_lock
 from suyton.domain.audit import PositionedEntry, SealedEntry

@@ -15,7 +15,7 @@ from suyton.adapters.persistence.audit.log import (
     lock_audit_chain,
 )
 from suyton.adapters.persistence.audit.parent_notices import build_parent_change_notices
-from suyton.adapters.persistence.cases.ballot_box import restore_absorbed_voters
+from suyton.adapters.persistence.cases.ballot_voters import restore_absorbed_voters
 from suyton.adapters.persistence.mapping import from_row, to_row
 from suyton.adapters.persistence.organisation.bloc_leaders import notify_of_changed_leads
 from suyton.adapters.persistence.organisation.queries import (

@@ -3,7 +3,7 @@
 from sqlalchemy import Select, func, or_, select, union
 from sqlalchemy.orm import aliased
 
-from suyton.adapters.persistence.queries.nomination_queries import Visibility, build_visibility_conditions
+from suyton.adapters.persistence.queries.visibility import Visibility, build_visibility_conditions
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
 from suyton.adapters.persistence.transactions import Queries

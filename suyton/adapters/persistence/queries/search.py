@@ -10,11 +10,13 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.audit.state_hashes import group_chain_ids_by_type
 from suyton.adapters.persistence.organisation.unit_histories import read_unit_histories
-from suyton.adapters.persistence.queries.nomination_queries import (
-    Visibility,
+from suyton.adapters.persistence.queries.nomination_filters import (
     build_nomination_text_search,
-    build_visibility_conditions,
     build_word_search_conditions,
+)
+from suyton.adapters.persistence.queries.visibility import (
+    Visibility,
+    build_visibility_conditions,
     select_visible_account_ids,
 )
 from suyton.adapters.persistence.tables.audit_log import EntryRow

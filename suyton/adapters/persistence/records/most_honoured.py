@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.queries.nomination_queries import Visibility
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.adapters.persistence.records.record_links import read_linked_records
 from suyton.adapters.persistence.records.subject_files import build_subject_records, read_subject_files
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow

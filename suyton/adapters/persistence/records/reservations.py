@@ -4,12 +4,22 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from datetime import date
 
-from sqlalchemy import bindparam, select
+from sqlalchemy import bindparam, delete, select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.audit.log import (
+    insert_if_absent,
+)
 from suyton.adapters.persistence.records.record_links import split_for_queries
-from suyton.adapters.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.tables.cases import (
+    NominationRow,
+)
 from suyton.adapters.persistence.tables.records import ClaimedAchievementRow
+from suyton.domain.nomination.reservations import (
+    Reservation,
+    build_already_used_error,
+)
+from suyton.domain.nomination.state import Nomination
 from suyton.domain.record.periods import AchievementPeriod
 from suyton.domain.record.record import InitiativeUse
 
@@ -69,3 +79,52 @@ def read_achievement_periods(session: Session, nomination_ids: Collection[str]) 
                 kind, year, *(date.fromisoformat(day) if day else None for day in stated_days)
             )
     return periods
+
+
+def reserve_achievement(session: Session, use: Reservation, nomination_id: str) -> None:
+    """Reserve an achievement, year or initiative; raise InitiativeUsed or AchievementRewarded if it is reserved."""
+    claim = use.what, use.key
+    other_ids = [holder_id for holder_id in read_claim_holders(session, [claim])[claim] if holder_id != nomination_id]
+    query = select(NominationRow.state).where(NominationRow.id.in_(other_ids)).order_by(NominationRow.id)
+    awards_allowed_to_share = use.beside
+    for other_case in session.scalars(query) if other_ids else ():
+        if other_case.award_id not in awards_allowed_to_share and not use.is_separate_from(other_case.period):
+            raise build_already_used_error(use, other_case.id, other_case.decision_number)
+
+    if awards_allowed_to_share or other_ids:
+        # A shared claim is keyed by the nomination, so that each holder can have a row.
+        columns = {"what": format_shared_claim_name(*claim), "key": nomination_id, "nomination_id": nomination_id}
+        insert_if_absent(session, ClaimedAchievementRow, **columns)
+    else:
+        _reserve_ground_exclusively(session, use, nomination_id)
+
+
+def release_uncounted_initiatives(session: Session, before: Nomination, after: Nomination) -> None:
+    """Release the claims on initiatives that the nomination no longer uses, after an undone or repeated appraisal."""
+    table = ClaimedAchievementRow
+    for initiative_id in sorted({*before.counted_initiatives} - {*after.used_initiatives}):
+        is_claim = (table.what == format_shared_claim_name("initiative", initiative_id)) | (
+            (table.what == "initiative") & (table.key == initiative_id)
+        )
+        session.execute(delete(table).where(table.nomination_id == after.id, is_claim))
+
+
+def _reserve_ground_exclusively(session: Session, use: Reservation, nomination_id: str) -> None:
+    """Reserve an achievement by primary key. On PostgreSQL a concurrent transaction for the same key waits here."""
+    values = {"what": use.what, "key": use.key, "nomination_id": nomination_id}
+    while not insert_if_absent(session, ClaimedAchievementRow, **values):
+        holder_id = session.scalar(
+            select(ClaimedAchievementRow.nomination_id).where(
+                ClaimedAchievementRow.what == use.what, ClaimedAchievementRow.key == use.key
+            )
+        )
+        if holder_id == nomination_id:
+            return
+        if holder_id is not None:
+            raise build_already_used_error(use, holder_id, _find_decision_number(session, holder_id))
+        # It was released in between: retry.
+
+
+def _find_decision_number(session: Session, nomination_id: str) -> str:
+    case = session.scalar(select(NominationRow.state).where(NominationRow.id == nomination_id))
+    return case.decision_number if case else ""

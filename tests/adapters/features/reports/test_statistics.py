@@ -3,7 +3,8 @@
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter, Visibility
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.decision.issuing import with_recipients
 from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct, NominationStage

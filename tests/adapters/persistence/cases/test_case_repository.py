@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.errors import IdempotencyKeyReused, StaleRevision, Unknown

@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 import pytest
 
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
+from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
 from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.nomination.requests import JustifyExcess, Withdraw
 from suyton.domain.rules.allowance import AllowanceScope, IfExceeded

@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 from sqlalchemy import select
 
-from suyton.adapters.persistence.decisions.signing import NumberSeries, allocate_number
+from suyton.adapters.persistence.decisions.number_series import NumberSeries, allocate_number
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
 from suyton.adapters.persistence.transactions import Transactions, make_engine
 from suyton.domain.errors import StaleRevision

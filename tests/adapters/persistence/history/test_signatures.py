@@ -6,8 +6,8 @@ import pytest
 
 from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.audit.log import NO_FILTER_KEYS, append_audit_entry, lock_audit_chain
-from suyton.adapters.persistence.history.queries import HistoryFilter
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
+from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Appointment, Role

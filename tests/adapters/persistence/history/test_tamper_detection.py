@@ -7,7 +7,7 @@ import pytest
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.cases import writer as case_writer
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.history.queries import HistoryFilter
+from suyton.adapters.persistence.history.entry_filters import HistoryFilter
 from suyton.domain.nomination import state as nomination_state
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.procedure import Act

@@ -16,7 +16,8 @@ from suyton.adapters.persistence.cases.writer import CaseWriter
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.maintenance.migrating import migrate_schema
 from suyton.adapters.persistence.migrations.list_columns import add_nomination_list_column
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
+from suyton.adapters.persistence.queries.visibility import EVERYTHING
 from suyton.adapters.persistence.schema_revision import (
     REVISION_TABLE,
     get_latest_migration_revision,

@@ -7,15 +7,10 @@ from itertools import chain, product
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import (
-    EVERYTHING,
-    CaseOrder,
-    Facet,
-    NominationFilter,
-    StageCount,
-    Visibility,
-)
-from suyton.adapters.persistence.transactions import iterate_pages
+from suyton.adapters.persistence.paging import iterate_pages
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import CaseOrder, Facet, StageCount
+from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.rules.award_rules import SubjectKind
 from suyton.domain.text.sort_keys import vietnamese_sort_key

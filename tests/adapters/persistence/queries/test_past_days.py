@@ -11,7 +11,9 @@ import pytest
 from suyton.adapters.persistence.case_queries import CaseQueries
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decisions.queries import DecisionFilter
-from suyton.adapters.persistence.queries.nomination_queries import CaseOrder, Facet, NominationFilter, Visibility
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
+from suyton.adapters.persistence.queries.nomination_queries import CaseOrder, Facet
+from suyton.adapters.persistence.queries.visibility import Visibility
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.procedure import DecisionStage

@@ -8,7 +8,7 @@ import pytest
 from suyton.adapters.persistence.accounts.directory import Account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.mapping import to_row
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
+from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
 from suyton.adapters.persistence.tables.organisation import UnitNameRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.nomination.procedure import NominationStage

@@ -9,7 +9,7 @@ import pytest
 
 from suyton.adapters.features.reports.store import HONOURED_STAGES
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.errors import (
     AchievementRewarded,

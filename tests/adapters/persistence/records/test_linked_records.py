@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy import update
 
 from api.features.reports.prospects_service import list_nominable_subjects
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
+from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
 from suyton.adapters.persistence.tables.records import SubjectRow
 from suyton.domain.errors import BirthsDiffer, RatingsDiffer, RecordNotMovable, RecordsNotJoinable
 from suyton.domain.features.history_import import plan

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from api.features.reports.exceptions_service import find_procedure_departures
 from suyton.adapters.features.reports.case_names import read_case_names
 from suyton.adapters.features.reports.exceptions_store import ExceptionFilter
-from suyton.adapters.persistence.queries.nomination_queries import EVERYTHING, Visibility
+from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility
 from suyton.domain.calendar import HANOI
 from suyton.domain.exception_kinds import ExceptionKind
 from suyton.domain.nomination.incidents import Lateness

@@ -10,7 +10,7 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from suyton.adapters.persistence.queries.nomination_queries import NominationFilter
+from suyton.adapters.persistence.queries.nomination_filters import NominationFilter
 from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.calendar import HANOI
 from suyton.domain.ministry_tables import HonourCategory, Length, classify_movement_length

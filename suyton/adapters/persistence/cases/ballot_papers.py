@@ -1,0 +1,55 @@
+"""Stores, reads and deletes encrypted ballot papers."""
+
+from sqlalchemy import delete, insert, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.ballot_encryption import plaintext
+from suyton.adapters.ballot_encryption.sealed_box import encrypt_ballot_paper, hash_encrypted_ballot_paper
+from suyton.adapters.persistence.cases.ballot_locks import LockedBox
+from suyton.adapters.persistence.tables.ballots import BallotPaperRow
+from suyton.domain.ballot.ballot import (
+    Choices,
+    Voter,
+)
+from suyton.domain.ballot.published_count import (
+    PublishedBallotPaper,
+)
+
+# Built once: building a statement costs more than running it.
+_INSERT_PAPER = insert(BallotPaperRow)
+
+
+def store_encrypted_paper(session: Session, box: LockedBox, voter: Voter, choices: Choices) -> str:
+    """Encrypt and store a ballot paper, and return its hash, which is its id.
+
+    In a non-secret ballot the paper holds its voter's name. It too is decrypted only at the count,
+    so nobody learns a partial result.
+    """
+    is_secret = box.ballot.secret
+    paper = PublishedBallotPaper(choices) if is_secret else PublishedBallotPaper(choices, voter.id, voter.name)
+    ciphertext = encrypt_ballot_paper(box.public_key, plaintext.serialize_padded_ballot_paper(paper, box.paper_bytes))
+    paper_hash = hash_encrypted_ballot_paper(ciphertext)
+    values = {"id": paper_hash, "ballot_id": box.ballot.id, "sealed": ciphertext}
+    session.connection().execute(_INSERT_PAPER, values)
+    return paper_hash
+
+
+def reorder_papers_by_hash(session: Session, ballot_id: str) -> None:
+    """Reinsert the papers in hash order, since insertion order would match the voters in the audit log."""
+    papers = list(read_encrypted_papers(session, ballot_id).items())
+    delete_ballot_papers(session, ballot_id)
+    if papers:
+        session.execute(
+            insert(BallotPaperRow),
+            [{"id": key, "ballot_id": ballot_id, "sealed": ciphertext} for key, ciphertext in papers],
+        )
+
+
+def read_encrypted_papers(session: Session, ballot_id: str) -> dict[str, bytes]:
+    """Return the encrypted papers by hash, in the order of the hashes."""
+    query = select(BallotPaperRow).where(BallotPaperRow.ballot_id == ballot_id).order_by(BallotPaperRow.id)
+    return {row.id: row.sealed for row in session.scalars(query)}
+
+
+def delete_ballot_papers(session: Session, ballot_id: str) -> None:
+    session.execute(delete(BallotPaperRow).where(BallotPaperRow.ballot_id == ballot_id))

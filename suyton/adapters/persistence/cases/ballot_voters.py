@@ -1,0 +1,149 @@
+"""A ballot's voter list (its roll): who may vote, who has voted, and changes while the ballot is open."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+from datetime import datetime
+
+from sqlalchemy import bindparam, select, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.ballot_encryption import plaintext
+from suyton.adapters.persistence.audit.log import (
+    find_entry_by_key,
+    replace_tasks,
+)
+from suyton.adapters.persistence.cases.ballot_audit_entries import OPEN, append_ballot_entry, build_ballot_entry
+from suyton.adapters.persistence.cases.ballot_locks import lock_ballot
+from suyton.adapters.persistence.cases.ballot_tasks import build_voting_tasks, drop_voter_task
+from suyton.adapters.persistence.organisation.unit_histories import read_merged_units
+from suyton.adapters.persistence.tables.ballots import BallotRow, RollRow
+from suyton.adapters.persistence.tables.cases import RoundRow
+from suyton.domain import errors
+from suyton.domain.authority import Actor, Role
+from suyton.domain.ballot.ballot import (
+    Ballot,
+    BallotStage,
+    Voter,
+    get_voter_for_actor,
+    list_absorbed_voters,
+)
+
+SELECT_OPEN_BLOC_BALLOTS = select(BallotRow.id).where(
+    BallotRow.stage == BallotStage.OPEN, BallotRow.owner.startswith("round:")
+)
+
+
+# Built once: building a statement costs more than running it.
+_MARK_VOTED = (
+    update(RollRow)
+    .where(
+        RollRow.ballot_id == bindparam("ballot"), RollRow.voter_id == bindparam("voter"), RollRow.has_voted.is_(False)
+    )
+    .values(has_voted=True)
+)
+_SELECT_ROLL_ROWS = (
+    select(RollRow.voter_id, RollRow.name)
+    .where(RollRow.ballot_id == bindparam("ballot"), RollRow.voter_id.in_(bindparam("names", expanding=True)))
+    .order_by(RollRow.has_voted, RollRow.position)
+)
+
+
+def require_voter_for_actor(session: Session, ballot: Ballot, actor: Actor, at: datetime) -> Voter:
+    """Find the voter on the roll for whom the actor may cast now. Raises NotOnRoll.
+
+    Only rows that could be the actor's are read. An officer of two units on the roll votes for the
+    one that has not voted yet.
+    """
+    names = {actor.account_id, *actor.scopes(Role.UNIT_OFFICER, at)}
+    rows = session.connection().execute(_SELECT_ROLL_ROWS, {"ballot": ballot.id, "names": tuple(names)})
+    roll = tuple(Voter(row.voter_id, row.name) for row in rows)
+    return get_voter_for_actor(replace(ballot, roll=roll), actor, at)
+
+
+def change_roll(session: Session, ballot: Ballot, act_key: str, at: datetime) -> None:
+    """Bring an open ballot's stored roll into line with ``ballot.roll``. Nobody who has voted can leave it."""
+    row = lock_ballot(session, ballot.id)
+    new_roll = {voter.id: voter for voter in ballot.roll}
+    old_ids = {voter.voter_id for voter in row.roll}
+    leavers = [voter for voter in row.roll if voter.voter_id not in new_roll]
+    newcomers = [voter for voter in ballot.roll if voter.id not in old_ids]
+
+    facts = {"came": _join_voter_names(newcomers), "left": _join_voter_names(leavers)}
+    entry = build_ballot_entry(ballot.id, "roll_changed", act_key, at, (OPEN, OPEN), facts)
+    if (not newcomers and not leavers) or find_entry_by_key(session, entry.chain, entry.key) is not None:
+        return
+    if row.stage is not BallotStage.OPEN:
+        raise errors.BallotClosed(ballot=ballot.id)
+
+    _replace_voters(row, leavers, newcomers)
+    # In a non-secret ballot a paper holds its voter's name, and a new one may be longer.
+    row.paper_bytes = max(row.paper_bytes, plaintext.compute_padded_size(ballot))
+
+    awaited_voters = tuple(new_roll[voter.voter_id] for voter in row.roll if not voter.has_voted)
+    replace_tasks(session, entry.chain, build_voting_tasks(replace(ballot, roll=awaited_voters)))
+    append_ballot_entry(session, row, entry)
+
+
+def _join_voter_names(voters: Iterable[Voter | RollRow]) -> str:
+    return ", ".join(voter.name for voter in voters)
+
+
+def _replace_voters(row: BallotRow, leavers: Iterable[RollRow], newcomers: Iterable[Voter]) -> None:
+    for leaver in leavers:
+        if leaver.has_voted:
+            raise errors.AlreadyVoted(voter=leaver.name)
+        row.roll.remove(leaver)
+
+    last_position = max((voter.position for voter in row.roll), default=0)
+    row.roll += [
+        RollRow(voter_id=voter.id, position=position, name=voter.name, has_voted=False)
+        for position, voter in enumerate(newcomers, last_position + 1)
+    ]
+
+
+def restore_absorbed_voters(session: Session, act_key: str, at: datetime) -> None:
+    """Put the units whose merger was taken back on the rolls of the open ballots that had dropped them."""
+    successors = read_merged_units(session)
+    for ballot_id in session.scalars(SELECT_OPEN_BLOC_BALLOTS).all():
+        row = lock_ballot(session, ballot_id)
+        round_ = session.get_one(RoundRow, row.owner.removeprefix("round:")).state
+        if row.stage is BallotStage.OPEN and round_.ballot_id == ballot_id:
+            voted_ids = {voter.voter_id for voter in row.roll if voter.has_voted}
+            absorbed_ids = list_absorbed_voters(
+                {voter.unit_id: voter.unit_id in voted_ids for voter in round_.voters}, successors
+            )
+            ids_on_roll = {voter.voter_id for voter in row.roll}
+            roll = (
+                Voter(voter.unit_id, voter.unit_name)
+                for voter in round_.voters
+                if voter.unit_id in ids_on_roll or voter.unit_id not in absorbed_ids
+            )
+            change_roll(session, replace(row.state, roll=tuple(roll)), act_key, at)
+
+
+def drop_absorbed_voters(session: Session, ballot: Ballot, at: datetime) -> bool:
+    """Remove from an open ballot's roll the units that a merger left without a vote; return True if any."""
+    if ballot.voter_role is not Role.UNIT_OFFICER or not (successors := read_merged_units(session)):
+        return False
+
+    row = lock_ballot(session, ballot.id)
+    absorbed_ids = list_absorbed_voters({voter.voter_id: voter.has_voted for voter in row.roll}, successors)
+    absorbed_voters = [voter for voter in row.roll if voter.voter_id in absorbed_ids]
+    if not absorbed_voters or row.stage is not BallotStage.OPEN:
+        return False
+
+    for voter in absorbed_voters:
+        row.roll.remove(voter)
+        drop_voter_task(session, ballot, Voter(voter.voter_id, voter.name))
+
+    key = f"merged:{absorbed_voters[0].voter_id}:{at.isoformat()}"  # a merger can be taken back and entered again
+    facts = {"left": _join_voter_names(absorbed_voters)}
+    append_ballot_entry(session, row, build_ballot_entry(ballot.id, "roll_changed", key, at, (OPEN, OPEN), facts))
+    session.flush()
+    return True
+
+
+def mark_as_voted(session: Session, ballot_id: str, voter: Voter) -> None:
+    result = session.connection().execute(_MARK_VOTED, {"ballot": ballot_id, "voter": voter.id})
+    if result.rowcount != 1:
+        raise errors.AlreadyVoted(voter=voter.name)

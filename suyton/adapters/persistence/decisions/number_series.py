@@ -1,0 +1,92 @@
+"""The series from which decisions get their numbers."""
+
+from dataclasses import asdict, dataclass
+from itertools import count
+
+from sqlalchemy import func, select, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    insert_if_absent,
+)
+from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
+from suyton.domain import errors
+from suyton.domain.decision.state import Decision, format_decision_number
+
+
+@dataclass(frozen=True)
+class NumberSeries:
+    """The sequence of numbers with one symbol that a province issues in a year."""
+
+    province_id: str
+    year: int
+    symbol: str
+
+
+def release_decision_number(session: Session, decision: Decision) -> None:
+    """Free a decision's number; if it was the last one assigned, it is assigned again next."""
+    row = session.scalar(select(NumberGivenRow).filter_by(decision_id=decision.id))
+    if row is None:
+        return
+    # After an annulment a signed sheet may bear the number, and is still to be entered.
+    if not decision.is_on_paper:
+        series = NumberSeries(row.province_id, row.year, row.symbol)
+        update_if_last = update(DecisionNumberRow).filter_by(**asdict(series), last=row.number)
+        session.execute(update_if_last.values(last=row.number - 1))
+    session.delete(row)
+
+
+def peek_next_number(session: Session, series: NumberSeries) -> int:
+    last_number = read_last_number_of_series(session, series)
+    query = select(NumberGivenRow.number).filter_by(**asdict(series))
+    taken_numbers = {*session.scalars(query.where(NumberGivenRow.number > last_number))}
+    return next(number for number in count(last_number + 1) if number not in taken_numbers)
+
+
+def set_next_number_of_series(session: Session, series: NumberSeries, number: int) -> None:
+    """Make ``number`` the next number of the series; raise NumberTaken if it was already assigned."""
+    key = asdict(series)
+    insert_if_absent(session, DecisionNumberRow, **key, last=0)
+    session.execute(update(DecisionNumberRow).filter_by(**key).values(last=number - 1))
+    # Checked after the update, whose row lock keeps others from giving a number meanwhile.
+    if session.get(NumberGivenRow, (*key.values(), number)):
+        raise errors.NumberTaken(number=format_decision_number(number, series.symbol))
+
+
+def continue_series_from_highest(session: Session, series: NumberSeries, minimum: int = 0) -> None:
+    """Continue the series from its highest number, since papers are often entered out of order."""
+    highest = select(func.max(NumberGivenRow.number)).filter_by(**asdict(series))
+    last = max(minimum, session.scalar(highest) or 0)
+    session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=last))
+
+
+def read_last_number_of_series(session: Session, series: NumberSeries) -> int:
+    query = select(DecisionNumberRow.last).filter_by(**asdict(series))
+    return session.scalar(query) or 0
+
+
+def allocate_number(session: Session, series: NumberSeries, holder_id: str, requested: int = 0) -> int:
+    """Give ``holder_id`` the requested or next free number, unless it has one; raise NumberTaken.
+
+    The series continues from that number, and a rollback frees it, so a failure leaves no gap.
+    """
+    key = asdict(series)
+    insert_if_absent(session, DecisionNumberRow, **key, last=0)
+    update_series = update(DecisionNumberRow).filter_by(**key)
+    # Write before reading, so that concurrent callers wait at the row lock.
+    increment = update_series.values(last=DecisionNumberRow.last + 1).returning(DecisionNumberRow.last)
+    next_number = session.execute(increment).scalar_one()
+
+    number = requested or next_number
+    while not insert_if_absent(session, NumberGivenRow, **key, number=number, decision_id=holder_id):
+        holder_query = select(NumberGivenRow.number).filter_by(decision_id=holder_id)
+        if (existing_number := session.scalar(holder_query)) is not None:
+            number = existing_number
+            break
+        if requested:
+            raise errors.NumberTaken(number=format_decision_number(number, series.symbol))
+        number += 1
+
+    if number != next_number:
+        session.execute(update_series.values(last=number))
+    return number

@@ -1,0 +1,111 @@
+"""Stores the batches in which a signer signs several decisions."""
+
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import asdict
+from datetime import datetime
+
+from sqlalchemy import Update, select, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    insert_if_absent,
+)
+from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
+from suyton.adapters.persistence.tables.signing import (
+    SigningBatchItemRow,
+    SigningBatchRow,
+)
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain import errors
+from suyton.domain.decision.signing import BatchItem, SigningBatch
+
+
+class SigningBatches(Queries):
+    """Stores batches of decisions signed with one confirmation; each writer updates only its own columns.
+
+    An unknown batch raises Unknown.
+    """
+
+    def begin_batch(self, batch: SigningBatch) -> bool:
+        """Store a new batch; return False if it exists. Raise IdempotencyKeyReused if a different batch has its id."""
+        with self._transactions.open_write_session() as session:
+            if not insert_if_absent(session, SigningBatchRow, **dataclass_to_columns(batch, SigningBatchRow)):
+                if not _require_batch(session, batch.id).is_same_request_as(batch):
+                    raise errors.IdempotencyKeyReused(key=batch.id)
+                return False
+            session.add_all(
+                SigningBatchItemRow(batch_id=batch.id, position=position, **asdict(item))
+                for position, item in enumerate(batch.items)
+            )
+            return True
+
+    def get_batch(self, batch_id: str) -> SigningBatch:
+        with self._transactions.open_read_session() as session:
+            return _require_batch(session, batch_id)
+
+    def list_latest_batches(self, account_id: str, limit: int = 5) -> tuple[SigningBatch, ...]:
+        query = (
+            select(SigningBatchRow)
+            .where(SigningBatchRow.account_id == account_id)
+            .order_by(SigningBatchRow.begun_at.desc(), SigningBatchRow.id)
+            .limit(limit)
+        )
+        with self._transactions.open_read_session() as session:
+            return _load_batches_with_items(session, session.scalars(query).all())
+
+    def record_item_result(self, batch_id: str, item: BatchItem, at: datetime) -> None:
+        """Record the result for one decision of a batch, and a heartbeat."""
+        update_item = (
+            update(SigningBatchItemRow)
+            .where(SigningBatchItemRow.batch_id == batch_id, SigningBatchItemRow.decision_id == item.decision_id)
+            .values(**asdict(item))
+        )
+        with self._transactions.open_write_session() as session:
+            session.execute(update_item)
+            session.execute(_build_batch_update(batch_id).values(beat_at=at))
+
+    def record_heartbeat(self, batch_id: str, at: datetime) -> bool:
+        """Record a heartbeat of the batch's process, and return whether a stop was requested."""
+        with self._transactions.open_write_session() as session:
+            beaten = _build_batch_update(batch_id).values(beat_at=at).returning(SigningBatchRow.stop_asked)
+            return session.execute(beaten).scalar_one()
+
+    def request_stop(self, batch_id: str) -> None:
+        """Ask the batch's process to start no further item. Harmless if repeated or too late."""
+        with self._transactions.open_write_session() as session:
+            _require_batch(session, batch_id)
+            session.execute(_build_batch_update(batch_id).values(stop_asked=True))
+
+    def record_batch_ended(self, batch_id: str, at: datetime) -> None:
+        """Record that the batch has ended, keeping an earlier end time."""
+        with self._transactions.open_write_session() as session:
+            still_open = _build_batch_update(batch_id).where(SigningBatchRow.ended_at.is_(None))
+            session.execute(still_open.values(beat_at=at, ended_at=at))
+
+
+def _build_batch_update(batch_id: str) -> Update:
+    return update(SigningBatchRow).where(SigningBatchRow.id == batch_id)
+
+
+def _require_batch(session: Session, batch_id: str) -> SigningBatch:
+    row = session.get(SigningBatchRow, batch_id)
+    if row is None:
+        raise errors.Unknown(noun="signing_batch", id=batch_id)
+    return _load_batches_with_items(session, (row,))[0]
+
+
+def _load_batches_with_items(session: Session, rows: Iterable[SigningBatchRow]) -> tuple[SigningBatch, ...]:
+    rows = tuple(rows)
+    if not rows:
+        return ()
+
+    query = (
+        select(SigningBatchItemRow)
+        .where(SigningBatchItemRow.batch_id.in_([row.id for row in rows]))
+        .order_by(SigningBatchItemRow.position)
+    )
+    items: dict[str, list[BatchItem]] = defaultdict(list)
+    for row in session.scalars(query):
+        items[row.batch_id].append(from_row(row, BatchItem))
+    return tuple(from_row(row, SigningBatch, items=tuple(items[row.id])) for row in rows)

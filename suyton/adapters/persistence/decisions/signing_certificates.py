@@ -1,0 +1,120 @@
+"""Stores signing certificates and their holders."""
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from sqlalchemy import select
+
+from suyton.adapters.persistence.audit.log import (
+    NO_FILTER_KEYS,
+    append_audit_entry,
+    build_receipt,
+    find_receipt_by_key,
+    insert_if_absent,
+    lock_audit_chain,
+    read_chain_entries,
+)
+from suyton.adapters.persistence.mapping import from_row, to_row
+from suyton.adapters.persistence.tables.signing import (
+    CertificateFileRow,
+    CertificateRow,
+)
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain import errors
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import Actor
+from suyton.domain.decision import certificates
+from suyton.domain.decision.certificates import BoundCertificate, Certificate
+from suyton.domain.procedure import Act
+
+
+class SqlCertificates(Queries):
+    def list_files(self) -> tuple[bytes, ...]:
+        return self._list_values(select(CertificateFileRow.content))
+
+    def file(self, fingerprint: str) -> bytes:
+        query = select(CertificateFileRow.content).filter_by(fingerprint=fingerprint)
+        return self._find_first_value(query) or b""
+
+    def bind(self, bound: BoundCertificate, actor: Actor, key: str, at: datetime, file: bytes = b"") -> Receipt:
+        """Bind a certificate to its holder; raise CertificateTaken if it was bound before."""
+        fingerprint = bound.certificate.fingerprint
+        chain = certificates.certificate_chain_id(fingerprint)
+        act = Act(key, actor, at, asked=hash_user_input(bound.holder))
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, chain)
+            if receipt := find_receipt_by_key(session, chain, certificates.BOUND, act):
+                return receipt
+
+            step = certificates.bind_certificate_to_holder(bound, act)
+            is_new_file = bool(file) and insert_if_absent(
+                session, CertificateFileRow, fingerprint=fingerprint, content=file
+            )
+            if (row := session.get(CertificateRow, fingerprint)) is not None:
+                if is_new_file and row.holder == bound.holder and row.unbound_at is None:
+                    # The call only supplied the file of an existing binding, so it gets that binding's receipt.
+                    return build_receipt(next(iter(read_chain_entries(session, chain))))
+                raise errors.CertificateTaken(subject=row.subject, holder=row.holder)
+
+            session.add(_build_certificate_row(step.state))
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+    def unbind(self, fingerprint: str, actor: Actor, key: str, at: datetime, reason: str) -> Receipt:
+        chain = certificates.certificate_chain_id(fingerprint)
+        act = Act(key, actor, at, reason, asked=hash_user_input(reason))
+        with self._transactions.open_write_session() as session:
+            # Locking creates a chain, which an unknown certificate must not get.
+            if session.get(CertificateRow, fingerprint) is None:
+                raise errors.Unknown(noun="certificate", id=fingerprint)
+            head = lock_audit_chain(session, chain)
+            if receipt := find_receipt_by_key(session, chain, certificates.UNBOUND, act):
+                return receipt
+
+            row = session.get_one(CertificateRow, fingerprint, populate_existing=True)
+            step = certificates.unbind_signing_certificate(_build_bound_certificate(row), act)
+            row.unbound_at = step.state.unbound_at
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+    def note_tried(self, fingerprint: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        chain = certificates.certificate_chain_id(fingerprint)
+        act = Act(key, actor, at)
+        with self._transactions.open_write_session() as session:
+            if session.get(CertificateRow, fingerprint) is None:
+                raise errors.Unknown(noun="certificate", id=fingerprint)
+            head = lock_audit_chain(session, chain)
+            if receipt := find_receipt_by_key(session, chain, certificates.TRIED, act):
+                return receipt
+
+            row = session.get_one(CertificateRow, fingerprint, populate_existing=True)
+            step = certificates.record_test_signature(_build_bound_certificate(row), act)
+            row.tried_at = step.state.tried_at
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
+
+    def bound_to(self, holder: str, at: datetime) -> tuple[BoundCertificate, ...]:
+        query = select(CertificateRow).where(CertificateRow.holder == holder)
+        bindings = _build_sorted_certificates(self._list_values(query))
+        return tuple(binding for binding in bindings if binding.is_bound_at(at))
+
+    def all_bound(self, province_id: str) -> tuple[BoundCertificate, ...]:
+        query = select(CertificateRow).where(CertificateRow.province_id == province_id)
+        return _build_sorted_certificates(self._list_values(query))
+
+
+def _build_sorted_certificates(rows: Iterable[CertificateRow]) -> tuple[BoundCertificate, ...]:
+    bindings = (_build_bound_certificate(row) for row in rows)
+    return tuple(sorted(bindings, key=lambda binding: (binding.bound_at, binding.certificate.fingerprint)))
+
+
+def _build_certificate_row(bound: BoundCertificate) -> CertificateRow:
+    return to_row(
+        bound.certificate,
+        CertificateRow,
+        holder=bound.holder,
+        province_id=bound.province_id,
+        bound_at=bound.bound_at,
+        unbound_at=bound.unbound_at,
+    )
+
+
+def _build_bound_certificate(row: CertificateRow) -> BoundCertificate:
+    return from_row(row, BoundCertificate, certificate=from_row(row, Certificate))

@@ -1,0 +1,242 @@
+"""The filters of the audit log, and their SQL conditions."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime
+
+from sqlalchemy import (
+    JSON,
+    ColumnElement,
+    Select,
+    Text,
+    and_,
+    func,
+    literal,
+    literal_column,
+    or_,
+    select,
+    true,
+    type_coerce,
+    union,
+)
+
+from suyton.adapters.persistence.history.entry_visibility import (
+    build_unredacted_condition,
+    build_visible_entry_condition,
+    select_provincial_chains,
+)
+from suyton.adapters.persistence.history.signatures import (
+    SIGNER_ID,
+    build_current_signature_filter,
+    build_signing_period_filter,
+)
+from suyton.adapters.persistence.queries.visibility import EVERYTHING, Visibility, build_visibility_conditions
+from suyton.adapters.persistence.tables.audit_log import ON_BEHALF_OF_ANOTHER, EntryRow
+from suyton.adapters.persistence.tables.ballots import BallotRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
+from suyton.adapters.persistence.tables.organisation import AccountRow, AppointmentRow
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.procedure import CLEARED
+
+
+@dataclass(frozen=True)
+class HistoryFilter:
+    """Audit log filters; empty fields match all. Times are aware, ``since`` inclusive and ``before`` exclusive."""
+
+    chain: str = ""
+    noun: str = ""
+    unit_id: str = ""
+    bloc_id: str = ""
+    award_id: str = ""
+    stage: str = ""
+    account_id: str = ""
+    tag: str = ""
+    since: datetime | None = None
+    before: datetime | None = None
+    visible_to: Visibility | None = None
+    tags: tuple[str, ...] = ()
+    """Any of these acts."""
+    except_tags: tuple[str, ...] = ()
+    role: str = ""
+    """The role in which the act was done."""
+    for_another: bool = False
+    """Only acts on somebody's behalf, as when a vice-chairman signs for the Chairman."""
+    cases_of: tuple[str, int] | None = None
+    """A unit and emulation year (0 for all): acts on its cases and their rounds, sittings and decisions."""
+    to_bring: str = ""
+    """Only dossiers that were returned because this paper was missing."""
+    signatures: bool = False
+    """Only the current signature of each decision. One on paper counts on the paper's date."""
+    signer_id: str = ""
+    """Only this person's signatures, whoever entered them; with ``for_another``, also those on their behalf."""
+    person: str = ""
+    """Like ``account_id`` or, with ``signatures``, like ``signer_id``, for all accounts with this name."""
+    honoured: str = ""
+    """Only acts on the cases of whoever is honoured under this name."""
+    award_year: int = 0
+    """Only acts on that year's cases, whenever they were done, and that year's acts that belong to no case."""
+    is_chain_readable: bool = False
+    """True skips the visibility filter for ``chain``, because the caller has checked that the reader may read it."""
+
+
+MISSING_PAPERS = type_coerce(EntryRow.facts, JSON)["to_bring"].as_string()
+
+
+def build_audit_filter_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:
+    """Build the conditions of an audit log filter, including the reader's visibility."""
+    values_by_column = {
+        EntryRow.chain: filters.chain,
+        EntryRow.noun: filters.noun,
+        EntryRow.unit_id: filters.unit_id,
+        EntryRow.bloc_id: filters.bloc_id,
+        EntryRow.award_id: filters.award_id,
+        EntryRow.stage_to: filters.stage,
+        EntryRow.account_id: filters.account_id,
+        EntryRow.tag: filters.tag,
+        EntryRow.role: "" if filters.signatures else filters.role,
+    }
+    conditions: list[ColumnElement[bool]] = [column == value for column, value in values_by_column.items() if value]
+
+    if filters.tags:
+        conditions.append(EntryRow.tag.in_(filters.tags))
+    if filters.except_tags:
+        conditions.append(EntryRow.tag.not_in(filters.except_tags))
+    if missing_paper := filters.to_bring:
+        paper_list = literal(", ") + MISSING_PAPERS + literal(", ")
+        conditions.append(paper_list.contains(f", {missing_paper}, ", autoescape=True))
+        conditions.append(build_unredacted_condition(filters.visible_to or EVERYTHING))
+    if filters.for_another:
+        conditions.append(literal_column(ON_BEHALF_OF_ANOTHER))
+
+    is_about_cases = bool(filters.cases_of or filters.honoured)
+    if is_about_cases:
+        conditions.extend(_build_case_entry_conditions(filters))
+    if filters.award_year:
+        conditions.append(or_(*list_award_year_conditions(filters.award_year)))
+    if filters.signatures or filters.signer_id:
+        conditions.extend(_build_signature_conditions(filters))
+    else:
+        conditions.extend(_build_author_and_period_conditions(filters))
+
+    visibility = filters.visible_to
+    if visibility is not None and not (visibility.everything or (filters.chain and filters.is_chain_readable)):
+        conditions.append(build_visible_entry_condition(visibility, include_issued=is_about_cases))
+    if visibility is not None and not visibility.everything and (filters.account_id or filters.person):
+        # A search by person must not reveal who reviewed a draft.
+        conditions.append(or_(EntryRow.tag != CLEARED, EntryRow.chain.in_(select_provincial_chains(visibility))))
+    return conditions
+
+
+def _build_author_and_period_conditions(filters: HistoryFilter) -> Iterator[ColumnElement[bool]]:
+    if filters.person:
+        yield EntryRow.account_id.in_(_select_accounts_named(filters.person))
+    if filters.since:
+        yield EntryRow.at >= filters.since
+    if filters.before:
+        yield EntryRow.at < filters.before
+
+
+def list_award_year_conditions(year: int) -> list[ColumnElement[bool]]:
+    """Build two alternative conditions that select the audit entries of an award year.
+
+    The first matches the year's nominations and rounds. The second matches their ballots, sittings and decisions,
+    and any unrelated entry that is dated in that year.
+    """
+    year_start = datetime(year, 1, 1, tzinfo=HANOI)
+    next_year_start = datetime(year + 1, 1, 1, tzinfo=HANOI)
+    is_unrelated_in_year = and_(
+        EntryRow.at >= year_start,
+        EntryRow.at < next_year_start,
+        EntryRow.chain.not_in(_SELECT_BLOC_BALLOT_CHAINS),
+        ~_match_sitting_and_decision_entries(true()),
+    )
+    belongs_to_year = or_(
+        EntryRow.chain.startswith(f"ballot:{year}."),
+        _match_sitting_and_decision_entries(NominationRow.year == year),
+        is_unrelated_in_year,
+    )
+    return [_case_year == str(year), and_(_case_year == "", belongs_to_year)]
+
+
+_case_year = literal_column(
+    "(CASE WHEN audit_entries.noun IN ('nomination', 'casework', 'round')"
+    " THEN substr(audit_entries.chain, length(audit_entries.noun) + 2, 4) ELSE '' END)",
+    Text,
+)
+"""The award year with which a case's id begins, if any. The index of migration 0056 needs exactly this expression."""
+_SELECT_BLOC_BALLOT_CHAINS = select(literal("ballot:").concat(BallotRow.id)).where(BallotRow.owner.startswith("round:"))
+
+
+def _match_sitting_and_decision_entries(case_condition: ColumnElement[bool]) -> ColumnElement[bool]:
+    """Match the entries of these nominations' sittings and decisions, with their ballots and corrections."""
+    subject_id = func.substr(EntryRow.chain, func.length(EntryRow.noun) + 2)
+    owner_id = func.substr(BallotRow.owner, len("sitting:") + 1)
+    had_sitting = NominationRow.sitting_id > ""  # tells the planner that the index is worth using
+    joins = {
+        "sitting": [had_sitting, NominationRow.sitting_id == subject_id],
+        "ballot": [had_sitting, BallotRow.id == subject_id, NominationRow.sitting_id == owner_id],
+        "decision": [
+            DecisionRow.id == subject_id,
+            NominationRow.decision_id == func.coalesce(func.nullif(DecisionRow.refers_to, ""), DecisionRow.id),
+        ],
+    }
+    return or_(
+        *(
+            and_(
+                EntryRow.noun == noun,
+                select(NominationRow.id).where(case_condition, *join).correlate(EntryRow).exists(),
+            )
+            for noun, join in joins.items()
+        )
+    )
+
+
+def _build_signature_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:
+    conditions = [build_current_signature_filter(), *build_signing_period_filter(filters.since, filters.before)]
+    person_columns = (SIGNER_ID, EntryRow.on_behalf_of) if filters.for_another else (SIGNER_ID,)
+    if filters.signer_id:
+        conditions.append(or_(*(column == filters.signer_id for column in person_columns)))
+    if filters.role and filters.signatures:  # the entry of a signature on paper has the clerk's role
+        conditions.append(SIGNER_ID.in_(select(AppointmentRow.account_id).where(AppointmentRow.role == filters.role)))
+    if filters.person:
+        conditions.append(or_(*(column.in_(_select_accounts_named(filters.person)) for column in person_columns)))
+    return conditions
+
+
+def _select_accounts_named(name: str) -> Select[str]:
+    return select(AccountRow.id).where(AccountRow.name == name)
+
+
+def _build_case_entry_conditions(filters: HistoryFilter) -> list[ColumnElement[bool]]:
+    """Match the entries of a unit's or person's nominations, and of their rounds, sittings and decisions.
+
+    Entries that concern another unit are left out.
+    """
+    unit_id, year = filters.cases_of or ("", 0)
+    columns_and_values = (
+        (NominationRow.unit_id, unit_id),
+        (NominationRow.year, year),
+        (NominationRow.honoured_name, filters.honoured),
+    )
+    case_conditions = [column == value for column, value in columns_and_values if value]
+    is_of_unit = EntryRow.unit_id == unit_id
+    if filters.honoured:
+        case_conditions += build_visibility_conditions(filters.visible_to or EVERYTHING)
+        is_of_unit = EntryRow.unit_id.in_(select(NominationRow.unit_id).where(*case_conditions))
+
+    id_columns = {
+        "nomination": NominationRow.id,
+        "round": NominationRow.round_id,
+        "sitting": NominationRow.sitting_id,
+        "decision": NominationRow.decision_id,
+    }
+    chains_query = union(
+        *(
+            select(literal(f"{case_type}:").concat(column)).where(*case_conditions)
+            for case_type, column in id_columns.items()
+        )
+    )
+    is_of_cases: ColumnElement[bool] = EntryRow.chain.in_(chains_query)
+    if filters.signatures:  # PostgreSQL expects one such entry, and would compare each with every chain in a join
+        is_of_cases = is_of_cases.is_(true())
+    return [is_of_cases, or_(is_of_unit, EntryRow.unit_id.is_(None))]

@@ -1,0 +1,167 @@
+"""Turns rows of the audit log into entries, redacted for the reader and with their causes and signers."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+
+from sqlalchemy import (
+    and_,
+    func,
+    select,
+)
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.accounts.user_data import UserDataStore
+from suyton.adapters.persistence.audit.log import chained_entry_from_row
+from suyton.adapters.persistence.history.entry_visibility import build_visible_entry_condition
+from suyton.adapters.persistence.history.signatures import (
+    SIGNER_ID,
+)
+from suyton.adapters.persistence.queries.visibility import Visibility
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
+from suyton.adapters.persistence.transactions import Transactions
+from suyton.domain.audit import Entry, SealedEntry
+from suyton.domain.decision.redaction import redact_decision_entry
+from suyton.domain.decision.signatures import SIGNATURE_TAGS, read_recorded_signature
+from suyton.domain.nomination.entry_causes import (
+    BODY_TAGS_TO_LOAD,
+    COUNCIL_COUNT_TAGS,
+    find_causing_chain_id,
+    find_causing_signature,
+    find_who_caused_audit_entry,
+)
+from suyton.domain.nomination.redaction import (
+    redact_entry_for_other_units,
+    remove_hold_cause_from_entry,
+    remove_verdict_from_entry,
+)
+from suyton.domain.record.discipline_disclosure import entry_reveals_discipline
+from suyton.domain.record.record import FactKind
+from suyton.domain.units.organisation import Seat
+
+
+@dataclass(frozen=True)
+class EntryReader:
+    """Turns the rows of one read session into the entries that a reader is given."""
+
+    session: Session
+    visibility: Visibility
+    given: list[SealedEntry] = field(default_factory=list)
+
+    def build_entries(self, rows: Iterable[EntryRow]) -> tuple[SealedEntry, ...]:
+        entries = _build_entries_for_reader(self.session, self.visibility, rows)
+        self.given.extend(entries)
+        return entries
+
+
+@contextmanager
+def open_entry_reader(transactions: Transactions, visibility: Visibility) -> Iterator[EntryReader]:
+    """Open a read session for audit entries, and afterwards log the reader of any disciplinary measure in them."""
+    with transactions.open_read_session() as session:
+        yield (reader := EntryReader(session, visibility))
+    log_discipline_reads(transactions, visibility, (sealed_entry.entry for sealed_entry in reader.given))
+
+
+def log_discipline_reads(transactions: Transactions, visibility: Visibility, entries: Iterable[Entry]) -> None:
+    if visibility.reader:
+        for chain in sorted({entry.chain for entry in entries if entry_reveals_discipline(entry)}):
+            UserDataStore(transactions).log_discipline_read_in_case(chain, *visibility.reader)
+
+
+def _build_entries_for_reader(
+    session: Session, visibility: Visibility, rows: Iterable[EntryRow]
+) -> tuple[SealedEntry, ...]:
+    """Convert rows to entries redacted for the reader, adding causes and signers with a single extra query."""
+    entries = _redact_entries_for_reader(session, visibility, tuple(rows))
+    source_chains = {chain for sealed_entry in entries if (chain := find_causing_chain_id(sealed_entry.entry))}
+    source_chains |= {sealed_entry.entry.chain for sealed_entry in entries if sealed_entry.entry.tag in SIGNATURE_TAGS}
+    if not source_chains:
+        return entries
+
+    is_of_sitting = func.substr(EntryRow.chain, len("sitting:") + 1) == SittingRow.id
+    query = (
+        select(EntryRow, SittingRow.state, SIGNER_ID)
+        .outerjoin(SittingRow, and_(EntryRow.tag.in_(COUNCIL_COUNT_TAGS), is_of_sitting))
+        .where(EntryRow.chain.in_(source_chains), EntryRow.tag.in_(BODY_TAGS_TO_LOAD))
+        .order_by(EntryRow.chain, EntryRow.sequence)
+    )
+    if not visibility.everything:
+        query = query.where(build_visible_entry_condition(visibility, include_issued=True))
+
+    entries_by_chain: defaultdict[str, list[Entry]] = defaultdict(list)
+    chairs_by_chain: dict[str, Seat | None] = {}
+    signer_ids: defaultdict[str, str] = defaultdict(str)
+    for row, sitting_state, signer_id in session.execute(query):
+        signer_ids[row.chain] = signer_id or signer_ids[row.chain]
+        entries_by_chain[row.chain].append(chained_entry_from_row(row).entry)
+        if sitting_state is not None:
+            chairs_by_chain[row.chain] = sitting_state.presiding
+
+    def add_cause_and_signature(sealed_entry: SealedEntry) -> SealedEntry:
+        entry = sealed_entry.entry
+        causing_chain = find_causing_chain_id(sealed_entry.entry)
+        if entry.tag in SIGNATURE_TAGS:
+            signature = read_recorded_signature(entry, entries_by_chain[entry.chain], signer_ids[entry.chain])
+            return replace(sealed_entry, signature=signature)
+        if not causing_chain:
+            return sealed_entry
+        return replace(
+            sealed_entry,
+            caused_by=find_who_caused_audit_entry(
+                entry,
+                entries_by_chain[causing_chain],
+                chairs_by_chain.get(causing_chain),
+                signer_ids[causing_chain],
+            ),
+            signature=find_causing_signature(entry, entries_by_chain[causing_chain], signer_ids[causing_chain]),
+        )
+
+    return tuple(map(add_cause_and_signature, entries))
+
+
+def _redact_entries_for_reader(
+    session: Session, visibility: Visibility, rows: Sequence[EntryRow]
+) -> tuple[SealedEntry, ...]:
+    """Convert rows to audit entries, removing the details that this reader may not see."""
+    other_province_chains = _find_other_province_decisions(session, visibility, rows)
+    hidden_verdict_chains = _find_verdicts_on_hidden_records(session, visibility, rows)
+
+    def redact_entry(row: EntryRow) -> SealedEntry:
+        sealed_entry = chained_entry_from_row(row)
+        if row.chain in other_province_chains:
+            return redact_decision_entry(sealed_entry)
+        is_central = visibility.everything or visibility.is_provincial_staff
+        if row.facts.get("fact_kind") == FactKind.DISCIPLINE and not is_central:
+            return redact_entry_for_other_units(sealed_entry)  # A unit sees discipline on the subject's record instead.
+        if row.noun != "nomination" or visibility.everything:
+            return sealed_entry
+        if row.unit_id not in visibility.unit_ids:
+            return redact_entry_for_other_units(sealed_entry)
+        if row.chain in hidden_verdict_chains:
+            sealed_entry = remove_verdict_from_entry(sealed_entry)
+        return sealed_entry if visibility.is_provincial_staff else remove_hold_cause_from_entry(sealed_entry)
+
+    return tuple(map(redact_entry, rows))
+
+
+def _find_verdicts_on_hidden_records(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
+    """Find the chains of the appraised nominations whose nominee's record is kept by a unit hidden from the reader."""
+    ids = {row.chain.removeprefix("nomination:") for row in rows if row.noun == "nomination" and "verdict" in row.facts}
+    if not ids or visibility.everything or visibility.is_provincial_staff:
+        return set()
+    home_unit_id = NominationRow.state["home_unit_id"].as_string()
+    query = select(NominationRow.id).where(NominationRow.id.in_(ids), home_unit_id.not_in(("", *visibility.unit_ids)))
+    return {f"nomination:{nomination_id}" for nomination_id in session.scalars(query)}
+
+
+def _find_other_province_decisions(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
+    chains = {row.chain for row in rows if row.noun == "decision" and not visibility.everything}
+    if not (chains and visibility.province_ids):
+        return chains
+    own_decision_ids = select(DecisionRow.id).where(
+        DecisionRow.id.in_([chain.removeprefix("decision:") for chain in chains]),
+        DecisionRow.province_id.in_(visibility.province_ids),
+    )
+    return chains - {f"decision:{decision_id}" for decision_id in session.scalars(own_decision_ids)}

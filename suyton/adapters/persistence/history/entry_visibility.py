@@ -1,0 +1,93 @@
+"""SQL conditions for the audit entries that a reader may see."""
+
+from collections.abc import Collection
+
+from sqlalchemy import (
+    ColumnElement,
+    CompoundSelect,
+    Text,
+    and_,
+    cast,
+    func,
+    literal,
+    or_,
+    select,
+    true,
+    tuple_,
+    union,
+)
+from sqlalchemy.orm import aliased
+
+from suyton.adapters.persistence.queries.visibility import (
+    Visibility,
+    select_visible_account_ids,
+    select_visible_bloc_ids,
+)
+from suyton.adapters.persistence.tables import STATE_ROWS
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.ballots import BallotRow
+from suyton.adapters.persistence.tables.cases import DecisionRow, SittingRow
+from suyton.adapters.persistence.tables.organisation import AssignmentRow, ProvinceRow
+from suyton.adapters.persistence.tables.signing import CertificateRow
+from suyton.domain.decision.procedure import DecisionStage
+from suyton.domain.round.state import split_round_id
+
+
+def build_unredacted_condition(visibility: Visibility) -> ColumnElement[bool]:
+    """Build the condition for audit entries that the reader sees unredacted."""
+    return true() if visibility.everything else EntryRow.unit_id.in_(visibility.unit_ids)
+
+
+def build_visible_entry_condition(visibility: Visibility, *, include_issued: bool) -> ColumnElement[bool]:
+    """Build the reader's visibility condition; ``include_issued`` adds issued decisions, which all may see."""
+    decisions = select(literal("decision:").concat(DecisionRow.id)).where(DecisionRow.stage == DecisionStage.ISSUED)
+    return or_(
+        EntryRow.unit_id.in_(visibility.unit_ids),
+        *([_build_round_entry_condition(visibility.round_ids)] if visibility.round_ids else []),
+        *([_build_provincial_entry_filter(visibility)] if visibility.province_ids else []),
+        *([EntryRow.chain.in_(decisions)] if include_issued else []),
+    )
+
+
+def _build_round_entry_condition(round_ids: Collection[str]) -> ColumnElement[bool]:
+    """Match entries of these rounds and their blocs. A round's case and ballot ids begin with its year."""
+    bloc_years = [split_round_id(round_id) for round_id in round_ids]
+    entry_year = cast(func.substr(EntryRow.chain, func.length(EntryRow.noun) + 2, 4), Text)
+    is_of_round = tuple_(entry_year, EntryRow.bloc_id).in_([(str(year), bloc_id) for year, bloc_id in bloc_years])
+    return and_(EntryRow.bloc_id.in_({bloc_id for _, bloc_id in bloc_years}), or_(EntryRow.noun == "bloc", is_of_round))
+
+
+def _build_provincial_entry_filter(visibility: Visibility) -> ColumnElement[bool]:
+    """Build the condition for the provincial-level and bloc entries of the reader's provinces."""
+    return or_(
+        EntryRow.bloc_id.in_(select_visible_bloc_ids(visibility)),
+        EntryRow.unit_id.in_(visibility.province_ids),
+        EntryRow.chain.in_(select_provincial_chains(visibility)),
+    )
+
+
+def select_provincial_chains(visibility: Visibility) -> CompoundSelect[tuple[str]]:
+    """Select the ids of the audit chains of the reader's provinces that belong to no unit or bloc."""
+    tables_by_type = STATE_ROWS | {"assignment": AssignmentRow}
+    standing_bodies = select(ProvinceRow.standing_body_id).where(ProvinceRow.id.in_(visibility.province_ids))
+    entry = aliased(EntryRow)
+    account_entry_conditions = entry.noun == "account", entry.scope_id.in_(visibility.province_ids)
+    chains = [
+        select(literal(f"{subject_type}:").concat(row.id)).where(row.province_id.in_(visibility.province_ids))
+        for subject_type, row in tables_by_type.items()
+        if subject_type not in {"nomination", "round"}
+    ]
+    certificate_chains = select(literal("certificate:").concat(CertificateRow.fingerprint))
+    council_ballot_chains = select(literal("ballot:").concat(BallotRow.id)).join(
+        SittingRow, BallotRow.owner == literal("sitting:").concat(SittingRow.id)
+    )
+
+    return union(
+        *chains,
+        certificate_chains.where(CertificateRow.province_id.in_(visibility.province_ids)),
+        council_ballot_chains.where(SittingRow.province_id.in_(visibility.province_ids)),
+        select(literal("province:").concat(ProvinceRow.id)).where(ProvinceRow.id.in_(visibility.province_ids)),
+        select(literal("account:").concat(select_visible_account_ids(visibility).subquery().c.account_id)),
+        select(entry.chain).where(*account_entry_conditions),
+        select(entry.chain).where(entry.noun == "casework", entry.scope_id.in_(standing_bodies)),
+    )

@@ -1,0 +1,111 @@
+"""The snapshot on which a consistency check runs, and the queries that several checks share."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, TypeVar, cast
+
+from pydantic import ValidationError
+from sqlalchemy import JSON, ColumnElement, select, type_coerce
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
+from suyton.adapters.persistence.tables.base import get_type_adapter
+from suyton.adapters.persistence.tables.cases import (
+    CaseRow,
+    DecisionRow,
+    NominationRow,
+    RoundRow,
+    SittingRow,
+)
+from suyton.domain.authority import Role
+from suyton.domain.consistency.nominations import SentNotice
+from suyton.domain.consistency.notices import Announced, verify_newest_notices
+from suyton.domain.decision.state import Decision
+from suyton.domain.invariants import Violation
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.notices import Notice
+from suyton.domain.round.state import BlocRound
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.task import Task
+
+T = TypeVar("T")
+PAGE_SIZE = 500
+
+_ROWS: Mapping[type, type[CaseRow]] = {
+    Nomination: NominationRow,
+    BlocRound: RoundRow,
+    Sitting: SittingRow,
+    Decision: DecisionRow,
+}
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    """A consistency check's read transaction, with the cases whose latest act may still be taking effect."""
+
+    session: Session
+    now: datetime
+    moving: frozenset[str]
+
+    def has_no_recent_acts(self, *chains: str) -> bool:
+        return self.moving.isdisjoint(chains)
+
+
+def find_false_notices(snapshot: Snapshot, cases: Iterable[Announced]) -> Iterator[Violation]:
+    idle_cases = {case.chain: case for case in cases if not case.is_closed and snapshot.has_no_recent_acts(case.chain)}
+    for chain, notices in read_sent_notices(snapshot.session, idle_cases).items():
+        yield from verify_newest_notices(idle_cases[chain], notices, snapshot.now)
+
+
+def read_sent_notices(session: Session, chains: Collection[str]) -> Mapping[str, list[Notice]]:
+    rows = session.scalars(select(NoticeRow).where(NoticeRow.subject.in_(chains)).order_by(NoticeRow.id))
+    return group_by_key((row.subject, from_row(row, Notice)) for row in rows)
+
+
+def read_cases_by_id(session: Session, kind: type[T], ids: Collection[str]) -> dict[str, T]:
+    cases: list[Any] = []
+    for batch in split_into_batches(sorted(ids), PAGE_SIZE):
+        cases += read_case_states(session, kind, _ROWS[kind].id.in_(batch))
+    return {case.id: case for case in cases}
+
+
+def read_case_states(session: Session, kind: type[T], *where: ColumnElement[bool]) -> list[T]:
+    """Read the matching states, skipping invalid ones: audit log verification reports those."""
+    row = _ROWS[kind]
+    adapter = get_type_adapter(cast(type, kind))
+    states = []
+    for state in session.scalars(select(type_coerce(row.state, JSON)).where(*where).order_by(row.id)):
+        with suppress(ValidationError):
+            states.append(adapter.validate_python(state))
+    return states
+
+
+def read_tasks_by_chain(session: Session, chains: Collection[str]) -> Mapping[str, list[Task]]:
+    rows = session.scalars(select(TaskRow).where(TaskRow.subject.in_(chains)))
+    return group_by_key((row.subject, from_row(row, Task)) for row in rows)
+
+
+def read_notices_by_chain(session: Session, chains: Collection[str], role: Role) -> Mapping[str, list[SentNotice]]:
+    table = NoticeRow
+    # The role is compared here: SQLite would prefer its index to the one on the subject.
+    query = select(table.subject, table.role, table.code, table.at, table.facts).where(table.subject.in_(chains))
+    return group_by_key(
+        (notice.subject, SentNotice(notice.code, notice.at, notice.facts.get("number", "")))
+        for notice in session.execute(query)
+        if notice.role is role
+    )
+
+
+def group_by_key(pairs: Iterable[tuple[Any, T]]) -> defaultdict[Any, list[T]]:
+    groups = defaultdict(list)
+    for key, value in pairs:
+        groups[key].append(value)
+    return groups
+
+
+def split_into_batches(ids: Sequence[str], size: int) -> Iterator[Sequence[str]]:
+    return (ids[start : start + size] for start in range(0, len(ids), size))

@@ -1,0 +1,111 @@
+"""Consistency checks of rounds and sittings: their votes, tasks and notices."""
+
+from collections.abc import Collection, Iterator, Sequence
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.cases.round_tasks import mark_ended_members
+from suyton.adapters.persistence.cases.sitting_tasks import derive_sitting_tasks
+from suyton.adapters.persistence.maintenance.consistency_snapshot import (
+    Snapshot,
+    find_false_notices,
+    group_by_key,
+    read_cases_by_id,
+    read_notices_by_chain,
+    read_tasks_by_chain,
+)
+from suyton.adapters.persistence.mapping import bundle_columns
+from suyton.adapters.persistence.organisation.bloc_leaders import without_undone_endings
+from suyton.adapters.persistence.organisation.rulebooks import find_archived_rulebook
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.ballots import RollRow
+from suyton.adapters.persistence.tables.cases import (
+    NominationRow,
+)
+from suyton.adapters.persistence.tables.organisation import AppointmentRow
+from suyton.domain.authority import Appointment, Role
+from suyton.domain.calendar import to_local_date
+from suyton.domain.consistency import nominations, votes
+from suyton.domain.invariants import Violation
+from suyton.domain.nomination.procedure import GRANTED_STAGES, NominationStage
+from suyton.domain.round import state as round_state
+from suyton.domain.round.state import BlocRound
+from suyton.domain.sitting.procedure import OPENED, SittingStage
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.task import Task
+
+
+def _find_awards_without_lead(session: Session, round_: BlocRound) -> Iterator[Violation]:
+    if round_.tally and (rulebook := find_archived_rulebook(session, round_.pack_id, round_.pack_sha256)):
+        cases = select(NominationRow.state).where(
+            NominationRow.round_id == round_.id,
+            NominationRow.stage.in_(GRANTED_STAGES),
+            NominationRow.award_id.in_([award.id for award in rulebook.awards if award.must_lead_bloc]),
+        )
+        yield from votes.verify_leaders_awarded(
+            without_undone_endings(session, round_), session.scalars(cases), rulebook
+        )
+
+
+def _find_wrong_round_tasks(round_: BlocRound, stored_tasks: Collection[Task]) -> Iterator[Violation]:
+    """Accept also the tasks from before a member ended, which a running service replaces within a minute."""
+    endings = {line.unit_id: line.ended_on for line in round_.scores if line.ended_on}
+    for day in endings.values():
+        earlier_round = round_.with_endings({unit_id: end for unit_id, end in endings.items() if end < day})
+        if not any(
+            nominations.verify_stored_tasks(round_.chain, round_state.list_open_tasks(earlier_round), stored_tasks)
+        ):
+            return
+    yield from nominations.verify_stored_tasks(round_.chain, round_state.list_open_tasks(round_), stored_tasks)
+
+
+def find_round_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
+    rounds = read_cases_by_id(snapshot.session, BlocRound, ids).values()
+    tasks = read_tasks_by_chain(snapshot.session, [round_.chain for round_ in rounds])
+    not_endorsed_query = select(NominationRow.id).filter_by(stage=NominationStage.NOT_ACCLAIMED)
+    not_endorsed_ids = set(snapshot.session.scalars(not_endorsed_query.where(NominationRow.round_id.in_(ids))))
+
+    for round_ in rounds:
+        yield from votes.verify_winners_endorsed(round_.tally, not_endorsed_ids - {*round_.withdrawn_ids})
+        yield from votes.verify_votes_within_electorate(round_.chain, round_.tally, len(round_.scores))
+        yield from _find_awards_without_lead(snapshot.session, round_)
+        yield from votes.verify_paper_counts_confirmed(round_.chain, round_.tally, round_.paper_counts)
+        round_today = mark_ended_members(snapshot.session, round_, to_local_date(snapshot.now))
+        yield from _find_wrong_round_tasks(round_today, tasks[round_.chain])
+    yield from find_false_notices(snapshot, rounds)
+
+
+def find_sitting_violations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
+    session = snapshot.session
+    sittings = read_cases_by_id(session, Sitting, ids).values()
+    tasks = read_tasks_by_chain(session, [sitting.chain for sitting in sittings])
+    cancelled_chains = [sitting.chain for sitting in sittings if sitting.stage is SittingStage.CANCELLED]
+    notices = read_notices_by_chain(session, cancelled_chains, Role.COUNCIL_MEMBER)
+
+    ballot_ids = [vote.ballot_id for sitting in sittings for vote in sitting.item_votes]
+    voters_query = select(RollRow.ballot_id, RollRow.voter_id).where(RollRow.has_voted)
+    voter_ids_by_ballot = group_by_key(session.execute(voters_query.where(RollRow.ballot_id.in_(ballot_ids))))
+
+    openings_query = select(EntryRow.chain, EntryRow.at).where(
+        EntryRow.chain.in_([sitting.chain for sitting in sittings]), EntryRow.tag == OPENED
+    )
+    opening_times = dict(session.execute(openings_query.order_by(EntryRow.sequence)).all())
+
+    members_query = select(AppointmentRow.account_id, bundle_columns(Appointment, AppointmentRow)).where(
+        AppointmentRow.role == Role.COUNCIL_MEMBER
+    )
+    appointments = group_by_key(
+        (account_id, Appointment(*columns)) for account_id, columns in session.execute(members_query)
+    )
+
+    yield from find_false_notices(snapshot, sittings)
+    for sitting in sittings:
+        yield from votes.verify_voters_were_members(sitting, opening_times.get(sitting.chain), appointments)
+        yield from votes.verify_votes_within_electorate(sitting.chain, sitting.tally, sitting.members)
+        yield from votes.verify_paper_counts_confirmed(sitting.chain, sitting.tally, sitting.paper_counts)
+        yield from votes.verify_no_double_votes(sitting, voter_ids_by_ballot)
+        expected_tasks = derive_sitting_tasks(session, sitting, snapshot.now)
+        yield from nominations.verify_stored_tasks(sitting.chain, expected_tasks, tasks[sitting.chain])
+        if snapshot.has_no_recent_acts(sitting.chain):
+            yield from votes.verify_cancellation_notified(sitting, notices[sitting.chain], snapshot.now)

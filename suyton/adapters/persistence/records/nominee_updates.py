@@ -1,0 +1,207 @@
+"""Updates a nominee's record when one of its nominations takes a step."""
+
+from contextlib import nullcontext, suppress
+
+from sqlalchemy import delete
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit.log import (
+    AuditFilterKeys,
+    append_audit_entry,
+    insert_if_absent,
+    lock_audit_chain,
+)
+from suyton.adapters.persistence.decisions.final_checks import (
+    is_decided_elsewhere,
+)
+from suyton.adapters.persistence.mapping import (
+    build_fact_from_row,
+    build_fact_row,
+    dataclass_to_columns,
+    fact_content_to_json,
+    from_row,
+)
+from suyton.adapters.persistence.records.record_links import lock_people, read_linked_records
+from suyton.adapters.persistence.records.reservations import release_uncounted_initiatives, reserve_achievement
+from suyton.adapters.persistence.records.respelling import check_record_may_be_respelled
+from suyton.adapters.persistence.records.subject_records import sync_ticks_with_stage
+from suyton.adapters.persistence.tables.organisation import UnitRow
+from suyton.adapters.persistence.tables.records import ClaimedAchievementRow, FactRow, SubjectRow
+from suyton.domain import errors
+from suyton.domain.audit import RESTORED_NAME_FACT
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination import procedure as nomination_procedure
+from suyton.domain.nomination.incidents import SPELLING_TAGS
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
+from suyton.domain.nomination.reservations import (
+    RELEASING_STAGES,
+    enters_reserving_stage,
+    list_reserved_achievements,
+)
+from suyton.domain.nomination.state import Nomination
+from suyton.domain.procedure import Act, Step
+from suyton.domain.record import fact_acts as fact_keeping
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.name_check import can_subject_be_both_kinds
+
+_ALREADY_USED = errors.AchievementRewarded, errors.AwardHeldOnce, errors.InitiativeUsed
+
+
+def sync_subject_with_nomination(session: Session, stored: Nomination | None, step: Step[Nomination]) -> None:
+    """Update the subject's name, honour, ticked facts, and claims on achievements and initiatives.
+
+    Raises AchievementRewarded or InitiativeUsed if another live case claims the same, and SubjectElsewhere if a new
+    case names a subject who is on record with another unit.
+    """
+    after = step.state
+    stage_before = stored.stage if stored else None
+    is_proposal = step.entry.tag in list_audit_tags(NominationAct.PROPOSE)
+    if is_proposal or step.entry.tag in SPELLING_TAGS or enters_reserving_stage(stage_before, after.stage):
+        lock_people(session)  # Joining two records also takes this lock before the row's, so the two cannot deadlock.
+    _sync_ticks(session, stage_before, step)
+
+    if stage_before is None and after.subject_id:
+        # From here on the person or household has a record of their own.
+        _insert_subject_of_own_unit(session, appraisal.build_nomination_subject(after))
+    is_record_at_proposing_unit = not after.home_unit_id
+    if after.subject_id and is_record_at_proposing_unit:
+        _update_subject_details(session, None if is_proposal else stored, after)
+    has_own_record = after.subject_id and not after.is_other_unit_itself
+    if (
+        stored
+        and has_own_record
+        and (after.subject_name != stored.subject_name or RESTORED_NAME_FACT in step.entry.facts)
+    ):
+        _update_subject_name(session, stored, step)
+
+    release_uncounted_initiatives(session, stored or after, after)
+    if enters_reserving_stage(stage_before, after.stage):
+        for use in list_reserved_achievements(after):
+            # A step that only records the result of a vote or decision cannot be refused.
+            with suppress(*_ALREADY_USED) if is_decided_elsewhere(step) else nullcontext():
+                reserve_achievement(session, use, after.id)
+    if after.stage in RELEASING_STAGES:
+        session.execute(delete(ClaimedAchievementRow).where(ClaimedAchievementRow.nomination_id == after.id))
+
+    if after.stage is NominationStage.AWARDED and stage_before is not NominationStage.AWARDED:
+        _record_granted_honour(session, step)
+    elif stored and _does_step_change_honour(stored, after):
+        _sync_honour_with_nomination(session, step)
+
+
+def _sync_ticks(session: Session, before: NominationStage | None, step: Step[Nomination]) -> None:
+    stage = step.state.stage
+    passed_stages = appraisal.PASSED_STAGES
+    # Facts are ticked just before their pass is recorded, so a case in appraisal may have some.
+    leaves_appraisal = before is NominationStage.IN_APPRAISAL and stage is not before
+    if leaves_appraisal or (before in passed_stages) != (stage in passed_stages):
+        is_pass = step.entry.tag in list_audit_tags(NominationAct.PASS_APPRAISAL)
+        sync_ticks_with_stage(session, step.state, step.entry.at, is_new_pass=is_pass)
+
+
+def _insert_subject(session: Session, subject: Subject) -> None:
+    insert_if_absent(session, SubjectRow, **dataclass_to_columns(subject, SubjectRow))
+
+
+def _update_subject_name(session: Session, before: Nomination, step: Step[Nomination]) -> None:
+    row = session.get(SubjectRow, before.subject_id)
+    if row is not None and row.unit_id == before.record_unit_id:
+        if step.entry.tag in SPELLING_TAGS:
+            check_record_may_be_respelled(session, step.state, name_on_record=row.name)
+        row.name = appraisal.derive_subject_name_after_step(row.name, before, step)
+
+
+def _update_subject_details(session: Session, before: Nomination | None, after: Nomination) -> None:
+    """Copy a proposal's details to the nominee's record, or else a workplace that the unit has corrected since."""
+    if before is None:
+        _correct_subject_kind(session, after)
+        _complete_subject_details(session, after)
+    elif before.stated_address != after.stated_address and after.destroyed_at is None:
+        old, new = map(appraisal.build_nomination_subject, (before, after))
+        row = session.get(SubjectRow, after.subject_id)
+        if row is not None and row.unit_id == after.record_unit_id != row.id and row.workplace == old.workplace:
+            row.workplace = new.workplace
+
+
+def _correct_subject_kind(session: Session, proposed: Nomination) -> None:
+    """Set the subject record's kind to that of a new proposal, which `check_nominee_kind_fits_record` has allowed."""
+    row = session.get(SubjectRow, proposed.subject_id)
+    if (
+        row is not None
+        and row.unit_id == proposed.record_unit_id
+        and not can_subject_be_both_kinds(row.kind, proposed.subject_kind)
+    ):
+        row.kind = proposed.subject_kind
+
+
+def _complete_subject_details(session: Session, proposed: Nomination) -> None:
+    """Copy a proposal's workplace to the nominee's record, and fill in a missing birth date or staff number."""
+    row = session.get(SubjectRow, proposed.subject_id)
+    if row is not None and row.unit_id == proposed.record_unit_id != row.id:
+        row.workplace = proposed.workplace or row.workplace
+        is_more_exact = proposed.birth != row.birth and proposed.birth.startswith(row.birth)
+        if is_more_exact and read_linked_records(session, [row.id])[row.id].allows_birth(row.id, proposed.birth):
+            row.birth = proposed.birth
+        row.staff_number = row.staff_number or proposed.staff_number
+
+
+def _insert_subject_of_own_unit(session: Session, subject: Subject) -> None:
+    """Create the subject's record; raise SubjectElsewhere if another unit has it, as a nomination gives access."""
+    _insert_subject(session, subject)
+    row = session.get(SubjectRow, subject.id)
+    is_other_unit = subject.id != subject.unit_id and session.get(UnitRow, subject.id) is not None
+    if is_other_unit or (row is not None and row.unit_id != subject.unit_id):
+        raise errors.SubjectElsewhere(subject=subject.id)
+
+
+def _record_granted_honour(session: Session, step: Step[Nomination]) -> None:
+    subject = _get_or_create_subject(session, step.state)
+    head = lock_audit_chain(session, subject.chain)
+    honour_step = fact_keeping.grant_honour(
+        subject,
+        appraisal.build_honour_id(step.state),
+        appraisal.build_honour_from_nomination(step.state),
+        _build_system_act_for_honour(step),
+    )
+    session.merge(build_fact_row(honour_step.state, step.entry.at))
+    append_audit_entry(session, head, honour_step.entry, _build_audit_filter_keys(step.state))
+
+
+def _does_step_change_honour(before: Nomination, after: Nomination) -> bool:
+    """Return whether the award has ended, or its decision has another number or date."""
+    if before.stage is NominationStage.AWARDED and after.stage is not before.stage:
+        return True
+    has_other_decision = (before.decision_number, before.decided_at) != (after.decision_number, after.decided_at)
+    return has_other_decision and after.stage in {NominationStage.AWARDED, *nomination_procedure.CANCELLED_STAGES}
+
+
+def _sync_honour_with_nomination(session: Session, step: Step[Nomination]) -> None:
+    row = session.get(FactRow, appraisal.build_honour_id(step.state))
+    if row is None:
+        return  # awarded before records were kept
+
+    subject = _get_or_create_subject(session, step.state)
+    head = lock_audit_chain(session, subject.chain)
+    honour_step = appraisal.retract_annul_or_amend_honour(
+        subject, build_fact_from_row(row), step, _build_system_act_for_honour(step)
+    )
+    row.standing = honour_step.state.standing
+    row.content = fact_content_to_json(honour_step.state.content, honour_step.state.kind)
+    append_audit_entry(session, head, honour_step.entry, _build_audit_filter_keys(step.state))
+
+
+def _get_or_create_subject(session: Session, nomination: Nomination) -> Subject:
+    _insert_subject(session, appraisal.build_nomination_subject(nomination))
+    row = session.get(SubjectRow, nomination.honoured_id)
+    return from_row(row, Subject) if row else appraisal.build_nomination_subject(nomination)
+
+
+def _build_system_act_for_honour(step: Step[Nomination]) -> Act:
+    """Build the system's act that records or updates an honour; only the case's audit entry names the signer."""
+    key = f"{step.state.chain}:{step.state.revision}"
+    return Act(key, SYSTEM_ACTOR, step.entry.at, step.entry.reason)
+
+
+def _build_audit_filter_keys(nomination: Nomination) -> AuditFilterKeys:
+    return AuditFilterKeys(unit_id=nomination.record_unit_id, award_id=nomination.award_id)
